@@ -5,14 +5,19 @@ package import StorageAPI
 package struct StorageView: Sendable {
   private let store: any LogicalStore
   package let prefix: String
+  /// The queue of transactions that keep losing against others. All views of a mount share it.
+  private let contended: TurnLock<Void>
 
   /// `prefix` is empty or ends in "/".
-  package init(_ store: any LogicalStore, prefix: String) {
+  package init(_ store: any LogicalStore, prefix: String) { self.init(store, prefix, TurnLock(())) }
+
+  private init(_ store: any LogicalStore, _ prefix: String, _ contended: TurnLock<Void>) {
     self.store = store
     self.prefix = prefix
+    self.contended = contended
   }
 
-  package func view(_ folder: String) -> StorageView { StorageView(store, prefix: prefix + folder) }
+  package func view(_ folder: String) -> StorageView { StorageView(store, prefix + folder, contended) }
 
   package func get(_ key: String) throws(StoreError) -> StoredValue? { try store.get(prefix + key) }
 
@@ -55,21 +60,29 @@ package struct StorageView: Sendable {
   }
 
   /// Runs `body` and commits its writes as one batch if none of the values that it read have changed. Otherwise runs it
-  /// again, so `body` must have no side effects. Throws the conflict after 64 retries.
+  /// again, so `body` must have no side effects, such as another transaction. Throws the conflict after 64 retries.
   package func transaction<R>(_ body: (inout Transaction) throws -> R) throws -> R {
-    var attempt = 0
-    while true {
+    if let result = try attempt(times: 2, body) { return result }
+    // Of many writers of one key, only one wins each time, and some would never win. So they take turns.
+    let result: R? = try contended.withTurn { _ in try attempt(times: 63, body) }
+    guard let result else { throw StoreError.conflict }
+    return result
+  }
+
+  /// Nil if each attempt ended in a conflict.
+  private func attempt<R>(times: Int, _ body: (inout Transaction) throws -> R) throws -> R? {
+    for _ in 0..<times {
       var transaction = Transaction(view: self)
       let result = try body(&transaction)
-      if transaction.batch.isEmpty { return result }
+      if transaction.batch.isEmpty { return .some(result) }
       do {
         _ = try commit(transaction.batch)
-        return result
+        return .some(result)
       } catch {
-        if error != .conflict || attempt == 64 { throw error }
-        attempt += 1
+        if error != .conflict { throw error }
       }
     }
+    return .none
   }
 }
 

@@ -11,6 +11,8 @@ enum Shared {
       .enableUpcomingFeature("ExistentialAny"),
       .enableUpcomingFeature("InternalImportsByDefault"),
       .unsafeFlags(["-warnings-as-errors"]),
+      // Debug builds, and so the unit tests, check exclusive access at run time. The compiler's checks always apply.
+      .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release)),
     ]
   }
   static var primitives: [Target.Dependency] { ["Primitives", "SecretMemory"] }

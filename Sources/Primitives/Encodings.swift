@@ -111,11 +111,10 @@ package enum Base64 {
   ) throws(Corrupt) -> [UInt8] {
     let values = alphabet == .standard ? standardValues : urlValues
     let input = Array(text.utf8)
-    var out: [UInt8] = []
-    out.reserveCapacity(input.count / 4 * 3)
+    var out = leadingGroups(input, values)
     var group: UInt32 = 0
     var held = 0
-    var at = 0
+    var at = out.count / 3 * 4
     while at < input.count {
       let c = input[at]
       if c == 10 || c == 13 {
@@ -159,6 +158,19 @@ package enum Base64 {
     default: throw Corrupt(offset: padding > 0 ? firstPad : input.count - held)
     }
     return out
+  }
+
+  /// Decodes groups of four letters, up to the first group that has another character. Most texts have no other.
+  private static func leadingGroups(_ input: [UInt8], _ values: [UInt8]) -> [UInt8] {
+    [UInt8](unsafeUninitializedCapacity: input.count / 4 * 3 + 2) { out, count in
+      for at in stride(from: 0, to: input.count - 3, by: 4) {
+        let (a, b) = (values[Int(input[at])], values[Int(input[at + 1])])
+        let (c, d) = (values[Int(input[at + 2])], values[Int(input[at + 3])])
+        if a | b | c | d > 63 { return }
+        (out[count], out[count + 1], out[count + 2]) = (a << 2 | b >> 4, b << 4 | c >> 2, c << 6 | d)
+        count += 3
+      }
+    }
   }
 
   private static let standard = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)

@@ -12,10 +12,14 @@ struct EncodingTests {
     #expect(try Base64.decode(encoded) == Array(text.utf8))
   }
 
-  @Test(arguments: [("Z", 0), ("Zg", 2), ("Zg=", 2), ("Z!==", 1), ("Zm9v=", 4), ("Zh==", 2)])
+  @Test(arguments: [("Z", 0), ("Zg", 0), ("Zg=", 2), ("Z!==", 1), ("Zm9v=", 4), ("Zh==", 2), ("Zm9vYm-y", 6)])
   func base64RejectsInvalidText(text: String, offset: Int) {
-    #expect(throws: Base64.Corrupt.self) { try Base64.decode(text) }
-    _ = offset
+    #expect(throws: Base64.Corrupt(offset: offset)) { try Base64.decode(text) }
+  }
+
+  @Test(arguments: 0...12) func base64SkipsALineBreakAnywhere(offset: Int) throws {
+    let text = "Zm9vYmFyZg=="
+    #expect(try Base64.decode("\(text.prefix(offset))\r\n\(text.dropFirst(offset))") == Array("foobarf".utf8))
   }
 
   @Test(arguments: ["Zh==", "Zm9vYmF="])

@@ -204,6 +204,7 @@ struct JSONReader {
     if consume(UInt8(ascii: "}")) { return }
     // Searching a short array is faster than hashing.
     var few: [String] = []
+    few.reserveCapacity(16)
     var many: StringSet = []
     var count = 0
     while true {

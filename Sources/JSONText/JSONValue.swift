@@ -107,7 +107,13 @@ extension JSONObject: ExpressibleByDictionaryLiteral {
 
   /// If a name is repeated, the last value replaces the others.
   package init(_ elements: some Sequence<(String, JSONValue)>) {
+    self.init(Array(elements))
+  }
+
+  /// The same for arrays. Other targets cannot specialise the generic initialiser.
+  package init(_ elements: [(String, JSONValue)]) {
     self.init()
+    members.reserveCapacity(elements.count)
     for (name, value) in elements { self[name] = value }
   }
 }

@@ -10,9 +10,9 @@ public final class Striped<Value>: @unchecked Sendable {
   @usableFromInline
   let memory: UnsafeMutableRawPointer
   /// The distance between copies, a multiple of 128: processors fetch cache lines of 64 bytes in pairs.
-  @usableFromInline
+  @inlinable
   static var stride: Int { (valueOffset + MemoryLayout<Value>.stride + 127) & ~127 }
-  @usableFromInline
+  @inlinable
   static var valueOffset: Int {
     let alignment = MemoryLayout<Value>.alignment
     return (MemoryLayout<pthread_mutex_t>.size + alignment - 1) & ~(alignment - 1)
@@ -62,13 +62,13 @@ public final class Striped<Value>: @unchecked Sendable {
     for index in 0..<Stripe.count { try with(index, body) }
   }
 
-  @usableFromInline
+  @inlinable
   func mutex(_ index: Int) -> UnsafeMutablePointer<pthread_mutex_t> {
     precondition(index >= 0 && index < Stripe.count, "there is no such copy")
     return (memory + index * Self.stride).assumingMemoryBound(to: pthread_mutex_t.self)
   }
 
-  @usableFromInline
+  @inlinable
   func value(_ index: Int) -> UnsafeMutablePointer<Value> {
     (memory + index * Self.stride + Self.valueOffset).assumingMemoryBound(to: Value.self)
   }

@@ -66,9 +66,14 @@ package struct HTTPHeaders: Sendable {
     }
   }
 
+  /// Most names differ in their length, which takes no call to find out.
+  @inline(__always)
   private func matches(_ field: Field, _ name: String) -> Bool {
-    let count = Int(field.nameEnd &- field.nameStart)
-    guard name.utf8.count == count, Int(field.nameEnd) <= storage.count else { return false }
+    name.utf8.count == Int(field.nameEnd &- field.nameStart) && hasSameLetters(field, name)
+  }
+
+  private func hasSameLetters(_ field: Field, _ name: String) -> Bool {
+    guard Int(field.nameEnd) <= storage.count else { return false }
     let start = Int(field.nameStart)
     return storage.withUnsafeBufferPointer { bytes in
       var at = start

@@ -43,11 +43,7 @@ package final class MountTable: Sendable {
     guard let found = resolve(path), found.mount.enter() else { return nil }
     // The mount may have moved before the request entered it.
     let mountPath = found.mount.requestPath
-    if path.utf8.starts(with: mountPath.utf8)
-      || (path.utf8.count + 1 == mountPath.utf8.count && mountPath.utf8.starts(with: path.utf8))
-    {
-      return found
-    }
+    if path.hasPrefix(mountPath) || path + "/" == mountPath { return found }
     found.mount.leave()
     return nil
   }

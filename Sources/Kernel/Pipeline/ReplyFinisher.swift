@@ -177,17 +177,23 @@ extension Exchange {
   /// The engine's warnings, followed by those about unused fields.
   private func warnings(_ reply: Reply) -> [String] {
     var warnings = reply.warnings
-    guard !fields.isEmpty, let route, route.traits.isDisjoint(with: [.freeFields, .rawBody])
+    guard !fields.isEmpty, let route, !route.traits.contains(.freeFields), !route.traits.contains(.rawBody)
     else { return warnings }
-    let replaced = fields.names.filter { captures[$0] != nil }.sorted()
-    let unknown = fields.names.filter { !route.fieldNames.contains($0) && captures[$0] == nil }.sorted()
+    var (replaced, unknown): ([String], [String]) = ([], [])
+    for field in fields.members {
+      if captures[field.name] != nil {
+        replaced.append(field.name)
+      } else if !route.fieldNames.contains(field.name) {
+        unknown.append(field.name)
+      }
+    }
     if !unknown.isEmpty {
-      warnings.append("Endpoint ignored these unrecognized parameters: [\(unknown.joined(separator: " "))]")
+      warnings.append("Endpoint ignored these unrecognized parameters: [\(unknown.sorted().joined(separator: " "))]")
     }
     if !replaced.isEmpty {
       warnings.append(
         "Endpoint replaced the value of these parameters with the values captured from the endpoint's path: "
-          + "[\(replaced.joined(separator: " "))]")
+          + "[\(replaced.sorted().joined(separator: " "))]")
     }
     return warnings
   }

@@ -33,6 +33,9 @@ struct TransitMount: Engine {
 
   func exists(_ name: String) throws -> Bool { try storage.get(Self.folder + name) != nil }
 
+  /// Can be true for a key that was just deleted. The next `load` corrects that.
+  func isCached(_ name: String) -> Bool { cache.withLock { $0.find(name) } != nil }
+
   /// The stored key, rotated first if that is due; nil if it does not exist.
   func load(_ name: String) throws -> LoadedKey? {
     guard let stored = try storage.get(Self.folder + name) else {

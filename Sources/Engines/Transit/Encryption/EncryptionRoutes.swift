@@ -32,7 +32,7 @@ extension TransitMount {
         If the key does not exist and the token has the create capability, the key is created with the given type. It \
         is derived if the request has a context.
         """,
-      exists: { mount, call in try mount.exists(call.capture("name")) },
+      exists: { mount, call in try mount.isCached(call.capture("name")) || mount.exists(call.capture("name")) },
       [.update: { mount, call in try mount.encrypt(call) }]),
     Route(
       "decrypt/{name}", traits: .pureUpdates,

@@ -419,11 +419,11 @@ package final class Replica {
   private func applyCommitted(at now: Milliseconds) throws(ConsensusError) {
     let end = min(core.commitIndex, core.lastStored)
     guard end > applied.index else { return }
-    guard let entries = tail[applied.index + 1, count: Int(end - applied.index)], let last = entries.last else {
-      throw .failed("committed entries are missing in memory")
-    }
+    // A slice would share the tail's memory, and `trim` would then copy the whole tail.
+    let entries = tail[applied.index + 1, count: Int(end - applied.index)]?.map { $0 } ?? []
+    guard let last = entries.last else { throw .failed("committed entries are missing in memory") }
     applied = last.position
-    emit(.apply(Array(entries)))
+    emit(.apply(entries))
     releaseReads()
     finishFollowerReads()
     if office.isLeading, !office.isReady, applied.index >= office.barrier {

@@ -21,8 +21,14 @@ package final class PeerNetwork: ClusterNetwork {
   package func send(_ envelope: Envelope, to member: Member) {
     let queue = queues.withLock { queues -> PeerQueue in
       if let queue = queues[member.id] { return queue }
+      let prepared = Locked<(member: Member, request: OutboundRequest)?>(nil)
       let queue = PeerQueue { [http, identity, lost] member, body in
-        var request = Self.request("POST", "/raft", to: member, identity)
+        var request = prepared.withLock { prepared -> OutboundRequest in
+          if let prepared, prepared.member == member { return prepared.request }
+          let request = Self.request("POST", "/raft", to: member, identity)
+          prepared = (member, request)
+          return request
+        }
         request.body = body
         request.limits.connect = .milliseconds(500)
         // After an interruption, TCP waits for seconds before it sends again. A new connection does not.

@@ -40,8 +40,26 @@ extension ClusterRuntime {
   /// - Parameter asLeader: whether the caller relies on this node being the leader, or on another one.
   /// - Throws: if that is not so, or if the leader does not answer.
   func confirmReads(asLeader: Bool) throws(StoreError) {
-    let read = Confirmation()
+    let (read, isFirst) = running.withLock { running -> (Confirmation, Bool) in
+      if let read = running.openReads[asLeader] { return (read, false) }
+      let read = Confirmation()
+      running.openReads[asLeader] = read
+      return (read, true)
+    }
+    if isFirst {
+      // The messages cost more than a read, so the requests that are ready now share them.
+      Fiber.yield()
+      submit(read, asLeader: asLeader)
+    }
+    read.done.wait()
+    guard read.isConfirmed.withLock({ $0 }) else {
+      throw asLeader ? ReplicatedState.notLeader : .unavailable("the leader does not answer")
+    }
+  }
+
+  private func submit(_ read: Confirmation, asLeader: Bool) {
     let isAccepted = running.withLock { running -> Bool in
+      running.openReads[asLeader] = nil
       guard let machine = running.machine, machine.replica.isLeading == asLeader else { return false }
       running.calls += 1
       running.reads[running.calls] = read
@@ -52,11 +70,7 @@ extension ClusterRuntime {
       }
       return true
     }
-    let refusal = asLeader ? ReplicatedState.notLeader : .unavailable("the leader does not answer")
-    guard isAccepted else { throw refusal }
-    perform { _, _ in }
-    read.done.wait()
-    guard read.isConfirmed.withLock({ $0 }) else { throw refusal }
+    if isAccepted { perform { _, _ in } } else { read.done.open() }
   }
 
   /// The state database has advanced. Removes old entries from the log.

@@ -10,6 +10,9 @@ final class ClusterRuntime: Sendable {
     var worker: LogWorker?
     var commits: [UInt64: CommitQueue.Completion] = [:]
     var reads: [ReadID: Confirmation] = [:]
+    /// The confirmation that new reads can still share, because the replica does not know it yet. One is for reads as
+    /// the leader, and one for reads as a follower.
+    var openReads: [Bool: Confirmation] = [:]
     var calls: UInt64 = 0
     var isStopped = false
     /// False while the node is sealed.
@@ -129,7 +132,9 @@ final class ClusterRuntime: Sendable {
       }
       return machine.replica.deadline
     }
-    if let next, deadline.withLock({ $0 != next }) { deadline.update { $0 = next } }
+    // Almost every message moves the deadline. A tick that comes too early does nothing, so only an earlier deadline
+    // has to wake the timer's thread.
+    if let next, deadline.withLock({ next < $0 }) { deadline.update { $0 = min($0, next) } }
     for work in later { work() }
   }
 

@@ -28,6 +28,8 @@ final class ProcessMaintenance: Sendable {
   func start() {
     thread.withLock {
       $0 = BackgroundThread { [self] in
+        // Opening the store has read the log, and has freed that memory again.
+        ProcessMemory.trim()
         while stopped.wait(atMost: Self.interval, until: { $0 ? true : nil }) == nil {
           update()
           reportHeldLocks()

@@ -107,6 +107,8 @@ package struct HTTPGateway: HTTPHandler {
       return Self.redirect(to: clean + (request.query.isEmpty ? "" : "?" + request.query))
     }
     if request.path.hasPrefix("/ui/") { return webInterface(request) }
+    // Guides for Vault register this address at providers. It names no mount, so it means the usual one.
+    if request.path == "/oidc/callback" { return Self.redirect(to: "/v1/auth/oidc/oidc/callback?" + request.query) }
     guard request.path.hasPrefix(Self.apiPrefix) else {
       return Self.redirect(to: request.path == "/v1" ? Self.apiPrefix : "/ui/")
     }

@@ -201,6 +201,12 @@ struct GatewayTests {
     #expect(front.send("GET", "/ui/").status == 200)
   }
 
+  @Test func theShortCallbackLeadsToTheUsualMount() throws {
+    let answer = try Front().send("GET", "/oidc/callback", query: "code=a&state=b")
+    #expect(answer.status == 307)
+    #expect(answer.values("location") == ["/v1/auth/oidc/oidc/callback?code=a&state=b"])
+  }
+
   @Test func operatorsReplaceHeadersOfTheWebInterface() throws {
     let front = try Front()
     let body = #"{"values":["frame-ancestors https://portal.example"]}"#

@@ -119,6 +119,15 @@ struct DirectCallbackTests {
     #expect(!People.parameter("state", own).hasPrefix("direct_"))
   }
 
+  @Test func theShortCallbackIsTheLastChoice() throws {
+    let short = "https://vault.example.com/oidc/callback"
+    let others: [JSONValue] = ["http://localhost:9000/oidc/callback", "https://vault.example.com/a/oidc/callback"]
+    try people.writeRole(["callback_mode": "direct", "allowed_redirect_uris": .array(others)])
+    #expect(try people.begin().status == 400)
+    try people.writeRole(["callback_mode": "direct", "allowed_redirect_uris": .array(others + [.string(short)])])
+    #expect(People.parameter("redirect_uri", try people.begin()) == short)
+  }
+
   @Test func itIsOffByDefault() throws {
     try people.writeRole(["callback_mode": "client", "allowed_redirect_uris": .string(People.server)])
     #expect(try people.begin().error.hasSuffix("set the role's callback_mode to direct"))

@@ -97,8 +97,9 @@ extension JWTMethod {
     guard RedirectRules.isLoopback(requested), !RedirectRules.allow(requested, allowed) else { return nil }
     // Providers that were set up for Vault often know only the callback of the web interface.
     let pagePath = "/ui/vault/" + call.mountPoint + "oidc/callback"
-    guard let own = allowed.first(where: { $0.hasSuffix(path) }) ?? allowed.first(where: { $0.hasSuffix(pagePath) })
-    else {
+    let short = call.mountPoint == "auth/oidc/" ? allowed.first(where: RedirectRules.isShortCallback) : nil
+    let own = allowed.first { $0.hasSuffix(path) } ?? allowed.first { $0.hasSuffix(pagePath) } ?? short
+    guard let own else {
       throw EngineError.invalid(
         "the role's callback_mode is direct, but allowed_redirect_uris has no URL that ends in \(path) or \(pagePath)")
     }

@@ -25,6 +25,12 @@ enum RedirectRules {
     }
   }
 
+  /// Whether the URL is `/oidc/callback` on a server. The gateway redirects it to the mount `auth/oidc`.
+  static func isShortCallback(_ uri: String) -> Bool {
+    let parts = uri.utf8.split(separator: UInt8(ascii: "/"))
+    return parts.count == 4 && uri.hasSuffix("/oidc/callback") && !isLoopback(uri)
+  }
+
   /// The URL for a provider that returns the user with a form. Forms cannot go to the user interface, so they go to the
   /// API below the same address.
   static func forForm(_ uri: String) -> String {

@@ -16,7 +16,6 @@ struct AnswerParser {
   private var isChunked = false
   private(set) var status = 0
   private(set) var body: [UInt8] = []
-  private(set) var bodyBytes = 0
 
   init(keepsBody: Bool) { self.keepsBody = keepsBody }
 
@@ -28,7 +27,6 @@ struct AnswerParser {
       case .body(let rest), .chunk(let rest):
         let count = min(rest, bytes.endIndex - at)
         if keepsBody { body += bytes[at..<at + count] }
-        bodyBytes += count
         at += count
         let isChunk = if case .chunk = place { true } else { false }
         guard count == rest else {
@@ -73,7 +71,7 @@ struct AnswerParser {
     }
     if isFirstLine {
       isFirstLine = false
-      (length, isChunked, bodyBytes) = (0, false, 0)
+      (length, isChunked) = (0, false)
       body.removeAll(keepingCapacity: true)
       guard line.count >= 12 else { throw Problem("not an answer") }
       status = line[9..<12].reduce(0) { $0 * 10 + Int($1) - 48 }

@@ -7,6 +7,7 @@ extension Bench {
   static let signature = "sign, ECDSA P-256"
   static let verification = "verify, ECDSA P-256"
   private static let revocations = 500
+  private static let listEntries = 50_000
 
   func certificateWorks(_ client: Client) throws -> [Work] {
     for mount in ["pki", "requests"] { try client.done("POST", "/v1/sys/mounts/\(mount)", "{\"type\":\"pki\"}") }
@@ -52,7 +53,7 @@ extension Bench {
       truncateAudit()
       let load = LoadGenerator(connections: connections, seconds: 36_000, limit: count)
       let keep: ([UInt8]) -> Void = { body in
-        if serials.count < Self.revocations, let serial = Client.text("serial_number", in: body) {
+        if serials.count < Self.listEntries, let serial = Client.text("serial_number", in: body) {
           serials.append(serial)
         }
       }
@@ -71,11 +72,42 @@ extension Bench {
     let written = try one.run(against: server, expecting: 200) {
       request("POST", "/v1/kv/data/c\($0)", token: client.token, body: Self.secret($0))
     }
-    let revoked = try one.run(against: server, expecting: 200) {
-      request("POST", "/v1/pki/revoke", token: client.token, body: "{\"serial_number\":\"\(serials[$0])\"}")
+    let revoke: LoadGenerator.Source = {
+      let body = "{\"serial_number\":\"\(serials[$0 % serials.count])\"}"
+      return request("POST", "/v1/pki/revoke", token: client.token, body: body)
     }
+    let revoked = try one.run(against: server, expecting: 200, revoke)
     print(
       "a revocation takes \(text(revoked.percentile(0.5) / written.percentile(0.5), 2)) times as long as a durable write"
         + " (median, goal 1.5)")
+    _ = try LoadGenerator(connections: connections, seconds: 600, limit: serials.count)
+      .run(against: server, expecting: 200, revoke)
+    try readsDuringListBuilds(server, token: client.token, entries: serials.count)
+  }
+
+  /// One client reads a secret of another mount while `wrk` lets the server build its CRL again and again.
+  private func readsDuringListBuilds(_ server: ServedProcess, token: String?, entries: Int) throws {
+    let read = request("GET", "/v1/kv/data/c0", token: token)
+    func p99() throws -> Double {
+      truncateAudit()
+      return try LoadGenerator(connections: 1, seconds: seconds).run(against: server, expecting: 200) { _ in read }
+        .percentile(0.99) * 1000
+    }
+    let began = now()
+    try Client(port: server.port, token: token).done("GET", "/v1/pki/crl/rotate")
+    let build = now() - began
+    var (idle, busy): ([Double], [Double]) = ([], [])
+    for _ in 0..<rounds {
+      server.awaitIdle()
+      idle.append(try p99())
+      let url = "http://127.0.0.1:\(server.port)/v1/pki/crl/rotate"
+      let builder = try ServedProcess(
+        ["wrk", "-t1", "-c1", "-d1h", "-H", "X-Vault-Token: \(token ?? "")", url], port: 0, log: folder + "/wrk.log")
+      defer { builder.kill() }
+      busy.append(try p99())
+    }
+    print(
+      "a CRL with \(entries) entries takes \(text(build, 2)) s; meanwhile the p99 of another mount is"
+        + " \(text(median(busy), 2)) ms, and \(text(median(idle), 2)) ms otherwise (goal 1.5 times)")
   }
 }

@@ -10,7 +10,6 @@ struct Measurement {
   var latencies: [Float] = []
   var serverSeconds = 0.0
   var megabytes = 0.0
-  var bodyBytes = 0
 
   var throughput: Double { seconds > 0 ? Double(requests) / seconds : 0 }
   /// CPU microseconds of the server for one request.
@@ -90,7 +89,6 @@ struct LoadGenerator {
         let time = now()
         result.requests += 1
         answered?(slots[number].parser.body)
-        result.bodyBytes += slots[number].parser.bodyBytes
         result.latencies.append(Float(time - slots[number].began))
         if slots[number].parser.status != status { result.unexpected[slots[number].parser.status, default: 0] += 1 }
         if time < end && sent < limit {

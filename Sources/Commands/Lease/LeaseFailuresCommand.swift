@@ -41,13 +41,7 @@ struct LeaseFailuresCommand: Command {
         .array(rows.map { ["lease_id": .string($0.id), "state": .string($0.state), "error": .string($0.reason)] }))
     }
     if rows.isEmpty { return output.line("No revocation has failed.") }
-    output.line(
-      Table.text(header: ["Lease", "State", "Reason"], rows: rows.map { [$0.id, $0.state, Self.oneLine($0.reason)] }))
-  }
-
-  /// Reasons come from other systems. Their control characters could change what a terminal shows.
-  private static func oneLine(_ text: String) -> String {
-    let words = text.unicodeScalars.split { $0.value <= 0x20 || (0x7F...0x9F).contains($0.value) }
-    return words.map { String(Substring($0)) }.joined(separator: " ")
+    let cells = rows.map { [$0.id, $0.state, PlainText.oneLine($0.reason)] }
+    output.line(Table.text(header: ["Lease", "State", "Reason"], rows: cells))
   }
 }

@@ -37,6 +37,12 @@ enum PlainText {
     "[" + texts.map { JSONText(.string($0)).string }.joined(separator: " ") + "]"
   }
 
+  /// An error of another system on one line. Its control characters could change what a terminal shows.
+  static func oneLine(_ text: String) -> String {
+    let words = text.unicodeScalars.split { $0.value <= 0x20 || (0x7F...0x9F).contains($0.value) }
+    return words.map { String(Substring($0)) }.joined(separator: " ")
+  }
+
   /// A duration without zero parts: `768h`, `59m58s`, `0s`.
   static func duration(seconds: Int64) -> String {
     if seconds == 0 { return "0s" }

@@ -44,8 +44,7 @@ struct CopiedServer {
           throw failure
         }
       }
-      let words = response.errors.joined(separator: "; ").utf8.split { $0 <= 0x20 }
-      let reason = words.map { String(decoding: $0, as: UTF8.self) }.joined(separator: " ")
+      let reason = PlainText.oneLine(response.errors.joined(separator: "; "))
       throw Refusal(description: "\(name) refuses to \(verb) \(path): \(reason) (\(response.status))")
     }
   }

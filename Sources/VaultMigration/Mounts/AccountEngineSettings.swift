@@ -56,10 +56,6 @@ enum AccountEngineSettings {
     guard types.count == 1, let type = types.first else {
       return converted.note("roles/\(name) was left out: it needs exactly one credential_type")
     }
-    // Vault limits a session to the policies of these groups. Without them, it could have more rights.
-    guard type == "iam_user" || (record["iam_groups"]?.strings ?? []).isEmpty else {
-      return converted.note("roles/\(name) was left out: iam_groups only applies to IAM users, so use policy_arns")
-    }
     var role = APIFields(record)
     role.copyAll(except: ["credential_types", "version"])
     role.copyDurations("default_sts_ttl", "max_sts_ttl")

@@ -1,7 +1,8 @@
 internal import PostgreSQL
 internal import Primitives
 
-/// Deletes a user whose role has no revocation statements: revokes its privileges, then drops it.
+/// Deletes a user whose role has no revocation statements: revokes its privileges, then drops it. A user that cannot be
+/// dropped loses its login.
 ///
 /// Starts in an open transaction and ends it. The server does everything in one statement. Separate statements would
 /// cost a round trip each, while other transactions wait for the same rows.
@@ -16,8 +17,18 @@ struct StandardRevocation {
       try connection.execute("COMMIT", timeout: timeout)
     } catch {
       if connection.isUsable { _ = try? connection.execute("ROLLBACK", timeout: timeout) }
+      if error.sqlState == Self.dependentObjects, connection.isUsable { forbidLogin() }
       throw error
     }
+  }
+
+  /// PostgreSQL's error code for a user that owns objects or has privileges that could not be revoked.
+  private static let dependentObjects = "2BP01"
+
+  /// Such a user stays until an operator acts, and its password must not work that long. An error here would hide why
+  /// the user stays. The next attempt of the revocation repeats the statement.
+  private func forbidLogin() {
+    _ = try? connection.execute("ALTER ROLE \(PostgreSQLPlugin.identifier(user)) NOLOGIN", timeout: timeout)
   }
 
   /// Whether the user exists. If so, this also sets two parameters for `block`, until the end of the transaction: the

@@ -154,6 +154,19 @@ struct AWSSecretsTests {
     #expect(try mount.call(.read, "static-creds/deploy").text("access_key") == "AKIA2")
   }
 
+  @Test func clientsLearnWhenAKeyIsRotated() throws {
+    service.state.withLock { $0.users["deploy"] = [] }
+    let mount = try MountedFixture(service)
+    let created = mount.now.withLock { $0 }
+    try mount.call(.update, "static-roles/deploy", ["username": "deploy", "rotation_period": "1h"])
+    mount.step(.minutes(10))
+    try mount.call(.update, "static-roles/deploy", ["rotation_period": "2h"])
+    let answer = try mount.call(.read, "static-creds/deploy")
+    #expect(answer.text("last_vault_rotation") == created.rfc3339)
+    #expect(answer.data?["rotation_period"]?.int64Value == 7200)
+    #expect(answer.data?["ttl"]?.int64Value == 6600)
+  }
+
   @Test func aUserHasOneStaticRole() throws {
     service.state.withLock { $0.users["deploy"] = [] }
     let mount = try MountedFixture(service)

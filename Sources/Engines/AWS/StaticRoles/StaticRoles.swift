@@ -22,6 +22,19 @@ struct StaticRole: Sendable {
 
   var object: JSONObject { ["rotation_period": .int(period.seconds), "username": .string(username)] }
 
+  /// A rotation deletes the old key. The agent and the operator know when to read again by the same three fields as
+  /// for rotated passwords: `last_vault_rotation`, `rotation_period` and `ttl`.
+  func credentials(now: Timestamp) -> JSONObject {
+    let lastRotation: Timestamp = due - period
+    let remaining: TimeSpan = due - now
+    return [
+      "access_key": .string(keyID), "expiration": .string(due.rfc3339),
+      "last_vault_rotation": .string(lastRotation.rfc3339), "rotation_period": .int(period.seconds),
+      "secret_key": .string(secret.withBytes { String(decoding: $0, as: UTF8.self) }),
+      "ttl": .int(max(0, remaining.seconds)),
+    ]
+  }
+
   var bytes: [UInt8] {
     var record = object
     record["access_key"] = .string(keyID)
@@ -72,10 +85,7 @@ extension AWSMount {
       [
         .read: { mount, call in
           guard let role = try mount.staticRole(call.capture(name.name)) else { return .none }
-          return .data([
-            "access_key": .string(role.keyID), "expiration": .string(role.due.rfc3339),
-            "secret_key": .string(role.secret.withBytes { String(decoding: $0, as: UTF8.self) }),
-          ])
+          return .data(role.credentials(now: call.now))
         }
       ]),
   ]

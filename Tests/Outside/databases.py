@@ -1,4 +1,4 @@
-"""Servers of MariaDB, Redis and MongoDB, started as the transcripts in Tests/Conformance start them."""
+"""Database servers, started as the transcripts in Tests/Conformance start them."""
 
 import json
 import os
@@ -7,33 +7,33 @@ import subprocess
 import tempfile
 import time
 
+from postgresql import Cluster
 from program import free_port
+from servers import find, search_path
 
 TRANSCRIPTS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "Conformance")
 
 
 class DatabaseServer:
-    """A server on a free port, with its files in a folder of its own."""
+    """A server on a free port, with its files in a folder of its own. Raises `Missing` if it is not installed."""
 
-    kind = program = start_script = None
+    name = transcripts = program = start_script = None
+    variables = {}
     administrator = ("admin", "admin-pw")
 
-    @classmethod
-    def is_installed(cls):
-        return shutil.which(cls.program, path=os.environ["PATH"] + ":/usr/sbin") is not None
-
     def __init__(self):
-        self.folder, self.port = tempfile.mkdtemp(prefix=f"coffer-{self.kind}-"), free_port()
+        find(self.program)
+        self.folder, self.port = tempfile.mkdtemp(prefix=f"coffer-{self.name}-"), free_port()
         os.chmod(self.folder, 0o755)  # MariaDB runs as another user.
         self.start()
 
     def script(self, name):
-        return os.path.join(TRANSCRIPTS, self.kind, name)
+        return os.path.join(TRANSCRIPTS, self.transcripts, name)
 
     def start(self):
         self.process = subprocess.Popen(
             [self.script(self.start_script), str(self.port)], cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
-            env={**os.environ, "PATH": os.environ["PATH"] + ":/usr/sbin"})
+            env={**os.environ, **self.variables, "PATH": search_path()})
         for _ in range(600):
             try:
                 self.users()
@@ -61,7 +61,7 @@ class DatabaseServer:
 
 
 class MariaDB(DatabaseServer):
-    kind, program, start_script = "mysql", "mariadbd", "start-mariadb"
+    name, transcripts, program, start_script = "mysql", "mysql", "mariadbd", "start-mariadb"
     administrator = ("root", "rootpw")
     creation_statements = ["CREATE USER '{{name}}'@'%' IDENTIFIED BY '{{password}}'", "GRANT SELECT ON shop.* TO '{{name}}'@'%'"]
 
@@ -73,7 +73,7 @@ class MariaDB(DatabaseServer):
 
 
 class Redis(DatabaseServer):
-    kind, program, start_script = "redis", "redis-server", "start-redis"
+    name, transcripts, program, start_script = "redis", "redis", "redis-server", "start-redis"
     creation_statements = ['["~shop:*", "+@read"]']
 
     def configuration(self):
@@ -83,8 +83,13 @@ class Redis(DatabaseServer):
         return self.generated(self.run("ask", "acl", "users").splitlines())
 
 
+class Valkey(Redis):
+    name, program = "valkey", "valkey-server"
+    variables = {"REDIS_SERVER": program}
+
+
 class MongoDB(DatabaseServer):
-    kind, program, start_script = "mongodb", "mongod", "start-mongodb"
+    name, transcripts, program, start_script = "mongodb", "mongodb", "mongod", "start-mongodb"
     creation_statements = ['{"db": "admin", "roles": [{"role": "read", "db": "shop"}]}']
 
     def configuration(self):
@@ -96,4 +101,19 @@ class MongoDB(DatabaseServer):
         return self.generated(user["user"] for user in users)
 
 
-KINDS = [MariaDB, Redis, MongoDB]
+class PostgreSQL(Cluster):
+    """With what the others offer. It has no single `process`."""
+
+    name, process, administrator = "postgresql", None, ("root", "rootpw")
+    creation_statements = ["CREATE ROLE \"{{name}}\" LOGIN PASSWORD '{{password}}' VALID UNTIL '{{expiration}}'",
+                           'GRANT USAGE ON SCHEMA public TO "{{name}}"']
+
+    def configuration(self):
+        return {"plugin_name": "postgresql-database-plugin",
+                "connection_url": f"postgresql://{{{{username}}}}:{{{{password}}}}@127.0.0.1:{self.port}/postgres?sslmode=disable"}
+
+    def users(self):
+        return set(self.query("select rolname from pg_roles where rolname like 'v-%'"))
+
+
+KINDS = [PostgreSQL, MariaDB, Redis, Valkey, MongoDB]

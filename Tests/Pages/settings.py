@@ -391,9 +391,11 @@ subprocess.run(["SCRIPT", "PORT", "admin", "admin-pw", sys.argv[1], json.dumps(c
 
     def __init__(self, binary):
         super().__init__(binary)
-        self.database = MongoDB() if MongoDB.is_installed() else None
-        if self.database is None:
-            print("docs/mongodb.md: skipped, mongod is not on PATH")
+        try:
+            self.database = MongoDB()
+        except Missing as missing:
+            self.database = None
+            print(f"docs/mongodb.md: skipped: {missing}")
             return
         self.replaced = [("127.0.0.1:27017", f"127.0.0.1:{self.database.port}")]
         script = self.SHELL.replace("SCRIPT", os.path.abspath(self.database.script("ask"))).replace("PORT", str(self.database.port))

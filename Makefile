@@ -25,11 +25,13 @@ test: ## everything that a change must pass
 	@FILTER='$(FILTER)' exec Scripts/test
 
 test-long: build ## crashes, waiting requests and fuzzing for an hour
+	@Scripts/system-packages tests
 	@Tests/Waiting/run --measure
 	@Tests/Crash/run --rounds 2000
 	@Tests/Nodes/run --rounds 200
 	@Tests/Database/crashes
 	@Tests/Accounts/run --accounts 1000
+	@Tests/Accounts/clients --aws-rotation
 	@Tests/Fuzz/run 1800
 	@Tests/Package/fresh --bin .build/release/coffer
 
@@ -43,7 +45,7 @@ format: set-up ## lay out the code as lint wants it
 	@swift format -i -r --parallel Sources Tests Package.swift
 
 bench: ## throughput beside nginx, latency and memory of a server as users start it
-	@Benchmarks/run && Benchmarks/Databases/run && Benchmarks/Operator/run && Tests/WebInterface/run --measure
+	@Benchmarks/run && Benchmarks/Credentials/run && Benchmarks/Operator/run && Tests/WebInterface/run --measure
 
 fuzz: build ## hostile input for SECONDS (300)
 	@exec Tests/Fuzz/run $(SECONDS)

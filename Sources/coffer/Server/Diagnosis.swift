@@ -12,6 +12,7 @@ struct Diagnosis {
     case ok
     case warning = "warn"
     case failure = "fail"
+    case skipped = "skip"
 
     /// For text output.
     var text: String {
@@ -19,8 +20,14 @@ struct Diagnosis {
       case .ok: "ok"
       case .warning: "warning"
       case .failure: "failure"
+      case .skipped: "skipped"
       }
     }
+  }
+
+  /// The checks that can be left out, by Vault's names for them.
+  enum Part: String {
+    case listener, storage, autounseal
   }
 
   struct Finding {
@@ -31,7 +38,7 @@ struct Diagnosis {
 
   let findings: [Finding]
 
-  init(reader: ConfigurationReader, paths: [String], environment: CommandEnvironment) {
+  init(reader: ConfigurationReader, paths: [String], environment: CommandEnvironment, skipping: [Part] = []) {
     let configuration: ServerConfiguration
     do { configuration = try reader.read(paths: paths) } catch {
       findings = [Finding(name: "configuration", status: .failure, message: "\(error)")]
@@ -39,7 +46,11 @@ struct Diagnosis {
     }
     var findings = [Finding(name: "configuration", status: .ok, message: "read")]
     findings += configuration.warnings.map { Finding(name: "configuration", status: .warning, message: $0) }
-    func check(_ name: String, _ body: () throws -> String) {
+    func check(_ name: String, part: Part? = nil, _ body: () throws -> String) {
+      if let part, skipping.contains(part) {
+        findings.append(Finding(name: name, status: .skipped, message: "-skip=\(part.rawValue)"))
+        return
+      }
       do { findings.append(Finding(name: name, status: .ok, message: try body())) } catch {
         findings.append(Finding(name: name, status: .failure, message: "\(error)"))
       }
@@ -49,7 +60,7 @@ struct Diagnosis {
       configuration: configuration, environment: environment.variables, http: environment.http,
       reloadConfiguration: { configuration })
     var seals: ConfiguredSeals?
-    check("seal") {
+    check("seal", part: .autounseal) {
       seals = try server.seals()
       return seals?.type ?? ""
     }
@@ -58,7 +69,10 @@ struct Diagnosis {
       findings.append(
         Finding(name: "seal", status: .warning, message: "\"\(named.name)\" cannot be used: \(unready.reason)"))
     }
-    check("storage") { try Self.storage(configuration.storage) }
+    check("storage", part: .storage) { try Self.storage(configuration.storage) }
+    if let seals, case .raft(let raft) = configuration.storage, !skipping.contains(.storage) {
+      findings += StaticKeyCheck(seals: seals, folder: raft.path).findings()
+    }
     check("log level") {
       _ = try server.level(configuration.log.level)
       return configuration.log.level
@@ -67,7 +81,7 @@ struct Diagnosis {
       findings.append(Finding(name: "traces", status: .failure, message: "\(error)"))
     }
     var listeners: [ServerPlan.Listener] = []
-    check("listeners") {
+    check("listeners", part: .listener) {
       listeners = try server.listeners()
       return "\(listeners.count) configured"
     }
@@ -92,7 +106,8 @@ struct Diagnosis {
     for finding in findings { printLine("[ \(finding.status.text) ] \(finding.name): \(finding.message)") }
     let failures = findings.filter { $0.status == .failure }.count
     if failures > 0 { throw .local("\(failures) check\(failures == 1 ? "" : "s") failed") }
-    printLine("\nEverything is ready: all checks passed.")
+    let isComplete = !findings.contains { $0.status == .skipped }
+    printLine(isComplete ? "\nEverything is ready: all checks passed." : "\nAll other checks passed.")
   }
 
   var json: JSONValue {

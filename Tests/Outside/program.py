@@ -33,8 +33,9 @@ class Answer:
 class Connection:
     """One keep-alive HTTP/1.1 connection that sends what it is told, well-formed or not."""
 
-    def __init__(self, port, token=None, timeout=10.0):
-        self.port, self.token, self.timeout = port, token, timeout
+    def __init__(self, port, token=None, timeout=10.0, tls=None):
+        """`tls` is a ServerCertificate."""
+        self.port, self.token, self.timeout, self.tls = port, token, timeout, tls
         self.socket, self.buffer = None, b""
 
     def close(self):
@@ -46,6 +47,9 @@ class Connection:
         self.close()
         self.socket = socket.create_connection(("127.0.0.1", self.port), timeout=self.timeout)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        if self.tls:
+            plain, self.socket = self.socket, None
+            self.socket = self.tls.context.wrap_socket(plain, server_hostname="127.0.0.1")
 
     def request(self, method, path, body=None, headers=(), token=...):
         if body is not None and not isinstance(body, bytes):
@@ -136,7 +140,10 @@ class Connection:
 class Program:
     """A server of its own in a folder of its own, in memory (`dev`) or durable."""
 
-    def __init__(self, binary, dev=False, audit=False, folder=None, extra="", listener="", key_id="trial", node="one", joins=None):
+    def __init__(self, binary, dev=False, audit=False, folder=None, extra="", listener="", key_id="trial", node="one", joins=None,
+                 tls=None, seal=None):
+        """`tls` is a ServerCertificate, and `seal` a stanza in place of the static seal. Both are for durable servers."""
+        self.tls, self.seal = tls, seal
         self.binary = os.path.abspath(binary)
         self.dev, self.audit, self.key_id, self.node = dev, audit, key_id, node
         self.port = free_port()
@@ -152,12 +159,18 @@ class Program:
     def store(self):
         return os.path.join(self.folder, "raft")
 
+    @property
+    def url(self):
+        return f"{'https' if self.tls else 'http'}://127.0.0.1:{self.port}"
+
     def configure(self, extra="", listener=""):
         os.makedirs(self.store, mode=0o700, exist_ok=True)
         # All nodes of a cluster have the same key.
         key = os.path.join((self.joins or self).folder, "seal.key")
-        join = f'retry_join {{ leader_api_addr = "http://127.0.0.1:{self.joins.port}" }}' if self.joins else ""
-        if not os.path.exists(key):
+        authority = f'leader_ca_cert_file = "{self.tls.authority}"' if self.tls else ""
+        join = f'retry_join {{\n    leader_api_addr = "{self.joins.url}"\n    {authority}\n  }}' if self.joins else ""
+        seal = self.seal or f'seal "static" {{\n  current_key_id = "{self.key_id}"\n  current_key = "file://{key}"\n}}'
+        if not self.seal and not os.path.exists(key):
             with open(os.open(key, os.O_WRONLY | os.O_CREAT, 0o600), "wb") as file:
                 file.write(base64.b64encode(os.urandom(32)))
         with open(os.path.join(self.folder, "server.hcl"), "w") as file:
@@ -169,14 +182,11 @@ storage "raft" {{
 }}
 listener "tcp" {{
   address = "127.0.0.1:{self.port}"
-  tls_disable = true
+  {self.tls.settings if self.tls else "tls_disable = true"}
   {listener}
 }}
-seal "static" {{
-  current_key_id = "{self.key_id}"
-  current_key = "file://{key}"
-}}
-api_addr = "http://127.0.0.1:{self.port}"
+{seal}
+api_addr = "{self.url}"
 cluster_addr = "http://127.0.0.1:{self.port + 1}"
 disable_mlock = true
 {extra}
@@ -213,7 +223,7 @@ disable_mlock = true
     def await_health(self, began, bound, statuses):
         while True:
             try:
-                connection = Connection(self.port, timeout=bound)
+                connection = Connection(self.port, timeout=bound, tls=self.tls)
                 status = connection.request("GET", "/v1/sys/health").status
                 connection.close()
                 if status in statuses:
@@ -227,7 +237,7 @@ disable_mlock = true
             time.sleep(0.003)
 
     def connection(self, token=..., timeout=10.0):
-        return Connection(self.port, self.root if token is ... else token, timeout)
+        return Connection(self.port, self.root if token is ... else token, timeout, self.tls)
 
     @property
     def alive(self):

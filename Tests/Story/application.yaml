@@ -10,11 +10,19 @@ spec:
   terminationGracePeriodSeconds: 0
   containers:
     - name: application
-      image: localhost/pause:1
+      image: IMAGE
+      command: [sleep, "3600"]
+      env:
+        - {name: VAULT_ADDR, value: "SERVER"}
+        - {name: VAULT_CACERT, value: /coffer-ca/ca.crt}
       volumeMounts:
+        - name: coffer-ca
+          mountPath: /coffer-ca
         - name: vault-token
           mountPath: /vault-token
   volumes:
+    - name: coffer-ca
+      secret: {secretName: coffer-ca}
     - name: vault-token
       projected:
         sources:

@@ -1,5 +1,7 @@
 """The Kubernetes cluster in which the applications run. Coffer runs on its node, with the files that a pod has."""
 
+import base64
+import functools
 import os
 import re
 import subprocess
@@ -15,10 +17,11 @@ IMAGE_SCRIPT = os.path.join(FOLDER, "..", "..", "Scripts", "image")
 class Pods:
     """Needs what Tests/Cluster/start provides: a `/run` of its own, and the image `localhost/pause:1`."""
 
-    def __init__(self):
-        node = self.kubectl("get node node -o jsonpath={.status.addresses[0].address}")
-        self.coffer_address = f"{node}:8200"
-        self.coffer_url = f"http://{self.coffer_address}"
+    def __init__(self, binary):
+        self.binary = binary
+        self.node = self.kubectl("get node node -o jsonpath={.status.addresses[0].address}")
+        self.coffer_address = f"{self.node}:8200"
+        self.coffer_url = f"https://{self.coffer_address}"
         self.api_server = self.kubectl("config view -o jsonpath={.clusters[0].cluster.server}")
 
     def kubectl(self, words, *more, input=None):
@@ -31,8 +34,10 @@ class Pods:
     def state(self):
         return self.kubectl("get pods -A") + "\n" + self.kubectl("get events -A --field-selector=type=Warning")
 
-    def admit_coffer(self):
-        """Gives Coffer a ServiceAccount that may review the tokens of others."""
+    def admit_coffer(self, authority):
+        """Gives Coffer a ServiceAccount that may review the tokens of others. `authority` has signed its certificate."""
+        with open(authority, "rb") as file:
+            self.authority = base64.b64encode(file.read()).decode()
         self.kubectl("create namespace coffer")
         self.kubectl("create serviceaccount coffer -n coffer")
         self.kubectl("create clusterrolebinding coffer-token-review --clusterrole=system:auth-delegator "
@@ -44,7 +49,7 @@ class Pods:
                 file.write(self.kubectl(command) + "\n")
 
     def create_account(self, application):
-        """The application's namespace and ServiceAccount, unless another chapter has created them."""
+        """The application's namespace and ServiceAccount, and Coffer's authority, unless another chapter has created them."""
         self.kubectl("apply -f -", input=f"""
 apiVersion: v1
 kind: Namespace
@@ -52,7 +57,12 @@ metadata: {{name: {application}}}
 ---
 apiVersion: v1
 kind: ServiceAccount
-metadata: {{name: {application}, namespace: {application}}}""")
+metadata: {{name: {application}, namespace: {application}}}
+---
+apiVersion: v1
+kind: Secret
+metadata: {{name: coffer-ca, namespace: {application}}}
+data: {{ca.crt: {self.authority}}}""")
 
     def start(self, application, pod, manifest):
         """Returns when the pod is ready. Other objects may come with it."""
@@ -63,10 +73,11 @@ metadata: {{name: {application}, namespace: {application}}}""")
         """A file in the container that has the pod's name."""
         return self.kubectl(f"exec -n {application} {pod} -c {pod} -- /bin/busybox cat {path}")
 
-    def import_image(self, binary):
-        """Puts the image of the program on the node, and returns its name."""
+    @functools.cached_property
+    def image(self):
+        """The name of the program's image, which is put on the node for the first who needs it."""
         with tempfile.TemporaryDirectory() as folder:
-            built = subprocess.run([IMAGE_SCRIPT, binary, folder], check=True, stdout=subprocess.PIPE, text=True)
+            built = subprocess.run([IMAGE_SCRIPT, self.binary, folder], check=True, stdout=subprocess.PIPE, text=True)
             subprocess.run(["ctr", "images", "import", f"{folder}/coffer.tar"], check=True, stdout=subprocess.DEVNULL)
         return re.search(r"^(localhost/coffer:\S+): ", built.stdout, re.MULTILINE).group(1)
 
@@ -78,18 +89,13 @@ metadata: {{name: {application}, namespace: {application}}}""")
     def deploy(self, *applications):
         """Starts a pod for each application, in a namespace and with a ServiceAccount of its own."""
         with open(MANIFEST) as file:
-            manifest = file.read()
+            manifest = file.read().replace("IMAGE", self.image).replace("SERVER", self.coffer_url)
         for name in applications:
             self.create_account(name)
             self.kubectl("apply -f -", input=manifest.replace("APPLICATION", name))
         for name in applications:
             self.kubectl(f"wait --for=condition=Ready pod/{name} -n {name} --timeout=60s")
 
-    def run(self, application, script, *arguments):
-        """Runs a shell script in the application's pod. $COFFER is the server's URL, $1 the first argument."""
-        script = f"""
-            alias wget='/bin/busybox wget' cat='/bin/busybox cat'
-            COFFER={self.coffer_url}/v1
-            {script}"""
-        command = f"exec -n {application} {application} -- /bin/busybox sh -c"
-        return self.kubectl(command, script, "sh", *arguments)
+    def vault(self, application, *arguments, token=""):
+        """Runs the command line in the application's pod."""
+        return self.kubectl(f"exec -n {application} {application} -- env VAULT_TOKEN={token} vault", *arguments)

@@ -12,7 +12,7 @@ CONNECTION = """
 apiVersion: secrets.hashicorp.com/v1beta1
 kind: VaultConnection
 metadata: {name: coffer}
-spec: {address: "SERVER"}
+spec: {address: "SERVER", caCertSecretRef: coffer-ca}
 """
 LOGIN = """
 apiVersion: secrets.hashicorp.com/v1beta1

@@ -54,7 +54,7 @@ class Provider:
 
 def login(team, provider, name):
     """Runs `coffer login`, and does what the browser does. Returns the token."""
-    environment = {**os.environ, "HOME": team.coffer.folder, "VAULT_ADDR": f"http://127.0.0.1:{team.coffer.port}"}
+    environment = {**os.environ, "HOME": team.coffer.folder, **team.environment}
     command = subprocess.Popen(
         [team.binary, "login", "-method=oidc", "-no-store", "-token-only", "skip_browser=true", f"port={free_port()}"],
         env=environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)

@@ -7,9 +7,11 @@ import tempfile
 
 from client import Client
 from issuer import Issuer
+from kms import KMS
 from postgresql import Cluster
 from program import Program
 from secrets_operator import Operator
+from server_certificate import ServerCertificate
 from story import Skipped
 
 APPLICATIONS = ("billing", "shop")
@@ -29,6 +31,11 @@ class Team:
         if self.existing_pods is None:
             raise Skipped(self.reason_without_pods)
         return self.existing_pods
+
+    @property
+    def environment(self):
+        """How commands reach Coffer."""
+        return {"VAULT_ADDR": self.coffer.url, "VAULT_CACERT": self.tls.authority}
 
     def start(self, **settings):
         """Another server, which ends with the story."""
@@ -62,7 +69,7 @@ class Team:
     def run(self, *words, status=0, **secrets):
         """The output of a command of Coffer. `secrets` are environment variables."""
         inherited = {name: value for name, value in os.environ.items() if not name.startswith("VAULT_")}
-        server = {"VAULT_ADDR": f"http://127.0.0.1:{self.coffer.port}", "VAULT_TOKEN": self.coffer.root}
+        server = {**self.environment, "VAULT_TOKEN": self.coffer.root}
         done = subprocess.run(
             [self.binary, *words], env={**inherited, **server, **secrets, "HOME": self.coffer.folder}, cwd=CONFIGURATION,
             capture_output=True, text=True, timeout=60)
@@ -76,19 +83,15 @@ class Team:
         assert self.run("config", "plan", *variables, files) == "No changes.\n"
 
     def prepare(self, story):
-        with story.step("starts Coffer with Raft storage and an audit log"):
-            listener = ""
-            if self.existing_pods:
-                listener = f'listener "tcp" {{\n  address = "{self.pods.coffer_address}"\n  tls_disable = true\n}}'
-            self.coffer = self.start(audit=True, extra=listener)
-            self.administrator = Client(self.coffer, self.coffer.root)
+        with story.step("starts three nodes behind TLS, with an audit log, and a key in a KMS unseals them"):
+            self.prepare_nodes()
         with story.step("starts PostgreSQL, with a role for each application"):
             self.prepare_postgresql()
         with story.step("declares the applications in files, and applies them"):
             self.forge = self.start_forge()
             variables = {"database": f"127.0.0.1:{self.postgresql.port}", "forge": self.forge.url}
             if self.existing_pods:
-                self.pods.admit_coffer()
+                self.pods.admit_coffer(self.tls.authority)
                 variables["kubernetes"] = self.pods.api_server
             self.apply("applications", variables, POSTGRES_PASSWORD="first")
             self.administrator.write("postgres/rotate-root/main")
@@ -99,6 +102,22 @@ class Team:
                 assert f"kvv2/{application}/config" in missing, missing
                 self.administrator.write(f"kvv2/data/{application}/config", data={"key": f"{application}-key"})
             assert self.run("app", "missing", *values, "applications") == "Nothing is missing.\n"
+
+    def prepare_nodes(self):
+        self.kms = KMS()
+        self.closing.callback(self.kms.close)
+        addresses = ["127.0.0.1"] + ([self.pods.node] if self.existing_pods else [])
+        self.tls = ServerCertificate(self.closing.enter_context(tempfile.TemporaryDirectory()), addresses)
+        listener = ""
+        if self.existing_pods:
+            listener = f'listener "tcp" {{\n  address = "{self.pods.coffer_address}"\n  {self.tls.settings}\n}}'
+        shared = {"tls": self.tls, "seal": self.kms.stanza}
+        self.coffer = self.start(audit=True, extra=listener, **shared)
+        self.administrator = Client(self.coffer, self.coffer.root)
+        self.nodes = [self.coffer] + [self.start(node=name, joins=self.coffer, **shared) for name in ("two", "three")]
+        for node in self.nodes:
+            status = Client(node).request("GET", "sys/seal-status")
+            assert (status["type"], status["sealed"]) == ("awskms", False), status
 
     def prepare_postgresql(self):
         self.postgresql = Cluster()

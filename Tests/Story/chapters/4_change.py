@@ -11,7 +11,7 @@ def tell(story, team):
     with story.step("the application subscribes to changes of its configuration, which it may only read"):
         created = team.administrator.request("POST", "auth/token/create", {"policies": ["billing"]})
         application = Client(team.coffer, created["auth"]["client_token"])
-        changes = Lines(team.coffer.port, application.token).subscribe(f"kv*?path={secret}")
+        changes = Lines(team.coffer.port, application.token, tls=team.tls).subscribe(f"kv*?path={secret}")
     with story.step("somebody changes the configuration of both applications"):
         before = application.read(secret)["metadata"]["version"]
         for name in ("shop", "billing"):

@@ -55,7 +55,7 @@ def tell(story, team):
     with open(os.path.join(folder, "log"), "wb") as log:
         agent = subprocess.Popen(
             [team.binary, "agent", "-config=agent.hcl"], cwd=folder, stdout=log, stderr=log,
-            env={"PATH": os.environ["PATH"], "VAULT_ADDR": f"http://127.0.0.1:{team.coffer.port}"})
+            env={"PATH": os.environ["PATH"], **team.environment})
     team.closing.callback(agent.kill)
 
     with story.step("the agent writes a file for billing, and a login for its database"):

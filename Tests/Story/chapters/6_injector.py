@@ -8,6 +8,8 @@ FILE = "/vault/secrets/config.env"
 ANNOTATIONS = {
     "agent-inject": "true",
     "role": "shop",
+    "tls-secret": "coffer-ca",
+    "ca-cert": "/vault/tls/ca.crt",
     # The application's role accepts only tokens that are meant for Coffer.
     "agent-service-account-token-volume-name": "vault-token",
     "agent-inject-secret-config.env": "kvv2/data/shop/config",
@@ -38,7 +40,7 @@ def tell(story, team):
     with story.step("the administrator installs the injector"):
         manifests = team.run(
             "kubernetes", "manifests", "-injector", "-install-namespace=injector", f"-address={pods.coffer_url}",
-            f"-image={pods.import_image(team.binary)}")
+            f"-image={pods.image}")
         pods.kubectl("apply -f -", input=manifests)
         pods.kubectl("rollout status deployment/coffer-injector -n injector --timeout=80s")
         pods.create_account("shop")

@@ -41,6 +41,18 @@ private struct Diagnose: Command {
         == "[failure] server: it is sealed\n    → coffer operator unseal, with 3 keys\n\nBegin with the first one.\n")
   }
 
+  @Test(arguments: [
+    (500, "local node not active but active cluster node not found", "[failure] cluster: it has no leader"),
+    (500, "internal error", "[failure] server: it refuses requests with status 500: internal error"),
+    (403, "permission denied", "[skipped] token: there is no valid token"),
+  ])
+  func tellsAnOutageFromAMissingToken(status: Int, error: String, finding: String) {
+    fixture.on("GET /v1/sys/seal-status", 200, #"{"initialized":true,"sealed":false}"#)
+      .on("GET /v1/auth/token/lookup-self", status, #"{"errors":["\#(error)"]}"#)
+    #expect(run() == (status == 403 ? 0 : 2))
+    #expect(fixture.output.hasPrefix(finding), "\(fixture.output)")
+  }
+
   @Test func checksARunningServer() {
     fixture.on(
       "GET /v1/sys/seal-status", 200,

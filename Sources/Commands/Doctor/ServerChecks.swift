@@ -13,7 +13,11 @@ struct ServerChecks {
 
   func findings() -> [DoctorFinding] {
     var findings = version() + (status["warnings"]?.arrayValue ?? []).compactMap(\.stringValue).map(warning)
-    guard let token = read("auth/token/lookup-self") else {
+    var ownToken: JSONObject?
+    do throws(APIError) { ownToken = try client.read("auth/token/lookup-self")?.data } catch {
+      if let outage = Self.outage(error) { return findings + [outage] }
+    }
+    guard let token = ownToken else {
       return findings + [
         DoctorFinding(
           .skipped, "token", "there is no valid token, so most checks were left out", advice: "coffer login")
@@ -25,6 +29,26 @@ struct ServerChecks {
           .warning, "token", "this is a root token", advice: "use it only for emergencies, and revoke it afterwards"))
     }
     return findings + auditDevices() + cluster() + leases() + snapshots() + mounts()
+  }
+
+  /// Nil if the error is only about the token. Without a leader or a working audit device, every request fails.
+  private static func outage(_ error: APIError) -> DoctorFinding? {
+    switch error {
+    case .refused(let response) where response.status >= 500:
+      let reason = response.errors.joined(separator: "; ")
+      if reason.contains("active cluster node not found") {
+        return DoctorFinding(
+          .outage, "cluster", "it has no leader, because most nodes are down, sealed or cut off",
+          advice: "start and unseal the other nodes; if they are lost: coffer operator recover -h")
+      }
+      return DoctorFinding(
+        .outage, "server", "it refuses requests with status \(response.status): \(reason)",
+        advice: "journalctl -u coffer shows why; often, no audit device can write")
+    case .unreachable:
+      return DoctorFinding(
+        .outage, "server", "it does not respond to requests: \(error)", advice: "journalctl -u coffer")
+    case .refused, .malformed, .shown: return nil
+    }
   }
 
   private func warning(_ text: String) -> DoctorFinding { DoctorFinding(.warning, "status", text) }

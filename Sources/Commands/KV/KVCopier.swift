@@ -31,20 +31,19 @@ struct KVCopier {
       let secret = try get(path)
       return secret?.data?["data"]?.objectValue.map { Content(versions: [$0], newest: Self.version(secret)) }
     }
-    guard let metadata = try get(source.api("metadata", key))?.data else { return nil }
-    let numbers = (metadata["versions"]?.objectValue?.members ?? []).compactMap { Int64($0.name) }.sorted()
-    var content = Content(newest: metadata["current_version"]?.int64Value, settings: Self.settings(metadata))
-    for number in numbers {
-      let secret = try get(path, version: number)
-      if let data = secret?.data?["data"]?.objectValue {
-        content.versions.append(data)
-      } else if number == numbers.last {
-        return nil
-      } else if secret?.data?["metadata"]?["destroyed"]?.boolValue != true {
-        content.deleted.append(number)
+    let history = try SecretHistory.read(key, in: source) { (path, version) throws(CommandFailure) -> JSONObject? in
+      try get(path, version: version)?.data
+    }
+    guard let history, let last = history.numbers.last, history.isReadable(last) else { return nil }
+    var content = Content(newest: history.current, settings: Self.withoutDefaults(history.settings))
+    for number in history.numbers {
+      switch history.versions[number] {
+      case .readable(let data): content.versions.append(data)
+      case .deleted: content.deleted.append(number)
+      case .destroyed, nil: break
       }
     }
-    return content.versions.isEmpty ? nil : content
+    return content
   }
 
   func write(_ content: Content, to key: String) throws(CommandFailure) {
@@ -116,13 +115,14 @@ struct KVCopier {
 
   private static func version(_ secret: Secret?) -> Int64? { secret?.data?["metadata"]?["version"]?.int64Value }
 
-  /// The settings that differ from the defaults.
-  private static func settings(_ metadata: JSONObject) -> JSONObject {
+  private static func withoutDefaults(_ metadata: JSONObject) -> JSONObject {
     var settings = JSONObject()
     if let count = metadata["max_versions"], count.int64Value != 0 { settings["max_versions"] = count }
     if metadata["cas_required"]?.boolValue == true { settings["cas_required"] = true }
     if let age = metadata["delete_version_after"], age != "0s" { settings["delete_version_after"] = age }
-    if let custom = metadata["custom_metadata"], !custom.isNull { settings["custom_metadata"] = custom }
+    if let custom = metadata["custom_metadata"], custom.objectValue?.isEmpty == false {
+      settings["custom_metadata"] = custom
+    }
     return settings
   }
 }

@@ -52,8 +52,8 @@ struct SecretCopy {
   }
 
   private func copyVersioned(_ key: String) throws {
-    guard let original = try SecretHistory.read(key, in: root, of: copy.source) else { return }
-    func read() throws -> SecretHistory? { try SecretHistory.read(key, in: root, of: target) }
+    guard let original = try SecretHistory.read(key, in: root, get: copy.source.read) else { return }
+    func read() throws -> SecretHistory? { try SecretHistory.read(key, in: root, get: target.read) }
     var history = try read()
     if let conflict = history?.conflict(with: original) {
       guard copy.replaces else { return leave(key, because: conflict) }

@@ -20,20 +20,27 @@ package struct VaultMigration: Sendable {
   /// Mounts whose data is only kept.
   package let lacking: [VaultMount]
   private let engines: [EngineType]
-  /// Policies of Sentinel that apply to paths. Nothing here can take their place.
-  package let pathPolicies: [String]
+  /// The names of what limits access there, and cannot be replaced by a policy that denies it: Sentinel policies for
+  /// paths, and the agent registry with its ceilings if it is used.
+  package let restrictions: [String]
 
   /// - Parameter engines: the engines of the program.
   package init(_ vault: OpenedVault, engines: [EngineType]) throws {
     self.vault = vault
     self.engines = engines
-    mounts = try VaultMount.all(vault).sorted { $0.entry.requestPath < $1.entry.requestPath }
+    let all = try VaultMount.all(vault).sorted { $0.entry.requestPath < $1.entry.requestPath }
+    mounts = all.filter { $0.entry.type != VaultMount.agentRegistry }
     lacking = mounts.filter { MountConverter.lacks($0, engines: engines) }
     var names: [String] = []
     try vault.forEach(below: "sys/policy/") { name, value in
       if try OpenedVault.json(value, name)["Type"]?.int64Value == 2 { names.append(name) }
     }
-    pathPolicies = names
+    for registry in all where registry.entry.type == VaultMount.agentRegistry {
+      var isUsed = false
+      try vault.forEach(below: registry.folder) { _, _ in isUsed = true }
+      if isUsed { names.append(registry.entry.requestPath) }
+    }
+    restrictions = names
     if try vault.value("core/namespaces") != nil {
       throw VaultDataError.unsupported("this Vault has namespaces of Vault Enterprise, which this program lacks")
     }

@@ -10,7 +10,7 @@ import Testing
     _ = folder.write(path, Array("{\"Value\":\"\(Base64.encode(value))\"}".utf8))
   }
 
-  @Test func readsEntriesInTheOrderOfTheirPaths() throws {
+  @Test(arguments: [1, 2, 5, 100]) func readsEntriesInTheOrderOfTheirPaths(namesAtOnce: Int) throws {
     folder.makeFolder("core")
     folder.makeFolder("core/c")
     write("core/_keyring", [1])
@@ -19,7 +19,7 @@ import Testing
     write("core/_c-1", [4])
     _ = folder.write("core/_empty", [])
     _ = folder.write("core/_x.temp", [1])
-    let source = try FolderSource(folder.path)
+    let source = try FolderSource(folder.path, namesAtOnce: namesAtOnce)
     var found: [String] = []
     try source.forEach(below: "") { path, value in found.append("\(path)=\(value)") }
     #expect(found == ["core/c=[3]", "core/c-1=[4]", "core/c/d=[2]", "core/keyring=[1]"])

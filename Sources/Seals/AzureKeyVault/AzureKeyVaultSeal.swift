@@ -43,13 +43,19 @@ package struct AzureKeyVaultSeal: Seal {
   package func unwrap(_ sealed: SealedKey) throws(SealError) -> SecretBytes {
     try envelope.unwrap(sealed) { (text) throws(SealError) in
       let parts = text.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
-      guard parts.count == 2, Self.isVersion(parts[0]) else { throw .damaged }
-      let answer = try call("unwrapkey", "/" + parts[0], parts[1])
-      guard let value = answer["value"]?.stringValue,
-        let key = try? Base64.decode(value, alphabet: .url, padded: value.hasSuffix("="))
-      else { throw .unavailable("Azure Key Vault returned no unwrapped key") }
-      return SecretBytes(copying: key)
+      guard parts.count == 2 else { throw .damaged }
+      return try decrypt(parts[1], keyVersion: parts[0])
     }
+  }
+
+  /// Decrypts a text in base64url that this version of the key has wrapped, also for another server.
+  package func decrypt(_ ciphertext: String, keyVersion: String) throws(SealError) -> SecretBytes {
+    guard Self.isVersion(keyVersion) else { throw .damaged }
+    let answer = try call("unwrapkey", "/" + keyVersion, ciphertext)
+    guard let value = answer["value"]?.stringValue,
+      let key = try? Base64.decode(value, alphabet: .url, padded: value.hasSuffix("="))
+    else { throw .unavailable("Azure Key Vault returned no unwrapped key") }
+    return SecretBytes(copying: key)
   }
 
   /// The server may have no other rights than to wrap and unwrap, so this wraps something.

@@ -49,14 +49,17 @@ package struct GCPCKMSSeal: Seal {
   }
 
   package func unwrap(_ sealed: SealedKey) throws(SealError) -> SecretBytes {
-    try envelope.unwrap(sealed) { (ciphertext) throws(SealError) in
-      // The ciphertext names the version of the key.
-      let answer = try call("decrypt", ["ciphertext": .string(ciphertext)])
-      guard let plaintext = answer["plaintext"]?.stringValue.flatMap({ try? Base64.decode($0) }) else {
-        throw .unavailable("Google Cloud KMS returned no plaintext")
-      }
-      return SecretBytes(copying: plaintext)
+    try envelope.unwrap(sealed) { (ciphertext) throws(SealError) in try decrypt(ciphertext) }
+  }
+
+  /// Decrypts a text in base64 that the key has encrypted, also for another server.
+  package func decrypt(_ ciphertext: String) throws(SealError) -> SecretBytes {
+    // The ciphertext names the version of the key.
+    let answer = try call("decrypt", ["ciphertext": .string(ciphertext)])
+    guard let plaintext = answer["plaintext"]?.stringValue.flatMap({ try? Base64.decode($0) }) else {
+      throw .unavailable("Google Cloud KMS returned no plaintext")
     }
+    return SecretBytes(copying: plaintext)
   }
 
   /// The server may have no other rights than to encrypt and decrypt, so this encrypts something.

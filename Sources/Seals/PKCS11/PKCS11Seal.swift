@@ -101,25 +101,44 @@ package struct PKCS11Seal: Seal {
   private func decrypt(_ text: String) throws(SealError) -> SecretBytes {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
     guard parts.count == 3, let mechanism = UInt(parts[0]).flatMap(HSMMechanism.init(rawValue:)),
-      let nonce = try? Base64.decode(parts[1]), var ciphertext = try? Base64.decode(parts[2])
+      let nonce = try? Base64.decode(parts[1]), let ciphertext = try? Base64.decode(parts[2])
     else { throw .damaged }
+    return try decrypt(ciphertext, nonce: nonce, mechanism: mechanism, in: try session())
+  }
+
+  /// Decrypts what another server has encrypted with the key by AES-GCM or RSA-OAEP. The kind of the key decides which.
+  /// - Parameter nonce: empty for RSA-OAEP, or if the ciphertext begins with it.
+  package func decrypt(_ ciphertext: [UInt8], nonce: [UInt8]) throws(SealError) -> SecretBytes {
     let session = try session()
+    guard configuration.mechanism != .rsaOAEP, try session.key(CKO_SECRET_KEY, configuration) != nil else {
+      return try decrypt(ciphertext, nonce: [], mechanism: .rsaOAEP, in: session)
+    }
+    let (all, count) = (nonce + ciphertext, nonce.isEmpty ? HSMMechanism.aesGCM.nonceBytes : nonce.count)
+    guard all.count > count else { throw .damaged }
+    return try decrypt(Array(all[count...]), nonce: Array(all[..<count]), mechanism: .aesGCM, in: session)
+  }
+
+  private func decrypt(
+    _ ciphertext: [UInt8], nonce: [UInt8], mechanism: HSMMechanism, in session: HSMSession
+  ) throws(SealError) -> SecretBytes {
+    var ciphertext = ciphertext
+    let capacity = max(Self.maximumBytes, ciphertext.count)
     let key = try key(mechanism.decryptionKeyClass, in: session, mayGenerate: false)
     let functions = session.functions
     let started = mechanism.with(nonce: nonce, hash: configuration.oaepHash) {
       functions.C_DecryptInit(session.handle, $0, key)
     }
     try HSMLibrary.check(started, "C_DecryptInit")
-    var count = CK_ULONG(Self.maximumBytes)
+    var count = CK_ULONG(capacity)
     var result = CKR_OK
-    let plaintext = SecretBytes(count: Self.maximumBytes) { buffer in
+    let plaintext = SecretBytes(count: capacity) { buffer in
       let output = buffer.assumingMemoryBound(to: UInt8.self).baseAddress
       result = functions.C_Decrypt(session.handle, &ciphertext, CK_ULONG(ciphertext.count), output, &count)
     }
     // Modules report a wrong AES-GCM tag with different errors.
     if result == CKR_GENERAL_ERROR && mechanism == .aesGCM { result = CKR_ENCRYPTED_DATA_INVALID }
     try HSMLibrary.check(result, "C_Decrypt")
-    return plaintext.withBytes { SecretBytes(copying: $0.prefix(Int(min(count, CK_ULONG(Self.maximumBytes))))) }
+    return plaintext.withBytes { SecretBytes(copying: $0.prefix(Int(min(count, CK_ULONG(capacity))))) }
   }
 
   /// Enough for a data key with any mechanism, also with an RSA key of 8192 bits.

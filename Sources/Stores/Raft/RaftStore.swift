@@ -196,6 +196,10 @@ package final class RaftStore: PhysicalStore {
     }
   }
 
+  /// For one writer that fills the store with large commits. Few of them stay in memory, however slow the disk is. None
+  /// stays in the log for followers, because the log would be a second copy of all data.
+  package func setImporting(_ isImporting: Bool) { state.setImporting(isImporting) }
+
   // MARK: Flushing
 
   private func startFlushing() throws(StoreError) {
@@ -268,7 +272,7 @@ package final class RaftStore: PhysicalStore {
 
   /// Deletes segments and prepares the next one. Commits continue during the slow part.
   private func compactLog(upTo index: CommitIndex) {
-    let trailing = CommitIndex(max(0, settings.trailingLogs))
+    let trailing = state.isImporting ? 0 : CommitIndex(max(0, settings.trailingLogs))
     let firstKept = index > trailing ? index - trailing + 1 : 1
     let preparation = queue.exclusively { () -> (@Sendable () throws(FileError) -> SegmentLog.PreparedSegment)? in
       do throws(StoreError) {

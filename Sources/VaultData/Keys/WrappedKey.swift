@@ -11,16 +11,19 @@ package struct WrappedKey: Sendable {
   /// The key for this value, wrapped by the KMS; empty if the KMS has wrapped the value itself.
   package let wrappedKey: [UInt8]
   package let keyID: String
+  /// An HSM has authenticated the ciphertext with a second key.
+  package let hasHMAC: Bool
 
   package init(_ bytes: [UInt8]) throws(VaultDataError) {
     let message = try ProtobufMessage(bytes)
     ciphertext = Array(message.bytes(1) ?? [])
     nonce = Array(message.bytes(2) ?? [])
+    hasHMAC = message.bytes(3)?.isEmpty == false
     let key = try message.message(5)
     keyID = key?.text(3) ?? ""
     // Field 5 of the key's description is the wrapped key.
     wrappedKey = Array(key?.bytes(5) ?? [])
-    if ciphertext.isEmpty { throw .damaged("the wrapped root key is damaged") }
+    if ciphertext.isEmpty { throw .damaged("a value that the seal has wrapped is damaged") }
   }
 
   /// Decrypts the value with the key that belongs to it alone. Nil if the key is wrong.

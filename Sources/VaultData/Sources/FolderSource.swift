@@ -6,9 +6,12 @@ internal import Primitives
 /// JSON.
 package struct FolderSource: EntrySource {
   private let root: String
+  private let namesAtOnce: Int
 
-  package init(_ root: String) throws {
+  /// - Parameter namesAtOnce: a folder with more names is read several times, so that the memory stays small.
+  package init(_ root: String, namesAtOnce: Int = 50_000) throws {
     self.root = root
+    self.namesAtOnce = max(1, namesAtOnce)
     guard try value("core/keyring") != nil else {
       throw VaultDataError.damaged("\(root) is not a folder of Vault's file storage: it has no file core/_keyring")
     }
@@ -35,22 +38,37 @@ package struct FolderSource: EntrySource {
     _ folder: String, startingWith start: String, depth: Int, _ body: (String, [UInt8]) throws -> Void
   ) throws {
     guard depth < 1000 else { throw VaultDataError.damaged("\(root) has too many nested folders") }
-    // Sorted as paths are: the entry `c`, then the entries below the folder `c/`.
+    var last: String?
+    repeat {
+      let names = try sortedNames(in: folder, startingWith: start, after: last)
+      for name in names {
+        if name.utf8.last == UInt8(ascii: "/") {
+          try visit(folder + name, startingWith: "", depth: depth + 1, body)
+        } else if let value = try read(root + "/" + folder + "_" + name) {
+          try body(folder + name, value)
+        }
+      }
+      last = names.count == namesAtOnce ? names.last : nil
+    } while last != nil
+  }
+
+  /// At most `namesAtOnce` names, sorted as paths are: the entry `c`, then the folder `c/`.
+  private func sortedNames(in folder: String, startingWith start: String, after last: String?) throws -> [String] {
     var names: [String] = []
-    for name in try Self.names(in: root + "/" + folder) where !name.hasSuffix(".temp") {
-      if name.utf8.first == UInt8(ascii: "_") {
-        names.append(String(name.dropFirst()))
-      } else {
-        names.append(name + "/")
-      }
+    func keepFirst() {
+      names.sort { $0 < $1 }
+      names.removeLast(max(0, names.count - namesAtOnce))
     }
-    for name in names.sorted() where name.utf8.starts(with: start.utf8) {
-      if name.utf8.last == UInt8(ascii: "/") {
-        try visit(folder + name, startingWith: "", depth: depth + 1, body)
-      } else if let value = try read(root + "/" + folder + "_" + name) {
-        try body(folder + name, value)
+    try Self.forEachFile(in: root + "/" + folder) { file in
+      let name = file.utf8.first == UInt8(ascii: "_") ? String(Substring(file.utf8.dropFirst())) : file + "/"
+      guard !file.hasSuffix(".temp"), name.utf8.starts(with: start.utf8), last.map({ $0 < name }) ?? true else {
+        return
       }
+      names.append(name)
+      if names.count == 2 * namesAtOnce { keepFirst() }
     }
+    keepFirst()
+    return names
   }
 
   /// Nil if the file does not exist or is empty. Vault leaves empty files behind when its disk is full.
@@ -64,19 +82,17 @@ package struct FolderSource: EntrySource {
     return value
   }
 
-  private static func names(in folder: String) throws -> [String] {
+  private static func forEachFile(in folder: String, _ body: (_ name: String) -> Void) throws {
     guard let directory = opendir(folder) else {
-      if errno == ENOENT { return [] }
+      if errno == ENOENT { return }
       throw VaultDataError.file("cannot read \(folder): \(String(cString: strerror(errno)))")
     }
     defer { closedir(directory) }
-    var names: [String] = []
     while let entry = readdir(directory) {
       let name = withUnsafePointer(to: &entry.pointee.d_name) { pointer in
         pointer.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
       }
-      if name != "." && name != ".." { names.append(name) }
+      if name != "." && name != ".." { body(name) }
     }
-    return names
   }
 }

@@ -34,7 +34,7 @@ struct APIFields {
 
   /// The settings for tokens that all auth methods share.
   /// - Parameter older: the names of the same settings in records that an old version has written, by the name in the
-  ///   API. They count where the newer ones are empty.
+  ///   API. They count where the newer ones are empty. Where both are the same, reads show both names.
   mutating func copyTokenSettings(older: [(stored: String, api: String)] = []) {
     copy("token_policies", "token_num_uses", "token_no_default_policy", "token_bound_cidrs", "alias_metadata")
     copyDurations("token_ttl", "token_max_ttl", "token_explicit_max_ttl", "token_period")
@@ -42,10 +42,12 @@ struct APIFields {
       fields["token_type"] = .string(TokenTypeName.of(.int(type)))
     }
     for (stored, api) in older {
-      guard let value = record[stored], !Self.isEmpty(value), record["token_" + api].map(Self.isEmpty) ?? true else {
+      guard let value = record[stored], !Self.isEmpty(value) else { continue }
+      if record["token_" + api].map(Self.isEmpty) ?? true {
+        fields["token_" + api] = nil
+      } else if record["token_" + api] != value {
         continue
       }
-      fields["token_" + api] = nil
       if api.hasSuffix("ttl") || api == "period" { copyDuration(stored, as: api) } else { copy(stored, as: api) }
     }
   }

@@ -12,8 +12,8 @@ package struct VaultMount: Sendable {
   /// The second UUID, which only mounts of type `kv` use.
   let backendUUID: String
 
-  /// Vault's own mounts that have no place here. They contain nothing that people have put there.
-  private static let omitted: StringSet = ["agent_registry"]
+  /// The type of a built-in mount that has no place here.
+  static let agentRegistry = "agent_registry"
 
   /// The types of engines by their older names.
   private static let renamedTypes: StringMap<String> = ["generic": "kv", "openldap": "ldap"]
@@ -29,7 +29,7 @@ package struct VaultMount: Sendable {
         guard let mount = VaultMount(record, mountClass) else {
           throw VaultDataError.damaged("the table of mounts (\(table)) cannot be read")
         }
-        if !omitted.contains(mount.entry.type) { mounts.append(mount) }
+        mounts.append(mount)
       }
     }
     return mounts

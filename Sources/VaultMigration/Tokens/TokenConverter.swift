@@ -87,6 +87,10 @@ struct TokenConverter {
     case "cert": if let name = entry.metadata?["cert_name"] { data["role"] = .string(name) }
     case "aws": data = AWSLogins.renewalData(vaultData: data, metadata: entry.metadata ?? [:])
     case "gcp": data = GCPLogins.renewalData(vaultMetadata: entry.metadata ?? [:])
+    case "azure":
+      // Vault keeps only the subject. For managed identities, that is the ID of the service principal.
+      data["object_id"] = auth?["alias"]?["name"]
+      data["role"] = data["role"]?.stringValue.map { .string($0.lowercased()) }
     default: break
     }
     return data

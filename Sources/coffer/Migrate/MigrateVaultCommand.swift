@@ -9,7 +9,8 @@ struct MigrateVaultCommand: Command {
   private static let target = Flag<String>("to", "The new data folder. It must not exist, or be empty.")
   private static let dropped = Flag<[String]>(
     "drop-restriction",
-    "Name of a restriction that this program lacks, to go on without it: a Sentinel policy for paths. Repeatable.")
+    "Name of a restriction that this program lacks, "
+      + "such as a Sentinel policy for paths, to go on without it. Repeatable.")
   private static let force = Flag<Bool>(
     "force", "With a URL: replace secrets and transit keys that differ on the new server, with all their versions.")
 
@@ -57,7 +58,7 @@ struct MigrateVaultCommand: Command {
 
     let vault = try VaultSource.open(source, scratch: folder.scratch) { progress.reading($0, of: $1) }
     let keys = try VaultKeys(vault, call)
-    let migration = try VaultMigration(OpenedVault(vault.entries, rootKey: keys.rootKey), engines: Parts.engines)
+    let migration = try VaultMigration(keys.vault, engines: Parts.engines)
     try checkRestrictions(migration, call)
     for mount in migration.lacking {
       call.warn(
@@ -86,10 +87,10 @@ struct MigrateVaultCommand: Command {
   }
 
   private func checkRestrictions(_ migration: VaultMigration, _ call: Invocation) throws {
-    let remaining = migration.pathPolicies.filter { !call[Self.dropped].contains($0) }
+    let remaining = migration.restrictions.filter { !call[Self.dropped].contains($0) }
     if remaining.isEmpty { return }
     throw CommandFailure.local(
-      "This program cannot enforce these Sentinel policies, so paths that they protect would be open: "
+      "This program cannot enforce these restrictions, so paths that they protect would be open: "
         + remaining.joined(separator: ", ") + ". To go on without one of them, add -drop-restriction=NAME")
   }
 

@@ -20,6 +20,9 @@ struct MigrationFolder {
     while path.utf8.count > 1, path.hasSuffix("/") { path.removeLast() }
     self.path = path
     incomplete = path + ".incomplete"
+    if Self.isMountPoint(path) {
+      throw CommandFailure.local("\(path) is a mount point, which cannot be replaced: choose a new folder inside it")
+    }
     if access(path, F_OK) == 0, !FolderContents.isEmpty(path) {
       throw CommandFailure.local("\(path) exists and is not empty: choose another folder")
     }
@@ -27,6 +30,11 @@ struct MigrationFolder {
     guard mkdir(incomplete, 0o700) == 0 else {
       throw CommandFailure.local("Error creating \(incomplete): \(String(cString: strerror(errno)))")
     }
+  }
+
+  private static func isMountPoint(_ path: String) -> Bool {
+    var (folder, parent) = (stat(), stat())
+    return stat(path, &folder) == 0 && stat(path + "/..", &parent) == 0 && folder.st_dev != parent.st_dev
   }
 
   /// The path of a temporary file.
@@ -58,7 +66,8 @@ struct MigrationFolder {
     settings.maxEntrySize = 256 << 20
     let store = try RaftStore.open(settings) { _, _ in }
     defer { store.close() }
-    return try body(try MigrationNode.make(store, keys.seals))
+    let conversion = ConversionStore(store)
+    return try conversion.importing { try body(try MigrationNode.make(conversion, keys.seals)) }
   }
 }
 

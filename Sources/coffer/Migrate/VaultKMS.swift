@@ -1,6 +1,9 @@
 internal import AWSKMSSeal
+internal import AzureKeyVaultSeal
 internal import Commands
+internal import GCPCKMSSeal
 internal import Kernel
+internal import PKCS11Seal
 internal import Primitives
 internal import SealAPI
 internal import SecretMemory
@@ -9,7 +12,7 @@ internal import TransitSeal
 internal import VaultData
 
 /// The KMS that unseals a Vault, as the new server's configuration describes it.
-struct VaultKMS {
+struct VaultKMS: Sendable {
   /// All seals of the configuration, which wrap the new root key.
   let seals: ConfiguredSeals
   private let seal: any Seal
@@ -40,14 +43,34 @@ struct VaultKMS {
   }
 
   func unwrap(_ wrapped: WrappedKey) throws -> SecretBytes {
+    if wrapped.wrappedKey.isEmpty { return try decrypt(wrapped.ciphertext, of: wrapped) }
+    // The KMS has encrypted a key for the value.
+    if let value = wrapped.unwrap(with: try decrypt(wrapped.wrappedKey, of: wrapped)) { return value }
+    throw VaultDataError.wrongKeys("the KMS has decrypted another key than the one of this Vault")
+  }
+
+  private func decrypt(_ ciphertext: [UInt8], of wrapped: WrappedKey) throws -> SecretBytes {
     switch seal {
-    case let seal as TransitSeal: return try seal.decrypt(String(decoding: wrapped.ciphertext, as: UTF8.self))
-    case let seal as AWSKMSSeal:
-      // This KMS has encrypted a key for the value.
-      let key = try seal.decrypt(Base64.encode(wrapped.wrappedKey))
-      if let value = wrapped.unwrap(with: key) { return value }
-      throw VaultDataError.wrongKeys("the KMS has decrypted another key than the one of this Vault")
-    default: throw VaultDataError.unsupported("data of a Vault with the seal \(seal.type) cannot be read yet")
+    case let seal as TransitSeal: return try seal.decrypt(String(decoding: ciphertext, as: UTF8.self))
+    case let seal as AWSKMSSeal: return try seal.decrypt(Base64.encode(ciphertext))
+    case let seal as GCPCKMSSeal: return try seal.decrypt(Base64.encode(ciphertext))
+    case let seal as AzureKeyVaultSeal:
+      // Older versions have stored the text that Azure returned, not its bytes.
+      let text = String(decoding: ciphertext, as: UTF8.self)
+      let bytes = (try? Base64.decode(text, alphabet: .url, padded: false)) ?? ciphertext
+      return try seal.decrypt(Base64.encode(bytes, alphabet: .url, padded: false), keyVersion: wrapped.keyID)
+    case let seal as PKCS11Seal:
+      // No public document says what such an HMAC covers, or how an HSM encrypts a key for a value.
+      guard !wrapped.hasHMAC, wrapped.wrappedKey.isEmpty else { throw Self.unreadable("this mechanism of an HSM") }
+      return try seal.decrypt(ciphertext, nonce: wrapped.nonce)
+    case let seal as UnreadySeal: throw seal.reason
+    default: throw Self.unreadable("the seal \(seal.type)")
     }
+  }
+
+  private static func unreadable(_ what: String) -> VaultDataError {
+    .unsupported(
+      "data behind \(what) cannot be read. Change the Vault to unseal keys (vault operator unseal -migrate), and take "
+        + "another snapshot")
   }
 }

@@ -6,7 +6,8 @@ internal import VaultData
 
 /// The keys of a Vault, and what the new node needs to be unsealed as before.
 struct VaultKeys {
-  let rootKey: SecretBytes
+  /// The data that they open.
+  let vault: OpenedVault
   let takeover: Takeover.Keys
   let seals: ConfiguredSeals
 
@@ -26,7 +27,9 @@ struct VaultKeys {
     let wrapped = try OpenedVault.wrappedRootKey(of: source.entries)
     guard seal.isShamir else {
       let kms = try VaultKMS(seal.type, try configured(seal.type))
-      rootKey = try OpenedVault.rootKey(in: try kms.unwrap(wrapped))
+      let rootKey = try OpenedVault.rootKey(in: try kms.unwrap(wrapped))
+      try Self.checkSums(of: source) { try? kms.unwrap($0) }
+      vault = try OpenedVault(SealWrappedEntries(source.entries) { try kms.unwrap($0) }, rootKey: rootKey)
       seals = kms.seals
       takeover = try Self.recovery(source, kms)
       return
@@ -36,13 +39,16 @@ struct VaultKeys {
     guard let unwrapped = OpenedVault.unwrap(wrapped, with: key) else {
       throw VaultDataError.wrongKeys("the unseal keys are wrong: they do not open this Vault")
     }
-    if let sums = source.sums, let opened = OpenedVault.unwrap(try WrappedKey(sums.sealed), with: key),
-      Self.lines(opened.withBytes { Array($0) }) != Self.lines(sums.plain)
-    {
-      throw VaultDataError.damaged("the snapshot was changed: its checksums are not those that the Vault has written")
-    }
-    rootKey = try OpenedVault.rootKey(in: unwrapped)
+    try Self.checkSums(of: source) { OpenedVault.unwrap($0, with: key) }
+    vault = try OpenedVault(source.entries, rootKey: try OpenedVault.rootKey(in: unwrapped))
     takeover = .shares(key, ShareConfiguration(shares: seal.shares, threshold: seal.threshold))
+  }
+
+  /// Compares the checksums of a snapshot with their copy that the seal has wrapped.
+  private static func checkSums(of source: VaultSource, unwrap: (WrappedKey) -> SecretBytes?) throws {
+    guard let sums = source.sums, let opened = unwrap(try WrappedKey(sums.sealed)) else { return }
+    if lines(opened.withBytes { Array($0) }) == lines(sums.plain) { return }
+    throw VaultDataError.damaged("the snapshot was changed: its checksums are not those that the Vault has written")
   }
 
   /// Vault writes the plain and the sealed list of checksums each in a random order.

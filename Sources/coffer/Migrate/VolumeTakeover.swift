@@ -2,6 +2,7 @@ internal import EngineAPI
 internal import Glibc
 internal import Kernel
 internal import Primitives
+internal import RaftStore
 internal import SecretMemory
 internal import ServerLogging
 internal import StorageAPI
@@ -12,7 +13,7 @@ internal import VaultMigration
 final class VolumeTakeover: TakeoverSource {
   private let volume: VaultVolume
   private let role: VaultVolumeRole
-  private let store: CancellableStore
+  private let store: ConversionStore
   private let configuredSeals: @Sendable () throws -> ConfiguredSeals
   private let log: Logger
   let shares: ShareConfiguration
@@ -20,12 +21,12 @@ final class VolumeTakeover: TakeoverSource {
   /// Says in the log what will happen to the data, if this server has none of its own.
   /// - Parameter seals: returns the seals of the server's configuration.
   init(
-    _ volume: VaultVolume, role: VaultVolumeRole, store: any PhysicalStore,
+    _ volume: VaultVolume, role: VaultVolumeRole, store: RaftStore,
     seals: @escaping @Sendable () throws -> ConfiguredSeals, log: Logger
   ) throws {
     self.volume = volume
     self.role = role
-    self.store = CancellableStore(store)
+    self.store = ConversionStore(store)
     configuredSeals = seals
     self.log = log
     if try Node.hasData(in: store) {
@@ -78,7 +79,7 @@ final class VolumeTakeover: TakeoverSource {
 
   func convert(with entered: [SecretBytes]) throws {
     do {
-      try convert(entered)
+      try store.importing { try convert(entered) }
     } catch {
       // The incomplete data does not count, but takes space.
       var leftovers = WriteBatch()
@@ -93,11 +94,11 @@ final class VolumeTakeover: TakeoverSource {
     defer { withExtendedLifetime(lock) {} }
     let source = VaultSource(entries: try volume.entries())
     let keys = try VaultKeys(source, shares: { _ in entered }, seals: { _ in try configuredSeals() })
-    let migration = try VaultMigration(OpenedVault(source.entries, rootKey: keys.rootKey), engines: Parts.engines)
-    if !migration.pathPolicies.isEmpty {
+    let migration = try VaultMigration(keys.vault, engines: Parts.engines)
+    if !migration.restrictions.isEmpty {
       throw VaultDataError.unsupported(
-        "this program cannot enforce these Sentinel policies, so paths that they protect would be open: "
-          + migration.pathPolicies.joined(separator: ", ")
+        "this program cannot enforce these restrictions, so paths that they protect would be open: "
+          + migration.restrictions.joined(separator: ", ")
           + ". Convert the data with `coffer migrate vault -drop-restriction=NAME`")
     }
     log.info("converting the data of Vault", [("path", location)])

@@ -41,16 +41,19 @@ extension NamedKey {
 
 extension KeyRing {
   /// Nil if the key has never signed anything.
-  init?(vault record: JSONObject, _ keys: PublicKeys) throws {
+  init?(vault record: JSONObject, _ keys: PublicKeys, now: Timestamp) throws {
     guard let signing = try SigningKey(vault: record["signing_key"]) else { return nil }
     let next = try SigningKey(vault: record["next_signing_key"]) ?? signing
     let ring = record["key_ring"]?.arrayValue ?? []
+    // Vault looks for due keys once a minute. Until then it signs with them, and those tokens must stay valid for the
+    // whole `verification_ttl`.
+    let rotation = max(record["next_rotation"]?.vaultTime ?? now, now + .seconds(60))
     self.init(
       signing: signing, next: next,
       retired: ring.compactMap { entry in
         guard let id = entry["key_id"]?.stringValue, let end = entry["expire_at"]?.vaultTime else { return nil }
         return keys.retired(id, until: end)
-      }, nextRotation: record["next_rotation"]?.vaultTime ?? Timestamp(seconds: 0))
+      }, nextRotation: rotation)
   }
 }
 

@@ -20,7 +20,7 @@ extension IdentityEngine {
       }
       try folder.folder("oidc_tokens/named_keys/").forEachObject { name, record in
         changes.put(name, try NamedKey(vault: record))
-        if let ring = try KeyRing(vault: record, keys) { try changes.put(name, ring: ring) }
+        if let ring = try KeyRing(vault: record, keys, now: context.clock.now()) { try changes.put(name, ring: ring) }
         converted.count("keys for identity tokens")
       }
       try folder.folder("oidc_tokens/roles/").forEachObject { name, record in

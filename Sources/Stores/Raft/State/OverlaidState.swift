@@ -18,6 +18,8 @@ final class OverlaidState: Sendable {
     var isClosed = false
     /// The state on disk is being replaced, so it does not match these changes.
     var isReplacing = false
+    /// Fewer changes stay in memory, so the writer waits for the disk.
+    var isImporting = false
     var gets: UInt64 = 0
     var lists: UInt64 = 0
 
@@ -31,6 +33,7 @@ final class OverlaidState: Sendable {
 
   private static let stepBytes = 16 << 20
   private static let memoryBytes = 96 << 20
+  private static let importStepBytes = 4 << 20
 
   /// The number of changes that makes a step due.
   private let stepEntries: Int
@@ -206,7 +209,7 @@ final class OverlaidState: Sendable {
   /// complete step.
   func waitForCapacity() throws(StoreError) {
     let failure = memory.wait { memory -> StoreError?? in
-      if memory.byteCount < Self.memoryBytes { return .some(nil) }
+      if memory.byteCount < (memory.isImporting ? 2 * Self.importStepBytes : Self.memoryBytes) { return .some(nil) }
       return memory.flushFailure.map { .some($0) }
     }
     if let failure, let failure { throw failure }
@@ -336,7 +339,8 @@ final class OverlaidState: Sendable {
   // MARK: Steps to disk
 
   private func isDue(_ memory: Memory) -> Bool {
-    memory.active.entryCount >= stepEntries || memory.active.byteCount >= Self.stepBytes
+    memory.active.entryCount >= stepEntries
+      || memory.active.byteCount >= (memory.isImporting ? Self.importStepBytes : Self.stepBytes)
   }
 
   /// Waits until there are changes, and then until a step is due or `delay` has passed.
@@ -403,6 +407,9 @@ final class OverlaidState: Sendable {
   // MARK: Maintenance
 
   func trim() { disk.trim() }
+
+  var isImporting: Bool { memory.withLock { $0.isImporting } }
+  func setImporting(_ isImporting: Bool) { memory.update { $0.isImporting = isImporting } }
 
   /// The flushing thread makes one last step.
   func stop() { memory.update { $0.isStopping = true } }

@@ -11,7 +11,7 @@ import subprocess
 from account_systems import LONG, AccountSystems
 from accounts_fill import REFUSED, connections, fill
 from directory import ROOT, Directory
-from server import Server
+from server import Server, migrate
 from volumes import real_vault
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -23,15 +23,15 @@ class Accounts:
         os.mkdir(folder)
         self.binary, self.folder, self.port, self.expect = binary, folder, port, expect
 
-    def run(self, migrate):
+    def run(self):
         self.directory = Directory()
         try:
             with AccountSystems() as self.systems:
-                self.convert_and_ask(migrate)
+                self.convert_and_ask()
         finally:
             self.directory.remove()
 
-    def convert_and_ask(self, migrate):
+    def convert_and_ask(self):
         vault = real_vault()
         if vault:
             self.facts = fill(vault, self.folder, self.systems, self.directory)

@@ -10,7 +10,6 @@ import json
 import os
 import sys
 import tempfile
-import urllib.request
 
 sys.dont_write_bytecode = True
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -112,10 +111,7 @@ def fill(vault, folder, systems, directory):
         server.unseal(started["keys"])
 
         def send(method, path, body=None):
-            status, answer = server.send(method, path, body, root)
-            if status >= 300:
-                raise AssertionError(f"{method} {path}: {status} {answer}")
-            return answer
+            return server.require(method, path, body, root)
 
         for path in ("kubernetes", "rabbitmq", "aws", "aws-machine", "ldap", "openldap", "consul"):
             send("POST", "sys/mounts/" + path, {"type": path.split("-")[0]})
@@ -127,9 +123,7 @@ def fill(vault, folder, systems, directory):
         issued = {name: send(*request) for name, request in ISSUED.items()}
         paths = [*SETTINGS, "kubernetes/config", "aws/config/root", "ldap/config", "aws/static-creds/backup", "ldap/static-cred/team/deploy"]
         answers = {path: send("GET", path)["data"] for path in paths}
-        request = urllib.request.Request(server.address + "/v1/sys/storage/raft/snapshot", headers={"X-Vault-Token": root})
-        with urllib.request.urlopen(request, timeout=60) as snapshot, open(os.path.join(folder, "accounts.snap"), "wb") as file:
-            file.write(snapshot.read())
+        server.save_snapshot(os.path.join(folder, "accounts.snap"), root)
     leases = {name: {"id": answer["lease_id"], **answer["data"]} for name, answer in issued.items()}
     return {"key": started["keys"][0], "root_token": root, "answers": answers, "leases": leases}
 

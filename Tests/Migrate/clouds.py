@@ -39,6 +39,9 @@ class Google:
         now = int(time.time())
         claims = {"iss": "https://accounts.google.com", "aud": f"http://vault/{role}", "sub": "107", "iat": now, "exp": now + 3600,
                   "email": ACCOUNT, "email_verified": True, "google": {"compute_engine": machine}}
+        return self.sign(claims)
+
+    def sign(self, claims):
         text = ".".join(encoded(json.dumps(part).encode()) for part in ({"alg": "RS256", "kid": "k"}, claims))
         return text + "." + encoded(self.run("dgst", "-sha256", "-sign", self.key, data=text.encode()))
 

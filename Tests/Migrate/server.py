@@ -8,6 +8,16 @@ import urllib.error
 import urllib.request
 
 
+def migrate(binary, target, source, keys, *flags):
+    return subprocess.run(
+        [binary, "migrate", "vault", f"-to={target}", *flags, source], input="\n".join(keys) + "\n", capture_output=True, text=True,
+        errors="replace", timeout=300)
+
+
+def seal_stanza(kind, settings):
+    return f'seal "{kind}" {{\n' + "".join(f'  {name} = "{value}"\n' for name, value in settings.items()) + "}\n"
+
+
 class Server:
     def __init__(self, binary, folder, data, port, extra="", storage="raft", name="one", peers=(), prefix=()):
         self.binary, self.folder, self.port = binary, folder, port
@@ -61,6 +71,24 @@ disable_mlock = true
                 return answer.status, json.loads(answer.read() or b"{}")
         except urllib.error.HTTPError as error:
             return error.code, json.loads(error.read() or b"{}")
+
+    def require(self, method, path, body=None, token=None):
+        """The JSON of an answer that must be no refusal."""
+        status, answer = self.send(method, path, body, token)
+        if status >= 300:
+            raise AssertionError(f"{method} {path}: {status} {answer}")
+        return answer
+
+    def save_snapshot(self, path, token):
+        request = urllib.request.Request(self.address + "/v1/sys/storage/raft/snapshot", headers={"X-Vault-Token": token})
+        with urllib.request.urlopen(request, timeout=60) as snapshot, open(path, "wb") as file:
+            file.write(snapshot.read())
+
+    def approves(self, keys, token):
+        """Whether these keys approve a new root token."""
+        nonce = self.require("PUT", "sys/generate-root/attempt", {}, token)["nonce"]
+        answers = [self.send("PUT", "sys/generate-root/update", {"key": key, "nonce": nonce}, token)[1] for key in keys]
+        return answers[-1].get("complete") is True
 
     def wait(self, statuses):
         for _ in range(600):

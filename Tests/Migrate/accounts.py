@@ -71,6 +71,8 @@ class Accounts:
             names = old.keys() & new.keys() - ({"ttl"} if "static-cred" in path else set())
             different = {name: (old[name], new[name]) for name in names if (old[name] or None) != (new[name] or None)}
             self.expect(f"{path} is the same", names and not different, f"{status} {different}")
+        answer = self.send("GET", "consul/config/access")
+        self.expect("consul/ says why it does not work", answer[0] >= 400 and "its data is kept" in str(answer[1]), answer)
         for path in REFUSED:
             self.expect(f"{path} does not exist without its restriction", self.send("GET", path)[0] == 404)
 

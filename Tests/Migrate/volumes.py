@@ -11,7 +11,7 @@ import subprocess
 import threading
 import time
 
-from server import Server
+from server import Server, migrate
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 STATUSES = {200, 429, 472, 473}
@@ -158,6 +158,9 @@ class Volumes:
             old.unseal(key)
             old.send("POST", "sys/mounts/kv", {"type": "kv"}, token=root)
             self.write(old, root, "old")
+            if storage == "raft":
+                result = migrate(self.binary, os.path.join(self.folder, "refused"), data, key)
+                self.expect("the folder of a running Vault is no source", result.returncode == 1 and "stop it first" in result.stderr, result.stderr)
         with self.server(data, storage=storage) as server:
             server.unseal(key)
             answer = server.send("GET", "kv/a", token=root)

@@ -143,7 +143,8 @@ package struct VaultVolume: Sendable {
 package final class VaultVolumeLock: Sendable {
   private let descriptor: Int32
 
-  fileprivate init(_ path: String) throws(VaultDataError) {
+  /// - Parameter path: the file `vault.db`.
+  package init(_ path: String) throws(VaultDataError) {
     descriptor = open(path, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { throw .file("cannot open \(path): \(String(cString: strerror(errno)))") }
     // Vault holds an exclusive lock. Some network file systems have no locks.

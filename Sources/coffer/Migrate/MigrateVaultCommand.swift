@@ -57,6 +57,7 @@ struct MigrateVaultCommand: Command {
     let progress = MigrationProgress(call)
 
     let vault = try VaultSource.open(source, scratch: folder.scratch) { progress.reading($0, of: $1) }
+    defer { withExtendedLifetime(vault.lock) {} }
     let keys = try VaultKeys(vault, call)
     let migration = try VaultMigration(keys.vault, engines: Parts.engines)
     try checkRestrictions(migration, call)

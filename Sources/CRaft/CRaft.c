@@ -84,8 +84,9 @@ coffer_raft *coffer_raft_make(uint64_t id, coffer_raft_settings settings) {
   lib.raft_set_pre_vote(&c->raft, true);
   lib.raft_set_heartbeat_timeout(&c->raft, settings.heartbeat_milliseconds);
   lib.raft_set_max_inflight_entries(&c->raft, settings.entries_in_flight);
-  // The host knows whether a snapshot arrives. A day is as good as never.
-  lib.raft_set_install_snapshot_timeout(&c->raft, 86400000);
+  // After this time, the leader offers its snapshot again. A follower that is fetching one ignores that. Without the
+  // timeout, a follower whose transfer broke may never get another offer once the leader has a newer snapshot.
+  lib.raft_set_install_snapshot_timeout(&c->raft, 1000);
   return c;
 }
 

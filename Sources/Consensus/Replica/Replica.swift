@@ -158,8 +158,18 @@ package final class Replica {
       lastContact = now
       isLeaderGone = false
     }
-    try take(try core.receive(message, from: sender, at: now), at: now)
+    try take(try core.receive(withoutAppliedEntries(message), from: sender, at: now), at: now)
     try continueHandover(at: now)
+  }
+
+  /// If acknowledgements got lost, the leader repeats entries that this node may have removed from its log by now. The
+  /// library would refuse them, and the leader would repeat them forever.
+  private func withoutAppliedEntries(_ message: PeerMessage) -> PeerMessage {
+    guard case .append(var append) = message, let place = append.entries.firstIndex(where: { $0.position == applied })
+    else { return message }
+    append.previous = applied
+    append.entries.removeFirst(place + 1)
+    return .append(append)
   }
 
   /// The election record is durable.

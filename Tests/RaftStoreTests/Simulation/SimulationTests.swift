@@ -33,4 +33,20 @@ import Testing
     #expect(followerReads > 2 * count)
     #expect(elections > count && snapshots > count)
   }
+
+  /// In these histories, the transfer of a snapshot fails, and the leader makes a newer one meanwhile.
+  @Test(arguments: [31540, 34793, 35862, 35879, 36591])
+  func theLeaderOffersASnapshotAgain(seed: UInt64) throws { try expectRecovery(seed: seed) }
+
+  /// In these histories, a follower removes entries from its log before the leader learns that it has them.
+  @Test(arguments: [15468, 35437])
+  func aFollowerAcceptsEntriesThatItHasRemoved(seed: UInt64) throws { try expectRecovery(seed: seed) }
+
+  private func expectRecovery(seed: UInt64) throws {
+    let simulation = try Simulation(seed: seed)
+    for _ in 0..<3 { simulation.addClient(calls: 40) }
+    try simulation.run(until: 6000)
+    #expect(simulation.history.faults == [])
+    #expect(simulation.hasRecovered, "\(simulation.summary)")
+  }
 }

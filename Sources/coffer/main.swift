@@ -15,6 +15,7 @@ let status = runCommand(
     ServerCommand(), DiagnoseCommand(), SnapshotInspectCommand(), RecoverCommand(), MigrateVaultCommand(),
     DoctorCommand(additional: [DiagnoseCommand()]), OperatorCommand(), TakeOverCommand(), CheckCommand(),
     AgentCommand(.agent), AgentCommand(.proxy), ExecCommand(), InjectorCommand(), MissingAgentsCommand(),
+    VSOChartCommand(),
   ])
 // Without exit handlers: they would free the memory of libraries that other threads still use.
 fflush(nil)

@@ -4,6 +4,7 @@ import HTTPClientAPI
 import JSONText
 import KubernetesClient
 import Primitives
+import SecretMemory
 import Testing
 
 @testable import KubernetesOperator
@@ -32,6 +33,13 @@ import Testing
     return SessionPool(
       client: ServerClient(http: http),
       credentials: CredentialReader(api: cluster, addresses: AddressPolicy([]), ownAccount: account), tokens: tokens)
+  }
+
+  @Test(arguments: [true, false]) func tokensAreStoredOnlyIfThatIsWanted(keepsTokens: Bool) throws {
+    TokenStore(cluster, namespace: Self.own, keepsTokens: keepsTokens).store("id", SecretBytes(copying: "hvs.a".utf8))
+    try tokens.load()
+    let isStored = tokens.token(of: "id") != nil
+    #expect(isStored == keepsTokens)
   }
 
   @Test func aServerThatIsAwayKeepsTheTokenOfTheLastLeader() throws {

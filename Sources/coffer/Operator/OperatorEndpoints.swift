@@ -5,19 +5,21 @@ internal import ServerMetrics
 /// The endpoints that Kubernetes and Prometheus ask.
 final class OperatorEndpoints: Sendable {
   private struct Handler: HTTPHandler {
-    let metrics: MetricsRegistry
+    let metrics: MetricsRegistry?
     let isReady: @Sendable () -> Bool
 
     func handle(_ request: HTTPRequest) -> HTTPResponse {
       switch request.path {
       case "/healthz": Self.text(200, "ok\n")
       case "/readyz": isReady() ? Self.text(200, "ok\n") : Self.text(503, "the resources are not read yet\n")
-      case "/metrics": Self.text(200, metrics.prometheus())
-      default: Self.text(404, "not found\n")
+      case "/metrics": metrics.map { Self.text(200, $0.prometheus()) } ?? Self.notFound
+      default: Self.notFound
       }
     }
 
     func failure(_ failure: HTTPFailure, listener: Int) -> HTTPResponse { Self.text(failure.status, "") }
+
+    private static var notFound: HTTPResponse { text(404, "not found\n") }
 
     private static func text(_ status: Int, _ text: String) -> HTTPResponse {
       HTTPResponse(status: status, headers: [("Content-Type", "text/plain")], body: .bytes(Array(text.utf8)))
@@ -26,8 +28,10 @@ final class OperatorEndpoints: Sendable {
 
   private let server: HTTPServer?
 
-  /// - Parameter address: `host:port`; without it, there are no endpoints.
-  init(address: String, metrics: MetricsRegistry, isReady: @escaping @Sendable () -> Bool) throws {
+  /// - Parameters:
+  ///   - address: `host:port`; without it, there are no endpoints.
+  ///   - metrics: nil to answer only the probes.
+  init(address: String, metrics: MetricsRegistry?, isReady: @escaping @Sendable () -> Bool) throws {
     guard !address.isEmpty, let colon = address.lastIndex(of: ":"),
       let port = Int(address[address.utf8.index(after: colon)...])
     else {

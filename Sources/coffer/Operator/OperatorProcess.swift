@@ -33,9 +33,16 @@ struct OperatorProcess {
     var metricsAddress: String
     /// Names this replica.
     var instance: String
+    /// A second address, without the metrics.
+    var probeAddress = ""
+    /// The name of the lease that the leader holds.
+    var lease = "coffer-operator"
+    /// Whether to leave resources to the original operators while they run.
+    var noticesOtherOperators = true
+    /// Whether tokens with leases are kept in Secrets for the next leader.
+    var keepsTokens = true
   }
 
-  private static let lease = "coffer-operator"
   private static let digestKey = "vso-cc-storage-hmac-key"
 
   let client: APIServerClient
@@ -68,14 +75,14 @@ struct OperatorProcess {
       try installDefinitions(client, for: families, report: { log.info($0) })
     }
     let instance = "\(settings.instance)-\(RandomSource.system.base62(8))"
-    let lease = ObjectName(namespace: settings.account.namespace, name: Self.lease)
+    let lease = ObjectName(namespace: settings.account.namespace, name: settings.lease)
     let election = LeaderElection(client, lease: lease, identity: instance)
     let work = LeaderWork {
       try runtime(limitedBy: election, instance: instance)
     } failed: {
       log.error("the operator stopped: \($0)")
     }
-    if settings.namespaces.isEmpty {
+    if settings.noticesOtherOperators && settings.namespaces.isEmpty {
       let events = recorder(client, instance: instance)
       try others.start(client, families) { family, message in
         work.reconsider(group: family.group)
@@ -83,13 +90,14 @@ struct OperatorProcess {
           events.record(.normal, reason: "OtherOperator", message, about: KubernetesObject(.lease, lease))
         }
       }
-    } else {
+    } else if settings.noticesOtherOperators {
       let names = families.map(OtherOperators.name).joined(separator: " or ")
       log.warn("with -namespace, other operators are not noticed; make sure that no \(names) serves these namespaces")
     }
     defer { others.stop() }
     let sidecars = try startSidecarMonitor(limitedBy: election, instance: instance)
     let endpoints = try OperatorEndpoints(address: settings.metricsAddress, metrics: metrics) { work.isReady }
+    let probes = try OperatorEndpoints(address: settings.probeAddress, metrics: nil) { work.isReady }
     try election.start {
       log.warn("leader election: \($0)")
     } changed: { isLeader in
@@ -101,6 +109,7 @@ struct OperatorProcess {
     log.info("stopping")
     election.stop()
     endpoints.stop()
+    probes.stop()
   }
 
   /// Outside of a pod, nobody has created the operator's namespace and ServiceAccount. Stores that name no account log
@@ -143,6 +152,7 @@ struct OperatorProcess {
     secrets.excludesRaw = settings.excludesRaw
     var runtime = OperatorRuntime.Settings(
       addresses: AddressPolicy(settings.addresses), account: settings.account)
+    runtime.keepsTokens = settings.keepsTokens
     runtime.isServed = { [others] type in type.group != ResourceFamily.vso.group || !others.isRunning(.vso) }
     return OperatorRuntime(
       api: api, watches: api, http: http, events: RecordedEvents(recorder: recorder(api, instance: instance)),

@@ -11,11 +11,14 @@ final class TokenStore: Sendable {
 
   private let api: any KubernetesAPI
   private let namespace: String
+  private let keepsTokens: Bool
   private let found = Locked(StringMap<SecretBytes>())
 
-  init(_ api: any KubernetesAPI, namespace: String) {
+  /// - Parameter keepsTokens: false to store no new tokens.
+  init(_ api: any KubernetesAPI, namespace: String, keepsTokens: Bool = true) {
     self.api = api
     self.namespace = namespace
+    self.keepsTokens = keepsTokens
   }
 
   /// Reads the tokens of the last leader.
@@ -38,6 +41,7 @@ final class TokenStore: Sendable {
 
   /// Failures only cost the next leader new database logins.
   func store(_ login: String, _ token: SecretBytes) {
+    guard keepsTokens else { return }
     let name = ObjectName(namespace: namespace, name: Self.prefix + login)
     var secret = KubernetesObject(.secret, name)
     secret.labels = [Self.label: "true"]

@@ -15,6 +15,8 @@ package final class OperatorRuntime: Sendable {
     package var account: ObjectName
     /// False for resources that another operator serves. Call `reconsider` when that changes.
     package var isServed: @Sendable (ResourceType) -> Bool = { _ in true }
+    /// Whether tokens with leases are kept in Secrets for the next leader.
+    package var keepsTokens = true
 
     package init(addresses: AddressPolicy, account: ObjectName) {
       self.addresses = addresses
@@ -50,7 +52,7 @@ package final class OperatorRuntime: Sendable {
   ) {
     let controller = Controller(reconciled: reconcilers.map(\.type), scopes: scopes)
     let state = ConditionLocked(State(controller: controller, missingLists: scopes.count))
-    let tokens = TokenStore(api, namespace: settings.account.namespace)
+    let tokens = TokenStore(api, namespace: settings.account.namespace, keepsTokens: settings.keepsTokens)
     let client = ServerClient(http: http)
     let sessions = SessionPool(
       client: client,

@@ -1,0 +1,51 @@
+internal import JSONText
+package import KubernetesClient
+internal import Primitives
+
+/// Lets resources be deleted after their operator is gone.
+package struct FinalizerRemoval: Sendable {
+  private static let attempts = 5
+
+  private let api: any KubernetesAPI
+
+  package init(_ api: any KubernetesAPI) { self.api = api }
+
+  /// Removes the finalizers that belong to the API group of each resource. Those of other programs stay.
+  /// - Returns: a line for each resource that was changed.
+  package func run(_ types: [ResourceType], namespace: String) throws(KubernetesError) -> [String] {
+    var lines: [String] = []
+    for type in types {
+      let objects: [KubernetesObject]
+      do throws(KubernetesError) { objects = try api.list(type, namespace: namespace, selector: "").objects } catch {
+        // Without a definition, there are no such resources.
+        if error.isNotFound { continue }
+        throw error
+      }
+      for object in objects {
+        if try remove(from: object, type) { lines.append("Removed the finalizer of \(type.kind) \(object.name).") }
+      }
+    }
+    return lines
+  }
+
+  private func remove(from listed: KubernetesObject, _ type: ResourceType) throws(KubernetesError) -> Bool {
+    var current: KubernetesObject? = listed
+    var conflicts = 0
+    while let object = current {
+      let others = object.finalizers.filter { !$0.hasSuffix(".\(type.group)/finalizer") }
+      if others.count == object.finalizers.count { break }
+      let metadata: JSONObject = ["resourceVersion": .string(object.resourceVersion), "finalizers": .strings(others)]
+      do throws(KubernetesError) {
+        _ = try api.patch(type, object.name, .merge(["metadata": .object(metadata)]), subresource: "")
+        return true
+      } catch {
+        if error.isNotFound { break }
+        // The operator still runs, and writes the status.
+        conflicts += 1
+        if !error.isConflict || conflicts == Self.attempts { throw error }
+      }
+      current = try api.get(type, object.name)
+    }
+    return false
+  }
+}

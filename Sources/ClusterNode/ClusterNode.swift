@@ -63,6 +63,15 @@ package final class ClusterNode: ClusterControl {
     BackgroundThread { [weak self] in while let self, self.prepareReads() {} }?.detach()
   }
 
+  /// Hands the leadership over, and goes on as a standby for this time. Returns at once if there is no other voter.
+  package func drain(for time: TimeSpan) {
+    guard time > .zero, let status = store.clusterStatus, status.configuration.voters.count > 1 else { return }
+    let began = WallClock.monotonicNanoseconds()
+    try? stepDown(within: time)
+    let spent = Int64(clamping: WallClock.monotonicNanoseconds() - began)
+    if spent < time.nanoseconds { _ = wait(TimeSpan(nanoseconds: time.nanoseconds - spent)) }
+  }
+
   package func stop(handingOverWithin limit: TimeSpan) {
     isStopped.update { $0 = true }
     if isLeading { try? stepDown(within: min(limit, Self.changeTimeout)) }

@@ -97,6 +97,9 @@ struct ServerProcess {
         maintenance.stop()
         // Clients that stream the log would otherwise stay connected until the timeout.
         log.endListeners()
+        // Kubernetes Services go on sending clients here until they have noticed the end of the pod and the new leader.
+        let available = TimeSpan(nanoseconds: timeLeft().nanoseconds / 4 * 3)
+        if labels != nil { opened.cluster?.drain(for: min(.seconds(3), available)) }
         opened.cluster?.stop(handingOverWithin: timeLeft())
         labels?.stop()
         server.stop(grace: timeLeft())

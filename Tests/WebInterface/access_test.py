@@ -53,6 +53,17 @@ def policies(site, person):
     person.press("Undo")
     person.await_text("secret/data/<b>")
     assert "<b>" in site.root.read("sys/policies/acl/readers")["policy"]
+    person.fill("Text of readers", 'path "mine" { capabilities = ["read"] }')
+    site.root.write("sys/policies/acl/readers", policy='path "theirs" { capabilities = ["read"] }')
+    person.press("Save")
+    person.await_text('path "theirs"')
+    person.press("Cancel")
+    person.await_text("Nothing was saved")
+    assert "theirs" in site.root.read("sys/policies/acl/readers")["policy"]
+    person.press("Save")
+    person.press("Save anyway")
+    person.await_text("No changes")
+    assert "mine" in site.root.read("sys/policies/acl/readers")["policy"]
     person.press("Delete")
     person.await_text("Deleted readers")
     site.root.is_refused("GET", "sys/policies/acl/readers", status=404, error="")

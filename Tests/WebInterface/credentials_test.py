@@ -44,7 +44,10 @@ def prepare(site):
         site.closing.callback(site.directory.remove)
         root = directory.ROOT
         site.root.write("sys/mounts/ldap", type="ldap")
-        site.root.write("ldap/config", url=site.directory.url, binddn=f"cn=vault,{root}", bindpass="vault-pw", schema="openldap")
+        site.root.write("ldap/config", url=site.directory.url, binddn=f"cn=vault,{root}", bindpass="vault-pw", schema="openldap",
+                        userdn=f"ou=services,{root}", userattr="uid")
+        site.root.write("ldap/static-role/deploy", username="deploy", rotation_period="24h")
+        site.root.write("ldap/library/on-call", service_account_names="report")
         entry = f"dn: cn={{{{.Username}}}},{root}\n"
         site.root.write(
             "ldap/role/helpdesk", default_ttl="1h", deletion_ldif=entry + "changetype: delete\n",
@@ -64,6 +67,26 @@ def directory_account(site, person):
     person.await_text("These credentials do not work any more")
     assert not site.directory.users()
 
+    def works(name):
+        command = ["ldapwhoami", "-x", "-H", site.directory.url, "-D", f"uid={name},ou=services,{directory.ROOT}", "-w", password]
+        return subprocess.run(command, capture_output=True).returncode == 0
+    person.follow("/ui/credentials/ldap/deploy?static")
+    person.press("Show the login")
+    password = person.value("password")
+    assert works("deploy")
+    # The borrower returns an account without the right to list sets or to revoke leases.
+    site.root.write("sys/policies/acl/borrower", policy="""
+        path "ldap/library/on-call/check-out" { capabilities = ["update"] }
+        path "ldap/library/on-call/check-in" { capabilities = ["update"] }""")
+    person.log_in(site.root.login("auth/token/create", policies=["borrower"]).token, to="/ui/credentials/")
+    person.press("on-call")
+    person.press("Borrow an account")
+    password = person.value("password")
+    assert person.value("username") == "report" and works("report")
+    person.press("End now")
+    person.await_text("These credentials do not work any more")
+    assert not works("report")
+
 
 def database(site, person):
     """A login works in a real database until somebody ends it."""
@@ -73,18 +96,25 @@ def database(site, person):
     person.press("reporting")
     person.press("Create a login")
     person.await_text("Ends in")
-    person.catch_copies()
-    values = {}
-    for name in ("username", "password"):
-        person.run("delete window.copied")
-        person.press("Copy " + name)
-        values[name] = person.copied()
+    assert person.focus == "Create another login"
+    values = {name: person.value(name) for name in ("username", "password")}
     assert values["password"] not in person.run("return document.documentElement.outerHTML"), "a masked value is in the page"
     assert site.database.query("SELECT 1", user=values["username"], password=values["password"])
     person.press("Extend")
+    person.await_text("Extended")
     person.press("End now")
     person.await_text("These credentials do not work any more")
     assert not site.database.query(f"SELECT 1 FROM pg_roles WHERE rolname = '{values['username']}'")
+    authority = site.root.write("pki/root/generate/exported", common_name="Users", key_type="ec", ttl="8760h")
+    site.root.write(
+        "database/roles/with-certificate", db_name="shop", creation_statements=['CREATE ROLE "{{name}}" LOGIN'], default_ttl="1h",
+        max_ttl="1h", credential_type="client_certificate",
+        credential_config={"key_type": "ec", "ca_cert": authority["certificate"], "ca_private_key": authority["private_key"]})
+    person.follow("/ui/credentials/database/with-certificate")
+    person.press("Create a login")
+    assert "BEGIN CERTIFICATE" in person.value("certificate") and "PRIVATE KEY" in person.value("private key")
+    assert not person.has("Copy password")
+    person.wait("the limit is not named", lambda: person.press("Extend") or "the longest time" in person.text)
 
 
 def aws_user(site, person):
@@ -202,7 +232,7 @@ def few_rights(site, person):
 
 
 ATTEMPTS = {
-    "gives an account of a directory": directory_account,
+    "creates, shows and lends accounts of a directory": directory_account,
     "creates a login for a database": database,
     "creates a user of AWS": aws_user,
     "gives a temporary access key for a role of AWS": aws_role,

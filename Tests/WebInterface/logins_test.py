@@ -38,11 +38,16 @@ def password(site, person):
     person.await_text("You return to the page")
     person.choose("Method", "Staff")
     person.fill("Username", "ann")
+    person.press("Log in")
+    person.await_text("Fill in “Password”")
     person.fill("Password", "wrong")
     person.press("Log in")
     person.await_text("invalid username or password")
     person.fill("Password", "correct-horse")
+    person.press("Keep me logged in until I close this tab")
     person.press("Log in")
+    person.await_text("Version 1")
+    person.open(person.url)
     person.await_text("Version 1")
     assert person.url.endswith("/ui/secrets/secret/web/session")
     assert not any("correct-horse" in address for address in person.addresses())
@@ -125,7 +130,7 @@ def second_factor(site, person):
         root.request("DELETE", "identity/mfa/login-enforcement/people")
 
 
-def single_sign_on(site, person, mode="query"):
+def single_sign_on(site, person, mode="query", keep=False):
     """In the same tab, with the callback address that existing providers have registered."""
     callback = f"{site.address}/ui/vault/auth/oidc/oidc/callback"
     if not hasattr(site, "provider_page"):
@@ -137,6 +142,8 @@ def single_sign_on(site, person, mode="query"):
     person.go("/ui/secrets/secret/web/session")
     person.await_text("Method")
     person.choose("Method", "Single sign-on (OIDC)")
+    if keep:
+        person.press("Keep me logged in until I close this tab")
     person.press("Continue to the provider")
     person.await_text("Acme login")
     person.type("[name=username]", "ada")
@@ -144,10 +151,11 @@ def single_sign_on(site, person, mode="query"):
     person.click("button")
     person.element("Show key")
     assert person.url.endswith("/ui/secrets/secret/web/session")
+    assert person.run("return sessionStorage.getItem('coffer.token') !== null") == keep
 
 
 def single_sign_on_with_a_form(site, person):
-    single_sign_on(site, person, mode="form_post")
+    single_sign_on(site, person, mode="form_post", keep=True)
 
 
 def expired(site, person):
@@ -155,11 +163,13 @@ def expired(site, person):
     token = site.root.request("POST", "auth/userpass/login/ann", {"password": "correct-horse"})["auth"]["client_token"]
     person.log_in(token, to="/ui/secrets/secret/web/session?edit")
     person.fill("Value of key", "typed before")
+    person.press("Show values")
     Client(site.root.server, token).request("POST", "auth/token/revoke-self", {})
     person.press("Save")
     person.await_text("Your session has ended")
     log_in_as_ann(person)
     person.await_gone("Your session has ended")
+    assert person.has("Show values"), "the values are masked again"
     person.press("Save")
     person.await_text("Version 2")
     assert site.root.read("secret/data/web/session")["data"] == {"key": "typed before"}

@@ -1,5 +1,6 @@
 """Checks how the scenes look: nothing is cut off, and axe-core finds no barriers. Can also take pictures of them."""
 
+import base64
 import os
 import traceback
 
@@ -45,13 +46,22 @@ class Inspection:
         else:
             self.passed += 1
 
+    def picture(self, file):
+        """Of the window. The gallery is much longer, and has a picture of all of it."""
+        if not os.path.basename(file).startswith("gallery"):
+            return self.person.screenshot(file)
+        width, height = self.person.run("return [innerWidth, document.documentElement.scrollHeight]")
+        clip = {"x": 0, "y": 0, "width": width, "height": height, "scale": 1}
+        with open(file, "wb") as opened:
+            opened.write(base64.b64decode(self.person.command("Page.captureScreenshot", clip=clip, captureBeyondViewport=True)["data"]))
+
     def look(self, name, width):
         person = self.person
         for scheme in self.variants[width]:
             person.show_as(width, 800, scheme)
             person.await_quiet()
             if self.folder:
-                person.screenshot(os.path.join(self.folder, f"{name}-{scheme}-{width}.png"))
+                self.picture(os.path.join(self.folder, f"{name}-{scheme}-{width}.png"))
             problems = [f"is cut off: {element}" for element in person.run(OVERFLOW)[:3]]
             if self.axe:
                 problems += person.run(AXE if person.run("return 'axe' in window") else self.axe + "\n;" + AXE)

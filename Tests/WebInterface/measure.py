@@ -54,6 +54,14 @@ def first_view(person, token, address, is_cached):
     return person.run("return window.shown")
 
 
+def requests(person):
+    """Unlike times, these numbers do not depend on the machine."""
+    names = person.run("""return window.shown.then(time => performance.getEntriesByType('resource')
+      .filter(entry => entry.startTime < time).map(entry => entry.name))""")
+    calls = sum("/v1/" in name for name in names)
+    return f"{len(names) - calls} files and {calls} API requests"
+
+
 def large_folder(person):
     person.log_in(to="/ui/secrets/secret/")
     person.element("many")
@@ -68,6 +76,7 @@ def report(site):
         for name, token, address in (("the login page", "", "/ui/"), ("a secret", site.root.token, secrets_test.DATABASE)):
             for cache, is_cached in (("empty cache", False), ("files in the cache", True)):
                 show(f"first view of {name}, {cache}", [first_view(person, token, address, is_cached) for _ in range(ROUNDS)], 100)
+            print(f"first view of {name}: {requests(person)}", flush=True)
         secrets_test.write_many(site, "many", SECRETS)
         first, complete = zip(*(large_folder(person) for _ in range(ROUNDS)))
         show(f"folder with {SECRETS:,} secrets, first names", first, 300)

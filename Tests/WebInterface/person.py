@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import re
 
 import webdriver
 
@@ -120,6 +121,17 @@ class Person(webdriver.Browser):
     def await_gone(self, text):
         self.wait(f"the page still shows {text!r}", lambda: text not in self.text)
 
+    @property
+    def focus(self):
+        """The name of the element that has the focus."""
+        self.await_quiet()
+        return self.run("""const element = document.activeElement;
+          return element.getAttribute('aria-label') ?? element.labels?.[0]?.innerText ?? element.textContent""")
+
+    def request_id(self):
+        """That of the refusal which the page shows."""
+        return self.wait("no request ID", lambda: re.search(r"Request ([0-9a-f-]{36})", self.text))[1]
+
     def addresses(self):
         """Every address that the page has asked for."""
         return self.run("return [location.href, document.title, ...performance.getEntriesByType('resource').map(entry => entry.name)]")
@@ -127,6 +139,13 @@ class Person(webdriver.Browser):
     def copied(self):
         """What the page copies; the browser has no clipboard without a window."""
         return self.wait("nothing was copied", lambda: self.run("return window.copied ?? null"))
+
+    def value(self, name):
+        """Copies a masked value."""
+        self.catch_copies()
+        self.run("delete window.copied")
+        self.press("Copy " + name)
+        return self.copied()
 
     def catch_copies(self):
         self.run("navigator.clipboard.writeText = text => { window.copied = text; return Promise.resolve() }")

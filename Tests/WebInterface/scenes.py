@@ -4,6 +4,8 @@ A scene is a name, an address and steps. The address can be a function of the si
 press, or a function of the site and the person.
 """
 
+import os
+
 from client import Client
 
 SECRET = "/ui/secrets/secret/billing/production/database"
@@ -85,9 +87,17 @@ def search(_, person):
     person.await_text("Operations")
 
 
+def gallery(_, person):
+    person.element("Log in")
+    with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "gallery.js")) as file:
+        person.run("return (\n" + file.read().rstrip().removesuffix(";") + ")")
+    person.await_text("Gallery")
+
+
 WITHOUT_LOGIN = [
+    ("gallery", "/ui/", [gallery]),
     ("login", "/ui/", []),
-    ("login-failed", "/ui/", [failing("auth/userpass/login/*", "Log in")]),
+    ("login-failed", "/ui/", [typing("Username", "ann", "Password"), typing("Password", "pa55", "Password"), failing("auth/userpass/login/*", "Log in")]),
     ("open", shared, []),
     ("open-shown", shared, ["Show the secret"]),
     ("open-used", used, []),

@@ -125,6 +125,12 @@ def creating_twice(site, person):
     person.press("Save")
     person.await_text("There is a secret with this name")
     assert site.root.read("older/app/config") == {"color": "green"}
+    person.press("Cancel")
+    person.press("Discard")
+    person.follow("/ui/secrets/secret/web/?new")
+    person.fill("Name of the secret", "session")
+    person.press("Save")
+    person.await_text("There is a secret with this name")
 
 
 def deleting(site, person):
@@ -204,8 +210,14 @@ def few_rights(site, person):
     assert not any(person.has(name) for name in ("Edit", "Versions", "Details"))
     person.press("More actions")
     assert not person.has("Delete the secret") and not person.has("Delete version 1")
+    person.follow("/ui/secrets/secret/billing/production/stripe?edit")
+    person.await_text("You may not change this secret")
+    person.follow("/ui/operations/health")
+    person.wait("no verdict", lambda: "Health" in person.run("return document.title"))
+    assert "Everything works" not in person.text
     person.go("/ui/secrets/secret/web/session")
     person.await_text("You may not read this secret")
+    assert site.root.read("sys/policies/explain/" + person.request_id())["path"] == "secret/data/web/session"
     person.press("Why?")
     person.await_text("secret/data/web/session")
 

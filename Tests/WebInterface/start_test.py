@@ -3,6 +3,7 @@
 import os
 import time
 
+from client import Client
 from program import Program
 
 
@@ -42,6 +43,8 @@ def first_start(site, person, look=lambda name: None):
         person.run("delete window.copied")
         person.press(f"Copy {name}")
         secrets[name] = person.copied()
+    person.press("Show Share 1")
+    person.await_text(secrets["Share 1"])
     person.press("Continue")
     person.await_text("Store the shares")
     person.press("I have stored all of them")
@@ -51,6 +54,9 @@ def first_start(site, person, look=lambda name: None):
     person.press("Unseal")
     person.await_text("1 of 2 shares")
     look("start-sealed")
+    person.fill("Share of the unseal key", secrets["Share 1"])
+    person.press("Unseal")
+    person.await_text("This share was entered before")
     person.fill("Share of the unseal key", secrets["Share 2"])
     person.press("Unseal")
     person.await_text("The server is ready")
@@ -58,7 +64,7 @@ def first_start(site, person, look=lambda name: None):
     person.press("Log in")
     person.fill("Token", secrets["Root token"])
     person.press("Log in")
-    person.await_text("You cannot see any secrets")
+    person.await_text("There is no place for secrets yet")
 
 
 def unsealing_itself(site, person):
@@ -84,7 +90,10 @@ def unsealing_itself(site, person):
     person.press("Log in")
     person.fill("Token", token)
     person.press("Log in")
-    person.await_text("You cannot see any secrets")
+    person.await_text("There is no place for secrets yet")
+    Client(server, token).write("sys/mounts/secret", type="kv")
+    person.press("Look again")
+    person.await_text("Select a secret")
 
 
 ATTEMPTS = {

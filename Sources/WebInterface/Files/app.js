@@ -1,8 +1,8 @@
 // Shows the view that belongs to the address.
 
-import { calls } from './lib/api.js';
-import { fill, h } from './lib/dom.js';
-import { href, match } from './lib/paths.js';
+import { calls, overdue } from './lib/api.js';
+import { h, keepingFocus } from './lib/dom.js';
+import { href, match, parse, safeTarget } from './lib/paths.js';
 import * as router from './lib/router.js';
 import * as session from './lib/session.js';
 import { computed, effect, scoped, signal, untracked } from './lib/signals.js';
@@ -66,6 +66,16 @@ let loading = new AbortController();
 /** Whose pages these are. If another person logs in, nothing of them stays. */
 let owner = '';
 const title = signal('');
+/** The first question to the server. The first view loads at the same time. @type {Promise<unknown>} */
+let checked;
+/** The views that the browser has. @type {Set<() => Promise<View>>} */
+const loaded = new Set();
+/** The address of the view on the screen. */
+let shownAddress = '';
+
+/** The first segments of the views with `isPublic`. Others are not loaded only to lead to the login. */
+const PUBLIC = /^(login$|start$|open$|vault\/auth\/)/;
+const address = () => location.pathname + location.search;
 
 /**
  * @param {import('./lib/paths.js').Place} place
@@ -92,29 +102,69 @@ async function show() {
   }
 }
 
+/**
+ * Asks for all modules of a list in index.html at once. Imports would find them level by level.
+ * @param {string} name
+ */
+function preload(name) {
+  const list = /** @type {HTMLTemplateElement | null} */ (document.getElementById(`modules-${name}`));
+  if (list) document.head.append(list.content);
+}
+
+/** Begins to load what a person who is logged in needs at a place. @param {import('./lib/paths.js').Place} place */
+function prepare({ path }) {
+  preload('frame');
+  if (path !== '' && !path.startsWith('secrets/')) return;
+  preload('browse');
+  preload(path === '' || path.endsWith('/') ? 'folder' : 'secret');
+}
+
 /** @param {AbortSignal} aborted */
 async function showPlace(aborted) {
   const here = router.place.peek();
   if (here.path === '') return router.go(href('secrets/'), { replace: true });
-  const [place, load] = find(here) ?? [here, () => import('./views/absent.js')];
-  /** @type {View} */
-  let view;
+  const isOpen = PUBLIC.test(here.path);
+  if (session.isSealed.peek() && needsUnsealed(here)) return showSealed();
+  if (!isOpen && !session.person.peek()) return router.go(href('login', { to: address() }), { replace: true });
+  const [place, load] = find(here) ?? [here, loadAbsent];
+  // A browser never tries a failed import again, so a server that is away must not be asked for modules.
+  if (shownAddress && !loaded.has(load) && !(await session.checkServer())) {
+    const retry = h('button', { type: 'button', class: 'button', onclick: show }, texts.errors.retry);
+    return aborted.aborted || showInstead(texts.errors.page, texts.errors.offline, retry);
+  }
+  if (!isOpen) prepare(here);
+  /** @type {[View, typeof import('./parts/frame.js') | null]} */
+  let modules;
   try {
-    view = await load();
+    modules = await Promise.all([load(), isOpen ? null : import('./parts/frame.js')]);
   } catch {
-    return showOutdated();
+    const reload = h('a', { class: 'button primary', href: location.href, target: '_self' }, texts.outdated.action);
+    return showInstead(texts.outdated.title, texts.outdated.text, reload);
   }
+  loaded.add(load);
   if (aborted.aborted) return;
-  const isOpen = view.isPublic ?? false;
-  if (!isOpen && session.isSealed.peek()) return router.go(href('start'), { replace: true });
-  if (!isOpen && !session.person.peek()) {
-    return router.go(href('login', { to: location.pathname + location.search }), { replace: true });
-  }
+  const [view, around] = modules;
   calls.value = [];
-  const frame = isOpen || view.isPlain ? [] : [(await import('./parts/frame.js')).frame];
-  if (aborted.aborted) return;
-  const outlet = arrange([...frame, ...(view.layout ? [view.layout] : [])]);
+  const outlet = arrange([...(around && !view.isPlain ? [around.frame] : []), ...(view.layout ? [view.layout] : [])]);
   await fillOutlet(outlet, view, place, aborted);
+  // The next modules arrive while the person reads or types.
+  setTimeout(() => {
+    if (here.path === 'login') prepare(parse(safeTarget(here.query.get('to'))));
+    if (!isOpen) preload('later');
+  }, 200);
+}
+
+const loadAbsent = () => import('./views/absent.js');
+
+/** @param {import('./lib/paths.js').Place} place */
+const needsUnsealed = ({ path }) => path === 'login' || !PUBLIC.test(path);
+
+/** The page for unsealing, which returns to this place. */
+function showSealed() {
+  const { path, query } = router.place.peek();
+  return router.go(href('start', { to: path === 'login' ? safeTarget(query.get('to')) : address() }), {
+    replace: true,
+  });
 }
 
 /**
@@ -128,7 +178,7 @@ function arrange(wanted) {
   for (const layer of layers.splice(same).reverse()) layer.end();
   for (const layout of wanted.slice(same)) {
     const parent = layers.at(-1)?.outlet ?? document.body;
-    const outlet = h('div', { class: 'outlet' });
+    const outlet = h('div', { class: 'outlet', tabindex: -1 });
     const [node, end] = scoped(() => layout(outlet));
     parent.replaceChildren(node);
     layers.push({ layout, outlet, end });
@@ -146,33 +196,31 @@ async function fillOutlet(outlet, view, place, aborted) {
   const retry = () => fillOutlet(outlet, view, place, aborted);
   /** @type {{ place: HTMLElement, stop: () => void } | undefined} */
   let wait;
-  const put = (/** @type {Node} */ node) => {
-    endView();
-    endView = () => {};
-    outlet.replaceChildren(node);
-  };
   /** @type {any} */
   let data;
   /** @type {Record<string, boolean>} */
   let can = {};
   if (view.needs || view.load) {
-    const [{ rights }, states] = await Promise.all([import('./lib/rights.js'), import('./parts/states.js')]);
     // The old view stays for a moment, because most answers are there before anybody notices.
-    const timer = setTimeout(() => {
-      if (aborted.aborted) return;
+    let isLoading = true;
+    const timer = setTimeout(async () => {
+      const states = await import('./parts/states.js');
+      if (aborted.aborted || !isLoading) return;
       wait = states.loading(() => history.back());
-      put(wait.place);
+      put(outlet, wait.place);
     }, 150);
+    const ask = async (/** @type {NonNullable<View['needs']>} */ needs) => {
+      const [{ rights }, wanted] = await Promise.all([import('./lib/rights.js'), needs(place)]);
+      return rights(wanted);
+    };
     try {
-      [data, can] = await Promise.all([
-        view.load?.(place, aborted),
-        Promise.resolve(view.needs?.(place) ?? {}).then(rights),
-      ]);
+      [data, can] = await Promise.all([view.load?.(place, aborted), view.needs ? ask(view.needs) : {}, checked]);
     } catch (error) {
-      if (aborted.aborted || session.isSealed.peek()) return;
-      put(states.failedPage(error, retry));
+      const states = await import('./parts/states.js');
+      if (!aborted.aborted) put(outlet, states.failedPage(error, retry));
       return;
     } finally {
+      isLoading = false;
       clearTimeout(timer);
       wait?.stop();
     }
@@ -181,33 +229,42 @@ async function fillOutlet(outlet, view, place, aborted) {
   endView();
   const [node, end] = scoped(() => view.render({ place, data, can }));
   endView = end;
-  outlet.replaceChildren(node);
+  const isRedrawn = shownAddress === address();
+  shownAddress = address();
+  keepingFocus(isRedrawn ? outlet : null, () => outlet.replaceChildren(node));
   title.value = view.title?.(place) ?? '';
   router.restoreScroll();
   focus(outlet);
 }
 
-/** Pages that replace the focused element do not leave people who use the keyboard behind. @param {HTMLElement} outlet */
-function focus(outlet) {
-  const wanted = /** @type {HTMLElement | null} */ (outlet.querySelector('[autofocus]'));
-  if (wanted) wanted.focus({ preventScroll: true });
-  else if (document.activeElement === document.body) document.getElementById('main')?.focus({ preventScroll: true });
+/** Shows something that is no view. @param {HTMLElement} outlet @param {Node} node */
+function put(outlet, node) {
+  endView();
+  endView = () => {};
+  outlet.replaceChildren(node);
 }
 
-/** The server has a newer build, so modules of this one cannot be loaded any more. */
-function showOutdated() {
-  fill(
-    document.body,
+/** Pages that replace the focused element do not leave people who use the keyboard behind. @param {HTMLElement} outlet */
+function focus(outlet) {
+  /** @type {HTMLElement | null} */ (outlet.querySelector('[autofocus]'))?.focus({ preventScroll: true });
+  // On a small screen, the outlet of a folder is hidden.
+  for (const element of [outlet, document.getElementById('main')]) {
+    if (document.activeElement === document.body) element?.focus({ preventScroll: true });
+  }
+}
+
+/**
+ * For a view whose modules cannot be loaded. The frame stays, and with it the session and the other pages.
+ * @param {string} heading @param {string} text @param {Node} action
+ */
+function showInstead(heading, text, action) {
+  const outlet = arrange(layers.slice(0, 1).map(({ layout }) => layout));
+  put(
+    outlet,
     h(
       'div',
-      { class: 'gate' },
-      h(
-        'div',
-        { class: 'card stack' },
-        h('h1', null, texts.outdated.title),
-        h('p', null, texts.outdated.text),
-        h('a', { class: 'button primary', href: location.href, target: '_self' }, texts.outdated.action),
-      ),
+      { class: 'page', role: 'alert' },
+      h('div', { class: 'empty' }, h('h1', null, heading), h('p', null, text), action),
     ),
   );
 }
@@ -215,7 +272,13 @@ function showOutdated() {
 async function start() {
   const theme = localStorage.getItem('coffer.theme');
   if (theme) document.documentElement.dataset.theme = theme;
-  await Promise.all([session.restore(), session.checkServer()]);
+  checked = session.checkServer();
+  if (session.isKept()) {
+    const restored = session.restore();
+    const here = parse(address());
+    if (!PUBLIC.test(here.path)) prepare(here);
+    await restored;
+  }
   router.start();
   effect(() => {
     document.title = [title.value, session.cluster.value || texts.product].filter(Boolean).join(' · ');
@@ -224,7 +287,6 @@ async function start() {
   const who = computed(() => session.identify(session.person.value));
   effect(() => {
     void router.place.value;
-    void session.isSealed.value;
     if (who.value !== owner) {
       endView();
       endView = () => {};
@@ -233,6 +295,12 @@ async function start() {
     }
     untracked(() => void show());
   });
+  // A page with unsaved changes stays, and its error says that the server is sealed.
+  effect(() => {
+    if (session.isSealed.value && needsUnsealed(router.place.peek()) && !router.isGuarded()) untracked(showSealed);
+  });
+  const waiting = h('div', { class: 'toast waiting', role: 'status' }, texts.errors.waiting);
+  effect(() => (overdue.value ? document.body.append(waiting) : waiting.remove()));
   effect(() => {
     if (session.isExpired.value) void import('./parts/expired.js').then(({ logInAgain }) => logInAgain());
   });

@@ -30,6 +30,13 @@ export const texts = {
     page: 'This page could not be loaded',
     retry: 'Try again',
     offline: 'The server does not answer. Check your connection.',
+    unconfirmed: 'The server does not answer. It may or may not have carried out this request.',
+    waiting: 'Waiting for the server …',
+    sealed: 'The server is sealed. Try again when it is unsealed.',
+    invalidToken: 'The token is wrong, has expired or was revoked.',
+    /** @param {string} label */
+    missing: (label) => `Fill in “${label}”.`,
+    why: 'Why?',
     denied: 'Your policies do not allow this.',
     absent: 'There is nothing at this path.',
     /** @param {number} status */
@@ -44,13 +51,13 @@ export const texts = {
     action: 'Go to secrets',
   },
   outdated: {
-    title: 'A new version is ready',
-    text: 'The server was updated. Reload the page to continue.',
+    title: 'This page needs a reload',
+    text: 'The server was updated, or the connection broke. Reload the page to continue.',
     action: 'Reload',
   },
   expired: {
     title: 'Your session has ended',
-    text: 'Log in again to continue here. What you typed is kept.',
+    text: 'Log in again to continue here. What you typed is kept, unless somebody else logs in.',
     leave: 'Leave this page',
   },
 
@@ -151,7 +158,7 @@ export const texts = {
     /** @param {string} name */
     passcodeFor: (name) => `Passcode for ${name}`,
     device: 'Device',
-    about: 'The token stays in this tab, and is revoked when you log out.',
+    about: 'Your session stays in this tab.',
     returning: 'You return to the page that you asked for.',
     noProvider: 'The server gives no address of a provider. Check the role, and its allowed redirect URIs.',
     tooLate: 'This login took too long or began in another browser. Start again.',
@@ -205,6 +212,10 @@ export const texts = {
     choose: 'Select a secret',
     chooseHint: 'Open a folder on the left, or go to a path that you know.',
     folderHint: 'The folder is open on the left.',
+    noEngine: 'There is no place for secrets yet',
+    noEngineHint: 'Enable a key-value engine with this command.',
+    enable: 'coffer secrets enable -path=secret -version=2 kv',
+    lookAgain: 'Look again',
     noMount: 'You cannot see any secrets',
     noMountHint: 'Your policies mention no key-value engine. If you know the path of a secret, go to it.',
     create: 'New secret',
@@ -230,7 +241,6 @@ export const texts = {
     newest: (version) => `Go to version ${version}`,
     denied: 'You may not read this secret',
     deniedHint: 'Your policies do not allow it, or the secret does not exist.',
-    why: 'Why?',
     deniedWriter: 'Your policies allow you to write it, but not to see its values.',
     absent: 'There is no secret at this path',
     absentHint: 'It may have been moved or deleted.',
@@ -339,6 +349,7 @@ export const texts = {
     new: 'New secret',
     /** @param {number} version */
     basedOn: (version) => `Editing version ${version}`,
+    denied: 'You may not change this secret',
     blind: 'You may write this secret, but not read it. Saving replaces all fields that it has now.',
     replacesDeleted: 'The newest version is deleted. Saving writes the next one.',
     fields: 'Fields',
@@ -422,6 +433,7 @@ export const texts = {
     automatic: 'It will unseal itself as soon as it reaches its key.',
     key: 'Share of the unseal key',
     unseal: 'Unseal',
+    repeated: 'This share was entered before. The server needs a different one.',
     startAgain: 'Start again',
     progressName: 'Shares',
     /** @param {number} given @param {number} needed */

@@ -76,6 +76,16 @@ test('members of the cluster are joined with their reports', () => {
   assert.deepEqual(nodesOf({}), []);
 });
 
+test('warnings are known by their commands, whatever their sentences say', () => {
+  const issuers = [{ mount: 'pki/', issuer_id: '1', issuer_name: 'root', expiration: '2020-01-01T00:00:00Z' }];
+  const seal = { warnings: ['any words: coffer read MOUNT/issuers/expiring', 'others: coffer kv stale'] };
+  const steps = (facts) => problemsOf({ seal, ...facts }).map(({ page, command }) => page?.path ?? command);
+  const [named, general] = ['coffer pki health-check pki/', 'coffer read MOUNT/issuers/expiring'];
+  assert.deepEqual(steps({ issuers, seesAllIssuers: true }), [named, 'operations/overdue']);
+  assert.deepEqual(steps({ issuers, seesAllIssuers: false }), [named, general, 'operations/overdue']);
+  assert.deepEqual(steps({ issuers: [], seesAllIssuers: true }), [general, 'operations/overdue']);
+});
+
 test('problems come first, each with its next step', () => {
   const healthy = { seal: { storage_type: 'raft' }, audit: { 'file/': {} }, irrevocable: { lease_count: 0 } };
   assert.deepEqual(problemsOf(healthy), []);
@@ -97,6 +107,7 @@ test('problems come first, each with its next step', () => {
       total: 1,
       by_namespace: [{ mount_accessors: [{ mount_accessor: 'auth_1', alias_identifiers: ['ann'] }] }],
     },
+    seesAllIssuers: true,
     issuers: [{ mount: 'pki/', issuer_id: '1', issuer_name: 'root', expiration: '2020-01-01T00:00:00Z' }],
     keys: { key_info: { default: { counts_from: null }, safe: { counts_from: '2027-01-01T00:00:00Z' } } },
   });

@@ -85,19 +85,62 @@ test('modules import only what lies below them', () => {
   }
 });
 
+/** These modules, and all that they import before they run. */
+function withImports(...names) {
+  const needed = new Set(names);
+  for (const name of needed) {
+    for (const [, from] of text(name).matchAll(/^(?:import|export|\})(?: .*?from)? '([^']+)';/gm))
+      needed.add(new URL(from, new URL(name, 'http://x/')).pathname.slice(1));
+  }
+  return [...needed].sort();
+}
+
+/** The modules that index.html names outside of its lists, and in the lists with these names. */
+function preloaded(...lists) {
+  const page = text('index.html').replace(/<template id="modules-(\w+)">.*?<\/template>/gs, (list, name) =>
+    lists.includes(name) ? list : '',
+  );
+  return [...new Set([...page.matchAll(/\}\}\/([^"]+\.js)"/g)].map(([, name]) => name))].sort();
+}
+
 test('the first view needs few modules, and the page names all of them', () => {
-  const needed = new Set();
-  const add = (name) => {
-    if (needed.has(name)) return;
-    needed.add(name);
-    for (const [, from] of text(name).matchAll(/^(?:import|export|\}) .*?from '([^']+)'/gm))
-      add(new URL(from, new URL(name, 'http://x/')).pathname.slice(1));
-  };
-  add('app.js');
-  add('views/login.js');
-  const page = text('index.html');
-  for (const name of needed) assert.ok(page.includes(`/${name}"`), `${name} is not in index.html`);
-  assert.ok(needed.size <= 12, [...needed].join(' '));
+  assert.deepEqual(preloaded(), withImports('app.js', 'views/login.js'));
+  assert.ok(preloaded().length <= 12);
+});
+
+test('the lists of the page name exactly the modules of secrets and folders', () => {
+  for (const view of ['secret', 'folder']) {
+    const needed = withImports('app.js', 'views/login.js', 'parts/frame.js', `views/${view}.js`);
+    assert.deepEqual(preloaded('frame', 'browse', view), needed);
+  }
+});
+
+test('what is imported on demand has arrived before the server can be away', () => {
+  const known = preloaded('frame', 'later');
+  for (const name of withImports('app.js', 'parts/frame.js', 'views/secret.js')) {
+    const code = text(name).replace(/\/\*\*.*?\*\//gs, '');
+    for (const [, from] of code.matchAll(/import\('([^']+)'\)/g)) {
+      if (from.includes('views/')) continue;
+      const later = withImports(new URL(from, new URL(name, 'http://x/')).pathname.slice(1));
+      assert.deepEqual(
+        later.filter((one) => !known.includes(one)),
+        [],
+        `${name} imports ${from}`,
+      );
+    }
+  }
+});
+
+test('app.js knows which views are public', () => {
+  const pattern = new RegExp(/const PUBLIC = \/(.*)\/;/.exec(text('app.js'))[1]);
+  for (const name of readdirSync(new URL('views/', FILES))) {
+    const source = text(`views/${name}`);
+    assert.equal(
+      pattern.test(/export const path = '([^']+)'/.exec(source)[1]),
+      source.includes('isPublic = true'),
+      name,
+    );
+  }
 });
 
 /** The three parts of a colour such as #def or #ddeeff, from 0 to 1. */

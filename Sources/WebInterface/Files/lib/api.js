@@ -36,14 +36,23 @@ export class ApiError extends Error {
    * @param {string[]} messages
    * @param {Call} call
    * @param {any} [body]
+   * @param {string} [requestId] Only refusals have one.
    */
-  constructor(status, messages, call, body) {
+  constructor(status, messages, call, body, requestId = '') {
     super(messages.join('\n') || `HTTP ${status}`);
     this.status = status;
     this.messages = messages;
     this.call = call;
-    this.requestId = body?.request_id ?? '';
+    this.requestId = requestId;
     this.body = body;
+  }
+
+  get isSealed() {
+    return this.status === 503 && /sealed|not initialized/i.test(this.message);
+  }
+
+  get isInvalidToken() {
+    return this.status === 403 && /invalid token/.test(this.message);
   }
 }
 
@@ -53,9 +62,39 @@ export const calls = signal(/** @type {Call[]} */ ([]));
 /** Counts refusals, after which the known rights are out of date. */
 export const refusals = signal(0);
 
+/** How many requests have had no answer for so long that the person should know. */
+export const overdue = signal(0);
+
+const PATIENCE = 5000;
+/** Longer than the server's own limit of 90 seconds: giving up earlier would lose credentials that it still creates. */
+const TIME_LIMIT = 100_000;
+
+/**
+ * Counts a request among the overdue ones while it is, and aborts it at the time limit.
+ * @param {AbortSignal | undefined} cancelled
+ */
+function watch(cancelled) {
+  const limit = new AbortController();
+  let isOverdue = false;
+  const timers = [
+    setTimeout(() => {
+      isOverdue = true;
+      overdue.value = overdue.peek() + 1;
+    }, PATIENCE),
+    setTimeout(() => limit.abort(), TIME_LIMIT),
+  ];
+  const stop = () => {
+    timers.splice(0).forEach(clearTimeout);
+    if (isOverdue) overdue.value = overdue.peek() - 1;
+    isOverdue = false;
+  };
+  return { signal: cancelled ? AbortSignal.any([cancelled, limit.signal]) : limit.signal, stop };
+}
+
 /** What the session adds: its token, and what it wants to know about errors. */
 const hooks = {
   token: () => '',
+  worked: () => {},
   /** @param {ApiError} _error */
   failed: (_error) => {},
 };
@@ -88,6 +127,8 @@ export async function request(method, path, options = {}) {
   /** @type {any} */
   let body = null;
   let status = 0;
+  let requestId = '';
+  const waiting = watch(options.signal);
   try {
     const response = await fetch(address, {
       method: method === 'LIST' ? 'GET' : method,
@@ -95,10 +136,13 @@ export async function request(method, path, options = {}) {
       cache: 'no-store',
       credentials: 'omit',
       body: options.body === undefined ? undefined : JSON.stringify(options.body),
-      signal: options.signal,
+      signal: waiting.signal,
     });
     status = response.status;
+    requestId = response.headers.get('X-Vault-Request-Id') ?? '';
     if (options.isFile && response.ok) {
+      // A large file takes as long as it takes.
+      waiting.stop();
       body = { data: await response.blob() };
     } else {
       const text = await response.text();
@@ -106,11 +150,14 @@ export async function request(method, path, options = {}) {
     }
   } catch (error) {
     if (options.signal?.aborted) throw error;
-    if (!status) body = { errors: [] };
+    // A success whose content broke off is no answer.
+    if (status < 300) status = 0;
+  } finally {
+    waiting.stop();
   }
   const hasWorked = status >= 200 && status < 300;
-  const error = new ApiError(status, body?.errors ?? [], call, body);
-  if (!hasWorked && options.token === undefined) hooks.failed(error);
+  const error = new ApiError(status, body?.errors ?? [], call, body, requestId);
+  if (options.token === undefined) hasWorked ? hooks.worked() : hooks.failed(error);
   if (hasWorked || options.accept?.includes(status)) {
     return {
       status,
@@ -118,7 +165,7 @@ export async function request(method, path, options = {}) {
       auth: body?.auth ?? null,
       wrap_info: body?.wrap_info ?? null,
       warnings: body?.warnings ?? [],
-      requestId: body?.request_id ?? '',
+      requestId: body?.request_id ?? requestId,
       body,
     };
   }

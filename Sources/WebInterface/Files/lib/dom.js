@@ -73,8 +73,10 @@ function dynamic(content) {
       return;
     }
     // What lies between the two comments may have changed since by itself.
-    while (start.nextSibling && start.nextSibling !== end) start.nextSibling.remove();
-    end.before(...next);
+    keepingFocus(end.parentElement, () => {
+      while (start.nextSibling && start.nextSibling !== end) start.nextSibling.remove();
+      end.before(...next);
+    });
   });
   return [start, ...first, end];
 }
@@ -99,11 +101,13 @@ export function each(items, key, render) {
       const id = key(item);
       next.set(id, shown.get(id) ?? scoped(() => /** @type {ChildNode} */ (render(item))));
     }
-    for (const [id, [node, stop]] of shown) {
-      if (next.has(id)) continue;
-      stop();
-      node.remove();
-    }
+    keepingFocus(end.parentElement, () => {
+      for (const [id, [node, stop]] of shown) {
+        if (next.has(id)) continue;
+        stop();
+        node.remove();
+      }
+    });
     shown = next;
     if (!end.parentNode) return;
     /** @type {ChildNode} */
@@ -117,6 +121,32 @@ export function each(items, key, render) {
   effect(update);
   onEnd(() => shown.forEach(([, stop]) => stop()));
   return [...[...shown.values()].map(([node]) => node), end];
+}
+
+/** What the Tab key reaches. @param {Element} parent */
+const controlsIn = (parent) =>
+  /** @type {HTMLElement[]} */ ([
+    ...parent.querySelectorAll('a[href], button, input, select, textarea, summary'),
+  ]).filter((element) => element.tabIndex >= 0 && !element.matches(':disabled') && element.checkVisibility());
+
+/**
+ * If a change removes the focused element, the focus goes to a new one with `autofocus`, or else to the one that takes
+ * its place. After a deletion, that is in the next row.
+ * @param {Element | null} parent contains what changes
+ * @param {() => void} change
+ */
+export function keepingFocus(parent, change) {
+  const focused = /** @type {HTMLElement} */ (document.activeElement);
+  if (!parent?.contains(focused) || parent === focused) return change();
+  const before = controlsIn(parent);
+  change();
+  if (focused.isConnected || !before.includes(focused)) return;
+  const after = controlsIn(parent);
+  const wanted =
+    after.find((element) => element.autofocus && !before.includes(element)) ??
+    after[Math.min(before.indexOf(focused), after.length - 1)] ??
+    /** @type {HTMLElement | null} */ (parent.closest('dialog, [tabindex]'));
+  wanted?.focus({ preventScroll: true });
 }
 
 /**

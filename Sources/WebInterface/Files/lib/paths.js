@@ -33,7 +33,7 @@ export function safeTarget(to) {
   if (!to?.startsWith(BASE) || /[\\\0-\x1f]/.test(to)) return BASE;
   const url = new URL(to, 'http://here.invalid');
   const isHere = url.host === 'here.invalid' && url.pathname.startsWith(BASE);
-  return isHere && !url.pathname.startsWith(`${BASE}login`) ? url.pathname + url.search : BASE;
+  return isHere && !/^(login|start)/.test(url.pathname.slice(BASE.length)) ? url.pathname + url.search : BASE;
 }
 
 /**

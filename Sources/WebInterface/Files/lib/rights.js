@@ -27,28 +27,40 @@ effect(() => {
   if (refusals.value) forgetRights();
 });
 
+/** The request that is about to leave. @type {{ paths: string[], answer: Promise<Record<string, string[]>> } | null} */
+let next = null;
+
+/** Frame, tree and view ask at the same moment, and share one request. @param {string} path */
+async function ask(path) {
+  if (!next) {
+    /** @type {string[]} */
+    const paths = [];
+    const answer = new Promise((resolve) => setTimeout(resolve)).then(async () => {
+      next = null;
+      return (await write('sys/capabilities-self', { paths }, { quiet: true, accept: [400, 403] })).data;
+    });
+    next = { paths, answer };
+  }
+  next.paths.push(path);
+  const all = await next.answer.catch((error) => {
+    known.delete(path);
+    throw error;
+  });
+  if (!all) known.delete(path);
+  return all?.[path] ?? [];
+}
+
 /**
- * Answers with one request for all paths.
+ * Fails if the server does not answer: that is not the same as having no rights.
  * @template {Needs} N
  * @param {N} needs
  * @returns {Promise<{ [K in keyof N]: boolean }>}
  */
 export async function rights(needs) {
   const now = Date.now();
-  const paths = [...new Set(Object.values(needs).map(([path]) => path))].filter(Boolean);
-  const missing = paths.filter((path) => !((known.get(path)?.time ?? 0) > now - LIFETIME));
-  if (missing.length) {
-    const answer = write('sys/capabilities-self', { paths: missing }, { quiet: true });
-    for (const path of missing) {
-      const capabilities = answer.then(
-        ({ data }) => data[path] ?? [],
-        () => {
-          known.delete(path);
-          return [];
-        },
-      );
-      known.set(path, { time: now, capabilities });
-    }
+  for (const [path] of Object.values(needs)) {
+    if (path && !((known.get(path)?.time ?? 0) > now - LIFETIME))
+      known.set(path, { time: now, capabilities: ask(path) });
   }
   const results = await Promise.all(
     Object.entries(needs).map(async ([name, [path, ...wanted]]) => {

@@ -89,6 +89,9 @@ export async function go(address, { replace = false } = {}) {
   update();
 }
 
+/** Whether leaving the page would lose something. */
+export const isGuarded = () => guard !== null;
+
 /** Draws the present page again, unless somebody is typing in it. */
 export const refresh = () => {
   if (!guard) place.value = { ...place.peek() };

@@ -30,24 +30,32 @@ export const isSealed = signal(false);
 export const cluster = signal('');
 
 const STORED = 'coffer.token';
+/** Present if a login issued the stored token. */
+const ISSUED = 'coffer.issued';
+/** Present if the person wants the session to outlast a reload. It also outlasts the visit to a provider. */
+const KEEP = 'coffer.keep';
 
 connect({
   token: () => {
     lastUse = Date.now();
     return token;
   },
+  worked: () => {
+    isSealed.value = false;
+  },
   failed: (error) => {
-    if (error.status === 503 && /sealed|not initialized/i.test(error.message)) isSealed.value = true;
-    if (error.status === 403 && token && /invalid token/.test(error.message)) isExpired.value = true;
+    if (error.isSealed) isSealed.value = true;
+    if (error.isInvalidToken && token) isExpired.value = true;
   },
 });
 
-/** Finds out whether the server can be used, and what it is called. */
+/** Finds out whether the server can be used, and what it is called. Returns whether it has answered. */
 export async function checkServer() {
   const { body } = await read('sys/seal-status', { token: '', quiet: true }).catch(() => ({ body: null }));
-  if (!body) return;
+  if (!body) return false;
   isSealed.value = body.sealed || !body.initialized;
   if (body.cluster_name) cluster.value = body.cluster_name;
+  return true;
 }
 
 /**
@@ -71,21 +79,30 @@ export async function begin(auth) {
   });
 }
 
-/**
- * Begins a session with a token that somebody pasted.
- * @param {string} pasted
- * @param {boolean} keep until the tab is closed
- */
-export async function beginWithToken(pasted, keep) {
-  await use(pasted.trim(), false);
-  if (keep) sessionStorage.setItem(STORED, token);
+/** Begins a session with a token that somebody pasted. @param {string} pasted */
+export const beginWithToken = (pasted) => use(pasted.trim(), false);
+
+/** @param {string} name @param {boolean} isSet */
+const mark = (name, isSet) => (isSet ? sessionStorage.setItem(name, 'yes') : sessionStorage.removeItem(name));
+
+/** Whether the next session lasts until the tab is closed. @param {boolean} isWanted */
+export function keep(isWanted) {
+  mark(KEEP, isWanted);
+  if (!isWanted) sessionStorage.removeItem(STORED);
 }
+
+/** Whether there is a session to restore. */
+export const isKept = () => Boolean(sessionStorage.getItem(STORED));
 
 /** Continues a session that was to last until the tab is closed. */
 export async function restore() {
   const stored = sessionStorage.getItem(STORED);
-  if (!stored) return;
-  await use(stored, false, undefined, 0).catch(() => sessionStorage.removeItem(STORED));
+  if (!stored || person.peek()) return;
+  keep(true);
+  await use(stored, Boolean(sessionStorage.getItem(ISSUED)), undefined, 0).catch((error) => {
+    // A server that is sealed or does not answer says nothing about the token.
+    if (error.status === 403) forget();
+  });
 }
 
 /**
@@ -101,6 +118,10 @@ async function use(next, isIssued, known, since = Date.now()) {
   });
   const data = self?.data;
   token = next;
+  if (sessionStorage.getItem(KEEP)) {
+    sessionStorage.setItem(STORED, token);
+    mark(ISSUED, isIssued);
+  }
   period = known?.ttl ?? data?.creation_ttl ?? 0;
   isRenewable = data?.renewable ?? known?.renewable ?? false;
   const ttl = data?.ttl ?? known?.ttl ?? 0;
@@ -169,7 +190,7 @@ export async function end(revoke) {
 export function forget() {
   clearTimeout(timer);
   token = '';
-  sessionStorage.removeItem(STORED);
+  for (const name of [STORED, ISSUED, KEEP]) sessionStorage.removeItem(name);
   isExpired.value = false;
   person.value = null;
 }

@@ -58,7 +58,10 @@ export const AREAS = [
 
 /** @returns {Promise<Area[]>} the areas that the person may open, with those pages */
 export async function allowedAreas() {
-  const all = await mounts().catch(() => []);
+  const all = await mounts().catch((error) => {
+    if (error.status !== 403) throw error;
+    return [];
+  });
   const pathsOf = (/** @type {Page} */ { need: [path], isInEngines }) =>
     isInEngines ? all.filter(isVersioned).map((engine) => engine.path + path) : [path];
   /** @type {import('../lib/rights.js').Needs} */

@@ -38,6 +38,7 @@ export function browse(outlet) {
   const open = async (path = place.peek().segments.slice(1).join('/')) => {
     try {
       await tree.start();
+      problem.value = null;
       isEmpty.value = tree.mounts.length === 0;
       if (path) await tree.reveal(path);
       element.selected = path;
@@ -64,7 +65,11 @@ export function browse(outlet) {
   effect(() => {
     const path = place.value.segments.slice(1, -1).join('/');
     folder.value = '';
-    if (path) void mayCreate(`${path}/`).then((isAllowed) => isAllowed && (folder.value = `${path}/`));
+    if (path)
+      void mayCreate(`${path}/`).then(
+        (isAllowed) => isAllowed && (folder.value = `${path}/`),
+        () => {},
+      );
   });
   const create = () => go(href(`secrets/${folder.peek()}`, { new: '' }));
   onKeys('n', () => {

@@ -24,9 +24,9 @@ export async function copy(text) {
 /**
  * @param {() => string | Promise<string>} text
  * @param {string} name what is copied, for people who do not see the icon
- * @param {{ label?: string, kind?: string, what?: string }} [options]
+ * @param {{ label?: string, kind?: string, what?: string, autofocus?: boolean }} [options]
  */
-export function copyButton(text, name, { label, kind = 'quiet', what } = {}) {
+export function copyButton(text, name, { label, kind = 'quiet', what, autofocus } = {}) {
   const image = h('span', { class: 'row' }, icon('copy'));
   return button(
     label,
@@ -36,6 +36,6 @@ export function copyButton(text, name, { label, kind = 'quiet', what } = {}) {
       setTimeout(() => image.replaceChildren(icon('copy')), 2000);
       toast(texts.copied(what ?? name));
     },
-    { kind, icon: image, name: texts.copy(name) },
+    { kind, icon: image, name: texts.copy(name), autofocus },
   );
 }

@@ -37,6 +37,7 @@ const t = operations.problems;
  * @property {any} keys `sys/unseal-keys`
  * @property {{ mount: string, issuer_id: string, issuer_name: string, expiration: string }[]} [issuers] Certificate
  *   authorities that need a successor.
+ * @property {boolean} [seesAllIssuers] The person may ask each engine for them.
  */
 
 /** @param {string} address */
@@ -72,6 +73,22 @@ export function nodesOf({ ha, raft, autopilot }) {
       contact: server.leader ? null : (report?.last_echo ?? null),
     };
   });
+}
+
+/**
+ * A warning of the server is a sentence, and may end with the command that helps. Sentences get reworded, but commands
+ * keep working, so the command says what the warning is about.
+ * @param {string} warning
+ * @param {Facts} facts
+ * @returns {Problem[]}
+ */
+function problemsIn(warning, { issuers, seesAllIssuers }) {
+  const [, text = warning, command] = /^(.*): (coffer .*)$/s.exec(warning) ?? [];
+  // These issuers are listed by their names.
+  if (command?.endsWith('/issuers/expiring') && issuers?.length && seesAllIssuers) return [];
+  if (command === 'coffer kv stale')
+    return [{ kind: 'warning', title: text, text: t.overdueText, page: { path: 'operations/overdue' } }];
+  return [{ kind: 'warning', title: t.server, text, command }];
 }
 
 /** The worst first. @param {Facts} facts @returns {Problem[]} */
@@ -124,21 +141,7 @@ export function problemsOf(facts) {
       command: 'coffer audit enable file file_path=/var/log/coffer/audit.log',
     });
   }
-  for (const warning of seal?.warnings ?? []) {
-    // The issuers are listed above by their names.
-    if (issuers?.length && /^\d+ PKI issuers? needs? a successor/.test(warning)) continue;
-    const overdue = /^(\d+) secrets? (?:is|are) overdue/.exec(warning);
-    found.push(
-      overdue
-        ? {
-            kind: 'warning',
-            title: t.overdue(Number(overdue[1])),
-            text: t.overdueText,
-            page: { path: 'operations/overdue' },
-          }
-        : { kind: 'warning', title: t.server, text: warning },
-    );
-  }
+  found.push(...(seal?.warnings ?? []).flatMap((/** @type {string} */ warning) => problemsIn(warning, facts)));
   if (seal?.storage_type === 'inmem') found.push({ kind: 'warning', title: t.devServer, text: t.devServerText });
   for (const [name, { counts_from: start }] of Object.entries(
     /** @type {Record<string, any>} */ (keys?.key_info ?? {}),

@@ -7,9 +7,8 @@ import { effect, signal } from '../lib/signals.js';
 import { credentials } from '../texts/credentials.js';
 import { copyButton } from './clipboard.js';
 import { seconds } from './countdown.js';
-import { button, errorText } from './fields.js';
+import { button, errorBox } from './fields.js';
 import { facts } from './page.js';
-import { message } from './states.js';
 import { duration } from './time.js';
 
 const t = credentials.totp;
@@ -20,7 +19,7 @@ export function oneTimeCode({ api }, settings) {
   const digits = Number(settings?.digits) || 6;
   const code = signal('');
   const isShown = signal(false);
-  const problem = signal('');
+  const problem = signal(/** @type {unknown} */ (null));
   const now = seconds();
   const number = () => Math.floor(now.value / 1000 / period);
   const left = () => period - (Math.floor(now.value / 1000) % period);
@@ -35,11 +34,11 @@ export function oneTimeCode({ api }, settings) {
       shownIn = present;
       get().then(
         (next) => {
-          problem.value = '';
+          problem.value = null;
           if (isShown.peek()) code.value = next;
         },
         (error) => {
-          problem.value = errorText(error);
+          problem.value = error;
         },
       );
     }
@@ -69,7 +68,7 @@ export function oneTimeCode({ api }, settings) {
           icon: icon(isShown.value ? 'hide' : 'show'),
         }),
       ),
-      () => problem.value && message('error', problem.value),
+      () => problem.value && errorBox(problem.value),
     ),
     settings &&
       facts([

@@ -1,29 +1,32 @@
 // Which credentials a person can get: roles of databases, directories and other systems, and TOTP keys.
 
 import { read, request } from '../lib/api.js';
+import { href } from '../lib/paths.js';
 import { rights } from '../lib/rights.js';
 import { locate, mounts } from './mounts.js';
 import { namesFromPolicies, rules } from './secret-tree.js';
 
 /** @typedef {import('./mounts.js').Mount} Mount */
 /**
- * @typedef {'login' | 'static' | 'account' | 'staticAccount' | 'queue' | 'aws' | 'staticAWS' | 'kubernetes' | 'code' |
+ * @typedef {'login' | 'static' | 'account' | 'staticAccount' | 'loan' | 'queue' | 'aws' | 'staticAWS' | 'kubernetes' | 'code' |
  *   'sign' | 'password' | 'certificate'} Kind
  */
 /** @typedef {{ mount: Mount, name: string, kind: Kind, api: string }} Role `api` is the path that creates credentials. */
 
 /**
- * `isStatic` is for users that always exist.
- * @type {Record<Kind, { list: string, use: string, capability: string, isStatic?: boolean }>}
+ * Credentials come from `use/NAME`, followed by `action`. `variant` is the field of the address that tells a role from
+ * others with the same name.
+ * @type {Record<Kind, { list: string, use: string, capability: string, action?: string, variant?: string }>}
  */
 const KINDS = {
   login: { list: 'roles', use: 'creds', capability: 'read' },
-  static: { list: 'static-roles', use: 'static-creds', capability: 'read', isStatic: true },
+  static: { list: 'static-roles', use: 'static-creds', capability: 'read', variant: 'static' },
   account: { list: 'role', use: 'creds', capability: 'read' },
-  staticAccount: { list: 'static-role', use: 'static-cred', capability: 'read', isStatic: true },
+  staticAccount: { list: 'static-role', use: 'static-cred', capability: 'read', variant: 'static' },
+  loan: { list: 'library', use: 'library', action: '/check-out', capability: 'update', variant: 'library' },
   queue: { list: 'roles', use: 'creds', capability: 'read' },
   aws: { list: 'roles', use: 'creds', capability: 'read' },
-  staticAWS: { list: 'static-roles', use: 'static-creds', capability: 'read', isStatic: true },
+  staticAWS: { list: 'static-roles', use: 'static-creds', capability: 'read', variant: 'static' },
   kubernetes: { list: 'roles', use: 'creds', capability: 'update' },
   code: { list: 'keys', use: 'code', capability: 'read' },
   sign: { list: 'roles', use: 'sign', capability: 'update' },
@@ -33,7 +36,7 @@ const KINDS = {
 /** The kinds of each engine. @type {Record<string, Kind[]>} */
 export const ENGINES = {
   database: ['login', 'static'],
-  ldap: ['account', 'staticAccount'],
+  ldap: ['account', 'staticAccount', 'loan'],
   rabbitmq: ['queue'],
   aws: ['aws', 'staticAWS'],
   kubernetes: ['kubernetes'],
@@ -42,14 +45,25 @@ export const ENGINES = {
   pki: ['certificate'],
 };
 
-/** @param {Kind} kind */
-export const isStatic = (kind) => KINDS[kind].isStatic === true;
+/** Whether the user always exists. @param {Kind} kind */
+export const isStatic = (kind) => KINDS[kind].variant === 'static';
+
+/** @param {Role} role */
+export function addressOf({ mount, name, kind }) {
+  const { variant } = KINDS[kind];
+  return href(`credentials/${mount.path}${name}`, variant ? { [variant]: '' } : {});
+}
 
 /** The name of the key type that SSH roles have. */
 const SSH_TYPES = /** @type {Record<string, Kind>} */ ({ ca: 'sign', otp: 'password' });
 
 /** @param {Mount} mount @param {Kind} kind @param {string} name @returns {Role} */
-const roleOf = (mount, kind, name) => ({ mount, name, kind, api: `${mount.path}${KINDS[kind].use}/${name}` });
+const roleOf = (mount, kind, name) => ({
+  mount,
+  name,
+  kind,
+  api: `${mount.path}${KINDS[kind].use}/${name}${KINDS[kind].action ?? ''}`,
+});
 
 /**
  * Everything that the person may get.
@@ -75,7 +89,7 @@ export async function roles(signal) {
     lists.map(async ({ mount, kind, path }) => {
       if (!canList[path])
         return namesFromPolicies(known, { ...mount, version: 1 }, `${KINDS[kind].use}/`).map((name) =>
-          roleOf(mount, kind, name),
+          roleOf(mount, kind, KINDS[kind].action ? name.replace(/\/$/, '') : name),
         );
       const data = await listed(path);
       return /** @type {string[]} */ (data?.keys ?? [])
@@ -93,16 +107,17 @@ export async function roles(signal) {
 /**
  * The role at an address, with its settings if the person may read them.
  * @param {string} path with its mount
- * @param {boolean} wantsStatic
+ * @param {URLSearchParams} query
  * @param {AbortSignal} signal
  * @returns {Promise<{ role: Role, settings: any } | null>}
  */
-export async function roleAt(path, wantsStatic, signal) {
+export async function roleAt(path, query, signal) {
   const found = locate(await mounts(), path);
   const kinds = ENGINES[found?.mount.type ?? ''];
   if (!found?.path || !kinds) return null;
   const { mount, path: name } = found;
-  const possible = kinds.filter((kind) => isStatic(kind) === wantsStatic);
+  const variant = ['static', 'library'].find((one) => query.has(one));
+  const possible = kinds.filter((kind) => KINDS[kind].variant === variant);
   if (!possible.length) return null;
   const settingsPath = `${mount.path}${KINDS[possible[0]].list}/${name}`;
   /** @type {Record<string, boolean>} */

@@ -1,11 +1,11 @@
 // Dialogs. The browser keeps the focus inside and gives it back afterwards.
 
 import { h } from '../lib/dom.js';
+import { isGuarded } from '../lib/router.js';
 import { isExpired, isSealed } from '../lib/session.js';
 import { scoped, signal } from '../lib/signals.js';
 import { texts } from '../texts.js';
-import { button, errorText, field, form } from './fields.js';
-import { requestId } from './states.js';
+import { button, errorText, field, form, refusal } from './fields.js';
 
 /** @typedef {import('../lib/dom.js').Child} Child */
 
@@ -35,6 +35,10 @@ export function openDialog(title, content, { kind = '', isFirm = false } = {}) {
           oninput: () => {
             isEdited = true;
           },
+          // A link such as "Why?" leads to another page.
+          onclick: (/** @type {any} */ event) => {
+            if (!kind.includes('finder') && event.target.closest('a[href]:not([download])')) close(undefined);
+          },
           oncancel: (/** @type {Event} */ event) => {
             if (isFirm || (isEdited && !kind.includes('finder') && !globalThis.confirm(texts.discard.question)))
               event.preventDefault();
@@ -56,10 +60,10 @@ export function openDialog(title, content, { kind = '', isFirm = false } = {}) {
 /** Says why an action has failed. @param {unknown} error */
 export async function showFailure(error) {
   // The login and the page for unsealing say it better.
-  if (isExpired.peek() || isSealed.peek()) return;
+  if (isExpired.peek() || (isSealed.peek() && !isGuarded())) return;
   await openDialog(texts.errors.title, (close) => [
     h('p', { role: 'alert' }, errorText(error)),
-    requestId(error),
+    refusal(error),
     h(
       'div',
       null,

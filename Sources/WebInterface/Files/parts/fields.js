@@ -2,6 +2,8 @@
 
 import { ApiError } from '../lib/api.js';
 import { h } from '../lib/dom.js';
+import { href } from '../lib/paths.js';
+import { isExpired, person } from '../lib/session.js';
 import { onEnd, signal } from '../lib/signals.js';
 import { texts } from '../texts.js';
 
@@ -108,11 +110,11 @@ export const check = (label, attributes) =>
 /**
  * A form that keeps what was typed when its request fails, and says why above the buttons.
  * @param {{ submit: (data: Record<string, string>, form: HTMLFormElement) => unknown, label: string, kind?: string,
- *   more?: Child, class?: string, explain?: (error: unknown) => string }} options
+ *   more?: Child, class?: string }} options
  * @param {...Child} children
  */
-export function form({ submit, label, kind = 'primary', more, explain = errorText, ...attributes }, ...children) {
-  const problem = signal('');
+export function form({ submit, label, kind = 'primary', more, ...attributes }, ...children) {
+  const problem = signal(/** @type {unknown} */ (null));
   const send = h('button', { class: `button ${kind}` }, h('span', null, label));
   const element = h(
     'form',
@@ -123,29 +125,81 @@ export function form({ submit, label, kind = 'primary', more, explain = errorTex
       onsubmit: (/** @type {SubmitEvent} */ event) => {
         event.preventDefault();
         void busy(send, async () => {
-          problem.value = '';
+          problem.value = null;
           /** @type {Record<string, any>} */
           const data = Object.fromEntries(new FormData(element));
           try {
+            requireFilled(element);
             await submit(data, element);
           } catch (error) {
-            problem.value = explain(error);
+            problem.value = error;
           }
         });
       },
     },
     ...children,
-    () => problem.value && h('div', { class: 'message error', role: 'alert' }, h('div', null, problem.value)),
+    () => problem.value && errorBox(problem.value),
     h('div', { class: 'row' }, send, more),
   );
   onEnd(() => element.reset());
   return element;
 }
 
+/** An empty password would count as a failed login. @param {HTMLFormElement} element */
+function requireFilled(element) {
+  const input = /** @type {HTMLInputElement | null} */ (element.querySelector(':required:invalid'));
+  if (!input?.validity.valueMissing) return;
+  input.focus();
+  throw new Error(texts.errors.missing(input.labels?.[0].textContent ?? ''));
+}
+
+/**
+ * Why an action has failed. Screen readers read it, and it scrolls into view.
+ * @param {unknown} error
+ * @param {Child} [kept] what was not lost
+ */
+export function errorBox(error, kept) {
+  const element = h(
+    'div',
+    { class: 'message error', role: 'alert' },
+    h(
+      'div',
+      { class: 'stack tight grow' },
+      h('div', null, errorText(error)),
+      kept && h('div', { class: 'muted' }, kept),
+      refusal(error),
+    ),
+  );
+  requestAnimationFrame(() => element.scrollIntoView({ block: 'nearest' }));
+  return element;
+}
+
+/** @type {Record<string, string>} */
+const OPERATIONS = { GET: 'read', LIST: 'list', DELETE: 'delete', PATCH: 'patch' };
+
+/** The ID with which operators find a refused request, and "Why?" for people who may ask. @param {unknown} error */
+export function refusal(error) {
+  if (!(error instanceof ApiError) || !error.requestId || !person.peek() || isExpired.peek()) return null;
+  const element = h('div', { class: 'small muted' }, texts.errors.request(error.requestId));
+  const { path, method } = error.call;
+  const why = h(
+    'a',
+    { href: href('access/explain', { path, operation: OPERATIONS[method] ?? 'update' }) },
+    texts.errors.why,
+  );
+  import('../lib/rights.js')
+    .then(({ rights }) => rights({ explain: ['sys/policies/explain-self', 'update'] }))
+    .then(({ explain }) => explain && element.append(' · ', why))
+    .catch(() => {});
+  return element;
+}
+
 /** Errors for people. @param {unknown} error */
 export function errorText(error) {
   if (!(error instanceof ApiError)) return error instanceof Error ? error.message : String(error);
-  if (!error.status) return texts.errors.offline;
+  if (!error.status) return /^(GET|LIST)$/.test(error.call.method) ? texts.errors.offline : texts.errors.unconfirmed;
+  if (error.isSealed) return texts.errors.sealed;
+  if (error.isInvalidToken) return texts.errors.invalidToken;
   const details = error.messages
     .map((message) =>
       message

@@ -63,9 +63,11 @@ function results(text, areas) {
 
 export function openFinder() {
   const areas = signal(/** @type {import('./areas.js').Area[]} */ ([]));
-  void allowedAreas().then((allowed) => {
-    areas.value = allowed;
-  });
+  void allowedAreas()
+    .catch(() => [])
+    .then((allowed) => {
+      areas.value = allowed;
+    });
   return openDialog(
     texts.frame.search,
     (close) => {

@@ -6,17 +6,18 @@ import * as keys from '../lib/keys.js';
 import { href } from '../lib/paths.js';
 import { go, place } from '../lib/router.js';
 import { cluster, end, person } from '../lib/session.js';
-import { effect, signal } from '../lib/signals.js';
+import { effect, signal, untracked } from '../lib/signals.js';
 import { texts } from '../texts.js';
 import { AREAS, allowedAreas } from './areas.js';
-import { showCalls } from './calls.js';
-import { openDialog } from './dialog.js';
-import { button, check } from './fields.js';
+import { attempt, button, check } from './fields.js';
 import { menu } from './menu.js';
 import { duration } from './time.js';
 
 const t = texts.frame;
 let isListening = false;
+
+/** The first view appears without waiting for dialogs. */
+const dialogs = () => import('./dialog.js');
 
 /** @param {HTMLElement} outlet */
 export function frame(outlet) {
@@ -32,7 +33,7 @@ export function frame(outlet) {
   });
   for (const { id, key } of AREAS) keys.onKeys(`g ${key}`, () => go(href(`${id}/`)));
   keys.onKeys('/', find);
-  keys.onKeys('?', showKeys);
+  keys.onKeys('?', () => attempt(showKeys));
   outlet.classList.add('main');
   return h(
     'div',
@@ -71,8 +72,15 @@ async function find() {
 /** @param {import('../lib/signals.js').Signal<boolean>} isOpen */
 function navigation(isOpen) {
   const areas = signal(AREAS.slice(0, 1));
-  void allowedAreas().then((allowed) => {
-    areas.value = allowed;
+  // Rights and engines change, and a question that got no answer is asked again on the next page.
+  effect(() => {
+    void place.value;
+    untracked(allowedAreas).then(
+      (allowed) => {
+        if (JSON.stringify(allowed) !== JSON.stringify(areas.peek())) areas.value = allowed;
+      },
+      () => {},
+    );
   });
   const link = (
     /** @type {string} */ to,
@@ -131,7 +139,7 @@ function account() {
           ),
         ),
         'line',
-        { label: t.requests, icon: 'terminal', action: showCalls },
+        { label: t.requests, icon: 'terminal', action: async () => (await import('./calls.js')).showCalls() },
         { label: t.keys, icon: 'info', action: showKeys },
         { label: t.theme(isDark()), icon: 'show', action: changeTheme },
         'line',
@@ -142,6 +150,7 @@ function account() {
 }
 
 async function logOut() {
+  const { openDialog } = await dialogs();
   const isIssued = person.peek()?.isIssued ?? false;
   // A pasted token may be in use elsewhere.
   const revoke =
@@ -172,7 +181,8 @@ function changeTheme() {
   localStorage.setItem('coffer.theme', next);
 }
 
-function showKeys() {
+async function showKeys() {
+  const { openDialog } = await dialogs();
   return openDialog(t.keys, (close) => [
     h(
       'dl',

@@ -10,7 +10,7 @@ import { locate, mounts } from './mounts.js';
  */
 /**
  * @typedef {{ values: Record<string, any> | null, version: number, created: string, deleted: string, isDestroyed:
- *   boolean, isDenied?: boolean, isAbsent?: boolean }} Content
+ *   boolean, isDenied?: boolean, isAbsent?: boolean, requestId?: string }} Content
  */
 
 /** @param {string} full the path with its mount @returns {Promise<Secret>} */
@@ -88,7 +88,7 @@ export async function readSecret(secret, { version, signal } = {}) {
     accept: [403, 404],
   });
   const nothing = { values: null, version: 0, created: '', deleted: '', isDestroyed: false };
-  if (answer.status === 403) return { ...nothing, isDenied: true };
+  if (answer.status === 403) return { ...nothing, isDenied: true, requestId: answer.requestId };
   if (!answer.data) return { ...nothing, isAbsent: true };
   if (!secret.isVersioned) return { ...nothing, values: answer.data };
   const { data, metadata } = answer.data;

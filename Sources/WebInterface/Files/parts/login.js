@@ -2,7 +2,7 @@
 
 import { read, write } from '../lib/api.js';
 import { h } from '../lib/dom.js';
-import { begin, beginWithToken } from '../lib/session.js';
+import { begin, beginWithToken, keep } from '../lib/session.js';
 import { signal } from '../lib/signals.js';
 import { texts } from '../texts.js';
 import { check, field, form, select } from './fields.js';
@@ -67,17 +67,22 @@ export function loginForm({ methods: all, done, isDialog = false }) {
       );
     /** @param {Record<string, string>} data */
     const at = (data) => (data.mount || mount).replace(/^(auth\/)?\/*|\/+$/g, '');
+    // A session that continues in a dialog stays as it was.
+    const stay = !isDialog && check(t.keep, { name: 'keep' });
+    /** @param {Record<string, string>} data */
+    const remember = (data) => isDialog || keep(data.keep === 'on');
     if (type === 'token') {
       return form(
         {
           label: t.action,
           submit: async (data) => {
-            await beginWithToken(data.token, data.keep === 'on');
+            remember(data);
+            await beginWithToken(data.token);
             await done();
           },
         },
         field(t.token, { name: 'token', type: 'password', required: true, autofocus: true }),
-        !isDialog && check(t.keep, { name: 'keep' }),
+        stay,
       );
     }
     if (type === 'oidc' || type === 'jwt') {
@@ -85,6 +90,7 @@ export function loginForm({ methods: all, done, isDialog = false }) {
         {
           label: t.continue,
           submit: async (data) => {
+            remember(data);
             const { authorise } = await import('./oidc.js');
             const answer = await authorise(at(data), data.role ?? '', isDialog);
             if (answer) await finish(answer);
@@ -92,12 +98,14 @@ export function loginForm({ methods: all, done, isDialog = false }) {
         },
         field(t.role, { name: 'role', hint: t.roleHint }),
         path,
+        stay,
       );
     }
     return form(
       {
         label: t.action,
         submit: async (data) => {
+          remember(data);
           const answer = await write(
             `auth/${at(data)}/login/${data.username.trim()}`,
             { password: data.password },
@@ -109,6 +117,7 @@ export function loginForm({ methods: all, done, isDialog = false }) {
       field(t.username, { name: 'username', autocomplete: 'username', required: true, autofocus: true }),
       field(t.password, { name: 'password', type: 'password', autocomplete: 'current-password', required: true }),
       path,
+      stay,
     );
   };
 

@@ -8,8 +8,11 @@ import { identify, person } from '../lib/session.js';
  *   with a slash.
  */
 
-/** @type {{ who: string, answer: Promise<Mount[]> } | null} */
+/** @type {{ who: string, time: number, answer: Promise<Mount[]> } | null} */
 let known = null;
+
+/** Operators enable engines while the page is open. */
+const LIFETIME = 60_000;
 
 /** After an engine was enabled or moved. */
 export const forgetMounts = () => {
@@ -19,7 +22,7 @@ export const forgetMounts = () => {
 /** @returns {Promise<Mount[]>} sorted by path */
 export function mounts() {
   const who = identify(person.peek());
-  if (known?.who !== who) {
+  if (known?.who !== who || known.time < Date.now() - LIFETIME) {
     const answer = read('sys/internal/ui/mounts', { quiet: true }).then(({ data }) =>
       Object.entries(data.secret ?? {})
         .map(([path, { type, options, description, accessor }]) => ({
@@ -31,7 +34,7 @@ export function mounts() {
         }))
         .sort((one, other) => (one.path < other.path ? -1 : 1)),
     );
-    known = { who, answer };
+    known = { who, time: Date.now(), answer };
     answer.catch(forgetMounts);
   }
   return known.answer;

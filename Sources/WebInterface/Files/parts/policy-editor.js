@@ -11,9 +11,8 @@ import { texts } from '../texts.js';
 import { access } from '../texts/access.js';
 import { codeEditor } from './code-editor.js';
 import { confirm } from './dialog.js';
-import { busy, button, errorText } from './fields.js';
+import { busy, button, errorBox } from './fields.js';
 import { problemsIn } from './hcl-colours.js';
-import { message } from './states.js';
 
 const t = access.editor;
 const PAUSE = 300;
@@ -41,7 +40,7 @@ export function policyEditor({ label, text: saved, save, cancel, isNew = false }
   const problems = signal(/** @type {import('./code-editor.js').Problem[]} */ ([]));
   const warnings = signal(/** @type {string[]} */ ([]));
   const state = signal(/** @type {'' | 'valid' | 'wrong'} */ (''));
-  const failure = signal('');
+  const failure = signal(/** @type {unknown} */ (null));
   const isChanged = () => isNew || text.value !== saved;
 
   let number = 0;
@@ -74,12 +73,12 @@ export function policyEditor({ label, text: saved, save, cancel, isNew = false }
 
   const send = () =>
     busy(saveButton, async () => {
-      failure.value = '';
+      failure.value = null;
       try {
         if (!text.peek().trim()) throw new Error(t.empty);
         await save(text.peek());
       } catch (error) {
-        failure.value = errorText(error);
+        failure.value = error;
       }
     });
   onKeys('Ctrl+Enter', () => {
@@ -119,7 +118,7 @@ export function policyEditor({ label, text: saved, save, cancel, isNew = false }
             )
           : h('div', { class: 'row muted' }, t.checking),
     ),
-    () => failure.value && message('error', failure.value, h('div', { class: 'muted' }, texts.edit.kept)),
+    () => failure.value && errorBox(failure.value, texts.edit.kept),
     h('div', { class: 'footer' }, saveButton, () =>
       isChanged() ? button(texts.cancel, reset) : h('span', { class: 'muted' }, access.policies.unchanged),
     ),

@@ -36,9 +36,12 @@ export function policyList(outlet) {
     void policyChanges.value;
     void load();
   });
-  void rights({ create: ['sys/policies/acl/new', 'create', 'update'] }).then(({ create }) => {
-    canCreate.value = create;
-  });
+  // The list says so if the server does not answer.
+  void rights({ create: ['sys/policies/acl/new', 'create', 'update'] })
+    .catch(() => ({ create: false }))
+    .then(({ create }) => {
+      canCreate.value = create;
+    });
   const create = () => go(href('access/policies', { new: '' }));
   onKeys('n', () => {
     if (canCreate.peek()) void create();

@@ -149,7 +149,7 @@ export function share(secret, content) {
             h(
               'div',
               { class: 'row' },
-              copyButton(() => link.value, t.link, { label: t.copyLink, kind: 'primary' }),
+              copyButton(() => link.value, t.link, { label: t.copyLink, kind: 'primary', autofocus: true }),
               button(texts.close, () => close()),
             ),
           ]

@@ -1,6 +1,6 @@
 // The inputs for a secret's fields: one row each, or all of them as JSON.
 
-import { each, h } from '../lib/dom.js';
+import { each, h, listen } from '../lib/dom.js';
 import { icon } from '../lib/icons.js';
 import { asText, parse, typeOf } from '../lib/json.js';
 import { signal } from '../lib/signals.js';
@@ -26,6 +26,7 @@ export class SecretFields {
   constructor(values) {
     this.replace(values);
     if (!this.rows.peek().length) this.add();
+    listen(window, 'coffer-mask', () => (this.#areShown.value = false));
   }
 
   /** @param {Record<string, any>} values */
@@ -125,6 +126,7 @@ export class SecretFields {
     const text = h('textarea', {
       value: row.text,
       rows: 1,
+      autofocus: row.id === 1 && !row.isNew,
       'aria-label': t.valueOf(row.name),
       placeholder: t.value,
       autocomplete: 'off',

@@ -3,7 +3,7 @@
 import { read, write } from '../lib/api.js';
 import { rights } from '../lib/rights.js';
 import { identify, person } from '../lib/session.js';
-import { signal } from '../lib/signals.js';
+import { batch, signal } from '../lib/signals.js';
 import { texts } from '../texts.js';
 import { listFolder, listPath } from './kv.js';
 import { mounts } from './mounts.js';
@@ -20,7 +20,7 @@ const t = texts.browse;
  * @property {boolean} isOpen
  * @property {boolean} [isNote] a text instead of a name
  */
-/** @typedef {{ names: string[], isLoading: boolean, isDenied?: boolean, error?: unknown }} Folder */
+/** @typedef {{ names: string[], isLoading: boolean, isDenied?: boolean, error?: unknown, isStale?: boolean }} Folder */
 
 /** The first names appear before the rest of a large folder has arrived. */
 const FIRST = 1000;
@@ -62,12 +62,15 @@ export class SecretTree {
     this.open.add(path);
     this.changes.value += 1;
     const known = this.folders.get(path);
-    if (!known || known.error) await this.load(path);
+    if (!known || known.error || known.isStale) await this.load(path);
   }
 
   /** @param {string} path */
   collapse(path) {
     this.open.delete(path);
+    // Opening it again shows what others have written meanwhile.
+    const folder = this.folders.get(path);
+    if (folder) folder.isStale = true;
     this.changes.value += 1;
   }
 
@@ -78,7 +81,7 @@ export class SecretTree {
     const steps = path.slice(mount.path.length).split('/').slice(0, -1);
     let folder = mount.path;
     const folders = [folder, ...steps.map((step) => (folder += `${step}/`))];
-    await Promise.all(folders.map((step) => this.expand(step)));
+    await Promise.all(batch(() => folders.map((step) => this.expand(step))));
   }
 
   /**

@@ -1,10 +1,9 @@
 // What a page shows when it has nothing to show.
 
-import { ApiError } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { icon } from '../lib/icons.js';
 import { texts } from '../texts.js';
-import { button, errorText } from './fields.js';
+import { button, errorText, refusal } from './fields.js';
 
 /** @typedef {import('../lib/dom.js').Child} Child */
 
@@ -15,12 +14,6 @@ import { button, errorText } from './fields.js';
  */
 export const empty = ({ icon: name = 'info', title, text, action, isPage = false }) =>
   h('div', { class: 'empty' }, icon(name), h(isPage ? 'h1' : 'h2', null, title), text && h('p', null, text), action);
-
-/** What operators need to find a failed request. @param {unknown} error */
-export const requestId = (error) =>
-  error instanceof ApiError &&
-  error.requestId &&
-  h('div', { class: 'small muted' }, texts.errors.request(error.requestId));
 
 /**
  * A page that could not be loaded.
@@ -36,7 +29,7 @@ export const failedPage = (error, retry) =>
       isPage: true,
       title: texts.errors.page,
       text: errorText(error),
-      action: [requestId(error), button(texts.errors.retry, retry)],
+      action: [refusal(error), button(texts.errors.retry, retry)],
     }),
   );
 
@@ -57,7 +50,7 @@ export const failure = (error, retry, kept) =>
       h('b', null, texts.errors.title),
       h('div', null, errorText(error)),
       kept,
-      requestId(error),
+      refusal(error),
       retry && h('div', null, button(texts.errors.retry, retry)),
     ),
   );

@@ -1,6 +1,6 @@
 // Tables that people can sort. On a small screen, each row is a card.
 
-import { h } from '../lib/dom.js';
+import { h, keepingFocus } from '../lib/dom.js';
 import { effect, onEnd, signal } from '../lib/signals.js';
 import { texts } from '../texts.js';
 
@@ -86,8 +86,10 @@ export function table({ columns, rows, empty }) {
   effect(() => {
     waiting = [...sorted()];
     isEmpty.value = waiting.length === 0;
-    body.replaceChildren();
-    more();
+    keepingFocus(body, () => {
+      body.replaceChildren();
+      more();
+    });
   });
   return h(
     'div',

@@ -12,8 +12,8 @@ const UNITS = [
   [60, 'minute'],
   [1, 'second'],
 ];
-const relative = new Intl.RelativeTimeFormat(texts.language, { numeric: 'auto', style: 'long' });
-const exact = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
+/** Made when it is needed, because the first format of a page takes milliseconds. @type {Intl.RelativeTimeFormat} */
+let relative;
 
 /**
  * @param {number} milliseconds from now
@@ -21,16 +21,21 @@ const exact = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyl
 export function ago(milliseconds) {
   const seconds = milliseconds / 1000;
   const [size, unit] = UNITS.find(([least]) => Math.abs(seconds) >= least) ?? [1, 'second'];
-  return Math.abs(seconds) < 10 ? texts.now : relative.format(Math.trunc(seconds / size), unit);
+  if (Math.abs(seconds) < 10) return texts.now;
+  relative ??= new Intl.RelativeTimeFormat(texts.language, { numeric: 'auto', style: 'long' });
+  return relative.format(Math.trunc(seconds / size), unit);
 }
 
 /** "2 hours ago", with the exact time on hover and focus. @param {string | number | Date} moment */
 export function time(moment) {
   const date = new Date(moment);
   if (Number.isNaN(date.getTime())) return h('span', null, '–');
+  const tell = (/** @type {any} */ { target }) => {
+    target.title = date.toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
+  };
   return h(
     'time',
-    { datetime: date.toISOString(), title: exact.format(date), tabindex: 0 },
+    { datetime: date.toISOString(), tabindex: 0, onfocus: tell, onpointerenter: tell },
     ago(date.getTime() - Date.now()),
   );
 }

@@ -81,6 +81,8 @@ export class Tree extends HTMLElement {
   }
 
   #draw() {
+    // Measuring would lay out the page.
+    if (!this.#rows.length && !this.#shown.size) return;
     const view = this.#view();
     this.#body.style.height = `${view.rowHeight * view.count}px`;
     const [first, end] = rowsIn(view);
@@ -101,12 +103,16 @@ export class Tree extends HTMLElement {
       element.remove();
       this.#spare[kindOf(/** @type {Row} */ (this.#rowOf.get(element)))].push(element);
     }
-    for (const index of wanted) {
+    // Screen readers read the rows in the order of the document.
+    /** @type {HTMLElement | null} */
+    let following = null;
+    for (const index of [...wanted].sort((one, other) => other - one)) {
       const row = this.#rows[index];
       const element = next.get(row.id) ?? this.#spare[kindOf(row)].pop() ?? drawRow(kindOf(row));
       this.#update(element, row, index, view.rowHeight);
       next.set(row.id, element);
-      if (!element.parentNode) this.#body.append(element);
+      if (!element.parentNode) this.#body.insertBefore(element, following);
+      following = element;
     }
     this.#shown = next;
     const current = next.get(this.#active);

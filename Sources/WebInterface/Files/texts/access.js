@@ -26,6 +26,10 @@ export const access = {
     absent: 'There is no policy with this name',
     absentHint: 'It may have been deleted.',
     explain: 'Try a request',
+    contested: 'Somebody else was faster',
+    changedMeanwhile: 'The policy was changed while you were editing. Saving replaces this text:',
+    deletedMeanwhile: 'The policy was deleted while you were editing. Saving creates it again.',
+    replace: 'Save anyway',
     readOnly: 'You may read this policy, but not change it.',
     example:
       '# Members of the team read and write its secrets.\npath "secret/data/team/*" {\n  capabilities = ["create", "read", "update"]\n}\n',

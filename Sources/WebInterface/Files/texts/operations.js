@@ -6,6 +6,8 @@ export const operations = {
     fine: 'Everything works',
     /** @param {string} version */
     fineText: (version) => `No problems found. Coffer ${version}`,
+    partly: 'No problems that you can see',
+    partlyText: 'Your policies hide a part of the server’s state.',
     problems: 'Problems',
     open: 'Show details',
     reload: 'Load again',
@@ -68,8 +70,6 @@ export const operations = {
   },
 
   problems: {
-    /** @param {number} count */
-    overdue: (count) => (count === 1 ? 'One secret is overdue' : `${count} secrets are overdue`),
     server: 'The server warns',
     overdueText: 'Replace the values, or ask their owners.',
     devServer: 'This server keeps everything in memory',

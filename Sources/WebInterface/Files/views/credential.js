@@ -22,6 +22,7 @@ const PARTS = {
   static: login,
   account: login,
   staticAccount: login,
+  loan: login,
   queue: login,
   aws: accessKey,
   staticAWS: accessKey,
@@ -38,12 +39,13 @@ export async function needs({ rest }) {
   return {
     renew: ['sys/leases/renew', 'update'],
     revoke: ['sys/leases/revoke', 'update'],
+    checkIn: [`${mount}library/${rest.slice(mount.length)}/check-in`, 'update'],
     revokeCertificate: [`${mount}revoke`, 'update'],
   };
 }
 
 /** @param {import('../lib/paths.js').Place} place @param {AbortSignal} signal */
-export const load = ({ rest, query }, signal) => roleAt(rest, query.has('static'), signal);
+export const load = ({ rest, query }, signal) => roleAt(rest, query, signal);
 
 /** @param {{ data: Awaited<ReturnType<typeof roleAt>>, can: Record<string, boolean> }} shown */
 export function render({ data, can }) {

@@ -2,9 +2,8 @@
 
 import { h } from '../lib/dom.js';
 import { icon } from '../lib/icons.js';
-import { href } from '../lib/paths.js';
 import { signal } from '../lib/signals.js';
-import { isStatic, roles } from '../parts/credentials.js';
+import { addressOf, roles } from '../parts/credentials.js';
 import { filterBox, fits } from '../parts/filter.js';
 import { page } from '../parts/page.js';
 import { empty } from '../parts/states.js';
@@ -22,6 +21,7 @@ const ICONS = {
   static: 'database',
   account: 'person',
   staticAccount: 'person',
+  loan: 'person',
   queue: 'database',
   aws: 'key',
   staticAWS: 'key',
@@ -50,13 +50,8 @@ export function render({ data }) {
         {
           label: t.name,
           sort: ({ name }) => name,
-          content: ({ name, kind, mount }) =>
-            h(
-              'span',
-              { class: 'row fixed' },
-              icon(ICONS[kind]),
-              h('a', { href: href(`credentials/${mount.path}${name}`, isStatic(kind) ? { static: '' } : {}) }, name),
-            ),
+          content: (role) =>
+            h('span', { class: 'row fixed' }, icon(ICONS[role.kind]), h('a', { href: addressOf(role) }, role.name)),
         },
         { label: t.kind, sort: ({ kind }) => t.kinds[kind], content: ({ kind }) => t.kinds[kind] },
         { label: t.engine, sort: ({ mount }) => mount.path, content: ({ mount }) => mount.path.slice(0, -1) },

@@ -3,10 +3,13 @@
 import { href } from '../lib/paths.js';
 import { h } from '../lib/dom.js';
 import { icon } from '../lib/icons.js';
+import { rights } from '../lib/rights.js';
+import { refresh } from '../lib/router.js';
 import { browse } from '../parts/browse.js';
-import { linkButton } from '../parts/fields.js';
+import { command } from '../parts/command.js';
+import { button, linkButton } from '../parts/fields.js';
 import { mayCreate } from '../parts/kv.js';
-import { mounts } from '../parts/mounts.js';
+import { forgetMounts, mounts } from '../parts/mounts.js';
 import { pathTitle } from '../parts/path-title.js';
 import { empty } from '../parts/states.js';
 import { texts } from '../texts.js';
@@ -20,23 +23,30 @@ const t = texts.folder;
 export const title = ({ rest }) => rest || texts.areas.secrets;
 
 /** @param {import('../lib/paths.js').Place} place */
-export const load = async ({ rest }) => ({ all: await mounts(), canCreate: rest !== '' && (await mayCreate(rest)) });
+export async function load({ rest }) {
+  const hasSecrets = (await mounts()).some(({ type }) => type === 'kv' || type === 'generic');
+  const canEnable = !hasSecrets && (await rights({ enable: ['sys/mounts/secret', 'create', 'update'] })).enable;
+  return { hasSecrets, canEnable, canCreate: rest !== '' && (await mayCreate(rest)) };
+}
 
-/**
- * @param {{ place: import('../lib/paths.js').Place, data: { all: import('../parts/mounts.js').Mount[], canCreate:
- *   boolean } }} shown
- */
+function lookAgain() {
+  forgetMounts();
+  refresh();
+}
+
+/** @param {{ place: import('../lib/paths.js').Place, data: Awaited<ReturnType<typeof load>> }} shown */
 export function render({ place: { rest }, data }) {
+  const { hasSecrets, canEnable } = data;
   if (!rest) {
-    const hasSecrets = data.all.some(({ type }) => type === 'kv');
     return h(
       'div',
       { class: 'page' },
       empty({
         icon: 'key',
         isPage: true,
-        title: hasSecrets ? t.choose : t.noMount,
-        text: hasSecrets ? t.chooseHint : t.noMountHint,
+        title: hasSecrets ? t.choose : canEnable ? t.noEngine : t.noMount,
+        text: hasSecrets ? t.chooseHint : canEnable ? t.noEngineHint : t.noMountHint,
+        action: canEnable && [command(t.enable, texts.frame.command), button(t.lookAgain, lookAgain)],
       }),
     );
   }

@@ -60,12 +60,20 @@ export async function load(_place, signal) {
       const found = (await ask(`${mount}issuers/expiring`))?.data?.issuers ?? [];
       return found.map((/** @type {any} */ issuer) => ({ ...issuer, mount }));
     });
+  const seesAllIssuers = Object.values(mayRead).every(Boolean);
   const issuers = (await Promise.all(expiring)).flat();
   const [seal, backends] = await Promise.all([ask('sys/seal-status'), ask('sys/seal-backend-status')]);
-  return { ...Object.fromEntries(answers), seal, backends, issuers };
+  return {
+    ...Object.fromEntries(answers),
+    seal,
+    backends,
+    issuers,
+    seesAllIssuers,
+    isComplete: seesAllIssuers && Object.values(can).every(Boolean),
+  };
 }
 
-/** @param {{ data: import('../parts/cluster.js').Facts & { history: any }, can: Record<string, boolean> }} shown */
+/** @param {{ data: import('../parts/cluster.js').Facts & { history: any, isComplete: boolean }, can: Record<string, boolean> }} shown */
 export function render({ data, can }) {
   const problems = problemsOf(data);
   const nodes = nodesOf(data);
@@ -80,7 +88,9 @@ export function render({ data, can }) {
           { class: 'stack tight', 'aria-label': t.problems },
           ...problems.map((one) => drawProblem(one, can)),
         )
-      : message('good', h('b', null, t.fine), h('div', null, t.fineText(data.seal?.version ?? ''))),
+      : !data.isComplete
+        ? message('info', h('b', null, t.partly), h('div', null, t.partlyText))
+        : message('good', h('b', null, t.fine), h('div', null, t.fineText(data.seal?.version ?? ''))),
     nodes.length > 0 &&
       section(
         t.nodes,

@@ -9,12 +9,14 @@ import { go, guardWith, refresh } from '../lib/router.js';
 import { signal } from '../lib/signals.js';
 import { copyButton } from '../parts/clipboard.js';
 import { codeEditor } from '../parts/code-editor.js';
+import { confirm } from '../parts/dialog.js';
 import { button, linkButton } from '../parts/fields.js';
 import { page } from '../parts/page.js';
 import { policyEditor, readPolicy, writePolicy } from '../parts/policy-editor.js';
 import { policyChanges, policyList } from '../parts/policy-list.js';
 import { empty, message } from '../parts/states.js';
 import { toast } from '../parts/toast.js';
+import { texts } from '../texts.js';
 import { access } from '../texts/access.js';
 
 export const path = 'access/policies/**';
@@ -48,11 +50,21 @@ export function render({ place: { rest: name }, data: text, can }) {
       button(null, () => discard(name, text, can.edit), { icon: icon('trash'), name: t.delete }),
   ];
   const save = async (/** @type {string} */ next) => {
+    const newest = await readPolicy(name);
+    const isContested = newest !== text && newest !== next;
+    const theirs = h(
+      'div',
+      { class: 'stack tight' },
+      h('p', null, newest === null ? t.deletedMeanwhile : t.changedMeanwhile),
+      newest !== null && h('pre', { class: 'code-block' }, newest),
+    );
+    if (isContested && !(await confirm({ title: t.contested, text: theirs, action: t.replace })))
+      throw new Error(texts.edit.notSaved);
     await writePolicy(name, next);
     guardWith(null);
     refresh();
     toast(t.saved(name), async () => {
-      await writePolicy(name, text);
+      await writePolicy(name, newest ?? text);
       refresh();
     });
   };

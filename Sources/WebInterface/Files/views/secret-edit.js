@@ -1,7 +1,7 @@
 // Changes a secret, or writes a new one. Somebody else's changes since then are merged.
 
 import { ApiError } from '../lib/api.js';
-import { h } from '../lib/dom.js';
+import { h, listen } from '../lib/dom.js';
 import { isEqual, parse } from '../lib/json.js';
 import { onKeys } from '../lib/keys.js';
 import { href } from '../lib/paths.js';
@@ -10,14 +10,14 @@ import { effect, signal } from '../lib/signals.js';
 import { browse } from '../parts/browse.js';
 import { confirm, openDialog } from '../parts/dialog.js';
 import { diff } from '../parts/diff.js';
-import { busy, button, errorText } from '../parts/fields.js';
+import { busy, button, errorBox, linkButton } from '../parts/fields.js';
 import { patchSecret, readSecret, secretAt, secretNeeds, writeSecret } from '../parts/kv.js';
 import { merge, patchFor } from '../parts/merge.js';
 import { chooseSides } from '../parts/merge-dialog.js';
 import { pathTitle } from '../parts/path-title.js';
 import { SecretFields } from '../parts/secret-fields.js';
 import { secretTree } from '../parts/secret-tree.js';
-import { message } from '../parts/states.js';
+import { empty, message } from '../parts/states.js';
 import { tabs } from '../parts/tabs.js';
 import { toast } from '../parts/toast.js';
 import { texts } from '../texts.js';
@@ -44,6 +44,10 @@ export async function load({ rest }, signal) {
 /** @param {{ data: { secret: Secret, content: Content }, can: Record<string, boolean> }} shown */
 export function render({ data: { secret, content }, can }) {
   const address = href(`secrets/${secret.full}`);
+  if (!can.create && !can.update && !can.patch) {
+    const back = linkButton(texts.back, address);
+    return h('div', { class: 'page' }, empty({ icon: 'lock', isPage: true, title: t.denied, action: back }));
+  }
   const hint = content.isDenied
     ? message('warning', t.blind)
     : content.isAbsent
@@ -76,7 +80,7 @@ export function render({ data: { secret, content }, can }) {
 export function editor({ secret, content, can, cancel, done, check }) {
   const base = content.values ?? {};
   const fields = new SecretFields(base);
-  const problem = signal('');
+  const problem = signal(/** @type {unknown} */ (null));
   const selected = signal('fields');
   /** The text of the JSON tab, while it is open. */
   let json = '';
@@ -100,7 +104,7 @@ export function editor({ secret, content, can, cancel, done, check }) {
 
   const save = () =>
     busy(saveButton, async () => {
-      problem.value = '';
+      problem.value = null;
       try {
         await check?.();
         const values = read();
@@ -110,7 +114,7 @@ export function editor({ secret, content, can, cancel, done, check }) {
         await secretTree().refresh(secret.full);
         await done();
       } catch (error) {
-        problem.value = errorText(error);
+        problem.value = error;
       }
     });
   onKeys('Ctrl+Enter', save);
@@ -138,13 +142,14 @@ export function editor({ secret, content, can, cancel, done, check }) {
         { kind: 'wide' },
       );
     } catch (error) {
-      problem.value = errorText(error);
+      problem.value = error;
     }
   };
   const saveButton = button(t.save, save, { kind: 'primary' });
   const area = () => {
     json = JSON.stringify(safely(() => fields.read()) ?? base, null, 2);
     const areShown = signal(false);
+    listen(window, 'coffer-mask', () => (areShown.value = false));
     return h(
       'div',
       { class: 'stack' },
@@ -189,7 +194,7 @@ export function editor({ secret, content, can, cancel, done, check }) {
       ],
       { selected },
     ),
-    () => problem.value && h('div', { role: 'alert' }, message('error', problem.value, ' ', t.kept)),
+    () => problem.value && errorBox(problem.value, t.kept),
     h(
       'div',
       { class: 'footer' },
@@ -233,9 +238,11 @@ async function send(secret, content, values, can) {
     const patch = can.patch && content.values ? patchFor(before, after) : null;
     try {
       await (patch ? patchSecret(secret, patch, version) : writeSecret(secret, after, version));
+      if (version !== content.version) toast(t.merged(version));
       return;
     } catch (error) {
-      if (!(error instanceof ApiError) || !/check-and-set/.test(error.message) || !can.read) throw error;
+      if (!(error instanceof ApiError) || !/check-and-set/.test(error.message)) throw error;
+      if (!can.read) throw version === 0 ? new Error(t.exists) : error;
     }
     const newest = await readSecret(secret);
     if (newest.version === version) throw new Error(t.conflict);
@@ -244,6 +251,5 @@ async function send(secret, content, values, can) {
     const chosen = merged.conflicts.length ? await chooseSides(merged, values, theirs) : merged.values;
     if (!chosen) throw new Error(t.notSaved);
     [version, before, after] = [newest.version, theirs, chosen];
-    toast(t.merged(newest.version));
   }
 }

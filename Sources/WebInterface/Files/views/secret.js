@@ -8,13 +8,11 @@ import { go } from '../lib/router.js';
 import { signal } from '../lib/signals.js';
 import { browse } from '../parts/browse.js';
 import { copy } from '../parts/clipboard.js';
-import { button, linkButton } from '../parts/fields.js';
+import { attempt, button, linkButton } from '../parts/fields.js';
 import { apiPath, readMetadata, readSecret, secretAt, secretNeeds } from '../parts/kv.js';
 import { menu } from '../parts/menu.js';
 import { pathTitle } from '../parts/path-title.js';
-import * as actions from '../parts/secret-actions.js';
-import { details, versions } from '../parts/secret-history.js';
-import { empty, message } from '../parts/states.js';
+import { empty, failure, message } from '../parts/states.js';
 import { tabs } from '../parts/tabs.js';
 import { time } from '../parts/time.js';
 import { toast } from '../parts/toast.js';
@@ -31,6 +29,10 @@ export const layout = browse;
 export const title = ({ rest }) => rest;
 
 const t = texts.secret;
+
+// The values appear without waiting for these.
+const actions = () => import('../parts/secret-actions.js');
+const history = () => import('../parts/secret-history.js');
 
 /** The open tab stays when the page is drawn again after a change. Each new visit has its own `query`. */
 let visit = { query: new URLSearchParams(), selected: signal('values') };
@@ -53,13 +55,22 @@ export function render({ place, data: { secret, content }, can }) {
   const edit = href(`secrets/${secret.full}`, { edit: '' });
   if (canWrite) onKeys('e', () => go(edit));
   const metadata = signal(/** @type {import('../parts/kv.js').Metadata | null} */ (null));
-  if (can.metadata)
-    void readMetadata(secret).then(
-      (answer) => {
-        metadata.value = answer;
-      },
-      () => {},
-    );
+  const panels = signal(/** @type {Awaited<ReturnType<typeof history>> | null} */ (null));
+  const problem = signal(/** @type {unknown} */ (null));
+  const loadHistory = async () => {
+    problem.value = null;
+    try {
+      metadata.value = await readMetadata(secret);
+      panels.value = await history();
+    } catch (error) {
+      problem.value = error;
+    }
+  };
+  if (can.metadata && !content.isAbsent) void loadHistory();
+  /** @param {'versions' | 'details'} name */
+  const panel = (name) => () => () =>
+    problem.value ? failure(problem.value, loadHistory) : panels.value?.[name](secret, can, metadata);
+  const share = async () => (await actions()).share(secret, content);
 
   const buttons = h(
     'div',
@@ -67,15 +78,15 @@ export function render({ place, data: { secret, content }, can }) {
     canWrite &&
       !content.isAbsent &&
       linkButton(content.values ? t.edit : t.write, edit, { kind: 'primary', icon: icon('edit') }),
-    content.values && can.wrap && button(t.share, () => void actions.share(secret, content), { icon: icon('link') }),
-    menu({ name: t.more, items: () => actions.more(secret, content, can) }),
+    content.values && can.wrap && button(t.share, () => void attempt(share), { icon: icon('link') }),
+    menu({ name: t.more, items: async () => (await actions()).more(secret, content, can) }),
   );
   const parts = [
     { id: 'values', label: t.values, content: () => values(secret, content, can, edit) },
     ...(can.metadata && !content.isAbsent
       ? [
-          { id: 'versions', label: t.versions, content: () => versions(secret, can, metadata) },
-          { id: 'details', label: t.details, content: () => details(secret, can, metadata) },
+          { id: 'versions', label: t.versions, content: panel('versions') },
+          { id: 'details', label: t.details, content: panel('details') },
         ]
       : []),
   ];
@@ -131,7 +142,10 @@ function values(secret, content, can, edit) {
       icon: 'lock',
       title: t.denied,
       text: can.update || can.create ? t.deniedWriter : t.deniedHint,
-      action: can.explain && linkButton(t.why, explain),
+      action: [
+        content.requestId && h('div', { class: 'small' }, texts.errors.request(content.requestId)),
+        can.explain && linkButton(texts.errors.why, explain),
+      ],
     });
   }
   if (content.isAbsent) {
@@ -146,7 +160,7 @@ function values(secret, content, can, edit) {
     const restore =
       can.undelete &&
       !content.isDestroyed &&
-      button(t.undelete, () => actions.undelete(secret, content.version), { kind: 'primary' });
+      button(t.undelete, async () => (await actions()).undelete(secret, content.version), { kind: 'primary' });
     return empty({
       icon: 'trash',
       title: content.isDestroyed ? t.destroyed : t.deleted,

@@ -7,9 +7,9 @@ import { signal } from '../lib/signals.js';
 import { withUnit } from '../parts/chart.js';
 import { command } from '../parts/command.js';
 import { download } from '../parts/download.js';
-import { button, errorText } from '../parts/fields.js';
+import { button, errorBox } from '../parts/fields.js';
 import { page, section } from '../parts/page.js';
-import { empty, message } from '../parts/states.js';
+import { empty } from '../parts/states.js';
 import { toast } from '../parts/toast.js';
 import { operations } from '../texts/operations.js';
 
@@ -31,16 +31,16 @@ export const load = async (_place, signal) => (await read('sys/seal-status', { s
 export function render({ data: { storage_type: storage, cluster_name: cluster }, can }) {
   if (storage !== 'raft')
     return page({ title: t.title, about: t.about }, empty({ icon: 'database', title: t.none, text: t.noneHint }));
-  const problem = signal('');
+  const problem = signal(/** @type {unknown} */ (null));
   const save = async () => {
-    problem.value = '';
+    problem.value = null;
     try {
       const { data } = await read('sys/storage/raft/snapshot', { isFile: true });
       const day = new Date().toISOString().slice(0, 10);
       download(`${cluster || 'coffer'}-${day}.snap`, data);
       toast(t.done(withUnit('memory_bytes', data.size)));
     } catch (error) {
-      problem.value = errorText(error);
+      problem.value = error;
     }
   };
   return page(
@@ -51,7 +51,7 @@ export function render({ data: { storage_type: storage, cluster_name: cluster },
         { class: 'stack' },
         h('div', null, button(t.download, save, { kind: 'primary', icon: icon('database') })),
         h('p', { class: 'muted' }, t.downloadHint),
-        () => problem.value && message('error', problem.value),
+        () => problem.value && errorBox(problem.value),
       ),
       section(
         t.regular,

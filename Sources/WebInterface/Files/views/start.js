@@ -2,14 +2,14 @@
 
 import { read, request } from '../lib/api.js';
 import { h } from '../lib/dom.js';
-import { href } from '../lib/paths.js';
+import { href, safeTarget } from '../lib/paths.js';
 import { go, guardWith } from '../lib/router.js';
-import { checkServer, cluster, isSealed } from '../lib/session.js';
+import { checkServer, cluster, isSealed, restore } from '../lib/session.js';
 import { computed, onEnd, signal } from '../lib/signals.js';
-import { copyButton } from '../parts/clipboard.js';
 import { confirm } from '../parts/dialog.js';
 import { button, check, field, form } from '../parts/fields.js';
 import { message } from '../parts/states.js';
+import { valueRow } from '../parts/value-row.js';
 import { texts } from '../texts.js';
 
 export const path = 'start';
@@ -29,10 +29,13 @@ const INTERVAL = 3000;
 /** Stays when the page is drawn again, which happens as soon as the server is unsealed. */
 const keys = signal(/** @type {Keys | null} */ (null));
 
+/** Next steps are for whoever has just set up the server, and not for each later start. */
+let isFirstStart = false;
+
 export const load = async () => (await read('sys/seal-status', { token: '', quiet: true })).body;
 
-/** @param {{ data: Status }} shown */
-export function render({ data }) {
+/** @param {{ place: import('../lib/paths.js').Place, data: Status }} shown */
+export function render({ place, data }) {
   const status = signal(data);
   const refresh = async () => {
     status.value = await load();
@@ -61,13 +64,17 @@ export function render({ data }) {
           return handOut(/** @type {Keys} */ (keys.peek()));
         case 'new':
           return initialise(status.peek(), async (next) => {
+            isFirstStart = true;
             keys.value = next;
             await refresh();
           });
         case 'sealed':
           return unseal(status, refresh);
         default:
-          return ready();
+          isSealed.value = false;
+          if (isFirstStart) return ready();
+          void restore().then(() => go(safeTarget(place.query.get('to')), { replace: true }));
+          return h('p', null, t.ready);
       }
     }),
   );
@@ -117,13 +124,6 @@ function handOut({ shares, token, isRecovery }) {
     if (leaves) keys.value = null;
     return leaves;
   });
-  const row = (/** @type {string} */ label, /** @type {string} */ secret) =>
-    h(
-      'li',
-      { class: 'row fixed ruled' },
-      h('span', { class: 'grow' }, label),
-      copyButton(() => secret, label, { label: texts.copyShort, kind: '' }),
-    );
   return form(
     {
       label: t.continue,
@@ -139,7 +139,12 @@ function handOut({ shares, token, isRecovery }) {
       h('h2', null, isRecovery ? t.recoveryKeys : t.unsealKeys),
       h('p', null, t.handOut),
     ),
-    h('ul', null, ...shares.map((share, index) => row(t.share(index + 1), share)), row(t.rootToken, token)),
+    h(
+      'div',
+      { class: 'values' },
+      ...shares.map((share, index) => valueRow(t.share(index + 1), share).element),
+      valueRow(t.rootToken, token).element,
+    ),
     message('warning', t.onlyOnce),
     check(t.kept, { name: 'kept' }),
   );
@@ -162,10 +167,12 @@ function unseal(status, refresh) {
           { kind: 'quiet' },
         ),
       submit: async (data, element) => {
+        const before = status.peek().progress;
         const answer = await request('PUT', 'sys/unseal', { body: { key: data.key.trim() }, token: '' });
         element.reset();
         status.value = answer.body;
         if (!answer.body.sealed) await checkServer();
+        else if (before > 0 && answer.body.progress === before) throw new Error(t.repeated);
       },
     },
     h('div', { class: 'stack tight' }, h('h2', null, t.sealed), h('p', null, t.sealedText)),
@@ -175,12 +182,12 @@ function unseal(status, refresh) {
       () => h('progress', { max: status.value.t, value: status.value.progress, 'aria-label': t.progressName }),
       h('div', { class: 'muted', role: 'status' }, () => t.progress(status.value.progress, status.value.t)),
     ),
-    field(t.key, { name: 'key', type: 'password', autofocus: true }),
+    field(t.key, { name: 'key', type: 'password', required: true, autofocus: true }),
   );
 }
 
 function ready() {
-  isSealed.value = false;
+  onEnd(() => (isFirstStart = false));
   return h(
     'div',
     { class: 'stack' },

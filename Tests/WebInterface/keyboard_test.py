@@ -1,0 +1,55 @@
+"""Work without a mouse or a screen."""
+
+TAB, ENTER, ESCAPE = "\ue004", "\ue007", "\ue00c"
+ROWS = "return [...document.querySelectorAll('coffer-tree [role=treeitem]')].map(row => parseFloat(row.style.top))"
+
+
+def reach(person, name, most):
+    for _ in range(most):
+        person.keys(TAB)
+        if person.focus == name:
+            return
+    raise AssertionError(f"{name!r} is more than {most} stops away")
+
+
+def focus(site, person):
+    """The focus begins beside the tree, and stays where the work is when a part of the page is replaced."""
+    site.root.write("secret/data/keys/one", data={"a": "1", "b": "2", "c": "3"})
+    person.log_in(to="/ui/secrets/secret/keys/one")
+    person.element("Show a")
+    reach(person, "Share", most=6)
+    person.keys(ENTER)
+    person.element("Create link")
+    reach(person, "Create link", most=2)
+    person.keys(ENTER)
+    person.await_text("The link is ready")
+    assert person.focus == "Copy link"
+    person.keys(ESCAPE)
+    reach(person, "Show a", most=4)
+    person.keys(ENTER)
+    assert person.focus == "Hide a"
+    person.keys("e")
+    person.element("Save")
+    assert person.focus == "Value of a"
+    person.keys(TAB + ENTER)
+    assert person.focus == "Remove b"
+    person.press("Save")
+    person.await_text("Version 2")
+
+    site.root.write("secret/data/keys/another", data={"a": "1"})
+    person.press("keys")
+    person.press("keys")
+    person.element("another")
+    tops = person.run(ROWS)
+    assert tops == sorted(tops), "screen readers read the rows in another order"
+
+    for name in ("key-1", "key-2"):
+        site.root.write("auth/userpass/users/" + name, password="pa55")
+    person.follow("/ui/access/logins/userpass/")
+    person.press("Delete key-1")
+    person.press("Delete")
+    person.await_text("Deleted key-1")
+    person.wait("the focus is not in the next row", lambda: person.focus == "Delete key-2")
+
+
+ATTEMPTS = {"keeps the focus where the work is": focus}

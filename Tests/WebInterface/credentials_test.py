@@ -108,12 +108,15 @@ def database(site, person):
     authority = site.root.write("pki/root/generate/exported", common_name="Users", key_type="ec", ttl="8760h")
     site.root.write(
         "database/roles/with-certificate", db_name="shop", creation_statements=['CREATE ROLE "{{name}}" LOGIN'], default_ttl="1h",
-        max_ttl="1h", credential_type="client_certificate",
+        credential_type="client_certificate",
         credential_config={"key_type": "ec", "ca_cert": authority["certificate"], "ca_private_key": authority["private_key"]})
     person.follow("/ui/credentials/database/with-certificate")
     person.press("Create a login")
     assert "BEGIN CERTIFICATE" in person.value("certificate") and "PRIVATE KEY" in person.value("private key")
     assert not person.has("Copy password")
+    site.root.write("database/roles/brief", db_name="shop", creation_statements=CREATION, default_ttl="1h", max_ttl="1h")
+    person.follow("/ui/credentials/database/brief")
+    person.press("Create a login")
     person.wait("the limit is not named", lambda: person.press("Extend") or "the longest time" in person.text)
 
 

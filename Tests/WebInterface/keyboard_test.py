@@ -37,6 +37,8 @@ def focus(site, person):
     person.await_text("Version 2")
 
     site.root.write("secret/data/keys/another", data={"a": "1"})
+    person.follow("/ui/secrets/secret/keys/")
+    person.await_text("Select a secret")
     person.press("keys")
     person.press("keys")
     person.element("another")

@@ -11,7 +11,7 @@ import { button } from './fields.js';
 import { mayCreate } from './kv.js';
 import { cleanPath } from './pasted.js';
 import { secretTree } from './secret-tree.js';
-import { empty, failure } from './states.js';
+import { failure } from './states.js';
 import './tree.js';
 
 const t = texts.browse;
@@ -88,7 +88,7 @@ export function browse(outlet) {
   const hasPage = () => place.value.segments.at(-1) !== '' || place.value.query.has('new');
   return h(
     'div',
-    { class: () => `browse${hasPage() ? ' has-page' : ''}` },
+    { class: () => `browse${hasPage() ? ' has-page' : ''}${isEmpty.value ? ' is-empty' : ''}` },
     h(
       'div',
       { class: 'pane' },
@@ -119,19 +119,17 @@ export function browse(outlet) {
         ),
         h('div', { class: 'hint', role: 'status' }, () => filter.value.trim() && t.found(count.value)),
       ),
-      h('div', { class: 'tree-area' }, element, () => {
-        if (problem.value) {
-          return failure(problem.value, () => {
+      h(
+        'div',
+        { class: 'tree-area' },
+        element,
+        () =>
+          problem.value &&
+          failure(problem.value, () => {
             problem.value = null;
             void open();
-          });
-        }
-        // On a large screen, the page beside the tree says this.
-        return (
-          isEmpty.value &&
-          h('div', { class: 'only-narrow' }, empty({ title: texts.folder.noMount, text: texts.folder.noMountHint }))
-        );
-      }),
+          }),
+      ),
       goToPath(),
     ),
     outlet,

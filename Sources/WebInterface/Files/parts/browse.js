@@ -11,7 +11,7 @@ import { button } from './fields.js';
 import { mayCreate } from './kv.js';
 import { cleanPath } from './pasted.js';
 import { secretTree } from './secret-tree.js';
-import { empty, failure } from './states.js';
+import { failure } from './states.js';
 import './tree.js';
 
 const t = texts.browse;
@@ -38,6 +38,7 @@ export function browse(outlet) {
   const open = async (path = place.peek().segments.slice(1).join('/')) => {
     try {
       await tree.start();
+      problem.value = null;
       isEmpty.value = tree.mounts.length === 0;
       if (path) await tree.reveal(path);
       element.selected = path;
@@ -64,7 +65,11 @@ export function browse(outlet) {
   effect(() => {
     const path = place.value.segments.slice(1, -1).join('/');
     folder.value = '';
-    if (path) void mayCreate(`${path}/`).then((isAllowed) => isAllowed && (folder.value = `${path}/`));
+    if (path)
+      void mayCreate(`${path}/`).then(
+        (isAllowed) => isAllowed && (folder.value = `${path}/`),
+        () => {},
+      );
   });
   const create = () => go(href(`secrets/${folder.peek()}`, { new: '' }));
   onKeys('n', () => {
@@ -83,7 +88,7 @@ export function browse(outlet) {
   const hasPage = () => place.value.segments.at(-1) !== '' || place.value.query.has('new');
   return h(
     'div',
-    { class: () => `browse${hasPage() ? ' has-page' : ''}` },
+    { class: () => `browse${hasPage() ? ' has-page' : ''}${isEmpty.value ? ' is-empty' : ''}` },
     h(
       'div',
       { class: 'pane' },
@@ -114,19 +119,17 @@ export function browse(outlet) {
         ),
         h('div', { class: 'hint', role: 'status' }, () => filter.value.trim() && t.found(count.value)),
       ),
-      h('div', { class: 'tree-area' }, element, () => {
-        if (problem.value) {
-          return failure(problem.value, () => {
+      h(
+        'div',
+        { class: 'tree-area' },
+        element,
+        () =>
+          problem.value &&
+          failure(problem.value, () => {
             problem.value = null;
             void open();
-          });
-        }
-        // On a large screen, the page beside the tree says this.
-        return (
-          isEmpty.value &&
-          h('div', { class: 'only-narrow' }, empty({ title: texts.folder.noMount, text: texts.folder.noMountHint }))
-        );
-      }),
+          }),
+      ),
       goToPath(),
     ),
     outlet,

@@ -77,6 +77,18 @@ import Testing
     #expect(!fixture.output.contains("p-1") && !fixture.errors.contains("p-1"))
   }
 
+  @Test func callsAnotherProgramInPlaceOfSSH() {
+    let fixture = fixture().on("PUT /v1/ssh/sign/admin", 200, signed).on("PUT /v1/ssh/creds/otp", 200, password)
+    fixture.addresses["web"] = "192.0.2.7"
+    fixture.interactivePrograms["/opt/ssh"] = { _, _ in 7 }
+    fixture.interactivePrograms["sshpass"] = { arguments, _ in arguments.prefix(2) == ["-e", "other"] ? 8 : 9 }
+    #expect(fixture.run("ssh", "-mode=ca", "-role=admin", "-ssh-executable=/opt/ssh", "mona@web") == 7)
+    fixture.variables["VAULT_SSH_EXECUTABLE"] = "other"
+    #expect(fixture.run("ssh", "-mode=otp", "-role=otp", "mona@web") == 8)
+    #expect(fixture.run("ssh", "-mode=otp", "-role=otp", "-ssh-executable=-v", "mona@web") == 1)
+    #expect(fixture.errors.contains("must be the name or path of a program"))
+  }
+
   @Test func showsThePasswordWithoutSSHPass() {
     let fixture = fixture().on("PUT /v1/ssh/creds/otp", 200, password)
     fixture.addresses["web"] = "192.0.2.7"

@@ -163,7 +163,7 @@ struct CommandTree {
       Topic(name: "plugin", synopsis: "Manage the plugin catalog") {
         [
           PluginListCommand(), PluginInfoCommand(), PluginRegisterCommand(), PluginDeregisterCommand(),
-          PluginReloadCommand(), PluginRuntimeListCommand(),
+          PluginReloadCommand(), PluginReloadStatusCommand(), PluginRuntimeListCommand(),
         ]
       },
       Topic(name: "events", synopsis: "Follow changes") { [EventsSubscribeCommand()] },

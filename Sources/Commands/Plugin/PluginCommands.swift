@@ -158,6 +158,33 @@ struct PluginReloadCommand: Command {
   }
 }
 
+struct PluginReloadStatusCommand: Command {
+  let words = ["plugin", "reload-status"]
+  let synopsis = "Show the results of a reload on all nodes"
+  let usage = "RELOAD_ID"
+  let details = """
+    "plugin reload -scope=global" prints the ID. Only servers of Vault Enterprise keep such results.
+    """
+  let arity = Arity.exactly(1)
+
+  func run(_ call: Invocation) throws(CommandFailure) {
+    let client = try call.client()
+    let request = APIRequest(
+      "GET", "sys/plugins/reload/backend/status", query: [(name: "reload_id", value: call.argument(0))])
+    let secret = try call.attempt("Error retrieving plugin reload status") { () throws(APIError) in
+      try client.secret(request)
+    }
+    let results = secret?.data?["results"]?.objectValue?.sorted.members ?? []
+    let rows = results.map { node -> [String] in
+      // The time of day in the node's own zone.
+      let time = node.value["timestamp"].cell.utf8.dropFirst("2006-01-02T".utf8.count).prefix(8)
+      let problem = node.value["error"].cell
+      return [String(decoding: time, as: UTF8.self), node.name, problem.isEmpty ? "true" : "false", problem]
+    }
+    call.print(Table.text(header: ["Time", "Participant", "Success", "Message"], rows: rows))
+  }
+}
+
 struct PluginRuntimeListCommand: Command {
   let words = ["plugin", "runtime", "list"]
   let synopsis = "List the plugin runtimes"

@@ -44,11 +44,13 @@ struct SSHCommand: Command, ForwardsFlags {
     "Value of ssh's option StrictHostKeyChecking.")
   let knownHostsFile = Flag<String>(
     "user-known-hosts-file", variable: "VAULT_SSH_USER_KNOWN_HOSTS_FILE", "Value of ssh's option UserKnownHostsFile.")
+  let executable = Flag<String>(
+    "ssh-executable", default: "ssh", variable: "VAULT_SSH_EXECUTABLE", "Name or path of the ssh program.")
 
   var flags: [any AnyFlag] {
     [
       mode, role, mountPoint, noExec, hostKeyMountPoint, hostKeyHostnames, publicKeyPath, privateKeyPath,
-      validPrincipals, hostKeyChecking, knownHostsFile,
+      validPrincipals, hostKeyChecking, knownHostsFile, executable,
     ]
   }
 

@@ -10,6 +10,7 @@ struct SSHSession {
   let host: String
   /// Arguments after the destination.
   let sshArguments: [String]
+  let program: String
 
   init(_ call: Invocation, _ command: SSHCommand) throws(CommandFailure) {
     self.call = call
@@ -27,6 +28,11 @@ struct SSHSession {
       throw .local("The destination must be USER@HOST.")
     }
     sshArguments = Array(call.arguments.dropFirst())
+    program = call.environment.expanded(call[command.executable])
+    // sshpass would parse a leading dash as an option.
+    guard !program.isEmpty, !program.hasPrefix("-") else {
+      throw .local("-ssh-executable must be the name or path of a program.")
+    }
   }
 
   var mount: String { Invocation.trimmed(call[command.mountPoint]) }
@@ -141,7 +147,7 @@ struct SSHSession {
     // The password is passed in the environment, because other users can see the arguments of a process.
     variables["SSHPASS"] = password
     let ssh = options + ["\(user)@\(host)"] + sshArguments
-    switch call.environment.runInteractively("sshpass", ["-e", "ssh"] + ssh, variables) {
+    switch call.environment.runInteractively("sshpass", ["-e", program] + ssh, variables) {
     case .success(let status): try end(status)
     case .failure(let error):
       guard error.isNotFound else { throw .local("\(error)") }
@@ -170,7 +176,7 @@ struct SSHSession {
 
   private func connect(_ options: [String]) throws(CommandFailure) {
     let arguments = options + ["\(user)@\(host)"] + sshArguments
-    switch call.environment.runInteractively("ssh", arguments, call.environment.variables) {
+    switch call.environment.runInteractively(program, arguments, call.environment.variables) {
     case .success(let status): try end(status)
     case .failure(let error): throw .local("failed to run ssh: \(error)")
     }

@@ -10,7 +10,7 @@ extension SystemEngine {
       route("namespaces/api-lock/lock/{path...?}", [.update]),
       route("namespaces/api-lock/unlock/{path...?}", [.update]),
       route("namespaces/{path...}", [.read, .update, .patch, .delete]),
-      route("license/status", [.read]),
+      route("license/status", [.read]), route("plugins/reload/backend/status", [.read]),
       route("policies/egp/", [.list]), route("policies/egp/{name...}", [.read, .update, .delete]),
       route("policies/rgp/", [.list]), route("policies/rgp/{name...}", [.read, .update, .delete]),
       route("control-group/authorize", [.update]), route("control-group/request", [.update]),

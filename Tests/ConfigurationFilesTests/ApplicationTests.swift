@@ -135,6 +135,36 @@ import Testing
     #expect(message.contains(expected), "\(message)")
   }
 
+  @Test(arguments: [
+    (#"app "my_shop" {}"#, #""my_shop" cannot be a name in Kubernetes"#),
+    (#"app "my_shop" { service_accounts = [] }"#, "accepted"),
+    (#"app "a" { namespaces = "a, b" }"#, "cannot be a name in Kubernetes"),
+    (#"app "a" { namespaces = ["team-*"] }"#, "accepted"),
+    (#"app "a" { namespaces = [] }"#, "pods need a namespace"),
+    (#"app "a" { grants = ["a"] }"#, "has no effect"),
+    (#"app "a" { branch = "main" }"#, #"need a "repository""#),
+    (#"app "a" { repository = "https://git.example.com/a/b" }"#, "must be OWNER/NAME"),
+    (#"app "a" { repository = "b" }"#, "must be OWNER/NAME"),
+    (#"app "a" { repository = "a/b" branch = "refs/heads/main" }"#, "without refs/heads/"),
+    (#"app "a" { repository = "a/b" branch = "main" environment = "production" }"#, "binds only one"),
+    (#"app_defaults { pipeline_ref_protected = "yes" }"#, "must be true or false"),
+    (#"app_defaults { pipeline_ref_protected = "" }"#, "must be true or false"),
+    (#"app_defaults { token_ttl = "1 hour" }"#, "must be a duration"),
+    (#"app_defaults { pipeline_audience = "other" }"#, "already has another value"),
+    (#"app_defaults { pipeline_audience = "coffer" }"#, "accepted"),
+  ])
+  func refusesFieldsThatCannotWork(text: String, expected: String) {
+    let message = error(billing + text)
+    #expect(message.contains(expected), "\(message)")
+  }
+
+  @Test(arguments: [("true", true), (#""True""#, true), ("false", false), (#""false""#, false)])
+  func bindsProtectedBranchesUnlessToldOtherwise(value: String, isBound: Bool) throws {
+    let declared = try read(billing + "app_defaults { pipeline_ref_protected = \(value) }")
+    let role = try #require(declared.objects.first { $0.kind.name == "jwt_role" })
+    #expect((role.fields["bound_claims"]?["ref_protected"] != nil) == isBound)
+  }
+
   /// Otherwise any repository of the server could log in.
   @Test func pipelineRolesNeedAnIssuerAndAnAudience() {
     #expect(error("app \"a\" { repository = \"a/b\" }").contains("pipeline_issuer"))

@@ -23,6 +23,33 @@ import Testing
     return state
   }
 
+  @Test(arguments: [
+    (#"mount "team/kv/a""#, #"overlaps with "team/kv""#), (#"mount "team""#, #"overlaps with "team/kv""#),
+    (#"mount "sys/a""#, "reserves"), (#"auth_method "token""#, "reserves"), (#"mount "team/kv2""#, "accepted"),
+    (#"mount "system""#, "accepted"), (#"auth_method "team""#, "accepted"),
+  ])
+  func refusesMountsWhosePathsAreTaken(block: String, expected: String) throws {
+    let server = state(object("mount", "", "team/kv", ["type": "kv"]))
+    let change = try #require(Comparison().changes(try declared(block + #" { type = "kv" }"#), server).first)
+    #expect((change.refusal ?? "accepted").contains(expected))
+  }
+
+  @Test(arguments: [
+    ("shop", "main", "accepted"), ("shop", "old", "accepted"), ("shop", "mian", "no database connection"),
+    ("billing", "main", "does not allow this role"),
+  ])
+  func refusesApplicationsThatCouldGetNoDatabaseUser(app: String, connection: String, expected: String) throws {
+    let objects = try declared(
+      """
+      mount "postgres" { type = "database" }
+      database_connection "postgres" "main" { allowed_roles = ["sh*"] }
+      app "\(app)" { database = "\(connection)" }
+      """)
+    let server = state(object("database_connection", "postgres", "old", ["allowed_roles": ["*"]]))
+    let change = try #require(Comparison().changes(objects, server).first { $0.object.kind.name == "database_role" })
+    #expect((change.refusal ?? "accepted").contains(expected))
+  }
+
   @Test func spellingsOfAValueAreEqual() throws {
     let objects = try declared(
       """

@@ -44,6 +44,21 @@ import Testing
     #expect(try read(text, ["zone": "b"]).first?.name == "a")
   }
 
+  @Test func refusesMistakesWithVariables() {
+    let empty = #"variable "env" { default = "" }"# + "\n"
+    #expect(error(empty + #"mount "${var.env}/kv" { type = "kv" }"#).contains("an empty variable"))
+    #expect(error(empty + #"mount "${var.env}kv/" { type = "kv" }"#) == "accepted")
+    #expect(error(empty + #"variable "env" { default = "a" }"#).contains("already has another default"))
+    #expect(error(#"mount "kv" { type = var.type }"#).contains("Texts need quotes"))
+  }
+
+  @Test func referencesCanContainVariables() throws {
+    let user = #"userpass_user "userpass" "ann" { password = "${kv.${var.env}/users#ann}" }"#
+    #expect(try read(user, ["env": "test"]).first?.references.first?.reference.text == "${kv.test/users#ann}")
+    let mount = #"mount "kv" { description = "${var.text}" }"#
+    #expect(try read(mount, ["text": "${env.HOME}"]).first?.references.isEmpty == true)
+  }
+
   @Test func lineEndsOfWindowsChangeNothing() throws {
     let policy = "path \"a\" {\n  capabilities = [\"read\"]\n}\n"
     let windows = policy.replacing("\n", with: "\r\n")

@@ -22,6 +22,8 @@ struct ConfigApplyCommand: Command {
   let argumentKinds: [ArgumentKind] = [.file]
   let sharedFlags: SharedFlags = [.client, .format]
   var flags: [any AnyFlag] { ChangeFlags.all }
+  private static let advice =
+    "Changes that were made stay. Correct the cause and repeat the command: it makes those that are left."
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
@@ -41,7 +43,7 @@ struct ConfigApplyCommand: Command {
       do throws(ChangeWriter.Failure) { try writer.make(change) } catch {
         throw .remote(
           "Error changing \(change.object.title), after \(done) other change\(done == 1 ? "" : "s"): \(error)\n\n"
-            + "Changes that were made stay. Correct the cause and repeat the command: it makes those that are left.")
+            + Self.advice)
       }
     }
     do throws(ChangeWriter.Failure) { try writer.complete(comparison.changes) } catch {
@@ -49,8 +51,8 @@ struct ConfigApplyCommand: Command {
     }
     let store = SecretStore(client)
     for change in comparison.secretChanges {
-      try call.attempt("Error adding values to \(change.secret.title)") { () throws(APIError) in
-        try store.add(change, random: call.environment.random)
+      do throws(APIError) { try store.add(change, random: call.environment.random) } catch {
+        throw .remote("Error adding values to \(change.secret.title): \(error)\n\n\(Self.advice)")
       }
     }
     if output.isTable, !comparison.isEmpty { output.line("Success! Made all changes.") }

@@ -11,6 +11,8 @@ struct ConfigPlanCommand: Command {
 
         $ coffer config plan
         $ coffer config plan -var env=sandbox infrastructure/
+
+    The exit status is 1 if apply would refuse a change.
     """
   let arity = Arity.atLeast(0)
   let argumentKinds: [ArgumentKind] = [.file]
@@ -20,5 +22,6 @@ struct ConfigPlanCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let comparison = try ServerComparison(call, call.client(), ChangeFlags.comparison(call))
     try comparison.printPlan(call.output())
+    try comparison.checkRefusals()
   }
 }

@@ -10,7 +10,8 @@ package struct Application: Sendable {
   var serviceAccounts: [String]
   /// For the pipeline role; empty for none.
   var repository = ""
-  var branch = "main"
+  /// Nil for `main`.
+  var branch: String?
   var environment = ""
   /// The database connection; empty for none.
   var database = ""

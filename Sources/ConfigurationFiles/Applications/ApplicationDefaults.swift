@@ -14,6 +14,8 @@ package struct ApplicationDefaults: Sendable {
     // "false" for forges whose tokens do not say whether a branch is protected.
     "pipeline_ref_protected": "true",
   ]
+  /// The settings that files have changed.
+  private var declared: StringSet = []
 
   init() {}
 
@@ -22,13 +24,32 @@ package struct ApplicationDefaults: Sendable {
       throw ConfigurationFileError(
         "app_defaults has no field \"\(name)\". It has \(values.keys.sorted().joined(separator: ", "))")
     }
+    let text = try Self.text(name, value)
+    // Otherwise the order of the files would decide.
+    if !declared.insert(name).inserted, values[name] != text {
+      throw ConfigurationFileError("app_defaults already has another value for \"\(name)\"")
+    }
+    values[name] = text
+  }
+
+  private static func text(_ name: String, _ value: JSONValue) throws(ConfigurationFileError) -> String {
+    if name == "pipeline_ref_protected" {
+      // An empty variable must not remove the protection.
+      guard value != "", let flag = FieldValue.canonical(value, .flag).boolValue else {
+        throw ConfigurationFileError("\"\(name)\" must be true or false")
+      }
+      return flag ? "true" : "false"
+    }
     guard let text = value.stringValue, !text.isEmpty else {
       throw ConfigurationFileError("\"\(name)\" must be a text")
+    }
+    if name == "token_ttl" && FieldValue.canonical(value, .duration).int64Value == nil {
+      throw ConfigurationFileError("\"token_ttl\" must be a duration such as 1h30m")
     }
     if name == "pipeline_kind" && !["gitea", "github", "gitlab"].contains(text) {
       throw ConfigurationFileError("\"pipeline_kind\" must be gitea, github or gitlab")
     }
-    values[name] = text
+    return text
   }
 
   /// The folder of a path, if it belongs to the application alone because it contains the application's name.

@@ -161,7 +161,8 @@ struct ApplicationExpansion {
       claims["environment"] = .string(app.environment)
       if isGitLab { claims["environment_protected"] = "true" }
     } else {
-      claims["ref"] = .string(isGitLab ? app.branch : "refs/heads/\(app.branch)")
+      let branch = app.branch ?? "main"
+      claims["ref"] = .string(isGitLab ? branch : "refs/heads/\(branch)")
       if isGitLab { claims["ref_type"] = "branch" }
       if value("pipeline_ref_protected", app) == "true" { claims["ref_protected"] = "true" }
     }

@@ -37,15 +37,7 @@ struct ApplicationReader {
     for item in body.items {
       try located(item, position) { () throws(ConfigurationFileError) in try add(item, to: &app) }
     }
-    let keys = app.generated.map(\.key) + app.entered.map(\.key)
-    if StringSet(keys).count != keys.count {
-      throw ConfigurationFileError("two values of the application \"\(name)\" have the same name", at: position)
-    }
-    if app.createsRole, app.sharesRoleWith.isEmpty, app.database.isEmpty || !app.grants.contains(name) {
-      throw ConfigurationFileError(
-        "\"create_role\" has no effect, because no login gets the role. Set \"database\" and add \"\(name)\" to "
-          + "\"grants\", or set \"share_role_with\"", at: position)
-    }
+    if let mistake = app.mistake { throw ConfigurationFileError(mistake, at: position) }
     return app
   }
 

@@ -7,6 +7,8 @@ package struct StoredSecret: Sendable {
   /// 0 if there is none.
   package var version: Int64 = 0
   package var isDeleted = false
+  /// The earlier versions that have a generated value which the newest one lacks, oldest first.
+  var versionsWithLostValues: [Int64] = []
 
   package init(keys: StringSet = [], version: Int64 = 0, isDeleted: Bool = false) {
     self.keys = keys
@@ -79,6 +81,12 @@ extension Comparison {
         change.refusal =
           "its newest version is deleted. Restore it with \"coffer kv undelete -versions=\(stored.version) "
           + "\(secret.title)\", or delete the secret with \"coffer kv metadata delete \(secret.title)\""
+      } else if let newest = stored.versionsWithLostValues.last {
+        // Data that was encrypted with the old value would become unreadable.
+        let versions = stored.versionsWithLostValues.map { "\($0)" }.joined(separator: ",")
+        change.refusal =
+          "a write has removed a generated value that version \(newest) still has. Add it again with \"coffer kv "
+          + "patch\". For a new value, run \"coffer kv delete -versions=\(versions) \(secret.title)\""
       }
       return change
     }

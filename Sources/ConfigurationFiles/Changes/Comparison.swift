@@ -24,6 +24,7 @@ package struct Comparison: Sendable {
       mountTypes[object.path] = object.type
     }
     let groups = StringSet((declared + server.objects).filter { $0.kind.name == "group" }.map(\.name))
+    let connections = DatabaseConnections(declared: declared, existing: server.objects)
     var changes: [Change] = []
     for object in ObjectOrder.sorted(declared) {
       let recorded = server.secretVersions[object.path] ?? 1
@@ -33,6 +34,7 @@ package struct Comparison: Sendable {
       }
       change.refusal =
         change.refusal ?? missing(change, groups) ?? withoutKey(change) ?? unsupported(change, server.catalog)
+      change.refusal = change.refusal ?? occupied(change, mountTypes) ?? connections.refusal(change)
       changes.append(change)
     }
     return changes + deletions(declared, server)
@@ -50,6 +52,23 @@ package struct Comparison: Sendable {
   private func unsupported(_ change: Change, _ catalog: PluginCatalog) -> String? {
     let isNew = change.action == .create || change.action == .replace
     return isNew || change.fields.contains { $0.field == "plugin_name" } ? catalog.refusal(change.object) : nil
+  }
+
+  /// A mount cannot be above or below another one.
+  private func occupied(_ change: Change, _ mountTypes: StringMap<String>) -> String? {
+    let object = change.object
+    guard change.action == .create, ["mount", "auth_method"].contains(object.kind.name) else { return nil }
+    func isInside(_ inner: String, _ outer: String) -> Bool { (inner + "/").utf8.starts(with: (outer + "/").utf8) }
+    let reserved = object.kind.name == "mount" ? ["audit", "auth", "cubbyhole", "identity", "sys"] : ["token"]
+    if let name = reserved.first(where: { isInside(object.name, $0) }) {
+      return "the server reserves the path \"\(name)\""
+    }
+    let overlapping = mountTypes.keys.filter {
+      $0 != object.path && (isInside($0, object.path) || isInside(object.path, $0))
+    }
+    guard let other = overlapping.min() else { return nil }
+    let folder = object.kind.listPath(mount: "") + "/"
+    return "its path overlaps with \(HCLText.quoted(String(other.dropFirst(folder.count))))"
   }
 
   private func missing(_ change: Change, _ groups: StringSet) -> String? {

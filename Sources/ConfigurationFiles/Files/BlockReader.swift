@@ -36,8 +36,7 @@ struct BlockReader {
     }
     var names: [String] = []
     for label in labels {
-      let name = try located(position) { () throws(ConfigurationFileError) in try variables.expand(label) }
-      names.append(Self.withoutSlashes(name))
+      names.append(try located(position) { () throws(ConfigurationFileError) in try path(label) })
     }
     var object = ConfigurationObject(
       kind, mount: kind.hasMount ? names[0] : "", name: kind.hasName ? names[names.count - 1] : "", fields: [:])
@@ -60,8 +59,7 @@ struct BlockReader {
       throw ConfigurationFileError("expected secret_versions { mount = \"KV-MOUNT\" path = \"PATH\" }", at: position)
     }
     return try located(position) { () throws(ConfigurationFileError) in
-      let store = VersionStore(
-        mount: Self.withoutSlashes(try variables.expand(mount)), path: Self.withoutSlashes(try variables.expand(path)))
+      let store = VersionStore(mount: try self.path(mount), path: try self.path(path))
       for path in [store.mount, store.path] { try Self.checkPath(path) }
       return store
     }
@@ -71,7 +69,7 @@ struct BlockReader {
 
   private func add(_ item: HCLItem, to object: inout ConfigurationObject) throws(ConfigurationFileError) {
     let position = FilePosition(file: object.position?.file ?? "", line: item.line)
-    if case .attribute(.string(let text)) = item.content, let reference = SecretReference(text) {
+    if let reference = try located(position, { () throws(ConfigurationFileError) in try self.reference(item) }) {
       try checkField(item.key, object.kind, at: position)
       object.references.append((item.key, reference))
       return
@@ -100,6 +98,14 @@ struct BlockReader {
         at: position)
     }
     object.fields[item.key] = value
+  }
+
+  /// A reference can contain variables, but their values cannot make a text a reference.
+  private func reference(_ item: HCLItem) throws(ConfigurationFileError) -> SecretReference? {
+    guard case .attribute(.string(let text)) = item.content, text.hasPrefix("${"), !text.hasPrefix("${var.") else {
+      return nil
+    }
+    return SecretReference(try variables.expand(text, keepsOthers: true))
   }
 
   private func checkField(
@@ -195,6 +201,18 @@ struct BlockReader {
         } catch { throw ConfigurationFileError("the policy \"\(object.name)\" is not valid: \(error)") }
       }
     }
+  }
+
+  /// A path with its variables, and without slashes around it. If a shell variable is not set, `${var.env}/kv` must not
+  /// become the mount `kv`.
+  private func path(_ text: String) throws(ConfigurationFileError) -> String {
+    let path = try variables.expand(text)
+    for segment in text.utf8.split(separator: UInt8(ascii: "/")) {
+      if try variables.expand(String(Substring(segment))).isEmpty {
+        throw ConfigurationFileError("an empty variable cannot be a part of the path \(HCLText.quoted(path))")
+      }
+    }
+    return Self.withoutSlashes(path)
   }
 
   /// Refuses names that would lead to another path.

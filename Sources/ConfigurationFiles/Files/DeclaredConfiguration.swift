@@ -36,7 +36,9 @@ package struct DeclaredConfiguration: Sendable {
     for file in files {
       let body: HCLBody
       do throws(HCLError) { body = try HCLParser.parse(hcl: file.text) } catch {
-        throw ConfigurationFileError(error.message, at: FilePosition(file: file.path, line: error.line))
+        // Terraform's language has bare words, such as `var.env`.
+        let hint = error.message.hasSuffix("got: IDENT") ? ". Texts need quotes, also \"${var.NAME}\"" : ""
+        throw ConfigurationFileError(error.message + hint, at: FilePosition(file: file.path, line: error.line))
       }
       // Test cases for policies are often beside them.
       if body.contains("case") { continue }
@@ -131,9 +133,15 @@ package struct DeclaredConfiguration: Sendable {
     if let unknown = body.unknownKeys(known: ["default", "description"]).first {
       throw ConfigurationFileError("a variable has no field \"\(unknown.key)\"", at: position)
     }
-    do throws(HCLError) {
-      if let value = try body.string("default") { variables.values[labels[0]] = value }
-    } catch { throw ConfigurationFileError(error.message, at: position) }
+    let value: String?
+    do throws(HCLError) { value = try body.string("default") } catch {
+      throw ConfigurationFileError(error.message, at: position)
+    }
+    guard let value else { return labels[0] }
+    if let other = variables.values[labels[0]], other != value {
+      throw ConfigurationFileError("the variable \"\(labels[0])\" already has another default", at: position)
+    }
+    variables.values[labels[0]] = value
     return labels[0]
   }
 }

@@ -42,7 +42,7 @@ package enum ObjectKinds {
   // MARK: The server
 
   private static let serverKinds: [ObjectKind] = [
-    auditDevice, secretsMount, authMethod, policy, passwordPolicy, rateLimit, rateLimitConfig,
+    auditDevice, secretsMount, authMethod, policy, passwordPolicy, rateLimit, rateLimitConfig, leaseLimit,
   ]
 
   private static let auditDevice = ObjectKind(
@@ -95,6 +95,9 @@ package enum ObjectKinds {
     flag enable_rate_limit_audit_logging enable_rate_limit_response_headers
     list rate_limit_exempt_paths absolute_rate_limit_exempt_paths
     """)
+
+  private static let leaseLimit = ObjectKind(
+    "lease_limit", at: "sys/quotas/lease-count/{name}", "number max_leases\ntext path role")
 
   // MARK: Auth methods
 

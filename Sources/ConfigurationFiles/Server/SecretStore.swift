@@ -14,11 +14,26 @@ package struct SecretStore {
       guard let data = try client.read("\(secret.mount)/subkeys/\(secret.path)")?.data else { continue }
       // Deleted versions have metadata, but no keys.
       let keys = data["subkeys"]?.objectValue
-      stored[secret.title] = StoredSecret(
+      var newest = StoredSecret(
         keys: StringSet(keys?.names ?? []), version: data["metadata"]?["version"]?.int64Value ?? 0,
         isDeleted: keys == nil)
+      if !newest.isDeleted { newest.versionsWithLostValues = try versionsWithLostValues(secret, newest) }
+      stored[secret.title] = newest
     }
     return stored
+  }
+
+  /// Looks back as far as a KV engine keeps versions by default.
+  private func versionsWithLostValues(_ secret: ApplicationSecret, _ newest: StoredSecret) throws(APIError) -> [Int64] {
+    let missing = secret.generated.map(\.key).filter { !newest.keys.contains($0) }
+    guard !missing.isEmpty, newest.version > 1 else { return [] }
+    var versions: [Int64] = []
+    for version in max(1, newest.version - 9)..<newest.version {
+      let query = [(name: "version", value: "\(version)")]
+      let keys = try client.read("\(secret.mount)/subkeys/\(secret.path)", query: query)?.data?["subkeys"]?.objectValue
+      if keys?.names.contains(where: { missing.contains($0) }) == true { versions.append(version) }
+    }
+    return versions
   }
 
   /// Adds values. Fails if the secret has changed since it was read.

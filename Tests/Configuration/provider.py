@@ -22,8 +22,9 @@ TUNING = {"description": "tuned", "default_lease_ttl": "90m", "max_lease_ttl": "
 REWRITTEN = {"vault_jwt_auth_backend.sso", "vault_kubernetes_auth_backend_config.remote"}
 
 
-def more_objects(site, database, password):
+def more_objects(site, port, password):
     """Fields that the provider spells in its own way, or for which it has other defaults."""
+    database = f"127.0.0.1:{port}"
     connection = {"username": "coffer", "password": password, "verify_connection": False}
     return [
         *[(f"sys/auth/{name}/tune", TUNING) for name in ("jwt", "ldap", "github", "gcp", "approle")],
@@ -41,9 +42,8 @@ def more_objects(site, database, password):
         ("auth/aws/role/machines", {
             "auth_type": "ec2", "bound_account_id": "123456789012", "bound_region": "b,a", "bound_vpc_id": "vpc-1", "bound_subnet_id": "subnet-1",
             "bound_ec2_instance_id": "i-1", "bound_iam_role_arn": f"{ACCOUNT}:role/a", "bound_iam_instance_profile_arn": f"{ACCOUNT}:instance-profile/a"}),
-        ("auth/userpass/users/bob", {"password": password, **TOKEN}),
+        ("auth/approle/role/token", {"local_secret_ids": False, "secret_id_bound_cidrs": "10.0.0.0/8", **TOKEN}),
         ("auth/token/roles/bound", {"token_bound_cidrs": "10.0.0.0/8", "renewable": False, "token_num_uses": 3, "allowed_policies_glob": "a*"}),
-        ("sys/quotas/rate-limit/logins", {"rate": 100, "path": "auth/approle/", "role": "small"}),
         ("databases/postgres/config/real", {
             "plugin_name": "postgresql-database-plugin", "connection_url": "postgresql://{{username}}:{{password}}@" + database + "/postgres",
             **connection, "verify_connection": True, "allowed_roles": "report", "password_policy": "simple", "max_connection_lifetime": "1m"}),
@@ -52,14 +52,14 @@ def more_objects(site, database, password):
             "plugin_name": "mysql-database-plugin", "connection_url": "{{username}}:{{password}}@tcp(" + database + ")/", **connection}),
         ("databases/postgres/config/mongodb", {
             "plugin_name": "mongodb-database-plugin", "connection_url": "mongodb://{{username}}:{{password}}@" + database, **connection}),
-        ("databases/postgres/config/redis", {"plugin_name": "redis-database-plugin", "host": "127.0.0.1", "port": database.split(":")[1], **connection}),
+        ("databases/postgres/config/redis", {"plugin_name": "redis-database-plugin", "host": "127.0.0.1", "port": port, **connection}),
+        ("databases/postgres/config/typed", {"plugin_name": "redis-database-plugin", "host": "127.0.0.1", "port": str(port), **connection}),
         ("aws/roles/assumed", {"credential_type": "assumed_role", "role_arns": f"{ACCOUNT}:role/a", "default_sts_ttl": "20m", "session_tags": {"a": "b"}}),
         ("pki/roles/curve", {"key_type": "ed25519", "ttl": "1h", "not_before_duration": "90s", "key_usage": [], "ou": "b,a", "allow_localhost": False}),
         ("pki/roles/any", {"key_type": "any", "policy_identifiers": "1.2.3", "ext_key_usage": "ServerAuth", "cn_validations": "disabled"}),
         ("ssh/roles/keys", {
             "key_type": "ca", "allow_host_certificates": True, "allowed_user_key_lengths": {"rsa": [4096, 3072], "ed25519": 0}, "not_before_duration": "2m"}),
         ("ssh/roles/excluded", {"key_type": "otp", "default_user": "a", "cidr_list": "10.0.0.0/8", "exclude_cidr_list": "10.1.0.0/16,10.2.0.0/16", "port": 2222}),
-        ("transit/keys/hmac", {"type": "hmac", "key_size": 64}),
         ("transit/keys/small/rotate", {}),
         ("transit/keys/small/config", {"min_decryption_version": 2, "deletion_allowed": True}),
     ]
@@ -95,7 +95,7 @@ class ProviderTest:
         cluster.query(f"CREATE ROLE coffer LOGIN SUPERUSER PASSWORD '{self.password}'; CREATE ROLE report LOGIN")
         source = test.server()
         test.fill(source)
-        for path, body in more_objects(f"http://127.0.0.1:{site.server_port}", f"127.0.0.1:{cluster.port}", self.password):
+        for path, body in more_objects(f"http://127.0.0.1:{site.server_port}", cluster.port, self.password):
             test.ask(source, "POST", path, body)
         test.expect("export", test.run(source, "config", "export", "before"), 0)
         done = test.run(source, "config", "export", "-format=tofu", "module")
@@ -133,7 +133,7 @@ class ProviderTest:
         done = self.test.run(copy, "config", "drift", "-format=json", "before")
         for change in json.loads(done.stdout)["changes"]:
             parts = [change["object"]] if change["action"] == "create" else [f"{field['field']} of {change['object']}" for field in change["fields"]]
-            self.test.check("the export names what the copy lacks", all(f": {part}\n" in warnings for part in parts), change)
+            self.test.check("the export names what the copy lacks", all(re.search(f": {re.escape(part)}[,\n]", warnings) for part in parts), change)
 
     def vault(self, binary):
         server = Program(binary, dev=True)

@@ -8,7 +8,7 @@ import Testing
   @Test func writesResourcesWithTheirImports() throws {
     let mount = try #require(ObjectKinds.named("mount"))
     let user = try #require(ObjectKinds.named("userpass_user"))
-    let (file, omitted) = OpenTofuFiles.file([
+    let (files, omitted) = OpenTofuFiles.files([
       ConfigurationObject(
         mount, name: "team/kv",
         fields: [
@@ -18,12 +18,10 @@ import Testing
     ])
     #expect(omitted == ["userpass_user \"userpass\" \"ann\""])
     #expect(
-      file.text == """
-        import {
-          to = vault_mount.team_kv
-          id = "team/kv"
-        }
-
+      files.map(\.path) == ["vault.tf", "imports.tf"])
+    #expect(files[1].text == "import {\n  to = vault_mount.team_kv\n  id = \"team/kv\"\n}\n")
+    #expect(
+      files[0].text == """
         resource "vault_mount" "team_kv" {
           path = "team/kv"
           type = "kv"
@@ -35,9 +33,15 @@ import Testing
         """)
   }
 
+  /// The imports and the resources as one text.
+  private func module(_ objects: [ConfigurationObject]) -> (file: SourceFile, omitted: [String]) {
+    let (files, omitted) = OpenTofuFiles.files(objects)
+    return (SourceFile(path: "all.tf", text: files.reversed().map(\.text).joined(separator: "\n")), omitted)
+  }
+
   private func attributes(_ kind: String, _ fields: JSONObject) throws -> [String] {
     let kind = try #require(ObjectKinds.named(kind))
-    let (file, _) = OpenTofuFiles.file([ConfigurationObject(kind, mount: "m", name: "n", fields: fields)])
+    let (file, _) = module([ConfigurationObject(kind, mount: "m", name: "n", fields: fields)])
     return file.text.lines.filter { $0.hasPrefix("  ") && $0.contains(" = ") }.map { $0.trimmingWhitespace() }
   }
 
@@ -59,21 +63,21 @@ import Testing
   }
 
   @Test func writesAnAuthMethodAndItsConfigurationAsOneResourceIfTheProviderDoes() throws {
-    let (file, omitted) = OpenTofuFiles.file([
+    let (file, omitted) = module([
       try object("auth_method", name: "sso", ["type": "oidc", "max_lease_ttl": 7200, "user_lockout_threshold": 3]),
       try object("jwt_config", mount: "sso", ["oidc_client_id": "coffer"]),
     ])
     #expect(omitted == [#"user_lockout_threshold of auth_method "sso""#])
     #expect(
       file.text == """
-        variable "sso_oidc_client_secret" {
-          type = string
-          sensitive = true
-        }
-
         import {
           to = vault_jwt_auth_backend.sso
           id = "sso"
+        }
+
+        variable "sso_oidc_client_secret" {
+          type = string
+          sensitive = true
         }
 
         resource "vault_jwt_auth_backend" "sso" {
@@ -83,6 +87,9 @@ import Testing
           type = "oidc"
           tune {
             max_lease_ttl = "2h"
+          }
+          lifecycle {
+            ignore_changes = [description, disable_remount, tune[0].default_lease_ttl, tune[0].listing_visibility, tune[0].token_type]
           }
         }
 
@@ -95,7 +102,7 @@ import Testing
       "plugin_name": "mysql-rds-database-plugin", "connection_url": "{{username}}:{{password}}@tcp(db)/",
       "username": "coffer", "allowed_roles": ["*"], "tls_server_name": "db",
     ]
-    let (file, omitted) = OpenTofuFiles.file([try object("database_connection", mount: "db", name: "main", fields)])
+    let (file, omitted) = module([try object("database_connection", mount: "db", name: "main", fields)])
     #expect(omitted == [#"tls_server_name of database_connection "db" "main""#])
     #expect(file.text.contains(#"id = "db/config/main""#) && file.text.contains("default = null"))
     #expect(
@@ -122,7 +129,7 @@ import Testing
     let methods = [
       try object("auth_method", name: "ldap", ["type": "ldap"]), try object("ldap_config", mount: "ldap", ["url": "u"]),
     ]
-    let (file, omitted) = OpenTofuFiles.file([all, sso] + methods)
+    let (file, omitted) = module([all, sso] + methods)
     #expect(omitted.isEmpty && !file.text.contains("vault_auth_backend"))
     for text in [
       "to = vault_identity_group.all\n  id = \"1\"", "to = vault_identity_group_alias.sso\n  id = \"3\"",
@@ -130,6 +137,53 @@ import Testing
       "mount_accessor = vault_ldap_auth_backend.ldap.accessor", #"entity_name = "ann""#,
     ] {
       #expect(file.text.contains(text), "\(file.text)")
+    }
+  }
+
+  /// On an empty server, OpenTofu would otherwise create all at the same time.
+  @Test func resourcesWaitForWhatTheyNeed() throws {
+    let (file, _) = module([
+      try object("mount", name: "db", ["type": "database"]),
+      try object("database_connection", mount: "db", name: "main", ["plugin_name": "postgresql-database-plugin"]),
+      try object("database_role", mount: "db", name: "app", ["db_name": "main"]),
+      try object("auth_method", name: "ci", ["type": "jwt"]), try object("jwt_config", mount: "ci"),
+      try object("jwt_role", mount: "ci", name: "job"),
+      try object("rate_limit", name: "jobs", ["path": "auth/ci/", "role": "job"]),
+    ])
+    #expect(
+      file.text.lines.filter { $0.contains("depends_on") } == [
+        "  depends_on = [vault_jwt_auth_backend.ci, vault_jwt_auth_backend_role.ci_job]",
+        "  depends_on = [vault_jwt_auth_backend.ci]", "  depends_on = [vault_mount.db]",
+        "  depends_on = [vault_database_secret_backend_connection.db_main, vault_mount.db]",
+      ])
+  }
+
+  @Test func leavesOutWhatTheProviderWouldMisread() throws {
+    let redis: JSONObject = ["plugin_name": "redis-database-plugin", "port": "6379"]
+    let (file, omitted) = module([
+      try object("jwt_role", mount: "jwt", name: "a", ["bound_claims": ["dn": "cn=a,ou=b"]]),
+      try object("database_connection", mount: "db", name: "cache", redis),
+      try object("ldap_secrets_static_role", mount: "ldap", name: "a"),
+    ])
+    #expect(!file.text.contains("resource") && omitted.count == 3)
+    #expect(omitted.first?.hasSuffix("splits claims at commas") == true)
+    #expect(omitted.contains { $0.contains("cannot read port as a text") })
+  }
+
+  @Test func spellsValuesAsTheProviderReadsThem() throws {
+    let role = try attributes("pki_role", ["ttl": 3600, "not_before_duration": 90])
+    for line in [#"ttl = "3600""#, #"not_before_duration = "1m30s""#, "key_bits = 0"] { #expect(role.contains(line)) }
+    #expect(try attributes("github_team", ["value": "b,a"]).last == #"policies = ["b", "a"]"#)
+    #expect(try attributes("gcp_role", ["bound_labels": ["a": "b"]]).last == #"bound_labels = ["a:b"]"#)
+    #expect(try attributes("aws_secrets_config", [:]).last == "ignore_changes = all")
+  }
+
+  @Test func theTableNamesOnlyKindsAndFieldsThatExist() throws {
+    for name in OpenTofuResources.all.keys {
+      let kind = try #require(ObjectKinds.named(name))
+      let resource = try #require(OpenTofuResource.of(kind))
+      let fields = resource.explicit + Array(resource.renamed.keys) + Array(resource.spellings.keys)
+      #expect(fields.allSatisfy { kind.field($0) != nil }, "\(name)")
     }
   }
 

@@ -41,9 +41,9 @@ struct ConfigExportCommand: Command {
     }
     let files: [SourceFile]
     if call[format] == "tofu" {
-      let (file, omitted) = OpenTofuFiles.file(state.objects)
-      files = [file]
-      for title in omitted { call.warn("Not exported for OpenTofu: \(title)") }
+      let module = OpenTofuFiles.files(state.objects)
+      files = module.files
+      for title in module.omitted { call.warn("Not exported for OpenTofu: \(title)") }
     } else {
       files = ExportedFiles.files(state.objects)
     }

@@ -50,7 +50,7 @@ enum FieldValue {
     return .int(span.seconds)
   }
 
-  private static func texts(_ value: JSONValue, splitsCommas: Bool) -> [String] {
+  static func texts(_ value: JSONValue, splitsCommas: Bool) -> [String] {
     if value.isNull { return [] }
     if case .array(let values) = value { return values.map { self.text($0) } }
     let text = self.text(value)

@@ -364,6 +364,7 @@ package enum ObjectKinds {
     fixed flag derived convergent_encryption
     flag exportable allow_plaintext_backup
     duration auto_rotate_period
+    fixed computed number key_size
     """
   ).with {
     $0.updatePath = "{mount}/keys/{name}/config"

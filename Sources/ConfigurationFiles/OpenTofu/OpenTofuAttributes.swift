@@ -20,6 +20,10 @@ struct OpenTofuAttributes {
   }
 
   var body: [String] {
+    if resource.updateDamagesSecrets, !variables.isEmpty {
+      let remark = "# An update would delete the secret on the server, or replace it with an old one."
+      return lines + OpenTofuText.block("lifecycle", [remark, "ignore_changes = all"])
+    }
     if ignored.isEmpty { return lines }
     return lines + OpenTofuText.block("lifecycle", ["ignore_changes = [\(ignored.joined(separator: ", "))]"])
   }
@@ -28,16 +32,19 @@ struct OpenTofuAttributes {
 
   /// Mount and name.
   mutating func addIdentity(of object: ConfigurationObject) {
-    if !resource.mount.isEmpty { add(resource.mount, expression: OpenTofuText.quoted(object.mount)) }
-    if !resource.name.isEmpty { add(resource.name, expression: OpenTofuText.quoted(object.name)) }
+    if object.kind.hasMount { add(resource.mount, expression: OpenTofuText.quoted(object.mount)) }
+    if object.kind.hasName { add(resource.name, expression: OpenTofuText.quoted(object.name)) }
   }
 
   mutating func addFields(of object: ConfigurationObject, except others: [String] = []) {
     let fields = object.kind.fields.filter { !others.contains($0.name) }
     for field in fields where resource.unsupported.contains(field.name) { omit(field, object) }
     for field in fields where !resource.unsupported.contains(field.name) {
-      if field.name == "custom_endpoint" {
-        addEndpoints(object.canonical(field))
+      if let spelling = resource.spellings[field.name] {
+        guard isWritten(field, object) else { continue }
+        lines += spelling.lines(
+          resource.renamed[field.name] ?? field.name, stored: object.fields[field.name] ?? .null,
+          canonical: object.canonical(field))
       } else if let line = attribute(field, object) {
         lines.append(line)
       }
@@ -51,20 +58,43 @@ struct OpenTofuAttributes {
     "audit_non_hmac_response_keys", "passthrough_request_headers", "allowed_response_headers", "token_type",
   ]
 
+  /// Settings of a configuration that the provider refuses beside these tuned fields.
+  private static let rivals: StringMap<String> = [
+    "default_lease_ttl": "token_ttl", "max_lease_ttl": "token_max_ttl", "token_type": "token_type",
+  ]
+
   /// The settings of an auth method itself.
-  mutating func addMethod(_ method: ConfigurationObject) {
-    let unsupported = OpenTofuResource.authMethod.unsupported
+  mutating func addMethod(_ method: ConfigurationObject, with configuration: ConfigurationObject? = nil) {
+    let unsupported = OpenTofuResources.authMethod.unsupported
     // The type of the resource can imply that of the method.
     let implied = resource.unsupported.filter { $0 == "type" }
     addFields(of: method, except: Self.tunedFields + unsupported + implied)
     for field in unsupported.compactMap(method.kind.field) { omit(field, method) }
     var tune: [String] = []
+    // An import reads the values that are in effect, also those that the method does not set.
+    var inherited = ["default_lease_ttl", "max_lease_ttl", "listing_visibility", "token_type"]
     for field in Self.tunedFields.compactMap(method.kind.field) where Self.isSet(field, method) {
+      if let configuration, let rival = Self.rivals[field.name].flatMap(configuration.kind.field),
+        Self.isSet(rival, configuration)
+      {
+        omit(field, method)
+        continue
+      }
       var value = Self.exactValue(field, method)
       if field.type == .duration, let seconds = value.int64Value { value = .string(HCLText.duration(seconds: seconds)) }
       tune.append("\(field.name) = \(OpenTofuText.text(value))")
+      inherited.removeAll { $0 == field.name }
     }
-    if !tune.isEmpty { lines += OpenTofuText.block("tune", tune) }
+    if tune.isEmpty { return }
+    lines += OpenTofuText.block("tune", tune)
+    ignored += inherited.map { "tune[0].\($0)" }
+  }
+
+  /// The settings of a secrets engine itself. The type of the resource implies that of the engine.
+  mutating func addEngine(_ mount: ConfigurationObject) {
+    var engine = OpenTofuAttributes(OpenTofuResources.mount, label: label)
+    engine.addFields(of: mount, except: ["type"])
+    lines += engine.lines
   }
 
   mutating func addConnection(_ connection: ConfigurationObject, _ database: OpenTofuDatabase) {
@@ -83,12 +113,8 @@ struct OpenTofuAttributes {
     where database.fields.contains(name) && connection.fields[name] == nil {
       ignored.append("\(database.block)[0].\(name)")
     }
+    if database.fields.contains("ca_cert"), connection.fields["ca_cert"] == nil { details.append("ca_cert = \"\"") }
     lines += OpenTofuText.block(database.block, details)
-  }
-
-  private mutating func addEndpoints(_ value: JSONValue) {
-    let members = (value.objectValue?.members ?? []).map { "\($0.name) = \(OpenTofuText.text($0.value))" }
-    if !members.isEmpty { lines += OpenTofuText.block("custom_endpoint", members) }
   }
 
   // MARK: Single fields
@@ -100,7 +126,7 @@ struct OpenTofuAttributes {
   /// Nil if the field needs no attribute.
   /// - Parameter block: the address of the block that has the attribute, with a dot. Empty for the resource itself.
   private mutating func attribute(_ field: Field, _ object: ConfigurationObject, in block: String = "") -> String? {
-    guard Self.isSet(field, object) || resource.explicit.contains(field.name) else { return nil }
+    guard isWritten(field, object) else { return nil }
     let name = resource.renamed[field.name] ?? field.name
     let value = Self.exactValue(field, object)
     // The server hides passwords in URLs.
@@ -109,14 +135,18 @@ struct OpenTofuAttributes {
     }
     var declaration = ["type = string", "sensitive = true"]
     // Only a new object gets the secret, unless updates would delete it. An old password must not replace a rotated one.
-    if !object.kind.updateClearsSecrets {
+    if !object.kind.updateClearsSecrets || resource.updateDamagesSecrets {
       ignored.append(block + name)
       // The provider refuses null for the attributes that it requires.
-      let isRequired = !field.isSecret || block.hasPrefix("redis")
+      let isRequired = !field.isSecret || resource.requiresSecret || block.hasPrefix("redis")
       if !isRequired { declaration.append("default = null") }
     }
     variables.append(OpenTofuText.block("variable \"\(label)_\(name)\"", declaration))
     return "\(name) = var.\(label)_\(name)"
+  }
+
+  private func isWritten(_ field: Field, _ object: ConfigurationObject) -> Bool {
+    Self.isSet(field, object) || resource.explicit.contains(field.name)
   }
 
   private static func isSet(_ field: Field, _ object: ConfigurationObject) -> Bool {

@@ -18,6 +18,19 @@ struct OpenTofuDatabase {
     "max_idle_connections", "max_connection_lifetime",
   ]
 
+  /// Why the module cannot contain a connection. The server returns settings as they were sent, and the provider
+  /// crashes if they have another type than it expects.
+  static func obstacle(_ connection: ConfigurationObject) -> String? {
+    if OpenTofuDatabase(connection) == nil { return "the provider has no block for its plugin" }
+    let numbersAndFlags = ["port", "max_open_connections", "max_idle_connections", "tls", "insecure_tls"]
+    if let name = numbersAndFlags.first(where: { connection.fields[$0]?.stringValue != nil }) {
+      return "the provider cannot read \(name) as a text. Write it again in JSON, without quotes"
+    }
+    guard let lifetime = connection.fields["max_connection_lifetime"] else { return nil }
+    let hasUnit = lifetime.stringValue?.utf8.last.map { "smh".utf8.contains($0) } ?? false
+    return hasUnit ? nil : "the provider needs a unit in max_connection_lifetime. Write it again, such as 60s"
+  }
+
   /// Nil for an unknown plugin.
   init?(_ connection: ConfigurationObject) {
     let plugin = connection.fields["plugin_name"]?.stringValue ?? ""

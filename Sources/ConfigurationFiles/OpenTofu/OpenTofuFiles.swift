@@ -4,31 +4,71 @@ internal import Primitives
 /// Writes objects as a module for OpenTofu or Terraform, with import blocks, so that they are taken over as they are.
 package struct OpenTofuFiles {
   private let objects: StringMap<ConfigurationObject>
+  private let dependencies: OpenTofuDependencies
   private var blocks: [[String]] = []
+  private var imports: [[String]] = []
   private var omitted: [String] = []
   private var addresses: StringSet = []
   /// The addresses of resources and data sources that others refer to, by the paths of their objects.
   private var known: StringMap<String> = [:]
 
-  /// One file, and the objects and fields that it cannot contain.
-  package static func file(_ objects: [ConfigurationObject]) -> (file: SourceFile, omitted: [String]) {
+  /// The resources and their imports, and the objects and fields that they cannot contain. An empty server needs no
+  /// imports, so they have a file of their own.
+  package static func files(_ objects: [ConfigurationObject]) -> (files: [SourceFile], omitted: [String]) {
     var module = OpenTofuFiles(objects)
-    // A configuration whose resource also is its auth method replaces the resource of that method.
-    let included = StringSet(
-      objects.filter { OpenTofuResource.of($0.kind)?.includesMount == true }.compactMap(\.ownerPath))
-    for object in ObjectOrder.sorted(objects) where !ExportedFiles.isBuiltin(object) && !included.contains(object.path)
-    {
-      module.add(object)
+    for part in module.select(ObjectOrder.sorted(objects)) { module.add(part) }
+    let files = [("vault.tf", module.blocks), ("imports.tf", module.imports)].map { path, blocks in
+      SourceFile(path: path, text: blocks.map { $0.joined(separator: "\n") + "\n" }.joined(separator: "\n"))
     }
-    let text = module.blocks.map { $0.joined(separator: "\n") + "\n" }.joined(separator: "\n")
-    return (SourceFile(path: "vault.tf", text: text), module.omitted)
+    return (files, module.omitted)
   }
 
-  private init(_ objects: [ConfigurationObject]) { self.objects = StringMap(objects.map { ($0.path, $0) }) { $1 } }
+  private init(_ objects: [ConfigurationObject]) {
+    self.objects = StringMap(objects.map { ($0.path, $0) }) { $1 }
+    dependencies = OpenTofuDependencies(objects)
+  }
 
-  private mutating func add(_ object: ConfigurationObject) {
-    guard let resource = OpenTofuResource.of(object.kind) else { return omitted.append(object.title) }
-    let label = newLabel(resource.type, [object.mount, object.name].filter { !$0.isEmpty }.joined(separator: "_"))
+  private struct Part {
+    let object: ConfigurationObject
+    let resource: OpenTofuResource
+    let label: String
+  }
+
+  /// Gives an address to each object that the module can contain.
+  private mutating func select(_ objects: [ConfigurationObject]) -> [Part] {
+    // A configuration whose resource also is its mount replaces the resource of that mount.
+    let included = StringSet(
+      objects.filter { OpenTofuResource.of($0.kind)?.includesMount == true }.compactMap(\.ownerPath))
+    var parts: [Part] = []
+    for object in objects where !ExportedFiles.isBuiltin(object) && !included.contains(object.path) {
+      guard let resource = OpenTofuResource.of(object.kind), resource.isImportable else {
+        omitted.append(object.title)
+        continue
+      }
+      if let obstacle = Self.obstacle(object) {
+        omitted.append("\(object.title), because \(obstacle)")
+        continue
+      }
+      let words = [object.mount, object.name].filter { !$0.isEmpty }
+      let label = newLabel(resource.type, words.isEmpty ? "server" : words.joined(separator: "_"))
+      known[object.path] = "\(resource.type).\(label)"
+      if resource.includesMount, let owner = object.ownerPath { known[owner] = "\(resource.type).\(label)" }
+      parts.append(Part(object: object, resource: resource, label: label))
+    }
+    return parts
+  }
+
+  /// Why the provider would fail with an object, or change its meaning.
+  private static func obstacle(_ object: ConfigurationObject) -> String? {
+    if object.kind.name == "database_connection" { return OpenTofuDatabase.obstacle(object) }
+    let claims = (object.fields["bound_claims"]?.objectValue?.members ?? []).flatMap {
+      $0.value.arrayValue ?? [$0.value]
+    }
+    return claims.contains { $0.stringValue?.contains(",") == true } ? "the provider splits claims at commas" : nil
+  }
+
+  private mutating func add(_ part: Part) {
+    let (object, resource, label) = (part.object, part.resource, part.label)
     let address = "\(resource.type).\(label)"
     // Resources of different types can have the same label, but all variables share one namespace.
     let hasSecrets = object.kind.fields.contains(where: \.isSecret)
@@ -37,18 +77,17 @@ package struct OpenTofuFiles {
     switch object.kind.name {
     case "auth_method": attributes.addMethod(object)
     case "database_connection":
-      guard let database = OpenTofuDatabase(object) else { return omitted.append(object.title) }
-      attributes.addConnection(object, database)
+      if let database = OpenTofuDatabase(object) { attributes.addConnection(object, database) }
     case "group":
       attributes.addFields(of: object, except: ["member_groups", "member_entities", "alias", "alias_auth_method"])
       addMembers(of: object, to: &attributes)
     default: attributes.addFields(of: object)
     }
-    if resource.includesMount, let path = object.ownerPath, let method = objects[path] {
-      attributes.addMethod(method)
-      known[path] = address
+    if resource.includesMount, let path = object.ownerPath, let mount = objects[path] {
+      if mount.kind.name == "mount" { attributes.addEngine(mount) } else { attributes.addMethod(mount, with: object) }
     }
-    known[object.path] = address
+    let needed = StringSet(dependencies.paths(object).compactMap { known[$0] }.filter { $0 != address }).sorted()
+    if !needed.isEmpty { attributes.add("depends_on", expression: "[\(needed.joined(separator: ", "))]") }
     omitted += attributes.omitted
     blocks += attributes.variables
     addResource(resource.type, label, id: resource.id(of: object), attributes.body)
@@ -56,7 +95,7 @@ package struct OpenTofuFiles {
   }
 
   private mutating func addResource(_ type: String, _ label: String, id: String, _ body: [String]) {
-    blocks.append(OpenTofuText.block("import", ["to = \(type).\(label)", "id = \(OpenTofuText.quoted(id))"]))
+    imports.append(OpenTofuText.block("import", ["to = \(type).\(label)", "id = \(OpenTofuText.quoted(id))"]))
     blocks.append(OpenTofuText.block("resource \"\(type)\" \"\(label)\"", body))
   }
 
@@ -68,7 +107,7 @@ package struct OpenTofuFiles {
 
   // MARK: Groups
 
-  /// References instead of ids, because each server has other ids. Member groups were added before.
+  /// References instead of ids, because each server has other ids.
   private mutating func addMembers(of group: ConfigurationObject, to attributes: inout OpenTofuAttributes) {
     // Logins decide who is in an external group.
     if group.canonical("type") == "external" { return }

@@ -25,8 +25,7 @@ package struct OpenTofuState: Sendable {
 
   package func manages(_ object: ConfigurationObject) -> Bool {
     guard let resource = OpenTofuResource.of(object.kind) else { return false }
-    let types = object.kind.name == "auth_method" ? OpenTofuResource.authMethodTypes : [resource.type]
     let id = object.kind.name == "group" ? object.name : resource.id(of: object)
-    return types.contains { resources.contains("\($0) \(id)") }
+    return OpenTofuResource.types(for: object.kind).contains { resources.contains("\($0) \(id)") }
   }
 }

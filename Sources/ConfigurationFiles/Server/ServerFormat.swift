@@ -45,6 +45,11 @@ enum ServerFormat {
       if !config.isEmpty { body["config"] = .object(JSONObject(members: config)) }
     case "github_team", "github_user":
       body["value"] = .string((fields["value"]?.arrayValue ?? []).compactMap(\.stringValue).joined(separator: ","))
+    case "database_connection":
+      // The server returns it as it was sent, and Terraform's provider reads only texts.
+      if let seconds = body["max_connection_lifetime"]?.int64Value {
+        body["max_connection_lifetime"] = .string("\(seconds)s")
+      }
     case "aws_secrets_lease":
       // The server requires both.
       for name in ["lease", "lease_max"] where body[name] == nil { body[name] = 0 }

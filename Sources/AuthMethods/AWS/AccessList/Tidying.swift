@@ -8,6 +8,8 @@ enum ExpiringList: String, CaseIterable, Sendable {
   case machines = "identity-accesslist"
   case deniedTags = "roletag-denylist"
 
+  /// Vault stores the list's settings under this name, and Terraform's provider still uses it.
+  var formerName: String { self == .machines ? "identity-whitelist" : "roletag-blacklist" }
   var folder: String { rawValue + "/" }
   /// How long entries remain after they have expired.
   var standardBuffer: TimeSpan { self == .machines ? .hours(72) : .hours(180 * 24) }
@@ -53,35 +55,7 @@ extension AWSMethod {
 
   static let tidyRoutes = ExpiringList.allCases.flatMap { list -> [Route<AWSMethod>] in
     [
-      Route(
-        RoutePattern(stringLiteral: "config/tidy/" + list.rawValue),
-        fields: [Fields.buffer.description, Fields.isDisabled.description],
-        summary: "Configure when expired entries of \(list.rawValue) are deleted",
-        exists: { engine, _ in try engine.storage.get(TidySettings.key(list)) != nil },
-        [
-          .read: { engine, _ in
-            guard let stored = try engine.storage.get(TidySettings.key(list)) else { return .none }
-            let settings = try TidySettings(stored.bytes)
-            return .data([
-              "safety_buffer": .int(settings.buffer.seconds), "disable_periodic_tidy": .bool(!settings.isPeriodic),
-            ])
-          },
-          .update: { engine, call in
-            try engine.storage.transaction { transaction in
-              let key = TidySettings.key(list)
-              var settings =
-                try transaction.get(key).map { try TidySettings($0) } ?? TidySettings(buffer: list.standardBuffer)
-              if let value = try call[Fields.buffer] { settings.buffer = value }
-              if let value = try call[Fields.isDisabled] { settings.isPeriodic = !value }
-              transaction.put(key, settings.encoded)
-            }
-            return .none
-          },
-          .delete: { engine, _ in
-            try engine.storage.delete(TidySettings.key(list))
-            return .none
-          },
-        ]),
+      settingsRoute(list, name: list.rawValue), settingsRoute(list, name: list.formerName),
       Route(
         RoutePattern(stringLiteral: "tidy/" + list.rawValue), fields: [Fields.buffer.description],
         summary: "Delete expired entries of \(list.rawValue)",
@@ -93,6 +67,38 @@ extension AWSMethod {
           }
         ]),
     ]
+  }
+
+  private static func settingsRoute(_ list: ExpiringList, name: String) -> Route<AWSMethod> {
+    Route(
+      RoutePattern(stringLiteral: "config/tidy/" + name),
+      fields: [Fields.buffer.description, Fields.isDisabled.description],
+      summary: "Configure when expired entries of \(list.rawValue) are deleted",
+      exists: { engine, _ in try engine.storage.get(TidySettings.key(list)) != nil },
+      [
+        .read: { engine, _ in
+          guard let stored = try engine.storage.get(TidySettings.key(list)) else { return .none }
+          let settings = try TidySettings(stored.bytes)
+          return .data([
+            "safety_buffer": .int(settings.buffer.seconds), "disable_periodic_tidy": .bool(!settings.isPeriodic),
+          ])
+        },
+        .update: { engine, call in
+          try engine.storage.transaction { transaction in
+            let key = TidySettings.key(list)
+            var settings =
+              try transaction.get(key).map { try TidySettings($0) } ?? TidySettings(buffer: list.standardBuffer)
+            if let value = try call[Fields.buffer] { settings.buffer = value }
+            if let value = try call[Fields.isDisabled] { settings.isPeriodic = !value }
+            transaction.put(key, settings.encoded)
+          }
+          return .none
+        },
+        .delete: { engine, _ in
+          try engine.storage.delete(TidySettings.key(list))
+          return .none
+        },
+      ])
   }
 
   /// - Returns: when to call it again. Nil if there are no entries; then the next one schedules the work.

@@ -44,9 +44,8 @@ extension AWSLogins {
   }
 
   private static func takeOverLists(_ folder: VaultFolder, into converted: ConvertedData) throws {
-    let names: [(ExpiringList, String)] = [(.machines, "identity-whitelist"), (.deniedTags, "roletag-blacklist")]
-    for (list, name) in names {
-      guard let record = try folder.json("config/tidy/" + name) else { continue }
+    for list in ExpiringList.allCases {
+      guard let record = try folder.json("config/tidy/" + list.formerName) else { continue }
       // In contrast to other durations, this is in seconds.
       var settings = TidySettings(buffer: .seconds(record["safety_buffer"]?.int64Value ?? 0))
       settings.isPeriodic = record["disable_periodic_tidy"] != true

@@ -27,7 +27,7 @@ enum OpenTofuResources {
     "auth_method": authMethod,
     "policy": Resource(type: "vault_policy", id: "{name}"),
     "password_policy": Resource(type: "vault_password_policy", id: "{name}"),
-    "rate_limit": Resource(type: "vault_quota_rate_limit", id: "{name}", unsupported: ["group_by"]),
+    "rate_limit": Resource(type: "vault_quota_rate_limit", id: "{name}"),
     "rate_limit_config": Resource(type: "vault_quota_config"),
     "lease_limit": Resource(type: "vault_quota_lease_count", id: "{name}"),
   ]

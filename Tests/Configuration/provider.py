@@ -8,6 +8,7 @@ import shutil
 import subprocess
 import threading
 
+from aws import AWS
 from postgresql import Cluster
 from program import Program
 
@@ -33,6 +34,9 @@ def more_objects(site, port, password):
         ("auth/sso/config", {"oidc_discovery_url": site, "oidc_client_id": "coffer", "oidc_client_secret": password, "default_role": "people"}),
         ("auth/sso/role/people", {"user_claim": "sub", "allowed_redirect_uris": "http://localhost:8250/oidc/callback", "oidc_scopes": "b,a", **TOKEN}),
         ("auth/jwt/role/commas", {"role_type": "jwt", "user_claim": "sub", "bound_audiences": "a", "bound_claims": {"dn": "cn=a,ou=b"}}),
+        # Outside of a pod, Vault needs this.
+        ("auth/kubernetes/config", {"kubernetes_host": site, "disable_local_ca_jwt": True}),
+        ("auth/aws/config/client", {"sts_region": "us-east-1"}),
         ("sys/auth/remote", {"type": "kubernetes"}),
         ("auth/remote/config", {"kubernetes_host": site, "token_reviewer_jwt": "e30.e30.YQ", "disable_local_ca_jwt": True}),
         ("auth/github/config", {"organization": "acme", "organization_id": 5, "base_url": site + "/", **TOKEN}),
@@ -81,6 +85,18 @@ class Site(http.server.BaseHTTPRequestHandler):
         pass
 
 
+class WholeAnswers(AWS):
+    """With the elements around the values, which the library in Vault needs."""
+
+    def answer(self, action, user, form):
+        text = super().answer(action, user, form)
+        if action == "GetUser":
+            text = f"<User><UserName>{user}</UserName><UserId>AIDA1</UserId><Arn>{ACCOUNT}:user/{user}</Arn></User>"
+        elif action == "CreateAccessKey":
+            text = f"<AccessKey>{text}</AccessKey>"
+        return f"<{action}Result>{text}</{action}Result>"
+
+
 class ProviderTest:
     def __init__(self, test, provider, password):
         self.test, self.password = test, password
@@ -93,6 +109,8 @@ class ProviderTest:
         cluster = Cluster()
         test.servers.append(cluster)
         cluster.query(f"CREATE ROLE coffer LOGIN SUPERUSER PASSWORD '{self.password}'; CREATE ROLE report LOGIN")
+        test.aws.close()
+        test.aws = WholeAnswers()
         source = test.server()
         test.fill(source)
         for path, body in more_objects(f"http://127.0.0.1:{site.server_port}", cluster.port, self.password):
@@ -121,9 +139,9 @@ class ProviderTest:
         test = self.test
         shutil.copytree(test.path("module"), test.path(name), ignore=shutil.ignore_patterns("imports.tf"))
         if name == "Vault":
-            # Only its Enterprise edition has them.
+            # Only its Enterprise edition has lease limits. With an audit device, it fails to read RabbitMQ roles that have topics.
             with open(test.path("Vault/vault.tf")) as file:
-                test.write("Vault/vault.tf", re.sub(r'resource "vault_quota_lease_count".*?\n}\n', "", file.read(), flags=re.S))
+                test.write("Vault/vault.tf", re.sub(r'resource "vault_(quota_lease_count|audit)".*?\n}\n', "", file.read(), flags=re.S))
         test.ask(server, "DELETE", "sys/mounts/secret")
         test.ask(server, "POST", "identity/entity/name/ann", {})
         self.apply(f"an empty {name}", server, name)
@@ -146,16 +164,17 @@ class ProviderTest:
         return server
 
     def apply(self, name, server, folder):
-        self.test.expect(f"apply to {name}", self.tofu(server, folder, "apply", "-auto-approve", "-concise"), 0)
+        self.succeed(f"apply to {name}", self.tofu(server, folder, "apply", "-auto-approve"))
         changes = self.changes(f"the second plan for {name}", server, folder)
         self.test.check(f"the second plan for {name} is empty", not changes, self.text(changes))
 
     def changes(self, name, server, folder):
-        done = self.tofu(server, folder, "plan", "-out=plan")
-        done.stdout = ""
-        self.test.expect(name, done, 0)
+        self.succeed(name, self.tofu(server, folder, "plan", "-out=plan"))
         plan = json.loads(self.tofu(server, folder, "show", "-json", "plan").stdout or "{}")
         return {each["address"]: each["change"] for each in plan.get("resource_changes", []) if each["change"]["actions"] != ["no-op"]}
+
+    def succeed(self, name, done):
+        self.test.check(name, done.returncode == 0, done.stderr)
 
     @staticmethod
     def text(changes):

@@ -113,9 +113,10 @@ import Testing
             connection_url = "{{username}}:{{password}}@tcp(db)/"
             username = "coffer"
             password = var.db_main_password
+            max_open_connections = 0
           }
           lifecycle {
-            ignore_changes = [verify_connection, mysql_rds[0].password, mysql_rds[0].max_open_connections]
+            ignore_changes = [verify_connection, mysql_rds[0].password]
           }
         }
 
@@ -164,8 +165,10 @@ import Testing
       try object("jwt_role", mount: "jwt", name: "a", ["bound_claims": ["dn": "cn=a,ou=b"]]),
       try object("database_connection", mount: "db", name: "cache", redis),
       try object("ldap_secrets_static_role", mount: "ldap", name: "a"),
+      try object("aws_config", mount: "aws", ["sts_region": "eu-west-1"]),
+      try object("aws_secrets_role", mount: "aws", name: "a", ["credential_type": "session_token"]),
     ])
-    #expect(!file.text.contains("resource") && omitted.count == 3)
+    #expect(!file.text.contains("resource") && omitted.count == 5)
     #expect(omitted.first?.hasSuffix("splits claims at commas") == true)
     #expect(omitted.contains { $0.contains("cannot read port as a text") })
   }
@@ -174,7 +177,7 @@ import Testing
     let role = try attributes("pki_role", ["ttl": 3600, "not_before_duration": 90])
     for line in [#"ttl = "3600""#, #"not_before_duration = "1m30s""#, "key_bits = 0"] { #expect(role.contains(line)) }
     #expect(try attributes("github_team", ["value": "b,a"]).last == #"policies = ["b", "a"]"#)
-    #expect(try attributes("gcp_role", ["bound_labels": ["a": "b"]]).last == #"bound_labels = ["a:b"]"#)
+    #expect(try attributes("gcp_role", ["bound_labels": ["a": "b"]]).contains(#"bound_labels = ["a:b"]"#))
     #expect(try attributes("aws_secrets_config", [:]).last == "ignore_changes = all")
   }
 

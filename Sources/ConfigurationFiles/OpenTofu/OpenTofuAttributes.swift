@@ -109,11 +109,10 @@ struct OpenTofuAttributes {
       }
     }
     // The provider has defaults of its own for these.
-    for name in ["max_open_connections", "password_authentication"]
-    where database.fields.contains(name) && connection.fields[name] == nil {
-      ignored.append("\(database.block)[0].\(name)")
+    for (name, empty) in [("max_open_connections", "0"), ("password_authentication", "\"\""), ("ca_cert", "\"\"")]
+    where database.fields.contains(name) && !details.contains(where: { $0.hasPrefix("\(name) = ") }) {
+      details.append("\(name) = \(empty)")
     }
-    if database.fields.contains("ca_cert"), connection.fields["ca_cert"] == nil { details.append("ca_cert = \"\"") }
     lines += OpenTofuText.block(database.block, details)
   }
 

@@ -60,11 +60,20 @@ package struct OpenTofuFiles {
 
   /// Why the provider would fail with an object, or change its meaning.
   private static func obstacle(_ object: ConfigurationObject) -> String? {
-    if object.kind.name == "database_connection" { return OpenTofuDatabase.obstacle(object) }
-    let claims = (object.fields["bound_claims"]?.objectValue?.members ?? []).flatMap {
-      $0.value.arrayValue ?? [$0.value]
+    func has(_ name: String) -> Bool { object.canonical(name) != object.kind.field(name)?.defaultValue }
+    switch object.kind.name {
+    case "database_connection": return OpenTofuDatabase.obstacle(object)
+    case "jwt_role":
+      let claims = object.fields["bound_claims"]?.objectValue?.members ?? []
+      let values = claims.flatMap { $0.value.arrayValue ?? [$0.value] }
+      return values.contains { $0.stringValue?.contains(",") == true } ? "the provider splits claims at commas" : nil
+    case "aws_config":
+      return has("sts_endpoint") == has("sts_region") ? nil : "the provider needs both sts_endpoint and sts_region"
+    case "aws_secrets_role":
+      let hasRights = ["policy_document", "policy_arns", "role_arns", "iam_groups"].contains(where: has)
+      return hasRights ? nil : "the provider needs a policy, a role or a group"
+    default: return nil
     }
-    return claims.contains { $0.stringValue?.contains(",") == true } ? "the provider splits claims at commas" : nil
   }
 
   private mutating func add(_ part: Part) {

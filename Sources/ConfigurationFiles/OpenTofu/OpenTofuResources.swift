@@ -91,7 +91,9 @@ enum OpenTofuResources {
       unsupported: ["type"], includesMount: true),
     "gcp_role": Resource(
       type: "vault_gcp_auth_backend_role", name: "role", spellings: ["bound_labels": .labels, "max_jwt_exp": .seconds],
-      unsupported: ownRoleFields),
+      unsupported: ownRoleFields,
+      explicit: ["bound_service_accounts", "bound_zones", "bound_regions", "bound_instance_groups", "bound_labels"],
+      ignored: ["allow_gce_inference"]),
   ]
 
   private static let engines: StringMap<Resource> = [

@@ -12,6 +12,8 @@ enum ServerFormat {
       let config = data["config"]?.objectValue
       for member in config?.members ?? [] { data[member.name] = member.value }
       for member in config?["user_lockout_config"]?.objectValue?.members ?? [] { data[member.name] = member.value }
+      // Terraform's provider sends an empty list as one with an empty text.
+      for member in data.members where member.value == .strings([""]) { data[member.name] = .strings([]) }
       data = MountFields.normalized(data)
     case "database_connection":
       for member in data["connection_details"]?.objectValue?.members ?? [] { data[member.name] = member.value }

@@ -32,6 +32,7 @@ extension SystemEngine {
       "plugins/reload/backend",
       fields: [Fields.plugin.description, Fields.mounts.description, Fields.scope.description],
       summary: "Reload the engines of mounts. Has no effect", [.update: { try reload($1) }]),
+    reloadStatusRoute,
     Route(
       "plugins/reload/{type}/{name}",
       fields: [Fields.type.description, Fields.name.description, Fields.scope.description],

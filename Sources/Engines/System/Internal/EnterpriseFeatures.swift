@@ -10,7 +10,7 @@ extension SystemEngine {
       route("namespaces/api-lock/lock/{path...?}", [.update]),
       route("namespaces/api-lock/unlock/{path...?}", [.update]),
       route("namespaces/{path...}", [.read, .update, .patch, .delete]),
-      route("license/status", [.read]), route("plugins/reload/backend/status", [.read]),
+      route("license/status", [.read]),
       route("policies/egp/", [.list]), route("policies/egp/{name...}", [.read, .update, .delete]),
       route("policies/rgp/", [.list]), route("policies/rgp/{name...}", [.read, .update, .delete]),
       route("control-group/authorize", [.update]), route("control-group/request", [.update]),
@@ -29,6 +29,9 @@ extension SystemEngine {
     + ["", "dr/", "performance/"].flatMap { kind in
       replicationSteps.map { step in route(RoutePattern(stringLiteral: "replication/\(kind)\(step)"), [.update]) }
     }
+
+  /// It must come before `plugins/reload/{type}/{name}`, which matches its path, too.
+  static let reloadStatusRoute = route("plugins/reload/backend/status", [.read])
 
   private static let replicationSteps = [
     "primary/demote", "primary/disable", "primary/enable", "primary/revoke-secondary", "primary/secondary-token",

@@ -12,6 +12,8 @@ enum ServerFormat {
       let config = data["config"]?.objectValue
       for member in config?.members ?? [] { data[member.name] = member.value }
       for member in config?["user_lockout_config"]?.objectValue?.members ?? [] { data[member.name] = member.value }
+      // Terraform's provider sends an empty list as one with an empty text.
+      for member in data.members where member.value == .strings([""]) { data[member.name] = .strings([]) }
       data = MountFields.normalized(data)
     case "database_connection":
       for member in data["connection_details"]?.objectValue?.members ?? [] { data[member.name] = member.value }
@@ -45,6 +47,11 @@ enum ServerFormat {
       if !config.isEmpty { body["config"] = .object(JSONObject(members: config)) }
     case "github_team", "github_user":
       body["value"] = .string((fields["value"]?.arrayValue ?? []).compactMap(\.stringValue).joined(separator: ","))
+    case "database_connection":
+      // The server returns it as it was sent, and Terraform's provider reads only texts.
+      if let seconds = body["max_connection_lifetime"]?.int64Value {
+        body["max_connection_lifetime"] = .string("\(seconds)s")
+      }
     case "aws_secrets_lease":
       // The server requires both.
       for name in ["lease", "lease_max"] where body[name] == nil { body[name] = 0 }

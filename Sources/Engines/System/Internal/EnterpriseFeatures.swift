@@ -30,6 +30,9 @@ extension SystemEngine {
       replicationSteps.map { step in route(RoutePattern(stringLiteral: "replication/\(kind)\(step)"), [.update]) }
     }
 
+  /// It must come before `plugins/reload/{type}/{name}`, which matches its path, too.
+  static let reloadStatusRoute = route("plugins/reload/backend/status", [.read])
+
   private static let replicationSteps = [
     "primary/demote", "primary/disable", "primary/enable", "primary/revoke-secondary", "primary/secondary-token",
     "secondary/disable", "secondary/enable", "secondary/promote", "secondary/update-primary",

@@ -32,6 +32,8 @@ test-long: build ## crashes, waiting requests and fuzzing for an hour
 	@Tests/Database/crashes
 	@Tests/Accounts/run --accounts 1000
 	@Tests/Accounts/clients --aws-rotation
+	@Tests/WebInterface/run --long
+	@Tests/Migrate/fuzz --seconds 600
 	@Tests/Fuzz/run 1800
 	@Tests/Package/fresh --bin .build/release/coffer
 
@@ -45,7 +47,7 @@ format: set-up ## lay out the code as lint wants it
 	@swift format -i -r --parallel Sources Tests Package.swift
 
 bench: ## throughput beside nginx, latency and memory of a server as users start it
-	@Benchmarks/run && Benchmarks/Credentials/run && Benchmarks/Operator/run && Tests/WebInterface/run --measure
+	@Benchmarks/run && Benchmarks/Credentials/run && Benchmarks/Migrate/run && Benchmarks/Operator/run && Tests/WebInterface/run --measure
 
 fuzz: build ## hostile input for SECONDS (300)
 	@exec Tests/Fuzz/run $(SECONDS)

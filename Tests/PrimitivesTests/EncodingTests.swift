@@ -14,7 +14,9 @@ struct EncodingTests {
 
   @Test(arguments: [("Z", 0), ("Zg", 0), ("Zg=", 2), ("Z!==", 1), ("Zm9v=", 4), ("Zh==", 2), ("Zm9vYm-y", 6)])
   func base64RejectsInvalidText(text: String, offset: Int) {
-    #expect(throws: Base64.Corrupt(offset: offset)) { try Base64.decode(text) }
+    var found: Int?
+    do throws(Base64.Corrupt) { _ = try Base64.decode(text) } catch { found = error.offset }
+    #expect(found == offset)
   }
 
   @Test(arguments: 0...12) func base64SkipsALineBreakAnywhere(offset: Int) throws {

@@ -44,18 +44,15 @@ package struct RandomSource: Sendable {
 
   /// Letters and digits, all 62 with the same probability.
   package func base62(_ count: Int) -> String {
-    let alphabet = Self.alphabet
-    return String(unsafeUninitializedCapacity: count) { text in
-      var filled = 0
-      while filled < count {
-        // 248 is the largest multiple of 62 in a byte. Larger values would make the first characters more likely.
-        for byte in bytes(count + 8) where byte < 248 && filled < count {
-          text[filled] = alphabet[Int(byte % 62)]
-          filled += 1
-        }
+    var out: [UInt8] = []
+    out.reserveCapacity(count)
+    while out.count < count {
+      // 248 is the largest multiple of 62 in a byte. Larger values would make the first characters more likely.
+      for byte in bytes(count + 8) where byte < 248 && out.count < count {
+        out.append(Self.alphabet[Int(byte % 62)])
       }
-      return count
     }
+    return String(decoding: out, as: UTF8.self)
   }
 
   /// A version 4 UUID (RFC 9562, section 5.4) in lower case.

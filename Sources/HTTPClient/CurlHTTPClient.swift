@@ -17,6 +17,8 @@ package final class CurlHTTPClient: HTTPClient {
     try follow(request) { (request) throws(HTTPClientError) in try perform(request, receive: nil) }
   }
 
+  // The length of the path of `withoutActuallyEscaping` becomes part of the program. A fixed one keeps it reproducible.
+  #sourceLocation(file:"fixed",line:1)
   package func stream(
     _ request: OutboundRequest, receive: (ArraySlice<UInt8>) -> Bool
   ) throws(HTTPClientError) -> OutboundResponse {
@@ -24,6 +26,7 @@ package final class CurlHTTPClient: HTTPClient {
       try follow(request) { (request) throws(HTTPClientError) in try perform(request, receive: receive) }
     }
   }
+  #sourceLocation()
 
   /// Performs the request and those that redirects lead to, within the time for the first one.
   private func follow(

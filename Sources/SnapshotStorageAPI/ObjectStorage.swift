@@ -25,6 +25,8 @@ package struct UploadParts {
   }
 }
 
+// The length of the path of `withoutActuallyEscaping` becomes part of the program. A fixed one keeps it reproducible.
+#sourceLocation(file:"fixed",line:1)
 /// Ends a transfer at the first error of `receive`, and throws that error.
 package func streaming(
   to receive: (ArraySlice<UInt8>) throws -> Void, _ transfer: ((ArraySlice<UInt8>) -> Bool) throws -> Void
@@ -43,3 +45,4 @@ package func streaming(
   }
   if let failure { throw failure }
 }
+#sourceLocation()

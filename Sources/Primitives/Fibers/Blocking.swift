@@ -21,6 +21,8 @@ package enum Blocking {
     return try onThread(of: fiber, body)
   }
 
+  // The length of the path of `withoutActuallyEscaping` becomes part of the program. A fixed one keeps it reproducible.
+  #sourceLocation(file:"fixed",line:1)
   /// Nil if no thread is available. The body has not run then.
   static func onThread<R, E: Error>(of fiber: Fiber, _ body: () throws(E) -> R) throws(E) -> R? {
     let result = withoutActuallyEscaping(body) { body -> Result<R, E>? in
@@ -34,6 +36,7 @@ package enum Blocking {
     }
     return try result?.get()
   }
+  #sourceLocation()
 
   /// Unchecked because the waiting fiber and the working thread never use it at the same time.
   private final class Work<R, E: Error>: @unchecked Sendable {

@@ -121,7 +121,8 @@ struct DirectCallbackTests {
 
   @Test func theShortCallbackIsTheLastChoice() throws {
     let short = "https://vault.example.com/oidc/callback"
-    let others: [JSONValue] = ["http://localhost:9000/oidc/callback", "https://vault.example.com/a/oidc/callback"]
+    // The client's own URL has the host `localhost`. A role that allows it on any port would need no direct callback.
+    let others: [JSONValue] = ["http://127.0.0.1:9000/oidc/callback", "https://vault.example.com/a/oidc/callback"]
     try people.writeRole(["callback_mode": "direct", "allowed_redirect_uris": .array(others)])
     #expect(try people.begin().status == 400)
     try people.writeRole(["callback_mode": "direct", "allowed_redirect_uris": .array(others + [.string(short)])])

@@ -96,10 +96,9 @@ extension LoadedKey {
     guard type == .ed25519 else { return }
     let prefix = "failed to parse batch item: only Pure Ed25519 signatures supported, "
     if options.isPrehashed { throw OperationError(prefix + "prehashed must be false") }
-    // Vault accepts and ignores SHA-1 here. Its message misspells the field, and clients match it.
-    if options.hash != .sha256 && options.hash != .sha1 {
-      throw OperationError(prefix + "hash_alogithm should not be set")
-    }
+    // SHA-512 would select Ed25519ph, and other hashes are ignored.
+    // Vault's message misspells the field, and clients match it.
+    if options.hash == .sha512 { throw OperationError(prefix + "hash_alogithm should not be set") }
     if options.hasSignatureContext { throw OperationError(prefix + "signature_context must be empty") }
   }
 

@@ -77,7 +77,7 @@ extension AppRoleMethod {
     guard let secretID = try secretID(digest: try digest(secretID: text, of: role), of: role, now: call.now) else {
       return .none
     }
-    return .data(secretID.responseFields)
+    return Self.description(of: secretID)
   }
 
   func destroySecretID(_ call: Call) throws -> Reply {
@@ -99,7 +99,7 @@ extension AppRoleMethod {
       reply.status = 404
       return reply
     }
-    return .data(secretID.responseFields)
+    return Self.description(of: secretID)
   }
 
   func destroyAccessor(_ call: Call) throws -> Reply {
@@ -111,6 +111,12 @@ extension AppRoleMethod {
     }
     try destroy(digest: digest, of: role)
     return .none
+  }
+
+  private static func description(of secretID: SecretID) -> Reply {
+    var reply = Reply.data(secretID.responseFields)
+    reply.wrappedAccessor = secretID.accessor
+    return reply
   }
 
   private static func unknownAccessor(_ accessor: String) -> String {

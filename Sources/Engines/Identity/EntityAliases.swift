@@ -41,18 +41,7 @@ extension IdentityEngine {
   private static func listAliases(_ call: Call) throws -> Reply {
     let responses = try call.responses
     let aliases = responses.store.entities.flatMap(\.aliases).sorted { $0.id < $1.id }
-    return .keys(
-      aliases.map(\.id),
-      info: JSONObject(
-        aliases.map { alias in
-          var info = responses.brief(alias)
-          info["id"] = nil
-          info["canonical_id"] = .string(alias.canonicalID)
-          info["metadata"] = IdentityResponses.jsonMap(alias.metadata)
-          info["custom_metadata"] = IdentityResponses.jsonMap(alias.customMetadata)
-          info["local"] = .bool(alias.local)
-          return (alias.id, .object(info))
-        }))
+    return .keys(aliases.map(\.id), info: responses.keyInfo(aliases))
   }
 
   private static func deleteAlias(_ call: Call) throws -> Reply {

@@ -32,15 +32,7 @@ extension IdentityEngine {
   private static func listGroupAliases(_ call: Call) throws -> Reply {
     let responses = try call.responses
     let aliases = responses.store.groups.compactMap(\.alias).sorted { $0.id < $1.id }
-    return .keys(
-      aliases.map(\.id),
-      info: JSONObject(
-        aliases.map { alias in
-          var info = responses.brief(alias)
-          info["id"] = nil
-          info["canonical_id"] = .string(alias.canonicalID)
-          return (alias.id, .object(info))
-        }))
+    return .keys(aliases.map(\.id), info: responses.keyInfo(aliases))
   }
 
   private static func deleteGroupAlias(_ call: Call) throws -> Reply {

@@ -74,6 +74,20 @@ struct IdentityResponses {
     ]
   }
 
+  /// The `key_info` of a list of aliases.
+  func keyInfo(_ aliases: [Alias]) -> JSONObject {
+    JSONObject(
+      aliases.map { alias in
+        var info = brief(alias)
+        info["id"] = nil
+        info["canonical_id"] = .string(alias.canonicalID)
+        info["metadata"] = Self.jsonMap(alias.metadata)
+        info["custom_metadata"] = Self.jsonMap(alias.customMetadata)
+        info["local"] = .bool(alias.local)
+        return (alias.id, .object(info))
+      })
+  }
+
   /// The fields of an alias in lists.
   func brief(_ alias: Alias) -> JSONObject {
     let mount = mounts.mount(accessor: alias.mountAccessor)?.entry

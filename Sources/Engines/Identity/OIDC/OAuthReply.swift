@@ -60,13 +60,12 @@ struct OAuthError: Error, Sendable {
     var object: JSONObject = ["error": .string(code.rawValue), "error_description": .string(description)]
     if let state, !state.isEmpty { object["state"] = .string(state) }
     var headers = headers
-    switch code {
-    case .invalidClient: headers.append(("WWW-Authenticate", "Basic"))
-    case .invalidToken:
-      headers.append(
-        ("WWW-Authenticate", "Bearer error=\"\(code.rawValue)\",error_description=\"\(description)\""))
-    default: break
-    }
+    if code == .invalidClient { headers.append(("WWW-Authenticate", "Basic")) }
     return OAuthReply.json(object, status: status, headers: headers)
+  }
+
+  /// The response to a request with an access token (RFC 6750, section 3).
+  var bearerReply: Reply {
+    reply(headers: [("WWW-Authenticate", "Bearer error=\"\(code.rawValue)\",error_description=\"\(description)\"")])
   }
 }

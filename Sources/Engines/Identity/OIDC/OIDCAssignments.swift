@@ -26,6 +26,9 @@ struct OIDCAssignment: OIDCRecord {
     groupIDs = OIDCAccess.strings(record["groups"])
   }
 
+  /// Ids are in lower case, so another spelling would match nobody.
+  static func normalized(_ ids: [String]) -> [String] { OIDCAccess.unique(ids.map { $0.lowercased() }).sorted() }
+
   /// - Parameter groups: the ids of all groups of the entity, direct and inherited.
   func includes(entityID: String, groups: [String]) -> Bool {
     OIDCAccess.allows(entityIDs, entityID) || groups.contains { OIDCAccess.allows(groupIDs, $0) }
@@ -60,8 +63,8 @@ extension IdentityEngine {
     if name == OIDCAssignment.allowAll {
       throw EngineError.invalid("modification of assignment \"\(name)\" not allowed")
     }
-    let entities = try call[Fields.entities].map(OIDCAccess.unique)
-    let groups = try call[Fields.groups].map(OIDCAccess.unique)
+    let entities = try call[Fields.entities].map(OIDCAssignment.normalized)
+    let groups = try call[Fields.groups].map(OIDCAssignment.normalized)
     return try oidc.change { changes in
       var assignment = try oidc.read(OIDCAssignment.self, name) ?? OIDCAssignment()
       if let entities { assignment.entityIDs = entities }

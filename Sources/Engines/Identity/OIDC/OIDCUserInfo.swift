@@ -19,13 +19,11 @@ extension IdentityEngine {
       guard try oidc.read(OIDCProvider.self, call.capture("name")) != nil else {
         throw OAuthError(.invalidRequest, "provider not found")
       }
-      guard let grant = try validGrant(call) else {
-        return OAuthError(.invalidToken, "permission denied").reply()
-      }
+      guard let grant = try validGrant(call) else { throw OAuthError(.invalidToken, "permission denied") }
       var claims = try claims(of: grant.entityID, scopes: grant.scopes, call)
       claims["sub"] = .string(grant.entityID)
       return OAuthReply.json(claims)
-    } catch let error as OAuthError { return error.reply() }
+    } catch let error as OAuthError { return error.bearerReply }
   }
 
   /// The grant in the caller's token. Nil if the provider, the client or the entity no longer allows it.

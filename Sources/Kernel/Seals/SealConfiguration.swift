@@ -1,6 +1,6 @@
 import JSONText
 internal import Primitives
-internal import SealAPI
+package import SealAPI
 import SecretMemory
 internal import StorageAPI
 
@@ -28,11 +28,17 @@ package struct ShareConfiguration: Sendable, Equatable {
 }
 
 /// The root key, wrapped by an automatic seal.
-struct SealedRootKey: Sendable, Equatable {
+package struct SealedRootKey: Sendable, Equatable {
   /// The seal's name in the configuration.
-  var name: String
-  var type: String
-  var key: SealedKey
+  package var name: String
+  package var type: String
+  package var key: SealedKey
+
+  /// The wrapped root keys of a node that does not run. None if it is not initialised.
+  /// - Parameter read: returns the stored value of a key.
+  package static func stored(_ read: (String) throws -> [UInt8]?) throws -> [SealedRootKey] {
+    try read(StoragePaths.sealConfiguration).map { try SealConfiguration(bytes: $0).seals } ?? []
+  }
 }
 
 /// A key that is split into shares, and the root key that it wraps.

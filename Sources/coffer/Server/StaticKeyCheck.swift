@@ -1,4 +1,3 @@
-internal import JSONText
 internal import Kernel
 internal import Primitives
 internal import RaftStore
@@ -10,23 +9,17 @@ internal import StorageAPI
 /// before the restart. Other seals are not tried, because they may need the identity of the server's process.
 struct StaticKeyCheck {
   private static let sealType = "static"
-  private static let recordKey = "core/seal/config"
 
   let seals: ConfiguredSeals
   let folder: String
 
-  private struct Wrapping {
-    let name: String
-    let type: String
-    let key: SealedKey
-  }
-
   func findings() -> [Diagnosis.Finding] {
     let configured = (seals.automatic + seals.disabled).filter { !($0.seal is UnreadySeal) }
     guard configured.contains(where: { $0.seal.type == Self.sealType }) else { return [] }
-    let wrappings: [Wrapping]
-    do throws(StoreError) { wrappings = try storedWrappings() } catch {
-      return [Self.finding(.warning, "the stored root key cannot be read: \(error.text)")]
+    let wrappings: [SealedRootKey]
+    do { wrappings = try SealedRootKey.stored { try StateInspection.value($0, in: folder)?.bytes } } catch {
+      let reason = (error as? StoreError)?.text ?? "\(error)"
+      return [Self.finding(.warning, "the stored root key cannot be read: \(reason)")]
     }
     var findings: [Diagnosis.Finding] = []
     var problems: [String] = []
@@ -50,7 +43,7 @@ struct StaticKeyCheck {
     return findings + problems.map { Self.finding(status, $0) }
   }
 
-  private static func opens(_ owner: NamedSeal, _ wrapping: Wrapping) -> Diagnosis.Finding {
+  private static func opens(_ owner: NamedSeal, _ wrapping: SealedRootKey) -> Diagnosis.Finding {
     if let previous = owner.seal.previousKeyID, !owner.seal.isRewrapDue(wrapping.key) {
       return finding(
         .warning, "\"\(owner.name)\" no longer needs the key \"\(previous)\": remove it from the configuration")
@@ -60,17 +53,5 @@ struct StaticKeyCheck {
 
   private static func finding(_ status: Diagnosis.Status, _ message: String) -> Diagnosis.Finding {
     Diagnosis.Finding(name: "seal key", status: status, message: message)
-  }
-
-  private func storedWrappings() throws(StoreError) -> [Wrapping] {
-    guard let stored = try StateInspection.value(Self.recordKey, in: folder) else { return [] }
-    guard let record = try? JSONParser.parse(stored.bytes) else { throw .damaged("the seal configuration is damaged") }
-    // The first version of the record is itself the only wrapping, and has no name.
-    let entries: [JSONValue] = record["seals"]?.arrayValue ?? [record]
-    return entries.compactMap { entry -> Wrapping? in
-      guard let type = entry["type"]?.stringValue, let json = entry["root_key"], let key = try? SealedKey(json: json)
-      else { return nil }
-      return Wrapping(name: entry["name"]?.stringValue ?? type, type: type, key: key)
-    }
   }
 }

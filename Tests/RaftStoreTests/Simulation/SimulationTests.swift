@@ -16,11 +16,7 @@ import Testing
     var elections = 0
     var snapshots = 0
     for seed in part * Self.count..<(part + 1) * Self.count {
-      let simulation = try Simulation(seed: seed)
-      for _ in 0..<3 { simulation.addClient(calls: 40) }
-      try simulation.run(until: 6000)
-      #expect(simulation.history.faults == [], "seed \(seed)")
-      #expect(simulation.hasRecovered, "seed \(seed): \(simulation.summary)")
+      let simulation = try expectRecovery(seed: seed)
       acknowledged += simulation.history.acknowledged
       reads += simulation.history.readCount
       followerReads += simulation.followerReads
@@ -42,11 +38,12 @@ import Testing
   @Test(arguments: [15468, 35437])
   func aFollowerAcceptsEntriesThatItHasRemoved(seed: UInt64) throws { try expectRecovery(seed: seed) }
 
-  private func expectRecovery(seed: UInt64) throws {
+  @discardableResult private func expectRecovery(seed: UInt64) throws -> Simulation {
     let simulation = try Simulation(seed: seed)
     for _ in 0..<3 { simulation.addClient(calls: 40) }
     try simulation.run(until: 6000)
-    #expect(simulation.history.faults == [])
-    #expect(simulation.hasRecovered, "\(simulation.summary)")
+    #expect(simulation.history.faults == [], "seed \(seed)")
+    #expect(simulation.hasRecovered, "seed \(seed): \(simulation.summary)")
+    return simulation
   }
 }

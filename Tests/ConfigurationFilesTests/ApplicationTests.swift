@@ -137,15 +137,25 @@ import Testing
 
   @Test(arguments: [
     (#"app "my_shop" {}"#, #""my_shop" cannot be a name in Kubernetes"#),
-    (#"app "my_shop" { service_accounts = [] }"#, "accepted"),
     (#"app "a" { namespaces = "a, b" }"#, "cannot be a name in Kubernetes"),
-    (#"app "a" { namespaces = ["team-*"] }"#, "accepted"),
     (#"app "a" { namespaces = [] }"#, "pods need a namespace"),
     (#"app "a" { grants = ["a"] }"#, "has no effect"),
     (#"app "a" { branch = "main" }"#, #"need a "repository""#),
     (#"app "a" { repository = "https://git.example.com/a/b" }"#, "must be OWNER/NAME"),
     (#"app "a" { repository = "b" }"#, "must be OWNER/NAME"),
     (#"app "a" { repository = "a/b" branch = "refs/heads/main" }"#, "without refs/heads/"),
+  ])
+  func warnsOfFieldsThatCannotWork(text: String, expected: String) throws {
+    let warnings = try read(billing + "\n" + text).warnings
+    #expect(warnings.count == 1 && warnings[0].hasPrefix("apps.hcl:") && warnings[0].contains(expected), "\(warnings)")
+  }
+
+  @Test(arguments: [#"app "my_shop" { service_accounts = [] }"#, #"app "a" { namespaces = ["team-*"] }"#])
+  func doesNotWarnOfFieldsThatWork(text: String) throws {
+    #expect(try read(billing + text).warnings == [])
+  }
+
+  @Test(arguments: [
     (#"app "a" { repository = "a/b" branch = "main" environment = "production" }"#, "binds only one"),
     (#"app_defaults { pipeline_ref_protected = "yes" }"#, "must be true or false"),
     (#"app_defaults { pipeline_ref_protected = "" }"#, "must be true or false"),
@@ -153,7 +163,7 @@ import Testing
     (#"app_defaults { pipeline_audience = "other" }"#, "already has another value"),
     (#"app_defaults { pipeline_audience = "coffer" }"#, "accepted"),
   ])
-  func refusesFieldsThatCannotWork(text: String, expected: String) {
+  func refusesAmbiguousAndInvalidFields(text: String, expected: String) {
     let message = error(billing + text)
     #expect(message.contains(expected), "\(message)")
   }

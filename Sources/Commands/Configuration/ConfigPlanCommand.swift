@@ -11,17 +11,16 @@ struct ConfigPlanCommand: Command {
 
         $ coffer config plan
         $ coffer config plan -var env=sandbox infrastructure/
-
-    The exit status is 1 if apply would refuse a change.
     """
   let arity = Arity.atLeast(0)
   let argumentKinds: [ArgumentKind] = [.file]
   let sharedFlags: SharedFlags = [.client, .format]
-  var flags: [any AnyFlag] { ChangeFlags.all }
+  private let strict = Flag<Bool>("strict", "Exit with status 1 if apply would refuse a change.")
+  var flags: [any AnyFlag] { ChangeFlags.all + [strict] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let comparison = try ServerComparison(call, call.client(), ChangeFlags.comparison(call))
     try comparison.printPlan(call.output())
-    try comparison.checkRefusals()
+    if call[strict] { try comparison.checkRefusals() }
   }
 }

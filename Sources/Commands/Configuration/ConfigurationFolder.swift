@@ -16,9 +16,12 @@ enum ConfigurationFolder {
       for path in paths { files.append(try file(path, call)) }
     }
     let variables = StringMap(call[variable].entries.map { ($0.key, $0.value) }) { $1 }
-    do throws(ConfigurationFileError) { return try DeclaredConfiguration(files, variables: variables) } catch {
+    let declared: DeclaredConfiguration
+    do throws(ConfigurationFileError) { declared = try DeclaredConfiguration(files, variables: variables) } catch {
       throw .local("Error reading the configuration: \(error)")
     }
+    for warning in declared.warnings { call.warn(warning) }
+    return declared
   }
 
   /// Warns about objects that a state file of OpenTofu or Terraform beside the files lists, too.

@@ -2,19 +2,31 @@ internal import Primitives
 
 /// Finds fields that would have no effect, or lead to roles with which nobody could log in.
 extension Application {
-  var mistake: String? { valueMistake ?? databaseMistake ?? kubernetesMistake ?? pipelineMistake }
+  /// A reason to refuse the declaration.
+  var mistake: String? { valueMistake ?? roleMistake ?? bindingMistake }
+
+  /// These mistakes give nobody more rights, and the application's other parts work.
+  var warnings: [String] { [grantsMistake, kubernetesMistake, pipelineMistake].compactMap { $0 } }
 
   private var valueMistake: String? {
     let keys = generated.map(\.key) + entered.map(\.key)
     return StringSet(keys).count == keys.count ? nil : "two values of the application \"\(name)\" have the same name"
   }
 
-  private var databaseMistake: String? {
-    if createsRole, sharesRoleWith.isEmpty, database.isEmpty || !grants.contains(name) {
-      return "\"create_role\" has no effect, because no login gets the role. Set \"database\" and add \"\(name)\" to "
-        + "\"grants\", or set \"share_role_with\""
-    }
-    return database.isEmpty && !grants.isEmpty ? "\"grants\" has no effect without \"database\"" : nil
+  private var roleMistake: String? {
+    guard createsRole, sharesRoleWith.isEmpty, database.isEmpty || !grants.contains(name) else { return nil }
+    return "\"create_role\" has no effect, because no login gets the role. Set \"database\" and add \"\(name)\" to "
+      + "\"grants\", or set \"share_role_with\""
+  }
+
+  /// Pipelines of other branches could log in.
+  private var bindingMistake: String? {
+    guard !repository.isEmpty, branch != nil, !environment.isEmpty else { return nil }
+    return "set either \"branch\" or \"environment\": the role binds only one of them"
+  }
+
+  private var grantsMistake: String? {
+    database.isEmpty && !grants.isEmpty ? "\"grants\" has no effect without \"database\"" : nil
   }
 
   private var kubernetesMistake: String? {
@@ -35,7 +47,6 @@ extension Application {
       return "\"repository\" must be OWNER/NAME, without the address of the forge and without .git"
     }
     guard let branch else { return nil }
-    if !environment.isEmpty { return "set either \"branch\" or \"environment\": the role binds only one of them" }
     return branch.hasPrefix("refs/") ? "\"branch\" must be the name of a branch, without refs/heads/" : nil
   }
 }

@@ -28,6 +28,11 @@ package struct DeclaredConfiguration: Sendable {
   /// Where the versions of secrets are stored that were sent.
   package private(set) var versionStore: VersionStore?
 
+  /// Parts of declarations that cannot work, each with its position.
+  package var warnings: [String] {
+    applications.flatMap { app in app.warnings.map { "\(app.position): \($0)" } }
+  }
+
   /// Reads all files as one configuration. Their order does not matter.
   package init(_ files: [SourceFile], variables: StringMap<String> = [:]) throws(ConfigurationFileError) {
     var bodies: [(file: SourceFile, body: HCLBody)] = []

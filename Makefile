@@ -24,7 +24,7 @@ build: set-up ## the program, optimised and with the Swift runtime inside, at .b
 test: ## everything that a change must pass
 	@FILTER='$(FILTER)' exec Scripts/test
 
-test-long: build ## crashes, waiting requests and fuzzing for an hour
+test-long: build ## crashes, fuzzing, a second compilation and arm64, for some hours
 	@Scripts/system-packages tests
 	@Tests/Waiting/run --measure
 	@Tests/Crash/run --rounds 2000
@@ -36,6 +36,8 @@ test-long: build ## crashes, waiting requests and fuzzing for an hour
 	@Tests/Migrate/fuzz --seconds 600
 	@Tests/Fuzz/run 1800
 	@Tests/Package/fresh --bin .build/release/coffer
+	@Tests/Package/rebuild
+	@$(MAKE) --no-print-directory image ARCH=arm64 && Tests/Image/arm64
 
 simulate: set-up ## HISTORIES (100000) clusters in virtual time, with crashes and partitions
 	@COFFER_HISTORIES=$(HISTORIES) swift test --filter SimulationTests

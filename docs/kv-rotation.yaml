@@ -1,0 +1,43 @@
+# Replaces the field session_key of secret/shop/config on the first day of each month. See kv.md.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: rotate-shop
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: rotate-shop
+spec:
+  schedule: "0 4 1 * *"
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      # After a failure, a person should look before another key is created.
+      backoffLimit: 0
+      template:
+        spec:
+          serviceAccountName: rotate-shop
+          restartPolicy: Never
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 100
+            seccompProfile: {type: RuntimeDefault}
+          containers:
+            - name: rotate
+              image: registry.example.com/coffer:0.1.0
+              env:
+                - {name: VAULT_ADDR, value: "http://coffer:8200"}
+              command:
+                - sh
+                - -ec
+                - |
+                  VAULT_TOKEN=$(coffer write -field=token auth/kubernetes/login role=rotate-shop \
+                    jwt=@/var/run/secrets/kubernetes.io/serviceaccount/token)
+                  export VAULT_TOKEN
+                  coffer kv rotate -field=session_key secret/shop/config -- \
+                    coffer write -field=random_bytes sys/tools/random/32 format=hex
+              securityContext:
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities: {drop: [ALL]}

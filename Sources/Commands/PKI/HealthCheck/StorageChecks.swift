@@ -5,7 +5,7 @@ extension HealthCheck {
   static var storageChecks: [HealthCheck] {
     [
       HealthCheck("enable_auto_tidy") { mount, _ throws(MountSurvey.Denied) in
-        let isEnabled = try mount.read("config/auto-tidy")["enabled"]?.boolValue ?? false
+        let isEnabled = try hasAutomaticTidy(mount)
         let endpoint = mount.endpoint("config/auto-tidy")
         return [
           isEnabled
@@ -18,11 +18,20 @@ extension HealthCheck {
     ]
   }
 
+  private static func hasAutomaticTidy(_ mount: MountSurvey) throws(MountSurvey.Denied) -> Bool {
+    try mount.read("config/auto-tidy")["enabled"]?.boolValue ?? false
+  }
+
   private static func lastTidy(_ mount: MountSurvey, _ limits: Limits) throws(MountSurvey.Denied) -> [HealthFinding] {
     let endpoint = mount.endpoint("tidy-status")
     let text = try mount.read("tidy-status")["time_finished"]?.stringValue ?? ""
     guard let time = Timestamp(rfc3339: text) else {
-      return [HealthFinding(.critical, endpoint, "Tidy has not run yet. Enable config/auto-tidy.")]
+      return [
+        try hasAutomaticTidy(mount)
+          ? HealthFinding(
+            .informational, endpoint, "The first automatic tidy since the server's start is still to come.")
+          : HealthFinding(.critical, endpoint, "Tidy has not run yet. Enable config/auto-tidy.")
+      ]
     }
     let age = mount.now - time
     let status: HealthFinding.Status =

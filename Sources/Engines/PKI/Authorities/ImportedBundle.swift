@@ -26,6 +26,8 @@ struct ImportedBundle: Sendable {
       case "CERTIFICATE": certificates.append(try Self.authority(block.bytes, number: certificates.count))
       // Some programs write the curve before the key, which contains it, too.
       case "EC PARAMETERS": break
+      case "CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST":
+        throw .invalid("this is a certificate request: let an authority sign it, and import the certificate")
       default:
         guard allowsKeys else {
           throw .invalid(

@@ -50,8 +50,15 @@ extension PKIMount {
 
   /// Revokes a certificate and returns what the API says about it. ACME clients get the same.
   func revoke(_ certificate: Certificate, issuer: Issuer?, storesCertificate: Bool, for call: Call) throws -> Reply {
-    if let own = try authorities().issuers.first(where: { $0.certificate == certificate }), certificate.isSelfIssued {
-      throw EngineError.invalid("adding issuer (id: \(own.id)) to its own CRL is not allowed")
+    if let own = try authorities().issuers.first(where: { $0.certificate == certificate }) {
+      if certificate.isSelfIssued {
+        throw EngineError.invalid("adding issuer (id: \(own.id)) to its own CRL is not allowed")
+      }
+      if issuer?.keyID.isEmpty ?? true {
+        throw EngineError.invalid(
+          "this is the issuer \(own.id), and no revocation list of this mount can name it: revoke it at the authority "
+            + "that signed it, and stop it here with issuer/\(own.id)/revoke")
+      }
     }
     guard certificate.notAfter > call.now else {
       return .warning(

@@ -19,6 +19,10 @@ struct RevocationIndex {
 
   let storage: StorageView
 
+  func isEmpty() throws -> Bool {
+    try [Self.blocks, Self.newFolder].allSatisfy { try storage.list($0, limit: 1).isEmpty }
+  }
+
   func forEach(_ body: (RevokedEntry) -> Void) throws {
     for folder in [Self.blocks, Self.newFolder] {
       for name in try storage.list(folder) {

@@ -2,6 +2,7 @@ internal import Cryptography
 internal import EngineAPI
 internal import JSONText
 internal import Primitives
+internal import StorageAPI
 internal import X509
 
 private enum Fields {
@@ -30,7 +31,13 @@ extension PKIMount {
         .update: { engine, call in
           let entries = try call[Fields.revoked].map { try CustomEntries.read($0) } ?? []
           let extensions = try call[Fields.extensions].map { try CustomEntries.extensions($0) } ?? []
-          return try engine.signList(call, entries, extensions)
+          var reply = try engine.signList(call, entries, extensions)
+          if !call.has(Fields.revoked), try engine.hasRevocations(call.capture("issuer_ref")) {
+            reply.warnings.append(
+              "This list is empty, although the issuer has revoked certificates. Clients that get it accept them again. "
+                + "Name them in revoked_certs, or publish the issuer's own list.")
+          }
+          return reply
         }
       ]),
     Route(
@@ -42,6 +49,12 @@ extension PKIMount {
       summary: "Merge revocation lists of an issuer", help: "For an issuer that several clusters use.",
       [.update: { engine, call in try engine.mergeLists(call) }]),
   ]
+
+  private func hasRevocations(_ reference: String) throws -> Bool {
+    try AuthorityFolder.all(try authorities().issuer(reference).certificate).contains { folder in
+      try !RevocationIndex(storage: storage.view(folder)).isEmpty()
+    }
+  }
 
   private func mergeLists(_ call: Call) throws -> Reply {
     let issuer = try authorities().issuer(call.capture("issuer_ref"))

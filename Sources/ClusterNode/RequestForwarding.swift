@@ -12,6 +12,8 @@ extension ClusterNode: RequestForwarder {
   private static let patience = TimeSpan.seconds(5)
   /// Longer than the leader works on a request by default.
   private static let answerTimeout = TimeSpan.seconds(100)
+  /// How long a former leader may take to respond. After a step-down it does so at once, but a frozen one never does.
+  private static let formerLeaderTimeout = TimeSpan.seconds(2)
 
   package func forward(_ request: HTTPRequest) -> HTTPResponse? {
     let end = WallClock.monotonicNanoseconds() + UInt64(Self.patience.nanoseconds)
@@ -49,6 +51,7 @@ extension ClusterNode: RequestForwarder {
     outbound.limits.connect = .seconds(1)
     outbound.limits.total = Self.answerTimeout
     outbound.limits.responseBytes = 256 << 20
+    outbound.isObsolete = hasBeenReplaced(leader.id)
     do throws(HTTPClientError) {
       let response = try http.send(outbound)
       return response[header: ForwardedRequest.refusal] == nil
@@ -57,6 +60,18 @@ extension ClusterNode: RequestForwarder {
       switch error.kind {
       case .unreachable, .invalidRequest, .tls: return .notBegun
       case .timeout, .tooLarge, .interrupted: return .unknown
+      }
+    }
+  }
+
+  /// Returns a function that tells whether this node has not known the leader as such for `formerLeaderTimeout`.
+  private func hasBeenReplaced(_ leader: NodeID) -> @Sendable () -> Bool {
+    let lastSeen = Locked(WallClock.monotonicNanoseconds())
+    return { [store] in
+      let (now, isLeading) = (WallClock.monotonicNanoseconds(), store.clusterStatus?.leader == leader)
+      return lastSeen.withLock { lastSeen in
+        if isLeading { lastSeen = now }
+        return now - lastSeen > UInt64(Self.formerLeaderTimeout.nanoseconds)
       }
     }
   }

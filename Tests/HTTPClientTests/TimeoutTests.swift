@@ -28,6 +28,24 @@ import Testing
     #expect(idle == HTTPClientError(.timeout, "no data for 50ms"))
   }
 
+  @Test func anObsoleteRequestEnds() throws {
+    let server = try SocketServer { peer in
+      _ = peer.head()
+      peer.waitForEnd()
+    }
+    var request = OutboundRequest("GET", "http://127.0.0.1:\(server.port)/")
+    request.limits.total = nil
+    let calls = Locked(0)
+    request.isObsolete = {
+      calls.withLock { calls in
+        calls += 1
+        return calls == 2
+      }
+    }
+    let end = failure { () throws(HTTPClientError) in try client.send(request) }
+    #expect(end?.kind == .interrupted && calls.withLock { $0 } == 2)
+  }
+
   @Test func aStreamWhosePeerStopsSending() throws {
     let server = try SocketServer { peer in
       _ = peer.head()

@@ -24,6 +24,8 @@ final class TransferLoop: @unchecked Sendable {
   /// Idle connections that are kept.
   private static let keptConnections = 256
   private static let eventsAtATime = 64
+  /// Nanoseconds between calls of `OutboundRequest.isObsolete`.
+  private static let pollInterval: UInt64 = 500_000_000
 
   private let multi: UnsafeMutableRawPointer
   private let epoll: Int32
@@ -167,7 +169,7 @@ final class TransferLoop: @unchecked Sendable {
       }
     }
     transfers[easy] = transfer
-    nextDeadline = min(nextDeadline, transfer.deadlines.next)
+    nextDeadline = min(nextDeadline, nextCheck(of: transfer, WallClock.monotonicNanoseconds()))
     if coffer_curl_multi_add(multi, easy) != CURLM_OK {
       remove(transfer, HTTPClientError(.unreachable, "the request cannot be started"))
     }
@@ -199,11 +201,17 @@ final class TransferLoop: @unchecked Sendable {
       transfer.lookAtProgress(now)
       if let expired = transfer.deadlines.expired(now) {
         remove(transfer, TransferFailure.timeout(expired, transfer))
+      } else if transfer.request.isObsolete?() == true {
+        remove(transfer, HTTPClientError(.interrupted, "the response is no longer needed"))
       } else {
-        next = min(next, transfer.deadlines.next)
+        next = min(next, nextCheck(of: transfer, now))
       }
     }
     nextDeadline = next
+  }
+
+  private func nextCheck(of transfer: Transfer, _ now: UInt64) -> UInt64 {
+    min(transfer.deadlines.next, transfer.request.isObsolete == nil ? .max : now + Self.pollInterval)
   }
 
   // MARK: libcurl's callbacks

@@ -68,7 +68,7 @@ private struct Diagnose: Command {
     .on("GET /v1/sys/internal/ui/mounts", 200, #"{"request_id":"r","data":{"auth":{},"secret":{}}}"#)
     #expect(run("-format=json") == 2, "\(fixture.errors)")
     for text in [
-      "these nodes do not respond or are behind: b", "no audit device is enabled", "may not read sys/leases/count",
+      "these nodes are sealed, silent or behind: b", "no audit device is enabled", "may not read sys/leases/count",
       "no regular snapshots", "restart the server",
     ] {
       #expect(fixture.output.contains(text), "\(text)")

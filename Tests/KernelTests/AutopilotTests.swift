@@ -38,6 +38,15 @@ import Testing
     }
   }
 
+  @Test func sealedNodesAreUnhealthy() {
+    let (healthy, now) = cluster(silentFor: [.zero, .seconds(1), .seconds(1)])
+    var view = healthy
+    view.members[2].report?.isSealed = true
+    let state = AutopilotState(view, AutopilotSettings([:]), leaderSince: start, now: now).json
+    #expect(state["healthy"] == false && state["failure_tolerance"] == 0)
+    #expect(state["servers"]?["n1"]?["healthy"] == true && state["servers"]?["n2"]?["healthy"] == false)
+  }
+
   @Test func deadNodesAreRemovedOnlyIfThatIsSafe() {
     let cleanup: JSONObject = ["cleanup_dead_servers": true, "min_quorum": 3]
     let four: [TimeSpan?] = [.zero, .seconds(1), .seconds(1), .hours(25)]

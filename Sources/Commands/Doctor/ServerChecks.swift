@@ -83,8 +83,8 @@ struct ServerChecks {
     if !ill.isEmpty {
       return [
         DoctorFinding(
-          .failure, "cluster", "these nodes do not respond or are behind: \(ill.joined(separator: ", "))",
-          advice: "look at their logs; replace a lost node: coffer operator raft remove-peer NODE")
+          .failure, "cluster", "these nodes are sealed, silent or behind: \(ill.joined(separator: ", "))",
+          advice: "run coffer status there; replace a lost node: coffer operator raft remove-peer NODE")
       ]
     }
     if servers.count > 1, state["failure_tolerance"]?.int64Value == 0 {

@@ -50,9 +50,11 @@ package struct AutopilotState: Sendable {
       let silence = member.isLeader ? .zero : now - (member.report?.received ?? leaderSince)
       let known = member.report?.lastIndex ?? 0
       let isBehind = last > known && last - known > settings.trailingLogs
+      // A sealed node may vote, but cannot take over.
+      let isUnsealed = member.report?.isSealed == false
       return Server(
         member: member, silence: silence,
-        isHealthy: member.report != nil && silence <= settings.lastContact && !isBehind)
+        isHealthy: isUnsealed && silence <= settings.lastContact && !isBehind)
     }
   }
 

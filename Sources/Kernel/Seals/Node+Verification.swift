@@ -61,7 +61,11 @@ extension Node {
     var batch = WriteBatch()
     batch.put(StoragePaths.keyVerification, record.bytes)
     _ = try state.barrier.commit(batch)
-    wrappings.withLock { $0.verified = now }
+    wrappings.withLock { wrappings in
+      wrappings.verified = now
+      // The warnings of `status` should not wait for the next regular check.
+      if result.seals.contains(where: { $0.problem != nil }) { wrappings.retry = now }
+    }
     result.keySets = sets.map { set in
       KeyVerification.KeySet(
         name: set.name, shares: set.shares, verified: set.tags?.texts.filter { record.keys[$0] != nil }.count ?? 0)

@@ -53,6 +53,24 @@ private struct Diagnose: Command {
     #expect(fixture.output.hasPrefix(finding), "\(fixture.output)")
   }
 
+  @Test func asksTheSchedulesForSnapshots() {
+    let folder = "GET /v1/sys/storage/raft/snapshot-auto/"
+    // A standby's status has no `last_snapshot`.
+    fixture.on("GET /v1/sys/seal-status", 200, #"{"initialized":true,"sealed":false,"storage_type":"raft"}"#)
+      .on("GET /v1/auth/token/lookup-self", 200, #"{"request_id":"r","data":{"policies":["ops"]}}"#)
+      .on(folder + "config?list=true", 200, #"{"request_id":"r","data":{"keys":["disk","s3"]}}"#)
+      .on(
+        folder + "status/disk", 200,
+        #"{"request_id":"r","data":{"last_snapshot_url":"file:///a","last_snapshot_end":"2023-09-01T00:00:00Z"}}"#
+      )
+      .on(
+        folder + "status/s3", 200,
+        #"{"request_id":"r","data":{"consecutive_errors":1,"last_snapshot_error":"no bucket","last_snapshot_url":""}}"#)
+    #expect(run() == 2)
+    #expect(fixture.output.contains("[failure] snapshots: the schedule s3 fails: no bucket"), "\(fixture.output)")
+    #expect(fixture.output.contains("[failure] snapshots: the last good one is "), "\(fixture.output)")
+  }
+
   @Test func checksARunningServer() {
     fixture.on(
       "GET /v1/sys/seal-status", 200,

@@ -30,6 +30,8 @@ package struct DoctorCommand: Command {
   private static let standardConfiguration = "/etc/coffer/coffer.hcl"
   /// The cluster of a workstation's kubeconfig may be gone.
   private static let clusterTimeout = TimeSpan.seconds(10)
+  /// A server that works reports its status at once.
+  private static let statusTimeout = TimeSpan.seconds(10)
 
   /// Commands of other modules: `operator diagnose`.
   private let additional: [any Command]
@@ -41,7 +43,9 @@ package struct DoctorCommand: Command {
     let other = OtherDiagnoses(call: call, additional: additional)
     var client = try call.client()
     client.configuration.retries.limit = 0
-    let status = try? client.object(APIRequest("GET", "sys/seal-status"))
+    var probe = client
+    probe.configuration.timeout = min(client.configuration.timeout, Self.statusTimeout)
+    let status = try? probe.object(APIRequest("GET", "sys/seal-status"))
     let findings =
       (configuration(call, other, isRunning: status != nil) + server(call, client, other, status) + services(call))
       .enumerated().sorted {
@@ -110,12 +114,13 @@ package struct DoctorCommand: Command {
     }
     if status["sealed"] != false {
       let isAutomatic = status["recovery_seal"] == true
+      let unseal = "coffer operator unseal, with \(status["t"].cell) key\(status["t"] == 1 ? "" : "s")"
       return [
         DoctorFinding(
           .outage, "server", isAutomatic ? "it is sealed, although it unseals itself" : "it is sealed",
           advice: isAutomatic
-            ? "journalctl -u coffer shows why the seal does not respond"
-            : "coffer operator unseal, with \(status["t"].cell) keys")
+            ? "journalctl -u coffer shows whether its seal responds; after `operator seal`: coffer operator unseal"
+            : unseal)
       ]
     }
     return [DoctorFinding(.ok, "server", "it is unsealed")]

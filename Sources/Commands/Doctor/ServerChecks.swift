@@ -106,17 +106,38 @@ struct ServerChecks {
     ]
   }
 
+  // MARK: Snapshots
+
   private func snapshots() -> [DoctorFinding] {
     if status["storage_type"]?.stringValue != "raft" { return [] }
+    let folder = "sys/storage/raft/snapshot-auto/"
+    let names = (try? client.list(folder + "config"))?.data?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
+    var findings: [DoctorFinding] = []
+    // The status needs no rights, but only the leader's has this time.
+    var successes = [status["last_snapshot"]]
+    for name in names {
+      guard let schedule = read(folder + "status/" + name) else { continue }
+      successes.append(schedule["last_snapshot_url"] == "" ? nil : schedule["last_snapshot_end"])
+      guard schedule["consecutive_errors"]?.int64Value ?? 0 > 0 else { continue }
+      findings.append(
+        DoctorFinding(
+          .failure, "snapshots", "the schedule \(name) fails: \(schedule["last_snapshot_error"].cell)",
+          advice: "coffer read \(folder)config/\(name)"))
+    }
+    let last = successes.compactMap { $0?.stringValue.flatMap { Timestamp(rfc3339: $0) } }.max()
+    return findings + [snapshotAge(last, isScheduled: !names.isEmpty)]
+  }
+
+  private func snapshotAge(_ last: Timestamp?, isScheduled: Bool) -> DoctorFinding {
     let advice = "docs/snapshots.md describes regular snapshots"
-    guard let last = status["last_snapshot"]?.stringValue.flatMap({ Timestamp(rfc3339: $0) }) else {
-      return [DoctorFinding(.warning, "snapshots", "the server takes no regular snapshots", advice: advice)]
+    guard let last else {
+      let message = isScheduled ? "there is no good one yet" : "the server takes no regular snapshots"
+      return DoctorFinding(.warning, "snapshots", message, advice: advice)
     }
     let age = (call.environment.clock.now() - last).seconds
-    if age > 26 * 3600 {
-      return [DoctorFinding(.failure, "snapshots", "the last good one is \(age / 3600) hours old", advice: advice)]
-    }
-    return [DoctorFinding(.ok, "snapshots", "the last good one is \(age / 3600) hours old")]
+    let message = "the last good one is \(age / 3600) hours old"
+    return age > 26 * 3600
+      ? DoctorFinding(.failure, "snapshots", message, advice: advice) : DoctorFinding(.ok, "snapshots", message)
   }
 
   // MARK: Mounts

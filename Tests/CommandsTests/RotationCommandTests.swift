@@ -41,6 +41,14 @@ import Testing
     #expect(status == 2)
     #expect(fixture.body(4) == #"{"data":{"key":"old","user":"shop"},"options":{"cas":5}}"#)
     #expect(fixture.errors.contains("version 6 has the old one again"))
+    #expect(fixture.errors.contains("Revoke it yourself: version 5 has it"))
+  }
+
+  @Test func aJSONObjectKeepsTheOtherFields() {
+    writing()
+    fixture.programs["make"] = { _, _ in #"{"key":"new"}"# }
+    #expect(fixture.run("kv", "rotate", "secret/app", "--", "make") == 0, "\(fixture.errors)")
+    #expect(fixture.body(2) == #"{"data":{"key":"new","user":"shop"},"options":{"cas":4}}"#)
   }
 
   @Test func aFailingCommandChangesNothing() {

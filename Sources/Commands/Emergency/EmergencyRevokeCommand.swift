@@ -62,7 +62,7 @@ struct EmergencyRevokeCommand: Command {
     }
     let rotation = SecretRotation(
       target: target, client: client, call: call, program: program, field: call[field], check: call[check],
-      revoke: call[revoke])
+      revoke: call[revoke], replacesAllFields: true)
     let result = try rotation.run()
     call.print("Stored version \(result.newVersion).")
     if result.oldVersion > leaked.newest {
@@ -180,9 +180,9 @@ struct EmergencyRevokeCommand: Command {
     }
     guard let cluster = try? client.read("sys/storage/raft/configuration") else { return }
     let others = (cluster.data?["config"]?["servers"]?.arrayValue ?? []).compactMap { $0["node_id"]?.stringValue }
-    if others.count > 1 {
+    if others.count > max(1, call[logs].count) {
       call.warn(
-        "Each node has its own log. Pass those of all nodes that were active with -log: "
+        "Each node has its own log, and standbys serve reads, too. Pass the logs of all with -log: "
           + others.joined(separator: ", "))
     }
   }

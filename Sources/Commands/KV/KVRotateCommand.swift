@@ -13,7 +13,7 @@ struct KVRotateCommand: Command {
         $ coffer kv rotate -field=password secret/app -- openssl rand -hex 24
         $ coffer kv rotate -check=./try-key -revoke=./delete-key secret/openai -- ./new-key
 
-    -check and -revoke are commands of the shell. They get the data as JSON on standard input. If
+    -check and -revoke are commands of /bin/sh. They get the data as JSON on standard input. If
     the check fails, the old data becomes the newest version again.
     """
   let arity = Arity.atLeast(2)

@@ -15,6 +15,8 @@ struct SecretRotation {
   /// Commands of the shell that get the new or the old value as JSON. Empty for none.
   let check: String
   let revoke: String
+  /// Whether a JSON object of the program replaces fields that it lacks, too.
+  var replacesAllFields = false
 
   struct Result {
     /// 0 if there was none.
@@ -41,7 +43,10 @@ struct SecretRotation {
     if !check.isEmpty, case .failure(let error) = shell(check, new) {
       guard let old else { throw .remote("The check of the new value failed: \(error)") }
       let restored = try write(old, after: newVersion)
-      throw .remote("The check of the new value failed, so version \(restored) has the old one again: \(error)")
+      let advice =
+        revoke.isEmpty ? "" : "\nThe new key was not revoked. Revoke it yourself: version \(newVersion) has it."
+      throw .remote(
+        "The check of the new value failed, so version \(restored) has the old one again: \(error)\(advice)")
     }
     if !revoke.isEmpty, let old, case .failure(let error) = shell(revoke, old) {
       throw .remote(
@@ -61,7 +66,9 @@ struct SecretRotation {
       guard let object = (try? JSONParser.parse(Array(output.utf8)))?.objectValue, !object.isEmpty else {
         throw .local("The command did not print a JSON object. Use -field to store its output in a field")
       }
-      return object
+      var new = replacesAllFields ? [:] : old ?? [:]
+      for member in object.members { new[member.name] = member.value }
+      return new
     }
     var new = old ?? [:]
     new[field] = .string(output)

@@ -58,6 +58,7 @@ private struct Diagnose: Command {
     // A standby's status has no `last_snapshot`.
     fixture.on("GET /v1/sys/seal-status", 200, #"{"initialized":true,"sealed":false,"storage_type":"raft"}"#)
       .on("GET /v1/auth/token/lookup-self", 200, #"{"request_id":"r","data":{"policies":["ops"]}}"#)
+      .onOthers(403, #"{"errors":["permission denied"]}"#)
       .on(folder + "config?list=true", 200, #"{"request_id":"r","data":{"keys":["disk","s3"]}}"#)
       .on(
         folder + "status/disk", 200,
@@ -83,6 +84,7 @@ private struct Diagnose: Command {
       #"{"request_id":"r","data":{"servers":{"a":{"healthy":true},"b":{"healthy":false}}}}"#
     )
     .on("GET /v1/sys/leases/count?type=irrevocable", 403, #"{"errors":["permission denied"]}"#)
+    .on("GET /v1/sys/storage/raft/snapshot-auto/config?list=true", 404, #"{"errors":[]}"#)
     .on("GET /v1/sys/internal/ui/mounts", 200, #"{"request_id":"r","data":{"auth":{},"secret":{}}}"#)
     #expect(run("-format=json") == 2, "\(fixture.errors)")
     for text in [

@@ -85,7 +85,7 @@ extension Bench {
     try readsDuringListBuilds(server, token: client.token, entries: serials.count)
   }
 
-  /// One client reads a secret of another mount while `wrk` lets the server build its CRL again and again.
+  /// One client reads a secret of another mount while a second one lets the server build its CRL again and again.
   private func readsDuringListBuilds(_ server: ServedProcess, token: String?, entries: Int) throws {
     let read = request("GET", "/v1/kv/data/c0", token: token)
     func p99() throws -> Double {
@@ -93,16 +93,29 @@ extension Bench {
       return try LoadGenerator(connections: 1, seconds: seconds).run(against: server, expecting: 200) { _ in read }
         .percentile(0.99) * 1000
     }
+    // `rotate` only marks the list as outdated. The next read builds it.
+    let address = "http://127.0.0.1:\(server.port)/v1/pki"
+    let script = folder + "/lists.lua"
+    try writeFile(
+      """
+      local isRead = true
+      function request()
+        isRead = not isRead
+        return wrk.format("GET", isRead and "/v1/pki/crl" or "/v1/pki/crl/rotate")
+      end
+      """, to: script, mode: 0o600)
+    let client = try Client(port: server.port, token: token)
+    try client.done("GET", "/v1/pki/crl/rotate")
     let began = now()
-    try Client(port: server.port, token: token).done("GET", "/v1/pki/crl/rotate")
+    try client.done("GET", "/v1/pki/crl/pem")
     let build = now() - began
     var (idle, busy): ([Double], [Double]) = ([], [])
     for _ in 0..<rounds {
       server.awaitIdle()
       idle.append(try p99())
-      let url = "http://127.0.0.1:\(server.port)/v1/pki/crl/rotate"
       let builder = try ServedProcess(
-        ["wrk", "-t1", "-c1", "-d1h", "-H", "X-Vault-Token: \(token ?? "")", url], port: 0, log: folder + "/wrk.log")
+        ["wrk", "-t1", "-c1", "-d1h", "-s", script, "-H", "X-Vault-Token: \(token ?? "")", address], port: 0,
+        log: folder + "/wrk.log")
       defer { builder.kill() }
       busy.append(try p99())
     }

@@ -23,8 +23,10 @@ extension ClusterNode {
 
   package var isLeading: Bool {
     if isRemoved { return false }
+    // In this order, because a node that begins a cluster gets its status before it stops being alone.
+    let isAlone = store.isAlone
     if let status = store.clusterStatus { return status.isLeading }
-    return store.isAlone && joining.withLock { $0.sealConfiguration == nil }
+    return isAlone && joining.withLock { $0.sealConfiguration == nil }
   }
 
   package var hasOtherNodes: Bool { members.count > 1 }

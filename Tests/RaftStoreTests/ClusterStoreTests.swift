@@ -71,6 +71,9 @@ private final class Cluster {
     let first = try open(1)
     for number in 0..<50 { try put("old/\(number)", 1, first) }
     try first.beginCluster(as: Self.member(1), network: network)
+    // The node serves without a pause.
+    try first.confirmReads()
+    try put("old/0", 1, first)
     for id: NodeID in [2, 3] {
       try open(id).enterCluster(as: id, introduced: [Self.member(1)], network: network, mayLead: true)
       let leader = try leader()

@@ -22,6 +22,7 @@ package final class RaftStore: PhysicalStore {
   let cluster = Locked<ClusterRuntime?>(nil)
   /// The data belongs to a cluster, so this node must not change it on its own.
   let belongsToCluster: Locked<Bool>
+  let isBeginningCluster = Locked(false)
   /// False while members of the cluster may not know `StagedContents`.
   let restoresInParts = Locked(false)
   let isRestoring = Locked(false)

@@ -85,6 +85,11 @@ final class ClusterRuntime: Sendable {
     return status
   }
 
+  /// Also returns after a failure.
+  func waitUntilLeading(atMost limit: TimeSpan) {
+    _ = current.wait(atMost: limit) { $0.isLeading || $0.failure != nil ? true : nil }
+  }
+
   func start() throws(StoreError) {
     let mayLead = running.withLock { $0.mayLead }
     let saved = try SavedLog(log.segments, state.disk, log.election.record)

@@ -25,7 +25,8 @@ extension RaftStore {
   /// Nil before `enterCluster`.
   package var clusterStatus: ClusterStatus? { cluster.withLock { $0 }?.status }
 
-  /// Makes this node the only member of a new cluster, with its data. Others can be added then.
+  /// Makes this node the only member of a new cluster, with its data. Others can be added then. Commits wait meanwhile,
+  /// and reads go on.
   package func beginCluster(
     as member: Member, network: any ClusterNetwork, settings: ReplicaSettings = ReplicaSettings()
   ) throws(StoreError) {
@@ -42,7 +43,12 @@ extension RaftStore {
       ]
       try log.segments.append(entries)
       try state.apply(entries)
-      try startCluster(member.id, network, introduced: [], settings, mayLead: true)
+      isBeginningCluster.withLock { $0 = true }
+      defer { isBeginningCluster.withLock { $0 = false } }
+      let runtime = try startCluster(member.id, network, introduced: [], settings, mayLead: true)
+      // Until it has elected itself, the runtime would refuse all requests.
+      runtime.waitUntilLeading(atMost: .seconds(5))
+      cluster.withLock { $0 = runtime }
     }
   }
 
@@ -58,12 +64,13 @@ extension RaftStore {
       guard try clusterMembers != nil || state.committed.index == 0 else {
         throw .unavailable("this node has data of its own: empty its data folder, then join again")
       }
-      try startCluster(id, network, introduced: introduced, settings, mayLead: mayLead)
+      let runtime = try startCluster(id, network, introduced: introduced, settings, mayLead: mayLead)
+      cluster.withLock { $0 = runtime }
     }
   }
 
-  /// True if the data belongs to no cluster.
-  package var isAlone: Bool { !belongsToCluster.withLock { $0 } }
+  /// True if the data belongs to no cluster, and until `beginCluster` has set `clusterStatus`.
+  package var isAlone: Bool { !belongsToCluster.withLock { $0 } || isBeginningCluster.withLock { $0 } }
 
   /// Makes these the only members, although the others did not agree, because they are lost. Call it before
   /// `enterCluster`, on each of them.
@@ -127,16 +134,15 @@ extension RaftStore {
 
   private func startCluster(
     _ id: NodeID, _ network: any ClusterNetwork, introduced: [Member], _ settings: ReplicaSettings, mayLead: Bool
-  ) throws(StoreError) {
+  ) throws(StoreError) -> ClusterRuntime {
     guard cluster.withLock({ $0 == nil }) else { throw .unavailable("this node already takes part in its cluster") }
     try log.segments.markAsCluster()
     // The replica begins with the state on disk.
     while try state.step() != nil {}
     belongsToCluster.withLock { $0 = true }
-    let runtime = try ClusterRuntime(
+    return try ClusterRuntime(
       id, folder: self.settings.folder, log: log, state: state, network: network, introduced: introduced,
       settings: settings, mayLead: mayLead, random: random, report: report)
-    cluster.withLock { $0 = runtime }
   }
 
   private func runtime() throws(StoreError) -> ClusterRuntime {

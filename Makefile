@@ -36,7 +36,8 @@ test-long: build ## crashes, fuzzing, a second compilation and arm64, for some h
 	@Tests/Migrate/fuzz --seconds 600
 	@Tests/Fuzz/run 1800
 	@Tests/Package/fresh --bin .build/release/coffer
-	@$(MAKE) --no-print-directory image ARCH=arm64 && Tests/Image/arm64
+	@$(MAKE) --no-print-directory image ARCH=arm64
+	@Tests/Image/arm64
 	@Tests/Package/rebuild
 
 simulate: set-up ## HISTORIES (100000) clusters in virtual time, with crashes and partitions

@@ -23,7 +23,7 @@ enum OpenTofuSpelling: Sendable {
     switch self {
     case .stored: return [Self.attribute(name, stored.isNull ? canonical : stored)]
     case .seconds: return [Self.attribute(name, .string("\(seconds)"))]
-    case .goDuration: return [Self.attribute(name, .string(Self.duration(seconds: seconds)))]
+    case .goDuration: return [Self.attribute(name, .string(TimeSpan.seconds(seconds).goDescription))]
     case .list: return [Self.attribute(name, .strings(FieldValue.texts(stored, splitsCommas: true)))]
     case .labels: return [Self.attribute(name, .strings(members.map { "\($0.name):\($0.value.stringValue ?? "")" }))]
     case .endpoints: return OpenTofuText.block(name, members.map { Self.attribute($0.name, $0.value) })
@@ -40,13 +40,6 @@ enum OpenTofuSpelling: Sendable {
         return OpenTofuText.block("vhost_topic", [Self.attribute("host", .string(host.name))] + topics)
       }
     }
-  }
-
-  /// As Go prints it, such as `1h0m0s`.
-  private static func duration(seconds: Int64) -> String {
-    let hours = seconds >= 3600 ? "\(seconds / 3600)h" : ""
-    let minutes = seconds >= 60 ? "\(seconds / 60 % 60)m" : ""
-    return "\(hours)\(minutes)\(seconds % 60)s"
   }
 
   private static func attribute(_ name: String, _ value: JSONValue) -> String {

@@ -180,7 +180,7 @@ struct EmergencyRevokeCommand: Command {
     }
     guard let cluster = try? client.read("sys/storage/raft/configuration") else { return }
     let others = (cluster.data?["config"]?["servers"]?.arrayValue ?? []).compactMap { $0["node_id"]?.stringValue }
-    if others.count > max(1, call[logs].count) {
+    if others.count > 1 {
       call.warn(
         "Each node has its own log, and standbys serve reads, too. Pass the logs of all with -log: "
           + others.joined(separator: ", "))

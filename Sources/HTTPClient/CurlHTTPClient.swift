@@ -17,7 +17,7 @@ package final class CurlHTTPClient: HTTPClient {
     try follow(request) { (request) throws(HTTPClientError) in try perform(request, receive: nil) }
   }
 
-  // The length of the path of `withoutActuallyEscaping` becomes part of the program. A fixed one keeps it reproducible.
+  // `withoutActuallyEscaping` puts the length of this file's path into the program. Builds must not depend on it.
   #sourceLocation(file:"fixed",line:1)
   package func stream(
     _ request: OutboundRequest, receive: (ArraySlice<UInt8>) -> Bool

@@ -80,14 +80,15 @@ package struct ExpiryQueue: Sendable {
     heap.swapAt(0, heap.count - 1)
     heap.removeLast()
     var at = 0
-    while true {
-      var least = at
-      for down in [2 * at + 1, 2 * at + 2] where down < heap.count && heap[down].time < heap[least].time {
-        least = down
-      }
-      if least == at { return }
-      heap.swapAt(at, least)
-      at = least
+    while let child = earlierChild(of: at), heap[child].time < heap[at].time {
+      heap.swapAt(at, child)
+      at = child
     }
+  }
+
+  private func earlierChild(of parent: Int) -> Int? {
+    let left = 2 * parent + 1
+    guard left < heap.count else { return nil }
+    return left + 1 < heap.count && heap[left + 1].time < heap[left].time ? left + 1 : left
   }
 }

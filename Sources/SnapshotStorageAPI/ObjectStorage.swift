@@ -25,7 +25,7 @@ package struct UploadParts {
   }
 }
 
-// The length of the path of `withoutActuallyEscaping` becomes part of the program. A fixed one keeps it reproducible.
+// `withoutActuallyEscaping` puts the length of this file's path into the program. Builds must not depend on it.
 #sourceLocation(file:"fixed",line:1)
 /// Ends a transfer at the first error of `receive`, and throws that error.
 package func streaming(

@@ -21,7 +21,7 @@ package enum Blocking {
     return try onThread(of: fiber, body)
   }
 
-  // The length of the path of `withoutActuallyEscaping` becomes part of the program. A fixed one keeps it reproducible.
+  // `withoutActuallyEscaping` puts the length of this file's path into the program. Builds must not depend on it.
   #sourceLocation(file:"fixed",line:1)
   /// Nil if no thread is available. The body has not run then.
   static func onThread<R, E: Error>(of fiber: Fiber, _ body: () throws(E) -> R) throws(E) -> R? {

@@ -33,6 +33,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses requests because it cannot record them"
           runbook: "docs/runbooks.md#a-blocked-audit-device"
+      - alert: CofferAuditDeviceFails
+        expr: vault_audit_device_failing{job="coffer"} == 1
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "The audit device {{ $labels.device }} on {{ $labels.instance }} loses entries"
+          runbook: "docs/runbooks.md#a-blocked-audit-device"
       - alert: CofferAuditVolumeFillsUp
         expr: vault_audit_device_seconds_until_full{job="coffer"} < 86400
         for: 10m

@@ -350,7 +350,7 @@ package final class AuditBroker: Sendable {
 
   private func retire(_ handle: AuditDeviceHandle) {
     handle.writer.close()
-    for name in ["queue", "free_bytes", "seconds_until_full"] {
+    for name in ["queue", "failing", "free_bytes", "seconds_until_full"] {
       metrics.removeGauge("vault.audit.device." + name, [("device", handle.path)])
     }
   }

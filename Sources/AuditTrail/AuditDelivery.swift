@@ -87,6 +87,7 @@ struct AuditDelivery: Sendable {
   private func report(_ device: AuditDeviceHandle, _ failure: AuditDeviceError?) {
     device.queue.set(Double(device.writer.waitingCount))
     let isFailing = failure != nil
+    device.failing.set(isFailing ? 1 : 0)
     guard device.isFailing.load(ordering: .relaxed) != isFailing,
       device.isFailing.exchange(isFailing, ordering: .relaxed) != isFailing
     else { return }

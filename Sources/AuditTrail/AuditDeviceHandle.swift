@@ -17,6 +17,8 @@ package final class AuditDeviceHandle: Sendable {
   let queue: Gauge
   /// Whether the last entry failed. Only changes are logged.
   let isFailing = Atomic(false)
+  /// `isFailing` as 1 or 0.
+  let failing: Gauge
 
   init(path: String, options: AuditOptions, hash: SaltedHash, writer: DeviceWriter, metrics: MetricsRegistry) {
     self.path = path
@@ -31,6 +33,7 @@ package final class AuditDeviceHandle: Sendable {
       requestFailures: metrics.counter("vault.audit.device.log_request_failure", label),
       responseFailures: metrics.counter("vault.audit.device.log_response_failure", label))
     queue = metrics.gauge("vault.audit.device.queue", label)
+    failing = metrics.gauge("vault.audit.device.failing", label)
   }
 
   private static let created = Atomic<UInt64>(0)

@@ -36,6 +36,8 @@ tests:
       - {series: 'up{job="coffer",instance="b"}', values: '0x30'}
       - {series: 'vault_audit_log_request_failure{job="coffer",instance="a"}', values: '0+1x30'}
       - {series: 'vault_audit_log_response_failure{job="coffer",instance="a"}', values: '0x30'}
+      - {series: 'vault_audit_device_failing{job="coffer",instance="a",device="file/"}', values: '0x30'}
+      - {series: 'vault_audit_device_failing{job="coffer",instance="a",device="socket/"}', values: '1x30'}
       - {series: 'vault_audit_device_seconds_until_full{job="coffer",instance="a",device="file/"}', values: '3600x30'}
       - {series: 'vault_core_emergency_access_used{job="coffer",instance="a"}', values: '0x10 1x20'}
       - {series: 'vault_autosnapshots_last_success_age{job="coffer",instance="a"}', values: '200000x30'}
@@ -64,6 +66,13 @@ tests:
           - exp_labels: {severity: page, job: coffer, instance: a}
             exp_annotations:
               summary: a refuses requests because it cannot record them
+              runbook: 'docs/runbooks.md#a-blocked-audit-device'
+      - eval_time: 12m
+        alertname: CofferAuditDeviceFails
+        exp_alerts:
+          - exp_labels: {severity: page, job: coffer, instance: a, device: socket/}
+            exp_annotations:
+              summary: The audit device socket/ on a loses entries
               runbook: 'docs/runbooks.md#a-blocked-audit-device'
       - eval_time: 12m
         alertname: CofferAuditVolumeFillsUp

@@ -95,6 +95,8 @@ import Testing
   #expect(trail.logged.withLock { $0 }.filter { $0.contains("audit device fails: path=bad/ error=broken") }.count == 1)
   #expect(trail.metrics.counter("vault.audit.device.log_request_failure", [("device", "bad/")]).total == 1)
   #expect(trail.metrics.counter("vault.audit.log_request_failure").total == 0)
+  let failing = { trail.metrics.gauge("vault.audit.device.failing", [("device", $0)]).value }
+  #expect(failing("bad/") == 1 && failing("good/") == 0)
   good.state.update { $0.fails = true }
   #expect(throws: AuditFailure(devices: ["bad/", "good/"])) { try trail.broker.request(request(), by: nil) }
   #expect(throws: AuditFailure(devices: ["bad/", "good/"])) { try trail.broker.response(receipt, nil) }
@@ -102,6 +104,7 @@ import Testing
   bad.state.update { $0.fails = false }
   _ = try trail.broker.request(request(), by: nil)
   #expect(trail.logged.withLock { $0 }.contains { $0.contains("audit device works again: path=bad/") })
+  #expect(failing("bad/") == 0 && failing("good/") == 1)
 }
 
 @Test func filtersAndFallback() throws {

@@ -72,6 +72,41 @@ private struct Diagnose: Command {
     #expect(fixture.output.contains("[failure] snapshots: the last good one is "), "\(fixture.output)")
   }
 
+  /// A server that refuses every request for which the test adds no response.
+  private func onUnsealedServer() -> CommandFixture {
+    fixture.on("GET /v1/sys/seal-status", 200, #"{"initialized":true,"sealed":false}"#)
+      .on("GET /v1/auth/token/lookup-self", 200, #"{"request_id":"r","data":{"policies":["ops"]}}"#)
+      .onOthers(403, #"{"errors":["permission denied"]}"#)
+  }
+
+  @Test(arguments: [
+    ("failing", 1, "[failure] audit: the device b/ cannot write its entries"),
+    ("failing", 0, "[ok] audit: a/, b/"),
+    ("seconds_until_full", 3600, "[failure] audit: the volume of the device b/ will be full within a day"),
+    ("seconds_until_full", 100_000, "[ok] audit: a/, b/"),
+  ])
+  func looksAtEachAuditDevice(gauge: String, value: Int, finding: String) {
+    onUnsealedServer().on("GET /v1/sys/audit", 200, #"{"request_id":"r","data":{"a/":{},"b/":{}}}"#)
+      .on(
+        "GET /v1/sys/metrics", 200,
+        #"{"Gauges":[{"Name":"vault.audit.device.\#(gauge)","Value":\#(value),"Labels":{"device":"b/"}}]}"#)
+    #expect(run("-all") == (finding.hasPrefix("[ok]") ? 0 : 2))
+    #expect(fixture.output.contains(finding), "\(fixture.output)")
+  }
+
+  @Test(arguments: [
+    (89, "No problem found"), (90, "[warning] leases: the quota ci has 90 of 100 leases\n"),
+    (100, "[failure] leases: the quota ci has 100 of 100 leases, so it refuses new ones\n"),
+  ])
+  func reportsLeaseQuotasThatAreNearlyFull(count: Int, finding: String) {
+    onUnsealedServer().on(
+      "GET /v1/sys/quotas/lease-count?list=true", 200, #"{"request_id":"r","data":{"keys":["ci"]}}"#
+    )
+    .on("GET /v1/sys/quotas/lease-count/ci", 200, #"{"request_id":"r","data":{"counter":\#(count),"max_leases":100}}"#)
+    #expect(run() == (count == 100 ? 2 : 0))
+    #expect(fixture.output.contains(finding), "\(fixture.output)")
+  }
+
   @Test func checksARunningServer() {
     fixture.on(
       "GET /v1/sys/seal-status", 200,
@@ -84,6 +119,7 @@ private struct Diagnose: Command {
       #"{"request_id":"r","data":{"servers":{"a":{"healthy":true},"b":{"healthy":false}}}}"#
     )
     .on("GET /v1/sys/leases/count?type=irrevocable", 403, #"{"errors":["permission denied"]}"#)
+    .on("GET /v1/sys/quotas/lease-count?list=true", 404, #"{"errors":[]}"#)
     .on("GET /v1/sys/storage/raft/snapshot-auto/config?list=true", 404, #"{"errors":[]}"#)
     .on("GET /v1/sys/internal/ui/mounts", 200, #"{"request_id":"r","data":{"auth":{},"secret":{}}}"#)
     #expect(run("-format=json") == 2, "\(fixture.errors)")

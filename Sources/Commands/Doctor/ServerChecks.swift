@@ -28,7 +28,7 @@ struct ServerChecks {
         DoctorFinding(
           .warning, "token", "this is a root token", advice: "use it only for emergencies, and revoke it afterwards"))
     }
-    return findings + auditDevices() + cluster() + leases() + snapshots() + mounts()
+    return findings + auditDevices() + cluster() + leases() + leaseQuotas() + snapshots() + mounts()
   }
 
   /// Nil if the error is only about the token. Without a leader or a working audit device, every request fails.
@@ -73,7 +73,28 @@ struct ServerChecks {
           advice: "coffer audit enable file file_path=/var/log/coffer/audit.log")
       ]
     }
-    return [DoctorFinding(.ok, "audit", paths.joined(separator: ", "))]
+    guard let gauges = (try? client.object(APIRequest("GET", "sys/metrics")))?["Gauges"]?.arrayValue else {
+      return [skipped("audit", "sys/metrics")]
+    }
+    let findings = paths.compactMap { auditDevice($0, gauges) }
+    return findings.isEmpty ? [DoctorFinding(.ok, "audit", paths.joined(separator: ", "))] : findings
+  }
+
+  /// Requests succeed while any device works, so only the metrics show trouble with the others.
+  private func auditDevice(_ path: String, _ gauges: [JSONValue]) -> DoctorFinding? {
+    func value(_ name: String) -> Int64? {
+      // The server's configuration can change the beginning of the names.
+      gauges.first { $0["Name"].cell.hasSuffix(".audit.device." + name) && $0["Labels"]?["device"] == .string(path) }?[
+        "Value"]?.int64Value
+    }
+    if value("failing") == 1 {
+      return DoctorFinding(
+        .failure, "audit", "the device \(path) cannot write its entries", advice: "journalctl -u coffer shows why")
+    }
+    guard let seconds = value("seconds_until_full"), seconds < Self.day else { return nil }
+    return DoctorFinding(
+      .failure, "audit", "the volume of the device \(path) will be full within a day",
+      advice: "free some space, or keep the files for a shorter time")
   }
 
   private func cluster() -> [DoctorFinding] {
@@ -106,12 +127,26 @@ struct ServerChecks {
     ]
   }
 
+  private func leaseQuotas() -> [DoctorFinding] {
+    let folder = "sys/quotas/lease-count"
+    return list(folder).compactMap { name in
+      guard let quota = read("\(folder)/\(name)"), let count = quota["counter"]?.int64Value,
+        let limit = quota["max_leases"]?.int64Value, count >= limit - limit / 10
+      else { return nil }
+      let isFull = count >= limit
+      return DoctorFinding(
+        isFull ? .failure : .warning, "leases",
+        "the quota \(name) has \(count) of \(limit) leases" + (isFull ? ", so it refuses new ones" : ""),
+        advice: "revoke leases that nobody needs, or raise max_leases of \(folder)/\(name)")
+    }
+  }
+
   // MARK: Snapshots
 
   private func snapshots() -> [DoctorFinding] {
     if status["storage_type"]?.stringValue != "raft" { return [] }
     let folder = "sys/storage/raft/snapshot-auto/"
-    let names = (try? client.list(folder + "config"))?.data?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
+    let names = list(folder + "config")
     var findings: [DoctorFinding] = []
     // The status needs no rights, but only the leader's has this time.
     var successes = [status["last_snapshot"]]
@@ -181,6 +216,10 @@ struct ServerChecks {
 
   private func read(_ path: String, _ query: [(name: String, value: String)] = []) -> JSONObject? {
     (try? client.read(path, query: query))?.data
+  }
+
+  private func list(_ path: String) -> [String] {
+    (try? client.list(path))?.data?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
   }
 
   private func skipped(_ check: String, _ path: String) -> DoctorFinding {

@@ -38,6 +38,12 @@ extension Node {
     }
     var batch = WriteBatch()
     batch.put(StoragePaths.snapshotSchedules + name, JSONText(schedule.settings).bytes)
+    var status = try snapshotStatus(name, state)
+    // Whoever corrects a schedule that fails wants to know at once whether it works now.
+    if status.consecutiveErrors > 0 {
+      status.lastAttempt = nil
+      batch.put(StoragePaths.snapshotStatus + name, status.bytes)
+    }
     _ = try state.barrier.commit(batch)
     state.snapshotTimer.wake()
   }

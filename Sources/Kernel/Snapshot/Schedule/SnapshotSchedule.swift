@@ -72,7 +72,7 @@ package struct SnapshotScheduleStatus: Sendable, Equatable {
 
   /// The last snapshot that was stored, read back and decrypted.
   package var last: Success?
-  /// Of the last attempt.
+  /// Nil if the next attempt is due at once.
   package var lastAttempt: Timestamp?
   package var error = ""
   package var consecutiveErrors = 0

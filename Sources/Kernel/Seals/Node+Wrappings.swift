@@ -88,11 +88,12 @@ extension Node {
     _ configuration: SealConfiguration, rootKey: SecretBytes, _ report: inout WrappingReport
   ) -> SealConfiguration {
     var next = configuration
+    let isOnlyWay = configuration.seals.count == 1 && configuration.keySets.isEmpty
     for (at, wrapped) in configuration.seals.enumerated() {
       guard let (named, isDisabled) = composition.seals.owner(of: wrapped), !isDisabled else { continue }
       next.seals[at].name = named.name
       guard named.seal.isRewrapDue(wrapped.key) else {
-        check(named, wrapped, rootKey: rootKey, &report)
+        check(named, wrapped, rootKey: rootKey, isOnlyWay: isOnlyWay, &report)
         continue
       }
       do throws(SealError) {
@@ -112,8 +113,9 @@ extension Node {
 
   /// Checks that the seal can unwrap the root key. Operators rely on each seal in case another one is lost, so they
   /// must learn about a broken seal early.
+  /// - Parameter isOnlyWay: whether nothing else can unseal the node. Then only its memory may still have the root key.
   private func check(
-    _ named: NamedSeal, _ wrapped: SealedRootKey, rootKey: SecretBytes, _ report: inout WrappingReport
+    _ named: NamedSeal, _ wrapped: SealedRootKey, rootKey: SecretBytes, isOnlyWay: Bool, _ report: inout WrappingReport
   ) {
     do throws(SealError) {
       guard try named.seal.unwrap(wrapped.key) == rootKey else { throw .refused("it wrapped another root key") }
@@ -126,9 +128,11 @@ extension Node {
           "the seal \"\(named.name)\" cannot be reached, the server's log says why: this node works on, but cannot "
             + "unseal itself with this seal")
       } else {
-        report.warnings.append(
-          "the seal \"\(named.name)\" cannot open this node, the server's log says why: correct its key and restart, "
-            + "or let `operator rekey` wrap the root key with the present one")
+        let advice =
+          isOnlyWay
+          ? "do not restart it before the key is back, or `operator unseal-keys add` has created another way to unseal"
+          : "correct its key and restart, or let `operator rekey` wrap the root key with the present one"
+        report.warnings.append("the seal \"\(named.name)\" cannot open this node, the server's log says why: \(advice)")
       }
       report.retry = composition.clock.now() + Self.retryInterval
       log.error("a seal could not unwrap the root key", [("seal", named.name), ("error", "\(error)")])

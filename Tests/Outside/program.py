@@ -192,9 +192,9 @@ disable_mlock = true
 {extra}
 ''')
 
-    def start(self, wait=True, bound=10.0):
+    def start(self, wait=True, bound=10.0, flags=()):
         """Starts the process; returns the seconds until it answered health as an active node."""
-        arguments = [self.binary, "server"]
+        arguments = [self.binary, "server", *flags]
         if self.dev:
             arguments += ["-dev", f"-dev-root-token-id={ROOT_TOKEN}", "-dev-no-store-token",
                           f"-dev-listen-address=127.0.0.1:{self.port}"]

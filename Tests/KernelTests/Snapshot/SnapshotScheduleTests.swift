@@ -117,6 +117,21 @@ private final class Shelf: SnapshotStorage {
     #expect(status(server)["last_snapshot_error"] == "")
   }
 
+  @Test func aChangeRetriesOnlyAScheduleThatFails() throws {
+    let shelf = Shelf()
+    let server = try server(shelf)
+    shelf.state.withLock { $0.damages = true }
+    #expect(set(server).status == 204)
+    try take(server)
+    shelf.state.withLock { $0.damages = false }
+    for _ in 1...2 {
+      #expect(set(server).status == 204)
+      try take(server)
+      #expect(shelf.names.count == 1)
+      server.clock.advance(.seconds(1))
+    }
+  }
+
   /// The clock was ahead for a while, so old files have later names.
   @Test func theNewestSnapshotIsKeptWhateverItsName() throws {
     let shelf = Shelf()

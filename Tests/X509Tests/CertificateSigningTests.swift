@@ -90,9 +90,20 @@ func theLibraryVerifiesSignatures(_ kind: AsymmetricKey.Kind) throws {
     DER.integer(0) == [2, 1, 0] && DER.integer(0x80) == [2, 2, 0, 0x80] && DER.integer([0, 0, 5]) == [2, 1, 5])
   #expect(DER.objectIdentifier("1.2.840.113549") == [6, 6, 0x2A, 0x86, 0x48, 0x86, 0xF7, 0x0D])
   #expect(DER.objectIdentifier("2.999") == [6, 2, 0x88, 0x37])
+  #expect(DER.objectIdentifier("0.0.0.127.128.16384") == [6, 8, 0, 0, 0x7F, 0x81, 0, 0x81, 0x80, 0])
+  #expect(DER.objectIdentifier("2.72057594037927935") == [6, 9, 0x81, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x4F])
   #expect(DER.flags([0, 5]) == [3, 2, 2, 0x84] && DER.flags([]) == [3, 1, 0])
   for text in ["", "1", "1.", "3.1", "1.40", "1.2.a", "1.2.-3", "1..2", "1.02", "1.99999999999999999999"] {
     #expect(DER.objectIdentifier(text) == nil, "\(text)")
+  }
+}
+
+@Test(arguments: [(AsymmetricKey.Kind.ed25519, 32), (.ecdsa(.p256), 65), (.rsa(bits: 2048), 270)])
+func theKeyIdentifierIsTheHashOfTheKeysBits(_ kind: AsymmetricKey.Kind, byteCount: Int) throws {
+  let publicKey = try AsymmetricKey.generate(kind).subjectPublicKeyInfo()
+  #expect(Certificate.keyID(ofPublicKey: publicKey) == HashFunction.sha1.digest(of: Array(publicKey.suffix(byteCount))))
+  for malformed in [[], Array(publicKey.dropLast()), DER.sequence(), DER.sequence(DER.integer(1), DER.integer(2))] {
+    #expect(Certificate.keyID(ofPublicKey: malformed).isEmpty)
   }
 }
 

@@ -24,8 +24,9 @@ extension DER {
   package static func value(_ tag: Tag, _ content: [UInt8]) -> [UInt8] { value(tag.rawValue, content) }
 
   static func value(_ tag: UInt8, _ content: [UInt8]) -> [UInt8] {
-    var out = [tag]
+    var out: [UInt8] = []
     out.reserveCapacity(content.count + 6)
+    out.append(tag)
     if content.count < 0x80 {
       out.append(UInt8(truncatingIfNeeded: content.count))
     } else {
@@ -33,15 +34,24 @@ extension DER {
       out.append(0x80 | UInt8(truncatingIfNeeded: length.count))
       out += length
     }
-    return out + content
+    out += content
+    return out
   }
 
   package static func sequence(_ elements: [UInt8]...) -> [UInt8] { sequence(of: elements) }
-  package static func sequence(of elements: [[UInt8]]) -> [UInt8] { value(.sequence, Array(elements.joined())) }
+  package static func sequence(of elements: [[UInt8]]) -> [UInt8] { value(.sequence, joined(elements)) }
 
   /// A set whose elements are in the order that DER requires.
   package static func set(of elements: [[UInt8]]) -> [UInt8] {
-    value(.set, Array(elements.sorted { $0.lexicographicallyPrecedes($1) }.joined()))
+    value(.set, joined(elements.sorted { $0.lexicographicallyPrecedes($1) }))
+  }
+
+  /// The standard library's `joined` copies byte by byte.
+  private static func joined(_ elements: [[UInt8]]) -> [UInt8] {
+    var out: [UInt8] = []
+    out.reserveCapacity(elements.reduce(0) { $0 + $1.count })
+    for element in elements { out += element }
+    return out
   }
 
   /// A value with a tag of the context class around it (EXPLICIT).
@@ -80,24 +90,32 @@ extension DER {
 
   /// Nil if the text is not an object identifier in dotted notation.
   package static func objectIdentifier(_ text: String) -> [UInt8]? {
-    let parts = text.split(separator: ".", omittingEmptySubsequences: false)
     var arcs: [UInt64] = []
-    for part in parts {
-      guard !part.isEmpty, part.utf8.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }),
-        part.utf8.count == 1 || part.utf8.first != UInt8(ascii: "0"), let arc = UInt64(part), arc < 1 << 56
-      else { return nil }
-      arcs.append(arc)
-    }
-    guard arcs.count >= 2, arcs[0] <= 2, arcs[0] == 2 || arcs[1] < 40 else { return nil }
-    var content: [UInt8] = []
-    for arc in [arcs[0] * 40 + arcs[1]] + arcs[2...] {
-      var groups = [UInt8(truncatingIfNeeded: arc & 0x7F)]
-      var rest = arc >> 7
-      while rest > 0 {
-        groups.append(0x80 | UInt8(truncatingIfNeeded: rest & 0x7F))
-        rest >>= 7
+    arcs.reserveCapacity(10)
+    var arc: UInt64?
+    for byte in text.utf8 {
+      if byte == UInt8(ascii: "."), let complete = arc.take() {
+        arcs.append(complete)
+        continue
       }
-      content += groups.reversed()
+      // A digit after an arc of 0 would make that a leading zero.
+      guard (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte), arc != 0 else { return nil }
+      let longer = (arc ?? 0) * 10 + UInt64(byte - UInt8(ascii: "0"))
+      guard longer < 1 << 56 else { return nil }
+      arc = longer
+    }
+    guard let arc else { return nil }
+    arcs.append(arc)
+    guard arcs.count >= 2, arcs[0] <= 2, arcs[0] == 2 || arcs[1] < 40 else { return nil }
+    arcs[1] += arcs[0] * 40
+    var content: [UInt8] = []
+    content.reserveCapacity(16)
+    for arc in arcs.dropFirst() {
+      // Groups of seven bits, the highest first. The top bit of a byte says that another one follows.
+      for shift in stride(from: 56, to: 0, by: -7) where arc >> shift != 0 {
+        content.append(0x80 | UInt8(truncatingIfNeeded: arc >> shift))
+      }
+      content.append(UInt8(arc & 0x7F))
     }
     return value(.objectIdentifier, content)
   }

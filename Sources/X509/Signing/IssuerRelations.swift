@@ -21,17 +21,18 @@ extension Certificate {
 
   /// The SHA-1 hash of the public key's bits, the usual subject key identifier (RFC 5280, section 4.2.1.2).
   package static func keyID(ofPublicKey der: [UInt8]) -> [UInt8] {
-    let key = der.withUnsafeBufferPointer { der -> OpaquePointer? in
+    // `d2i_X509_PUBKEY` would also decode the key, which takes almost as long as a signature.
+    let parts = der.withUnsafeBufferPointer { der -> OpaquePointer? in
       var position = der.baseAddress
-      return d2i_X509_PUBKEY(nil, &position, der.count)
+      return d2i_ASN1_SEQUENCE_ANY(nil, &position, der.count)
     }
     defer {
-      X509_PUBKEY_free(key)
+      OPENSSL_sk_pop_free(parts) { ASN1_TYPE_free($0?.assumingMemoryBound(to: ASN1_TYPE.self)) }
       ERR_clear_error()
     }
-    var bits: UnsafePointer<UInt8>?
-    var count: Int32 = 0
-    guard let key, X509_PUBKEY_get0_param(nil, &bits, &count, nil, key) == 1, let bits else { return [] }
-    return HashFunction.sha1.digest(of: Array(UnsafeBufferPointer(start: bits, count: Int(count))))
+    guard let key = OPENSSL_sk_value(parts, 1)?.load(as: ASN1_TYPE.self), key.type == V_ASN1_BIT_STRING,
+      let bits = key.value.bit_string
+    else { return [] }
+    return HashFunction.sha1.digest(of: ASN1.bytes(bits))
   }
 }

@@ -58,8 +58,10 @@ extension Node {
     let seals = composition.seals
     guard !seals.differ(from: configuration) else {
       let type = configuration.seals.first?.type ?? ConfiguredSeals.sharesType
+      let own = type == seals.type ? "a seal with another name" : "\"\(seals.type)\""
       throw EngineError.invalid(
-        "the snapshot is of a node sealed by \"\(type)\", and this one is sealed by \"\(seals.type)\"")
+        "the snapshot is of a node sealed by \"\(type)\", and this one is sealed by \(own): "
+          + "start an empty server from it with `server -restore`")
     }
     guard let rootKey = try state?.barrier.currentRootKey else { throw Failures.sealed }
     func matches(_ key: SecretBytes) -> Bool {

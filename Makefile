@@ -26,19 +26,19 @@ test: ## everything that a change must pass
 
 test-long: build ## crashes, fuzzing, a second compilation and arm64, for some hours
 	@Scripts/system-packages tests
-	@Tests/Waiting/run --measure
-	@Tests/Crash/run --rounds 2000
-	@Tests/Nodes/run --rounds 200
-	@Tests/Database/crashes
-	@Tests/Accounts/run --accounts 1000
-	@Tests/Accounts/clients --aws-rotation
-	@Tests/WebInterface/run --long
-	@Tests/Migrate/fuzz --seconds 600
-	@Tests/Fuzz/run 1800
-	@Tests/Package/fresh --bin .build/release/coffer
+	@Tests/System/server/waiting/run --measure
+	@Tests/System/data/crash/run --rounds 2000
+	@Tests/System/data/raft/run --rounds 200
+	@Tests/System/engines/database/crashes
+	@Tests/System/engines/accounts/run --accounts 1000
+	@Tests/System/engines/accounts/clients --aws-rotation
+	@Tests/System/browser/interface/run --long
+	@Tests/System/data/migrate/fuzz --seconds 600
+	@Tests/System/security/fuzz/run 1800
+	@Tests/System/release/package/fresh --bin .build/release/coffer
 	@$(MAKE) --no-print-directory image ARCH=arm64
-	@Tests/Image/arm64
-	@Tests/Package/rebuild
+	@Tests/System/release/image/arm64
+	@Tests/System/release/package/rebuild
 
 simulate: set-up ## HISTORIES (100000) clusters in virtual time, with crashes and partitions
 	@COFFER_HISTORIES=$(HISTORIES) swift test --filter SimulationTests
@@ -50,10 +50,10 @@ format: set-up ## lay out the code as lint wants it
 	@swift format -i -r --parallel Sources Tests Package.swift
 
 bench: ## throughput beside nginx, latency and memory of a server as users start it
-	@Benchmarks/run && Benchmarks/Credentials/run && Benchmarks/Migrate/run && Benchmarks/Operator/run && Tests/WebInterface/run --measure
+	@Benchmarks/run && Benchmarks/Credentials/run && Benchmarks/Migrate/run && Benchmarks/Operator/run && Tests/System/browser/interface/run --measure
 
 fuzz: build ## hostile input for SECONDS (300)
-	@exec Tests/Fuzz/run $(SECONDS)
+	@exec Tests/System/security/fuzz/run $(SECONDS)
 
 release: set-up ## the program without symbols, at .build/static/coffer. ARCH=arm64: at .build/static-arm64/coffer
 	@exec Scripts/release $(ARCH)

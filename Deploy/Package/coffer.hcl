@@ -1,4 +1,4 @@
-# The server reads all .hcl and .json files in this folder. docs/configuration.md describes the settings.
+# The server reads all .hcl and .json files in this folder. docs/reference/configuration.md describes the settings.
 # Check a change with: coffer server -config=/etc/coffer -test
 
 storage "raft" {

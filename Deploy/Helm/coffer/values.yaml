@@ -1,4 +1,4 @@
-# Names and meanings are those of Vault's chart, where it has the same setting. docs/helm.md explains the important
+# Names and meanings are those of Vault's chart, where it has the same setting. docs/start/helm.md explains the important
 # ones.
 
 nameOverride: ""
@@ -240,7 +240,7 @@ ui:
   loadBalancerSourceRanges: []
   annotations: {}
 
-# Adds agents to pods with annotations (docs/injector.md).
+# Adds agents to pods with annotations (docs/workloads/injector.md).
 injector:
   enabled: "-"
   replicas: 2
@@ -282,7 +282,7 @@ injector:
   annotations: {}
   extraLabels: {}
 
-# Copies secrets to Kubernetes Secrets (docs/kubernetes-operator.md). It may read and write all Secrets of the
+# Copies secrets to Kubernetes Secrets (docs/workloads/kubernetes-operator.md). It may read and write all Secrets of the
 # namespaces that it serves.
 operator:
   enabled: false

@@ -1,4 +1,4 @@
-{{/* What the injector may do: exactly what `coffer kubernetes manifests -injector` prints. Tests/Helm compares them. */}}
+{{/* What the injector may do: exactly what `coffer kubernetes manifests -injector` prints. Tests/System/kubernetes/helm compares them. */}}
 
 {{- define "coffer.injector.rulesInCluster" -}}
 # Tells the API server which authority signed the webhook's certificate.

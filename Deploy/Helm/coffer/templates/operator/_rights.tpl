@@ -1,4 +1,4 @@
-{{/* What the operator may do: exactly what `coffer kubernetes manifests` prints. Tests/Helm compares them. */}}
+{{/* What the operator may do: exactly what `coffer kubernetes manifests` prints. Tests/System/kubernetes/helm compares them. */}}
 
 {{- define "coffer.operator.serves" }}{{ if or (not .root.Values.operator.serve) (has .family .root.Values.operator.serve) }}true{{ end }}{{ end }}
 

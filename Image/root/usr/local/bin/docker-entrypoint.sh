@@ -1,6 +1,6 @@
 #!/bin/sh
 # Starts Coffer the way Vault's image starts Vault, so that charts, Compose files and scripts for it work unchanged.
-# docs/kubernetes-install.md lists the arguments and variables.
+# docs/start/kubernetes-install.md lists the arguments and variables.
 set -eu
 
 config=/vault/config

@@ -1,0 +1,204 @@
+internal import Client
+internal import CommandFramework
+internal import Commands
+internal import JSONText
+internal import Primitives
+
+struct EmergencyRevokeCommand: Command {
+  let words = ["emergency", "revoke"]
+  let synopsis = "Deal with a leaked secret: find its readers, revoke their tokens, replace it"
+  let usage = "KEY [-- COMMAND]"
+  let details = """
+    Shows from the audit log who has read a secret. Revokes their tokens with all leases. Then stores
+    what COMMAND prints as a new version, as "kv rotate" does, and destroys the leaked versions if the
+    new one works. -dry-run only shows what would happen.
+
+    With -field, the leaked versions are the newest one and all others with the same value of this
+    field. Without it, they are all versions.
+
+        $ coffer emergency revoke -dry-run secret/stripe
+        $ coffer emergency revoke -field=key -check=./try-key secret/stripe -- ./new-key
+
+    Run it where the files of the audit device are, or name copies with -log. In a cluster, each node
+    has its own log: pass the logs of all nodes.
+
+    Batch tokens cannot be revoked. Copies of the secret in files, pods and other systems remain.
+    """
+  let arity = Arity.atLeast(1)
+  let argumentKinds: [ArgumentKind] = [.secret]
+  let sharedFlags: SharedFlags = [.client]
+  private let mount = KVFlags.mount
+  private let dryRun = Flag<Bool>("dry-run", "Only show who has read the secret and what would be revoked.")
+  private let device = Flag<String>("device", "Audit device of the logs. By default the first one that writes a file.")
+  private let logs = Flag<[String]>("log", "Log file of the device. Repeatable. By default its files on this machine.")
+  private let field = RotationFlags.field
+  private let check = RotationFlags.check
+  private let revoke = RotationFlags.revoke
+  var flags: [any AnyFlag] { [mount, dryRun, device, logs, field, check, revoke] }
+
+  func run(_ call: Invocation) throws(CommandFailure) {
+    let client = try call.client()
+    let target = try KVPath(call, client, mount: call[mount], argument: call.argument(0))
+    guard target.isVersioned else { throw .remote("KV engine mount must be version 2 for this command") }
+    let leaked = try LeakedVersions(call, client, target, field: call[field])
+    let (devicePath, files) = try logFiles(call, client)
+    var readers = SecretReaders(
+      paths: [target.api("data"), "\(target.mount)/subkeys/\(target.key)"], since: leaked.since,
+      versions: call[field].isEmpty ? nil : leaked.numbers, ignoredRequests: leaked.requestIDs)
+    for file in files {
+      try call.environment.lines(of: file) { line in
+        if case .whole(let bytes) = line { readers.add(bytes) }
+        return true
+      }
+    }
+    let tokens = try livingTokens(call, client, devicePath, readers)
+    show(call, readers, tokens, leaked)
+    showGaps(call, client, readers, leaked)
+    if call[dryRun] { return }
+    revokeTokens(call, client, tokens)
+    let program = Array(call.arguments.dropFirst())
+    if program.isEmpty {
+      call.warn(
+        "The secret still has its leaked value. Replace it: coffer emergency revoke \(call.argument(0)) -- COMMAND")
+      return
+    }
+    let rotation = SecretRotation(
+      target: target, client: client, call: call, program: program, field: call[field], check: call[check],
+      revoke: call[revoke], replacesAllFields: true)
+    let result = try rotation.run()
+    call.print("Stored version \(result.newVersion).")
+    if result.oldVersion > leaked.newest {
+      // Reading large logs takes minutes.
+      call.warn(
+        "Somebody has written version \(result.oldVersion) in the meantime. If it has the leaked value, destroy it: "
+          + "coffer kv destroy -versions=\(result.oldVersion) \(call.argument(0))")
+    }
+    if leaked.numbers.isEmpty { return }
+    _ = try call.attempt("Error destroying \(leaked.text)") { () throws(APIError) in
+      try client.put(target.api("destroy"), ["versions": .array(leaked.numbers.map { .int($0) })])
+    }
+    call.print("Destroyed \(leaked.text).")
+  }
+
+  // MARK: Logs
+
+  private func logFiles(
+    _ call: Invocation, _ client: APIClient
+  ) throws(CommandFailure) -> (device: String, files: [String]) {
+    let devices = try call.attempt("Error listing the audit devices") { () throws(APIError) in
+      try client.read("sys/audit")
+    }
+    let wanted = call.given(device).map { Invocation.trimmed($0) + "/" }
+    let found = devices?.data?.members.first { member in
+      wanted.map { $0 == member.name } ?? (member.value["type"]?.stringValue == "file")
+    }
+    guard let found else {
+      throw .remote("There is no such audit device, so nobody can tell who has read the secret")
+    }
+    if call.isSet(logs) { return (found.name, call[logs]) }
+    let path = found.value["options"]?["file_path"]?.stringValue ?? ""
+    let slash = path.lastIndex(of: "/")
+    let folder = slash.map { String(path[...$0]) } ?? "./"
+    let name = slash.map { String(path[path.index(after: $0)...]) } ?? path
+    let names = call.environment.files.names(folder).filter {
+      $0.hasPrefix(name) && !$0.hasSuffix("/") && !$0.hasSuffix(".deleted")
+    }
+    guard !name.isEmpty, !names.isEmpty else {
+      throw .local("The log \(path) is not on this machine. Run the command there, or pass copies with -log")
+    }
+    return (found.name, names.sorted().map { folder + $0 })
+  }
+
+  private struct LivingToken {
+    let accessor: String
+    let isRoot: Bool
+    /// Whether this command uses the token. It needs the token until its end, so it never revokes it.
+    let isOwn: Bool
+  }
+
+  /// The tokens that still exist, by their hashed accessors.
+  private func livingTokens(
+    _ call: Invocation, _ client: APIClient, _ device: String, _ readers: SecretReaders
+  ) throws(CommandFailure) -> StringMap<LivingToken> {
+    var tokens: StringMap<LivingToken> = [:]
+    let hashes = readers.all.map(\.hashedAccessor).filter { !$0.isEmpty }
+    if hashes.isEmpty { return tokens }
+    let own = (try? client.read("auth/token/lookup-self"))?.data?["accessor"]?.stringValue
+    var rest = hashes[...]
+    while !rest.isEmpty {
+      let part = Array(rest.prefix(1000))
+      rest = rest.dropFirst(1000)
+      let found = try call.attempt("Error finding the tokens") { () throws(APIError) in
+        try client.put("sys/audit-accessors/" + Invocation.trimmed(device), ["hashes": .strings(part)])
+      }
+      for member in found?.data?["tokens"]?.objectValue?.members ?? [] {
+        guard let accessor = member.value["accessor"]?.stringValue else { continue }
+        tokens[member.name] = LivingToken(
+          accessor: accessor, isRoot: member.value["root"] == true, isOwn: accessor == own)
+      }
+    }
+    return tokens
+  }
+
+  // MARK: The report
+
+  private func show(
+    _ call: Invocation, _ readers: SecretReaders, _ tokens: StringMap<LivingToken>, _ leaked: LeakedVersions
+  ) {
+    call.print("The leaked value is in \(leaked.text), since \(leaked.since.rfc3339).")
+    if readers.all.isEmpty { return call.print("These logs contain no read of it.") }
+    call.print(
+      Table.text(
+        header: ["Reader", "Last Read", "Reads", "Addresses", "Token"],
+        rows: readers.all.map { reader in
+          let token = tokens[reader.hashedAccessor]
+          let state =
+            if reader.isBatchToken {
+              "batch: cannot be revoked"
+            } else if let token {
+              token.isOwn ? "your own, will be kept" : "will be revoked"
+            } else { "expired or revoked" }
+          return [
+            reader.displayName, reader.last.rfc3339, String(reader.reads),
+            reader.addresses.sorted().joined(separator: ", "), token?.isRoot == true ? "root: " + state : state,
+          ]
+        }))
+  }
+
+  /// Names nodes and times without logs, so that nobody takes the list for complete.
+  private func showGaps(
+    _ call: Invocation, _ client: APIClient, _ readers: SecretReaders, _ leaked: LeakedVersions
+  ) {
+    if !leaked.unknown.isEmpty {
+      call.warn(
+        "Unknown: whether these versions had the same value, because their data is deleted: "
+          + leaked.unknown.joined(separator: ", ") + ". Without -field, the command covers all versions.")
+    }
+    let created = leaked.since
+    let oldest = readers.oldestEntry
+    if oldest.map({ $0 > created }) ?? true {
+      let end = oldest.map { " to \($0.rfc3339)" } ?? ""
+      call.warn("Unknown: who has read it from \(created.rfc3339)\(end), because there are no logs of that time.")
+    }
+    guard let cluster = try? client.read("sys/storage/raft/configuration") else { return }
+    let others = (cluster.data?["config"]?["servers"]?.arrayValue ?? []).compactMap { $0["node_id"]?.stringValue }
+    if others.count > 1 {
+      call.warn(
+        "Each node has its own log, and standbys serve reads, too. Pass the logs of all with -log: "
+          + others.joined(separator: ", "))
+    }
+  }
+
+  private func revokeTokens(_ call: Invocation, _ client: APIClient, _ tokens: StringMap<LivingToken>) {
+    for token in tokens.values.sorted(by: { $0.accessor < $1.accessor }) {
+      if token.isOwn {
+        call.warn("Your own token has read the secret, too. Revoke it when you are done: coffer token revoke -self")
+        continue
+      }
+      do throws(APIError) {
+        _ = try client.put("auth/token/revoke-accessor", ["accessor": .string(token.accessor)])
+        call.print("Revoked the token with the accessor \(token.accessor) and its leases.")
+      } catch { call.warn("Cannot revoke the token with the accessor \(token.accessor): \(error)") }
+    }
+  }
+}

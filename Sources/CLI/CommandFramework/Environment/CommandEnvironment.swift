@@ -1,0 +1,145 @@
+package import HTTPClientAPI
+package import Primitives
+
+/// The operating system and the network, as commands use them. Tests replace this value.
+package struct CommandEnvironment {
+  package var variables: StringMap<String>
+  /// Writes to standard output.
+  package var writeOutput: ([UInt8]) -> Void
+  package var writeErrorBytes: ([UInt8]) -> Void
+  /// Reads standard input to its end.
+  package var readInput: () -> [UInt8]
+  /// Reads a line from the terminal or standard input, without echo if `hidden`. Returns nil at the end of the input.
+  package var readLine: (_ hidden: Bool) -> String?
+  package var isInputTerminal = false
+  package var isOutputTerminal = false
+  package var isErrorTerminal = false
+  package var files: FileAccess
+  package var http: any HTTPClient
+  package var sleep: (TimeSpan) -> Void
+  package var random: RandomSource
+  package var clock: WallClock
+  /// Runs a program with one argument and the text as its standard input. Returns its output.
+  package var runProgram: (_ path: String, _ argument: String, _ input: String) -> Result<String, FileError>
+  /// Runs a program that uses the terminal, with these environment variables. Returns its exit status.
+  package var runInteractively:
+    (_ path: String, _ arguments: [String], _ variables: StringMap<String>) -> Result<Int32, FileError> = {
+      path, _, _ in
+      .failure(FileError("\(path): cannot be run here", isNotFound: true))
+    }
+  /// Runs a program with its arguments and the text as its standard input. Returns its output.
+  package var runWords: (_ words: [String], _ input: String) -> Result<String, FileError> = { words, _ in
+    .failure(FileError("\(words.first ?? ""): cannot be run here", isNotFound: true))
+  }
+  /// Does the same with bytes, and ends the program when the time is over.
+  package var runFilter: (_ words: [String], _ input: [UInt8], _ limit: TimeSpan) -> Result<[UInt8], FileError> = {
+    words, _, _ in
+    .failure(FileError("\(words.first ?? ""): cannot be run here", isNotFound: true))
+  }
+  package var browser = BrowserAccess.none
+  /// The numeric address of a host, or nil if the name cannot be resolved.
+  package var resolveAddress: (_ host: String) -> String? = { _ in nil }
+  /// The numeric addresses of this machine.
+  package var localAddresses: () -> [String] = { [] }
+  /// Whether this user owns the file. Always true for root.
+  package var ownsFile: (_ path: String) -> Bool = { _ in true }
+  /// The path of this program, for shell completion.
+  package var programPath: String
+  /// The version as `version` prints it, such as `1.21.0+coffer.0.1.0`.
+  package var version: String
+
+  package init(
+    variables: StringMap<String>, writeOutput: @escaping ([UInt8]) -> Void,
+    writeErrorBytes: @escaping ([UInt8]) -> Void,
+    readInput: @escaping () -> [UInt8], readLine: @escaping (_ hidden: Bool) -> String?, files: FileAccess,
+    http: any HTTPClient, sleep: @escaping (TimeSpan) -> Void,
+    random: RandomSource, clock: WallClock,
+    runProgram: @escaping (_ path: String, _ argument: String, _ input: String) -> Result<String, FileError>,
+    programPath: String, version: String
+  ) {
+    self.variables = variables
+    self.writeOutput = writeOutput
+    self.writeErrorBytes = writeErrorBytes
+    self.readInput = readInput
+    self.readLine = readLine
+    self.files = files
+    self.http = http
+    self.sleep = sleep
+    self.random = random
+    self.clock = clock
+    self.runProgram = runProgram
+    self.programPath = programPath
+    self.version = version
+  }
+
+  package enum Color: String {
+    case red = "\u{1B}[31m"
+    case yellow = "\u{1B}[33m"
+  }
+
+  /// Writes a line to standard error, in colour if that is a terminal.
+  package func writeError(_ line: String, color: Color? = nil) {
+    var text = line
+    if let color, isErrorTerminal, variables["VAULT_CLI_NO_COLOR"]?.isEmpty != false {
+      text = color.rawValue + line + "\u{1B}[0m"
+    }
+    writeErrorBytes(Array((text + "\n").utf8))
+  }
+
+  /// Replaces a leading `~` by the home folder.
+  package func expanded(_ path: String) -> String {
+    guard path == "~" || path.hasPrefix("~/"), let home = variables["HOME"], !home.isEmpty else { return path }
+    return home + path.dropFirst()
+  }
+}
+
+/// Access to files.
+package struct FileAccess {
+  package var read: (_ path: String) -> Result<[UInt8], FileError>
+  /// Replaces the file atomically and sets its mode.
+  package var write: (_ path: String, _ bytes: [UInt8], _ mode: UInt32) -> Result<Void, FileError>
+  /// Replaces the content of a file and keeps its mode. Follows symbolic links.
+  package var rewrite: (_ path: String, _ bytes: [UInt8]) -> Result<Void, FileError>
+  package var append: (_ path: String, _ bytes: ArraySlice<UInt8>) -> Result<Void, FileError>
+  package var rename: (_ from: String, _ to: String) -> Result<Void, FileError>
+  /// Removes a file or an empty folder. Succeeds if it does not exist.
+  package var remove: (_ path: String) -> Result<Void, FileError>
+  package var makeFolder: (_ path: String) -> Result<Void, FileError>
+  /// Passes the file's data to `take` in chunks until it returns false. The path `-` is standard input.
+  package var stream: (_ path: String, _ take: (ArraySlice<UInt8>) -> Bool) -> Result<Void, FileError>
+  /// The names in a folder, with a slash after the names of folders. Empty if the folder cannot be read.
+  package var names: (_ folder: String) -> [String]
+
+  package init(
+    read: @escaping (_ path: String) -> Result<[UInt8], FileError>,
+    write: @escaping (_ path: String, _ bytes: [UInt8], _ mode: UInt32) -> Result<Void, FileError>,
+    rewrite: @escaping (_ path: String, _ bytes: [UInt8]) -> Result<Void, FileError>,
+    append: @escaping (_ path: String, _ bytes: ArraySlice<UInt8>) -> Result<Void, FileError>,
+    rename: @escaping (_ from: String, _ to: String) -> Result<Void, FileError>,
+    remove: @escaping (_ path: String) -> Result<Void, FileError>,
+    makeFolder: @escaping (_ path: String) -> Result<Void, FileError>,
+    stream: @escaping (_ path: String, _ take: (ArraySlice<UInt8>) -> Bool) -> Result<Void, FileError>,
+    names: @escaping (_ folder: String) -> [String]
+  ) {
+    self.read = read
+    self.write = write
+    self.rewrite = rewrite
+    self.append = append
+    self.rename = rename
+    self.remove = remove
+    self.makeFolder = makeFolder
+    self.stream = stream
+    self.names = names
+  }
+}
+
+/// Why a file operation failed, such as `open p.hcl: no such file or directory`.
+package struct FileError: Error, Sendable, Equatable, CustomStringConvertible {
+  package let description: String
+  package let isNotFound: Bool
+
+  package init(_ description: String, isNotFound: Bool = false) {
+    self.description = description
+    self.isNotFound = isNotFound
+  }
+}

@@ -1,0 +1,21 @@
+package import JSONText
+internal import Primitives
+
+/// Decodes the data of files and of standard input.
+package enum TextFile {
+  package static func withoutByteOrderMark(_ bytes: [UInt8]) -> [UInt8] {
+    bytes.starts(with: InputText.byteOrderMark) ? Array(bytes.dropFirst(InputText.byteOrderMark.count)) : bytes
+  }
+
+  package static func text(_ bytes: [UInt8]) throws(FileError) -> String {
+    do throws(InputText.EncodingError) { return try InputText.read(bytes) } catch {
+      throw FileError(error.description)
+    }
+  }
+
+  package static func json(_ bytes: [UInt8]) throws(FileError) -> JSONValue {
+    do throws(JSONError) { return try JSONParser.parse(bytes, limits: .unlimited) } catch {
+      throw FileError(error.description)
+    }
+  }
+}

@@ -1,0 +1,21 @@
+internal import AuditCommands
+package import CommandFramework
+internal import Commands
+internal import ConfigurationCommands
+internal import KubernetesCommands
+internal import MigrationCommands
+internal import Primitives
+
+extension CommandTree {
+  /// The commands that need none of the server's code.
+  ///
+  /// - Parameter additional: the others, such as `server`.
+  package static func standard(additional: [any Command] = []) -> CommandTree {
+    CommandTree(
+      topics: [
+        .read, .write, .delete, .list, .patch, .login, .status, .unwrap, .kv, .transit, .pki, .kubernetes, .ssh,
+        .policy, .token, .secrets, .auth, .audit, .emergency, .lease, .operator, .config, .app, .migrate, .namespace,
+        .plugin, .events, .monitor, .debug, .completion, .print, .pathHelp, .version, .versionHistory,
+      ], additional: additional)
+  }
+}

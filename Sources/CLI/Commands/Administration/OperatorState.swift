@@ -1,0 +1,45 @@
+internal import Client
+internal import CommandFramework
+internal import JSONText
+internal import Primitives
+
+/// Flags that several operator commands share.
+enum OperatorFlags {
+  static var pgpKeys: Flag<[String]> {
+    Flag("pgp-keys", "PGP public keys that encrypt the new keys: files or base64, separated by commas.")
+  }
+  static var nonce: Flag<String> { Flag("nonce", "Nonce of the operation that the key is meant for.") }
+  static var initiate: Flag<Bool> { Flag("init", "Start the operation.") }
+  static var cancel: Flag<Bool> { Flag("cancel", "Cancel the operation.") }
+  static var status: Flag<Bool> { Flag("status", "Show the progress of the operation.") }
+  static var recoveryToken: Flag<Bool> { Flag("recovery-token", "Create a recovery token instead of a root token.") }
+  static var drToken: Flag<Bool> { Flag("dr-token", "Create a disaster recovery token instead of a root token.") }
+
+  /// Converts PGP keys from base64 or files to the base64 form of the API.
+  static func keys(_ texts: [String], _ call: Invocation) throws(CommandFailure) -> [JSONValue] {
+    var keys: [JSONValue] = []
+    for text in texts.flatMap({ $0.split(separator: ",").map(String.init) }) {
+      if text.hasPrefix("keybase:") {
+        throw .local(
+          "Keys from keybase.io are not supported. Export the public key to a file and use its path: \(text)")
+      }
+      let path = text.hasPrefix("@") ? String(text.dropFirst()) : text
+      switch call.environment.files.read(call.environment.expanded(path)) {
+      case .success(let bytes): keys.append(.string(PGPKeyText.base64(bytes)))
+      case .failure(let error):
+        // There is no such file, so the text must be the key.
+        if !PGPKeyText.isEncodedKey(text) { throw .local("Error reading PGP key: \(error)") }
+        keys.append(.string(text))
+      }
+    }
+    return keys
+  }
+}
+
+extension APIClient {
+  /// The fields of a response, whether they are in an envelope or not.
+  func state(_ request: APIRequest) throws(APIError) -> JSONObject {
+    let object = try object(request)
+    return object["request_id"] != nil ? object["data"]?.objectValue ?? object : object
+  }
+}

@@ -1,0 +1,141 @@
+internal import Client
+package import CommandFramework
+internal import JSONText
+internal import KubernetesClient
+internal import Primitives
+
+/// Runs the diagnoses of all other commands.
+package struct DoctorCommand: Command {
+  package let words = ["doctor"]
+  package let synopsis = "Find out what is wrong, and what to do first"
+  package let details = """
+    Checks the configuration, the server, its cluster, audit devices, leases, snapshots, auth methods
+    and certificate authorities with the other commands of this program. Works with and without a
+    running server, and changes nothing. The most urgent problem comes first.
+
+    In a pod of the server, or if kubectl has a cluster, it also looks for Services that expose a
+    listener without TLS.
+
+        $ coffer doctor
+        $ coffer doctor -config=/etc/coffer/coffer.hcl
+
+    The exit status is 2 if a check fails. A token that may not read everything leaves out checks.
+    """
+  package let sharedFlags: SharedFlags = [.client, .format]
+  private let config = Flag<[String]>(
+    "config",
+    "Configuration file or folder of the server. By default \(DoctorCommand.standardConfiguration), if it exists.")
+  private let all = Flag<Bool>("all", "Show passed checks, too.")
+  package var flags: [any AnyFlag] { [config, all] }
+
+  private static let standardConfiguration = "/etc/coffer/coffer.hcl"
+  /// The cluster of a workstation's kubeconfig may be gone.
+  private static let clusterTimeout = TimeSpan.seconds(10)
+  /// A server that works reports its status at once.
+  private static let statusTimeout = TimeSpan.seconds(10)
+
+  package init() {}
+
+  package func run(_ call: Invocation) throws(CommandFailure) {
+    let output = try call.output()
+    let other = OtherDiagnoses(call: call)
+    var client = try call.client()
+    client.configuration.retries.limit = 0
+    var probe = client
+    probe.configuration.timeout = min(client.configuration.timeout, Self.statusTimeout)
+    let status = try? probe.object(APIRequest("GET", "sys/seal-status"))
+    let findings =
+      (configuration(call, other, isRunning: status != nil) + server(call, client, other, status) + services(call))
+      .enumerated().sorted {
+        ($0.element.severity.rawValue, $0.offset) < ($1.element.severity.rawValue, $1.offset)
+      }.map(\.element)
+    let problems = findings.filter { $0.severity.rawValue <= DoctorFinding.Severity.warning.rawValue }
+    if output.isTable {
+      let shown = findings.filter { call[all] || $0.severity != .ok }
+      for finding in shown {
+        output.line("[\(finding.severity.text)] \(finding.check): \(finding.message)")
+        if !finding.advice.isEmpty { output.line("    → \(finding.advice)") }
+      }
+      let passed = findings.filter { $0.severity == .ok }.count
+      output.line(problems.isEmpty ? "No problem found (\(passed) checks)." : "\nBegin with the first one.")
+    } else {
+      output.structured(["findings": .array(findings.map(\.json))])
+    }
+    if findings.contains(where: { $0.severity.rawValue <= DoctorFinding.Severity.failure.rawValue }) {
+      throw CommandFailure(status: 2)
+    }
+  }
+
+  // MARK: The configuration
+
+  private func configuration(_ call: Invocation, _ other: OtherDiagnoses, isRunning: Bool) -> [DoctorFinding] {
+    var paths = call[config]
+    if paths.isEmpty {
+      guard case .success = call.environment.files.read(Self.standardConfiguration) else { return [] }
+      paths = [Self.standardConfiguration]
+    }
+    let result = other.run(["operator", "diagnose"], paths.map { "-config=" + $0 })
+    guard let checks = result.json?["children"]?.arrayValue else {
+      return [DoctorFinding(.failure, "configuration", result.error)]
+    }
+    return checks.compactMap { check in
+      let (name, message) = (check["name"].cell, check["message"].cell)
+      // The running server uses the address itself.
+      if isRunning, name.hasPrefix("listener "), message.contains("in use") { return nil }
+      let severity: DoctorFinding.Severity =
+        switch check["status"]?.stringValue {
+        case "fail": isRunning ? .failure : .outage
+        case "warn": .warning
+        default: .ok
+        }
+      return DoctorFinding(
+        severity, name, message,
+        advice: severity == .ok ? "" : "coffer operator diagnose -config=\(paths.joined(separator: " -config="))")
+    }
+  }
+
+  // MARK: The server
+
+  private func server(
+    _ call: Invocation, _ client: APIClient, _ other: OtherDiagnoses, _ status: JSONObject?
+  ) -> [DoctorFinding] {
+    guard let status else {
+      let address = (try? call.configuration())?.address.origin ?? ""
+      return [
+        DoctorFinding(
+          .outage, "server", "no server responds at \(address)",
+          advice: "systemctl status coffer; or set VAULT_ADDR if the address is wrong")
+      ]
+    }
+    if status["initialized"] == false {
+      return [DoctorFinding(.outage, "server", "it is not initialised", advice: "coffer operator init")]
+    }
+    if status["sealed"] != false {
+      let isAutomatic = status["recovery_seal"] == true
+      let unseal = "coffer operator unseal, with \(status["t"].cell) key\(status["t"] == 1 ? "" : "s")"
+      return [
+        DoctorFinding(
+          .outage, "server", isAutomatic ? "it is sealed, although it unseals itself" : "it is sealed",
+          advice: isAutomatic
+            ? "journalctl -u coffer shows whether its seal responds; after `operator seal`: coffer operator unseal"
+            : unseal)
+      ]
+    }
+    return [DoctorFinding(.ok, "server", "it is unsealed")]
+      + ServerChecks(call: call, client: client, other: other, status: status).findings()
+  }
+
+  // MARK: The cluster
+
+  private func services(_ call: Invocation) -> [DoctorFinding] {
+    let variables = call.environment.variables
+    let podAccess = ClusterAccess.inCluster(variables: variables)
+    // Without a cluster there is nothing to check.
+    guard let access = podAccess ?? (try? ClusterAccess.find(variables: variables)) else { return [] }
+    let end = WallClock.monotonicNanoseconds() + UInt64(Self.clusterTimeout.nanoseconds)
+    let client = APIServerClient(access, http: call.environment.http, version: call.environment.version)
+      .limited { TimeSpan(nanoseconds: Int64(clamping: end) - Int64(clamping: WallClock.monotonicNanoseconds())) }
+    let listeners = ExposedListeners(cluster: client, namespace: access.namespace)
+    return podAccess == nil ? listeners.inCluster() : listeners.inPod(address: variables["VAULT_ADDR"] ?? "")
+  }
+}

@@ -1,0 +1,229 @@
+internal import Client
+internal import CommandFramework
+internal import JSONText
+internal import Primitives
+
+/// The checks of a running server.
+struct ServerChecks {
+  let call: Invocation
+  let client: APIClient
+  let other: OtherDiagnoses
+  let status: JSONObject
+
+  private static let day: Int64 = 86_400
+
+  func findings() -> [DoctorFinding] {
+    var findings = version() + (status["warnings"]?.arrayValue ?? []).compactMap(\.stringValue).map(warning)
+    var ownToken: JSONObject?
+    do throws(APIError) { ownToken = try client.read("auth/token/lookup-self")?.data } catch {
+      if let outage = Self.outage(error) { return findings + [outage] }
+    }
+    guard let token = ownToken else {
+      return findings + [
+        DoctorFinding(
+          .skipped, "token", "there is no valid token, so most checks were left out", advice: "coffer login")
+      ]
+    }
+    if token["policies"]?.arrayValue?.contains("root") == true {
+      findings.append(
+        DoctorFinding(
+          .warning, "token", "this is a root token", advice: "use it only for emergencies, and revoke it afterwards"))
+    }
+    return findings + auditDevices() + cluster() + leases() + leaseQuotas() + snapshots() + mounts()
+  }
+
+  /// Nil if the error is only about the token. Without a leader or a working audit device, every request fails.
+  private static func outage(_ error: APIError) -> DoctorFinding? {
+    switch error {
+    case .refused(let response) where response.status >= 500:
+      let reason = response.errors.joined(separator: "; ")
+      if reason.contains("active cluster node not found") {
+        return DoctorFinding(
+          .outage, "cluster", "it has no leader, because most nodes are down, sealed or cut off",
+          advice: "start and unseal the other nodes; if they are lost: coffer operator recover -h")
+      }
+      return DoctorFinding(
+        .outage, "server", "it refuses requests with status \(response.status): \(reason)",
+        advice: "journalctl -u coffer shows why; often, no audit device can write")
+    case .unreachable:
+      return DoctorFinding(
+        .outage, "server", "it does not respond to requests: \(error)", advice: "journalctl -u coffer")
+    case .refused, .malformed, .shown: return nil
+    }
+  }
+
+  private func warning(_ text: String) -> DoctorFinding { DoctorFinding(.warning, "status", text) }
+
+  private func version() -> [DoctorFinding] {
+    let (running, installed) = (status["version"]?.stringValue ?? "", call.environment.version)
+    if running.isEmpty || running == installed { return [DoctorFinding(.ok, "version", installed)] }
+    return [
+      DoctorFinding(
+        .warning, "version", "the server runs \(running), but \(installed) is installed here",
+        advice: "restart the server, in a cluster the leader last")
+    ]
+  }
+
+  private func auditDevices() -> [DoctorFinding] {
+    guard let devices = read("sys/audit") else { return [skipped("audit", "sys/audit")] }
+    let paths = devices.names.filter { $0.hasSuffix("/") }
+    if paths.isEmpty {
+      return [
+        DoctorFinding(
+          .warning, "audit", "no audit device is enabled, so nobody can tell later who has read what",
+          advice: "coffer audit enable file file_path=/var/log/coffer/audit.log")
+      ]
+    }
+    guard let gauges = (try? client.object(APIRequest("GET", "sys/metrics")))?["Gauges"]?.arrayValue else {
+      return [skipped("audit", "sys/metrics")]
+    }
+    let findings = paths.compactMap { auditDevice($0, gauges) }
+    return findings.isEmpty ? [DoctorFinding(.ok, "audit", paths.joined(separator: ", "))] : findings
+  }
+
+  /// Requests succeed while any device works, so only the metrics show trouble with the others.
+  private func auditDevice(_ path: String, _ gauges: [JSONValue]) -> DoctorFinding? {
+    func value(_ name: String) -> Int64? {
+      // The server's configuration can change the beginning of the names.
+      gauges.first { $0["Name"].cell.hasSuffix(".audit.device." + name) && $0["Labels"]?["device"] == .string(path) }?[
+        "Value"]?.int64Value
+    }
+    if value("failing") == 1 {
+      return DoctorFinding(
+        .failure, "audit", "the device \(path) cannot write its entries", advice: "journalctl -u coffer shows why")
+    }
+    guard let seconds = value("seconds_until_full"), seconds < Self.day else { return nil }
+    return DoctorFinding(
+      .failure, "audit", "the volume of the device \(path) will be full within a day",
+      advice: "free some space, or keep the files for a shorter time")
+  }
+
+  private func cluster() -> [DoctorFinding] {
+    guard let state = read("sys/storage/raft/autopilot/state") else { return [] }
+    let servers = state["servers"]?.objectValue?.members ?? []
+    let ill = servers.filter { $0.value["healthy"] != true }.map(\.name)
+    if !ill.isEmpty {
+      return [
+        DoctorFinding(
+          .failure, "cluster", "these nodes are sealed, silent or behind: \(ill.joined(separator: ", "))",
+          advice: "run coffer status there; replace a lost node: coffer operator raft remove-peer NODE")
+      ]
+    }
+    if servers.count > 1, state["failure_tolerance"]?.int64Value == 0 {
+      return [DoctorFinding(.warning, "cluster", "no node may fail", advice: "add a third node")]
+    }
+    return [DoctorFinding(.ok, "cluster", "\(servers.count) healthy")]
+  }
+
+  private func leases() -> [DoctorFinding] {
+    guard let leases = read("sys/leases/count", [("type", "irrevocable")]) else {
+      return [skipped("leases", "sys/leases/count")]
+    }
+    let count = leases["lease_count"]?.int64Value ?? 0
+    if count == 0 { return [DoctorFinding(.ok, "leases", "all can be revoked")] }
+    return [
+      DoctorFinding(
+        .failure, "leases", "\(count) leases cannot be revoked, so their secrets still work",
+        advice: "coffer lease failures")
+    ]
+  }
+
+  private func leaseQuotas() -> [DoctorFinding] {
+    let folder = "sys/quotas/lease-count"
+    return list(folder).compactMap { name in
+      guard let quota = read("\(folder)/\(name)"), let count = quota["counter"]?.int64Value,
+        let limit = quota["max_leases"]?.int64Value, count >= limit - limit / 10
+      else { return nil }
+      let isFull = count >= limit
+      return DoctorFinding(
+        isFull ? .failure : .warning, "leases",
+        "the quota \(name) has \(count) of \(limit) leases" + (isFull ? ", so it refuses new ones" : ""),
+        advice: "revoke leases that nobody needs, or raise max_leases of \(folder)/\(name)")
+    }
+  }
+
+  // MARK: Snapshots
+
+  private func snapshots() -> [DoctorFinding] {
+    if status["storage_type"]?.stringValue != "raft" { return [] }
+    let folder = "sys/storage/raft/snapshot-auto/"
+    let names = list(folder + "config")
+    var findings: [DoctorFinding] = []
+    // The status needs no rights, but only the leader's has this time.
+    var successes = [status["last_snapshot"]]
+    for name in names {
+      guard let schedule = read(folder + "status/" + name) else { continue }
+      successes.append(schedule["last_snapshot_url"] == "" ? nil : schedule["last_snapshot_end"])
+      guard schedule["consecutive_errors"]?.int64Value ?? 0 > 0 else { continue }
+      findings.append(
+        DoctorFinding(
+          .failure, "snapshots", "the schedule \(name) fails: \(schedule["last_snapshot_error"].cell)",
+          advice: "coffer read \(folder)config/\(name)"))
+    }
+    let last = successes.compactMap { $0?.stringValue.flatMap { Timestamp(rfc3339: $0) } }.max()
+    return findings + [snapshotAge(last, isScheduled: !names.isEmpty)]
+  }
+
+  private func snapshotAge(_ last: Timestamp?, isScheduled: Bool) -> DoctorFinding {
+    let advice = "docs/operate/snapshots.md describes regular snapshots"
+    guard let last else {
+      let message = isScheduled ? "there is no good one yet" : "the server takes no regular snapshots"
+      return DoctorFinding(.warning, "snapshots", message, advice: advice)
+    }
+    let age = (call.environment.clock.now() - last).seconds
+    let message = "the last good one is \(age / 3600) hours old"
+    return age > 26 * 3600
+      ? DoctorFinding(.failure, "snapshots", message, advice: advice) : DoctorFinding(.ok, "snapshots", message)
+  }
+
+  // MARK: Mounts
+
+  private func mounts() -> [DoctorFinding] {
+    guard let mounts = read("sys/internal/ui/mounts") else { return [skipped("mounts", "sys/internal/ui/mounts")] }
+    var findings: [DoctorFinding] = []
+    for mount in mounts["auth"]?.objectValue?.members ?? [] {
+      guard ["kubernetes", "jwt", "oidc", "ldap"].contains(mount.value["type"]?.stringValue ?? "") else { continue }
+      findings.append(authMethod(Invocation.trimmed(mount.name)))
+    }
+    for mount in mounts["secret"]?.objectValue?.members ?? [] where mount.value["type"]?.stringValue == "pki" {
+      findings.append(authority(Invocation.trimmed(mount.name)))
+    }
+    return findings
+  }
+
+  private func authMethod(_ mount: String) -> DoctorFinding {
+    let result = other.run(["auth", "check"], [mount])
+    let name = "auth/\(mount)"
+    let advice = "coffer auth check \(mount)"
+    if result.status == 0 { return DoctorFinding(.ok, name, "logins can work") }
+    guard let findings = result.json?["findings"]?.arrayValue else {
+      return DoctorFinding(.skipped, name, result.error, advice: advice)
+    }
+    let failed = findings.first { $0["result"]?.stringValue == "failed" }
+    let reason = [failed?["name"], failed?["found"]].compactMap { $0?.stringValue }.joined(separator: ": ")
+    return DoctorFinding(.failure, name, "logins fail: \(reason)", advice: advice)
+  }
+
+  private func authority(_ mount: String) -> DoctorFinding {
+    let result = other.run(["pki", "health-check"], ["-return-indicator=warning", mount])
+    let advice = "coffer pki health-check \(mount)"
+    switch result.status {
+    case 0: return DoctorFinding(.ok, mount, "the certificate authority is healthy")
+    case 3: return DoctorFinding(.warning, mount, "the certificate authority has warnings", advice: advice)
+    case 4: return DoctorFinding(.failure, mount, "the certificate authority has critical problems", advice: advice)
+    default: return DoctorFinding(.skipped, mount, "the certificate authority could not be checked", advice: advice)
+    }
+  }
+
+  private func read(_ path: String, _ query: [(name: String, value: String)] = []) -> JSONObject? {
+    (try? client.read(path, query: query))?.data
+  }
+
+  private func list(_ path: String) -> [String] {
+    (try? client.list(path))?.data?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
+  }
+
+  private func skipped(_ check: String, _ path: String) -> DoctorFinding {
+    DoctorFinding(.skipped, check, "the token may not read \(path)")
+  }
+}

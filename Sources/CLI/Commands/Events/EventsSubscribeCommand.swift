@@ -1,0 +1,67 @@
+internal import Client
+internal import CommandFramework
+internal import JSONText
+internal import Primitives
+
+struct EventsSubscribeCommand: Command {
+  let words = ["events", "subscribe"]
+  let usage = "TYPE"
+  let synopsis = "Print changes as they happen"
+  let details = """
+    Prints an event for each change, as a JSON object on a line of its own, until you interrupt it.
+    In TYPE, "*" matches any characters.
+
+        $ coffer events subscribe 'kv-v2/data-*'
+        $ coffer events subscribe -path=secret/data/shop 'kv*'
+
+    The token gets the events of all paths that it may read and list. For paths that -path names,
+    the capability "read" is enough.
+    """
+  let arity = Arity.exactly(1)
+  private let filter = Flag<String>(
+    "filter", "Print only events that match this expression, such as 'operation != data-delete'.")
+  private let paths = Flag<[String]>("path", "Print only events of this path. Repeatable.")
+  private let timeout = Flag<TimeSpan>("timeout", default: .zero, "End after this time.")
+  private let namespaces = Flag<[String]>("namespaces", "No effect: there is only the root namespace.")
+  var flags: [any AnyFlag] { [filter, paths, timeout, namespaces] }
+
+  func run(_ call: Invocation) throws(CommandFailure) {
+    var query = [("json", "true")] + call[paths].map { ("path", $0) }
+    if !call[filter].isEmpty { query.append(("filter", call[filter])) }
+    if call[timeout] > .zero { query.append(("timeout", call[timeout].goDescription)) }
+    let request = APIRequest("GET", "sys/events/subscribe/" + call.path(), query: query)
+    let client = try call.client()
+    var lines = EventLines()
+    _ = try call.attempt("Error subscribing to events") { () throws(APIError) in
+      try client.raw(request) { piece in
+        for line in lines.add(piece) { call.environment.writeOutput(line + [UInt8(ascii: "\n")]) }
+        return lines.failure == nil
+      }
+    }
+    if let failure = lines.failure { throw .remote("The server ended the subscription: \(failure)") }
+  }
+}
+
+/// Splits a stream of events into its lines.
+struct EventLines {
+  private var partial: [UInt8] = []
+  /// Why the server has ended the stream.
+  private(set) var failure: String?
+
+  /// The complete events. Empty lines are only a sign of life.
+  mutating func add(_ piece: ArraySlice<UInt8>) -> [[UInt8]] {
+    partial += piece
+    var events: [[UInt8]] = []
+    while let end = partial.firstIndex(of: UInt8(ascii: "\n")) {
+      let line = Array(partial[..<end])
+      partial.removeFirst(end + 1)
+      if line.isEmpty { continue }
+      if let errors = (try? JSONParser.parse(line))?["errors"]?.arrayValue {
+        failure = errors.compactMap(\.stringValue).joined(separator: "; ")
+      } else {
+        events.append(line)
+      }
+    }
+    return events
+  }
+}

@@ -1,0 +1,146 @@
+package import Client
+package import CommandFramework
+package import JSONText
+internal import Primitives
+
+/// Copies secrets, also between mounts and between versions of the engine.
+package struct KVCopier {
+  let call: Invocation
+  let client: APIClient
+  let source: KVPath
+  let destination: KVPath
+  /// Copies only the newest version.
+  let isNewestOnly: Bool
+  let overwrites: Bool
+
+  package init(
+    call: Invocation, client: APIClient, source: KVPath, destination: KVPath, isNewestOnly: Bool, overwrites: Bool
+  ) {
+    self.call = call
+    self.client = client
+    self.source = source
+    self.destination = destination
+    self.isNewestOnly = isNewestOnly
+    self.overwrites = overwrites
+  }
+
+  /// The content of a secret, oldest version first.
+  package struct Content {
+    package var versions: [JSONObject]
+    /// The newest version number of the source, to detect later writes. Nil if the engine is not versioned.
+    var newest: Int64?
+    /// The settings of the secret. Nil if they are not copied.
+    var settings: JSONObject?
+    /// Deleted versions, which could still be restored.
+    var deleted: [Int64] = []
+
+    package init(versions: [JSONObject] = [], newest: Int64? = nil, settings: JSONObject? = nil) {
+      self.versions = versions
+      self.newest = newest
+      self.settings = settings
+    }
+  }
+
+  /// Nil if the secret has no current value. A copy of its older versions would make one of them current again.
+  package func read(_ key: String) throws(CommandFailure) -> Content? {
+    let path = source.api("data", key)
+    guard source.isVersioned else { return try get(path)?.data.map { Content(versions: [$0]) } }
+    guard !isNewestOnly else {
+      let secret = try get(path)
+      return secret?.data?["data"]?.objectValue.map { Content(versions: [$0], newest: Self.version(secret)) }
+    }
+    let history = try SecretHistory.read(key, in: source) { (path, version) throws(CommandFailure) -> JSONObject? in
+      try get(path, version: version)?.data
+    }
+    guard let history, let last = history.numbers.last, history.isReadable(last) else { return nil }
+    var content = Content(newest: history.current, settings: Self.withoutDefaults(history.settings))
+    for number in history.numbers {
+      switch history.versions[number] {
+      case .readable(let data): content.versions.append(data)
+      case .deleted: content.deleted.append(number)
+      case .destroyed, nil: break
+      }
+    }
+    return content
+  }
+
+  package func write(_ content: Content, to key: String) throws(CommandFailure) {
+    let path = destination.api("data", key)
+    guard destination.isVersioned else {
+      guard content.versions.count == 1, let data = content.versions.first else {
+        throw .remote(
+          "\(destination.mount)/ stores one version, but the secret has \(content.versions.count): use -newest")
+      }
+      if !overwrites, try get(path) != nil { throw Self.exists(path) }
+      return try put(path, data)
+    }
+    // Check-and-set: the first write fails if the secret exists, and each later write fails if another client wrote in
+    // between.
+    var last: Int64? = overwrites ? nil : 0
+    for (index, data) in content.versions.enumerated() {
+      let options: JSONObject = last.map { ["cas": .int($0)] } ?? [:]
+      let body: JSONObject = ["data": .object(data), "options": .object(options)]
+      let written = try call.attempt("Error writing data to \(path)") { () throws(APIError) -> Secret? in
+        do throws(APIError) { return try client.put(path, body) } catch {
+          let isExisting = "\(error)".contains("check-and-set parameter did not match")
+          guard index == 0, !overwrites, isExisting else { throw error }
+          return nil
+        }
+      }
+      guard let version = written?.data?["version"]?.int64Value else { throw Self.exists(path) }
+      last = version
+      // Settings are written before the other versions, because they limit the number of versions.
+      if index == 0, let settings = content.settings, !settings.isEmpty {
+        try put(destination.api("metadata", key), settings)
+      }
+    }
+  }
+
+  /// Removes the source with all its versions, unless it has changed since it was read.
+  func remove(_ key: String, _ content: Content) throws(CommandFailure) {
+    let data = source.api("data", key)
+    if source.isVersioned, Self.version(try get(data)) != content.newest {
+      throw .remote("\(data) was copied, but not removed, because it has changed since")
+    }
+    let path = source.api("metadata", key)
+    _ = try call.attempt("Error deleting \(path)") { () throws(APIError) in try client.delete(path) }
+  }
+
+  /// Adds what `read`, `write` and `remove` need. The keys can end with a wildcard.
+  package func require(from old: String, to new: String, removes: Bool, _ policy: inout RequiredPolicy) {
+    policy.allow(.read, path: source.api("data", old))
+    if source.isVersioned && !isNewestOnly { policy.allow(.read, path: source.api("metadata", old)) }
+    policy.allow(.create, .update, path: destination.api("data", new))
+    if !destination.isVersioned && !overwrites { policy.allow(.read, path: destination.api("data", new)) }
+    if destination.isVersioned && source.isVersioned && !isNewestOnly {
+      policy.allow(.create, .update, path: destination.api("metadata", new))
+    }
+    if removes { policy.allow(.delete, path: source.api("metadata", old)) }
+  }
+
+  private func get(_ path: String, version: Int64? = nil) throws(CommandFailure) -> Secret? {
+    let query = version.map { [(name: "version", value: String($0))] } ?? []
+    return try call.attempt("Error reading \(path)") { () throws(APIError) in try client.read(path, query: query) }
+  }
+
+  private func put(_ path: String, _ body: JSONObject) throws(CommandFailure) {
+    _ = try call.attempt("Error writing data to \(path)") { () throws(APIError) in try client.put(path, body) }
+  }
+
+  package static func exists(_ path: String) -> CommandFailure {
+    .remote("\(path) already exists: use -force to overwrite it")
+  }
+
+  private static func version(_ secret: Secret?) -> Int64? { secret?.data?["metadata"]?["version"]?.int64Value }
+
+  private static func withoutDefaults(_ metadata: JSONObject) -> JSONObject {
+    var settings = JSONObject()
+    if let count = metadata["max_versions"], count.int64Value != 0 { settings["max_versions"] = count }
+    if metadata["cas_required"]?.boolValue == true { settings["cas_required"] = true }
+    if let age = metadata["delete_version_after"], age != "0s" { settings["delete_version_after"] = age }
+    if let custom = metadata["custom_metadata"], custom.objectValue?.isEmpty == false {
+      settings["custom_metadata"] = custom
+    }
+    return settings
+  }
+}

@@ -1,0 +1,105 @@
+package import Client
+package import CommandFramework
+package import JSONText
+internal import Primitives
+
+/// The mount of a KV engine, its version, and a key in it.
+package struct KVPath {
+  /// Without a trailing slash.
+  package let mount: String
+  package let isVersioned: Bool
+  /// The path of the key below the mount.
+  package let key: String
+
+  package init(mount: String, isVersioned: Bool, key: String) {
+    self.mount = mount
+    self.isVersioned = isVersioned
+    self.key = key
+  }
+
+  /// Asks the server for the engine at the path, or at the mount in `-mount`.
+  ///
+  /// - Parameter isExact: keeps spaces around the key. Only for reading: for a command that changes data, an accidental
+  ///   space could select the wrong key.
+  package init(
+    _ call: Invocation, _ client: APIClient, mount flag: String, argument: String, isExact: Bool = false
+  ) throws(CommandFailure) {
+    let typed = isExact ? Self.exact(argument) : Invocation.trimmed(argument)
+    let requestedPath = flag.isEmpty ? typed : Invocation.trimmed(flag)
+    let mountInfo = try call.attempt { () throws(APIError) in try Self.preflight(client, requestedPath) }
+    isVersioned = mountInfo.isVersioned
+    // Older servers do not return the mount, so the path from the flag is used.
+    mount = mountInfo.mount.isEmpty && !flag.isEmpty ? requestedPath : mountInfo.mount
+    if !flag.isEmpty || mount.isEmpty {
+      key = typed
+    } else if typed.hasPrefix(mount + "/") {
+      key = String(decoding: typed.utf8.dropFirst(mount.utf8.count + 1), as: UTF8.self)
+    } else {
+      key = typed == mount ? "" : typed
+    }
+  }
+
+  /// The API path of the key: with `area`, such as `data` or `metadata`, in version 2, and without it in version 1.
+  package func api(_ area: String) -> String { api(area, key) }
+
+  /// The API path of another key in the same mount.
+  package func api(_ area: String, _ key: String) -> String {
+    [mount, isVersioned ? area : "", key].filter { !$0.isEmpty }.joined(separator: "/")
+  }
+
+  /// Only removes line ends, which are never part of a key.
+  private static func exact(_ argument: String) -> String {
+    var scalars = argument.unicodeScalars[...]
+    while let last = scalars.last, last == "\n" || last == "\r" { scalars.removeLast() }
+    return Invocation.withoutSlashes(String(scalars))
+  }
+
+  private static func preflight(
+    _ client: APIClient, _ path: String
+  ) throws(APIError) -> (mount: String, isVersioned: Bool) {
+    let mount = try client.mount(of: path)
+    return (Invocation.trimmed(mount?.path ?? ""), mount?.isVersioned ?? false)
+  }
+}
+
+/// Flags that the KV commands share.
+package enum KVFlags {
+  package static var mount: Flag<String> { .kvMount }
+  package static var versions: Flag<[String]> { Flag("versions", "Version numbers, separated by commas. Repeatable.") }
+
+  /// Accepts `1,2` and repeated flags.
+  package static func numbers(_ texts: [String]) -> [String] {
+    texts.flatMap { $0.split(separator: ",") }.map { Invocation.trimmed(String($0)) }.filter { !$0.isEmpty }
+  }
+
+  package static func numbers(_ texts: [String]) throws(CommandFailure) -> JSONValue {
+    var values: [JSONValue] = []
+    for text in numbers(texts) as [String] {
+      guard let number = Int64(text) else { throw .local("invalid version \"\(text)\"") }
+      values.append(.int(number))
+    }
+    return .array(values)
+  }
+}
+
+extension Output {
+  /// Prints the response of a write to a versioned engine: the path, and the metadata of the new version.
+  func versionWritten(_ secret: Secret?, path: String) throws(CommandFailure) {
+    guard let secret else { return try written(nil, path) }
+    if !field.isEmpty || !isTable || secret.wrapInfo != nil { return try self.secret(secret) }
+    warnings(of: secret)
+    secretPath(path)
+    section("Metadata", secret.data ?? [:])
+  }
+
+  func secretPath(_ path: String, title: String = "Secret Path") {
+    line(Table.title(title, width: path.count))
+    line(path)
+    line("")
+  }
+
+  func section(_ title: String, _ data: JSONObject) {
+    line(Table.title(title, over: data.names))
+    self.data(data)
+  }
+}

@@ -1,0 +1,55 @@
+internal import Client
+internal import CommandFramework
+internal import JSONText
+internal import Primitives
+
+struct KVRollbackCommand: Command {
+  let words = ["kv", "rollback"]
+  let synopsis = "Restore an earlier version of a secret"
+  let usage = "KEY"
+  let details = """
+    Writes the data of an earlier version as a new version.
+
+        $ coffer kv rollback -version=2 secret/app
+    """
+  let arity = Arity.custom(
+    1...1, few: "Invalid number of arguments (expected 1, got %)",
+    many: "Invalid number of arguments (expected 1, got %)")
+  let argumentKinds: [ArgumentKind] = [.secret]
+  let sharedFlags: SharedFlags = [.client, .format, .field]
+  private let mount = KVFlags.mount
+  private let version = Flag<Int64>("version", default: 0, "Version to restore.")
+  var flags: [any AnyFlag] { [mount, version] }
+
+  func run(_ call: Invocation) throws(CommandFailure) {
+    let output = try call.output()
+    guard let requestedVersion = call.given(version) else { throw .local("Version flag must be specified") }
+    if requestedVersion <= 0 { throw .local("Invalid value \(requestedVersion) for the version flag") }
+    let client = try call.client()
+    let target = try KVPath(call, client, mount: call[mount], argument: call.argument(0))
+    guard target.isVersioned else { throw .remote("KV engine mount must be version 2 for rollback support") }
+    let path = target.api("data")
+    try call.showPolicy { $0.allow(.read, .create, .update, path: path) }
+    let newest = try call.attempt("Error doing pre-read at \(path)") { () throws(APIError) in try client.read(path) }
+    guard let newest else { throw .remote("No value found at \(path)") }
+    guard let cas = newest.data?["metadata"]?["version"] else { throw .remote("No version found at \(path)") }
+    let old = try call.attempt("Error doing pre-read at \(path)") { () throws(APIError) in
+      try client.read(path, query: [("version", String(requestedVersion))])
+    }
+    guard let old else { throw .remote("No value found at \(path)") }
+    if let metadata = old.data?["metadata"] {
+      if metadata["destroyed"]?.boolValue == true {
+        throw .remote("Cannot roll back to a version that has been destroyed")
+      }
+      if let time = metadata["deletion_time"]?.stringValue, !time.isEmpty {
+        throw .remote("Cannot roll back to a version that has been deleted")
+      }
+    }
+    guard let data = old.data?["data"]?.objectValue else { throw .remote("No data found at \(path)") }
+    let body: JSONObject = ["data": .object(data), "options": ["cas": cas]]
+    let secret = try call.attempt("Error writing data to \(path)") { () throws(APIError) in
+      try client.put(path, body)
+    }
+    try output.written(secret, path)
+  }
+}

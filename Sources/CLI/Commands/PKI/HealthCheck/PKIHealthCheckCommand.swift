@@ -1,0 +1,122 @@
+internal import Client
+internal import CommandFramework
+internal import JSONText
+internal import Primitives
+
+struct PKIHealthCheckCommand: Command {
+  let words = ["pki", "health-check"]
+  let synopsis = "Find problems of a PKI engine"
+  let usage = "MOUNT"
+  let details = """
+    Checks issuers, revocation lists, roles, policies and settings. The exit status is that of the most severe
+    result: 2 for information, 3 for warnings, 4 for critical problems, 6 if the token may not read
+    everything.
+
+        $ coffer pki health-check pki
+    """
+  let arity = Arity.atLeast(0)
+  let sharedFlags: SharedFlags = [.client, .format]
+
+  private let list = Flag<Bool>("list", "Only list the checks.")
+  private let defaultDisabled = Flag<Bool>(
+    "default-disabled", "Run only the checks that the configuration file enables.")
+  private let configuration = Flag<String>(
+    "health-config", "A JSON file with an object for each check: enabled, and its limits.")
+  private let indicator = Flag<String>(
+    "return-indicator", default: "default",
+    "What the exit status shows: default, informational, warning or critical for this and more severe results, or "
+      + "permission for missing permissions only.")
+  var flags: [any AnyFlag] { [list, defaultDisabled, configuration, indicator] }
+
+  func run(_ call: Invocation) throws(CommandFailure) {
+    let output = try call.output()
+    if call[list] {
+      for check in HealthCheck.all { call.print(check.name) }
+      return
+    }
+    if call.arguments.count != 1 {
+      throw .local(
+        call.arguments.isEmpty
+          ? "Not enough arguments (expected mount path, got nothing)" : "Too many arguments (expected only mount path)")
+    }
+    let lowest = try lowestStatus(call[indicator])
+    let settings = try settings(call)
+    let client = try call.client()
+    let mount = call.path()
+    try call.showPolicy { policy in
+      policy.allow(.read, .list, path: mount + "/*")
+      policy.allow(.read, path: "sys/mounts/\(mount)/tune")
+      policy.allow(.list, .read, path: "sys/policies/acl/*")
+    }
+    try checkMount(mount, client, call)
+
+    let survey = MountSurvey(client, mount: mount, now: call.environment.clock.now())
+    var results: [(name: String, findings: [HealthFinding])] = []
+    for check in HealthCheck.all where isEnabled(check, settings, call) {
+      results.append((check.name, findings(check, survey, settings)))
+    }
+    show(results, call, output)
+    let worst = results.flatMap(\.findings).map(\.status.rawValue).max() ?? 0
+    if worst >= lowest { throw CommandFailure(status: Int32(truncatingIfNeeded: worst)) }
+  }
+
+  /// Higher exit statuses are for the results.
+  private func checkMount(_ mount: String, _ client: APIClient, _ call: Invocation) throws(CommandFailure) {
+    let issuers: Secret?
+    do throws(CommandFailure) {
+      issuers = try call.attempt("Failed to run health check") { () throws(APIError) in
+        _ = try client.secret(APIRequest("GET", mount + "/config/issuers"))
+        return try client.list(mount + "/issuers")
+      }
+    } catch { throw error.status == 0 ? error : .local(error.message) }
+    if issuers == nil { throw .local("Failed to run health check: the mount has no issuers") }
+  }
+
+  private func lowestStatus(_ indicator: String) throws(CommandFailure) -> Int64 {
+    switch indicator {
+    case "default", "informational": return HealthFinding.Status.informational.rawValue
+    case "warning": return HealthFinding.Status.warning.rawValue
+    case "critical": return HealthFinding.Status.critical.rawValue
+    case "permission": return HealthFinding.Status.invalidVersion.rawValue
+    default: throw .local("Unknown flag value for -return-indicator: \(indicator)")
+    }
+  }
+
+  private func settings(_ call: Invocation) throws(CommandFailure) -> JSONObject {
+    let path = call[configuration]
+    if path.isEmpty { return [:] }
+    let bytes: [UInt8]
+    do throws(FileError) { bytes = try call.environment.files.read(path).get() } catch {
+      throw .local("Failed to read the configuration \(path): \(error)")
+    }
+    guard let object = (try? JSONParser.parse(bytes))?.objectValue else {
+      throw .local("The configuration \(path) is not a JSON object")
+    }
+    return object
+  }
+
+  private func isEnabled(_ check: HealthCheck, _ settings: JSONObject, _ call: Invocation) -> Bool {
+    settings[check.name]?["enabled"]?.boolValue ?? !call[defaultDisabled]
+  }
+
+  private func findings(_ check: HealthCheck, _ survey: MountSurvey, _ settings: JSONObject) -> [HealthFinding] {
+    var values = check.defaults
+    for member in settings[check.name]?.objectValue?.members ?? [] { values[member.name] = member.value }
+    do throws(MountSurvey.Denied) { return try check.run(survey, HealthCheck.Limits(values: values)) } catch {
+      return [HealthFinding(.insufficientPermissions, error.path, "The token may not read this path.")]
+    }
+  }
+
+  private func show(_ results: [(name: String, findings: [HealthFinding])], _ call: Invocation, _ output: Output) {
+    if !output.isTable {
+      return output.structured(
+        .object(JSONObject(results.map { ($0.name, .array($0.findings.map { .object($0.members) })) })))
+    }
+    for (name, findings) in results {
+      call.print(name)
+      call.print(String(repeating: "-", count: name.utf8.count))
+      let rows = findings.map { [$0.status.name, $0.endpoint, $0.message] }
+      call.print(Table.text(header: ["status", "endpoint", "message"], rows: rows) + "\n\n")
+    }
+  }
+}

@@ -1,0 +1,135 @@
+package import CommandFramework
+internal import Primitives
+
+extension CommandTopic {
+  package static var read: CommandTopic { CommandTopic(ReadCommand()) }
+  package static var write: CommandTopic { CommandTopic(WriteCommand()) }
+  package static var delete: CommandTopic { CommandTopic(DeleteCommand()) }
+  package static var list: CommandTopic { CommandTopic(ListCommand()) }
+  package static var patch: CommandTopic { CommandTopic(PatchCommand()) }
+  package static var login: CommandTopic { CommandTopic(LoginCommand()) }
+  package static var status: CommandTopic { CommandTopic(StatusCommand()) }
+  package static var unwrap: CommandTopic { CommandTopic(UnwrapCommand()) }
+  package static var monitor: CommandTopic { CommandTopic(MonitorCommand()) }
+  package static var debug: CommandTopic { CommandTopic(DebugCommand()) }
+  package static var pathHelp: CommandTopic { CommandTopic(PathHelpCommand()) }
+  package static var version: CommandTopic { CommandTopic(VersionCommand()) }
+  package static var versionHistory: CommandTopic { CommandTopic(VersionHistoryCommand()) }
+
+  package static var kv: CommandTopic {
+    CommandTopic("kv", "Manage secrets in the key-value engine") {
+      [
+        KVGetCommand(), KVPutCommand(), KVPatchCommand(), KVListCommand(), KVDeleteCommand(), KVUndeleteCommand(),
+        KVDestroyCommand(), KVRollbackCommand(), KVCopyCommand(), KVMoveCommand(), KVFindCommand(), KVStaleCommand(),
+        KVRotateCommand(), KVEnableVersioningCommand(), KVMetadataGetCommand(), KVMetadataPutCommand(),
+        KVMetadataPatchCommand(), KVMetadataDeleteCommand(),
+      ]
+    }
+  }
+
+  package static var transit: CommandTopic {
+    CommandTopic("transit", "Import keys into the transit engine") {
+      [TransitImportCommand(), TransitImportVersionCommand()]
+    }
+  }
+
+  package static var pki: CommandTopic {
+    CommandTopic("pki", "Create and check certificate authorities") {
+      [
+        PKIIssueCommand(), PKIReissueCommand(), PKIVerifySignCommand(), PKIListIntermediatesCommand(),
+        PKIHealthCheckCommand(),
+      ]
+    }
+  }
+
+  package static var ssh: CommandTopic {
+    CommandTopic("ssh", SSHCommand().synopsis) {
+      [SSHCommand(), SSHVerifyCommand()]
+    }
+  }
+
+  package static var policy: CommandTopic {
+    CommandTopic("policy", "Manage and test policies") {
+      [
+        PolicyListCommand(), PolicyReadCommand(), PolicyWriteCommand(), PolicyDeleteCommand(), PolicyFormatCommand(),
+        PolicyExplainCommand(), PolicyTestCommand(), PolicySimulateCommand(),
+      ]
+    }
+  }
+
+  package static var token: CommandTopic {
+    CommandTopic("token", "Manage tokens") {
+      [
+        TokenCreateCommand(), TokenLookupCommand(), TokenRenewCommand(), TokenRevokeCommand(),
+        TokenCapabilitiesCommand(),
+      ]
+    }
+  }
+
+  package static var secrets: CommandTopic {
+    CommandTopic("secrets", "Manage secrets engines") {
+      [
+        SecretsListCommand(), SecretsEnableCommand(), SecretsDisableCommand(), SecretsMoveCommand(),
+        SecretsTuneCommand(),
+      ]
+    }
+  }
+
+  package static var auth: CommandTopic {
+    CommandTopic("auth", "Manage auth methods") {
+      [
+        AuthListCommand(), AuthEnableCommand(), AuthDisableCommand(), AuthMoveCommand(), AuthTuneCommand(),
+        AuthHelpCommand(), AuthCheckCommand(),
+      ]
+    }
+  }
+
+  package static var lease: CommandTopic {
+    CommandTopic("lease", "Manage leases") {
+      [LeaseFailuresCommand(), LeaseLookupCommand(), LeaseRenewCommand(), LeaseRevokeCommand()]
+    }
+  }
+
+  package static var `operator`: CommandTopic {
+    CommandTopic("operator", "Operate a server: initialize, unseal, back up") {
+      [
+        OperatorInitCommand(), OperatorUnsealCommand(), OperatorSealCommand(), OperatorStepDownCommand(),
+        OperatorVerifySealCommand(), OperatorKeyStatusCommand(), OperatorRotateCommand(), OperatorMembersCommand(),
+        OperatorGenerateRootCommand(), OperatorRekeyCommand(), RaftListPeersCommand(), RaftRemovePeerCommand(),
+        RaftJoinCommand(), RaftSnapshotSaveCommand(), RaftSnapshotRestoreCommand(), AutopilotStateCommand(),
+        AutopilotGetConfigCommand(), AutopilotSetConfigCommand(), OperatorUsageCommand(), UnsealKeysListCommand(),
+        UnsealKeysAddCommand(), UnsealKeysRemoveCommand(), UnsealKeysStopCommand(),
+      ]
+    }
+  }
+
+  package static var namespace: CommandTopic {
+    CommandTopic("namespace", "Manage namespaces, if the server supports them") {
+      [
+        NamespaceListCommand(), NamespaceLookupCommand(), NamespaceCreateCommand(), NamespacePatchCommand(),
+        NamespaceDeleteCommand(), NamespaceLockCommand(), NamespaceUnlockCommand(),
+      ]
+    }
+  }
+
+  package static var plugin: CommandTopic {
+    CommandTopic("plugin", "Manage the plugin catalog") {
+      [
+        PluginListCommand(), PluginInfoCommand(), PluginRegisterCommand(), PluginDeregisterCommand(),
+        PluginReloadCommand(), PluginReloadStatusCommand(), PluginRuntimeListCommand(),
+      ]
+    }
+  }
+
+  package static var events: CommandTopic {
+    CommandTopic("events", "Follow changes") {
+      [EventsSubscribeCommand()]
+    }
+  }
+
+  package static var print: CommandTopic {
+    CommandTopic("print", "Print the current token") {
+      [PrintTokenCommand()]
+    }
+  }
+}

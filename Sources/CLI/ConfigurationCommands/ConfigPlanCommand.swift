@@ -1,0 +1,27 @@
+internal import CommandFramework
+internal import Primitives
+
+struct ConfigPlanCommand: Command {
+  let words = ["config", "plan"]
+  let synopsis = "Show what apply would change"
+  let usage = "[FOLDER | FILE...]"
+  let details = """
+    Compares files with the server and changes nothing. Without arguments, the command reads the
+    .hcl files of the current folder and of the folders below it. docs/start/configuration-as-code.md
+    describes them.
+
+        $ coffer config plan
+        $ coffer config plan -var env=sandbox infrastructure/
+    """
+  let arity = Arity.atLeast(0)
+  let argumentKinds: [ArgumentKind] = [.file]
+  let sharedFlags: SharedFlags = [.client, .format]
+  private let strict = Flag<Bool>("strict", "Exit with status 1 if apply would refuse a change.")
+  var flags: [any AnyFlag] { ChangeFlags.all + [strict] }
+
+  func run(_ call: Invocation) throws(CommandFailure) {
+    let comparison = try ServerComparison(call, call.client(), ChangeFlags.comparison(call))
+    try comparison.printPlan(call.output())
+    if call[strict] { try comparison.checkRefusals() }
+  }
+}

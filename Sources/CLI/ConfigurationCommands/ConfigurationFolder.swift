@@ -1,0 +1,58 @@
+internal import CommandFramework
+internal import ConfigurationAsCode
+internal import Primitives
+
+/// Reads the files of a configuration, for all commands that take them.
+enum ConfigurationFolder {
+  static let variable = Flag<KeyValueFlag>(
+    "var", "Value of a variable, as NAME=VALUE. Files contain it as ${var.NAME}. Repeatable.")
+
+  /// - Parameter paths: folders and files. None means the current folder.
+  static func read(_ call: Invocation, _ paths: [String]) throws(CommandFailure) -> DeclaredConfiguration {
+    var files: [SourceFile] = []
+    for path in paths.isEmpty ? ["."] : paths {
+      let path = call.environment.expanded(path)
+      let paths = path.hasSuffix(".hcl") ? [path] : self.paths(path, call.environment.files, depth: 0)
+      if paths.isEmpty { throw .local("There are no .hcl files in \(path)") }
+      for path in paths { files.append(try file(path, call)) }
+    }
+    let variables = StringMap(call[variable].entries.map { ($0.key, $0.value) }) { $1 }
+    let declared: DeclaredConfiguration
+    do throws(ConfigurationFileError) { declared = try DeclaredConfiguration(files, variables: variables) } catch {
+      throw .local("Error reading the configuration: \(error)")
+    }
+    for warning in declared.warnings { call.warn(warning) }
+    return declared
+  }
+
+  /// Warns about objects that a state file of OpenTofu or Terraform beside the files lists, too.
+  static func warnAboutOtherOwners(_ declared: DeclaredConfiguration, _ call: Invocation) throws(CommandFailure) {
+    for folder in call.arguments.isEmpty ? ["."] : call.arguments where !folder.hasSuffix(".hcl") {
+      let folder = call.environment.expanded(folder)
+      for path in paths(folder, call.environment.files, depth: 0, suffix: ".tfstate") {
+        guard let state = OpenTofuState(try file(path, call).text) else { continue }
+        for object in declared.objects where state.manages(object) {
+          call.warn("\(object.title) is also managed by OpenTofu, see \(path). Let only one of the two manage it.")
+        }
+      }
+    }
+  }
+
+  /// The files below a folder. Hidden ones belong to other programs.
+  private static func paths(
+    _ folder: String, _ files: FileAccess, depth: Int, suffix: String = ".hcl"
+  ) -> [String] {
+    guard depth < 16 else { return [] }
+    let folder = folder.withoutTrailingSlash
+    return files.names(folder).sorted().filter { !$0.hasPrefix(".") }.flatMap { name in
+      if name.hasSuffix("/") { return paths("\(folder)/\(name)", files, depth: depth + 1, suffix: suffix) }
+      return name.hasSuffix(suffix) ? [folder == "." ? name : "\(folder)/\(name)"] : []
+    }
+  }
+
+  private static func file(_ path: String, _ call: Invocation) throws(CommandFailure) -> SourceFile {
+    do throws(FileError) {
+      return SourceFile(path: path, text: try TextFile.text(try call.environment.files.read(path).get()))
+    } catch { throw .local("Error reading \(path): \(error)") }
+  }
+}

@@ -1,0 +1,110 @@
+internal import CommandFramework
+internal import ConfigurationAsCode
+internal import Primitives
+
+/// The rights that a command needs to compare files with a server, and to make the changes.
+struct ConfigurationRights {
+  let declared: DeclaredConfiguration
+  let comparison: Comparison
+  let makesChanges: Bool
+  /// Whether the command reads which policies emergency accesses need.
+  let keepsEmergencyPolicies: Bool
+
+  func require(_ kinds: [ObjectKind], _ policy: inout RequiredPolicy) {
+    for kind in kinds { require(kind, &policy) }
+    if kinds.contains(where: PluginCatalog.describes) { policy.allow(.read, path: "sys/plugins/catalog") }
+    if keepsEmergencyPolicies, kinds.contains(where: { $0.name == "policy" }) {
+      policy.allow(.list, .sudo, path: "sys/emergency-access")
+      policy.allow(.read, .sudo, path: "sys/emergency-access/*")
+    }
+    if let store = declared.versionStore {
+      let path = "\(store.mount)/data/\(store.path)"
+      policy.allow(.read, path: path)
+      if makesChanges { policy.allow(.create, .update, path: path) }
+    }
+    // As for other objects, the rules also cover those that files will declare later.
+    for mount in StringSet(declared.secrets.map(\.mount)).sorted() {
+      policy.allow(.read, path: "\(mount)/subkeys/*")
+      if makesChanges { policy.allow(.create, .update, .patch, path: "\(mount)/data/*") }
+    }
+    if makesChanges { requireReferences(&policy) }
+  }
+
+  private func require(_ kind: ObjectKind, _ policy: inout RequiredPolicy) {
+    switch kind.owner {
+    case .server: break
+    case .secretsEngine: policy.allow(.read, path: "sys/mounts")
+    case .authMethod: policy.allow(.read, path: "sys/auth")
+    }
+    let isTable = ["mount", "auth_method", "audit_device"].contains(kind.name)
+    if isTable {
+      let path = kind.listPath(mount: "")
+      policy.allow(.read, path: path)
+      if RouteAccess.needsSudo(method: "GET", path: path, isList: false) { policy.allow(.sudo, path: path) }
+    }
+    for mount in mounts(kind) {
+      let path = kind.path(mount: mount, name: "*")
+      if !isTable { policy.allow(.read, path: kind.path(mount: mount, name: "*", template: kind.readPath)) }
+      if !isTable, kind.hasName { policy.allow(.list, path: kind.listPath(mount: mount) + "/*") }
+      guard makesChanges else { continue }
+      policy.allow(.create, .update, path: path)
+      if kind.hasName, comparison.deletesObjects { policy.allow(.delete, path: path) }
+      if kind.owner == .server,
+        RouteAccess.needsSudo(method: "POST", path: kind.path(mount: "", name: "a"), isList: false)
+      {
+        policy.allow(.sudo, path: path)
+      }
+    }
+    switch kind.name {
+    case "group": requireMembers(&policy)
+    case "oidc_key": policy.allow(.list, path: "identity/oidc/client/")
+    case "oidc_provider":
+      policy.allow(.list, path: "identity/oidc/client/")
+      policy.allow(.read, path: "identity/oidc/config")
+    case "oidc_assignment": requireNames(&policy)
+    case "pki_issuer" where makesChanges:
+      for mount in mounts(kind) {
+        policy.allow(.patch, path: "\(mount)/issuer/*")
+        policy.allow(.update, path: "\(mount)/issuers/import/+")
+      }
+    default: break
+    }
+  }
+
+  /// The mounts whose objects are read. All of them if objects can be deleted that the files do not declare.
+  private func mounts(_ kind: ObjectKind) -> [String] {
+    if !kind.hasMount { return [""] }
+    if comparison.deletesObjects { return ["+"] }
+    return StringSet(declared.objects.filter { $0.kind.name == kind.name }.map(\.mount)).sorted()
+  }
+
+  /// Groups refer to their members and to auth methods by ids.
+  private func requireMembers(_ policy: inout RequiredPolicy) {
+    requireNames(&policy)
+    guard makesChanges else { return }
+    policy.allow(.read, path: "sys/auth")
+    policy.allow(.create, .update, path: "identity/group-alias")
+    policy.allow(.delete, path: "identity/group-alias/id/*")
+  }
+
+  /// Assignments of the OpenID provider refer to groups and entities by ids, too.
+  private func requireNames(_ policy: inout RequiredPolicy) {
+    for kind in ["group", "entity"] {
+      policy.allow(.list, path: "identity/\(kind)/id")
+      if makesChanges { policy.allow(.read, path: "identity/\(kind)/name/*") }
+    }
+  }
+
+  /// Secrets in KV engines that are sent to other objects. The first part of a path counts as the mount, unless the
+  /// files declare a longer one.
+  private func requireReferences(_ policy: inout RequiredPolicy) {
+    let mounts = declared.objects.filter { $0.kind.name == "mount" }.map(\.name)
+    for (_, reference) in declared.objects.flatMap(\.references) {
+      guard case .secret(let path, _) = reference else { continue }
+      let first = String(Substring(path.utf8.prefix { $0 != UInt8(ascii: "/") }))
+      let mount = mounts.filter { path.hasPrefix($0 + "/") }.max { $0.utf8.count < $1.utf8.count } ?? first
+      policy.allow(
+        .read, path: "\(mount)/data\(String(decoding: path.utf8.dropFirst(mount.utf8.count), as: UTF8.self))")
+    }
+  }
+}

@@ -1,0 +1,18 @@
+package import CommandFramework
+internal import Primitives
+
+extension CommandTopic {
+  package static var config: CommandTopic {
+    CommandTopic("config", "Keep a server's configuration in files") {
+      [
+        ConfigExportCommand(), ConfigPlanCommand(), ConfigApplyCommand(), ConfigDriftCommand(), ConfigDiagramCommand(),
+      ]
+    }
+  }
+
+  package static var app: CommandTopic {
+    CommandTopic("app", "Show the applications that files declare") {
+      [AppExplainCommand(), AppMissingCommand()]
+    }
+  }
+}

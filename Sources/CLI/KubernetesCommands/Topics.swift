@@ -1,0 +1,10 @@
+package import CommandFramework
+internal import Primitives
+
+extension CommandTopic {
+  package static var kubernetes: CommandTopic {
+    CommandTopic("kubernetes", "Install and run Coffer's parts for Kubernetes") {
+      [ManifestsCommand()]
+    }
+  }
+}

@@ -1,0 +1,83 @@
+internal import Client
+internal import CommandFramework
+internal import Commands
+internal import JSONText
+internal import Primitives
+
+/// `coffer migrate file`: writes the contents of a file as secrets.
+struct MigrateFileCommand: Command {
+  let words = ["migrate", "file"]
+  let synopsis = "Import a .env, JSON, YAML or SOPS file, or an export of Bitwarden or 1Password"
+  let usage = "KEY FILE"
+  let details = """
+    Each variable of a .env file, and each member of a JSON or YAML object, becomes a field of the
+    secret KEY. Files that SOPS has encrypted are decrypted by the program "sops". Use - for standard
+    input.
+
+        $ coffer migrate file secret/app .env
+        $ coffer migrate file secret/app app.enc.yaml
+
+    With -each, the file contains several secrets: each member is an object, and becomes a secret
+    below KEY.
+
+        $ coffer migrate file -each secret/apps apps.json
+
+    Each item that Bitwarden (.json, .zip, .csv) or 1Password (.1pux, .csv) has exported becomes the
+    secret KEY/FOLDER/NAME. The command names everything that it leaves out.
+
+        $ coffer migrate file -dry-run secret/team export.1pux
+
+    An existing secret is only changed with -force, so the command can be repeated.
+    """
+  let arity = Arity.exactly(2)
+  let argumentKinds: [ArgumentKind] = [.secret, .file]
+  let sharedFlags: SharedFlags = [.client]
+  private let mount = KVFlags.mount
+  private let type = Flag<String>(
+    "type", "The file's format: \(ImportedFile.types). By default, its name and content decide.")
+  private let each = Flag<Bool>("each", "Write a secret for each member.")
+  private let force = Flag<Bool>("force", "Overwrite existing secrets.")
+  private let dryRun = Flag<Bool>("dry-run", "Only show the secrets and the names of their fields.")
+  var flags: [any AnyFlag] { [mount, type, each, force, dryRun] }
+
+  func run(_ call: Invocation) throws(CommandFailure) {
+    let file = call.argument(1)
+    let content = try ImportedFile.read(file, type: call[type], call)
+    let client = try call.client()
+    let root = try KVPath(call, client, mount: call[mount], argument: call.argument(0))
+    let folder = root.key.isEmpty ? "" : root.key + "/"
+    var writer = SecretImport(call, to: root, client, overwrites: call[force], isDryRun: call[dryRun])
+    switch content {
+    case .values(let values) where call[each]:
+      if let member = values.members.first(where: { $0.value.objectValue == nil }) {
+        throw .local("\(file): with -each, every member must be an object, but \(member.name) is none")
+      }
+      for member in values.members { try writer.write(member.value.objectValue ?? [:], to: folder + member.name) }
+    case .values(let values): try writer.write(values, to: root.key)
+    case .passwords(let export):
+      var paths = ItemPaths()
+      for item in export.items { try write(item, to: folder + paths.path(of: item), &writer) }
+      for note in export.notes { call.print("Note: \(note).") }
+    }
+    try writer.finish()
+  }
+
+  private func write(
+    _ item: PasswordExport.Item, to key: String, _ writer: inout SecretImport
+  ) throws(CommandFailure) {
+    var fields = item.fields
+    // The path shows most names. A field keeps the others.
+    if !item.name.isEmpty, !(key == item.name || key.hasSuffix("/" + item.name)) {
+      var field = "name"
+      while fields[field] != nil { field = "item " + field }
+      fields[field] = .string(item.name)
+    }
+    let path = writer.root.api("data", key)
+    if item.fields.isEmpty {
+      writer.call.print("Left out: \(path) has no values")
+    } else {
+      try writer.write(fields, to: key)
+    }
+    for part in item.omitted { writer.call.print("Left out of \(path): \(part)") }
+  }
+}

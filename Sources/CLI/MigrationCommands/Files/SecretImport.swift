@@ -1,0 +1,47 @@
+internal import Client
+internal import CommandFramework
+internal import Commands
+internal import JSONText
+internal import Primitives
+
+/// Writes imported secrets. Without `overwrites` it changes nothing that exists, so it can be repeated.
+struct SecretImport {
+  let call: Invocation
+  let client: APIClient
+  let root: KVPath
+  let overwrites: Bool
+  /// Only shows what would be written.
+  let isDryRun: Bool
+  private var different = 0
+
+  init(_ call: Invocation, to root: KVPath, _ client: APIClient, overwrites: Bool, isDryRun: Bool) {
+    (self.call, self.root, self.client, self.overwrites, self.isDryRun) = (call, root, client, overwrites, isDryRun)
+  }
+
+  mutating func write(_ data: JSONObject, to key: String) throws(CommandFailure) {
+    let path = root.api("data", key)
+    if isDryRun { return call.print("\(path): \(data.names.joined(separator: ", "))") }
+    let copier = KVCopier(
+      call: call, client: client, source: root, destination: root, isNewestOnly: true, overwrites: overwrites)
+    do throws(CommandFailure) {
+      try copier.write(KVCopier.Content(versions: [data]), to: key)
+      call.print("Written: \(path) (\(data.count) field\(data.count == 1 ? "" : "s"))")
+    } catch {
+      guard error == KVCopier.exists(path) else { throw error }
+      if let existing = try? copier.read(key), existing.versions == [data] {
+        call.print("Unchanged: \(path)")
+      } else {
+        different += 1
+        call.print("Not written: \(path) exists with other values")
+      }
+    }
+  }
+
+  /// Fails if secrets were not written.
+  func finish() throws(CommandFailure) {
+    if isDryRun { return call.print("Nothing was written.") }
+    if different == 0 { return }
+    throw .remote(
+      "\(different) secret\(different == 1 ? " exists" : "s exist") with other values: use -force to overwrite")
+  }
+}

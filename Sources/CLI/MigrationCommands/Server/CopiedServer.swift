@@ -1,0 +1,52 @@
+internal import Client
+internal import CommandFramework
+internal import JSONText
+internal import Primitives
+
+/// One of the two servers of a copy.
+struct CopiedServer {
+  /// A request that the server has refused. Unlike other errors, it does not end the copy.
+  struct Refusal: Error {
+    let description: String
+  }
+
+  let call: Invocation
+  let client: APIClient
+  /// Such as "the old server".
+  let name: String
+
+  /// Nil if nothing is there.
+  func read(_ path: String, version: Int64? = nil) throws -> JSONObject? {
+    let query = version.map { [(name: "version", value: String($0))] } ?? []
+    return try send("read", path) { () throws(APIError) in try client.read(path, query: query) }
+  }
+
+  func names(_ path: String) throws -> [String] {
+    let data = try send("list", path) { () throws(APIError) in try client.list(path) }
+    return (data?["keys"]?.arrayValue ?? []).compactMap(\.stringValue)
+  }
+
+  @discardableResult
+  func write(_ path: String, _ body: JSONObject) throws -> JSONObject? {
+    try send("write", path) { () throws(APIError) in try client.post(path, body) }
+  }
+
+  func delete(_ path: String) throws {
+    _ = try send("delete", path) { () throws(APIError) in try client.delete(path) }
+  }
+
+  /// - Throws: `Refusal`, or `CommandFailure` if the server cannot answer.
+  private func send(_ verb: String, _ path: String, _ request: () throws(APIError) -> Secret?) throws -> JSONObject? {
+    do throws(APIError) { return try request()?.data } catch {
+      // Vault also answers with 500 to data that it does not accept.
+      guard case .refused(let response) = error, (400...500).contains(response.status) else {
+        let failure = error
+        return try call.attempt("Cannot \(verb) \(path) on \(name)") { () throws(APIError) -> JSONObject? in
+          throw failure
+        }
+      }
+      let reason = PlainText.oneLine(response.errors.joined(separator: "; "))
+      throw Refusal(description: "\(name) refuses to \(verb) \(path): \(reason) (\(response.status))")
+    }
+  }
+}

@@ -1,0 +1,133 @@
+internal import Agent
+internal import AutoAuth
+internal import Client
+internal import CommandFramework
+internal import Glibc
+internal import HTTPClient
+internal import Primitives
+internal import SecretMemory
+internal import ServerLogging
+
+/// `coffer exec`: runs one program with secrets as environment variables.
+struct ExecCommand: Command, ForwardsFlags {
+  private static let variables = Flag<[String]>(
+    "env", "Variable for the program and the field of a secret, as NAME=PATH#FIELD. Repeatable.")
+  private static let redact = Flag<Bool>(
+    "redact", "Replace the secrets in the program's output. This guards against accidents only.")
+  private static let method = Flag<String>(
+    "method", "Log in with this auth method: jwt, kubernetes or approle. Default: use the current token.")
+  private static let mount = Flag<String>("mount", "Path of the auth method, if it is not the default.")
+  private static let role = Flag<String>("role", "Role for jwt and kubernetes, or the role ID for approle.")
+  private static let credentials = Flag<String>(
+    "credentials", "JWT or secret ID: @FILE reads a file, and $NAME an environment variable.")
+
+  let words = ["exec"]
+  let synopsis = "Run a program with secrets in its environment"
+  let usage = "-env=NAME=PATH#FIELD… -- PROGRAM [ARGUMENT…]"
+  let details = """
+    Reads secrets, starts a program with them as environment variables, and exits with its status. No file contains the
+    secrets, and no other process gets them. While the program runs, its token and leases are renewed. Afterwards, the
+    leases are revoked, and so is the token if this command has logged in. Signals are passed on to the program.
+
+    Run a migration:     coffer exec -env=PGPASSWORD=secret/shop/db#password -- ./migrate
+    In a pipeline:       coffer exec -method=jwt -role=deploy -credentials='$ID_TOKEN' \\
+                           -env=API_KEY=secret/shop/api#key -- ./deploy
+
+    -redact replaces the secrets in the output, for build logs and for assistants that read them. It also finds their
+    base64, URL and JSON forms. It guards against accidents, not against a program that wants to reveal a secret. Values
+    of fewer than four characters are not replaced.
+    """
+  let arity = Arity.custom(1 ... .max, few: "Missing the program: use -- PROGRAM [ARGUMENT…]", many: "")
+  let takesData = true
+  let flags: [any AnyFlag] = [variables, redact, method, mount, role, credentials]
+
+  func run(_ call: Invocation) throws(CommandFailure) {
+    let client = try call.configuration()
+    let status: Int32
+    do throws(ExecError) { status = try run(settings(call), client, call.environment.variables) } catch {
+      throw .remote(error.description)
+    }
+    if status != 0 { throw CommandFailure(status: status) }
+  }
+
+  private func settings(_ call: Invocation) throws(ExecError) -> ExecSession.Settings {
+    var variables: [VariableSource] = []
+    for text in call[Self.variables] { variables.append(try VariableSource(text)) }
+    var settings = ExecSession.Settings(variables: variables, command: call.arguments, login: try login(call))
+    settings.masksOutput = call[Self.redact]
+    settings.mountPath = call[Self.mount].isEmpty ? nil : call[Self.mount]
+    return settings
+  }
+
+  private func run(
+    _ settings: ExecSession.Settings, _ client: ClientConfiguration, _ variables: StringMap<String>
+  ) throws(ExecError) -> Int32 {
+    let signals = ProcessSignals()
+    ProcessMemory.forbidDumps()
+    let session = ExecSession(
+      settings,
+      AgentEnvironment(
+        server: ServerAccess(client, http: CurlHTTPClient(variables: variables)), variables: variables,
+        log: LogSink(level: .error)))
+    BackgroundThread {
+      while true {
+        let signal = signals.next()
+        // Nobody should have to wait for a server that does not respond.
+        if !session.hasProgram { exit(128 + signal.number) }
+        // The terminal has already signalled the program.
+        if !signal.isFromTerminal { session.signal(signal.number) }
+      }
+    }?.detach()
+    return try session.run()
+  }
+
+  // MARK: Login
+
+  private func login(_ call: Invocation) throws(ExecError) -> LoginMaterial {
+    let method = call[Self.method]
+    if method.isEmpty {
+      let token: String
+      do throws(CommandFailure) { token = try call.client().configuration.token } catch {
+        throw ExecError(error.message)
+      }
+      if token.isEmpty { throw ExecError("There is no token: set VAULT_TOKEN, or log in with -method") }
+      return .token(SecretBytes(token))
+    }
+    let role = call[Self.role]
+    if role.isEmpty { throw ExecError("-method=\(method) needs -role") }
+    switch method {
+    case "jwt":
+      guard let jwt = try secret(call) else { throw ExecError("-method=jwt needs -credentials") }
+      return .credentials(.jwt(role: role, token: jwt))
+    case "kubernetes":
+      if let token = try secret(call) { return .credentials(.kubernetes(role: role, serviceAccountToken: token)) }
+      let token = try Self.read("/var/run/secrets/kubernetes.io/serviceaccount/token", call)
+      return .credentials(.kubernetes(role: role, serviceAccountToken: token))
+    case "approle": return .credentials(.appRole(roleID: role, secretID: try secret(call)))
+    default: throw ExecError("Unknown -method \"\(method)\": use jwt, kubernetes or approle")
+    }
+  }
+
+  /// Secrets on the command line are visible to all users of the machine, so only references are accepted.
+  private func secret(_ call: Invocation) throws(ExecError) -> SecretBytes? {
+    let text = call[Self.credentials]
+    if text.isEmpty { return nil }
+    if text.hasPrefix("@") { return try Self.read(String(text.dropFirst()), call) }
+    guard text.hasPrefix("$") else {
+      throw ExecError("-credentials needs @FILE or $NAME, because other users can see the command line")
+    }
+    let name = String(text.dropFirst())
+    guard let value = call.environment.variables[name]?.trimmingWhitespace(), !value.isEmpty else {
+      throw ExecError("The environment variable \(name) is not set")
+    }
+    return SecretBytes(value)
+  }
+
+  private static func read(_ path: String, _ call: Invocation) throws(ExecError) -> SecretBytes {
+    do throws(FileError) {
+      let text = String(decoding: try call.environment.files.read(path).get(), as: UTF8.self).trimmingWhitespace()
+      if !text.isEmpty { return SecretBytes(text) }
+    } catch { throw ExecError(error.description) }
+    throw ExecError("\(path) is empty")
+  }
+}

@@ -1,0 +1,80 @@
+internal import Client
+internal import CommandFramework
+internal import JSONText
+internal import ManifestCheck
+internal import Primitives
+
+/// `coffer kubernetes check`: tells before a deployment whether workloads will get their secrets.
+struct CheckCommand: Command {
+  private static let namespace = Flag<String>(
+    "for-namespace", default: "default", "The namespace of objects that name none, as for helm install.")
+  private static let operatorNamespace = Flag<String>(
+    "operator-namespace", default: "coffer", "Where the operator runs. It holds the defaults for VaultAuth.")
+
+  let words = ["kubernetes", "check"]
+  let synopsis = "Check whether the objects of manifests will get their secrets"
+  let usage = "FILE…"
+  let details = """
+    Reads manifests from files, or from standard input for "-". For each VaultStaticSecret,
+    VaultDynamicSecret, VaultPKISecret and ExternalSecret, and for each workload with annotations of
+    the injector, the server tells whether the role admits the ServiceAccount, whether the policies
+    allow the requests, and whether the secrets and their fields exist. Nothing is changed.
+
+        $ helm template . | coffer kubernetes check -
+        $ kustomize build . | coffer kubernetes check -for-namespace=shop - platform/stores.yaml
+
+    The role with which you log in must list the Kubernetes roles in kubernetes_check_roles.
+
+    The exit status is 0 if everything is fine, 2 if an object will not get its secrets, and 1 if the
+    check was not possible.
+    """
+  let arity = Arity.atLeast(1)
+  let sharedFlags: SharedFlags = [.client, .format]
+  let flags: [any AnyFlag] = [namespace, operatorNamespace]
+
+  func run(_ call: Invocation) throws(CommandFailure) {
+    let output = try call.output()
+    var manifests = Manifests(defaultNamespace: call[Self.namespace])
+    for file in call.arguments {
+      let text = try read(file, call)
+      do throws(Manifests.Unreadable) {
+        try manifests.add(text, from: file == "-" ? "standard input" : file)
+      } catch { throw .local(error.description) }
+    }
+    let client = try call.client()
+    let objects: [CheckedObject]
+    do throws(APIError) {
+      objects = try ManifestCheck(manifests, operatorNamespace: call[Self.operatorNamespace]).run {
+        (path, body) throws(APIError) in try client.post(path, body)?.data ?? [:]
+      }
+    } catch { throw .local("The manifests were not checked: \(error)") }
+
+    let failures = objects.flatMap(\.findings).count { $0.result == .failed }
+    if output.isTable {
+      for line in Self.lines(objects) { output.line(line) }
+    } else {
+      output.structured(["ok": .bool(failures == 0), "objects": .array(objects.map(\.json))])
+    }
+    if failures > 0 { throw CommandFailure(status: 2) }
+  }
+
+  private func read(_ file: String, _ call: Invocation) throws(CommandFailure) -> [UInt8] {
+    if file == "-" { return call.environment.readInput() }
+    switch call.environment.files.read(file) {
+    case .success(let bytes): return bytes
+    case .failure(let error): throw .local("\(error)")
+    }
+  }
+
+  private static func lines(_ objects: [CheckedObject]) -> [String] {
+    if objects.isEmpty { return ["The manifests have no objects that need secrets."] }
+    return objects.flatMap { object in
+      ["\(object.kind) \(object.namespace)/\(object.name)"]
+        + object.findings.flatMap { finding in
+          let mark = finding.result.rawValue + String(repeating: " ", count: 9 - finding.result.rawValue.count)
+          let rule = finding.missingRule.isEmpty ? [] : [String(repeating: " ", count: 11) + finding.missingRule]
+          return ["  \(mark)\(finding.text)"] + rule
+        }
+    }
+  }
+}

@@ -1,0 +1,103 @@
+internal import CommandFramework
+internal import Glibc
+internal import MigrationCommands
+internal import Primitives
+internal import VaultData
+internal import VaultMigration
+
+/// `coffer migrate vault`: converts the data of a HashiCorp Vault into a new data folder.
+struct MigrateVaultCommand: Command {
+  private static let target = Flag<String>("to", "The new data folder. It must not exist, or be empty.")
+  private static let dropped = Flag<[String]>(
+    "drop-restriction",
+    "Name of a restriction that this program lacks, "
+      + "such as a Sentinel policy for paths, to go on without it. Repeatable.")
+  private static let force = Flag<Bool>(
+    "force", "With a URL: replace secrets and transit keys that differ on the new server, with all their versions.")
+
+  let words = ["migrate", "vault"]
+  let synopsis = "Convert the data of a HashiCorp Vault into a new data folder"
+  let usage = "[-to=FOLDER] SOURCE"
+  let details = """
+    Reads a snapshot of a Vault (vault operator raft snapshot save), the file vault.db of a stopped
+    node, or the folder of its file storage. SOURCE is only read. It needs the Vault's unseal keys,
+    and reads them from the terminal or, one a line, from standard input. The new server is unsealed
+    with the same keys, and clients keep their tokens.
+
+        $ coffer migrate vault -to=/var/lib/coffer vault.snap
+
+    Where there is no snapshot, SOURCE can be the URL of a running server. Then the command copies what
+    the API returns to the server in VAULT_ADDR. It asks for a token of the source, or takes it from
+    SOURCE_TOKEN. Tokens, SecretIDs, passwords and leases cannot be copied this way. It can be
+    repeated, and ends with the status 2 if differences remain.
+
+        $ coffer migrate vault https://vault.example.com:8200
+
+    For a Vault that a KMS unseals, name the server's configuration with the same seal:
+
+        $ coffer migrate vault -to=/var/lib/coffer -config=coffer.hcl vault.snap
+    """
+  let arity = Arity.exactly(1)
+  let sharedFlags: SharedFlags = [.client]
+  let flags: [any AnyFlag] = [Self.target, ServerCommand.config, Self.dropped, Self.force]
+  let argumentKinds: [ArgumentKind] = [.file]
+
+  func run(_ call: Invocation) throws(CommandFailure) {
+    do { try migrate(call) } catch let failure as CommandFailure { throw failure } catch {
+      throw .local("Error migrating: \(MigrationFailure.text(error))")
+    }
+  }
+
+  private func migrate(_ call: Invocation) throws {
+    let source = call.argument(0)
+    if source.hasPrefix("https://") || source.hasPrefix("http://") { return try copy(call, from: source) }
+    if call[Self.force] { throw CommandFailure.local("-force is only for the copy from a URL") }
+    guard !call[Self.target].isEmpty else { throw CommandFailure.local("Must specify the new data folder using -to") }
+    let folder = try MigrationFolder(call[Self.target])
+    defer { folder.removeLeftovers() }
+    let progress = MigrationProgress(call)
+
+    let vault = try VaultSource.open(source, scratch: folder.scratch) { progress.reading($0, of: $1) }
+    defer { withExtendedLifetime(vault.lock) {} }
+    let keys = try VaultKeys(vault, call)
+    let migration = try VaultMigration(keys.vault, engines: Parts.engines)
+    try checkRestrictions(migration, call)
+    for mount in migration.lacking {
+      call.warn(
+        "this program cannot convert \(mount.entry.requestPath) (\(mount.entry.type)): its data is kept, but the "
+          + "mount answers with an error")
+    }
+
+    let report = try folder.convert(migration, keys) { progress.converting($0) }
+    progress.end()
+    for line in report.lines { call.print("\(Self.padded(line.count))  \(line.kind)") }
+    for note in report.notes { call.print("\nNote: \(note).") }
+    call.print(
+      "\nThe data is in \(call[Self.target]), and was read back. Start a server with it, and unseal it as before.")
+  }
+
+  private func copy(_ call: Invocation, from address: String) throws {
+    if call.isSet(Self.target) {
+      throw CommandFailure.local("-to is only for a snapshot or a folder. The copy goes to the server in VAULT_ADDR")
+    }
+    var token = call.environment.variables["SOURCE_TOKEN"] ?? ""
+    if token.isEmpty {
+      call.environment.writeErrorBytes(Array("Token of \(address) (will be hidden): ".utf8))
+      token = call.environment.readLine(true)?.trimmingWhitespace() ?? ""
+    }
+    try ServerCopy(call, from: address, token: token, replaces: call[Self.force]).run()
+  }
+
+  private func checkRestrictions(_ migration: VaultMigration, _ call: Invocation) throws {
+    let remaining = migration.restrictions.filter { !call[Self.dropped].contains($0) }
+    if remaining.isEmpty { return }
+    throw CommandFailure.local(
+      "This program cannot enforce these restrictions, so paths that they protect would be open: "
+        + remaining.joined(separator: ", ") + ". To go on without one of them, add -drop-restriction=NAME")
+  }
+
+  private static func padded(_ count: Int) -> String {
+    let text = String(count)
+    return String(repeating: " ", count: max(0, 9 - text.utf8.count)) + text
+  }
+}

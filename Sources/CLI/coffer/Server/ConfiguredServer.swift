@@ -1,0 +1,368 @@
+internal import ClusterNode
+internal import CommandFramework
+internal import FileAuditDevice
+internal import Gateway
+internal import Glibc
+internal import HTTPClientAPI
+internal import HTTPServer
+internal import Kernel
+internal import MemoryStore
+internal import Primitives
+internal import RaftStore
+internal import SealAPI
+internal import SecretMemory
+internal import ServerConfiguration
+internal import ServerLogging
+internal import ServerMetrics
+internal import StorageAPI
+internal import Tracing
+internal import UserLockout
+internal import VaultMigration
+
+/// Creates the plan for a server from its configuration files.
+struct ConfiguredServer {
+  let configuration: ServerConfiguration
+  let environment: StringMap<String>
+  let http: any HTTPClient
+  let reloadConfiguration: @Sendable () throws -> ServerConfiguration
+
+  func plan() throws -> ServerPlan {
+    var plan = ServerPlan(
+      settings: settings(), seals: try seals(), openStorage: openStorage,
+      listeners: try listeners())
+    if case .raft(let raft) = configuration.storage {
+      plan.nodeSocket = NodeSocket.listener(folder: raft.path)
+      plan.joinTargets = raft.retryJoin.map(Self.target)
+      if raft.retryJoin.isEmpty, environment["KUBERNETES_SERVICE_HOST"] != nil,
+        let peers = StatefulSetPeers(
+          hostname: environment["HOSTNAME"] ?? "", clusterAddress: plan.settings.clusterAddress)
+      {
+        plan.joinTargets = peers.targets(apiAddress: plan.settings.apiAddress)
+        plan.settings.initializationRefusal = peers.initializationRefusal
+      }
+    }
+    if let registration = configuration.podRegistration {
+      plan.podLabels = try PodRegistrationParts(registration, variables: environment).labels
+    }
+    plan.metrics.prefix = configuration.telemetry.metricsPrefix
+    plan.metrics.showsUnnamed = configuration.telemetry.filterDefault
+    plan.metrics.rules = configuration.telemetry.prefixFilter.map { (String($0.dropFirst()), $0.hasPrefix("+")) }
+    plan.tracing = try tracing()
+    plan.locksMemory = configuration.disableMlock.map { $0 ? .disabled : .required } ?? .ifAllowed
+    plan.log.level = try level(configuration.log.level)
+    plan.log.format = configuration.log.format == .json ? .json : .standard
+    plan.log.file = configuration.log.file
+    plan.log.rotation = LogRotation(
+      maxAge: configuration.log.rotateDuration, maxBytes: configuration.log.rotateBytes,
+      maxOldFiles: Int(clamping: configuration.log.rotateMaxFiles))
+    plan.auditFiles = Self.auditFiles(configuration.auditFiles)
+    plan.pidFile = configuration.pidFile
+    if let limit = configuration.maxOutboundRequests { plan.limits.maxOutboundRequests = Int(clamping: limit) }
+    plan.summary = summary()
+    plan.snapshotStorages = SnapshotStorages(environment: environment, http: http).all
+    let reloadConfiguration = reloadConfiguration
+    plan.reloadConfiguration = {
+      let configuration = try reloadConfiguration()
+      let text = configuration.log.level
+      guard let level = LogLevel(api: text) else { throw CommandFailure.local("Unknown log level: \(text)") }
+      return ServerPlan.ReloadedConfiguration(level: level, auditDevices: Self.auditDevices(configuration))
+    }
+    let warnings = configuration.warnings
+    plan.prepare = { node, _ in
+      for warning in warnings { node.log.named("configuration").warn(warning) }
+    }
+    return plan
+  }
+
+  func tracing() throws -> TracingSettings? {
+    try TracingSettings(
+      endpoint: configuration.telemetry.otlpEndpoint, variables: environment, hostname: HostName.current)
+  }
+
+  func listeners() throws -> [ServerPlan.Listener] { try configuration.listeners.map { try listener($0) } }
+
+  func level(_ text: String) throws -> LogLevel {
+    guard let level = LogLevel(api: text) else { throw CommandFailure.local("Unknown log level: \(text)") }
+    return level
+  }
+
+  // MARK: The node
+
+  private func settings() -> NodeSettings {
+    var nodeID = ""
+    if case .raft(let raft) = configuration.storage { nodeID = raft.nodeID ?? "" }
+    var settings = NodeSettings(
+      version: Version.number, buildDate: Version.buildDate, storageType: configuration.storage.name)
+    settings.apiAddress = configuration.apiAddress ?? listenerAddress
+    settings.clusterAddress = Self.secure(configuration.clusterAddress ?? clusterAddress)
+    settings.clusterName = configuration.clusterName ?? ""
+    settings.defaultLeaseTTL = configuration.defaultLeaseTTL
+    settings.maxLeaseTTL = configuration.maxLeaseTTL
+    settings.rawStorageEndpoint = configuration.rawStorageEndpoint
+    settings.introspectionEndpoint = configuration.introspectionEndpoint
+    settings.hostname = HostName.current
+    settings.raftNodeID = nodeID
+    settings.warnings = []
+    settings.prometheusIsEnabled = configuration.telemetry.prometheusRetention > .zero
+    settings.requestsLevel = configuration.log.requestsLevel.flatMap { LogLevel(api: $0) }
+    settings.allowsAuditPrefix = configuration.allowAuditLogPrefixing
+    settings.auditDevices = Self.auditDevices(configuration)
+    settings.allowsUnauthenticatedRekey = configuration.unauthenticatedAccess.contains("rekey")
+    if configuration.unauthenticatedAccess.contains("generate-root") {
+      settings.allowsUnauthenticatedRootGeneration = true
+    } else if configuration.listeners.contains(where: \.disableUnauthenticatedRootGeneration) {
+      settings.allowsUnauthenticatedRootGeneration = false
+    }
+    settings.userLockout = configuration.userLockout.mapValues { configured in
+      var rule = LockoutRule()
+      rule.threshold = configured.threshold
+      rule.duration = configured.duration
+      rule.counterReset = configured.counterReset
+      rule.isDisabled = configured.isDisabled
+      return rule
+    }
+    settings.sanitizedConfiguration = configuration.sanitized
+    return settings
+  }
+
+  private static func auditDevices(_ configuration: ServerConfiguration) -> [AuditTableEntry] {
+    configuration.auditDevices.map { device in
+      AuditTableEntry(
+        path: device.path + "/", type: device.type, description: device.description, local: device.isLocal,
+        options: device.options, isDeclared: true)
+    }
+  }
+
+  private static func auditFiles(_ configured: AuditFilesConfiguration?) -> AuditFileSettings {
+    var settings = AuditFileSettings()
+    guard let configured else { return settings }
+    settings.rotationBytes = configured.rotateBytes
+    settings.rotationAge = configured.rotateDuration
+    settings.compresses = configured.compress
+    settings.deletionAge = configured.deleteAfter
+    settings.reserveBytes = configured.reserveBytes
+    return settings
+  }
+
+  /// Nodes always use TLS between each other, so the address always gets the scheme `https`.
+  private static func secure(_ address: String) -> String {
+    address.hasPrefix("http://") ? "https://" + address.dropFirst(7) : address
+  }
+
+  private var listenerAddress: String {
+    for listener in configuration.listeners {
+      if case .tcp(let host, let port) = listener.address {
+        return (listener.tls == nil ? "http" : "https") + "://" + ListenerConfiguration.text(host, port)
+      }
+    }
+    return ""
+  }
+
+  private var clusterAddress: String {
+    configuration.listeners.compactMap(\.clusterAddress).first.map { "https://" + $0 } ?? ""
+  }
+
+  private func summary() -> [(String, String)] {
+    var lines = [("Api Address", configuration.apiAddress ?? listenerAddress)]
+    for (index, listener) in configuration.listeners.enumerated() {
+      let text =
+        switch listener.address {
+        case .tcp(let host, let port):
+          "tcp (addr: \"\(ListenerConfiguration.text(host, port))\", tls: \"\(listener.tls == nil ? "disabled" : "enabled")\")"
+        case .unix(let path, _, _, _): "unix (addr: \"\(path)\")"
+        }
+      lines.append(("Listener \(index + 1)", text))
+    }
+    lines.append(("Log Level", configuration.log.level))
+    switch configuration.storage {
+    case .memory: lines.append(("Storage", "inmem"))
+    case .raft(let raft): lines.append(("Storage", "raft (path: \"\(raft.path)\")"))
+    }
+    lines.append(("Seal", configuration.activeSeal.name))
+    lines.append(("Version", "Coffer v\(Version.number)"))
+    return lines
+  }
+
+  /// - Throws: an error if no enabled seal is usable. If only some are unusable, the server starts with the others. A
+  ///   disabled seal may be unusable, because it can be gone after a migration.
+  func seals() throws -> ConfiguredSeals {
+    var seals = SealParts.shamir
+    let factory = SealFactory(environment: environment, http: http)
+    for configured in configuration.seals {
+      guard let seal = factory.seal(configured.kind) else { continue }
+      let named = NamedSeal(name: configured.name, seal: seal)
+      if configured.isDisabled { seals.disabled.append(named) } else { seals.automatic.append(named) }
+    }
+    let unready = seals.automatic.compactMap { $0.seal as? UnreadySeal }
+    if let first = unready.first, unready.count == seals.automatic.count { throw first.reason }
+    return seals
+  }
+
+  // MARK: Storage
+
+  private func openStorage(_ log: LogSink, _ metrics: MetricsRegistry, _ http: any HTTPClient) throws -> OpenedStorage {
+    switch configuration.storage {
+    case .memory: return OpenedStorage(store: MemoryStore())
+    case .raft(let raft):
+      var settings = RaftStoreSettings(folder: raft.path, nodeID: raft.nodeID ?? HostName.current)
+      settings.snapshotThreshold = Int(clamping: raft.snapshotThreshold)
+      settings.trailingLogs = Int(clamping: raft.trailingLogs)
+      settings.maxEntrySize = Int(clamping: raft.maxEntrySize)
+      let syncs = metrics.summary("vault.raft.fsync")
+      settings.observeSync = { syncs.observe(since: $0) }
+      let volume: VaultVolume?
+      do { volume = try VaultVolume(folder: raft.path, preferred: raft.isFileStorage ? .file : .raft) } catch {
+        throw CommandFailure.local("Error reading the data of a Vault in \(raft.path): \(error)")
+      }
+      // A Vault can be configured to store larger values than this program stores by default.
+      if volume != nil { settings.maxEntrySize = max(settings.maxEntrySize, 256 << 20) }
+      let logger = log.logger("storage.raft")
+      let store: RaftStore
+      do {
+        store = try RaftStore.open(settings) { level, message in logger.log(LogLevel(api: level) ?? .info, message) }
+      } catch { throw CommandFailure.local("Error opening the storage: \(error.text)") }
+      let takeover = try volume.map {
+        try VolumeTakeover(
+          $0, role: vaultRole($0, raft), store: store, seals: { try seals() }, log: log.logger("migration"))
+      }
+      return OpenedStorage(
+        store: store,
+        status: {
+          let status = store.status
+          return StorageStatus(
+            committedIndex: status.committedIndex, appliedIndex: status.appliedIndex, term: status.term,
+            nodeID: status.nodeID)
+        },
+        cluster: ClusterNode(cluster(raft, settings.nodeID), store: store, http: http, log: log.logger("cluster")),
+        takeoverSource: takeover)
+    }
+  }
+
+  /// Whether this node converts the data of a Vault, or another one.
+  private func vaultRole(_ volume: VaultVolume, _ raft: RaftConfiguration) -> VaultVolumeRole {
+    let hostname = environment["HOSTNAME"] ?? ""
+    let peers =
+      environment["KUBERNETES_SERVICE_HOST"] == nil
+      ? nil : StatefulSetPeers(hostname: hostname, clusterAddress: settings().clusterAddress)
+    return VaultVolumeRole(
+      members: volume.members, name: raft.nodeID ?? volume.nodeName ?? "", firstPod: peers?.firstPod,
+      hostname: hostname, hasPeers: !raft.retryJoin.isEmpty)
+  }
+
+  private func cluster(_ raft: RaftConfiguration, _ name: String) -> ClusterNodeSettings {
+    var cluster = ClusterNodeSettings(name: name, folder: raft.path + "/raft")
+    let node = settings()
+    cluster.apiAddress = node.apiAddress
+    cluster.clusterAddress = node.clusterAddress
+    cluster.hostname = node.hostname
+    cluster.version = node.version
+    cluster.leaderTimeout = raft.leaderTimeout
+    if let version = raft.protocolVersion {
+      cluster.protocolVersion = min(Int(clamping: version), ProtocolVersion.newest)
+    }
+    for listener in configuration.listeners {
+      guard let (host, port) = listener.clusterEndpoint else { continue }
+      (cluster.host, cluster.port) = (host, port)
+      break
+    }
+    return cluster
+  }
+
+  private static func target(_ join: RetryJoin) -> JoinTarget {
+    var target = JoinTarget(address: join.address)
+    target.serverName = join.serverName
+    target.authorities = join.authorities
+    target.certificate = join.certificate
+    target.key = join.key.isEmpty ? nil : SecretBytes(copying: join.key.utf8)
+    return target
+  }
+
+  // MARK: Listeners
+
+  /// What the HTTP server needs of a listener's configuration.
+  static func http(_ configured: ListenerConfiguration) -> ListenerSettings {
+    let address: ListenerSettings.Address =
+      switch configured.address {
+      case .tcp(let host, let port): .tcp(host: host, port: port)
+      case .unix(let path, let mode, let user, let group): .unix(path: path, mode: mode, user: user, group: group)
+      }
+    return ListenerSettings(
+      address: address, tls: configured.tls.map(Self.tls),
+      maxRequestBytes: configured.maxRequestSize.map { Int(clamping: $0) } ?? .max, timeouts: Self.timeouts(configured))
+  }
+
+  private func listener(_ configured: ListenerConfiguration) throws -> ServerPlan.Listener {
+    let http = Self.http(configured)
+    var behaviour = ListenerBehaviour()
+    let forwarded = configured.forwardedFor
+    behaviour.forwarding = ForwardingSettings(
+      authorised: forwarded.authorizedAddresses.compactMap { AddressBlock($0) },
+      hopSkips: Int(clamping: forwarded.hopSkips), rejectsUnauthorised: forwarded.rejectsNotAuthorized,
+      rejectsAbsent: forwarded.rejectsNotPresent)
+    behaviour.forwarding.clientCertificateHeader = forwarded.clientCertificateHeader.map { name in
+      ClientCertificateHeader(
+        name: name,
+        decoders: forwarded.clientCertificateDecoders.map { decoder in
+          switch decoder {
+          case .url: .percentEncoding
+          case .base64: .base64
+          case .der: .pem
+          }
+        })
+    }
+    behaviour.jsonLimits = configured.jsonLimits
+    behaviour.maxRequestDuration = configured.maxRequestDuration
+    for rule in configured.customResponseHeaders {
+      let key =
+        switch rule.statuses {
+        case .all: "default"
+        case .hundreds(let digit): "\(digit)xx"
+        case .one(let status): String(status)
+        }
+      behaviour.responseHeaders[key, default: []] += rule.headers.map { ($0.name, $0.values.joined(separator: "; ")) }
+    }
+    behaviour.maxTokenBytes = Int(clamping: configured.maxTokenHeaderSize)
+    if configuration.enableResponseHeaderHostname {
+      behaviour.nodeHeaders.append(("X-Vault-Hostname", HostName.current))
+    }
+    if configuration.enableResponseHeaderRaftNodeID, case .raft(let raft) = configuration.storage {
+      behaviour.nodeHeaders.append(("X-Vault-Raft-Node-ID", raft.nodeID ?? HostName.current))
+    }
+    if configured.unauthenticatedInFlightRequestAccess {
+      behaviour.unauthenticatedTraits.insert(.unauthenticatedInFlightRequests)
+    }
+    if configured.unauthenticatedProfileAccess { behaviour.unauthenticatedTraits.insert(.unauthenticatedProfiles) }
+    behaviour.hidesReplicationStatus = configured.disableReplicationStatusEndpoints
+    behaviour.metricsWithoutToken = configured.unauthenticatedMetricsAccess
+    behaviour.servesOnlyMetrics = configured.metricsOnly
+    behaviour.servesOnlyPublicPKI = configured.publicPKIOnly
+    behaviour.hidesMetrics = configured.disallowMetrics
+    behaviour.requiresRequestHeader = configured.requireRequestHeader
+    behaviour.redactsAddresses = configured.redactAddresses
+    behaviour.redactsClusterName = configured.redactClusterName
+    behaviour.redactsVersion = configured.redactVersion
+    behaviour.checksPrintable = !configuration.disablePrintableCheck
+    return ServerPlan.Listener(http: http, behaviour: behaviour)
+  }
+
+  private static func timeouts(_ configured: ListenerConfiguration) -> ClientTimeouts {
+    var timeouts = ClientTimeouts()
+    timeouts.header = configured.readHeaderTimeout
+    timeouts.request = configured.readTimeout
+    timeouts.idle = configured.idleTimeout
+    // The default applies if no timeout is configured. Without a timeout, a client that reads no data would keep its
+    // response in memory forever.
+    if configured.writeTimeout > .zero { timeouts.write = configured.writeTimeout }
+    return timeouts
+  }
+
+  static func tls(_ configured: TLSConfiguration) -> TLSSettings {
+    TLSSettings(
+      certificateFile: configured.certificateFile, keyFile: configured.keyFile,
+      minVersion: TLSVersion(rawValue: configured.minVersion.rawValue) ?? .tls12,
+      maxVersion: TLSVersion(rawValue: configured.maxVersion.rawValue) ?? .tls13,
+      cipherSuites: configured.cipherSuites, clientCAFile: configured.clientCAFile,
+      requireClientCertificate: configured.requireClientCertificate,
+      disableClientCertificates: configured.disableClientCertificates)
+  }
+}

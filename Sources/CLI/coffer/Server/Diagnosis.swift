@@ -1,0 +1,178 @@
+internal import CommandFramework
+internal import Glibc
+internal import HTTPServer
+internal import JSONText
+internal import Kernel
+internal import Primitives
+internal import ServerConfiguration
+
+/// Checks a configuration without starting the server, for `coffer server -test` and `coffer operator diagnose`.
+struct Diagnosis {
+  enum Status: String {
+    case ok
+    case warning = "warn"
+    case failure = "fail"
+    case skipped = "skip"
+
+    /// For text output.
+    var text: String {
+      switch self {
+      case .ok: "ok"
+      case .warning: "warning"
+      case .failure: "failure"
+      case .skipped: "skipped"
+      }
+    }
+  }
+
+  /// The checks that can be left out, by Vault's names for them.
+  enum Part: String {
+    case listener, storage, autounseal
+  }
+
+  struct Finding {
+    let name: String
+    let status: Status
+    let message: String
+  }
+
+  let findings: [Finding]
+
+  init(reader: ConfigurationReader, paths: [String], environment: CommandEnvironment, skipping: [Part] = []) {
+    let configuration: ServerConfiguration
+    do { configuration = try reader.read(paths: paths) } catch {
+      findings = [Finding(name: "configuration", status: .failure, message: "\(error)")]
+      return
+    }
+    var findings = [Finding(name: "configuration", status: .ok, message: "read")]
+    findings += configuration.warnings.map { Finding(name: "configuration", status: .warning, message: $0) }
+    func check(_ name: String, part: Part? = nil, _ body: () throws -> String) {
+      if let part, skipping.contains(part) {
+        findings.append(Finding(name: name, status: .skipped, message: "-skip=\(part.rawValue)"))
+        return
+      }
+      do { findings.append(Finding(name: name, status: .ok, message: try body())) } catch {
+        findings.append(Finding(name: name, status: .failure, message: "\(error)"))
+      }
+    }
+
+    let server = ConfiguredServer(
+      configuration: configuration, environment: environment.variables, http: environment.http,
+      reloadConfiguration: { configuration })
+    var seals: ConfiguredSeals?
+    check("seal", part: .autounseal) {
+      seals = try server.seals()
+      return seals?.type ?? ""
+    }
+    for named in (seals?.automatic ?? []) + (seals?.disabled ?? []) {
+      guard let unready = named.seal as? UnreadySeal else { continue }
+      findings.append(
+        Finding(name: "seal", status: .warning, message: "\"\(named.name)\" cannot be used: \(unready.reason)"))
+    }
+    check("storage", part: .storage) { try Self.storage(configuration.storage) }
+    if let seals, case .raft(let raft) = configuration.storage, !skipping.contains(.storage) {
+      findings += StaticKeyCheck(seals: seals, folder: raft.path).findings()
+    }
+    check("log level") {
+      _ = try server.level(configuration.log.level)
+      return configuration.log.level
+    }
+    do { _ = try server.tracing() } catch {
+      findings.append(Finding(name: "traces", status: .failure, message: "\(error)"))
+    }
+    var listeners: [ServerPlan.Listener] = []
+    check("listeners", part: .listener) {
+      listeners = try server.listeners()
+      return "\(listeners.count) configured"
+    }
+    for (index, listener) in listeners.enumerated() {
+      // Opening a listener finds ports in use, certificates that do not match their keys, and folders without write
+      // permission.
+      check("listener \(index + 1)") {
+        let opened = try HTTPServer(listeners: [listener.http], handler: NoHandler())
+        opened.stop(grace: .zero)
+        return "can be opened"
+      }
+    }
+    check("file descriptors") { try Self.descriptorLimit() }
+    self.findings = findings
+  }
+
+  // MARK: The report
+
+  /// Prints a line for each finding.
+  /// - Throws: a `CommandFailure` if a check failed.
+  func report(_ printLine: (String) -> Void) throws(CommandFailure) {
+    for finding in findings { printLine("[ \(finding.status.text) ] \(finding.name): \(finding.message)") }
+    let failures = findings.filter { $0.status == .failure }.count
+    if failures > 0 { throw .local("\(failures) check\(failures == 1 ? "" : "s") failed") }
+    let isComplete = !findings.contains { $0.status == .skipped }
+    printLine(isComplete ? "\nEverything is ready: all checks passed." : "\nAll other checks passed.")
+  }
+
+  var json: JSONValue {
+    [
+      "name": "Coffer Diagnose", "status": .string(worst.rawValue),
+      "children": .array(
+        findings.map {
+          ["name": .string($0.name), "status": .string($0.status.rawValue), "message": .string($0.message)]
+        }),
+    ]
+  }
+
+  var worst: Status {
+    let statuses = findings.map(\.status)
+    return statuses.contains(.failure) ? .failure : statuses.contains(.warning) ? .warning : .ok
+  }
+
+  // MARK: Checks
+
+  private struct CheckFailure: Error, CustomStringConvertible { let description: String }
+
+  private static func storage(_ storage: StorageConfiguration) throws -> String {
+    guard case .raft(let raft) = storage else { return "in memory: all data is lost when the server stops" }
+    var status = stat()
+    guard stat(raft.path, &status) == 0 else {
+      if errno == ENOENT { return try newFolder(raft.path) }
+      throw CheckFailure(description: "the folder \(raft.path) cannot be used: \(String(cString: strerror(errno)))")
+    }
+    guard status.st_mode & S_IFMT == S_IFDIR else { throw CheckFailure(description: "\(raft.path) is not a folder") }
+    guard access(raft.path, R_OK | W_OK | X_OK) == 0 else {
+      throw CheckFailure(description: "the folder \(raft.path) cannot be read and written by this user")
+    }
+    if status.st_mode & 0o077 != 0 {
+      return
+        "\(raft.path) can be used, but other users have access to it (mode \(String(status.st_mode & 0o777, radix: 8)))"
+    }
+    return "\(raft.path) can be used"
+  }
+
+  /// The server creates the folder at its first start, but not the parent folders.
+  private static func newFolder(_ path: String) throws -> String {
+    var end = path.utf8.endIndex
+    while end > path.utf8.startIndex, path.utf8[path.utf8.index(before: end)] == UInt8(ascii: "/") {
+      end = path.utf8.index(before: end)
+    }
+    let slash = path.utf8[..<end].lastIndex(of: UInt8(ascii: "/"))
+    let parent = slash.map { $0 == path.utf8.startIndex ? "/" : String(path[..<$0]) } ?? "."
+    guard access(parent, W_OK | X_OK) == 0 else {
+      let reason = String(cString: strerror(errno))
+      throw CheckFailure(description: "the folder \(path) does not exist and cannot be created in \(parent): \(reason)")
+    }
+    return "\(path) does not exist yet; the server creates it"
+  }
+
+  private static func descriptorLimit() throws -> String {
+    var limit = rlimit()
+    guard getrlimit(__rlimit_resource_t(UInt32(RLIMIT_NOFILE.rawValue)), &limit) == 0 else { return "unknown" }
+    if limit.rlim_max < 1024 {
+      throw CheckFailure(description: "at most \(limit.rlim_max), which is too few for a server")
+    }
+    return "at most \(limit.rlim_max)"
+  }
+}
+
+private struct NoHandler: HTTPHandler {
+  func handle(_ request: HTTPRequest) -> HTTPResponse { HTTPResponse(status: 503) }
+  func failure(_ failure: HTTPFailure, listener: Int) -> HTTPResponse { HTTPResponse(status: failure.status) }
+}

@@ -1,0 +1,109 @@
+package import CloudCredentials
+package import HTTPClientAPI
+internal import JSONText
+internal import Primitives
+internal import SnapshotStorageAPI
+
+/// Keeps snapshots in a bucket of Google Cloud Storage.
+package struct GCSSnapshots: SnapshotStorage {
+  /// Uploads are sent in parts of this size, a multiple of 256 KiB as the service requires.
+  static let partBytes = 16 << 20
+
+  private let bucket: String
+  private let folder: String
+  /// The URL of the service.
+  private let endpoint: String
+  private let tokens: AccessTokens
+  private let http: any HTTPClient
+
+  package init(
+    bucket: String, folder: String, endpoint: String, tokens: AccessTokens, http: any HTTPClient
+  ) {
+    self.bucket = bucket
+    self.folder = objectFolder(folder)
+    self.endpoint = endpoint.withoutTrailingSlash
+    self.tokens = tokens
+    self.http = http
+  }
+
+  package func url(of name: String) -> String { "gs://\(bucket)/\(folder)\(name)" }
+
+  private var objects: String { "/storage/v1/b/\(PercentEncoding.encode(bucket))/o" }
+  private func object(_ name: String) -> String { objects + "/" + PercentEncoding.encode(folder + name) }
+
+  package func store(_ name: String, write: (_ send: ([UInt8]) throws -> Void) throws -> Void) throws {
+    let start = try request(
+      "POST",
+      "\(endpoint)/upload\(objects)?uploadType=resumable&name=\(PercentEncoding.encode(folder + name))", body: [])
+    guard let session = try send(start)[header: "Location"] else {
+      throw SnapshotStorageError("the bucket returned no address for the upload")
+    }
+    var parts = UploadParts(size: Self.partBytes)
+    var sent = 0
+    func upload(_ bytes: [UInt8], isLast: Bool) throws {
+      let total = isLast ? String(sent + bytes.count) : "*"
+      let range = bytes.isEmpty ? "*" : "\(sent)-\(sent + bytes.count - 1)"
+      var request = try request("PUT", session, body: bytes)
+      request.headers.append(("Content-Range", "bytes \(range)/\(total)"))
+      // Status 308 asks for the next part.
+      try send(request, alsoAccepting: isLast ? nil : 308)
+      sent += bytes.count
+    }
+    do {
+      try write { bytes in try parts.add(bytes) { try upload($0, isLast: false) } }
+      try upload(parts.rest, isLast: true)
+    } catch {
+      if let cancel = try? request("DELETE", session) { _ = try? http.send(cancel) }
+      throw error
+    }
+  }
+
+  package func read(_ name: String, receive: (ArraySlice<UInt8>) throws -> Void) throws {
+    var request = try request("GET", endpoint + object(name) + "?alt=media")
+    request.limits.total = nil
+    try streaming(to: receive) { try check(try http.stream(request, receive: $0)) }
+  }
+
+  package func names(beginningWith prefix: String) throws -> [String] {
+    var names: [String] = []
+    var next: String?
+    repeat {
+      var url =
+        "\(endpoint)\(objects)?fields=items/name,nextPageToken&prefix=\(PercentEncoding.encode(folder + prefix))"
+      if let next { url += "&pageToken=" + PercentEncoding.encode(next) }
+      let list = try JSONParser.parse(try send(try request("GET", url)).body, limits: .unlimited)
+      names += (list["items"]?.arrayValue ?? []).compactMap { item in
+        item["name"]?.stringValue.map { String($0.dropFirst(folder.count)) }
+      }
+      next = list["nextPageToken"]?.stringValue
+    } while next != nil
+    return names
+  }
+
+  package func delete(_ name: String) throws {
+    try send(try request("DELETE", endpoint + object(name)), alsoAccepting: 404)
+  }
+
+  // MARK: Requests
+
+  private func request(_ method: String, _ url: String, body: [UInt8]? = nil) throws -> OutboundRequest {
+    var request = OutboundRequest(
+      method, url, headers: [("Authorization", "Bearer " + (try tokens.token()))], body: body)
+    request.limits.total = .minutes(10)
+    request.limits.idle = .seconds(30)
+    return request
+  }
+
+  @discardableResult
+  private func send(_ request: OutboundRequest, alsoAccepting status: Int? = nil) throws -> OutboundResponse {
+    let response = try http.send(request)
+    if response.status != status { try check(response) }
+    return response
+  }
+
+  private func check(_ response: OutboundResponse) throws {
+    if (200..<300).contains(response.status) { return }
+    let reason = (try? JSONParser.parse(response.body))?["error"]?["message"]?.stringValue ?? ""
+    throw SnapshotStorageError("the bucket \(bucket) refused: status \(response.status) \(reason)".trimmingWhitespace())
+  }
+}

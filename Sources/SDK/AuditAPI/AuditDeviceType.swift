@@ -1,0 +1,53 @@
+package import Primitives
+
+/// The parameters for creating a device.
+package struct AuditDeviceContext: Sendable {
+  /// The path of the device, such as `file/`.
+  package let path: String
+  /// The operator's options, including the general ones such as `log_raw` and `format`.
+  package let options: StringMap<String>
+  /// True if a stanza of the server's configuration declares the device. Only then may options refer to the server's
+  /// environment and files.
+  package let isDeclared: Bool
+  /// Nil if the device cannot store a state.
+  package let memory: AuditDeviceState?
+
+  package init(
+    path: String, options: StringMap<String>, isDeclared: Bool = false, memory: AuditDeviceState? = nil
+  ) {
+    self.path = path
+    self.options = options
+    self.isDeclared = isDeclared
+    self.memory = memory
+  }
+}
+
+/// Stores a few bytes for a device, separately from its entries. After a restart, the device uses them to check whether
+/// its target is unchanged. The server encrypts them, like everything in its storage.
+package struct AuditDeviceState: Sendable {
+  /// Nil before the first `save`, and if the state cannot be read.
+  package let load: @Sendable () -> [UInt8]?
+  /// If saving fails, the previous state remains.
+  package let save: @Sendable ([UInt8]) -> Void
+
+  package init(load: @escaping @Sendable () -> [UInt8]?, save: @escaping @Sendable ([UInt8]) -> Void) {
+    self.load = load
+    self.save = save
+  }
+}
+
+/// A type of device that operators can enable. `Sources/CLI/coffer/Parts.swift` lists all types.
+package struct AuditDeviceType: Sendable {
+  /// The `type` of `sys/audit`, such as `file`.
+  package let name: String
+  /// Validates the options and opens the device.
+  package let make: @Sendable (AuditDeviceContext) throws(AuditDeviceError) -> any AuditDevice
+
+  package init(
+    name: String,
+    make: @escaping @Sendable (AuditDeviceContext) throws(AuditDeviceError) -> any AuditDevice
+  ) {
+    self.name = name
+    self.make = make
+  }
+}

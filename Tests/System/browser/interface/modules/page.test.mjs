@@ -1,0 +1,177 @@
+import assert from 'node:assert/strict';
+import { readFileSync, readdirSync } from 'node:fs';
+import { test } from 'node:test';
+import { describe as describeCall } from '../../../Sources/Server/WebInterface/Files/lib/api.js';
+import { bindingFor } from '../../../Sources/Server/WebInterface/Files/lib/keys.js';
+import { batch, computed, effect, scoped, signal } from '../../../Sources/Server/WebInterface/Files/lib/signals.js';
+import { rowsIn, scrollToRow } from '../../../Sources/Server/WebInterface/Files/lib/window.js';
+
+const FILES = new URL('../../../Sources/Server/WebInterface/Files/', import.meta.url);
+const text = (name) => readFileSync(new URL(name, FILES), 'utf8');
+
+test('effects follow signals until their scope ends', () => {
+  const [a, b] = [signal(1), signal(1)];
+  const seen = [];
+  const [, end] = scoped(() => {
+    const sum = computed(() => a.value + b.value);
+    effect(() => seen.push(sum.value));
+  });
+  batch(() => {
+    a.value = 2;
+    b.value = 2;
+  });
+  end();
+  a.value = 9;
+  assert.deepEqual(seen, [2, 4]);
+});
+
+test('only the visible rows and some more are in the page', () => {
+  assert.deepEqual(rowsIn({ top: 0, height: 320, rowHeight: 32, count: 100_000 }), [0, 30]);
+  assert.deepEqual(rowsIn({ top: 32_000, height: 320, rowHeight: 32, count: 100_000 }), [980, 1030]);
+  assert.deepEqual(rowsIn({ top: 0, height: 320, rowHeight: 32, count: 0 }), [0, 0]);
+  assert.equal(scrollToRow({ top: 0, height: 320, rowHeight: 32 }, 10), 32);
+  assert.equal(scrollToRow({ top: 0, height: 320, rowHeight: 32 }, 3), 0);
+});
+
+test('sequences of keys come before single ones', () => {
+  const keys = ['s', 'g s', 'e'];
+  assert.equal(bindingFor(keys, 'g', 's'), 1);
+  assert.equal(bindingFor(keys, 'x', 's'), 0);
+  assert.equal(bindingFor(keys, '', 'q'), -1);
+});
+
+test('commands leave out values, and survive a shell', () => {
+  const call = { method: 'POST', path: "secret/data/it's here", query: [], fields: ['data'], wrapTTL: '1h' };
+  assert.equal(describeCall(call).command, `coffer write -wrap-ttl=1h 'secret/data/it'\\''s here' data=…`);
+});
+
+test('commands keep the parameters of a request', () => {
+  const call = { method: 'LIST', path: 'secret/rotation', query: [['all', 'true']], fields: [] };
+  assert.deepEqual(describeCall(call), {
+    request: 'GET /v1/secret/rotation?all=true&list=true',
+    command: 'coffer read secret/rotation all=true list=true',
+  });
+});
+
+test('each view has the path that app.js lists', () => {
+  const listed = [...text('app.js').matchAll(/\['([^']+)', \(\) => import\('\.\/views\/([\w-]+)\.js'\)\]/g)].map(
+    ([, path, name]) => [name, path],
+  );
+  assert.ok(listed.length > 5);
+  for (const [name, path] of listed)
+    assert.equal(/export const path = '([^']+)'/.exec(text(`views/${name}.js`))?.[1], path, name);
+  const names = readdirSync(new URL('views/', FILES)).map((name) => name.replace('.js', ''));
+  assert.deepEqual(
+    names.filter((name) => name !== 'absent' && !listed.some(([one]) => one === name)),
+    [],
+  );
+});
+
+test('modules import only what lies below them', () => {
+  const allowed = {
+    lib: /^\.\//,
+    parts: /^(\.\/|\.\.\/(lib\/|texts\/|texts\.js$))/,
+    views: /^(\.\/|\.\.\/(lib\/|parts\/|texts\/|texts\.js$))/,
+  };
+  for (const [folder, rule] of Object.entries(allowed)) {
+    for (const name of readdirSync(new URL(`${folder}/`, FILES))) {
+      const source = text(`${folder}/${name}`);
+      for (const [, from] of source.matchAll(/(?:from|import\(|^import) ?'([^']+)'/gm))
+        assert.match(from, rule, `${folder}/${name}`);
+      if (name !== 'api.js') assert.doesNotMatch(source, /\bfetch\(/, `${folder}/${name}`);
+      assert.doesNotMatch(source, /innerHTML|console\./, `${folder}/${name}`);
+      assert.ok(source.split('\n').length <= 300, `${folder}/${name} has more than 300 lines`);
+    }
+  }
+});
+
+/** These modules, and all that they import before they run. */
+function withImports(...names) {
+  const needed = new Set(names);
+  for (const name of needed) {
+    for (const [, from] of text(name).matchAll(/^(?:import|export|\})(?: .*?from)? '([^']+)';/gm))
+      needed.add(new URL(from, new URL(name, 'http://x/')).pathname.slice(1));
+  }
+  return [...needed].sort();
+}
+
+/** The modules that index.html names outside of its lists, and in the lists with these names. */
+function preloaded(...lists) {
+  const page = text('index.html').replace(/<template id="modules-(\w+)">.*?<\/template>/gs, (list, name) =>
+    lists.includes(name) ? list : '',
+  );
+  return [...new Set([...page.matchAll(/\}\}\/([^"]+\.js)"/g)].map(([, name]) => name))].sort();
+}
+
+test('the first view needs few modules, and the page names all of them', () => {
+  assert.deepEqual(preloaded(), withImports('app.js', 'views/login.js'));
+  assert.ok(preloaded().length <= 12);
+});
+
+test('the lists of the page name exactly the modules of secrets and folders', () => {
+  for (const view of ['secret', 'folder']) {
+    const needed = withImports('app.js', 'views/login.js', 'parts/frame.js', `views/${view}.js`);
+    assert.deepEqual(preloaded('frame', 'browse', view), needed);
+  }
+});
+
+test('what is imported on demand has arrived before the server can be away', () => {
+  const known = preloaded('frame', 'later');
+  for (const name of withImports('app.js', 'parts/frame.js', 'views/secret.js')) {
+    const code = text(name).replace(/\/\*\*.*?\*\//gs, '');
+    for (const [, from] of code.matchAll(/import\('([^']+)'\)/g)) {
+      if (from.includes('views/')) continue;
+      const later = withImports(new URL(from, new URL(name, 'http://x/')).pathname.slice(1));
+      assert.deepEqual(
+        later.filter((one) => !known.includes(one)),
+        [],
+        `${name} imports ${from}`,
+      );
+    }
+  }
+});
+
+test('app.js knows which views are public', () => {
+  const pattern = new RegExp(/const PUBLIC = \/(.*)\/;/.exec(text('app.js'))[1]);
+  for (const name of readdirSync(new URL('views/', FILES))) {
+    const source = text(`views/${name}`);
+    assert.equal(
+      pattern.test(/export const path = '([^']+)'/.exec(source)[1]),
+      source.includes('isPublic = true'),
+      name,
+    );
+  }
+});
+
+/** The three parts of a colour such as #def or #ddeeff, from 0 to 1. */
+const channels = (colour) =>
+  colour
+    .slice(1)
+    .match(colour.length === 4 ? /./g : /../g)
+    .map((part) => parseInt(part, 16) / (16 ** part.length - 1));
+const luminance = (colour) =>
+  channels(colour)
+    .map((part) => (part <= 0.04045 ? part / 12.92 : ((part + 0.055) / 1.055) ** 2.4))
+    .reduce((sum, part, index) => sum + part * [0.2126, 0.7152, 0.0722][index], 0);
+const contrast = (one, other) => {
+  const [low, high] = [luminance(one), luminance(other)].sort((a, b) => a - b);
+  return (high + 0.05) / (low + 0.05);
+};
+
+test('texts and edges have enough contrast on every background', () => {
+  const colours = Object.fromEntries(
+    [...text('app.css').matchAll(/--([\w-]+): light-dark\((#\w+), (#\w+)\)/g)].map(([, name, ...both]) => [name, both]),
+  );
+  for (const scheme of [0, 1]) {
+    const colour = (name) => colours[name][scheme];
+    for (const back of ['page', 'surface', 'selection']) {
+      for (const name of ['text', 'muted', 'accent', 'error', 'good', 'warning'])
+        assert.ok(contrast(colour(name), colour(back)) >= 4.5, `${name} on ${back}`);
+      assert.ok(contrast(colour('edge'), colour(back)) >= 3, `edge on ${back}`);
+    }
+    for (const back of ['accent', 'error'])
+      assert.ok(contrast(colour('on-accent'), colour(back)) >= 4.5, `text on ${back}`);
+    for (const back of ['added', 'removed'])
+      assert.ok(contrast(colour('text'), colour(back)) >= 4.5, `text on ${back}`);
+  }
+});

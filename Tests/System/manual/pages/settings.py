@@ -1,0 +1,870 @@
+"""Prepares what the pages of docs/ need: a server, system folders and other programs. All files are in one folder.
+Names of system folders and of other machines in a page are replaced by local ones."""
+
+import base64
+import getpass
+import hmac
+import http.server
+import json
+import os
+import re
+import shutil
+import socket
+import socketserver
+import subprocess
+import tempfile
+import threading
+import time
+import urllib.parse
+
+from api_server import APIServer, Missing, search_path
+from aws import AWS
+from bucket import Bucket
+from databases import MariaDB, MongoDB, Redis
+from issuer import Issuer
+from postgresql import Cluster
+from program import Program, free_port
+from rabbitmq import Broker
+
+# With these, no program asks for the credentials of a machine at AWS.
+OFFLINE_AWS = {"AWS_EC2_METADATA_DISABLED": "true", "AWS_ACCESS_KEY_ID": "AKIAEXAMPLE", "AWS_SECRET_ACCESS_KEY": "not-a-secret"}
+SYSTEM_FOLDERS = ["etc/coffer/tls", "etc/systemd/system", "etc/ssh", "var/lib/coffer", "var/log/coffer", "usr/local/bin", "home/.ssh"]
+
+
+class Setting:
+    """A folder with the program on PATH, and nothing else running."""
+
+    replaced = []
+    # The commands of these pages run first, in the same shell.
+    previous_pages = []
+
+    def __init__(self, binary):
+        self.folder = tempfile.mkdtemp(prefix="coffer-page-")
+        for name in SYSTEM_FOLDERS:
+            os.makedirs(self.path(name), mode=0o700)
+        self.home, self.programs = self.path("home"), self.path("usr/local/bin")
+        self.binary = os.path.join(self.programs, "coffer")
+        os.symlink(binary, self.binary)
+        inherited = {name: value for name, value in os.environ.items() if not name.startswith(("VAULT_", "COFFER_", "PG"))}
+        self.environment = {**inherited, "HOME": self.home, "LC_ALL": "C.UTF-8", "PATH": f"{self.programs}:{os.environ['PATH']}"}
+
+    def path(self, name):
+        return os.path.join(self.folder, name)
+
+    def put(self, name, text, mode=0o600):
+        with open(os.open(self.path(name), os.O_WRONLY | os.O_CREAT | os.O_TRUNC, mode), "w") as file:
+            file.write(text)
+
+    def placed(self, text):
+        """With the folders of this page in place of the system's."""
+        for old, new in self.replaced:
+            text = text.replace(old, new)
+        return re.sub(r"(?<![\w/.])/(etc|var|usr/local)/", lambda found: f"{self.folder}/{found.group(1)}/", text)
+
+    def write(self, block):
+        """A block that is a file, as its first line says."""
+        found = re.match(r"# (\S+\.\w+)\n", block)
+        if found:
+            path = found.group(1)
+            self.put(path[1:] if path.startswith("/") else "home/" + path, self.placed(block))
+
+    def command(self, command):
+        """As it is run here; None for one that this machine cannot run."""
+        return self.placed(command)
+
+    def log(self):
+        return ""
+
+    def close(self):
+        shutil.rmtree(self.folder, ignore_errors=True)
+
+
+class Development(Setting):
+    """A development server and its root token."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.program = Program(self.server(binary), dev=True)
+        self.program.start()
+        self.environment.update(VAULT_ADDR=f"http://127.0.0.1:{self.program.port}", VAULT_TOKEN="root")
+
+    def server(self, binary):
+        """The program that is started as the server."""
+        return binary
+
+    def run(self, *words):
+        done = subprocess.run(["coffer", *words], capture_output=True, text=True, env=self.environment, cwd=self.home, timeout=60)
+        assert done.returncode == 0, f"{words}: {done.stderr}"
+        return done.stdout
+
+    def log(self):
+        return self.program.log_tail(5)
+
+    def close(self):
+        self.program.remove()
+        super().close()
+
+
+class Installation(Setting):
+    """A machine with systemd. `systemctl` is a program here, which follows the unit file."""
+
+    SYSTEMCTL = r"""#!/bin/bash
+# start, stop, restart or reload of the one unit.
+unit=FOLDER/etc/systemd/system/coffer.service
+log=FOLDER/server.log
+says() { sed -n "s/^$1=//p" "$unit"; }
+MAINPID=$(cat FOLDER/pid 2> /dev/null)
+reloads() { grep -c 'reloaded' "$log"; }
+case $1 in
+start)
+  $(says ExecStart) >> "$log" 2>&1 < /dev/null &
+  echo $! > FOLDER/pid
+  for _ in {1..500}; do
+    FOLDER/usr/local/bin/coffer status > /dev/null 2>&1
+    [ $? = 1 ] || exit 0
+    sleep 0.02
+  done
+  exit 1 ;;
+stop) kill "$MAINPID"; while kill -0 "$MAINPID" 2> /dev/null; do sleep 0.02; done ;;
+restart) "$0" stop; "$0" start ;;
+reload)
+  before=$(reloads)
+  eval "$(says ExecReload)"
+  for _ in {1..500}; do [ "$(reloads)" = "$before" ] || exit 0; sleep 0.02; done
+  exit 1 ;;
+esac
+"""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        port = free_port()
+        self.replaced = [("coffer.example.com:8200", f"127.0.0.1:{port}"), ("0.0.0.0:8200", f"127.0.0.1:{port}")]
+        self.put("usr/local/bin/systemctl", self.SYSTEMCTL.replace("FOLDER", self.folder), 0o755)
+        certificate, key = self.path("etc/coffer/tls/server.pem"), self.path("etc/coffer/tls/server.key")
+        subprocess.run(
+            ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2", "-subj", "/CN=coffer.example.com",
+             "-addext", "subjectAltName=DNS:coffer.example.com,IP:127.0.0.1", "-keyout", key, "-out", certificate], check=True, capture_output=True)
+        os.chmod(key, 0o600)
+        self.environment.update(VAULT_ADDR=f"https://127.0.0.1:{port}", VAULT_CACERT=certificate)
+
+    def log(self):
+        with open(self.path("server.log")) as file:
+            return "".join(file.readlines()[-5:])
+
+    def close(self):
+        if os.path.exists(self.path("pid")):
+            with open(self.path("pid")) as file:
+                pid = int(file.read())
+            try:
+                os.kill(pid, 15)
+                while os.path.exists(f"/proc/{pid}"):
+                    time.sleep(0.02)
+            except ProcessLookupError:
+                pass
+        super().close()
+
+
+class Installed(Installation):
+    """The server of installation.md."""
+
+    previous_pages = ["installation"]
+
+
+class Migration(Installation):
+    """The machine of installation.md before the first start, with a snapshot of a Vault and its unseal keys."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        here = os.path.dirname(os.path.abspath(__file__))
+        with open(os.path.join(here, "..", "..", "docs", "installation.md")) as file:
+            for block in re.findall(r"^```(?:hcl|ini)\n(.*?)^```$", file.read(), re.S | re.M):
+                self.write(block)
+        data = os.path.join(here, "..", "Migrate")
+        shutil.copy(os.path.join(data, "vault-2.0.1.snap"), self.path("home/vault.snap"))
+        with open(os.path.join(data, "facts.json")) as file:
+            facts = json.load(file)
+        self.put("home/keys.txt", "\n".join(facts["keys"]) + "\n")
+        self.environment["VAULT_TOKEN"] = facts["tokens"]["root"]
+
+    def command(self, command):
+        return None if command.startswith("vault ") else super().command(command)
+
+
+class AutoUnseal(Installed):
+    """The installed server beside a stand-in for AWS KMS."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        port = free_port()
+        self.environment.update(OFFLINE_AWS, AWS_KMS_ENDPOINT=f"http://127.0.0.1:{port}")
+        script = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "Conformance", "seals", "kms.py")
+        self.service = subprocess.Popen(["python3", script, str(port)], cwd=self.folder, env=self.environment)
+        # The stand-in knows one alias.
+        self.replaced.append(("alias/coffer", "alias/vault"))
+
+    def close(self):
+        self.service.terminate()
+        self.service.wait()
+        super().close()
+
+
+class Snapshots(Installed):
+    """The installed server beside a stand-in for S3."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.service = Bucket()
+        self.environment.update(OFFLINE_AWS, AWS_ENDPOINT_URL_S3=self.service.address)
+
+    def close(self):
+        self.service.close()
+        super().close()
+
+
+class Posts(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        self.rfile.read(int(self.headers["Content-Length"]))
+        self.send_response(204)
+        self.end_headers()
+
+    def log_message(self, *arguments):
+        pass
+
+
+class Sink(socketserver.StreamRequestHandler):
+    def handle(self):
+        while self.rfile.read1(1 << 16):
+            pass
+
+
+class Audit(Development):
+    """Receivers of entries, a log with something to find, and a rotated file."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.servers = [http.server.ThreadingHTTPServer(("127.0.0.1", 0), Posts), socketserver.ThreadingTCPServer(("127.0.0.1", 0), Sink)]
+        for server in self.servers:
+            server.daemon_threads = True
+            threading.Thread(target=server.serve_forever, daemon=True).start()
+        web, stream = (server.server_address[1] for server in self.servers)
+        self.replaced = [("https://logs.example.com/", f"http://127.0.0.1:{web}/"), ("logs.example.com:9090", f"127.0.0.1:{stream}"),
+                         ("10.0.0.0/8", "127.0.0.0/8")]
+        # The page reloads the server as systemd would.
+        self.put("usr/local/bin/systemctl", f"#!/bin/sh\nkill -HUP {self.program.process.pid}\nsleep 1\n", 0o755)
+        self.environment["LEAKED"] = "value-that-leaked"
+
+    def command(self, command):
+        # A machine without a daemon for syslog has no device of that kind.
+        if "enable syslog" in command and not os.path.exists("/dev/log"):
+            return None
+        if "audit query" in command and "ENTITY" not in self.environment:
+            self.something_to_find()
+        return self.placed(command).replace("$ENTITY", self.environment.get("ENTITY", ""))
+
+    def something_to_find(self):
+        self.run("auth", "enable", "userpass")
+        self.run("write", "auth/userpass/users/eve", "password=correct-horse")
+        auth = json.loads(self.run("login", "-format=json", "-no-store", "-method=userpass", "username=eve", "password=correct-horse"))["auth"]
+        self.environment["ENTITY"] = auth["entity_id"]
+        self.run("kv", "put", "-mount=secret", "prod/db", "password=" + self.environment["LEAKED"])
+        self.run("kv", "delete", "-mount=secret", "prod/db")
+        refused = self.program.connection(token=auth["client_token"]).request("GET", "/v1/secret/data/prod/db")
+        assert refused.status == 403, refused
+        log = self.path("var/log/coffer/audit.log")
+        subprocess.run(f"gzip -c {log} > {log}.1.gz", shell=True, check=True)
+
+    def close(self):
+        for server in self.servers:
+            server.shutdown()
+        super().close()
+
+
+class SecondFactor(Development):
+    """Where the page says 123456, the passcode of the time is meant; each counts once, and those of the periods beside the present one count, too."""
+
+    PERIOD = 30
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.used = None
+
+    def command(self, command):
+        return self.placed(command.replace("123456", self.passcode()) if "123456" in command else command)
+
+    def passcode(self):
+        if self.used is None:
+            # All three within one period.
+            if time.time() % self.PERIOD > self.PERIOD - 10:
+                time.sleep(self.PERIOD - time.time() % self.PERIOD)
+            self.used = int(time.time()) // self.PERIOD - 2
+        self.used += 1
+        with open(os.path.join(self.home, "ann.json")) as file:
+            url = urllib.parse.urlsplit(json.load(file)["data"]["url"])
+        secret = urllib.parse.parse_qs(url.query)["secret"][0]
+        key = base64.b32decode(secret + "=" * (-len(secret) % 8))
+        # RFC 4226, section 5.3.
+        digest = hmac.digest(key, self.used.to_bytes(8, "big"), "sha1")
+        place = digest[-1] & 15
+        return f"{(int.from_bytes(digest[place:place + 4], 'big') & 0x7FFFFFFF) % 1000000:06}"
+
+
+class Policies(Development):
+    """A token of a policy, and a log of what was done with it."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.put("home/team", 'path "secret/data/team/*" { capabilities = ["create", "update", "read"] }\n')
+        self.run("policy", "write", "team", self.path("home/team"))
+        auth = json.loads(self.run("token", "create", "-policy=team", "-format=json"))["auth"]
+        self.environment.update(TOKEN=auth["client_token"], ACCESSOR=auth["accessor"])
+        self.run("audit", "enable", "file", "file_path=" + self.path("var/log/coffer/audit.log"))
+        connection = self.program.connection(token=auth["client_token"])
+        written = connection.request("POST", "/v1/secret/data/team/db", {"data": {"a": "b"}})
+        assert written.status == 200, written
+        assert connection.request("GET", "/v1/secret/data/team/db").status == 200
+
+
+class Transit(Development):
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.put("home/artifact", "a release, as it was built")
+        algorithms = subprocess.run(["openssl", "list", "-signature-algorithms"], capture_output=True, text=True).stdout
+        self.has_newest = "ML-DSA-65" in algorithms
+
+    def command(self, command):
+        return super().command(command) if self.has_newest or "firmware" not in command else None
+
+
+class Database(Development):
+    """A PostgreSQL cluster, and psql as its superuser."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.cluster = Cluster()
+        self.replaced = [("127.0.0.1:5432", f"127.0.0.1:{self.cluster.port}")]
+        self.environment.update(PGHOST="127.0.0.1", PGPORT=str(self.cluster.port), PGUSER="root", PGPASSWORD="rootpw", PGDATABASE="postgres")
+
+    def close(self):
+        self.cluster.remove()
+        super().close()
+
+
+class MySQLUsers(Development):
+    """MariaDB, and its client as the administrator."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.database = MariaDB()
+        self.replaced = [("127.0.0.1:3306", f"127.0.0.1:{self.database.port}")]
+        self.put("home/.my.cnf", f"[client]\nhost=127.0.0.1\nport={self.database.port}\nprotocol=tcp\nuser=root\npassword=rootpw\n")
+
+    def close(self):
+        self.database.remove()
+        super().close()
+
+
+class RedisUsers(Development):
+    """Redis, and redis-cli as its administrator."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.database = Redis()
+        self.replaced = [("port=6379", f"port={self.database.port}")]
+        self.put("usr/local/bin/redis-cli", f"""#!/bin/sh
+exec {shutil.which('redis-cli')} -e -p {self.database.port} --user admin --pass admin-pw --no-auth-warning "$@"
+""", 0o755)
+
+    def close(self):
+        self.database.remove()
+        super().close()
+
+
+class MongoDBUsers(Development):
+    """MongoDB, and a stand-in for its shell, which Debian does not have. It creates users."""
+
+    SHELL = """#!/usr/bin/env python3
+import json, re, subprocess, sys
+user = json.loads(re.sub(r"(\\w+): ", r'"\\1": ', re.search(r"createUser[(](.*)[)]", sys.argv[-1]).group(1)))
+command = {"createUser": user.pop("user"), **user}
+subprocess.run(["SCRIPT", "PORT", "admin", "admin-pw", sys.argv[1], json.dumps(command)], check=True, stdout=subprocess.DEVNULL)
+"""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        try:
+            self.database = MongoDB()
+        except Missing as missing:
+            self.database = None
+            print(f"docs/secrets/mongodb.md: skipped: {missing}")
+            return
+        self.replaced = [("127.0.0.1:27017", f"127.0.0.1:{self.database.port}")]
+        script = self.SHELL.replace("SCRIPT", os.path.abspath(self.database.script("ask"))).replace("PORT", str(self.database.port))
+        self.put("usr/local/bin/mongosh", script, 0o755)
+
+    def command(self, command):
+        return super().command(command) if self.database else None
+
+    def close(self):
+        if self.database:
+            self.database.remove()
+        super().close()
+
+
+class Directory(Development):
+    """An LDAP server with a user and a group."""
+
+    CONFIGURATION = """include /etc/ldap/schema/core.schema
+include /etc/ldap/schema/cosine.schema
+include /etc/ldap/schema/inetorgperson.schema
+modulepath /usr/lib/ldap
+moduleload back_mdb
+database mdb
+directory FOLDER/directory
+suffix dc=example,dc=com
+rootdn cn=admin,dc=example,dc=com
+rootpw admin-pw
+access to attrs=userPassword by self write by anonymous auth by * none
+access to * by * read
+"""
+    ENTRIES = """dn: dc=example,dc=com
+objectClass: organization
+objectClass: dcObject
+o: Example
+dc: example
+
+dn: ou=people,dc=example,dc=com
+objectClass: organizationalUnit
+ou: people
+
+dn: ou=groups,dc=example,dc=com
+objectClass: organizationalUnit
+ou: groups
+
+dn: cn=coffer,dc=example,dc=com
+objectClass: person
+cn: coffer
+sn: coffer
+userPassword: first-password
+
+dn: uid=eve,ou=people,dc=example,dc=com
+objectClass: inetOrgPerson
+uid: eve
+cn: Eve
+sn: Eve
+userPassword: correct-horse
+
+dn: cn=operators,ou=groups,dc=example,dc=com
+objectClass: groupOfNames
+cn: operators
+member: uid=eve,ou=people,dc=example,dc=com
+"""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        port = free_port()
+        self.replaced = [("ldaps://ldap.example.com", f"ldap://127.0.0.1:{port}")]
+        os.makedirs(self.path("directory"))
+        self.put("slapd.conf", self.CONFIGURATION.replace("FOLDER", self.folder))
+        environment = {**os.environ, "PATH": os.environ["PATH"] + ":/usr/sbin"}
+        subprocess.run(["slapadd", "-f", self.path("slapd.conf")], input=self.ENTRIES, text=True, check=True, capture_output=True, env=environment)
+        # slapd reserves memory for each descriptor that it may open.
+        self.slapd = subprocess.Popen(
+            ["bash", "-c", f"ulimit -n 1024; exec slapd -d 0 -h ldap://127.0.0.1:{port} -f {self.path('slapd.conf')}"], env=environment,
+            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        for _ in range(500):
+            try:
+                socket.create_connection(("127.0.0.1", port)).close()
+                return
+            except ConnectionRefusedError:
+                time.sleep(0.02)
+        raise RuntimeError("slapd does not start")
+
+    def close(self):
+        self.slapd.terminate()
+        self.slapd.wait()
+        super().close()
+
+
+class Forge(Development):
+    """The API of a forge with one user."""
+
+    RESPONSES = {
+        "/api/v1/orgs/shop": {"id": 42}, "/api/v1/user": {"login": "eve"}, "/api/v1/user/orgs": [{"id": 42}],
+        "/api/v1/user/teams": [{"name": "operators", "organization": {"id": 42}}],
+    }
+
+    class Handler(http.server.BaseHTTPRequestHandler):
+        def do_GET(self):
+            response = Forge.RESPONSES.get(self.path.split("?")[0])
+            body = json.dumps(response).encode()
+            self.send_response(404 if response is None else 200)
+            self.send_header("Content-Length", str(len(body)))
+            self.end_headers()
+            self.wfile.write(body)
+
+        def log_message(self, *arguments):
+            pass
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.forge = http.server.ThreadingHTTPServer(("127.0.0.1", 0), self.Handler)
+        threading.Thread(target=self.forge.serve_forever, daemon=True).start()
+        self.replaced = [("https://git.example.com/", f"http://127.0.0.1:{self.forge.server_address[1]}/")]
+        self.environment["GITHUB_TOKEN"] = "t0ken"
+
+    def close(self):
+        self.forge.shutdown()
+        super().close()
+
+
+class SSH(Development):
+    """An sshd of this user, which stands for the machine of the page, and an ssh that finds it."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        port, user = free_port(), getpass.getuser()
+        self.replaced = [('"admin,deploy"', f'"{user},deploy"'), ('"default_user": "admin"', f'"default_user": "{user}"'), ("admin@", f"{user}@")]
+        for name in ("home/.ssh/id_ed25519", "etc/ssh/ssh_host_ed25519_key"):
+            subprocess.run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", self.path(name)], check=True)
+        if os.getuid() == 0:
+            os.makedirs("/run/sshd", mode=0o755, exist_ok=True)
+        self.put("etc/ssh/sshd_config", f"""Port {port}
+ListenAddress 127.0.0.1
+HostKey {self.path('etc/ssh/ssh_host_ed25519_key')}
+AuthorizedKeysFile none
+PidFile {self.path('sshd.pid')}
+StrictModes no
+UsePAM no
+PermitRootLogin yes
+PasswordAuthentication no
+KbdInteractiveAuthentication no
+""")
+        self.put("ssh_config", f"""Host web1.example.com
+  HostName 127.0.0.1
+  HostKeyAlias web1.example.com
+  Port {port}
+Host *
+  IdentityFile {self.path('home/.ssh/id_ed25519')}
+  IdentityAgent none
+  BatchMode yes
+  StrictHostKeyChecking accept-new
+  UserKnownHostsFile {self.path('home/.ssh/known_hosts')}
+""")
+        self.put("usr/local/bin/systemctl", f"""#!/bin/sh
+if [ -e {self.path('sshd.pid')} ]; then kill $(cat {self.path('sshd.pid')}); sleep 0.3; fi
+{shutil.which('sshd') or '/usr/sbin/sshd'} -f {self.path('etc/ssh/sshd_config')} -E {self.path('sshd.log')}
+for _ in 1 2 3 4 5 6 7 8 9 10; do [ -e {self.path('sshd.pid')} ] && exit 0; sleep 0.1; done
+exit 1
+""", 0o755)
+        # The machine with one-time passwords is not there; its PAM module is asked for on the page itself.
+        self.put("usr/local/bin/ssh", f"""#!/bin/sh
+case "$*" in *192.0.2.7*) exit 0 ;; esac
+exec {shutil.which('ssh')} -F {self.path('ssh_config')} "$@"
+""", 0o755)
+
+    def log(self):
+        with open(self.path("sshd.log")) as file:
+            return "".join(file.readlines()[-5:])
+
+    def close(self):
+        if os.path.exists(self.path("sshd.pid")):
+            with open(self.path("sshd.pid")) as file:
+                os.kill(int(file.read()), 15)
+        super().close()
+
+
+class DirectoryAccounts(Directory):
+    """An LDAP server in which the account `coffer` may change others."""
+
+    CONFIGURATION = Directory.CONFIGURATION.replace(
+        "access to attrs", "access to * by dn.exact=cn=coffer,dc=example,dc=com manage by * break\naccess to attrs")
+    ENTRIES = Directory.ENTRIES + """
+dn: ou=services,dc=example,dc=com
+objectClass: organizationalUnit
+ou: services
+""" + "".join(f"""
+dn: uid={name},ou=services,dc=example,dc=com
+objectClass: inetOrgPerson
+uid: {name}
+cn: {name}
+sn: {name}
+userPassword: {name}-pw
+""" for name in ("deploy", "backup", "report"))
+
+
+class AWSAccount(Development):
+    """An emulation of IAM and STS."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.account = AWS()
+        self.replaced = [("https://iam.amazonaws.com", self.account.url), ("https://sts.eu-central-1.amazonaws.com", self.account.url)]
+        self.environment.update(ACCESS_KEY="AKIA0", SECRET_KEY="first")
+
+    def close(self):
+        self.account.close()
+        super().close()
+
+
+class MessageBroker(Development):
+    """A RabbitMQ server with the user `admin`."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.broker = Broker()
+        self.replaced = [("https://rabbitmq.example.com:15671", self.broker.url)]
+
+    def close(self):
+        self.broker.remove()
+        super().close()
+
+
+class Kubernetes(Development):
+    """An API server, and a server with the files that a pod of the ServiceAccount `coffer` has."""
+
+    def server(self, binary):
+        self.cluster = None
+        try:
+            path = search_path()
+        except Missing as missing:
+            print(f"docs/auth/kubernetes.md: skipped: {missing}")
+            return binary
+        self.cluster = APIServer(path)
+        for namespace, account in (("coffer", "coffer"), ("shop", "billing")):
+            self.cluster.kubectl("create", "namespace", namespace)
+            self.cluster.kubectl("create", "serviceaccount", account, "-n", namespace)
+        self.cluster.be_pod("coffer", "coffer")
+        self.replaced = [("https://kubernetes.default.svc", self.cluster.url), ("https://203.0.113.10:6443", self.cluster.url)]
+        self.environment.update(KUBECONFIG=self.cluster.path("kubeconfig"), PATH=f"{self.programs}:{path}")
+        return self.cluster.program_in_pod(binary)
+
+    def command(self, command):
+        return super().command(command) if self.cluster else None
+
+    def close(self):
+        super().close()
+        if self.cluster:
+            self.cluster.close()
+
+
+class Recipes(Kubernetes):
+    """A cluster with an operator for external secrets, and three forges with the tokens of their jobs."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.issuer, self.operator = Issuer(self.folder), None
+        address = self.environment["VAULT_ADDR"]
+        self.replaced = [*self.replaced, ("https://vault.example.com:8200", address)]
+        github = {"repository": "acme/billing", "ref": "refs/heads/main", "ref_protected": "true"}
+        gitlab = {"project_path": "acme/billing", "ref": "main", "ref_type": "branch", "ref_protected": "true"}
+        for url, path, variable, claims in (
+                ("https://token.actions.githubusercontent.com", "/github", "JWT", github),
+                ("https://gitlab.example.com", "/gitlab", "GITLAB_JWT", gitlab), ("https://forge.example.com", "", "FORGE_JWT", github)):
+            self.replaced.append((url, self.issuer.url + path))
+            self.environment[variable] = self.issuer.token(iss=self.issuer.url + path, aud="https://vault.example.com", **claims)
+        if self.cluster:
+            self.cluster.kubectl("create", "clusterrolebinding", "coffer-token-review", "--clusterrole=system:auth-delegator",
+                                 "--serviceaccount=coffer:coffer")
+            self.start_operator(address)
+
+    def start_operator(self, address):
+        with open(self.path("operator.log"), "w") as log:
+            self.operator = subprocess.Popen(
+                ["coffer", "kubernetes", "operator", "-install-crds", "-serve=eso", f"-address={address}"], cwd=self.home, stdout=log, stderr=log,
+                env={**self.environment, "OPERATOR_NAMESPACE": "coffer"})
+        end = time.monotonic() + 60
+        while "externalsecrets." not in self.cluster.kubectl("get", "crd", "-o", "name"):
+            assert time.monotonic() < end, "the operator did not create its resource definitions"
+            time.sleep(0.2)
+        self.cluster.kubectl("wait", "--for=condition=Established", "crd", "--all", "--timeout=30s")
+
+    def command(self, command):
+        if re.search(r"^cosign ", command) and not shutil.which("cosign"):
+            print(f"docs/workloads/recipes.md: skipped, because cosign is not installed: {command}")
+            return None
+        return super().command(command)
+
+    def log(self):
+        if not self.operator:
+            return super().log()
+        with open(self.path("operator.log")) as file:
+            return super().log() + "\nend of the operator's log:\n" + "".join(file.readlines()[-5:])
+
+    def close(self):
+        if self.operator:
+            self.operator.kill()
+            self.operator.wait()
+        self.issuer.close()
+        super().close()
+
+
+class SignedTokens(Development):
+    """A forge and an OpenID provider, and the token of a job."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.issuer = Issuer(self.folder)
+        self.replaced = [("https://forge.example.com", self.issuer.url), ("https://sso.example.com", self.issuer.url)]
+        self.environment["TOKEN"] = self.issuer.token(
+            aud="https://vault.example.com", repository="acme/shop", ref="refs/heads/main", ref_protected="true")
+
+    def close(self):
+        self.issuer.close()
+        super().close()
+
+
+class DeclaredApplication(Database):
+    """A PostgreSQL cluster, and a forge with the token of a job."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.issuer = Issuer(self.folder)
+        self.replaced = [*self.replaced, ("https://forge.example.com", self.issuer.url)]
+        self.environment["TOKEN"] = self.issuer.token(
+            aud="https://vault.example.com", repository="acme/billing", ref="refs/heads/main", ref_protected="true")
+
+    def close(self):
+        self.issuer.close()
+        super().close()
+
+
+class ClientCertificates(Setting):
+    """A server with a second listener, which uses TLS."""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        certificate, key, port = self.path("etc/coffer/tls/server.pem"), self.path("etc/coffer/tls/server.key"), free_port()
+        subprocess.run(
+            ["openssl", "req", "-x509", "-newkey", "ed25519", "-noenc", "-days", "2", "-subj", "/CN=coffer.example.com",
+             "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate], check=True, capture_output=True)
+        os.chmod(key, 0o600)
+        self.program = Program(binary, extra=f"""listener "tcp" {{
+  address = "127.0.0.1:{port}"
+  tls_cert_file = "{certificate}"
+  tls_key_file = "{key}"
+}}""")
+        self.program.start()
+        self.environment.update(
+            VAULT_ADDR=f"https://127.0.0.1:{port}", VAULT_CACERT=certificate, VAULT_TOKEN=self.program.root, ROOT_TOKEN=self.program.root)
+
+    def log(self):
+        return self.program.log_tail(5)
+
+    def close(self):
+        self.program.remove()
+        super().close()
+
+
+class ThreeNodes(Setting):
+    """Three nodes that are not initialised, and unseal themselves. `ssh` is a program here, which runs commands with the
+    folders of the node; `systemctl` starts and stops its server."""
+
+    SSH = r"""#!/bin/bash
+node=${1%%.*}; shift
+home=FOLDER/$node
+shared=FOLDER/var
+command="$*"
+case $command in
+"systemctl start coffer")
+  FOLDER/usr/local/bin/coffer server -config="$home/server.hcl" >> FOLDER/server.log 2>&1 < /dev/null &
+  echo $! > "$home/pid"
+  until curl -s -o /dev/null "$(sed -n 's/^ *api_addr = "\(.*\)"/\1/p' "$home/server.hcl")/v1/sys/health"; do sleep 0.05; done ;;
+"systemctl stop coffer")
+  pid=$(cat "$home/pid")
+  kill "$pid" 2> /dev/null
+  while kill -0 "$pid" 2> /dev/null; do sleep 0.05; done ;;
+*)
+  set -o pipefail
+  bash -c "${command//"$shared"/"$home/var"}" 2>&1 | sed "s#$home/var#$shared#g" ;;
+esac
+"""
+
+    def __init__(self, binary):
+        super().__init__(binary)
+        self.put("usr/local/bin/ssh", self.SSH.replace("FOLDER", self.folder), 0o755)
+        self.put("seal-key", base64.b64encode(os.urandom(32)).decode())
+        ports = {number: (free_port(), free_port()) for number in (1, 2, 3)}
+        self.replaced = [(f"node{number}.example.com:{8200 + place}", f"127.0.0.1:{pair[place]}")
+                         for number, pair in ports.items() for place in (0, 1)] + [("https://127", "http://127")]
+        joins = "".join(f'retry_join {{ leader_api_addr = "http://127.0.0.1:{api}" }}\n' for api, _ in ports.values())
+        self.nodes = [f"node{number}" for number in ports]
+        for node, (api, peers) in zip(self.nodes, ports.values()):
+            os.makedirs(self.path(f"{node}/var/lib/coffer"))
+            self.put(f"{node}/server.hcl", f"""
+                storage "raft" {{
+                  path = "{self.path(f'{node}/var/lib/coffer')}"
+                  node_id = "{node}"
+                  {joins}
+                }}
+                listener "tcp" {{
+                  address = "127.0.0.1:{api}"
+                  cluster_address = "127.0.0.1:{peers}"
+                  tls_disable = true
+                }}
+                seal "static" {{
+                  current_key_id = "a"
+                  current_key = "file://{self.path('seal-key')}"
+                }}
+                api_addr = "http://127.0.0.1:{api}"
+                cluster_addr = "https://127.0.0.1:{peers}"
+                disable_mlock = true""")
+            self.ssh(node, "start")
+
+    def ssh(self, node, action):
+        subprocess.run([self.path("usr/local/bin/ssh"), node, "systemctl", action, "coffer"], env=self.environment, timeout=60)
+
+    def log(self):
+        with open(self.path("server.log")) as file:
+            return "".join(file.readlines()[-9:])
+
+    def close(self):
+        for node in self.nodes:
+            self.ssh(node, "stop")
+        super().close()
+
+
+SETTINGS = {
+    "acme": Development,
+    "agent": Development,
+    "audit": Audit,
+    "auto-unseal": AutoUnseal,
+    "aws": AWSAccount,
+    "cert": ClientCertificates,
+    "cloud-logins": Development,
+    "cluster": ThreeNodes,
+    "configuration-as-code": DeclaredApplication,
+    "database": Database,
+    "events": Development,
+    "github": Forge,
+    "identity": Development,
+    "installation": Installation,
+    "jwt": SignedTokens,
+    "kubernetes": Kubernetes, "injector": Development,
+    "kubernetes-check": SignedTokens,
+    "kubernetes-operator": Kubernetes,
+    "kubernetes-secrets": Kubernetes,
+    "kv": Development,
+    "ldap": Directory,
+    "ldap-secrets": DirectoryAccounts,
+    "limits": Development,
+    "logins": Development,
+    "mfa": SecondFactor,
+    "mongodb": MongoDBUsers,
+    "mysql": MySQLUsers,
+    "oidc-provider": Development,
+    "operations": Installed,
+    "runbooks": Installed, "emergencies": Audit,
+    "policies": Policies,
+    "seals": Installed,
+    "migrate": Migration,
+    "pki": Development,
+    "recipes": Recipes,
+    "redis": RedisUsers,
+    "rabbitmq": MessageBroker,
+    "snapshots": Snapshots,
+    "ssh": SSH,
+    "tokens": Development,
+    "totp": Development,
+    "transit": Transit,
+    "web-interface": Development,
+}

@@ -1,0 +1,134 @@
+import Testing
+
+@testable import CommandFramework
+@testable import Commands
+
+/// Takes the place of `operator diagnose`, which belongs to another module.
+private struct Diagnose: Command {
+  let words = ["operator", "diagnose"]
+  let synopsis = ""
+  let sharedFlags: SharedFlags = [.format]
+  let flags: [any AnyFlag] = [Flag<[String]>("config", "")]
+  func run(_ call: Invocation) throws(CommandFailure) {
+    call.print(
+      #"{"children":[{"name":"storage","status":"ok","message":"can be used"},"#
+        + #"{"name":"listener 1","status":"fail","message":"the address is in use"}]}"#)
+    throw CommandFailure(status: 1)
+  }
+}
+
+@Suite struct DoctorTests {
+  let fixture = CommandFixture()
+
+  private func run(_ words: String...) -> Int32 {
+    fixture.runAll(["doctor"] + words, name: "coffer", additional: [DoctorCommand(), Diagnose()])
+  }
+
+  @Test func worksWithoutAServer() {
+    fixture.files["/etc/coffer/coffer.hcl"] = []
+    #expect(run() == 2)
+    #expect(fixture.output.hasPrefix("[failure] listener 1: the address is in use\n"))
+    #expect(fixture.output.contains("[failure] server: no server responds at http://127.0.0.1:8200\n"))
+    #expect(fixture.output.hasSuffix("\nBegin with the first one.\n"))
+  }
+
+  @Test func aSealedServerComesFirst() {
+    fixture.files["/etc/coffer/coffer.hcl"] = []
+    fixture.on("GET /v1/sys/seal-status", 200, #"{"initialized":true,"sealed":true,"t":3}"#)
+    #expect(run() == 2)
+    // The server itself uses the address.
+    #expect(
+      fixture.output
+        == "[failure] server: it is sealed\n    → coffer operator unseal, with 3 keys\n\nBegin with the first one.\n")
+  }
+
+  @Test(arguments: [
+    (500, "local node not active but active cluster node not found", "[failure] cluster: it has no leader"),
+    (500, "internal error", "[failure] server: it refuses requests with status 500: internal error"),
+    (403, "permission denied", "[skipped] token: there is no valid token"),
+  ])
+  func tellsAnOutageFromAMissingToken(status: Int, error: String, finding: String) {
+    fixture.on("GET /v1/sys/seal-status", 200, #"{"initialized":true,"sealed":false}"#)
+      .on("GET /v1/auth/token/lookup-self", status, #"{"errors":["\#(error)"]}"#)
+    #expect(run() == (status == 403 ? 0 : 2))
+    #expect(fixture.output.hasPrefix(finding), "\(fixture.output)")
+  }
+
+  @Test func asksTheSchedulesForSnapshots() {
+    let folder = "GET /v1/sys/storage/raft/snapshot-auto/"
+    // A standby's status has no `last_snapshot`.
+    fixture.on("GET /v1/sys/seal-status", 200, #"{"initialized":true,"sealed":false,"storage_type":"raft"}"#)
+      .on("GET /v1/auth/token/lookup-self", 200, #"{"request_id":"r","data":{"policies":["ops"]}}"#)
+      .onOthers(403, #"{"errors":["permission denied"]}"#)
+      .on(folder + "config?list=true", 200, #"{"request_id":"r","data":{"keys":["disk","s3"]}}"#)
+      .on(
+        folder + "status/disk", 200,
+        #"{"request_id":"r","data":{"last_snapshot_url":"file:///a","last_snapshot_end":"2023-09-01T00:00:00Z"}}"#
+      )
+      .on(
+        folder + "status/s3", 200,
+        #"{"request_id":"r","data":{"consecutive_errors":1,"last_snapshot_error":"no bucket","last_snapshot_url":""}}"#)
+    #expect(run() == 2)
+    #expect(fixture.output.contains("[failure] snapshots: the schedule s3 fails: no bucket"), "\(fixture.output)")
+    #expect(fixture.output.contains("[failure] snapshots: the last good one is "), "\(fixture.output)")
+  }
+
+  /// A server that refuses every request for which the test adds no response.
+  private func onUnsealedServer() -> CommandFixture {
+    fixture.on("GET /v1/sys/seal-status", 200, #"{"initialized":true,"sealed":false}"#)
+      .on("GET /v1/auth/token/lookup-self", 200, #"{"request_id":"r","data":{"policies":["ops"]}}"#)
+      .onOthers(403, #"{"errors":["permission denied"]}"#)
+  }
+
+  @Test(arguments: [
+    ("failing", 1, "[failure] audit: the device b/ cannot write its entries"),
+    ("failing", 0, "[ok] audit: a/, b/"),
+    ("seconds_until_full", 3600, "[failure] audit: the volume of the device b/ will be full within a day"),
+    ("seconds_until_full", 100_000, "[ok] audit: a/, b/"),
+  ])
+  func looksAtEachAuditDevice(gauge: String, value: Int, finding: String) {
+    onUnsealedServer().on("GET /v1/sys/audit", 200, #"{"request_id":"r","data":{"a/":{},"b/":{}}}"#)
+      .on(
+        "GET /v1/sys/metrics", 200,
+        #"{"Gauges":[{"Name":"vault.audit.device.\#(gauge)","Value":\#(value),"Labels":{"device":"b/"}}]}"#)
+    #expect(run("-all") == (finding.hasPrefix("[ok]") ? 0 : 2))
+    #expect(fixture.output.contains(finding), "\(fixture.output)")
+  }
+
+  @Test(arguments: [
+    (89, "No problem found"), (90, "[warning] leases: the quota ci has 90 of 100 leases\n"),
+    (100, "[failure] leases: the quota ci has 100 of 100 leases, so it refuses new ones\n"),
+  ])
+  func reportsLeaseQuotasThatAreNearlyFull(count: Int, finding: String) {
+    onUnsealedServer().on(
+      "GET /v1/sys/quotas/lease-count?list=true", 200, #"{"request_id":"r","data":{"keys":["ci"]}}"#
+    )
+    .on("GET /v1/sys/quotas/lease-count/ci", 200, #"{"request_id":"r","data":{"counter":\#(count),"max_leases":100}}"#)
+    #expect(run() == (count == 100 ? 2 : 0))
+    #expect(fixture.output.contains(finding), "\(fixture.output)")
+  }
+
+  @Test func checksARunningServer() {
+    fixture.on(
+      "GET /v1/sys/seal-status", 200,
+      #"{"initialized":true,"sealed":false,"version":"1.21.0+coffer.0.0.9","storage_type":"raft","warnings":["w"]}"#
+    )
+    .on("GET /v1/auth/token/lookup-self", 200, #"{"request_id":"r","data":{"policies":["ops"]}}"#)
+    .on("GET /v1/sys/audit", 200, #"{"request_id":"r","data":{}}"#)
+    .on(
+      "GET /v1/sys/storage/raft/autopilot/state", 200,
+      #"{"request_id":"r","data":{"servers":{"a":{"healthy":true},"b":{"healthy":false}}}}"#
+    )
+    .on("GET /v1/sys/leases/count?type=irrevocable", 403, #"{"errors":["permission denied"]}"#)
+    .on("GET /v1/sys/quotas/lease-count?list=true", 404, #"{"errors":[]}"#)
+    .on("GET /v1/sys/storage/raft/snapshot-auto/config?list=true", 404, #"{"errors":[]}"#)
+    .on("GET /v1/sys/internal/ui/mounts", 200, #"{"request_id":"r","data":{"auth":{},"secret":{}}}"#)
+    #expect(run("-format=json") == 2, "\(fixture.errors)")
+    for text in [
+      "these nodes are sealed, silent or behind: b", "no audit device is enabled", "may not read sys/leases/count",
+      "no regular snapshots", "restart the server",
+    ] {
+      #expect(fixture.output.contains(text), "\(text)")
+    }
+  }
+}

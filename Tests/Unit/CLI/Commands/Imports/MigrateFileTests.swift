@@ -1,0 +1,99 @@
+import JSONText
+import Primitives
+import Testing
+
+@Suite struct MigrateFileTests {
+  let fixture = CommandFixture()
+
+  private let exists = refusal("check-and-set parameter did not match the current version")
+
+  private func secret(_ data: String) -> String { #"{"data":{"data":\#(data),"metadata":{"version":1}}}"# }
+
+  @Test func itemsBecomeSecrets() {
+    fixture.files["team.json"] = Array(BitwardenExportTests.personal.utf8)
+    fixture.onPreflight("secret/team")
+    for path in ["Work/Servers/Git-Hub", "Card", "Key", "Note"] {
+      fixture.on("PUT /v1/secret/data/team/\(path)", 200, versionWritten)
+    }
+    #expect(fixture.run("migrate", "file", "secret/team", "team.json") == 0)
+    #expect(
+      fixture.output == """
+        Written: secret/data/team/Work/Servers/Git-Hub (11 fields)
+        Left out of secret/data/team/Work/Servers/Git-Hub: 1 passkey
+        Left out of secret/data/team/Work/Servers/Git-Hub: 2 old passwords
+        Written: secret/data/team/Card (4 fields)
+        Written: secret/data/team/Key (2 fields)
+        Written: secret/data/team/Note (2 fields)
+        Note: JSON exports of Bitwarden contain no attachments. Export a .zip file to import them.
+
+        """)
+    #expect(fixture.body(1).contains(#""name":"Git / Hub""#) && !fixture.body(2).contains("name\":\"Card"))
+  }
+
+  @Test func existingSecretsAreNotChanged() {
+    fixture.files["apps.json"] = Array(#"{"a":{"x":"1"},"b":{"x":"2"},"c":{"x":"3"}}"#.utf8)
+    fixture.onPreflight("secret/apps")
+    for (name, old) in [("a", #"{"x":"1"}"#), ("b", #"{"x":"s3cret"}"#)] {
+      fixture.on("PUT /v1/secret/data/apps/\(name)", 400, exists)
+      fixture.on("GET /v1/secret/data/apps/\(name)", 200, secret(old))
+    }
+    fixture.on("PUT /v1/secret/data/apps/c", 200, versionWritten)
+    #expect(fixture.run("migrate", "file", "-each", "secret/apps", "apps.json") == 2)
+    #expect(
+      fixture.output == """
+        Unchanged: secret/data/apps/a
+        Not written: secret/data/apps/b exists with other values
+        Written: secret/data/apps/c (1 field)
+
+        """)
+    #expect(fixture.errors == "1 secret exists with other values: use -force to overwrite\n")
+  }
+
+  @Test func dryRunShowsOnlyNames() {
+    fixture.files[".env"] = Array("A=s3cret\nB=2\n".utf8)
+    fixture.onPreflight("secret/app")
+    #expect(fixture.run("migrate", "file", "-dry-run", "secret/app", ".env") == 0)
+    #expect(fixture.output == "secret/data/app: A, B\nNothing was written.\n")
+  }
+
+  @Test func sopsDecryptsItsFiles() {
+    fixture.programs["sops"] = { arguments, input in
+      arguments.contains("dotenv") ? "A=\"x y\"\n" : input.contains("ENC[") ? #"{"a":{"b":1}}"# : ""
+    }
+    fixture.files["app.env"] = Array("A=ENC[AES256_GCM,data:x]\nsops_mac=ENC[x]\n".utf8)
+    fixture.files["app.yaml"] = Array("a: ENC[AES256_GCM,data:x,type:str]\nsops:\n    mac: ENC[x]\n".utf8)
+    for (file, data) in [("app.env", #"{"A":"x y"}"#), ("app.yaml", #"{"a":{"b":1}}"#)] {
+      fixture.onPreflight("secret/app").on("PUT /v1/secret/data/app", 200, versionWritten)
+      #expect(fixture.run("migrate", "file", "secret/app", file) == 0, "\(fixture.errors)")
+      #expect(fixture.body(fixture.requests.count - 1) == #"{"data":\#(data),"options":{"cas":0}}"#)
+    }
+    fixture.programs = [:]
+    #expect(fixture.run("migrate", "file", "secret/app", "app.env") == 1)
+    #expect(
+      fixture.errors
+        == "app.env cannot be read: it is encrypted by SOPS. Install the program sops to decrypt it\n")
+  }
+
+  @Test func asksForThePasswordOfAnExport() {
+    fixture.files["team.json"] = Array(ProtectedBitwardenExportTests.pbkdf2.utf8)
+    fixture.lines = ["wrong"]
+    #expect(fixture.run("migrate", "file", "secret/team", "team.json") == 1)
+    #expect(fixture.errors == "team.json cannot be read: the password is wrong\n")
+    fixture.lines = ["correct horse"]
+    fixture.onPreflight("secret/team").on("PUT /v1/secret/data/team/Git", 200, versionWritten)
+    #expect(fixture.run("migrate", "file", "secret/team", "team.json") == 0)
+    #expect(fixture.run("migrate", "file", "-non-interactive", "secret/team", "team.json") == 1)
+  }
+
+  @Test(arguments: [
+    ("a.txt", "x", "The format of a.txt is unknown"), ("a.json", "[]", "a.json must contain an object"),
+    ("a.json", "{", "a.json cannot be read: "), ("a.env", "", "a.env contains no values"),
+    ("a.1pux", "x", "not a 1PUX archive"), ("a.zip", "PK\u{3}\u{4}", "the archive is damaged"),
+    ("a.csv", "name,password\n", "a.csv contains no values"),
+  ])
+  func explainsOtherFiles(name: String, text: String, reason: String) {
+    fixture.files[name] = Array(text.utf8)
+    #expect(fixture.run("migrate", "file", "secret/a", name) == 1)
+    #expect(fixture.errors.contains(reason), "\(fixture.errors)")
+  }
+}

@@ -6,37 +6,20 @@ import subprocess
 import tempfile
 import time
 
-from program import free_port
+from harness.ports import free_port
+from harness.programs import find, search_path
 
-ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..")
 PROGRAMS = ["etcd", "kube-apiserver", "kubectl"]
 ISSUER = "https://kubernetes.default.svc.cluster.local"
 POD_FOLDER = "/run/secrets/kubernetes.io/serviceaccount"  # /var/run is a link to /run
 
 
-class Missing(Exception):
-    """The programs are not there and cannot be installed."""
-
-
-def search_path(install=False):
-    """PATH with the programs of a cluster."""
-    folder = os.path.join(ROOT, ".build", "cluster-programs")
-    path = f"{os.environ['PATH']}:{folder}/bin"
-    if all(shutil.which(name, path=path) for name in PROGRAMS):
-        return path
-    if install:
-        os.makedirs(os.path.dirname(folder), exist_ok=True)
-        done = subprocess.run([os.path.join(ROOT, "Tests", "Cluster", "install-programs"), folder], capture_output=True, text=True)
-        if done.returncode == 0:
-            return path
-        raise Missing(done.stderr.strip())
-    raise Missing(f"one of {', '.join(PROGRAMS)} is missing")
-
-
 class APIServer:
-    def __init__(self, path):
+    def __init__(self):
+        for program in PROGRAMS:
+            find(program)
         self.folder = tempfile.mkdtemp(prefix="coffer-kubernetes-")
-        self.environment = {**os.environ, "PATH": path, "KUBECONFIG": self.path("kubeconfig")}
+        self.environment = {**os.environ, "PATH": search_path(), "KUBECONFIG": self.path("kubeconfig")}
         self.processes = []
         try:
             self.start()

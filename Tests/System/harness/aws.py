@@ -5,7 +5,7 @@ import http.server
 import threading
 import urllib.parse
 
-from program import free_port
+from harness.ports import free_port
 
 
 class NoSuchEntity(Exception):

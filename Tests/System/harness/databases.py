@@ -7,11 +7,11 @@ import subprocess
 import tempfile
 import time
 
-from postgresql import Cluster
-from program import free_port
-from servers import find, search_path
+from harness.postgresql import Cluster
+from harness.ports import free_port
+from harness.programs import find, search_path
 
-TRANSCRIPTS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "Conformance")
+TRANSCRIPTS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Conformance")
 
 
 class DatabaseServer:

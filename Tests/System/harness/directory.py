@@ -7,9 +7,9 @@ import subprocess
 import tempfile
 import time
 
-from program import free_port
+from harness.ports import free_port
 
-START = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "Conformance", "ldap-secrets", "start-directory")
+START = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Conformance", "ldap-secrets", "start-directory")
 ROOT = "dc=example,dc=com"
 
 

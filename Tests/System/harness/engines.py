@@ -2,13 +2,13 @@
 
 import json
 
-import databases
-from api_server import APIServer, search_path
-from aws import AWS
-from directory import ROOT, Directory
-from moto_account import ARN, MotoAccount
-from rabbitmq import Broker
-from servers import find
+from harness import databases
+from harness.api_server import APIServer
+from harness.aws import AWS
+from harness.directory import ROOT, Directory
+from harness.moto_account import ARN, MotoAccount
+from harness.rabbitmq import Broker
+from harness.programs import find
 
 
 class Engine:

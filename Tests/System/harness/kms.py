@@ -7,9 +7,9 @@ import sys
 import tempfile
 import time
 
-from program import free_port
+from harness.ports import free_port
 
-SCRIPT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "Conformance", "seals", "kms.py")
+SCRIPT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Conformance", "seals", "kms.py")
 ACCESS_KEY, SECRET_KEY = "AKIAEXAMPLE", "not-a-secret"
 
 

@@ -12,9 +12,10 @@ import urllib.parse
 import urllib.request
 from xml.etree import ElementTree
 
-from loopback import require_isolation
-from program import free_port
-from servers import FROM_CONDA, find
+from harness.network import require_isolation
+from harness.ports import free_port
+from harness.paths import cache
+from harness.programs import find
 
 ARN = "arn:aws:iam::123456789012"
 VERSIONS = {"iam": "2010-05-08", "sts": "2011-06-15"}
@@ -37,7 +38,7 @@ class MotoAccount:
     `ListUsers`. Keys are objects with the fields that the AWS engine returns. Call `loopback.isolate()` first."""
 
     def __init__(self):
-        program = find("moto_server", first=FROM_CONDA)
+        program = find("moto_server", first=cache() / "programs/servers/bin")
         require_isolation()
         self.folder = tempfile.mkdtemp(prefix="coffer-moto-")
         self.host = f"127.0.0.1:{free_port()}"

@@ -12,7 +12,8 @@ import tempfile
 import threading
 import time
 
-from program import free_port
+from harness.ports import free_port
+from harness.programs import Missing
 
 
 def programs():
@@ -31,7 +32,7 @@ class Cluster:
     def __init__(self):
         self.bin, self.port = programs(), free_port()
         if self.bin is None:
-            raise SystemExit("PostgreSQL is not installed: Scripts/system-packages tests")
+            raise Missing("PostgreSQL is missing")
         self.folder = tempfile.mkdtemp(prefix="coffer-postgresql-")
         self.user = {}
         if os.getuid() == 0:

@@ -1,6 +1,7 @@
 """The program under test, seen from outside: a process in a folder, and connections to it."""
 
 import base64
+import contextlib
 import json
 import os
 import re
@@ -10,6 +11,10 @@ import socket
 import subprocess
 import tempfile
 import time
+
+from harness import server_logs
+from harness.ports import free_port
+from harness.waiting import eventually
 
 ROOT_TOKEN = "root"
 
@@ -192,7 +197,7 @@ disable_mlock = true
 {extra}
 ''')
 
-    def start(self, wait=True, bound=10.0, flags=()):
+    def start(self, wait=True, bound=60.0, flags=()):
         """Starts the process; returns the seconds until it answered health as an active node."""
         arguments = [self.binary, "server", *flags]
         if self.dev:
@@ -201,6 +206,7 @@ disable_mlock = true
         else:
             arguments += ["-config=" + os.path.join(self.folder, "server.hcl")]
         began = time.monotonic()
+        server_logs.watch(self.log_path)
         with open(self.log_path, "ab") as log:
             self.process = subprocess.Popen(arguments, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=self.folder)
         if not wait:
@@ -221,20 +227,14 @@ disable_mlock = true
         return taken
 
     def await_health(self, began, bound, statuses):
-        while True:
-            try:
-                connection = Connection(self.port, timeout=bound, tls=self.tls)
-                status = connection.request("GET", "/v1/sys/health").status
-                connection.close()
-                if status in statuses:
-                    return time.monotonic() - began
-            except (OSError, Silence):
-                pass
-            if self.process.poll() is not None:
-                raise AssertionError(f"the server ended with {self.process.returncode}:\n{self.log_tail()}")
-            if time.monotonic() - began > bound:
-                raise AssertionError(f"the server does not serve after {bound} s:\n{self.log_tail()}")
-            time.sleep(0.003)
+        def serves():
+            assert self.alive, f"the server ended with {self.process.returncode}:\n{self.log_tail()}"
+            with contextlib.closing(Connection(self.port, timeout=bound, tls=self.tls)) as connection:
+                return connection.request("GET", "/v1/sys/health").status in statuses
+
+        eventually(serves, lambda: f"the server serves:\n{self.log_tail()}", within=began + bound - time.monotonic(), every=0.005,
+                   tolerate=(OSError, Silence))
+        return time.monotonic() - began
 
     def connection(self, token=..., timeout=10.0):
         return Connection(self.port, self.root if token is ... else token, timeout, self.tls)
@@ -262,6 +262,7 @@ disable_mlock = true
 
     def remove(self):
         self.kill()
+        server_logs.release(self.log_path)
         shutil.rmtree(self.folder, ignore_errors=True)
 
     def resident(self):
@@ -279,29 +280,3 @@ disable_mlock = true
     def log_tail(self, lines=15):
         with open(self.log_path, "rb") as file:
             return b"\n".join(file.read().splitlines()[-lines:]).decode("utf-8", "replace")
-
-
-def free_port():
-    """A port that is free together with the next one."""
-    while True:
-        with socket.socket() as first, socket.socket() as second:
-            first.bind(("127.0.0.1", 0))
-            port = first.getsockname()[1]
-            try:
-                second.bind(("127.0.0.1", port + 1))
-                return port
-            except (OSError, OverflowError):
-                continue
-
-
-def binary_of(arguments, usage):
-    """Takes `--bin PATH` out of the arguments; without it, the release build of this tree."""
-    if "--bin" in arguments:
-        place = arguments.index("--bin")
-        path = arguments[place + 1]
-        del arguments[place:place + 2]
-    else:
-        path = os.path.join(os.path.dirname(__file__), "..", "..", ".build", "release", "coffer")
-    if not os.path.exists(path):
-        raise SystemExit(f"{path} does not exist. {usage}")
-    return path

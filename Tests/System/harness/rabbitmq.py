@@ -11,9 +11,9 @@ import time
 import urllib.error
 import urllib.request
 
-from program import free_port
+from harness.ports import free_port
 
-START = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "Conformance", "rabbitmq", "start-rabbitmq")
+START = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Conformance", "rabbitmq", "start-rabbitmq")
 
 
 class Broker:

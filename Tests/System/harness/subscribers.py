@@ -6,7 +6,7 @@ import os
 import socket
 import struct
 
-from program import Connection, Silence
+from harness.program import Connection, Silence
 
 
 class WebSocket(Connection):

@@ -8,7 +8,8 @@ import subprocess
 import tempfile
 import time
 
-from program import free_port
+from harness.ports import free_port
+from harness.programs import find
 
 # Nothing but this machine can be reached, whatever the browser would like to look up or update.
 ARGUMENTS = [
@@ -19,13 +20,10 @@ ARGUMENTS = [
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"
 
 
-def missing():
-    """What this machine lacks for a browser; empty if it has everything."""
-    return [name for name in ("chromium", "chromedriver") if not shutil.which(name)]
-
-
 class Browser:
     def __init__(self):
+        for program in ("chromium", "chromedriver"):
+            find(program)
         self.folder = tempfile.mkdtemp(prefix="coffer-browser-")
         self.port, self.session = free_port(), None
         self.driver = subprocess.Popen(

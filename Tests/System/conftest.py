@@ -1,0 +1,47 @@
+"""The rules that hold for all system tests. README.md explains them."""
+
+import os
+
+import pytest
+
+pytest.register_assert_rewrite("harness")
+
+from harness import paths, programs, server_logs  # noqa: E402
+
+pytest_plugins = ["harness.fixtures"]
+
+
+def pytest_addoption(parser):
+    parser.addoption("--bin", default=str(paths.QUICK_BUILD / "coffer"), help="the program under test")
+
+
+def pytest_configure():
+    os.environ["PATH"] = programs.search_path()
+    # The settings of whoever runs the tests must not lead a command to a real server.
+    for name in [name for name in os.environ if name.startswith(("VAULT_", "BAO_", "KUBECONFIG"))]:
+        del os.environ[name]
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items):
+    """The tests of a file run in one process and in their order, so they can share servers."""
+    for item in items:
+        if not item.get_closest_marker("independent") and not item.get_closest_marker("xdist_group"):
+            item.add_marker(pytest.mark.xdist_group(item.module.__name__))
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(item, call):
+    report = (yield).get_result()
+    if call.excinfo and call.excinfo.errisinstance(programs.Missing):
+        report.outcome = "skipped"
+        report.longrepr = (str(item.path), item.location[1], str(call.excinfo.value))
+
+    expected = [text for marker in item.iter_markers("logs") for text in marker.args]
+    faults = [line for line in server_logs.take_faults() if not any(text in line for text in expected)]
+    if faults:
+        text = "\n".join(["Coffer logged a fault:", *faults[:20]])
+        if report.failed:
+            report.sections.append(("server log", text))
+        else:
+            report.outcome, report.longrepr = "failed", text

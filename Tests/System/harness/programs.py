@@ -1,0 +1,35 @@
+"""Other people's programs. Scripts/test-programs installs them."""
+
+import os
+import shutil
+import sys
+
+from harness.paths import cache
+
+
+class Missing(Exception):
+    """This machine lacks something that a test needs. The test is skipped, with this as its reason."""
+
+
+def search_path():
+    """PATH for the tests.
+
+    Scripts get the Python that runs the tests. The programs of conda-forge come last, because they bring their own
+    Python, and Valkey under the names of Redis.
+    """
+    from_conda = [str(cache() / "programs" / name / "bin") for name in ("kubernetes", "servers")]
+    folders = [os.path.dirname(sys.executable), *os.environ["PATH"].split(":"), "/usr/sbin", *from_conda]
+    return ":".join(dict.fromkeys(folders))
+
+
+def find(program, first=None):
+    """The program's path. The folder `first` is preferred."""
+    found = shutil.which(program, path=f"{first}:{search_path()}" if first else search_path())
+    if found is None:
+        raise Missing(f"{program} is missing")
+    return found
+
+
+def require_root(purpose):
+    if os.geteuid() != 0:
+        raise Missing(f"{purpose} needs root")

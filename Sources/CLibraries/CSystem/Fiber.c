@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "Fiber.h"
 
+#include "SanitizedStack.h"
 #include "StackSwitch.h"
 
 #include <poll.h>
@@ -17,14 +18,27 @@ struct coffer_fiber {
   void *argument;
   void *mapping;
   size_t mapped_bytes;
+  sanitized_stack sanitized;
 };
 
-coffer_fiber *coffer_fiber_of_thread(void) { return calloc(1, sizeof(coffer_fiber)); }
+coffer_fiber *coffer_fiber_of_thread(void) {
+  coffer_fiber *fiber = calloc(1, sizeof *fiber);
+  if (fiber != NULL) { sanitizer_adopt_thread(&fiber->sanitized); }
+  return fiber;
+}
+
+static void switch_stacks(coffer_fiber *from, coffer_fiber *to, bool for_good) {
+  sanitizer_leave(&from->sanitized, &to->sanitized, for_good);
+  coffer_stack_switch(&from->place, &to->place);
+  // Fibers only switch to their carrier and back, so `to` is also the one that resumes `from`.
+  sanitizer_arrive(&from->sanitized, &to->sanitized);
+}
 
 static void run_fiber(void *argument) {
   coffer_fiber *fiber = argument;
+  sanitizer_arrive(&fiber->sanitized, &fiber->home->sanitized);
   fiber->body(fiber->argument);
-  coffer_fiber_switch(fiber, fiber->home);
+  switch_stacks(fiber, fiber->home, true);
 }
 
 coffer_fiber *coffer_fiber_make(size_t stack_bytes, coffer_fiber *home, void (*body)(void *), void *argument) {
@@ -48,6 +62,7 @@ coffer_fiber *coffer_fiber_make(size_t stack_bytes, coffer_fiber *home, void (*b
     coffer_fiber_free(fiber);
     return NULL;
   }
+  sanitizer_create(&fiber->sanitized, stack, stack_bytes);
   return fiber;
 }
 
@@ -60,10 +75,13 @@ int coffer_has_memory(size_t bytes) {
   return 1;
 }
 
-void coffer_fiber_switch(coffer_fiber *from, coffer_fiber *to) { coffer_stack_switch(&from->place, &to->place); }
+void coffer_fiber_switch(coffer_fiber *from, coffer_fiber *to) { switch_stacks(from, to, false); }
 
 void coffer_fiber_free(coffer_fiber *fiber) {
-  if (fiber->mapping != NULL) { munmap(fiber->mapping, fiber->mapped_bytes); }
+  if (fiber->mapping != NULL) {
+    sanitizer_destroy(&fiber->sanitized);
+    munmap(fiber->mapping, fiber->mapped_bytes);
+  }
   free(fiber);
 }
 

@@ -5,57 +5,64 @@ FILTER ?=
 SECONDS ?= 300
 HISTORIES ?= 100000
 ARCH ?=
+export PYTHONDONTWRITEBYTECODE := 1
 
-.PHONY: help run build test test-long simulate lint format bench fuzz release package image set-up
+.PHONY: help run build check test test-optimised test-long simulate lint format bench fuzz release package image
 
 help: ## this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-9s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 	@echo
-	@echo '  make test FILTER=KVEngineTests   unit tests whose names match'
-	@echo '  make test FILTER=kv2/            transcripts whose paths hold that text (with a slash in it)'
+	@echo '  make test FILTER=KVEngineTests   tests with this text in their name'
+	@echo '  make test FILTER=kv2/            with a slash: system tests and transcripts with this text in their path'
 	@echo '  make run COFFER_PORT=8300 COFFER_FOLDER=/somewhere'
 
-run: build ## a durable node on this machine, in ./.coffer
+run: ## a durable node on this machine, in ./.coffer
+	@Scripts/quick-build --product coffer
+	@echo 'This runs the unoptimised build, .build/quick/release/coffer. `make build` makes the optimised one.'
 	@exec Scripts/run-node
 
-build: set-up ## the program, optimised and with the Swift runtime inside, at .build/release/coffer
-	@swift build -c release --static-swift-stdlib --product coffer
+build: ## the program, optimised and with the Swift runtime inside, at .build/release/coffer
+	@Scripts/toolchain swift build -c release --static-swift-stdlib --product coffer
+
+check: ## lint, and the unit tests that your changes concern
+	@Scripts/test-programs lint
+	@exec Scripts/test check
 
 test: ## everything that a change must pass
-	@FILTER='$(FILTER)' exec Scripts/test
+	@Scripts/test-programs lint tests
+	@exec Scripts/test test --only='$(FILTER)'
 
-test-long: build ## crashes, fuzzing, a second compilation and arm64, for some hours
-	@Scripts/system-packages tests
-	@Tests/System/server/waiting/run --measure
-	@Tests/System/data/crash/run --rounds 2000
-	@Tests/System/data/raft/run --rounds 200
-	@Tests/System/engines/database/crashes
-	@Tests/System/engines/accounts/run --accounts 1000
-	@Tests/System/engines/accounts/clients --aws-rotation
-	@Tests/System/browser/interface/run --long
-	@Tests/System/data/migrate/fuzz --seconds 600
-	@Tests/System/security/fuzz/run 1800
-	@Tests/System/release/package/fresh --bin .build/release/coffer
-	@$(MAKE) --no-print-directory image ARCH=arm64
-	@Tests/System/release/image/arm64
-	@Tests/System/release/package/rebuild
+test-optimised: build ## transcripts, crashes and three nodes with the optimised program
+	@Scripts/test-programs tests
+	@exec Scripts/test optimised --only='$(FILTER)'
 
-simulate: set-up ## HISTORIES (100000) clusters in virtual time, with crashes and partitions
-	@COFFER_HISTORIES=$(HISTORIES) swift test --filter SimulationTests
+test-long: build ## long loads, packages, a second compilation, arm64 and sanitizers, for some hours
+	@Scripts/test-programs tests long
+	@exec Scripts/test long --only='$(FILTER)'
 
-lint: set-up ## layout and style, without changing anything
-	@exec Scripts/lint
+simulate: ## HISTORIES (100000) clusters in virtual time, with crashes and partitions
+	@Scripts/quick-build --build-tests
+	@COFFER_HISTORIES=$(HISTORIES) .build/quick/release/cofferPackageTests.xctest --testing-library swift-testing \
+		--filter SimulationTests
 
-format: set-up ## lay out the code as lint wants it
-	@swift format -i -r --parallel Sources Tests Package.swift
+lint: ## layout, style and layers, without changing anything
+	@Scripts/test-programs lint
+	@exec Scripts/test lint
 
-bench: ## throughput beside nginx, latency and memory of a server as users start it
-	@Benchmarks/run && Benchmarks/Credentials/run && Benchmarks/Migrate/run && Benchmarks/Operator/run && Tests/System/browser/interface/run --measure
+format: ## lay out the code as lint wants it
+	@Scripts/test-programs lint
+	@exec Scripts/test format
+
+bench: build ## throughput beside nginx, latency and memory of a server as users start it
+	@Scripts/test-programs bench
+	@Benchmarks/run && Benchmarks/Credentials/run && Benchmarks/Migrate/run && Benchmarks/Operator/run
+	@/usr/bin/python3 -m pytest Tests/System/browser -m bench -s --bin .build/release/coffer
 
 fuzz: build ## hostile input for SECONDS (300)
-	@exec Tests/System/security/fuzz/run $(SECONDS)
+	@Scripts/test-programs tests
+	@COFFER_FUZZ_SECONDS=$(SECONDS) exec Scripts/test long --only=security/fuzz
 
-release: set-up ## the program without symbols, at .build/static/coffer. ARCH=arm64: at .build/static-arm64/coffer
+release: ## the program without symbols, at .build/static/coffer. ARCH=arm64: at .build/static-arm64/coffer
 	@exec Scripts/release $(ARCH)
 
 package: release ## a package for Debian 13 and an archive, at .build/package
@@ -63,6 +70,3 @@ package: release ## a package for Debian 13 and an archive, at .build/package
 
 image: $(if $(ARCH),release,build) ## a container image, at .build/image/coffer.tar. ARCH=arm64: at .build/image-arm64
 	@exec Scripts/image $(if $(ARCH),.build/static-$(ARCH)/coffer .build/image-$(ARCH))
-
-set-up:
-	@Scripts/system-packages

@@ -13,6 +13,7 @@ pytest_plugins = ["harness.fixtures"]
 
 def pytest_addoption(parser):
     parser.addoption("--bin", default=str(paths.QUICK_BUILD / "coffer"), help="the program under test")
+    parser.addoption("--only", default="", metavar="TEXT", help="only tests with this text in their name or path")
 
 
 def pytest_configure():
@@ -23,8 +24,9 @@ def pytest_configure():
 
 
 @pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(items):
-    """The tests of a file run in one process and in their order, so they can share servers."""
+def pytest_collection_modifyitems(config, items):
+    items[:] = [item for item in items if config.getoption("only") in f"Tests/System/{item.nodeid}"]
+    # The tests of a file run in one process and in their order, so they can share servers.
     for item in items:
         if not item.get_closest_marker("independent") and not item.get_closest_marker("xdist_group"):
             item.add_marker(pytest.mark.xdist_group(item.module.__name__))

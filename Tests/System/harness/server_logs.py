@@ -10,6 +10,8 @@ FAULTS = (
     # From the Swift runtime: a failed assertion, and a fatal signal.
     "Fatal error",
     "Program crashed",
+    "ThreadSanitizer",
+    "AddressSanitizer",
 )
 
 _lock = threading.Lock()

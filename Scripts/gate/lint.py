@@ -1,0 +1,88 @@
+"""Layout, style and layers."""
+
+import os
+import shutil
+import subprocess
+from collections.abc import Sequence
+from pathlib import Path
+
+from gate import ROOT, changes, layers
+from gate.summary import Summary
+
+LINE_LENGTH: int = 120
+
+
+def run(summary: Summary) -> None:
+    with summary.step("lint"):
+        lint_swift(summary)
+        report(summary, "lint: layers", layers.problems())
+        python, shell = scripts("python"), scripts("sh")
+        linter(summary, "ruff", ["check", "--quiet", "--no-cache", *python])
+        linter(summary, "ruff", ["format", "--quiet", "--no-cache", "--check", *python])
+        linter(summary, "shellcheck", ["--external-sources", *shell])
+
+
+def reformat(summary: Summary) -> None:
+    swift = ["Scripts/toolchain", "swift", "format", "--in-place", "--parallel", "--recursive"]
+    summary.command("format", [*swift, "Sources", "Tests", "Package.swift"])
+    linter(summary, "ruff", ["format", "--quiet", "--no-cache", *scripts("python")])
+
+
+def report(summary: Summary, name: str, problems: Sequence[str]) -> None:
+    for problem in problems:
+        print(problem)
+    if problems:
+        summary.fail(name, problems[0])
+    else:
+        summary.passed += 1
+
+
+def lint_swift(summary: Summary) -> None:
+    """Only files that have changed since it last passed, because all of them take minutes."""
+    stamp = changes.Stamp("lint")
+    paths = stamp.changed()
+    if Path(".swift-format") in paths:
+        paths = changes.all_paths()
+    files = [str(path) for path in paths if path.suffix == ".swift" and path.parts[0] != "Benchmarks"]
+    # `swift format` wraps code, not comments.
+    problems = [
+        f"{file}:{number}: a comment with more than {LINE_LENGTH} characters"
+        for file in files
+        for number, line in enumerate((ROOT / file).read_text().split("\n"), 1)
+        if len(line) > LINE_LENGTH and line.lstrip().startswith("//")
+    ]
+    if files:
+        command = ["Scripts/toolchain", "swift", "format", "lint", "--strict", "--parallel", *files]
+        done = subprocess.run(command, cwd=ROOT, stderr=subprocess.PIPE, text=True)
+        if done.returncode != 0:
+            problems += done.stderr.splitlines() or [f"swift format ended with status {done.returncode}"]
+    report(summary, "lint: Swift", problems)
+    if not problems:
+        stamp.passed()
+
+
+def scripts(language: str) -> list[str]:
+    """The files in "python" or "sh", by their suffix or first line, without those of Scripts/unlinted.txt."""
+    exempt = (ROOT / "Scripts/unlinted.txt").read_text().splitlines()
+    suffix = ".py" if language == "python" else ".sh"
+
+    def matches(file: Path) -> bool:
+        if file.suffix or file.is_symlink() or not file.is_file():
+            return file.suffix == suffix
+        with file.open("rb") as content:
+            first = content.readline(100)
+        return first.startswith(b"#!") and language.encode() in first
+
+    return [str(path) for path in changes.all_paths() if str(path) not in exempt and matches(ROOT / path)]
+
+
+def linter(summary: Summary, program: str, arguments: Sequence[str]) -> None:
+    cache = subprocess.check_output([ROOT / "Scripts/cache-folder"], text=True).strip()
+    found = shutil.which(program, path=f"{cache}/programs/linters/bin:{os.environ['PATH']}")
+    name = f"lint: {program}"
+    if found is None:
+        summary.skip(name, f"{program} is missing")
+    elif subprocess.run([found, *arguments], cwd=ROOT).returncode == 0:
+        summary.passed += 1
+    else:
+        summary.fail(name)

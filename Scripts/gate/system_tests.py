@@ -1,0 +1,56 @@
+"""Runs the pytest project in Tests/System."""
+
+import os
+import re
+import subprocess
+import sys
+import tempfile
+from pathlib import Path
+from xml.etree import ElementTree
+
+from gate import ROOT
+from gate.summary import Summary
+
+NO_TESTS_SELECTED: int = 5
+
+
+def run(summary: Summary, name: str, binary: Path, markers: str, only: str = "", in_parallel: bool = True) -> None:
+    with summary.step(name, is_suite=False):
+        if in_parallel:
+            # Tests wait for much of their time, so there are more of them than processors.
+            workers = min(2 * len(os.sched_getaffinity(0)), 16)
+            distribution = ["--numprocesses", str(workers), "--dist", "loadgroup"]
+            pytest(summary, name, ["--bin", str(binary), "--only", only, "-m", f"({markers}) and not alone", *distribution])
+            markers = f"({markers}) and alone"
+        pytest(summary, name, ["--bin", str(binary), "--only", only, "-m", markers])
+
+
+def pytest(summary: Summary, name: str, arguments: list[str]) -> None:
+    failures = len(summary.failures)
+    with tempfile.TemporaryDirectory() as folder:
+        results = Path(folder, "results.xml")
+        command = [sys.executable, "-m", "pytest", "Tests/System", "--quiet", f"--junitxml={results}", *arguments]
+        status = subprocess.run(command, cwd=ROOT).returncode
+        if results.exists():
+            count(summary, name, ElementTree.parse(results).getroot())
+    if status not in (0, NO_TESTS_SELECTED) and len(summary.failures) == failures:
+        summary.fail(name, f"pytest ended with status {status}")
+
+
+def count(summary: Summary, name: str, results: ElementTree.Element) -> None:
+    for case in results.iter("testcase"):
+        # pytest-xdist appends the test's group.
+        file, test = case.get("classname", "").replace(".", "/"), re.sub(r"@[\w.-]+$", "", case.get("name", ""))
+        title = f"{file}.py::{test}"
+        folder = re.match(r"test_transcript\[([\w-]+)/", test)
+        summary.seconds[f"transcripts/{folder[1]}" if folder else file] += float(case.get("time", 0))
+        for figure in case.iter("property"):
+            summary.figures[f"{figure.get('name')} of transcripts".replace("_", " ")] += int(figure.get("value", 0))
+        problem, skip = next(iter(case.findall("failure") + case.findall("error")), None), case.find("skipped")
+        if problem is not None:
+            summary.fail(title, problem.get("message", ""))
+        elif skip is not None:
+            summary.skip(title, skip.get("message", ""))
+        else:
+            summary.passed += 1
+            summary.figures[name] += 1

@@ -1,0 +1,58 @@
+"""Runs the program that contains all unit tests."""
+
+import re
+import subprocess
+from collections.abc import Iterable, Sequence
+from pathlib import Path
+
+from gate import ROOT, package
+from gate.summary import Summary
+
+# The system tests run these, with an API server.
+WITH_API_SERVER: str = "KubernetesClusterTests"
+MOST_SECONDS: int = 1800
+RESULT: re.Pattern[str] = re.compile(r"\S+ Test (?!run with)(.*?) (passed after|failed after|skipped)(.*)")
+ROUTINE: re.Pattern[str] = re.compile(r"[◇✔] |↳ Testing Library")
+
+
+def affected_by(changed: Sequence[Path]) -> list[str]:
+    """The test targets that use one of these files."""
+    targets = package.targets().values()
+    touched = {t.name for t in targets if any(path.is_relative_to(t.path) for path in changed)}
+    tests = [t.name for t in targets if t.is_test and t.name != WITH_API_SERVER]
+    return [name for name in tests if Path("Package.swift") in changed or package.reachable(name) & touched]
+
+
+def run(summary: Summary, name: str, build: Path, pattern: str = "") -> None:
+    """`pattern` is a regular expression for names such as `KVEngineTests.VersionTests/rollback()`."""
+    command = ["timeout", str(MOST_SECONDS), "Scripts/toolchain", str(build / "cofferPackageTests.xctest")]
+    command += ["--testing-library", "swift-testing", "--skip", WITH_API_SERVER]
+    command += ["--filter", pattern] if pattern else []
+    failures = len(summary.failures)
+    pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+    with summary.step(name), subprocess.Popen(command, cwd=ROOT, text=True, errors="replace", **pipes) as tests:
+        is_complete = count(summary, name, tests.stdout)
+    # A crash leaves no test to blame. Status 69 means that no test matches the pattern.
+    if len(summary.failures) == failures and (tests.returncode not in (0, 69) or not is_complete):
+        summary.fail(name, f"ended with status {tests.returncode}" + ("" if is_complete else ", before the last test"))
+
+
+def count(summary: Summary, name: str, lines: Iterable[str]) -> bool:
+    """Returns whether the run came to its end."""
+    is_complete = False
+    for line in lines:
+        is_complete = is_complete or " Test run with " in line
+        if not ROUTINE.match(line):
+            print(line, end="", flush=True)
+        result = RESULT.match(line)
+        if result is None:
+            continue
+        test, outcome, rest = result.groups()
+        if outcome == "passed after":
+            summary.passed += 1
+            summary.figures[name] += 1
+        elif outcome == "skipped":
+            summary.skip(test, rest.strip(":. ") or "its condition is not met")
+        else:
+            summary.fail(test)
+    return is_complete

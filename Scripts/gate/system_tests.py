@@ -15,14 +15,15 @@ NO_TESTS_SELECTED: int = 5
 
 
 def run(summary: Summary, name: str, binary: Path, markers: str, only: str = "", in_parallel: bool = True) -> None:
+    selection = [f"--bin={binary}", f"--only={only}"]
     with summary.step(name, is_suite=False):
         if in_parallel:
             # Tests wait for much of their time, so there are more of them than processors.
             workers = min(2 * len(os.sched_getaffinity(0)), 16)
             distribution = ["--numprocesses", str(workers), "--dist", "loadgroup"]
-            pytest(summary, name, ["--bin", str(binary), "--only", only, "-m", f"({markers}) and not alone", *distribution])
+            pytest(summary, name, [*selection, "-m", f"({markers}) and not alone", *distribution])
             markers = f"({markers}) and alone"
-        pytest(summary, name, ["--bin", str(binary), "--only", only, "-m", markers])
+        pytest(summary, name, [*selection, "-m", markers])
 
 
 def pytest(summary: Summary, name: str, arguments: list[str]) -> None:

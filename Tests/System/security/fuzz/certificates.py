@@ -36,7 +36,7 @@ class Certificates:
     def write(self, path, **fields):
         answer = self.exchange("POST", "/v1/" + path, fields)
         if answer.status not in (200, 204):
-            raise SystemExit(f"{path}: {answer}")
+            raise AssertionError(f"{path}: {answer}")
         return (answer.json or {}).get("data")
 
     def send_damaged(self, hostile, choices):

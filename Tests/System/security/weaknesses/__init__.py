@@ -1,0 +1,1 @@
+"""Known classes of vulnerabilities. docs/internals/weaknesses.md lists each test, without its prefix."""

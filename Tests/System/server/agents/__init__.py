@@ -1,0 +1,1 @@
+"""Many agents at one server."""

@@ -1,4 +1,4 @@
-# Run by Tests/System/server/alerts/run.
+# test_rules.py gives this to promtool.
 rule_files: [server-alerts.yaml]
 evaluation_interval: 1m
 tests:

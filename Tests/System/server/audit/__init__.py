@@ -1,0 +1,1 @@
+"""Audit devices, and the commands that read their logs."""

@@ -1,0 +1,1 @@
+"""Requests that wait, beside those that must not."""

@@ -1,0 +1,100 @@
+"""Keys and data on the disk."""
+
+import base64
+import os
+import re
+import subprocess
+from pathlib import Path
+
+from harness.client import Client
+from harness.program import Silence
+from harness.waiting import eventually
+
+from .bench import CANARY
+
+
+def test_configuration_hides_keys(servers):
+    """CVE-2026-115363: the API, the log and `-test` do not show keys of the configuration."""
+    key = os.urandom(32).hex()
+    server = servers.start(seal=f'seal "static" {{\n  current_key_id = "trial"\n  current_key = "{key}"\n}}')
+    answer = Client(server, server.root).answer("GET", "sys/config/state/sanitized")
+    assert answer.status == 200
+    assert key.encode() not in answer.body
+    assert key.encode() not in Path(server.log_path).read_bytes()
+
+    file = Path(server.folder, "server.hcl")
+    file.write_text(file.read_text().replace(key, key[:-2] + "zz"))
+    checked = subprocess.run(
+        [server.binary, "server", f"-config={file}", "-test"], capture_output=True, cwd=server.folder
+    )
+    assert checked.returncode == 1
+    assert key[:16].encode() not in checked.stdout + checked.stderr
+
+
+def test_key_files_readable_by_others(servers):
+    """The server refuses a seal key file that other users can read."""
+    server = servers.prepare()
+    Path(server.folder, "seal.key").chmod(0o644)
+    server.start(wait=False)
+    eventually(lambda: not server.alive, "the server ends")
+    assert "0600" in server.log_tail()
+
+
+def test_data_at_rest(servers):
+    """The storage contains no plaintext, and other users cannot read its files."""
+    server = servers.start(audit=True)
+    admin = Client(server, server.root)
+    admin.write("sys/mounts/kv", type="kv", options={"version": "2"})
+    admin.write("kv/data/a", data={"password": CANARY})
+    token = admin.login("auth/token/create", policies=["default"]).token
+    server.stop()
+    key = base64.b64decode(Path(server.folder, "seal.key").read_bytes())
+    stored = list(Path(server.store).rglob("*"))
+    for path in Path(server.store), *stored, Path(server.folder, "audit.log"):
+        assert path.stat().st_mode & 0o077 == 0, f"{path} is open to others"
+    for file in filter(Path.is_file, stored):
+        data = file.read_bytes()
+        found = [secret for secret in (CANARY.encode(), token.encode(), server.root.encode(), key) if secret in data]
+        assert found == [], file
+
+
+def test_changed_data_is_detected(servers):
+    """The server does not return values that were changed in the storage."""
+    server = servers.start()
+    admin = Client(server, server.root)
+    admin.write("sys/mounts/kv", type="kv")
+    values = {f"kv/k{number}": f"{number:04d}" + "x" * 300 for number in range(300)}
+    for path, value in values.items():
+        admin.write(path, value=value)
+    server.stop()
+    file = Path(server.store, "state", "data.mdb")
+    data = bytearray(file.read_bytes())
+    # Values of the same length lie on their pages one after the other. The middle of each page is the middle of one.
+    for page in range(len(data) // 4096 // 3, len(data) // 4096):
+        for place in range(page * 4096 + 1500, page * 4096 + 4000, 97):
+            data[place] ^= 0x55
+    file.write_bytes(data)
+
+    def serves():
+        return admin.answer("GET", "sys/health").status == 200
+
+    def refuses():
+        return not server.alive or re.search("auto-unseal failed|cannot unseal the node", server.log_tail())
+
+    server.start(wait=False)
+    eventually(
+        lambda: refuses() or serves(),
+        lambda: f"it serves or refuses to:\n{server.log_tail()}",
+        tolerate=(OSError, Silence),
+    )
+    print("STATE", server.alive, server.log_tail())
+    if not server.alive:
+        return
+    for path, value in values.items():
+        try:
+            answer = admin.answer("GET", path)
+        except Silence:
+            assert server.alive, f"the server ended:\n{server.log_tail()}"
+            continue
+        if answer.status == 200:
+            assert answer.json["data"]["value"] == value

@@ -1,0 +1,68 @@
+"""Tokens, and the ceremony that creates a root token."""
+
+import base64
+import os
+import statistics
+import time
+
+
+def test_tokens_expire_on_time(bench):
+    """CVE-2021-32923, CVE-2020-25816: renewals do not extend a token beyond its maximum TTL."""
+    made = bench.write("auth/token/create", {"ttl": "1s", "explicit_max_ttl": "2s", "policies": ["default"]}).json[
+        "auth"
+    ]["client_token"]
+    batch = bench.write("auth/token/create", {"type": "batch", "ttl": "2s", "policies": ["default"]}).json["auth"][
+        "client_token"
+    ]
+    began = time.monotonic()
+    while time.monotonic() - began < 1.6:
+        bench.root.request("POST", "/v1/auth/token/renew-self", {"increment": "9000h"}, token=made)
+        time.sleep(0.05)
+    time.sleep(max(0, began + 2.6 - time.monotonic()))
+    for token in (made, batch):
+        assert bench.read("auth/token/lookup-self", token=token).status == 403, "a token outlived its maximum"
+
+
+def test_children_end_with_their_parent(bench):
+    """Revoking a token also revokes the tokens that it created."""
+    parent = bench.token('path "auth/token/*" { capabilities = ["create", "update", "sudo"] }')
+    child = bench.write("auth/token/create", {}, token=parent).json["auth"]["client_token"]
+    batch = bench.write("auth/token/create", {"type": "batch"}, token=parent).json["auth"]["client_token"]
+    bench.write("auth/token/revoke", {"token": parent})
+    for token in (child, batch):
+        assert bench.read("auth/token/lookup-self", token=token).status == 403
+
+
+def test_disturbing_root_generation(bench):
+    """CVE-2025-4656, CVE-2026-5807: wrong shares create no root token and do not stop the server."""
+    stranger = None
+    answer = bench.root.request("PUT", "/v1/sys/generate-root/attempt", {}, token=stranger)
+    assert answer.status == 200, answer
+    nonce = answer.json["nonce"]
+    for _ in range(20):
+        answer = bench.root.request(
+            "PUT",
+            "/v1/sys/generate-root/update",
+            {"key": base64.b64encode(os.urandom(33)).decode(), "nonce": nonce},
+            token=stranger,
+        )
+        assert answer.status == 400 and not (answer.json or {}).get("encoded_root_token"), f"a wrong share: {answer}"
+    bench.root.request("DELETE", "/v1/sys/generate-root/attempt")
+    assert bench.read("sys/health").status == 200
+
+
+def test_token_lookup_takes_constant_time(bench):
+    """CVE-2025-6011, GHSA-34fc-gh42-pj53: the time of a lookup does not show how similar a token is."""
+    made = bench.write("auth/token/create", {"policies": ["default"]}).json["auth"]["client_token"]
+    nearly, wrong = made[:-1] + ("A" if made[-1] != "A" else "B"), "hvs." + "x" * (len(made) - 4)
+    times, refusals = {nearly: [], wrong: []}, set()
+    for _ in range(600):
+        for token, taken in times.items():
+            began = time.perf_counter()
+            answer = bench.read("auth/token/lookup-self", token=token)
+            taken.append(time.perf_counter() - began)
+            assert answer.status == 403
+            refusals.add(answer.body)
+    assert len(refusals) == 1
+    middle = [statistics.median(taken) for taken in times.values()]
+    assert abs(middle[0] - middle[1]) < 0.3 * max(middle), f"{middle[0] * 1e6:.0f} and {middle[1] * 1e6:.0f} us"

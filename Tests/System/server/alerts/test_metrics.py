@@ -1,0 +1,113 @@
+"""Compares the server's metrics with those of Vault, and with those that the alert rules and the dashboard use."""
+
+import json
+import re
+from pathlib import Path
+
+import pytest
+
+from harness.client import Client
+from harness.paths import ROOT
+from harness.waiting import eventually
+
+NAME = re.compile(r"\b(?:vault|process)_[a-zA-Z_]+")
+# Metrics of other programs, and those that need TLS, a schedule for snapshots, or an audit log of an hour.
+ELSEWHERE = re.compile(
+    r"vault_(operator|proxy)_|vault_autosnapshots_|vault_audit_device_seconds_until_full|vault_http_certificate_expiry"
+)
+# What `load` causes.
+COUNTED = [
+    'vault_token_count_by_auth{auth_method="userpass"',
+    'vault_secret_pki_expiring_issuers{mount_point="pki/",namespace="root"} 1\n',
+]
+
+
+def load(admin):
+    """What the recording in vault-metrics.tsv did."""
+    admin.write("sys/mounts/secret", type="kv", options={"version": "2"})
+    admin.write("sys/mounts/kv1", type="kv")
+    admin.write("sys/mounts/transit", type="transit")
+    admin.write("sys/mounts/pki", type="pki")
+    admin.write("sys/auth/userpass", type="userpass")
+    admin.write("secret/data/a", data={"x": "1"})
+    admin.read("secret/data/a")
+    admin.request("LIST", "secret/metadata/")
+    admin.write("kv1/a", x="1")
+    admin.request("LIST", "kv1/")
+    admin.request("DELETE", "kv1/a")
+    admin.write("transit/keys/k")
+    admin.write("pki/root/generate/internal", common_name="x", not_before_duration="1000h", ttl="10h")
+    admin.write("sys/policies/acl/p1", policy='path "secret/*" { capabilities = ["read"] }')
+    admin.write("auth/userpass/users/u", password="p", policies="p1")
+    admin.login("auth/userpass/login/u", password="p").read("secret/data/a")
+    admin.write("auth/token/revoke", token=admin.login("auth/token/create", ttl="1h").token)
+
+
+@pytest.fixture(scope="module")
+def stranger(module_servers):
+    """A client without a token, of a server that has had some requests."""
+    server = module_servers.start(
+        audit=True, extra='cluster_name = "c1"', listener="telemetry { unauthenticated_metrics_access = true }"
+    )
+    load(Client(server, server.root))
+    return Client(server)
+
+
+@pytest.fixture(scope="module")
+def metrics(stranger):
+    def counted():
+        text = stranger.answer("GET", "sys/metrics?format=prometheus").body.decode()
+        return all(line in text for line in COUNTED) and text
+
+    # The server counts every minute.
+    return eventually(counted, f"the metrics have {COUNTED}", within=150, every=1)
+
+
+@pytest.fixture(scope="module")
+def families(metrics):
+    """{name: (type, labels)}"""
+    found = {}
+    for line in metrics.splitlines():
+        if line.startswith("# TYPE "):
+            _, _, name, kind = line.split()
+            found[name] = (kind, set())
+        elif line and not line.startswith("#"):
+            name, labels = re.match(r"([^{ ]+)(?:\{(.*)\})?", line).groups()
+            found[family_of(name, found)][1].update(set(re.findall(r'(\w+)="', labels or "")) - {"quantile"})
+    return found
+
+
+def family_of(name, families):
+    return name if name in families else re.sub(r"_(sum|count)$", "", name)
+
+
+@pytest.mark.usefixtures("metrics")
+def test_the_status_warns_of_an_issuer_that_expires(stranger):
+    warnings = stranger.request("GET", "sys/seal-status")["warnings"]
+    assert any(warning.startswith("1 PKI issuer needs a successor") for warning in warnings), warnings
+
+
+def test_syncs_of_the_log_are_measured(metrics):
+    assert re.search(r"^vault_raft_fsync_count [1-9]", metrics, re.M)
+
+
+def test_the_metrics_of_vault_exist_with_their_types_and_labels(families):
+    wanted = {}
+    for line in Path(__file__).with_name("vault-metrics.tsv").read_text().splitlines():
+        name, kind, labels, reason = [*line.split("\t"), "", "", ""][:4]
+        if not line.startswith("#") and not reason:
+            wanted[name] = (kind, set(labels.split(",")) - {""})
+    assert wanted
+    assert {name: families.get(name) for name in wanted} == wanted
+
+
+@pytest.mark.parametrize("file", ["server-alerts.yaml", "operator-alerts.yaml", "grafana-dashboard.json"])
+def test_rules_and_dashboard_use_only_metrics_that_exist(families, file):
+    text = (ROOT / "Deploy/Monitoring" / file).read_text()
+    if file.endswith(".json"):
+        expressions = [target["expr"] for panel in json.loads(text)["panels"] for target in panel.get("targets", [])]
+    else:
+        expressions = re.findall(r"expr: (.*)", text)
+    names = set(NAME.findall("\n".join(expressions)))
+    assert names
+    assert {name for name in names if family_of(name, families) not in families and not ELSEWHERE.match(name)} == set()

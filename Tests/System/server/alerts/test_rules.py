@@ -1,0 +1,38 @@
+"""The alert rules in Deploy/Monitoring."""
+
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from harness.paths import ROOT
+from harness.programs import find
+
+MONITORING = ROOT / "Deploy/Monitoring"
+RULES = ["server-alerts.yaml", "operator-alerts.yaml"]
+
+
+def promtool(*words, folder):
+    done = subprocess.run([find("promtool"), *words], cwd=folder, capture_output=True, text=True)
+    assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_the_rules_are_valid():
+    promtool("check", "rules", *RULES, folder=MONITORING)
+
+
+def test_the_rules_of_the_server_fire_when_they_should(tmp_path):
+    shutil.copy(MONITORING / "server-alerts.yaml", tmp_path)
+    shutil.copy(Path(__file__).with_name("server.yaml"), tmp_path)
+    promtool("test", "rules", "server.yaml", folder=tmp_path)
+
+
+@pytest.mark.parametrize("name", RULES)
+def test_each_alert_links_to_a_runbook(name):
+    titles = re.findall(r"^## (.*)", (ROOT / "docs/operate/runbooks.md").read_text(), re.M)
+    links = [f'runbook: "docs/operate/runbooks.md#{title.lower().replace(" ", "-")}"' for title in titles]
+    rules = (MONITORING / name).read_text().split("- alert: ")[1:]
+    assert rules
+    assert [rule.split()[0] for rule in rules if not any(link in rule for link in links)] == []

@@ -6,6 +6,8 @@ import re
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from harness.client import Client
 from harness.program import Silence
 from harness.waiting import eventually
@@ -58,6 +60,7 @@ def test_data_at_rest(servers):
         assert found == [], file
 
 
+@pytest.mark.logs("stored data is damaged")
 def test_changed_data_is_detected(servers):
     """The server does not return values that were changed in the storage."""
     server = servers.start()
@@ -75,6 +78,7 @@ def test_changed_data_is_detected(servers):
             data[place] ^= 0x55
     file.write_bytes(data)
 
+    # What the damage hits differs from run to run. If it is a key, the server stays sealed.
     def serves():
         return admin.answer("GET", "sys/health").status == 200
 
@@ -87,7 +91,6 @@ def test_changed_data_is_detected(servers):
         lambda: f"it serves or refuses to:\n{server.log_tail()}",
         tolerate=(OSError, Silence),
     )
-    print("STATE", server.alive, server.log_tail())
     if not server.alive:
         return
     for path, value in values.items():

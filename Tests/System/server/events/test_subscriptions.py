@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+import socket
 import struct
 import time
 
@@ -59,9 +60,9 @@ def last_words(client):
 
 
 def test_both_kinds_of_clients_get_the_same_event_without_the_secret(server, subscribe):
-    socket, lines = subscribe(WebSocket, "kv-v2/*?json=true"), subscribe(Lines, "kv-v2/*")
+    websocket, lines = subscribe(WebSocket, "kv-v2/*?json=true"), subscribe(Lines, "kv-v2/*")
     Client(server, server.root).request("PUT", "secret/data/shop", {"data": {"color": "red"}})
-    kind, payload = socket.frame()
+    kind, payload = websocket.frame()
     event = json.loads(payload)
     assert kind == TEXT
     assert event["data"]["event"]["metadata"]["path"] == "secret/data/shop"
@@ -70,11 +71,11 @@ def test_both_kinds_of_clients_get_the_same_event_without_the_secret(server, sub
 
 
 def test_a_websocket_answers_a_ping_and_the_end(subscribe):
-    socket = subscribe(WebSocket, "kv-v2/*?json=true")
-    socket.send(PING, b"hello")
-    assert socket.frame() == (PONG, b"hello")
-    socket.send(CLOSE, struct.pack(">H", 1000))
-    assert socket.frame() == (CLOSE, struct.pack(">H", 1000))
+    websocket = subscribe(WebSocket, "kv-v2/*?json=true")
+    websocket.send(PING, b"hello")
+    assert websocket.frame() == (PONG, b"hello")
+    websocket.send(CLOSE, struct.pack(">H", 1000))
+    assert websocket.frame() == (CLOSE, struct.pack(">H", 1000))
 
 
 def test_the_stream_of_a_client_that_does_not_read_ends(server, subscribe):
@@ -91,6 +92,9 @@ def test_the_stream_of_a_client_that_does_not_read_ends(server, subscribe):
             writer.socket.sendall(request * 100)
             for _ in range(100):
                 writer.answer()
+    # Through the small buffer, each few kilobytes would wait for a timer of TCP.
+    slow.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 20)
+    slow.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_WINDOW_CLAMP, 1 << 20)
     # A fast server tells the reason. A slow one takes the client for dead before that.
     assert len(read_lines(slow)) < count
 

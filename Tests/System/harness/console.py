@@ -4,8 +4,10 @@ In a `console` block, `$ ` begins a command and `> ` continues it; other lines a
 any text in a line, and alone on a line for any number of lines; runs of blanks, empty lines and the length of rules do not count.
 """
 
+import contextlib
 import os
 import re
+import signal
 import subprocess
 
 
@@ -37,6 +39,11 @@ def matches(wanted, got):
     return bool(got) and re.fullmatch(pattern, got[0]) is not None and matches(wanted[1:], got[1:])
 
 
+def difference(command, wanted, got):
+    """For the message of a failure."""
+    return "\n".join([f"$ {command}", "the page shows:", *("    " + line for line in wanted), "printed:", *("    " + line for line in got)])
+
+
 class Shell:
     """One shell for all commands of a page, so that they share variables and functions."""
 
@@ -45,7 +52,8 @@ class Shell:
     def __init__(self, folder, environment):
         self.folder = str(folder)
         self.process = subprocess.Popen(
-            ["bash"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, cwd=folder, env=environment)
+            ["bash"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, cwd=folder, env=environment,
+            start_new_session=True)
 
     def run(self, command):
         """The printed lines and the exit status."""
@@ -63,5 +71,9 @@ class Shell:
         return lines, self.process.wait()
 
     def close(self):
+        """Also ends a command that hangs, and those in the background."""
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self.process.pid, signal.SIGKILL)
+        self.process.wait()
         self.process.stdin.close()
-        self.process.wait(10)
+        self.process.stdout.close()

@@ -1,0 +1,1 @@
+"""The commands of the README, the docs and the runbooks."""

@@ -2,6 +2,7 @@
 Names of system folders and of other machines in a page are replaced by local ones."""
 
 import base64
+import contextlib
 import getpass
 import hmac
 import http.server
@@ -17,34 +18,47 @@ import threading
 import time
 import urllib.parse
 
-from api_server import APIServer, Missing, search_path
-from aws import AWS
-from bucket import Bucket
-from databases import MariaDB, MongoDB, Redis
-from issuer import Issuer
-from postgresql import Cluster
-from program import Program, free_port
-from rabbitmq import Broker
+from harness import server_logs
+from harness.api_server import APIServer
+from harness.aws import AWS
+from harness.bucket import Bucket
+from harness.client import Client
+from harness.databases import MariaDB, MongoDB, Redis
+from harness.issuer import Issuer
+from harness.kms import KMS
+from harness.paths import ROOT
+from harness.ports import free_port
+from harness.postgresql import Cluster
+from harness.program import Program
+from harness.programs import Missing, find
+from harness.rabbitmq import Broker
+from harness.waiting import eventually
+
+PAGES = {path.stem: path for path in (ROOT / "docs").rglob("*.md")}
 
 # With these, no program asks for the credentials of a machine at AWS.
 OFFLINE_AWS = {"AWS_EC2_METADATA_DISABLED": "true", "AWS_ACCESS_KEY_ID": "AKIAEXAMPLE", "AWS_SECRET_ACCESS_KEY": "not-a-secret"}
 SYSTEM_FOLDERS = ["etc/coffer/tls", "etc/systemd/system", "etc/ssh", "var/lib/coffer", "var/log/coffer", "usr/local/bin", "home/.ssh"]
 
 
-class Setting:
-    """A folder with the program on PATH, and nothing else running."""
+class Setting(contextlib.ExitStack):
+    """A folder with the program on PATH, and nothing else running. `prepare` makes it, and the end of `with` removes it."""
 
     replaced = []
     # The commands of these pages run first, in the same shell.
     previous_pages = []
 
     def __init__(self, binary):
+        super().__init__()
+        self.binary = binary
+
+    def prepare(self):
         self.folder = tempfile.mkdtemp(prefix="coffer-page-")
+        self.callback(shutil.rmtree, self.folder, ignore_errors=True)
         for name in SYSTEM_FOLDERS:
             os.makedirs(self.path(name), mode=0o700)
         self.home, self.programs = self.path("home"), self.path("usr/local/bin")
-        self.binary = os.path.join(self.programs, "coffer")
-        os.symlink(binary, self.binary)
+        os.symlink(self.binary, os.path.join(self.programs, "coffer"))
         inherited = {name: value for name, value in os.environ.items() if not name.startswith(("VAULT_", "COFFER_", "PG"))}
         self.environment = {**inherited, "HOME": self.home, "LC_ALL": "C.UTF-8", "PATH": f"{self.programs}:{os.environ['PATH']}"}
 
@@ -75,22 +89,39 @@ class Setting:
     def log(self):
         return ""
 
-    def close(self):
-        shutil.rmtree(self.folder, ignore_errors=True)
+    def watch(self, name):
+        """Makes a file for the log of one of Coffer's processes."""
+        self.put(name, "")
+        server_logs.watch(self.path(name))
+        self.callback(server_logs.release, self.path(name))
+
+    def start(self, command, **options):
+        process = subprocess.Popen(command, **options)
+        self.callback(process.wait)
+        self.callback(process.kill)
+
+    def serve(self, server):
+        """Returns the port."""
+        server.daemon_threads = True
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        self.callback(server.server_close)
+        self.callback(server.shutdown)
+        return server.server_address[1]
 
 
 class Development(Setting):
     """A development server and its root token."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
-        self.program = Program(self.server(binary), dev=True)
+    def prepare(self):
+        super().prepare()
+        self.program = Program(self.server(), dev=True)
+        self.callback(self.program.remove)
         self.program.start()
         self.environment.update(VAULT_ADDR=f"http://127.0.0.1:{self.program.port}", VAULT_TOKEN="root")
 
-    def server(self, binary):
+    def server(self):
         """The program that is started as the server."""
-        return binary
+        return self.binary
 
     def run(self, *words):
         done = subprocess.run(["coffer", *words], capture_output=True, text=True, env=self.environment, cwd=self.home, timeout=60)
@@ -100,13 +131,9 @@ class Development(Setting):
     def log(self):
         return self.program.log_tail(5)
 
-    def close(self):
-        self.program.remove()
-        super().close()
-
 
 class Installation(Setting):
-    """A machine with systemd. `systemctl` is a program here, which follows the unit file."""
+    """A machine with systemd. `systemctl` is a program here, which follows the unit file. The server ends with the page's shell."""
 
     SYSTEMCTL = r"""#!/bin/bash
 # start, stop, restart or reload of the one unit.
@@ -119,7 +146,7 @@ case $1 in
 start)
   $(says ExecStart) >> "$log" 2>&1 < /dev/null &
   echo $! > FOLDER/pid
-  for _ in {1..500}; do
+  while kill -0 $! 2> /dev/null; do
     FOLDER/usr/local/bin/coffer status > /dev/null 2>&1
     [ $? = 1 ] || exit 0
     sleep 0.02
@@ -130,16 +157,16 @@ restart) "$0" stop; "$0" start ;;
 reload)
   before=$(reloads)
   eval "$(says ExecReload)"
-  for _ in {1..500}; do [ "$(reloads)" = "$before" ] || exit 0; sleep 0.02; done
-  exit 1 ;;
+  while [ "$(reloads)" = "$before" ]; do sleep 0.02; done ;;
 esac
 """
 
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         port = free_port()
         self.replaced = [("coffer.example.com:8200", f"127.0.0.1:{port}"), ("0.0.0.0:8200", f"127.0.0.1:{port}")]
         self.put("usr/local/bin/systemctl", self.SYSTEMCTL.replace("FOLDER", self.folder), 0o755)
+        self.watch("server.log")
         certificate, key = self.path("etc/coffer/tls/server.pem"), self.path("etc/coffer/tls/server.key")
         subprocess.run(
             ["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2", "-subj", "/CN=coffer.example.com",
@@ -151,18 +178,6 @@ esac
         with open(self.path("server.log")) as file:
             return "".join(file.readlines()[-5:])
 
-    def close(self):
-        if os.path.exists(self.path("pid")):
-            with open(self.path("pid")) as file:
-                pid = int(file.read())
-            try:
-                os.kill(pid, 15)
-                while os.path.exists(f"/proc/{pid}"):
-                    time.sleep(0.02)
-            except ProcessLookupError:
-                pass
-        super().close()
-
 
 class Installed(Installation):
     """The server of installation.md."""
@@ -173,13 +188,11 @@ class Installed(Installation):
 class Migration(Installation):
     """The machine of installation.md before the first start, with a snapshot of a Vault and its unseal keys."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
-        here = os.path.dirname(os.path.abspath(__file__))
-        with open(os.path.join(here, "..", "..", "docs", "installation.md")) as file:
-            for block in re.findall(r"^```(?:hcl|ini)\n(.*?)^```$", file.read(), re.S | re.M):
-                self.write(block)
-        data = os.path.join(here, "..", "Migrate")
+    def prepare(self):
+        super().prepare()
+        for block in re.findall(r"^```(?:hcl|ini)\n(.*?)^```$", PAGES["installation"].read_text(), re.S | re.M):
+            self.write(block)
+        data = ROOT / "Tests/System/data/migrate"
         shutil.copy(os.path.join(data, "vault-2.0.1.snap"), self.path("home/vault.snap"))
         with open(os.path.join(data, "facts.json")) as file:
             facts = json.load(file)
@@ -193,32 +206,23 @@ class Migration(Installation):
 class AutoUnseal(Installed):
     """The installed server beside a stand-in for AWS KMS."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
-        port = free_port()
-        self.environment.update(OFFLINE_AWS, AWS_KMS_ENDPOINT=f"http://127.0.0.1:{port}")
-        script = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "Conformance", "seals", "kms.py")
-        self.service = subprocess.Popen(["python3", script, str(port)], cwd=self.folder, env=self.environment)
+    def prepare(self):
+        super().prepare()
+        kms = KMS()
+        self.callback(kms.close)
+        self.environment.update(OFFLINE_AWS, AWS_KMS_ENDPOINT=f"http://127.0.0.1:{kms.port}")
         # The stand-in knows one alias.
         self.replaced.append(("alias/coffer", "alias/vault"))
-
-    def close(self):
-        self.service.terminate()
-        self.service.wait()
-        super().close()
 
 
 class Snapshots(Installed):
     """The installed server beside a stand-in for S3."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         self.service = Bucket()
+        self.callback(self.service.close)
         self.environment.update(OFFLINE_AWS, AWS_ENDPOINT_URL_S3=self.service.address)
-
-    def close(self):
-        self.service.close()
-        super().close()
 
 
 class Posts(http.server.BaseHTTPRequestHandler):
@@ -240,18 +244,25 @@ class Sink(socketserver.StreamRequestHandler):
 class Audit(Development):
     """Receivers of entries, a log with something to find, and a rotated file."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
-        self.servers = [http.server.ThreadingHTTPServer(("127.0.0.1", 0), Posts), socketserver.ThreadingTCPServer(("127.0.0.1", 0), Sink)]
-        for server in self.servers:
-            server.daemon_threads = True
-            threading.Thread(target=server.serve_forever, daemon=True).start()
-        web, stream = (server.server_address[1] for server in self.servers)
+    def prepare(self):
+        super().prepare()
+        web = self.serve(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Posts))
+        stream = self.serve(socketserver.ThreadingTCPServer(("127.0.0.1", 0), Sink))
         self.replaced = [("https://logs.example.com/", f"http://127.0.0.1:{web}/"), ("logs.example.com:9090", f"127.0.0.1:{stream}"),
                          ("10.0.0.0/8", "127.0.0.0/8")]
         # The page reloads the server as systemd would.
-        self.put("usr/local/bin/systemctl", f"#!/bin/sh\nkill -HUP {self.program.process.pid}\nsleep 1\n", 0o755)
+        self.put("usr/local/bin/systemctl", f"""#!/bin/sh
+reloads() {{ grep -c reloaded {self.program.log_path}; }}
+before=$(reloads)
+kill -HUP {self.program.process.pid}
+while [ "$(reloads)" = "$before" ]; do sleep 0.02; done
+""", 0o755)
         self.environment["LEAKED"] = "value-that-leaked"
+
+    @staticmethod
+    def require_everything():
+        if not os.path.exists("/dev/log"):
+            raise Missing("a daemon for syslog is missing")
 
     def command(self, command):
         # A machine without a daemon for syslog has no device of that kind.
@@ -273,10 +284,18 @@ class Audit(Development):
         log = self.path("var/log/coffer/audit.log")
         subprocess.run(f"gzip -c {log} > {log}.1.gz", shell=True, check=True)
 
-    def close(self):
-        for server in self.servers:
-            server.shutdown()
-        super().close()
+
+class Events(Development):
+    """The page gives a subscriber two seconds to connect. On a busy machine, the write after that may have to wait longer."""
+
+    def command(self, command):
+        if command.startswith("coffer kv put "):
+            eventually(self.subscribers, "the subscriber is connected")
+        return super().command(command)
+
+    def subscribers(self):
+        gauges = Client(self.program, "root").request("GET", "sys/metrics")["Gauges"]
+        return sum(gauge["Value"] for gauge in gauges if gauge["Name"] == "vault.events.streams")
 
 
 class SecondFactor(Development):
@@ -284,8 +303,8 @@ class SecondFactor(Development):
 
     PERIOD = 30
 
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         self.used = None
 
     def command(self, command):
@@ -311,8 +330,8 @@ class SecondFactor(Development):
 class Policies(Development):
     """A token of a policy, and a log of what was done with it."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         self.put("home/team", 'path "secret/data/team/*" { capabilities = ["create", "update", "read"] }\n')
         self.run("policy", "write", "team", self.path("home/team"))
         auth = json.loads(self.run("token", "create", "-policy=team", "-format=json"))["auth"]
@@ -325,58 +344,44 @@ class Policies(Development):
 
 
 class Transit(Development):
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         self.put("home/artifact", "a release, as it was built")
-        algorithms = subprocess.run(["openssl", "list", "-signature-algorithms"], capture_output=True, text=True).stdout
-        self.has_newest = "ML-DSA-65" in algorithms
-
-    def command(self, command):
-        return super().command(command) if self.has_newest or "firmware" not in command else None
 
 
 class Database(Development):
     """A PostgreSQL cluster, and psql as its superuser."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         self.cluster = Cluster()
+        self.callback(self.cluster.remove)
         self.replaced = [("127.0.0.1:5432", f"127.0.0.1:{self.cluster.port}")]
         self.environment.update(PGHOST="127.0.0.1", PGPORT=str(self.cluster.port), PGUSER="root", PGPASSWORD="rootpw", PGDATABASE="postgres")
-
-    def close(self):
-        self.cluster.remove()
-        super().close()
 
 
 class MySQLUsers(Development):
     """MariaDB, and its client as the administrator."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         self.database = MariaDB()
+        self.callback(self.database.remove)
         self.replaced = [("127.0.0.1:3306", f"127.0.0.1:{self.database.port}")]
         self.put("home/.my.cnf", f"[client]\nhost=127.0.0.1\nport={self.database.port}\nprotocol=tcp\nuser=root\npassword=rootpw\n")
-
-    def close(self):
-        self.database.remove()
-        super().close()
 
 
 class RedisUsers(Development):
     """Redis, and redis-cli as its administrator."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         self.database = Redis()
+        self.callback(self.database.remove)
         self.replaced = [("port=6379", f"port={self.database.port}")]
         self.put("usr/local/bin/redis-cli", f"""#!/bin/sh
-exec {shutil.which('redis-cli')} -e -p {self.database.port} --user admin --pass admin-pw --no-auth-warning "$@"
+exec {find('redis-cli')} -e -p {self.database.port} --user admin --pass admin-pw --no-auth-warning "$@"
 """, 0o755)
-
-    def close(self):
-        self.database.remove()
-        super().close()
 
 
 class MongoDBUsers(Development):
@@ -389,25 +394,13 @@ command = {"createUser": user.pop("user"), **user}
 subprocess.run(["SCRIPT", "PORT", "admin", "admin-pw", sys.argv[1], json.dumps(command)], check=True, stdout=subprocess.DEVNULL)
 """
 
-    def __init__(self, binary):
-        super().__init__(binary)
-        try:
-            self.database = MongoDB()
-        except Missing as missing:
-            self.database = None
-            print(f"docs/secrets/mongodb.md: skipped: {missing}")
-            return
+    def prepare(self):
+        super().prepare()
+        self.database = MongoDB()
+        self.callback(self.database.remove)
         self.replaced = [("127.0.0.1:27017", f"127.0.0.1:{self.database.port}")]
         script = self.SHELL.replace("SCRIPT", os.path.abspath(self.database.script("ask"))).replace("PORT", str(self.database.port))
         self.put("usr/local/bin/mongosh", script, 0o755)
-
-    def command(self, command):
-        return super().command(command) if self.database else None
-
-    def close(self):
-        if self.database:
-            self.database.remove()
-        super().close()
 
 
 class Directory(Development):
@@ -459,30 +452,16 @@ cn: operators
 member: uid=eve,ou=people,dc=example,dc=com
 """
 
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         port = free_port()
         self.replaced = [("ldaps://ldap.example.com", f"ldap://127.0.0.1:{port}")]
         os.makedirs(self.path("directory"))
         self.put("slapd.conf", self.CONFIGURATION.replace("FOLDER", self.folder))
-        environment = {**os.environ, "PATH": os.environ["PATH"] + ":/usr/sbin"}
-        subprocess.run(["slapadd", "-f", self.path("slapd.conf")], input=self.ENTRIES, text=True, check=True, capture_output=True, env=environment)
+        subprocess.run([find("slapadd"), "-f", self.path("slapd.conf")], input=self.ENTRIES, text=True, check=True, capture_output=True)
         # slapd reserves memory for each descriptor that it may open.
-        self.slapd = subprocess.Popen(
-            ["bash", "-c", f"ulimit -n 1024; exec slapd -d 0 -h ldap://127.0.0.1:{port} -f {self.path('slapd.conf')}"], env=environment,
-            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        for _ in range(500):
-            try:
-                socket.create_connection(("127.0.0.1", port)).close()
-                return
-            except ConnectionRefusedError:
-                time.sleep(0.02)
-        raise RuntimeError("slapd does not start")
-
-    def close(self):
-        self.slapd.terminate()
-        self.slapd.wait()
-        super().close()
+        self.start(["bash", "-c", f"ulimit -n 1024; exec slapd -d 0 -h ldap://127.0.0.1:{port} -f {self.path('slapd.conf')}"])
+        eventually(lambda: socket.create_connection(("127.0.0.1", port)), "slapd listens", tolerate=ConnectionRefusedError).close()
 
 
 class Forge(Development):
@@ -505,23 +484,18 @@ class Forge(Development):
         def log_message(self, *arguments):
             pass
 
-    def __init__(self, binary):
-        super().__init__(binary)
-        self.forge = http.server.ThreadingHTTPServer(("127.0.0.1", 0), self.Handler)
-        threading.Thread(target=self.forge.serve_forever, daemon=True).start()
-        self.replaced = [("https://git.example.com/", f"http://127.0.0.1:{self.forge.server_address[1]}/")]
+    def prepare(self):
+        super().prepare()
+        port = self.serve(http.server.ThreadingHTTPServer(("127.0.0.1", 0), self.Handler))
+        self.replaced = [("https://git.example.com/", f"http://127.0.0.1:{port}/")]
         self.environment["GITHUB_TOKEN"] = "t0ken"
-
-    def close(self):
-        self.forge.shutdown()
-        super().close()
 
 
 class SSH(Development):
     """An sshd of this user, which stands for the machine of the page, and an ssh that finds it."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         port, user = free_port(), getpass.getuser()
         self.replaced = [('"admin,deploy"', f'"{user},deploy"'), ('"default_user": "admin"', f'"default_user": "{user}"'), ("admin@", f"{user}@")]
         for name in ("home/.ssh/id_ed25519", "etc/ssh/ssh_host_ed25519_key"):
@@ -551,26 +525,31 @@ Host *
   UserKnownHostsFile {self.path('home/.ssh/known_hosts')}
 """)
         self.put("usr/local/bin/systemctl", f"""#!/bin/sh
-if [ -e {self.path('sshd.pid')} ]; then kill $(cat {self.path('sshd.pid')}); sleep 0.3; fi
-{shutil.which('sshd') or '/usr/sbin/sshd'} -f {self.path('etc/ssh/sshd_config')} -E {self.path('sshd.log')}
-for _ in 1 2 3 4 5 6 7 8 9 10; do [ -e {self.path('sshd.pid')} ] && exit 0; sleep 0.1; done
-exit 1
+if [ -e {self.path('sshd.pid')} ]; then
+  pid=$(cat {self.path('sshd.pid')})
+  kill $pid
+  while kill -0 $pid 2> /dev/null; do sleep 0.02; done
+fi
+{find('sshd')} -f {self.path('etc/ssh/sshd_config')} -E {self.path('sshd.log')} || exit
+# It writes this file when it listens.
+until [ -s {self.path('sshd.pid')} ]; do sleep 0.02; done
 """, 0o755)
+        self.put("sshd.log", "")
+        self.callback(self.stop_sshd)
         # The machine with one-time passwords is not there; its PAM module is asked for on the page itself.
         self.put("usr/local/bin/ssh", f"""#!/bin/sh
 case "$*" in *192.0.2.7*) exit 0 ;; esac
-exec {shutil.which('ssh')} -F {self.path('ssh_config')} "$@"
+exec {find('ssh')} -F {self.path('ssh_config')} "$@"
 """, 0o755)
 
     def log(self):
         with open(self.path("sshd.log")) as file:
             return "".join(file.readlines()[-5:])
 
-    def close(self):
+    def stop_sshd(self):
         if os.path.exists(self.path("sshd.pid")):
             with open(self.path("sshd.pid")) as file:
                 os.kill(int(file.read()), 15)
-        super().close()
 
 
 class DirectoryAccounts(Directory):
@@ -595,64 +574,46 @@ userPassword: {name}-pw
 class AWSAccount(Development):
     """An emulation of IAM and STS."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         self.account = AWS()
+        self.callback(self.account.close)
         self.replaced = [("https://iam.amazonaws.com", self.account.url), ("https://sts.eu-central-1.amazonaws.com", self.account.url)]
         self.environment.update(ACCESS_KEY="AKIA0", SECRET_KEY="first")
-
-    def close(self):
-        self.account.close()
-        super().close()
 
 
 class MessageBroker(Development):
     """A RabbitMQ server with the user `admin`."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         self.broker = Broker()
+        self.callback(self.broker.remove)
         self.replaced = [("https://rabbitmq.example.com:15671", self.broker.url)]
-
-    def close(self):
-        self.broker.remove()
-        super().close()
 
 
 class Kubernetes(Development):
     """An API server, and a server with the files that a pod of the ServiceAccount `coffer` has."""
 
-    def server(self, binary):
-        self.cluster = None
-        try:
-            path = search_path()
-        except Missing as missing:
-            print(f"docs/auth/kubernetes.md: skipped: {missing}")
-            return binary
-        self.cluster = APIServer(path)
+    def server(self):
+        self.cluster = APIServer()
+        self.callback(self.cluster.close)
         for namespace, account in (("coffer", "coffer"), ("shop", "billing")):
             self.cluster.kubectl("create", "namespace", namespace)
             self.cluster.kubectl("create", "serviceaccount", account, "-n", namespace)
         self.cluster.be_pod("coffer", "coffer")
         self.replaced = [("https://kubernetes.default.svc", self.cluster.url), ("https://203.0.113.10:6443", self.cluster.url)]
-        self.environment.update(KUBECONFIG=self.cluster.path("kubeconfig"), PATH=f"{self.programs}:{path}")
-        return self.cluster.program_in_pod(binary)
-
-    def command(self, command):
-        return super().command(command) if self.cluster else None
-
-    def close(self):
-        super().close()
-        if self.cluster:
-            self.cluster.close()
+        self.environment.update(KUBECONFIG=self.cluster.path("kubeconfig"))
+        return self.cluster.program_in_pod(self.binary)
 
 
 class Recipes(Kubernetes):
     """A cluster with an operator for external secrets, and three forges with the tokens of their jobs."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
-        self.issuer, self.operator = Issuer(self.folder), None
+    def prepare(self):
+        super().prepare()
+        self.issuer = Issuer(self.folder)
+        self.callback(self.issuer.close)
         address = self.environment["VAULT_ADDR"]
         self.replaced = [*self.replaced, ("https://vault.example.com:8200", address)]
         github = {"repository": "acme/billing", "ref": "refs/heads/main", "ref_protected": "true"}
@@ -662,97 +623,84 @@ class Recipes(Kubernetes):
                 ("https://gitlab.example.com", "/gitlab", "GITLAB_JWT", gitlab), ("https://forge.example.com", "", "FORGE_JWT", github)):
             self.replaced.append((url, self.issuer.url + path))
             self.environment[variable] = self.issuer.token(iss=self.issuer.url + path, aud="https://vault.example.com", **claims)
-        if self.cluster:
-            self.cluster.kubectl("create", "clusterrolebinding", "coffer-token-review", "--clusterrole=system:auth-delegator",
-                                 "--serviceaccount=coffer:coffer")
-            self.start_operator(address)
+        self.cluster.kubectl("create", "clusterrolebinding", "coffer-token-review", "--clusterrole=system:auth-delegator",
+                             "--serviceaccount=coffer:coffer")
+        self.start_operator(address)
 
     def start_operator(self, address):
+        self.watch("operator.log")
         with open(self.path("operator.log"), "w") as log:
-            self.operator = subprocess.Popen(
+            self.start(
                 ["coffer", "kubernetes", "operator", "-install-crds", "-serve=eso", f"-address={address}"], cwd=self.home, stdout=log, stderr=log,
                 env={**self.environment, "OPERATOR_NAMESPACE": "coffer"})
-        end = time.monotonic() + 60
-        while "externalsecrets." not in self.cluster.kubectl("get", "crd", "-o", "name"):
-            assert time.monotonic() < end, "the operator did not create its resource definitions"
-            time.sleep(0.2)
-        self.cluster.kubectl("wait", "--for=condition=Established", "crd", "--all", "--timeout=30s")
+
+        # The operator creates them one after the other, and `kubectl wait` fails for one that has no status yet.
+        def are_established():
+            definitions = json.loads(self.cluster.kubectl("get", "crd", "-o", "json"))["items"]
+            established = {
+                one["spec"]["names"]["plural"] for one in definitions for condition in one["status"].get("conditions") or []
+                if (condition["type"], condition["status"]) == ("Established", "True")}
+            return len(established) == len(definitions) and established >= {"externalsecrets", "secretstores"}
+        eventually(are_established, "the operator creates its resource definitions", every=0.5)
+
+    @staticmethod
+    def require_everything():
+        find("cosign")
 
     def command(self, command):
-        if re.search(r"^cosign ", command) and not shutil.which("cosign"):
-            print(f"docs/workloads/recipes.md: skipped, because cosign is not installed: {command}")
-            return None
-        return super().command(command)
+        return None if command.startswith("cosign ") and not shutil.which("cosign") else super().command(command)
 
     def log(self):
-        if not self.operator:
-            return super().log()
         with open(self.path("operator.log")) as file:
             return super().log() + "\nend of the operator's log:\n" + "".join(file.readlines()[-5:])
-
-    def close(self):
-        if self.operator:
-            self.operator.kill()
-            self.operator.wait()
-        self.issuer.close()
-        super().close()
 
 
 class SignedTokens(Development):
     """A forge and an OpenID provider, and the token of a job."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         self.issuer = Issuer(self.folder)
+        self.callback(self.issuer.close)
         self.replaced = [("https://forge.example.com", self.issuer.url), ("https://sso.example.com", self.issuer.url)]
         self.environment["TOKEN"] = self.issuer.token(
             aud="https://vault.example.com", repository="acme/shop", ref="refs/heads/main", ref_protected="true")
-
-    def close(self):
-        self.issuer.close()
-        super().close()
 
 
 class DeclaredApplication(Database):
     """A PostgreSQL cluster, and a forge with the token of a job."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         self.issuer = Issuer(self.folder)
+        self.callback(self.issuer.close)
         self.replaced = [*self.replaced, ("https://forge.example.com", self.issuer.url)]
         self.environment["TOKEN"] = self.issuer.token(
             aud="https://vault.example.com", repository="acme/billing", ref="refs/heads/main", ref_protected="true")
-
-    def close(self):
-        self.issuer.close()
-        super().close()
 
 
 class ClientCertificates(Setting):
     """A server with a second listener, which uses TLS."""
 
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         certificate, key, port = self.path("etc/coffer/tls/server.pem"), self.path("etc/coffer/tls/server.key"), free_port()
         subprocess.run(
             ["openssl", "req", "-x509", "-newkey", "ed25519", "-noenc", "-days", "2", "-subj", "/CN=coffer.example.com",
              "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key, "-out", certificate], check=True, capture_output=True)
         os.chmod(key, 0o600)
-        self.program = Program(binary, extra=f"""listener "tcp" {{
+        self.program = Program(self.binary, extra=f"""listener "tcp" {{
   address = "127.0.0.1:{port}"
   tls_cert_file = "{certificate}"
   tls_key_file = "{key}"
 }}""")
+        self.callback(self.program.remove)
         self.program.start()
         self.environment.update(
             VAULT_ADDR=f"https://127.0.0.1:{port}", VAULT_CACERT=certificate, VAULT_TOKEN=self.program.root, ROOT_TOKEN=self.program.root)
 
     def log(self):
         return self.program.log_tail(5)
-
-    def close(self):
-        self.program.remove()
-        super().close()
 
 
 class ThreeNodes(Setting):
@@ -779,9 +727,10 @@ case $command in
 esac
 """
 
-    def __init__(self, binary):
-        super().__init__(binary)
+    def prepare(self):
+        super().prepare()
         self.put("usr/local/bin/ssh", self.SSH.replace("FOLDER", self.folder), 0o755)
+        self.watch("server.log")
         self.put("seal-key", base64.b64encode(os.urandom(32)).decode())
         ports = {number: (free_port(), free_port()) for number in (1, 2, 3)}
         self.replaced = [(f"node{number}.example.com:{8200 + place}", f"127.0.0.1:{pair[place]}")
@@ -808,6 +757,7 @@ esac
                 api_addr = "http://127.0.0.1:{api}"
                 cluster_addr = "https://127.0.0.1:{peers}"
                 disable_mlock = true""")
+            self.callback(self.ssh, node, "stop")
             self.ssh(node, "start")
 
     def ssh(self, node, action):
@@ -816,11 +766,6 @@ esac
     def log(self):
         with open(self.path("server.log")) as file:
             return "".join(file.readlines()[-9:])
-
-    def close(self):
-        for node in self.nodes:
-            self.ssh(node, "stop")
-        super().close()
 
 
 SETTINGS = {
@@ -834,7 +779,7 @@ SETTINGS = {
     "cluster": ThreeNodes,
     "configuration-as-code": DeclaredApplication,
     "database": Database,
-    "events": Development,
+    "events": Events,
     "github": Forge,
     "identity": Development,
     "installation": Installation,

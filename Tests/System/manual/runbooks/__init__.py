@@ -1,0 +1,1 @@
+"""The runbooks, with real failures."""

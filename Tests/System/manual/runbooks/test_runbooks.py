@@ -1,9 +1,6 @@
-#!/usr/bin/env python3
-"""Causes the failures of docs/operate/runbooks.md. The diagnosis must show the cause, and the way out must end the failure.
+"""Causes the failures of docs/operate/runbooks.md. The diagnosis must show the cause, and the way out must end it.
 
-  Tests/System/manual/runbooks/run [--bin PATH] [NAME...]
-
-Tests/System/manual/pages runs the page's commands as they are printed, on a healthy server.
+The tests in ../pages run the page's commands as they are printed, on a healthy server.
 """
 
 import contextlib
@@ -11,14 +8,16 @@ import json
 import os
 import shutil
 import subprocess
-import sys
 import time
-import traceback
+from pathlib import Path
 
-sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "Outside"))
-from kms import KMS  # noqa: E402
-from program import Program, binary_of  # noqa: E402
+import pytest
+
+from harness.kms import KMS
+from harness.program import Program
+from harness.waiting import eventually
+
+pytestmark = pytest.mark.independent
 
 # Generous, because a busy machine is no failure.
 SECONDS = 90
@@ -30,10 +29,21 @@ class Node(Program):
     def coffer(self, command, status=0, token=None, input=None):
         """All output of the command, which must end with this status. `None` accepts any."""
         environment = {
-            "VAULT_ADDR": self.url, "VAULT_TOKEN": token or self.root or "", "VAULT_MAX_RETRIES": "0", "HOME": self.folder}
+            "VAULT_ADDR": self.url,
+            "VAULT_TOKEN": token or self.root or "",
+            "VAULT_MAX_RETRIES": "0",
+            "HOME": self.folder,
+        }
         result = subprocess.run(
-            [self.binary, *command.split()], env=environment, cwd=self.folder, input=input or "", text=True,
-            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=SECONDS)
+            [self.binary, *command.split()],
+            env=environment,
+            cwd=self.folder,
+            input=input or "",
+            text=True,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            timeout=SECONDS,
+        )
         assert status in (None, result.returncode), f"{command} ended with {result.returncode}: {result.stdout}"
         return result.stdout
 
@@ -42,10 +52,13 @@ class Node(Program):
         assert text in output, f"{command} does not show {text!r}: {output}"
 
     def soon_shows(self, command, text):
-        deadline = time.monotonic() + SECONDS
-        while text not in (output := self.coffer(command, status=None)):
-            assert time.monotonic() < deadline, f"{command} does not show {text!r}: {output}"
-            time.sleep(0.2)
+        outputs = []
+
+        def is_shown():
+            outputs.append(self.coffer(command, status=None))
+            return text in outputs[-1]
+
+        eventually(is_shown, lambda: f"{command} shows {text!r}: {outputs[-1]}", within=SECONDS, every=0.5)
 
     def launch(self, *flags):
         """Starts the process again, without waiting for it to be unsealed."""
@@ -87,7 +100,13 @@ class Lab(contextlib.ExitStack):
         return nodes
 
 
-def sealed_server(lab):
+@pytest.fixture
+def lab(binary):
+    with Lab(binary) as made:
+        yield made
+
+
+def test_a_sealed_server_serves_again_with_the_unseal_keys(lab):
     server = lab.node(seal="# Unseal keys.")
     server.launch()
     keys = json.loads(server.coffer("operator init -format=json"))
@@ -121,7 +140,7 @@ def server_without_key(lab):
     return server, failure
 
 
-def disabled_kms_key(lab):
+def test_a_server_unseals_itself_when_its_kms_key_is_enabled_again(lab):
     server, failure = server_without_key(lab)
     server.launch()
     server.shows("doctor", "it is sealed, although it unseals itself", status=2)
@@ -129,7 +148,7 @@ def disabled_kms_key(lab):
     server.serves_secret()
 
 
-def lost_kms_key(lab):
+def test_rescue_keys_replace_a_lost_kms_key(lab):
     server, _ = server_without_key(lab)
     add = "operator unseal-keys add -format=json"
     nonce = json.loads(server.coffer(f"{add} -key-shares=1 -key-threshold=1 rescue"))["nonce"]
@@ -155,20 +174,18 @@ def lost_kms_key(lab):
     copy.serves_secret()
 
 
-def restore(lab):
+def test_a_snapshot_brings_lost_data_back(lab):
     server = lab.server()
     server.coffer("operator raft snapshot save backup.snap")
     server.coffer("secrets disable kv")
-    with open(os.path.join(server.folder, "backup.snap"), "rb") as whole:
-        with open(os.path.join(server.folder, "damaged.snap"), "wb") as damaged:
-            damaged.write(whole.read()[:-100])
+    Path(server.folder, "damaged.snap").write_bytes(Path(server.folder, "backup.snap").read_bytes()[:-100])
     server.shows("operator raft snapshot inspect damaged.snap", "Error", status=1)
     server.coffer("operator raft snapshot inspect backup.snap")
     server.coffer("operator raft snapshot restore backup.snap")
     server.serves_secret()
 
 
-def lost_quorum(lab):
+def test_a_cluster_without_a_majority_continues_with_a_second_node_or_alone(lab):
     survivor, *others = lab.cluster()
     for node in others:
         node.kill()
@@ -185,7 +202,7 @@ def lost_quorum(lab):
     survivor.serves_secret()
 
 
-def denied_request(lab):
+def test_a_denied_request_is_explained(lab):
     server = lab.server()
     server.coffer("policy write app -", input='path "kv/other" { capabilities = ["read"] }')
     token = server.coffer("token create -policy=app -field=token").strip()
@@ -197,7 +214,7 @@ def denied_request(lab):
     server.shows("read kv/app", "s3cret", token=token)
 
 
-def blocked_audit_device(lab):
+def test_a_blocked_audit_device_is_named_and_recovers(lab):
     server = lab.server()
     volumes = {name: os.path.join(server.folder, name) for name in ("first", "second")}
     for name, volume in volumes.items():
@@ -208,7 +225,7 @@ def blocked_audit_device(lab):
         """A file in place of the folder keeps the server from creating it again."""
         server.stop()
         shutil.rmtree(volume)
-        open(volume, "w").close()
+        Path(volume).touch()
         server.start(bound=SECONDS)
 
     lose(volumes["first"])
@@ -225,7 +242,7 @@ def blocked_audit_device(lab):
     server.soon_shows("doctor -all", "[ok] audit: first/, second/")
 
 
-def too_many_leases(lab):
+def test_a_full_lease_quota_is_named_and_revoking_frees_it(lab):
     server = lab.server()
     server.coffer("auth enable userpass")
     server.coffer("write auth/userpass/users/ci password=pipeline")
@@ -242,7 +259,7 @@ def too_many_leases(lab):
     server.soon_shows(login, "token_accessor")
 
 
-def failed_upgrade(lab):
+def test_a_snapshot_undoes_a_failed_upgrade(lab):
     """The way back on a single node: an empty folder, and the snapshot from before."""
     server = lab.server()
     server.coffer("operator raft snapshot save before-upgrade.snap")
@@ -253,39 +270,14 @@ def failed_upgrade(lab):
     server.serves_secret()
 
 
-def missing_snapshot(lab):
+def test_a_failing_snapshot_schedule_is_named_and_recovers(lab):
     server = lab.server()
     server.shows("doctor", "the server takes no regular snapshots")
     volume = os.path.join(server.folder, "backups")
-    open(volume, "w").close()
+    Path(volume).touch()
     schedule = "write sys/storage/raft/snapshot-auto/config/nightly interval=24h storage_type=local path_prefix="
     server.coffer(schedule + volume)
     server.soon_shows("doctor", "the schedule nightly fails")
     server.shows("read -field=last_snapshot_error sys/storage/raft/snapshot-auto/status/nightly", volume)
     server.coffer(schedule + volume + "-2")
     server.soon_shows("doctor -all", "[ok] snapshots: the last good one is 0 hours old")
-
-
-TESTS = [
-    sealed_server, disabled_kms_key, lost_kms_key, restore, lost_quorum, denied_request, blocked_audit_device,
-    too_many_leases, failed_upgrade, missing_snapshot]
-
-
-def main():
-    names = sys.argv[1:]
-    binary = binary_of(names, __doc__)
-    tests = [test for test in TESTS if not names or test.__name__ in names]
-    failed = 0
-    for test in tests:
-        try:
-            with Lab(binary) as lab:
-                test(lab)
-            print("ok   ", test.__name__, flush=True)
-        except Exception:
-            failed += 1
-            print("FAIL ", test.__name__, traceback.format_exc(limit=-3), flush=True)
-    print(f"{len(tests) - failed} passed, {failed} failed")
-    sys.exit(1 if failed else 0)
-
-
-main()

@@ -1,0 +1,1 @@
+"""The web interface and single sign-on, in Chromium."""

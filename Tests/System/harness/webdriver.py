@@ -6,18 +6,33 @@ import json
 import shutil
 import subprocess
 import tempfile
-import time
 
 from harness.ports import free_port
 from harness.programs import find
+from harness.waiting import eventually
 
 # Nothing but this machine can be reached, whatever the browser would like to look up or update.
 ARGUMENTS = [
     "--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run", "--no-proxy-server",
     "--disable-background-networking", "--disable-component-update", "--disable-sync", "--disable-default-apps",
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE 127.0.0.1",
+    # A tab behind another one would get a low priority, and hardly any time on a busy machine.
+    "--disable-renderer-backgrounding",
+    # Chromium refuses this port otherwise, and `free_port` can return it.
+    "--explicitly-allowed-ports=10080",
 ]
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"
+
+# What the driver says if the browser replaces the document during a command.
+NAVIGATION = ("aborted by navigation", "execution context", "document unloaded", "navigated or closed", "frame detached")
+
+
+class Refused(AssertionError):
+    """The driver did not carry out a command."""
+
+
+class Navigating(Refused):
+    """The browser is between two documents."""
 
 
 class Browser:
@@ -39,11 +54,13 @@ class Browser:
             raise
 
     def close(self):
-        if self.session:
-            self.call("DELETE", "")
-        self.driver.terminate()
-        self.driver.wait(10)
-        shutil.rmtree(self.folder, ignore_errors=True)
+        try:
+            if self.session:
+                self.call("DELETE", "")
+        finally:
+            self.driver.kill()
+            self.driver.wait()
+            shutil.rmtree(self.folder, ignore_errors=True)
 
     def is_ready(self):
         try:
@@ -52,25 +69,22 @@ class Browser:
             return False
 
     def call(self, method, path, fields=None):
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=60)
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=120)
         body = json.dumps(fields or {}) if method == "POST" else None
         connection.request(method, (f"/session/{self.session}" if self.session else "") + path, body)
         response = connection.getresponse()
         value = json.loads(response.read())["value"]
         connection.close()
-        assert response.status == 200, f"{method} {path}: {value['error']}: {value['message'].splitlines()[0]}"
+        if response.status != 200:
+            kind = Navigating if any(reason in value["message"] for reason in NAVIGATION) else Refused
+            raise kind(f"{method} {path}: {value['error']}: {value['message'].splitlines()[0]}")
         return value
 
     @staticmethod
-    def wait(what, condition, bound=30.0):
-        """Repeats the condition until it has a result."""
-        end = time.monotonic() + bound
-        while time.monotonic() < end:
-            result = condition()
-            if result:
-                return result
-            time.sleep(0.05)
-        raise AssertionError(f"{what}: nothing within {bound:.0f} s")
+    def wait(what, condition, bound=60.0):
+        """`eventually`, for conditions that ask a page. `what` says what is wrong if the condition stays false."""
+        __tracebackhide__ = True
+        return eventually(condition, what, within=bound, tolerate=Navigating)
 
     def open(self, url):
         self.call("POST", "/url", {"url": url})
@@ -88,12 +102,8 @@ class Browser:
         return self.call("POST", "/execute/sync", {"script": script, "args": arguments})
 
     def await_text(self, text):
-        def shows():
-            return text in self.text
-        try:
-            self.wait(text, shows)
-        except AssertionError:
-            raise AssertionError(f"the browser does not show {text!r}, but {self.url}:\n{self.text}") from None
+        __tracebackhide__ = True
+        self.wait(lambda: f"the browser does not show {text!r}, but {self.url}:\n{self.text}", lambda: text in self.text)
 
     def find(self, selector):
         return self.call("POST", "/element", {"using": "css selector", "value": selector})[ELEMENT]
@@ -106,11 +116,34 @@ class Browser:
     def click(self, selector):
         self.call("POST", f"/element/{self.find(selector)}/click")
 
+    def click_to_close(self, selector):
+        """For a click that leads to a page which closes its window. That can happen before the driver answers."""
+        element = self.find(selector)
+        try:
+            self.call("POST", f"/element/{element}/click")
+        except Refused as error:
+            if not isinstance(error, Navigating) and "no such window" not in str(error):
+                raise
+
     def windows(self):
         return self.call("GET", "/window/handles")
 
     def switch(self, window):
         self.call("POST", "/window", {"handle": window})
+
+    def start_afresh(self):
+        """Replaces all tabs by an empty one."""
+        former = self.windows()
+        new = self.call("POST", "/window/new", {"type": "tab"})["handle"]
+        self.switch(new)
+        for window in former:
+            try:
+                # Unlike the command of WebDriver, this one does not ask about unsaved changes.
+                self.command("Target.closeTarget", targetId=window)
+            except Refused:
+                if window in self.windows():
+                    raise
+        self.wait("a tab stays open", lambda: self.windows() == [new])
 
     # What only Chromium has.
 

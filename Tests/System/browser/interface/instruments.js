@@ -12,21 +12,33 @@
 
   // Long timers, such as those of toasts and sessions, run only when a test moves the clock.
   const LONG = 5000;
+  // After a short timer, such as a pause in typing, the page asks the server or moves its elements.
+  const SHORT = 1000;
+  const soon = new Set();
   const real = { now: Date.now, setTimeout: setTimeout.bind(window), clearTimeout: clearTimeout.bind(window) };
   const held = new Map();
   let lastId = 0;
   let ahead = 0;
   Date.now = () => real.now() + ahead;
   window.setTimeout = (action, delay = 0, ...given) => {
+    if (delay < SHORT) {
+      const id = real.setTimeout(() => soon.delete(id) && action(...given), delay);
+      soon.add(id);
+      return id;
+    }
     if (delay < LONG) return real.setTimeout(action, delay, ...given);
     lastId -= 1;
     held.set(lastId, { due: Date.now() + delay, run: () => action(...given) });
     return lastId;
   };
-  window.clearTimeout = (id) => void (held.delete(id) || real.clearTimeout(id));
+  window.clearTimeout = (id) => {
+    soon.delete(id);
+    if (!held.delete(id)) real.clearTimeout(id);
+  };
 
   window.instruments = {
-    isIdle: () => requests === 0 && document.body?.getAttribute('aria-busy') !== 'true',
+    // A closed dialog stays until the next frame, and only then does the page act on its answer.
+    isIdle: () => requests === 0 && soon.size === 0 && !document.querySelector('body[aria-busy=true], dialog:not([open])'),
     advance(milliseconds) {
       ahead += milliseconds;
       for (const [id, { due, run }] of [...held]) if (due <= Date.now() && held.delete(id)) run();

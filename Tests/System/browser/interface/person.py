@@ -3,8 +3,9 @@
 import contextlib
 import os
 import re
+import time
 
-import webdriver
+from harness import webdriver
 
 with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "instruments.js")) as file:
     INSTRUMENTS = file.read()
@@ -23,16 +24,33 @@ return all.filter(element => top.contains(element) && element.checkVisibility({v
 # The size of the page after the next frame, if it has content and waits for nothing.
 SETTLED = """return new Promise(resolve => requestAnimationFrame(() => setTimeout(() => resolve(
   window.instruments?.isIdle() && document.querySelector('h1, h2, [role=alert]') && document.body.innerHTML.length))))"""
+# Scrolls through the folder, and returns the times between its frames and the number of frames without names.
+SCROLLING = """const tree = document.querySelector('coffer-tree'), frames = [], {left, top} = tree.getBoundingClientRect();
+  let last = performance.now(), empty = 0;
+  return new Promise(resolve => {
+    const step = now => {
+      frames.push(now - last);
+      last = now;
+      if (!document.elementFromPoint(left + 50, top + 200).closest('[role=treeitem]')) empty += 1;
+      tree.scrollTop += 400;
+      if (frames.length < 100) requestAnimationFrame(step);
+      else resolve([frames.slice(1), empty]) };
+    requestAnimationFrame(step) })"""
 # Why the browser refuses an action while the page changes.
 TRANSIENT = ("stale element", "click intercepted", "not interactable")
 
 
 class Person(webdriver.Browser):
-    def __init__(self, address):
-        super().__init__()
+    def begin(self, address):
+        """Prepares an empty tab for the pages at this address."""
         self.address = address
         self.command("Page.addScriptToEvaluateOnNewDocument", source=INSTRUMENTS)
         self.show_as(1280)
+
+    def leave(self):
+        """Nothing of the present pages remains, not even in the console."""
+        self.start_afresh()
+        self.console()
 
     def show_as(self, width, height=800, scheme="light"):
         """Without motion, so that nothing is seen or pressed on its way."""
@@ -62,7 +80,9 @@ class Person(webdriver.Browser):
 
     def has(self, name):
         self.await_quiet()
-        return self.run(FIND, name, ELEMENTS) is not None
+        # A timer of the page can ask the server at any moment, and FIND finds nothing until the answer is there.
+        script = "if (!instruments.isIdle()) return null; return [(() => {" + FIND + "})() !== null]"
+        return self.wait("the page keeps waiting", lambda: self.run(script, name, ELEMENTS))[0]
 
     def use(self, name, kinds, action):
         """Finds the element again if the page has replaced or covered it in the meantime."""
@@ -70,7 +90,7 @@ class Person(webdriver.Browser):
             try:
                 action(self.element(name, kinds))
                 return True
-            except AssertionError as error:
+            except webdriver.Refused as error:
                 if not any(reason in str(error) for reason in TRANSIENT):
                     raise
                 return False
@@ -81,6 +101,10 @@ class Person(webdriver.Browser):
 
     def press(self, name):
         self.act("click", name)
+
+    def confirm(self, name):
+        """Presses a button of a dialog. The one that opens the dialog may have the same name."""
+        self.act("click", name, "dialog:modal button")
 
     def fill(self, name, text):
         """Types into the field with this label; a button that opens it may have the same name."""
@@ -97,6 +121,20 @@ class Person(webdriver.Browser):
         self.await_quiet()
         actions = [{"type": kind, "value": key} for key in text for kind in ("keyDown", "keyUp")]
         self.call("POST", "/actions", {"actions": [{"type": "key", "id": "keyboard", "actions": actions}]})
+
+    def shortcut(self, letters):
+        """Types letters that have to follow within a second. They get one time stamp, so a busy machine does not part them."""
+        self.await_quiet()
+        now = time.time()
+        for letter in letters:
+            for kind in ("keyDown", "keyUp"):
+                self.command("Input.dispatchKeyEvent", type=kind, key=letter, timestamp=now)
+
+    def await_path(self, path):
+        self.wait(lambda: f"the address is {self.url}, not {path}", lambda: self.url == self.address + path)
+
+    def await_focus(self, name):
+        self.wait(lambda: f"the focus is on {self.focus!r}, not {name!r}", lambda: self.focus == name)
 
     def await_quiet(self):
         """Waits until the page is complete and stops changing."""
@@ -152,4 +190,6 @@ class Person(webdriver.Browser):
 
     def problems(self):
         """What the console has, apart from answers with an error status: the network tab repeats those."""
-        return [entry for entry in self.console() if "Failed to load resource" not in entry]
+        entries = self.console()
+        print(*entries, sep="\n")
+        return [entry for entry in entries if "Failed to load resource" not in entry]

@@ -6,7 +6,9 @@ press, or a function of the site and the person.
 
 import os
 
-from client import Client
+from harness.client import Client
+
+from .site import UNSEAL_KEYS
 
 SECRET = "/ui/secrets/secret/billing/production/database"
 
@@ -92,6 +94,47 @@ def gallery(_, person):
     with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "gallery.js")) as file:
         person.run("return (\n" + file.read().rstrip().removesuffix(";") + ")")
     person.await_text("Gallery")
+
+
+def first_start(site, person, look=lambda name: None):
+    """Sets up and unseals a new server, and calls `look` at each of its scenes."""
+    site.uninitialised(person, seal=UNSEAL_KEYS)
+    person.go("/ui/")
+    person.await_text("Set up this server")
+    look("start-new")
+    person.fill("Shares", "3")
+    person.fill("Needed to unseal", "2")
+    person.press("Set up")
+    person.await_text("Hand out the unseal keys")
+    look("start-keys")
+    person.catch_copies()
+    secrets = {}
+    for name in ("Share 1", "Share 2", "Root token"):
+        person.run("delete window.copied")
+        person.press(f"Copy {name}")
+        secrets[name] = person.copied()
+    person.press("Show Share 1")
+    person.await_text(secrets["Share 1"])
+    person.press("Continue")
+    person.await_text("Store the shares")
+    person.press("I have stored all of them")
+    person.press("Continue")
+    person.await_text("0 of 2 shares")
+    person.fill("Share of the unseal key", secrets["Share 1"])
+    person.press("Unseal")
+    person.await_text("1 of 2 shares")
+    look("start-sealed")
+    person.fill("Share of the unseal key", secrets["Share 1"])
+    person.press("Unseal")
+    person.await_text("This share was entered before")
+    person.fill("Share of the unseal key", secrets["Share 2"])
+    person.press("Unseal")
+    person.await_text("The server is ready")
+    look("start-ready")
+    person.press("Log in")
+    person.fill("Token", secrets["Root token"])
+    person.press("Log in")
+    person.await_text("There is no place for secrets yet")
 
 
 WITHOUT_LOGIN = [

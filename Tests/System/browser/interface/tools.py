@@ -1,37 +1,37 @@
-"""The npm packages that check the pages. They are installed once, below `.build`."""
+"""The npm packages that check the pages. They are installed once, into the cache."""
 
-import os
+import fcntl
 import shutil
 import subprocess
 
-FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", ".build", "web-tools")
+from harness.paths import cache
+from harness.programs import Missing, find
+
 # Debian has no axe-core, and its TypeScript is too old for the pages.
 VERSIONS = {"axe-core": "4.14.1", "typescript": "5.9.3"}
 
 
 def file_of(package, name):
-    """The path of a file in the package. If the package cannot be installed, this says so and returns None."""
+    """The path of a file in the package."""
     wanted = f"{package}@{VERSIONS[package]}"
-    prefix = os.path.join(FOLDER, wanted)
-    if not os.path.isdir(prefix) and (problem := install(wanted, prefix)):
-        print(f"skipped: the checks with {wanted}, because {problem}", flush=True)
-        return None
-    return os.path.join(prefix, "node_modules", package, name)
+    prefix = cache() / "web-tools" / wanted
+    prefix.parent.mkdir(parents=True, exist_ok=True)
+    # Tests in other processes may want it at the same time.
+    with open(f"{prefix}.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not prefix.is_dir():
+            install(wanted, prefix)
+    return prefix / "node_modules" / package / name
 
 
 def install(wanted, prefix):
-    """Returns what went wrong, if anything did. The folder gets its name only when it is complete."""
-    if not shutil.which("npm"):
-        return "there is no npm"
-    partial = prefix + ".partial"
+    """The folder gets its name only when it is complete."""
+    partial = prefix.with_name(prefix.name + ".partial")
     shutil.rmtree(partial, ignore_errors=True)
-    os.makedirs(partial)
-    command = ["npm", "install", "--prefix", partial, "--ignore-scripts", "--no-audit", "--no-fund", "--fetch-retries=0", wanted]
-    try:
-        result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=60)
-    except subprocess.TimeoutExpired:
-        return "the registry does not answer"
+    partial.mkdir()
+    options = ["--prefix", partial, "--ignore-scripts", "--no-audit", "--no-fund", "--fetch-retries=0"]
+    command = [find("npm"), "install", *options, "--fetch-timeout=60000", wanted]
+    result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True)
     if result.returncode:
-        return "npm failed: " + result.stderr.strip().partition("\n")[0]
-    os.rename(partial, prefix)
-    return None
+        raise Missing(f"npm cannot install {wanted}: " + result.stderr.strip().partition("\n")[0])
+    partial.rename(prefix)

@@ -1,0 +1,1 @@
+"""Logins at the page of an OpenID provider."""

@@ -6,7 +6,7 @@ import http.server
 import threading
 import urllib.parse
 
-from client import Client
+from harness.client import Client
 
 PAGE = """<!DOCTYPE html><title>Acme</title><h1>Acme login</h1><p>{problem}</p>
 <form method="post"><input name="username"><input name="password" type="password"><button>Log in</button></form>"""
@@ -64,6 +64,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def log_message(self, *arguments):
         pass
+
+
+def type_login(browser, password="pw"):
+    """Fills in the form, up to its button."""
+    browser.await_text("Acme login")
+    browser.type("[name=username]", "ada")
+    browser.type("[name=password]", password)
 
 
 class LoginPage:

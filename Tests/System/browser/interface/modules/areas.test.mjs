@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-const FILES = '../../../Sources/Server/WebInterface/Files/parts/';
+const FILES = '../../../../../Sources/Server/WebInterface/Files/parts/';
 const { colourLines, problemsIn } = await import(`${FILES}hcl-colours.js`);
 const { nodesOf, problemsOf } = await import(`${FILES}cluster.js`);
 const { pathsOf, withUnit } = await import(`${FILES}chart.js`);

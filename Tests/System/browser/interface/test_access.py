@@ -1,35 +1,21 @@
 """Policies, explanations, logins, people, tokens and leases."""
 
-TEAM = '''# Members of the team read and write its secrets.
-path "secret/data/team/*" {
-  capabilities = ["create", "read", "update"]
-}
+import pytest
 
-path "secret/metadata/team/*" {
-  capabilities = ["list"]
-}
-'''
+from . import contents
 
 
 def token(site, *policies):
     return site.root.request("POST", "auth/token/create", {"policies": policies, "ttl": "1h"})["auth"]
 
 
-def prepare(site):
-    for name in ("team", "billing", "deploy"):
-        site.root.write("sys/policies/acl/" + name, policy=TEAM.replace("team", name))
-    site.root.write("sys/auth/approle", type="approle", description="Programs")
-    for name in ("lea", "bob", "mona"):
-        site.root.write("auth/userpass/users/" + name, password="pa55", token_policies="team")
-    lea = site.root.login("auth/userpass/login/lea", password="pa55")
-    lea.is_refused("GET", "secret/data/billing/production/database")
-    lea.is_refused("DELETE", "secret/data/team/database")
-    site.root.login("auth/userpass/login/bob", password="pa55")
-    members = site.root.request("LIST", "identity/entity/id")["data"]["keys"]
-    site.root.write("identity/group", name="platform", policies=["deploy"], member_entity_ids=members)
+@pytest.fixture(autouse=True)
+def prepared(site):
+    contents.add_staff(site)
+    contents.add_teams(site)
 
 
-def policies(site, person):
+def test_writes_a_policy_with_an_editor_that_checks_it(site, person):
     """The editor checks while somebody types, and every change can be undone."""
     person.log_in(to="/ui/access/policies")
     person.press("New policy")
@@ -43,15 +29,17 @@ def policies(site, person):
     person.await_text("The policy is valid")
     person.press("Save")
     person.await_text("Saved readers")
-    assert person.url.endswith("/ui/access/policies/readers")
+    person.await_path("/ui/access/policies/readers")
     assert "<b>" in site.root.read("sys/policies/acl/readers")["policy"]
     person.fill("Text of readers", 'path "secret/data/other" {\n  capabilities = ["read"]\n}')
     person.press("billing")
     person.await_text("Your changes are not saved")
     person.press("Cancel")
     person.press("Save")
+    person.await_text("No changes")
     person.press("Undo")
     person.await_text("secret/data/<b>")
+    person.await_quiet()
     assert "<b>" in site.root.read("sys/policies/acl/readers")["policy"]
     person.fill("Text of readers", 'path "mine" { capabilities = ["read"] }')
     site.root.write("sys/policies/acl/readers", policy='path "theirs" { capabilities = ["read"] }')
@@ -68,10 +56,12 @@ def policies(site, person):
     person.await_text("Deleted readers")
     site.root.is_refused("GET", "sys/policies/acl/readers", status=404, error="")
     person.press("Undo")
-    person.wait("the policy is back", lambda: "readers" in site.root.request("LIST", "sys/policies/acl")["data"]["keys"])
+    person.wait(
+        "the policy is not back", lambda: "readers" in site.root.request("LIST", "sys/policies/acl")["data"]["keys"]
+    )
 
 
-def explaining(site, person):
+def test_explains_a_refusal_and_adds_the_missing_rule(site, person):
     """From a refusal to the rule that helps."""
     site.root.write("sys/policies/acl/narrow", policy='path "secret/data/a" { capabilities = ["list"] }')
     client = site.root.login("auth/userpass/login/mona", password="pa55")
@@ -96,7 +86,7 @@ def explaining(site, person):
     person.await_text("narrow, line 1")
 
 
-def logins(site, person):
+def test_adds_and_deletes_users(site, person):
     person.log_in(to="/ui/access/logins")
     person.press("userpass")
     person.press("Add user")
@@ -116,25 +106,25 @@ def logins(site, person):
     assert site.root.login("auth/userpass/login/lea", password="pa55")
     person.press("Cancel")
     person.press("Delete eve")
-    person.press("Delete")
+    person.confirm("Delete")
     person.await_text("Deleted eve")
     site.root.is_refused("GET", "auth/userpass/users/eve", status=404, error="")
 
 
-def enabling(site, person):
+def test_enables_a_login_method(site, person):
     """A new method appears on the login page."""
     person.log_in(to="/ui/access/logins")
     person.press("Enable a method")
     person.fill("Path", "staff")
     person.press("Show it on the login page")
-    person.press("Enable a method")
+    person.confirm("Enable a method")
     person.await_text("Enabled staff")
     person.wait("the page stays", lambda: person.url.endswith("/access/logins/staff/"))
     method = site.root.read("sys/auth")["staff/"]
     assert method["type"] == "userpass" and method["config"]["listing_visibility"] == "unauth", method
 
 
-def people(site, person):
+def test_disables_people_and_puts_them_into_groups(site, person):
     person.log_in(to="/ui/access/people")
     person.press("bob")
     person.press("Disable")
@@ -160,34 +150,43 @@ def people(site, person):
     person.press("Edit")
     person.fill("Policies", "deploy")
     person.press("Save")
-    person.wait("the policy is saved", lambda: site.root.read("identity/group/name/night%20shift")["policies"] == ["deploy"])
+    person.wait(
+        "the policy is not saved", lambda: site.root.read("identity/group/name/night%20shift")["policies"] == ["deploy"]
+    )
     assert len(site.root.read("identity/group/name/night%20shift")["member_entity_ids"]) == 2
     person.press("Delete night shift")
     person.press("Delete")
     person.await_text("Deleted night shift")
 
 
-def tokens(site, person):
+def test_revokes_a_token(site, person):
     """Ending a token logs its holder out at once."""
     ended = token(site, "billing")
     person.log_in(to="/ui/access/tokens")
     person.fill("Filter tokens", ended["accessor"])
     person.press("Actions: token")
     person.press("Revoke")
-    person.press("Revoke")
+    person.confirm("Revoke")
     person.await_text("Revoked the token of token")
     assert not any(ended["client_token"] in address or ended["accessor"] in address for address in person.addresses())
-    site.root.is_refused("POST", "auth/token/lookup-accessor", {"accessor": ended["accessor"]}, status=400, error="invalid accessor")
+    site.root.is_refused(
+        "POST", "auth/token/lookup-accessor", {"accessor": ended["accessor"]}, status=400, error="invalid accessor"
+    )
 
 
-def leases(site, person):
+def test_revokes_leases(site, person):
     """One lease, then all of a role. Those of a role with a longer name stay."""
+    aws = contents.add_aws(site)
+
     def users(role, count):
-        site.root.write("aws/roles/" + role, credential_type="iam_user", policy_arns=["arn:aws:iam::aws:policy/ReadOnlyAccess"])
+        site.root.write(
+            "aws/roles/" + role, credential_type="iam_user", policy_arns=["arn:aws:iam::aws:policy/ReadOnlyAccess"]
+        )
         return [site.root.request("GET", "aws/creds/" + role) for _ in range(count)]
 
     def working(answers):
-        return [answer for answer in answers if [answer["data"]["access_key"]] in list(site.aws.keys.values())]
+        return [answer for answer in answers if [answer["data"]["access_key"]] in list(aws.keys.values())]
+
     builds, others = users("build", 3), users("builder", 1)
     first = builds[0]["lease_id"].rpartition("/")[2]
     person.log_in(to="/ui/access/leases")
@@ -201,29 +200,21 @@ def leases(site, person):
     person.press("Revoke " + first)
     person.press("Revoke")
     person.await_text("Revoked the lease")
-    assert first not in person.text and working(builds) == builds[1:]
+    person.await_gone(first)
+    assert working(builds) == builds[1:]
     person.press("Revoke all")
-    person.press("Revoke all")
+    person.confirm("Revoke all")
     person.await_text("Revoked all leases below aws/creds/build/")
     assert working(builds + others) == others
 
 
-def few_rights(site, person):
+def test_shows_only_the_allowed_pages_of_access(site, person):
     """Areas and pages without anything for the person do not appear."""
+    contents.add_totp(site)
     site.root.write("sys/policies/acl/auditor", policy='path "sys/policies/acl/*" { capabilities = ["read", "list"] }')
     person.log_in(token(site, "auditor")["client_token"], to="/ui/access/")
     person.press("team")
     person.await_text("You may read this policy, but not change it.")
-    assert not any(person.has(name) for name in ("New policy", "Save", "Delete", "Tokens", "Operations", "Credentials", "Explain"))
-
-
-ATTEMPTS = {
-    "writes a policy with an editor that checks it": policies,
-    "explains a refusal, and adds the missing rule": explaining,
-    "adds and deletes users": logins,
-    "enables a login method": enabling,
-    "disables people, and puts them into groups": people,
-    "revokes a token": tokens,
-    "revokes leases": leases,
-    "shows only the allowed pages of Access": few_rights,
-}
+    assert not any(
+        person.has(name) for name in ("New policy", "Save", "Delete", "Tokens", "Operations", "Credentials", "Explain")
+    )

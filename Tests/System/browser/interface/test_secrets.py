@@ -3,23 +3,19 @@
 import shlex
 import subprocess
 
-DATABASE = "/ui/secrets/secret/billing/production/database"
+import pytest
+
+from . import contents
+from .contents import DATABASE
+from .person import SCROLLING
 
 
-def prepare(site):
-    values = {"username": "billing", "url": "postgresql://db.internal:5432/billing", "port": 5432}
-    for number in (1, 2, 3):
-        certificate = f"-----BEGIN CERTIFICATE-----\nMIIB{number}\nqYtR\n-----END CERTIFICATE-----"
-        site.root.write("secret/data/billing/production/database", data={
-            **values, "password": f"pa55-{number}", "certificate": certificate})
-    site.root.request("POST", "secret/metadata/billing/production/database", {"custom_metadata": {"owner": "team-billing"}})
-    for path in ("billing/production/stripe", "billing/production/smtp", "billing/staging/database", "shared/npm", "web/session"):
-        site.root.write("secret/data/" + path, data={"key": "value"})
-    site.root.write("sys/mounts/older", type="kv", options={"version": "1"})
-    site.root.write("older/app/config", color="green")
+@pytest.fixture(autouse=True)
+def prepared(site):
+    contents.add_secrets(site)
 
 
-def reading(site, person):
+def test_finds_a_secret_in_the_tree_and_shows_and_copies_its_values(site, person):
     person.log_in(to="/ui/")
     person.press("secret")
     with person.cut_off("secret/metadata/billing/*"):
@@ -31,7 +27,7 @@ def reading(site, person):
     person.press("production")
     person.press("database")
     person.await_text("Version 3")
-    assert person.url == site.address + DATABASE
+    person.await_path(DATABASE)
     assert "pa55-3" not in person.run("return document.documentElement.outerHTML"), "a masked value is in the page"
     person.press("Show password")
     person.await_text("pa55-3")
@@ -45,7 +41,7 @@ def reading(site, person):
     person.await_text("pa55-3")
 
 
-def commands(site, person):
+def test_shows_the_commands_for_a_page(site, person):
     """The command that the page offers reads what the page shows."""
     person.log_in(to=DATABASE + "?version=2")
     person.press("Show password")
@@ -55,11 +51,20 @@ def commands(site, person):
     shown = person.run("return document.querySelector('dialog').innerText")
     assert "pa55" not in shown
     command = next(shlex.split(line) for line in shown.splitlines() if line.startswith("coffer read secret/data/"))
-    environment = {"HOME": site.server.folder, "VAULT_ADDR": f"http://127.0.0.1:{site.server.port}", "VAULT_TOKEN": site.root.token}
-    assert "pa55-2" in subprocess.run([site.binary, *command[1:]], env=environment, capture_output=True, text=True, check=True).stdout
+    environment = {
+        "HOME": site.server.folder,
+        "VAULT_ADDR": f"http://127.0.0.1:{site.server.port}",
+        "VAULT_TOKEN": site.root.token,
+    }
+    assert (
+        "pa55-2"
+        in subprocess.run(
+            [site.server.binary, *command[1:]], env=environment, capture_output=True, text=True, check=True
+        ).stdout
+    )
 
 
-def versions(site, person):
+def test_compares_versions_and_restores_one(site, person):
     person.log_in(to=DATABASE)
     person.press("Versions")
     person.press("Actions for version 1")
@@ -70,13 +75,13 @@ def versions(site, person):
     person.await_text("pa55-1")
     person.press("Restore version 1")
     person.await_text("This writes the old values as version 4")
-    person.press("Restore version 1")
+    person.confirm("Restore version 1")
     person.await_text("Version 4")
     data = site.root.read("secret/data/billing/production/database")
     assert data["data"]["password"] == "pa55-1" and data["metadata"]["version"] == 4
 
 
-def editing(site, person):
+def test_merges_changes_of_two_people(site, person):
     site.root.write("secret/data/edit", data={"a": "1", "b": "1", "n": 12345678901234567890})
     person.log_in(to="/ui/secrets/secret/edit")
     person.press("Edit")
@@ -99,7 +104,7 @@ def editing(site, person):
     assert site.root.read("secret/data/edit")["data"]["a"] == "mine"
 
 
-def creating(site, person):
+def test_creates_a_secret_with_text_that_looks_like_html(site, person):
     person.log_in(to="/ui/secrets/secret/shared/")
     person.press("New secret")
     person.fill("Name of the secret", "new/place")
@@ -110,13 +115,13 @@ def creating(site, person):
     person.press("Cancel")
     person.press("Save")
     person.await_text("Version 1")
-    assert person.url.endswith("/ui/secrets/secret/shared/new/place")
+    person.await_path("/ui/secrets/secret/shared/new/place")
     person.press("Show key")
     person.await_text("<img src=x onerror=alert(1)>")
     assert site.root.read("secret/data/shared/new/place")["data"] == {"key": "<img src=x onerror=alert(1)>"}
 
 
-def creating_twice(site, person):
+def test_does_not_replace_a_secret_by_a_new_one(site, person):
     person.log_in(to="/ui/secrets/older/app/")
     person.press("New secret")
     person.fill("Name of the secret", "config")
@@ -133,7 +138,7 @@ def creating_twice(site, person):
     person.await_text("There is a secret with this name")
 
 
-def deleting(site, person):
+def test_deletes_and_restores(site, person):
     site.root.write("secret/data/old/one", data={"a": "1"})
     person.log_in(to="/ui/secrets/secret/old/one")
     person.press("More actions")
@@ -152,7 +157,7 @@ def deleting(site, person):
     site.root.is_refused("GET", "secret/metadata/old/one", status=404, error="")
 
 
-def history(site, person):
+def test_destroys_a_version_and_edits_the_details(site, person):
     """Destroying a version and editing the details. The tab stays open after each."""
     for number in (1, 2):
         site.root.write("secret/data/kept", data={"a": number})
@@ -163,7 +168,10 @@ def history(site, person):
     person.press("Destroy")
     person.await_text("Destroyed version 1")
     person.await_text("destroyed")
-    assert [one["destroyed"] for _, one in sorted(site.root.read("secret/metadata/kept")["versions"].items())] == [True, False]
+    assert [one["destroyed"] for _, one in sorted(site.root.read("secret/metadata/kept")["versions"].items())] == [
+        True,
+        False,
+    ]
     assert not person.has("Actions for version 1"), "nothing can be done with a destroyed version"
     person.press("Details")
     person.press("Edit details")
@@ -186,7 +194,7 @@ def history(site, person):
     assert site.root.read("secret/metadata/kept")["max_versions"] == 5
 
 
-def first_version(site, person):
+def test_works_with_version_1_of_the_engine(site, person):
     """Version 1 of the engine has no versions; deleting can still be undone."""
     person.log_in(to="/ui/secrets/older/app/config")
     person.press("More actions")
@@ -194,15 +202,21 @@ def first_version(site, person):
     person.await_text("Deleted config")
     person.press("Undo")
     person.await_text("color")
+    person.await_quiet()
     assert site.root.read("older/app/config") == {"color": "green"}
 
 
-def few_rights(site, person):
+def test_shows_people_with_few_rights_only_what_they_may_do(site, person):
     """People see what they may do, and nothing else, also without the right to list."""
-    site.root.write("sys/policies/acl/reader", policy='''
+    site.root.write(
+        "sys/policies/acl/reader",
+        policy="""
         path "secret/data/billing/production/stripe" { capabilities = ["read"] }
-        path "sys/policies/explain-self" { capabilities = ["update"] }''')
-    token = site.root.request("POST", "auth/token/create", {"policies": ["reader"], "ttl": "1h"})["auth"]["client_token"]
+        path "sys/policies/explain-self" { capabilities = ["update"] }""",
+    )
+    token = site.root.request("POST", "auth/token/create", {"policies": ["reader"], "ttl": "1h"})["auth"][
+        "client_token"
+    ]
     person.log_in(token, to="/ui/")
     for name in ("billing", "production", "stripe"):
         person.press(name)
@@ -214,6 +228,7 @@ def few_rights(site, person):
     person.await_text("You may not change this secret")
     person.follow("/ui/operations/health")
     person.wait("no verdict", lambda: "Health" in person.run("return document.title"))
+    person.await_quiet()
     assert "Everything works" not in person.text
     person.go("/ui/secrets/secret/web/session")
     person.await_text("You may not read this secret")
@@ -224,41 +239,46 @@ def few_rights(site, person):
 
 RIGHTS = {
     "reader": 'path "secret/data/offered/*" { capabilities = ["read"] }',
-    "editor": '''path "secret/data/offered/*" { capabilities = ["create", "read", "update"] }
+    "editor": """path "secret/data/offered/*" { capabilities = ["create", "read", "update"] }
                  path "secret/metadata/offered/*" { capabilities = ["read", "list"] }
-                 path "secret/delete/offered/*" { capabilities = ["update"] }''',
+                 path "secret/delete/offered/*" { capabilities = ["update"] }""",
 }
 # The names of all buttons, links and tabs that belong to the secret.
 OFFERED = """return [...document.querySelectorAll('.page button, .page a, .page [role=tab], [role=menuitem]')]
-  .filter(element => element.checkVisibility()).map(element => (element.getAttribute('aria-label') ?? element.innerText).trim())"""
-REFUSED = "return performance.getEntriesByType('resource').filter(entry => entry.responseStatus === 403).map(entry => entry.name)"
+  .filter(element => element.checkVisibility())
+  .map(element => (element.getAttribute('aria-label') ?? element.innerText).trim())"""
+REFUSED = """return performance.getEntriesByType('resource')
+  .filter(entry => entry.responseStatus === 403).map(entry => entry.name)"""
 
 
-def offered(site, person):
+@pytest.mark.parametrize("name", RIGHTS)
+def test_offers_only_what_the_server_allows(site, person, name):
     """Whatever a page offers is allowed."""
-    for name, policy in RIGHTS.items():
-        site.root.write("sys/policies/acl/" + name, policy=policy)
-        token = site.root.request("POST", "auth/token/create", {"policies": [name], "ttl": "1h"})["auth"]["client_token"]
-        pressed, menu = set(), False
-        while True:
-            site.root.write("secret/data/offered/one", data={"a": "1"})
-            person.log_in(token, to="/ui/secrets/secret/offered/one")
-            person.press("More actions") if menu else person.element("Copy a")
-            left = [one for one in person.run(OFFERED) if one and one not in pressed and not one.startswith("Delete version")]
-            if not left and menu:
-                break
-            if not left:
-                menu = True
-                continue
-            pressed.add(left[0])
-            person.press(left[0])
-            person.await_quiet()
-            refused = person.run(REFUSED)
-            assert not refused, f"{left[0]!r} for {name} was refused: {refused}"
-        assert ("Edit" in pressed) == (name == "editor"), pressed
+    site.root.write("sys/policies/acl/" + name, policy=RIGHTS[name])
+    token = site.root.request("POST", "auth/token/create", {"policies": [name], "ttl": "1h"})["auth"]["client_token"]
+    pressed, menu = set(), False
+    while True:
+        site.root.write("secret/data/offered/one", data={"a": "1"})
+        person.log_in(token, to="/ui/secrets/secret/offered/one")
+        person.press("More actions") if menu else person.element("Copy a")
+        person.await_quiet()
+        left = [
+            one for one in person.run(OFFERED) if one and one not in pressed and not one.startswith("Delete version")
+        ]
+        if not left and menu:
+            break
+        if not left:
+            menu = True
+            continue
+        pressed.add(left[0])
+        person.press(left[0])
+        person.await_quiet()
+        refused = person.run(REFUSED)
+        assert not refused, f"{left[0]!r} for {name} was refused: {refused}"
+    assert ("Edit" in pressed) == (name == "editor"), pressed
 
 
-def sharing(site, person):
+def test_shares_a_secret_by_a_link_that_works_once(site, person):
     person.log_in(to="/ui/secrets/secret/web/session")
     person.press("Share")
     person.press("Create link")
@@ -280,7 +300,7 @@ def sharing(site, person):
     person.await_text("It was opened")
 
 
-def small_screen(site, person):
+def test_shows_the_tree_or_the_secret_on_a_small_screen(site, person):
     """The tree fills the page, a secret has a page of its own, and Back returns to the same row."""
     for number in range(60):
         site.root.write(f"secret/data/rows/{number:02}", data={"a": "1"})
@@ -293,11 +313,13 @@ def small_screen(site, person):
     assert not person.has("41"), "the tree is beside the secret"
     person.run("history.back()")
     person.element("40")
-    person.wait("the tree has moved", lambda: person.run("return document.querySelector('coffer-tree').scrollTop") == 1500)
+    person.wait(
+        "the tree has moved", lambda: person.run("return document.querySelector('coffer-tree').scrollTop") == 1500
+    )
 
 
-def searching(site, person):
-    """Search finds secrets in folders that nobody has opened, and understands pasted commands. Keys lead to the areas."""
+def test_searches_everywhere_and_follows_keys(site, person):
+    """Search finds secrets in folders that nobody has opened, and understands pasted commands. Keys lead to areas."""
     person.log_in(to="/ui/secrets/")
     person.await_text("Select a secret")
     person.keys("/")
@@ -309,68 +331,25 @@ def searching(site, person):
     person.wait("no result", lambda: person.has("secret/shared/npmSecret"))
     person.keys("\ue007")
     person.wait("the page stays", lambda: person.url.endswith("/secret/shared/npm"))
-    # The second key has to follow within a second, which a busy machine can miss.
-    person.wait("`g a` does nothing", lambda: person.keys("ga") or "/ui/access/" in person.url)
-    person.wait("`g s` does nothing", lambda: person.keys("gs") or person.url.endswith("/ui/secrets/"))
+    person.shortcut("ga")
+    person.wait("`g a` does nothing", lambda: "/ui/access/" in person.url)
+    person.shortcut("gs")
+    person.await_path("/ui/secrets/")
     person.await_text("Select a secret")
 
 
-def write_many(site, folder, count, batch=100):
-    """Sends many requests before it reads their answers."""
-    connection = site.root.server.connection(timeout=60.0)
-    connection.open()
-    for first in range(0, count, batch):
-        connection.socket.sendall(b"".join(
-            f"POST /v1/secret/data/{folder}/{number:06} HTTP/1.1\r\nHost: localhost\r\nX-Vault-Token: {site.root.token}\r\n"
-            'Content-Length: 11\r\n\r\n{"data":{}}'.encode() for number in range(first, first + batch)))
-        for _ in range(batch):
-            answer = connection.answer()
-            assert answer.status == 200, answer
-    connection.close()
-
-
-# Scrolls through the folder, and returns the times between its frames and the number of frames without names.
-SCROLLING = """const tree = document.querySelector('coffer-tree'), frames = [], {left, top} = tree.getBoundingClientRect();
-  let last = performance.now(), empty = 0;
-  return new Promise(resolve => {
-    const step = now => {
-      frames.push(now - last);
-      last = now;
-      if (!document.elementFromPoint(left + 50, top + 200).closest('[role=treeitem]')) empty += 1;
-      tree.scrollTop += 400;
-      if (frames.length < 100) requestAnimationFrame(step);
-      else resolve([frames.slice(1), empty]) };
-    requestAnimationFrame(step) })"""
-
-
-def large_folder(site, person):
-    """Only the visible rows of a folder with very many secrets are in the page. measure.py has its times."""
-    write_many(site, "many", 100_000)
+@pytest.mark.parametrize("count", [5_000, pytest.param(100_000, marks=pytest.mark.long)])
+def test_opens_a_large_folder(site, person, count):
+    """Only the visible rows of a folder with very many secrets are in the page. test_speed.py has its times."""
+    contents.write_many(site, "many", count)
     person.log_in(to="/ui/secrets/secret/")
     person.press("many")
-    person.wait("names are missing", lambda: person.run("return document.querySelector('coffer-tree').rows.length") > 100_000, 60)
+    person.wait(
+        "names are missing", lambda: person.run("return document.querySelector('coffer-tree').rows.length") > count
+    )
     _, empty = person.run(SCROLLING)
     assert empty == 0, f"{empty} frames without names"
-    person.fill("Filter names", "099999")
-    person.press("secret/many/099999")
+    person.fill("Filter names", f"{count - 1:06}")
+    person.press(f"secret/many/{count - 1:06}")
     person.await_text("This secret has no fields")
     assert person.run("return document.querySelectorAll('coffer-tree [role=treeitem]').length") < 100
-
-
-ATTEMPTS = {
-    "finds a secret in the tree, and shows and copies its values": reading,
-    "shows the commands for a page": commands,
-    "compares versions and restores one": versions,
-    "merges changes of two people": editing,
-    "creates a secret with text that looks like HTML": creating,
-    "does not replace a secret by a new one": creating_twice,
-    "deletes and restores": deleting,
-    "destroys a version, and edits the details": history,
-    "works with version 1 of the engine": first_version,
-    "shows people with few rights only what they may do": few_rights,
-    "offers only what the server allows": offered,
-    "shares a secret by a link that works once": sharing,
-    "shows the tree or the secret on a small screen": small_screen,
-    "searches everywhere, and follows keys": searching,
-    "opens a large folder": large_folder,
-}

@@ -7,15 +7,19 @@ import struct
 import time
 import urllib.parse
 
-import directory
-from client import Client
-from login_page import LoginPage
+import pytest
+
+from harness import directory
+from harness.client import Client
+
+from ..single_sign_on.login_page import LoginPage, type_login
+from . import contents
 
 
-def prepare(site):
-    site.root.write("sys/auth/userpass", type="userpass", config={"listing_visibility": "unauth"}, description="Staff")
-    site.root.write("sys/policies/acl/staff", policy='path "secret/*" { capabilities = ["create", "read", "update", "list"] }')
-    site.root.write("auth/userpass/users/ann", password="correct-horse", token_policies=["staff"])
+@pytest.fixture(autouse=True)
+def prepared(site):
+    contents.add_secrets(site)
+    contents.add_staff(site)
 
 
 def tokens_from(site, path):
@@ -33,7 +37,7 @@ def log_in_as_ann(person):
     person.press("Log in")
 
 
-def password(site, person):
+def test_logs_in_with_a_password_returns_to_the_page_and_logs_out(site, person):
     person.go("/ui/secrets/secret/web/session")
     person.await_text("You return to the page")
     person.choose("Method", "Staff")
@@ -58,14 +62,19 @@ def password(site, person):
     person.wait("the token stays", lambda: not tokens_from(site, "auth/userpass/login/ann"))
 
 
-def directory_login(site, person):
+def test_logs_in_with_an_account_of_a_directory(site, person):
     """At a path that the page does not list. The group in the directory gives the rights."""
-    if not site.directory:
-        return
+    ldap = contents.start_directory(site)
     site.root.write("sys/auth/company", type="ldap")
     site.root.write(
-        "auth/company/config", url=site.directory.url, binddn=f"cn=vault,{directory.ROOT}", bindpass="vault-pw", userattr="uid",
-        userdn=f"ou=people,{directory.ROOT}", groupdn=f"ou=groups,{directory.ROOT}")
+        "auth/company/config",
+        url=ldap.url,
+        binddn=f"cn=vault,{directory.ROOT}",
+        bindpass="vault-pw",
+        userattr="uid",
+        userdn=f"ou=people,{directory.ROOT}",
+        groupdn=f"ou=groups,{directory.ROOT}",
+    )
     site.root.write("auth/company/groups/staff", policies="staff")
     person.go("/ui/secrets/secret/web/session")
     person.choose("Method", "LDAP")
@@ -82,12 +91,13 @@ def directory_login(site, person):
     person.await_text("Policies: default, staff")
 
 
-def renewal(site, person):
+def test_renews_the_token_while_somebody_uses_the_page(site, person):
     """A failed renewal is tried again. The session ends when nobody uses the page."""
     auth = site.root.request("POST", "auth/token/create", {"policies": ["staff"], "ttl": "1h"})["auth"]
 
     def is_renewed():
         return "last_renewal_time" in site.root.write("auth/token/lookup-accessor", accessor=auth["accessor"])
+
     person.log_in(auth["client_token"], to="/ui/secrets/secret/web/session")
     person.element("Show key")
     with person.cut_off("auth/token/renew-self"):
@@ -105,10 +115,10 @@ def passcode(secret):
     key = base64.b32decode(secret + "=" * (-len(secret) % 8))
     digest = hmac.digest(key, struct.pack(">Q", int(time.time()) // 30), hashlib.sha1)
     start = digest[-1] & 15
-    return f"{(struct.unpack('>I', digest[start:start + 4])[0] & 0x7fffffff) % 1000000:06}"
+    return f"{(struct.unpack('>I', digest[start : start + 4])[0] & 0x7FFFFFFF) % 1000000:06}"
 
 
-def second_factor(site, person):
+def test_asks_for_the_second_factor(site, person):
     root = site.root
     method = root.write("identity/mfa/method/totp", issuer="Acme", method_name="phone")["method_id"]
     entity = root.request("POST", "auth/userpass/login/ann", {"password": "correct-horse"})["auth"]["entity_id"]
@@ -116,49 +126,46 @@ def second_factor(site, person):
     secret = urllib.parse.parse_qs(urllib.parse.urlsplit(url).query)["secret"][0]
     accessor = root.read("sys/auth/userpass")["accessor"]
     root.write("identity/mfa/login-enforcement/people", mfa_method_ids=[method], auth_method_accessors=[accessor])
-    try:
-        person.go("/ui/")
-        log_in_as_ann(person)
-        person.await_text("Second factor")
-        person.fill("Passcode", "000000")
-        person.press("Log in")
-        person.await_text("passcode")
-        person.fill("Passcode", passcode(secret))
-        person.press("Log in")
-        person.await_text("Select a secret")
-    finally:
-        root.request("DELETE", "identity/mfa/login-enforcement/people")
+    person.go("/ui/")
+    log_in_as_ann(person)
+    person.await_text("Second factor")
+    person.fill("Passcode", "000000")
+    person.press("Log in")
+    person.await_text("passcode")
+    person.fill("Passcode", passcode(secret))
+    person.press("Log in")
+    person.await_text("Select a secret")
 
 
 def single_sign_on(site, person, mode="query", keep=False):
     """In the same tab, with the callback address that existing providers have registered."""
     callback = f"{site.address}/ui/vault/auth/oidc/oidc/callback"
-    if not hasattr(site, "provider_page"):
-        site.provider_page = LoginPage(site.provider(), [callback, callback.replace("/ui/vault/", "/v1/")])
-        site.closing.callback(site.provider_page.close)
-        site.root.write("sys/auth/oidc", type="oidc")
-    site.root.write("auth/oidc/config", **site.provider_page.configuration, oidc_response_mode=mode)
-    site.root.write("auth/oidc/role/staff", user_claim="sub", allowed_redirect_uris=[callback], token_policies=["staff"])
+    page = LoginPage(site.servers.start(dev=True), [callback, callback.replace("/ui/vault/", "/v1/")])
+    site.servers.callback(page.close)
+    site.root.write("sys/auth/oidc", type="oidc")
+    site.root.write("auth/oidc/config", **page.configuration, oidc_response_mode=mode)
+    site.root.write(
+        "auth/oidc/role/staff", user_claim="sub", allowed_redirect_uris=[callback], token_policies=["staff"]
+    )
     person.go("/ui/secrets/secret/web/session")
     person.await_text("Method")
     person.choose("Method", "Single sign-on (OIDC)")
     if keep:
         person.press("Keep me logged in until I close this tab")
     person.press("Continue to the provider")
-    person.await_text("Acme login")
-    person.type("[name=username]", "ada")
-    person.type("[name=password]", "pw")
+    type_login(person)
     person.click("button")
     person.element("Show key")
     assert person.url.endswith("/ui/secrets/secret/web/session")
     assert person.run("return sessionStorage.getItem('coffer.token') !== null") == keep
 
 
-def single_sign_on_with_a_form(site, person):
-    single_sign_on(site, person, mode="form_post", keep=True)
+@pytest.mark.parametrize(("mode", "keep"), [("query", False), ("form_post", True)])
+def test_logs_in_at_an_openid_provider(site, person, mode, keep):
+    single_sign_on(site, person, mode, keep)
 
 
-def expired(site, person):
+def test_continues_after_the_session_has_expired(site, person):
     """What somebody typed stays when the session ends."""
     token = site.root.request("POST", "auth/userpass/login/ann", {"password": "correct-horse"})["auth"]["client_token"]
     person.log_in(token, to="/ui/secrets/secret/web/session?edit")
@@ -175,24 +182,33 @@ def expired(site, person):
     assert site.root.read("secret/data/web/session")["data"] == {"key": "typed before"}
 
 
-def provider(site, person):
+def test_is_the_login_page_for_other_applications(site, person):
     """Another application sends people here: the page logs them in, and sends them back with a code."""
     root = site.root
     root.write("identity/oidc/client/wiki", redirect_uris=[site.address + "/ui/login"], assignments=["allow_all"])
     client = root.read("identity/oidc/client/wiki")["client_id"]
     root.write("identity/oidc/provider/company", allowed_client_ids=["*"])
-    query = {"client_id": client, "redirect_uri": site.address + "/ui/login", "response_type": "code", "scope": "openid", "state": "s1"}
+    query = {
+        "client_id": client,
+        "redirect_uri": site.address + "/ui/login",
+        "response_type": "code",
+        "scope": "openid",
+        "state": "s1",
+    }
     page = "/ui/vault/identity/oidc/provider/company/authorize?"
     person.go(page + urllib.parse.urlencode({**query, "prompt": "login"}))
     log_in_as_ann(person)
-    person.wait("the page does not go back", lambda: "code=" in person.url and "state=s1" in person.url and "/ui/login" in person.url)
+    person.wait(
+        "the page does not go back",
+        lambda: "code=" in person.url and "state=s1" in person.url and "/ui/login" in person.url,
+    )
     person.go(page + urllib.parse.urlencode({**query, "redirect_uri": "https://evil.example/"}))
     log_in_as_ann(person)
     person.await_text("The application cannot log you in")
 
 
-def second_tab(site, person):
-    """After the session has expired, the provider's page opens in a second tab, and the first one keeps what was typed."""
+def test_continues_after_a_login_at_the_provider_in_a_second_tab(site, person):
+    """When the session has expired, the provider opens in a second tab, and the first one keeps what was typed."""
     single_sign_on(site, person)
     person.press("Edit")
     person.fill("Value of key", "typed with single sign-on")
@@ -202,26 +218,14 @@ def second_tab(site, person):
     person.await_text("Your session has ended")
     own = person.windows()
     person.press("Continue to the provider")
-    second = person.wait("a second tab", lambda: [window for window in person.windows() if window not in own])
+    second = person.wait("no second tab", lambda: [window for window in person.windows() if window not in own])
     person.switch(second[0])
-    person.await_text("Acme login")
-    person.type("[name=username]", "ada")
-    person.type("[name=password]", "pw")
-    person.click("button")
+    type_login(person)
+    person.click_to_close("button")
     person.switch(own[0])
     person.await_gone("Your session has ended")
     person.press("Save")
-    person.wait("nothing was saved", lambda: site.root.read("secret/data/web/session")["data"]["key"] == "typed with single sign-on")
-
-
-ATTEMPTS = {
-    "logs in with a password, returns to the page and logs out": password,
-    "logs in with an account of a directory": directory_login,
-    "renews the token while somebody uses the page": renewal,
-    "asks for the second factor": second_factor,
-    "logs in at an OpenID provider": single_sign_on,
-    "the same, and the provider answers with a form": single_sign_on_with_a_form,
-    "continues after the session has expired": expired,
-    "continues after a login at the provider in a second tab": second_tab,
-    "is the login page for other applications": provider,
-}
+    person.wait(
+        "nothing was saved",
+        lambda: site.root.read("secret/data/web/session")["data"]["key"] == "typed with single sign-on",
+    )

@@ -2,51 +2,53 @@
 
 import os
 
-from program import Program
+from . import contents
 
 
-def prepare(site):
-    for name, interval in (("billing/production/stripe", "1s"), ("billing/production/smtp", "90d"), ("shared/npm", "soon")):
-        metadata = {"owner": "payments", "rotation_interval": interval}
-        site.root.request("POST", "secret/metadata/" + name, {"custom_metadata": metadata})
-
-
-def health(site, person):
+def test_shows_problems_nodes_and_charts(site, person):
     """Problems come first, and leave when they are solved."""
     person.log_in(to="/ui/operations/")
     person.await_text("No audit device is enabled")
     person.await_text("Only node")
-    person.wait("no samples", lambda: any(value is not None for value in site.root.read("sys/metrics/history")["requests_per_second"]), 60)
+    person.wait(
+        "no samples",
+        lambda: any(value is not None for value in site.root.read("sys/metrics/history")["requests_per_second"]),
+    )
     person.press("Load again")
     person.await_text("Requests per second")
     path = os.path.join(site.server.folder, "audit.log")
     site.root.write("sys/audit/file", type="file", options={"file_path": path})
-    try:
-        person.press("Load again")
-        person.await_gone("No audit device is enabled")
-        person.press("Audit")
-        person.await_text(path)
-        person.fill("Value", "find me")
-        person.press("Calculate the hash")
-        person.await_text("hmac-sha256:")
-    finally:
-        site.root.request("DELETE", "sys/audit/file")
+    person.press("Load again")
+    person.await_gone("No audit device is enabled")
+    person.press("Audit")
+    person.await_text(path)
+    person.fill("Value", "find me")
+    person.press("Calculate the hash")
+    person.await_text("hmac-sha256:")
 
 
-def locked_people(site, person):
-    for _ in range(6):
-        site.root.is_refused("POST", "auth/userpass/login/mona", {"password": "wrong"}, status=400 if _ < 5 else 403, error="")
+def test_unlocks_people(site, person):
+    contents.add_staff(site)
+    contents.add_teams(site)
+    for attempt in range(6):
+        site.root.is_refused(
+            "POST", "auth/userpass/login/mona", {"password": "wrong"}, status=400 if attempt < 5 else 403, error=""
+        )
     person.log_in(to="/ui/operations/health")
     person.press("Unlock mona")
     person.await_text("Unlocked mona")
     assert site.root.login("auth/userpass/login/mona", password="pa55")
 
 
-def overdue(site, person):
+def test_lists_overdue_secrets(site, person):
     """Owners find the secrets that need a new value, also without any other right in this area."""
+    contents.add_secrets(site)
+    contents.add_rotation_intervals(site)
     site.root.write("sys/policies/acl/owner", policy='path "secret/rotation/*" { capabilities = ["list"] }')
     token = site.root.request("POST", "auth/token/create", {"policies": ["owner"], "ttl": "1h"})["auth"]["client_token"]
-    person.wait("the secret is not overdue", lambda: b"production/stripe" in site.root.answer("LIST", "secret/rotation").body)
+    person.wait(
+        "the secret is not overdue", lambda: b"production/stripe" in site.root.answer("LIST", "secret/rotation").body
+    )
     person.log_in(token, to="/ui/")
     person.press("Operations")
     person.await_text("has the interval “soon”")
@@ -58,7 +60,7 @@ def overdue(site, person):
     person.await_text("You may not read this secret")
 
 
-def seals(site, person):
+def test_rotates_the_encryption_key(site, person):
     person.log_in(to="/ui/operations/seals")
     term = site.root.read("sys/key-status")["term"]
     person.press("Rotate the key")
@@ -66,10 +68,8 @@ def seals(site, person):
     assert site.root.read("sys/key-status")["term"] == term + 1
 
 
-def sealing(site, person):
+def test_seals_the_server(site, person):
     """Sealing needs a word that nobody types by accident."""
-    server = site.program()
-    person.address = site.address_of(server)
     person.log_in(to="/ui/operations/seals")
     person.press("Seal the server")
     person.press("Seal")
@@ -79,21 +79,9 @@ def sealing(site, person):
     person.await_text("This server is sealed")
 
 
-def snapshots(site, person):
-    server = Program(site.binary)
-    site.closing.callback(server.remove)
-    server.start(bound=60)
+def test_downloads_a_snapshot(site, person):
+    server = site.servers.start()
     person.address = site.address_of(server)
     person.log_in(server.root, to="/ui/operations/snapshots")
     person.press("Download a snapshot")
     person.await_text("Downloaded")
-
-
-ATTEMPTS = {
-    "shows problems, nodes and charts": health,
-    "unlocks people": locked_people,
-    "lists overdue secrets": overdue,
-    "rotates the encryption key": seals,
-    "downloads a snapshot": snapshots,
-    "seals the server": sealing,
-}

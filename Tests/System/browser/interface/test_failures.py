@@ -3,25 +3,32 @@
 import signal
 import time
 
-import start_test
-from client import Client
+from harness.client import Client
+
+from . import contents
+from .site import UNSEAL_KEYS
 
 # Whether nothing covers the last line of the error.
 IS_VISIBLE = """const error = document.querySelector('[role=alert]'), {left, bottom} = error.getBoundingClientRect();
   return error.contains(document.elementFromPoint(left + 20, bottom - 8))"""
 
 
-def refused(site, person):
+def test_shows_a_refusal_with_its_request_id(site, person):
     """A rule on parameters refuses what the page has offered. The error is in view, and leads to its reason."""
-    site.root.write("secret/data/limited", data={name: "1" for name in "abcdefgh"})
-    site.root.write("sys/policies/acl/limited", policy='''
+    site.root.write("secret/data/limited", data=dict.fromkeys("abcdefgh", "1"))
+    site.root.write(
+        "sys/policies/acl/limited",
+        policy="""
         path "secret/data/limited" {
           capabilities = ["read", "update"]
           denied_parameters = { options = [] }
         }
-        path "sys/policies/explain-self" { capabilities = ["update"] }''')
+        path "sys/policies/explain-self" { capabilities = ["update"] }""",
+    )
     person.show_as(400)
-    person.log_in(site.root.login("auth/token/create", policies=["limited"]).token, to="/ui/secrets/secret/limited?edit")
+    person.log_in(
+        site.root.login("auth/token/create", policies=["limited"]).token, to="/ui/secrets/secret/limited?edit"
+    )
     person.fill("Value of a", "2")
     person.press("Save")
     assert site.root.read("sys/policies/explain/" + person.request_id())["path"] == "secret/data/limited"
@@ -29,15 +36,16 @@ def refused(site, person):
     person.wait("the error is out of view", lambda: person.run(IS_VISIBLE))
 
 
-def interrupted(site, person):
+def test_continues_after_the_server_was_sealed_stood_still_and_was_restarted(site, person):
     """What somebody typed, the session and the place outlast a pause, a seal and a restart."""
-    server = start_test.uninitialised(site, person, start_test.Empty(site.binary))
+    server = site.uninitialised(person, seal=UNSEAL_KEYS)
     keys = Client(server).request("PUT", "sys/init", {"secret_shares": 1, "secret_threshold": 1})
     root = Client(server, keys["root_token"])
 
     def unseal():
         Client(server).write("sys/unseal", key=keys["keys"][0])
         server.await_health(time.monotonic(), 60, {200})
+
     unseal()
     root.write("sys/mounts/secret", type="kv")
     root.write("secret/one", a="1")
@@ -77,8 +85,10 @@ def interrupted(site, person):
     assert person.url.endswith("/ui/operations/health")
 
 
-def unanswered(site, person):
+def test_tells_a_missing_answer_from_missing_rights(site, person):
     """No answer is not the same as no rights, or as no versions."""
+    contents.add_secrets(site)
+    contents.add_totp(site)
     with person.cut_off("sys/capabilities-self"):
         person.log_in(to="/ui/credentials/")
         person.await_text("This page could not be loaded")
@@ -91,10 +101,3 @@ def unanswered(site, person):
         person.await_text("The server does not answer")
     person.press("Try again")
     person.element("Version 1")
-
-
-ATTEMPTS = {
-    "shows a refusal with its request ID": refused,
-    "continues after the server was sealed, stood still and was restarted": interrupted,
-    "tells a missing answer from missing rights": unanswered,
-}

@@ -1,5 +1,7 @@
 """Work without a mouse or a screen."""
 
+from . import contents
+
 TAB, ENTER, ESCAPE = "\ue004", "\ue007", "\ue00c"
 ROWS = "return [...document.querySelectorAll('coffer-tree [role=treeitem]')].map(row => parseFloat(row.style.top))"
 
@@ -12,8 +14,11 @@ def reach(person, name, most):
     raise AssertionError(f"{name!r} is more than {most} stops away")
 
 
-def focus(site, person):
+def test_keeps_the_focus_where_the_work_is(site, person):
     """The focus begins beside the tree, and stays where the work is when a part of the page is replaced."""
+    contents.add_secrets(site)
+    contents.add_staff(site)
+    contents.add_teams(site)
     site.root.write("secret/data/keys/one", data={"a": "1", "b": "2", "c": "3"})
     person.log_in(to="/ui/secrets/secret/keys/one")
     person.element("Show a")
@@ -23,16 +28,16 @@ def focus(site, person):
     reach(person, "Create link", most=2)
     person.keys(ENTER)
     person.await_text("The link is ready")
-    assert person.focus == "Copy link"
+    person.await_focus("Copy link")
     person.keys(ESCAPE)
     reach(person, "Show a", most=4)
     person.keys(ENTER)
-    assert person.focus == "Hide a"
+    person.await_focus("Hide a")
     person.keys("e")
     person.element("Save")
-    assert person.focus == "Value of a"
+    person.await_focus("Value of a")
     person.keys(TAB + ENTER)
-    assert person.focus == "Remove b"
+    person.await_focus("Remove b")
     person.press("Save")
     person.await_text("Version 2")
 
@@ -51,7 +56,4 @@ def focus(site, person):
     person.press("Delete key-1")
     person.press("Delete")
     person.await_text("Deleted key-1")
-    person.wait("the focus is not in the next row", lambda: person.focus == "Delete key-2")
-
-
-ATTEMPTS = {"keeps the focus where the work is": focus}
+    person.await_focus("Delete key-2")

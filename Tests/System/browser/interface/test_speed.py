@@ -3,10 +3,14 @@
 import os
 import statistics
 
-import secrets_test
-from person import Person
+import pytest
 
-FILES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Sources", "WebInterface", "Files")
+from . import contents
+from .person import SCROLLING
+from .site import FILES
+
+pytestmark = pytest.mark.bench
+
 ROUNDS = 9
 SECRETS = 100_000
 
@@ -25,15 +29,27 @@ OPENING = """const start = performance.now(), tree = document.querySelector('cof
   return Promise.all([until(() => tree.innerText.includes('000007')), until(() => tree.rows.length > arguments[0])])"""
 
 
-def show(name, times, goal):
-    print(f"{name}: {statistics.median(times):.0f} ms (median of {len(times)}; {min(times):.0f} to {max(times):.0f}; goal: {goal})", flush=True)
+@pytest.fixture
+def report(capsys):
+    def write(line):
+        with capsys.disabled():
+            print("\n" + line, end="", flush=True)
+
+    return write
 
 
-def size(site):
+def summary(times, goal):
+    spread = f"{min(times):.0f} to {max(times):.0f}"
+    return f"{statistics.median(times):.0f} ms (median of {len(times)}; {spread}; goal: {goal})"
+
+
+def test_size_of_the_files(site, report):
     """All files as the program sends them."""
     connection = site.server.connection()
     build = connection.request("GET", "/ui/").headers["etag"].strip('"')
-    names = [os.path.relpath(os.path.join(folder, name), FILES) for folder, _, names in os.walk(FILES) for name in names]
+    names = [
+        os.path.relpath(os.path.join(folder, name), FILES) for folder, _, names in os.walk(FILES) for name in names
+    ]
     total = 0
     for name in names:
         path = "/ui/" if name == "index.html" else f"/ui/-/{build}/{name}"
@@ -41,7 +57,7 @@ def size(site):
         assert answer.status == 200, f"the program was built without {name}"
         total += len(answer.body)
     connection.close()
-    print(f"all {len(names)} files, compressed: {total / 1024:.0f} KiB (goal: 200)", flush=True)
+    report(f"all {len(names)} files, compressed: {total / 1024:.0f} KiB (goal: 200)")
 
 
 def first_view(person, token, address, is_cached):
@@ -68,19 +84,25 @@ def large_folder(person):
     return person.run(OPENING, SECRETS)
 
 
-def report(site):
-    size(site)
-    person = Person(site.address)
-    try:
-        person.command("Page.addScriptToEvaluateOnNewDocument", source=WATCH)
-        for name, token, address in (("the login page", "", "/ui/"), ("a secret", site.root.token, secrets_test.DATABASE)):
-            for cache, is_cached in (("empty cache", False), ("files in the cache", True)):
-                show(f"first view of {name}, {cache}", [first_view(person, token, address, is_cached) for _ in range(ROUNDS)], 100)
-            print(f"first view of {name}: {requests(person)}", flush=True)
-        secrets_test.write_many(site, "many", SECRETS)
-        first, complete = zip(*(large_folder(person) for _ in range(ROUNDS)))
-        show(f"folder with {SECRETS:,} secrets, first names", first, 300)
-        show(f"folder with {SECRETS:,} secrets, all names", complete, 300)
-        show("one frame while scrolling through it", person.run(secrets_test.SCROLLING)[0], 17)
-    finally:
-        person.close()
+@pytest.mark.parametrize(
+    ("name", "token", "address"),
+    [("the login page", "", "/ui/"), ("a secret", "root", contents.DATABASE)],
+    ids=["login", "secret"],
+)
+def test_time_until_the_first_view(site, person, report, name, token, address):
+    contents.add_secrets(site)
+    contents.add_staff(site)
+    person.command("Page.addScriptToEvaluateOnNewDocument", source=WATCH)
+    for cache, is_cached in (("empty cache", False), ("files in the cache", True)):
+        times = [first_view(person, token, address, is_cached) for _ in range(ROUNDS)]
+        report(f"first view of {name}, {cache}: {summary(times, 100)}")
+    report(f"first view of {name}: {requests(person)}")
+
+
+def test_time_to_open_a_large_folder(site, person, report):
+    contents.add_secrets(site)
+    contents.write_many(site, "many", SECRETS)
+    first, complete = zip(*(large_folder(person) for _ in range(ROUNDS)), strict=True)
+    report(f"folder with {SECRETS:,} secrets, first names: {summary(first, 300)}")
+    report(f"folder with {SECRETS:,} secrets, all names: {summary(complete, 300)}")
+    report(f"one frame while scrolling through it: {summary(person.run(SCROLLING)[0], 17)}")

@@ -10,7 +10,8 @@ import random
 import socket
 import threading
 
-FIRST, END = 10000, 32000
+# Chromium refuses the port 10080.
+FIRST, END = 10200, 32000
 BLOCK = 200
 NEIGHBOURS = 4
 # A long run gives its oldest block back. By then, the servers that used it have ended.

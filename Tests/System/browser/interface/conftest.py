@@ -8,11 +8,6 @@ from .person import Person
 from .site import Site
 
 
-def pytest_addoption(parser):
-    parser.addoption("--disk", action="store_true", default=False, help="take the web interface from Sources")
-    parser.addoption("--pictures", metavar="FOLDER", default="", help="take pictures of each scene at each width")
-
-
 @pytest.fixture(scope="module")
 def module_person():
     with contextlib.closing(Person()) as started:

@@ -5,7 +5,7 @@ import hmac
 import json
 import uuid
 
-from vault_formats import message
+from data.migrate.vault_formats import message
 
 END = "2046-01-01T00:00:00Z"
 TIME = message({1: 1798035845})

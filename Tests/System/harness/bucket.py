@@ -64,3 +64,4 @@ class Bucket:
 
     def close(self):
         self.server.shutdown()
+        self.server.server_close()

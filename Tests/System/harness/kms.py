@@ -5,11 +5,12 @@ import socket
 import subprocess
 import sys
 import tempfile
-import time
 
+from harness.paths import TRANSCRIPTS
 from harness.ports import free_port
+from harness.waiting import eventually
 
-SCRIPT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Conformance", "seals", "kms.py")
+SCRIPT = TRANSCRIPTS / "seals/kms.py"
 ACCESS_KEY, SECRET_KEY = "AKIAEXAMPLE", "not-a-secret"
 
 
@@ -19,12 +20,16 @@ class KMS:
         self.process = subprocess.Popen(
             [sys.executable, SCRIPT, str(self.port)], cwd=self.folder.name,
             env={"AWS_ACCESS_KEY_ID": ACCESS_KEY, "AWS_SECRET_ACCESS_KEY": SECRET_KEY})
-        while True:
-            with socket.socket() as probe:
-                if probe.connect_ex(("127.0.0.1", self.port)) == 0:
-                    return
-            assert self.process.poll() is None, "the emulation of KMS has ended"
-            time.sleep(0.02)
+        try:
+            eventually(self._listens, "the emulation of KMS listens")
+        except BaseException:
+            self.close()
+            raise
+
+    def _listens(self):
+        assert self.process.poll() is None, "the emulation of KMS has ended"
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", self.port)) == 0
 
     @property
     def stanza(self):

@@ -9,7 +9,7 @@ import subprocess
 import threading
 import urllib.parse
 
-from issuer import Issuer
+from harness.issuer import Issuer
 
 REQUEST_TOKEN = "request-token"
 

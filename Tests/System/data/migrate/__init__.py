@@ -1,0 +1,1 @@
+"""Migration from HashiCorp Vault. README.md describes the stored data."""

@@ -7,7 +7,7 @@ import threading
 import time
 import urllib.parse
 
-from clouds import encoded
+from .clouds import encoded
 
 Request = collections.namedtuple("Request", "action authorization fields")
 # Nothing in the stored snapshot may end or become due.

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""accounts_fill.py VAULT: writes `accounts.snap` and `accounts.json` anew, with the program of HashiCorp.
+"""accounts_fill VAULT: writes `accounts.snap` and `accounts.json` anew, with the program of HashiCorp.
 
 It fills a Vault with the engines that create accounts in other systems, and with the auth method `azure`.
 The stored snapshot has its checksums in another order than their sealed copy, which Vault does at random. Keep one that
@@ -11,13 +10,12 @@ import os
 import sys
 import tempfile
 
-sys.dont_write_bytecode = True
-HERE = os.path.dirname(os.path.abspath(__file__))
-sys.path[:0] = [HERE, os.path.join(HERE, "..", "Outside")]
-from account_systems import LONG, AccountSystems  # noqa: E402
-from directory import ROOT, Directory  # noqa: E402
-from program import free_port  # noqa: E402
-from server import Server  # noqa: E402
+from harness.directory import ROOT, Directory
+from harness.ports import free_port
+
+from .account_systems import LONG, AccountSystems
+from .recorded import HERE
+from .server import Vault
 
 ENTRY = "dn: cn={{.Username}},ou=people," + ROOT
 CREATION = ENTRY + "\nobjectClass: person\ncn: {{.Username}}\nsn: temporary\nuserPassword: {{.Password}}\n"
@@ -105,7 +103,7 @@ def fill(vault, folder, systems, directory):
     os.mkdir(data)
     # The SDK of AWS must not look for credentials of this machine.
     prefix = ["env", "AWS_EC2_METADATA_DISABLED=true"]
-    with Server(vault, folder, data, free_port(), f'max_lease_ttl = "{2 * LONG}s"', name="vault", prefix=prefix) as server:
+    with Vault(vault, folder, data, free_port(), f'max_lease_ttl = "{2 * LONG}s"', name="vault", prefix=prefix) as server:
         started = server.send("PUT", "sys/init", {"secret_shares": 1, "secret_threshold": 1})[1]
         root = started["root_token"]
         server.unseal(started["keys"])

@@ -1,8 +1,4 @@
-"""Machines that logged in to a Vault by `aws` and `gcp` log in to the new server with what they have.
-
-`clouds.snap` is from a Vault with roles for machines, and `clouds.json` has their documents and nonces. One mock stands
-for EC2 and for the public keys of Google.
-"""
+"""One mock that stands for EC2 and for the public keys of Google."""
 
 import base64
 import http.server
@@ -13,7 +9,6 @@ import threading
 import time
 import urllib.parse
 
-HERE = os.path.dirname(os.path.abspath(__file__))
 ACCOUNT = "web@shop.iam.gserviceaccount.com"
 
 
@@ -73,29 +68,6 @@ class Clouds:
         self.address = f"http://127.0.0.1:{self.server.server_address[1]}"
         threading.Thread(target=self.server.serve_forever, daemon=True).start()
 
-
-def clouds(folder, server, facts, expect):
-    """Asks the new server, which is unsealed."""
-    google = Google(folder)
-    mock = Clouds(google, facts["role_tag"])
-    root = facts["root_token"]
-    server.send("POST", "auth/aws/config/client", {"endpoint": mock.address}, root)
-    server.send("POST", "auth/gcp/config", {"custom_endpoint": {"api": mock.address}}, root)
-
-    def machine(name, role, nonce):
-        return server.send("POST", "auth/aws/login", {"role": role, "nonce": nonce, **facts["documents"][name]})
-
-    status, answer = machine("i-0web", "web", facts["nonces"]["i-0web"])
-    expect("a machine of AWS logs in with its nonce", status == 200 and answer["auth"]["policies"] == ["default", "shop"], answer)
-    _, old = server.send("GET", "identity/entity/id?list=true", token=root)
-    expect("it keeps its entity", status == 200 and answer["auth"]["entity_id"] in old["data"]["keys"] and len(old["data"]["keys"]) == 3, old)
-    status, answer = machine("i-0web", "web", "other")
-    expect("another program does not", status == 400 and answer["errors"] == ["client nonce mismatch"], answer)
-    status, answer = machine("i-0one", "web", "")
-    expect("a machine that wanted one login has no other", status == 400 and answer["errors"] == ["reauthentication is disabled"], answer)
-    status, answer = machine("i-0tag", "tagged", facts["nonces"]["i-0tag"])
-    expect("the tag of a machine still counts", status == 200 and answer["auth"]["policies"] == ["default", "dev"], answer)
-    for zone, wanted in (("europe-west3-a", 200), ("europe-west3-b", 400)):
-        status, answer = server.send("POST", "auth/gcp/login", {"role": "plain", "jwt": google.token("plain", zone)})
-        expect(f"a machine of Google Cloud in {zone}", status == wanted, answer)
-    mock.server.shutdown()
+    def close(self):
+        self.server.shutdown()
+        self.server.server_close()

@@ -1,7 +1,6 @@
 """Mocks of the key services of AWS, Google Cloud and Azure, and of their logins, under their real names.
 
-They need a private network: `enter_private_network` starts the script again in one that has only the loopback interface, and
-in which these names lead to it.
+They need a private network. A program that starts with `KeyServices.prefix` finds them under these names.
 """
 
 import base64
@@ -10,15 +9,16 @@ import json
 import os
 import socket
 import ssl
-import subprocess
-import sys
 import threading
 import time
 import urllib.parse
 
-from clouds import Google, encoded
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
+
+from harness.network import require_isolation
+
+from .clouds import Google, encoded
 
 TENANT = "00000000-0000-0000-0000-000000000001"
 SUBSCRIPTION = "00000000-0000-0000-0000-000000000002"
@@ -28,20 +28,6 @@ GOOGLE_KMS = "cloudkms.googleapis.com"
 HOSTS = ["kms.eu-central-1.amazonaws.com", "oauth2.googleapis.com", "shop.vault.azure.net", "login.microsoftonline.com"]
 # Vault calls Google's KMS by gRPC, which needs another server.
 GOOGLE_KMS_ADDRESS = "127.0.0.2"
-NAMESPACES = ["unshare", "--net", "--mount", *(["--map-root-user"] if os.getuid() else [])]
-
-
-def has_private_networks():
-    return subprocess.run([*NAMESPACES, "true"], capture_output=True).returncode == 0
-
-
-def enter_private_network():
-    """No variable of this machine stays, so the programs find no credentials and no proxy."""
-    if os.environ.get("PRIVATE_NETWORK") != "yes":
-        os.execvpe("unshare", [*NAMESPACES, sys.executable, *sys.argv], {"PATH": os.environ["PATH"] + ":/sbin", "PRIVATE_NETWORK": "yes"})
-    if any(line.split()[0] != "lo" for line in open("/proc/net/route").readlines()[1:]):
-        raise SystemExit("this network has a route to other machines")
-    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
 
 
 def encrypt(key, plaintext):
@@ -62,15 +48,18 @@ class KeyServices:
     """`stanzas` has the seal of each service. `azure_version` is the newest version of the key in Azure."""
 
     def __init__(self, folder, azure_version, addresses=("127.0.0.1", GOOGLE_KMS_ADDRESS)):
+        require_isolation()
         self.azure_version, self.signer = azure_version, Google(folder)
-        self.certificate, hosts, account = (os.path.join(folder, name) for name in ("services.pem", "hosts", "google.json"))
+        self.certificate, self.hosts, account = (os.path.join(folder, name) for name in ("services.pem", "hosts", "google.json"))
         names = ",".join("DNS:" + name for name in [*HOSTS, GOOGLE_KMS])
         Google.run("req", "-x509", "-key", self.signer.key, "-subj", "/CN=mock", "-addext", "subjectAltName=" + names, "-out", self.certificate)
-        with open(hosts, "w") as file:
+        with open(self.hosts, "w") as file:
             file.write(f"127.0.0.1 localhost {socket.gethostname()} {' '.join(HOSTS)}\n{GOOGLE_KMS_ADDRESS} {GOOGLE_KMS}\n")
-        subprocess.run(["mount", "--bind", hosts, "/etc/hosts"], check=True)
-        # The libraries of the clouds must not look for a metadata service.
-        os.environ.update(SSL_CERT_FILE=self.certificate, HOME=folder, AWS_EC2_METADATA_DISABLED="true", GCE_METADATA_HOST="127.0.0.1:443")
+        # No variable of this machine stays, so the programs find no credentials and no proxy. The libraries of the clouds
+        # must not look for a metadata service.
+        self.environment = {
+            "PATH": os.environ["PATH"], "HOME": str(folder), "SSL_CERT_FILE": self.certificate, "AWS_EC2_METADATA_DISABLED": "true",
+            "GCE_METADATA_HOST": "127.0.0.1:443"}
         with open(account, "w") as file, open(self.signer.key) as key:
             json.dump({"type": "service_account", "client_email": "vault@shop.iam.gserviceaccount.com", "private_key_id": "k",
                        "private_key": key.read(), "token_uri": "https://oauth2.googleapis.com/token"}, file)
@@ -81,10 +70,21 @@ class KeyServices:
         }
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(self.certificate, self.signer.key)
-        for address in addresses:
-            server = http.server.ThreadingHTTPServer((address, 443), self.handler())
+        self.servers = [http.server.ThreadingHTTPServer((address, 443), self.handler()) for address in addresses]
+        for server in self.servers:
             server.socket = context.wrap_socket(server.socket, server_side=True)
             threading.Thread(target=server.serve_forever, daemon=True).start()
+
+    @property
+    def prefix(self):
+        """The words before a command that gets these names and this environment."""
+        variables = [f"{name}={value}" for name, value in self.environment.items()]
+        return ["env", "-i", *variables, "unshare", "--mount", "sh", "-c", 'mount --bind "$0" /etc/hosts && exec "$@"', self.hosts]
+
+    def close(self):
+        for server in self.servers:
+            server.shutdown()
+            server.server_close()
 
     def azure_login(self, role, principal):
         """The request with which a machine in the resource group `shop` logs in."""

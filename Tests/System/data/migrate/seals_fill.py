@@ -1,6 +1,5 @@
-#!/usr/bin/python3
-"""seals_fill.py VAULT: writes `awskms.snap`, `gcpckms.snap`, `azurekeyvault.snap` and `seals.json` anew, with the program of
-HashiCorp. It needs python3-grpcio.
+"""seals_fill VAULT: writes `awskms.snap`, `gcpckms.snap`, `azurekeyvault.snap` and `seals.json` anew, with the program of
+HashiCorp. It needs root and python3-grpcio.
 
 The mocks in `key_services.py` unseal the Vaults. A machine of Azure logs in to the last one.
 """
@@ -13,12 +12,13 @@ import tempfile
 
 import grpc
 
-sys.dont_write_bytecode = True
-from key_services import GOOGLE_KEY, GOOGLE_KMS_ADDRESS, TENANT, KeyServices, decrypt, encrypt, enter_private_network  # noqa: E402
-from server import Server, seal_stanza  # noqa: E402
-from vault_formats import fields, message  # noqa: E402
+from harness.network import private_network
 
-HERE = os.path.dirname(os.path.abspath(__file__))
+from .key_services import GOOGLE_KEY, GOOGLE_KMS_ADDRESS, TENANT, KeyServices, decrypt, encrypt
+from .recorded import HERE
+from .server import Vault, seal_stanza
+from .vault_formats import fields, message
+
 LONG = "175200h"
 
 
@@ -55,7 +55,7 @@ def azure_logins(write, services):
 def fill(vault, folder, kind, services):
     data = os.path.join(folder, kind)
     os.mkdir(data)
-    with Server(vault, folder, data, 8200, seal_stanza(kind, services.stanzas[kind]), name=kind) as server:
+    with Vault(vault, folder, data, 8200, seal_stanza(kind, services.stanzas[kind]), name=kind, prefix=services.prefix) as server:
         started = server.require("PUT", "sys/init", {"recovery_shares": 3, "recovery_threshold": 2})
         facts = {"root_token": started["root_token"], "recovery_keys": started["recovery_keys_base64"]}
         server.wait({200})
@@ -72,8 +72,7 @@ def fill(vault, folder, kind, services):
 
 
 def main():
-    enter_private_network()
-    with tempfile.TemporaryDirectory() as folder:
+    with private_network(), tempfile.TemporaryDirectory() as folder:
         services = KeyServices(folder, azure_version="01" * 16, addresses=["127.0.0.1"])
         google = serve_google(services)
         facts = {kind: fill(os.path.abspath(sys.argv[1]), folder, kind, services) for kind in services.stanzas}
@@ -82,4 +81,5 @@ def main():
         print(json.dumps(facts, indent=1, sort_keys=True), file=file)
 
 
-main()
+if __name__ == "__main__":
+    main()

@@ -1,17 +1,19 @@
-"""A server with the data of a Vault, which the Vault's unseal keys unseal. It can also be a Vault itself."""
+"""A server with the data of a Vault, which the Vault's unseal keys unseal. `Vault` is a Vault itself."""
 
 import json
 import os
 import subprocess
-import time
 import urllib.error
 import urllib.request
 
+from harness import server_logs
+from harness.waiting import eventually
 
-def migrate(binary, target, source, keys, *flags):
+
+def migrate(binary, target, source, keys, *flags, prefix=()):
     return subprocess.run(
-        [binary, "migrate", "vault", f"-to={target}", *flags, source], input="\n".join(keys) + "\n", capture_output=True, text=True,
-        errors="replace", timeout=300)
+        [*prefix, binary, "migrate", "vault", f"-to={target}", *flags, source], input="\n".join(keys) + "\n", capture_output=True,
+        text=True, errors="replace", timeout=1200)
 
 
 def seal_stanza(kind, settings):
@@ -19,12 +21,14 @@ def seal_stanza(kind, settings):
 
 
 class Server:
+    is_coffer = True
+
     def __init__(self, binary, folder, data, port, extra="", storage="raft", name="one", peers=(), prefix=()):
         self.binary, self.folder, self.port = binary, folder, port
         self.address = f"http://127.0.0.1:{port}"
         self.prefix = prefix
         self.configuration = os.path.join(folder, f"{name}.hcl")
-        self.log = os.path.join(folder, f"{name}.log")
+        self.log = os.path.join(folder, f"{name}.log" if self.is_coffer else f"{name}-vault.log")
         node = f'node_id = "{name}"' if storage == "raft" else ""
         joins = "".join(f'retry_join {{ leader_api_addr = "http://127.0.0.1:{peer}" }}\n' for peer in peers)
         with open(self.configuration, "w") as file:
@@ -46,16 +50,23 @@ disable_mlock = true
 ''')
 
     def __enter__(self):
+        if self.is_coffer:
+            server_logs.watch(self.log)
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(
                 [*self.prefix, self.binary, "server", "-config=" + self.configuration], stdin=subprocess.DEVNULL, stdout=log, stderr=log,
                 cwd=self.folder)
-        self.wait({200, 501, 503})
+        try:
+            self.wait({200, 501, 503})
+        except BaseException:
+            self.__exit__()
+            raise
         return self
 
     def __exit__(self, *_):
         self.process.terminate()
         self.process.wait()
+        server_logs.release(self.log)
 
     def kill(self):
         self.process.kill()
@@ -67,7 +78,7 @@ disable_mlock = true
         headers = {"X-Vault-Token": token} if token else {}
         request = urllib.request.Request(f"{self.address}/v1/{path}", data, headers, method=method)
         try:
-            with urllib.request.urlopen(request, timeout=30) as answer:
+            with urllib.request.urlopen(request, timeout=120) as answer:
                 return answer.status, json.loads(answer.read() or b"{}")
         except urllib.error.HTTPError as error:
             return error.code, json.loads(error.read() or b"{}")
@@ -91,16 +102,15 @@ disable_mlock = true
         return answers[-1].get("complete") is True
 
     def wait(self, statuses):
-        for _ in range(600):
-            try:
-                if self.send("GET", "sys/health")[0] in statuses:
-                    return
-            except OSError:
-                if self.process.poll() is not None:
-                    break
-            time.sleep(0.05)
+        def answers():
+            assert self.process.poll() is None, f"the server has ended:\n{self.log_tail()}"
+            return self.send("GET", "sys/health")[0] in statuses
+
+        eventually(answers, lambda: f"the server's health is one of {statuses}:\n{self.log_tail()}", tolerate=(OSError,))
+
+    def log_tail(self):
         with open(self.log) as log:
-            raise AssertionError("the server does not answer as expected:\n" + log.read()[-2000:])
+            return log.read()[-2000:]
 
     def unseal(self, keys):
         for key in keys:
@@ -108,3 +118,7 @@ disable_mlock = true
             if status != 200:
                 raise AssertionError(f"unsealing: {status} {answer}")
         self.wait({200})
+
+
+class Vault(Server):
+    is_coffer = False

@@ -1,0 +1,1 @@
+"""Three nodes, with failures of processes and links."""

@@ -1,5 +1,6 @@
 """A cluster of three servers, and clients that remember what was acknowledged."""
 
+import contextlib
 import http.client
 import json
 import os
@@ -9,27 +10,26 @@ import subprocess
 import threading
 import time
 
-from network import CLIENTS, PEERS, Namespace, bridges
+from harness import server_logs
+from harness.waiting import eventually
 
-
-class Failure(Exception):
-    pass
+from .network import CLIENTS, PEERS, Namespace, bridges
 
 
 class Node:
-    def __init__(self, cluster, number, storage=""):
-        """storage: more lines for the storage stanza."""
+    def __init__(self, cluster, number):
         self.cluster, self.number = cluster, number
         self.namespace = Namespace(number)
         self.address = f"{CLIENTS}.{number}"
         self.folder = os.path.join(cluster.folder, f"node{number}")
         os.makedirs(os.path.join(self.folder, "data"))
+        self.log = os.path.join(self.folder, "log")
         self.process = None
-        self.configure(storage)
+        self.configure("")
         self.start()
 
     def configure(self, storage):
-        """The next start has this configuration."""
+        """The next start has these lines in its storage stanza."""
         number = self.number
         join = "" if number == 1 else f'retry_join {{ leader_api_addr = "http://{CLIENTS}.1:8200" }}'
         with open(os.path.join(self.folder, "server.hcl"), "w") as file:
@@ -51,7 +51,8 @@ disable_mlock = true
 """)
 
     def start(self):
-        with open(os.path.join(self.folder, "log"), "a") as log:
+        server_logs.watch(self.log)
+        with open(self.log, "a") as log:
             self.process = subprocess.Popen(
                 self.namespace.command(self.cluster.binary, "server", f"-config={self.folder}/server.hcl"),
                 stdout=log, stderr=log, cwd=self.folder)
@@ -61,7 +62,12 @@ disable_mlock = true
         if number == signal.SIGKILL:
             self.process.wait()
 
-    def call(self, method, path, body=None, timeout=5.0, token=None):
+    def close(self):
+        self.signal(signal.SIGKILL)
+        self.namespace.close()
+        server_logs.release(self.log)
+
+    def call(self, method, path, body=None, timeout=30.0, token=None):
         """Status and body; status 0 if there is no answer."""
         connection = http.client.HTTPConnection(self.address, 8200, timeout=timeout)
         try:
@@ -76,21 +82,25 @@ disable_mlock = true
             connection.close()
 
 
-class Cluster:
-    def __init__(self, binary, folder, storage={}):
-        """storage: more lines for the storage stanza of some nodes, by number."""
-        self.binary, self.folder, self.token, self.key = os.path.abspath(binary), folder, "", ""
+class Cluster(contextlib.ExitStack):
+    def __init__(self, binary, folder):
+        super().__init__()
+        self.binary, self.folder, self.token, self.key = binary, folder, "", ""
         self.stopped = threading.Event()
+
+    def start(self):
         bridges()
-        self.nodes = [Node(self, number, storage.get(number, "")) for number in (1, 2, 3)]
+        self.nodes = [self.enter_context(contextlib.closing(Node(self, number))) for number in (1, 2, 3)]
         first = self.nodes[0]
-        self.until(lambda: first.call("GET", "/v1/sys/init")[0] == 200, "the first node answers")
+        eventually(lambda: first.call("GET", "/v1/sys/init")[0] == 200, "the first node answers")
         status, answer = first.call("PUT", "/v1/sys/init", {"secret_shares": 1, "secret_threshold": 1}, timeout=30)
-        if status != 200:
-            raise Failure(f"init: {status} {answer}")
+        assert status == 200, answer
         self.token, self.key = answer["root_token"], answer["keys"][0]
-        threading.Thread(target=self.unseal, daemon=True).start()
-        self.until(lambda: self.voters() == 3, "three nodes vote")
+        unsealer = threading.Thread(target=self.unseal, daemon=True)
+        unsealer.start()
+        self.callback(unsealer.join)
+        self.callback(self.stopped.set)
+        eventually(lambda: self.voters() == 3, "three nodes vote")
         # Certificates are the secrets with leases that need no other system.
         for path, body in {
             "sys/mounts/kv": {"type": "kv"},
@@ -99,8 +109,7 @@ class Cluster:
             "pki/roles/leased": {"allow_any_name": True, "key_type": "ec", "ttl": "5h", "generate_lease": True},
         }.items():
             status, answer = first.call("POST", "/v1/" + path, body, timeout=30)
-            if status not in (200, 204):
-                raise Failure(f"{path}: {status} {answer}")
+            assert status in (200, 204), f"{path}: {answer}"
 
     def unseal(self):
         """Unseals every node at once, as an automatic seal would."""
@@ -115,30 +124,15 @@ class Cluster:
         return sum(server["voter"] for server in answer["data"]["config"]["servers"]) if status == 200 else 0
 
     def leader(self):
-        found = []
-        self.until(lambda: found.extend(n for n in self.nodes if n.call("GET", "/v1/sys/health", timeout=1)[0] == 200) or found,
-                   "there is a leader")
-        return found[0]
+        def active():
+            return next((node for node in self.nodes if node.call("GET", "/v1/sys/health", timeout=1)[0] == 200), None)
+
+        return eventually(active, "there is a leader")
 
     def serving(self):
         """Waits until every node answers requests about data."""
         for node in self.nodes:
-            self.until(lambda: node.call("GET", "/v1/auth/token/lookup-self")[0] == 200, f"node {node.number} serves")
-
-    @staticmethod
-    def until(condition, what, seconds=60):
-        end = time.monotonic() + seconds
-        while not condition():
-            if time.monotonic() > end:
-                raise Failure(f"not within {seconds} s: {what}")
-            time.sleep(0.02)
-
-    def close(self):
-        self.stopped.set()
-        for node in self.nodes:
-            node.process.kill()
-            node.process.wait()
-            node.namespace.close()
+            eventually(lambda node=node: node.call("GET", "/v1/auth/token/lookup-self", timeout=5)[0] == 200, f"node {node.number} serves")
 
 
 class Client(threading.Thread):

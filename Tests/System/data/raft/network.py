@@ -1,26 +1,16 @@
 """Three nodes in network namespaces of their own, with one link to the clients and one to the other nodes.
 
 The namespaces belong to processes, so nothing stays behind, and the machine's own network is never changed. The test's
-process must already run in a namespace of its own (`enter`).
+thread must already be in a private network.
 """
 
 import os
 import subprocess
-import sys
+
+from harness.network import require_isolation
+from harness.waiting import eventually
 
 CLIENTS, PEERS = "10.77.1", "10.77.2"
-
-
-def enter():
-    """Starts this program again in a network namespace of its own."""
-    if os.environ.get("NODES_NETWORK") == "inside":
-        return
-    os.environ["NODES_NETWORK"] = "inside"
-    user = [] if os.geteuid() == 0 else ["--map-root-user"]
-    if subprocess.run(["unshare", "--net", *user, "ip", "link"], capture_output=True).returncode:
-        print("this system allows no network namespaces, so this test is left out\n0 passed, 0 failed")
-        sys.exit(0)
-    os.execvp("unshare", ["unshare", "--net", *user, sys.executable, *sys.argv])
 
 
 def ip(*words):
@@ -46,9 +36,8 @@ class Namespace:
     def __init__(self, number):
         self.holder = subprocess.Popen(["unshare", "--net", "sleep", "infinity"])
         self.pid = self.holder.pid
-        own = os.readlink("/proc/self/ns/net")
-        while os.readlink(f"/proc/{self.pid}/ns/net") == own:
-            pass
+        own = os.readlink("/proc/thread-self/ns/net")
+        eventually(lambda: os.readlink(f"/proc/{self.pid}/ns/net") != own, "the node has a network", every=0.005)
         self.run("ip", "link", "set", "lo", "up")
         self.clients = Link(f"c{number}", "clients", self, f"{CLIENTS}.{number}")
         self.peers = Link(f"p{number}", "peers", self, f"{PEERS}.{number}")
@@ -65,7 +54,7 @@ class Namespace:
 
 
 def bridges():
-    ip("link", "set", "lo", "up")
+    require_isolation()
     for name, address in ("clients", f"{CLIENTS}.100"), ("peers", f"{PEERS}.100"):
         ip("link", "add", name, "type", "bridge")
         ip("address", "add", address + "/24", "dev", name)

@@ -1,4 +1,3 @@
-#!/usr/bin/env python3
 """fill VAULT FOLDER: fills a fresh Vault as a team does in a year. VAULT is the program of HashiCorp.
 
 Afterwards, FOLDER has `vault.snap`, `facts.json` for `questions`, and the stopped node's folder `data`.
@@ -11,17 +10,16 @@ facts.json has three parts:
 """
 import base64, hashlib, json, os, pathlib, subprocess, sys, time, urllib.error, urllib.parse, urllib.request
 
-sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "Outside"))
-from accounts_fill import SETTINGS  # noqa: E402
-from postgresql import Cluster  # noqa: E402
-from program import free_port  # noqa: E402
-from server import Server  # noqa: E402
+from harness.ports import free_port
+from harness.postgresql import Cluster
+
+from .accounts_fill import SETTINGS
+from .server import Vault
 
 folder = pathlib.Path(sys.argv[2]).resolve()
 (folder / "data").mkdir()
 # The SDK of AWS must not look for credentials of this machine.
-server = Server(os.path.abspath(sys.argv[1]), folder, folder / "data", free_port(), name="node1", prefix=["env", "AWS_EC2_METADATA_DISABLED=true"])
+server = Vault(os.path.abspath(sys.argv[1]), folder, folder / "data", free_port(), name="node1", prefix=["env", "AWS_EC2_METADATA_DISABLED=true"])
 address = server.address
 # For systems that are configured, but never called.
 unused = f"127.0.0.1:{free_port()}"

@@ -1,27 +1,11 @@
-#!/usr/bin/env python3
-"""Large changes that a kill with SIGKILL interrupts: each has happened or has not, and is never found half done.
+"""Large changes, and how to tell from outside whether each has happened."""
 
-Tests/System/data/crash/changes [--rounds 30] [--seed N] [--bin PATH] [CHANGE...]
-
-Each round prepares a change, asks for it, kills the server at a random moment of it, starts and unseals it again, and
-looks for what belongs to the state before and to the state after. A change that was answered must have happened.
-Before the rounds of a change it is once done in peace, which says how long it takes.
-"""
-
-import argparse
-import os
-import random
-import re
-import sys
+import contextlib
 import threading
 import time
-import traceback
 
-sys.dont_write_bytecode = True
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "Outside"))
-from program import Program, Silence, binary_of  # noqa: E402
-
-SETTLING = 20.0  # Seconds within which a server that came back has ended what was begun before the kill.
+from harness.program import Program, Silence
+from harness.waiting import eventually
 
 
 class ShamirProgram(Program):
@@ -29,23 +13,18 @@ class ShamirProgram(Program):
 
     keys = ()
 
-    def configure(self, extra="", listener=""):
-        super().configure(extra + "\nraw_storage_endpoint = true\n", listener)
-        path = os.path.join(self.folder, "server.hcl")
-        with open(path) as file:
-            text = file.read()
-        with open(path, "w") as file:
-            file.write(re.sub(r'seal "static" \{.*?\}\n', "", text, flags=re.DOTALL))
+    def __init__(self, binary):
+        super().__init__(binary, seal="# No automatic seal.", extra="raw_storage_endpoint = true")
 
-    def start(self, wait=True, bound=30.0):
+    def start_sealed(self):
         began = time.monotonic()
-        super().start(wait=False)
-        self.await_health(began, bound, {200, 501, 503})
-        if self.root is None:
-            answer = self.ask("PUT", "sys/init", {"secret_shares": 3, "secret_threshold": 2})
-            self.root, self.keys = answer["root_token"], answer["keys"]
-        if wait and not self.unseal(self.keys):
-            raise AssertionError("the keys do not unseal")
+        self.start(wait=False)
+        self.await_health(began, 60, {200, 501, 503})
+
+    def initialise(self):
+        answer = self.ask("PUT", "sys/init", {"secret_shares": 3, "secret_threshold": 2})
+        self.root, self.keys = answer["root_token"], answer["keys"]
+        assert self.unseal(self.keys), "the keys do not unseal"
 
     def unseal(self, keys):
         """True where the keys unseal the node."""
@@ -54,28 +33,19 @@ class ShamirProgram(Program):
             answer = self.connection().request("PUT", "/v1/sys/unseal", {"key": key})
         return answer.status == 200 and not answer.json["sealed"]
 
+    def answer(self, method, path, body=None, **more):
+        with contextlib.closing(self.connection(timeout=60)) as connection:
+            return connection.request(method, "/v1/" + path, body, **more)
+
     def ask(self, method, path, body=None, status=(200, 204), **more):
-        connection = self.connection(timeout=30)
-        answer = connection.request(method, "/v1/" + path, body, **more)
-        connection.close()
+        answer = self.answer(method, path, body, **more)
         assert answer.status in status, f"{method} {path}: {answer}"
         if answer.headers.get("content-type") == "application/json":
             return answer.json
         return answer.body
 
     def status(self, method, path, body=None, **more):
-        connection = self.connection(timeout=30)
-        answer = connection.request(method, "/v1/" + path, body, **more)
-        connection.close()
-        return answer.status
-
-
-def settled(look, what):
-    """Waits until `look` returns True; it may see what a server that came back has yet to end."""
-    end = time.monotonic() + SETTLING
-    while not look():
-        assert time.monotonic() < end, f"{what} after {SETTLING:.0f} s"
-        time.sleep(0.02)
+        return self.answer(method, path, body, **more).status
 
 
 class Change:
@@ -125,7 +95,7 @@ class WithLeases(Change):
             if self.is_usable(lease, path):
                 assert was_live, f"lease {lease[0]} is gone, and its secret is not"
             else:
-                settled(lambda: not self.is_live(lease), f"lease {lease[0]} is live without its secret")
+                eventually(lambda lease=lease: not self.is_live(lease), f"lease {lease[0]} ends without its secret")
         irrevocable = self.program.ask("GET", "sys/leases/count?type=irrevocable")["data"]
         assert not irrevocable["lease_count"], irrevocable
 
@@ -159,7 +129,7 @@ class TokenTree(WithLeases):
 
     def after(self):
         assert not any(self.alive()), f"{self.alive().count(True)} tokens outlived their parent"
-        settled(lambda: not any(self.is_live(lease) for lease in self.leases), "a lease outlives its token")
+        eventually(lambda: not any(self.is_live(lease) for lease in self.leases), "the leases end with their tokens")
 
     def afterwards(self):
         self.check_live_or_revoked(self.leases)
@@ -210,7 +180,9 @@ class Rekey(Change):
             # The other keys are tried on a node that is sealed again.
             self.program.ask("PUT", "sys/seal")
         unsealed_by_new = self.program.unseal(self.new)
-        assert self.unsealed_by_old != unsealed_by_new, "old and new keys unseal" if unsealed_by_new else "no keys unseal"
+        assert self.unsealed_by_old != unsealed_by_new, (
+            "old and new keys unseal" if unsealed_by_new else "no keys unseal"
+        )
         if self.unsealed_by_old:
             assert self.program.unseal(self.program.keys), "the old keys unsealed only once"
 
@@ -345,7 +317,9 @@ class Disable(Change):
         """The mounts that there are, and those that have keys, by the names of their folders."""
         mounts = self.program.ask("GET", "sys/mounts")["data"]
         answer = self.program.ask("LIST", "sys/raw/logical", status=(200, 404))
-        return {path: mount["uuid"] + "/" for path, mount in mounts.items()}, set(answer.get("data", {}).get("keys", []))
+        return {path: mount["uuid"] + "/" for path, mount in mounts.items()}, set(
+            answer.get("data", {}).get("keys", [])
+        )
 
     def afterwards(self):
         mounts, stored = self.folders()
@@ -406,92 +380,3 @@ class Restore(Change):
 
 
 CHANGES = [TokenTree, Prefix, Rekey, Rotate, Remount, Disable, Restore]
-
-
-def perform(change, answered):
-    try:
-        change.perform()
-        answered.append(True)
-    except (OSError, Silence):
-        pass
-    except AssertionError as error:
-        # An answer all the same, and not the one that was asked for.
-        answered.append(error)
-
-
-def look(change, mustHaveHappened):
-    happened = change.happened()
-    assert happened or not mustHaveHappened, "answered, and gone"
-    (change.after if happened else change.before)()
-    change.afterwards()
-    return happened
-
-
-def rounds(kind, binary, count, generator):
-    """The numbers of rounds in which the change had happened, and in which it had not."""
-    program = ShamirProgram(binary)
-    try:
-        program.start()
-        change = kind(program)
-        change.prepare()
-        began = time.monotonic()
-        change.perform()
-        usual = time.monotonic() - began
-        program.kill()
-        program.start(wait=False)
-        change.restarted()
-        look(change, True)
-        outcomes, delay = [], usual / 2
-        for _ in range(count):
-            change.prepare()
-            answered = []
-            asking = threading.Thread(target=perform, args=(change, answered), daemon=True)
-            asking.start()
-            time.sleep(delay * (0.5 + generator.random()))
-            program.kill()
-            asking.join()
-            for answer in answered:
-                if answer is not True:
-                    raise answer
-            program.start(wait=False)
-            change.restarted()
-            outcomes.append(look(change, bool(answered)))
-            # Towards the moment at which it happens.
-            delay *= 0.7 if outcomes[-1] else 1.4
-        program.remove()
-        return outcomes, usual
-    except BaseException:
-        program.kill()
-        print(f"The folder is kept: {program.folder}\n{program.log_tail()}")
-        raise
-
-
-def main():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--rounds", type=int, default=30)
-    parser.add_argument("--seed", type=int, default=int(time.time()))
-    binary = binary_of(sys.argv, "Build it with `make build`, or name another with --bin.")
-    parser.add_argument("changes", nargs="*", metavar="CHANGE", help=", ".join(kind.__name__ for kind in CHANGES))
-    options = parser.parse_args()
-    generator = random.Random(options.seed)
-    print(f"changes under kills: {options.rounds} rounds each, seed {options.seed}", flush=True)
-    passed = failed = 0
-    for kind in CHANGES:
-        if options.changes and kind.__name__ not in options.changes:
-            continue
-        began = time.monotonic()
-        try:
-            outcomes, usual = rounds(kind, binary, options.rounds, generator)
-        except Exception:
-            failed += 1
-            print(f"FAILED {kind.__name__}: {traceback.format_exc(limit=4)}", flush=True)
-            continue
-        passed += 1
-        print(
-            f"  {kind.__name__}: happened {outcomes.count(True)}, not {outcomes.count(False)}; takes"
-            f" {1000 * usual:.0f} ms; {time.monotonic() - began:.0f} s", flush=True)
-    print(f"{passed} passed, {failed} failed")
-    return 1 if failed or not passed else 0
-
-
-sys.exit(main())

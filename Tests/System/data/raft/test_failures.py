@@ -1,0 +1,134 @@
+"""Three nodes under load while nodes are killed or stopped and links are cut.
+
+Nothing acknowledged is lost, and reads on every node see each write that was acknowledged before they began.
+"""
+
+import itertools
+import random
+import signal
+import statistics
+import time
+
+import pytest
+
+from harness.waiting import eventually
+
+from .cluster import Client
+
+pytestmark = pytest.mark.optimised
+
+
+def kill_leader(cluster):
+    leader = cluster.leader()
+    leader.signal(signal.SIGKILL)
+    time.sleep(2)
+    leader.start()
+
+
+def kill_follower(cluster):
+    leader = cluster.leader()
+    follower = next(node for node in cluster.nodes if node is not leader)
+    follower.signal(signal.SIGKILL)
+    time.sleep(1)
+    follower.start()
+
+
+def stop_leader(cluster):
+    """A write that a standby has forwarded to the frozen leader gets a response, too."""
+    leader = cluster.leader()
+    standby = next(node for node in cluster.nodes if node is not leader)
+    leader.signal(signal.SIGSTOP)
+    end = time.monotonic() + 5
+    status, _ = standby.call("PUT", "/v1/cubbyhole/forwarded", {"a": "b"}, timeout=40)
+    time.sleep(max(0, end - time.monotonic()))
+    leader.signal(signal.SIGCONT)
+    assert status in (204, 503), "a write through a standby while the leader was frozen"
+
+
+def cut_leader_off(cluster):
+    """From the other nodes, but not from its clients."""
+    leader = cluster.leader()
+    leader.namespace.peers.cut(True)
+    time.sleep(6)
+    leader.namespace.peers.cut(False)
+
+
+def isolate_leader(cluster):
+    leader = cluster.leader()
+    for link in leader.namespace.peers, leader.namespace.clients:
+        link.cut(True)
+    time.sleep(6)
+    for link in leader.namespace.peers, leader.namespace.clients:
+        link.cut(False)
+
+
+def separate_all(cluster):
+    for node in cluster.nodes:
+        node.namespace.peers.cut(True)
+    time.sleep(4)
+    for node in cluster.nodes:
+        node.namespace.peers.cut(False)
+
+
+def kill_all(cluster):
+    for node in cluster.nodes:
+        node.signal(signal.SIGKILL)
+    for node in cluster.nodes:
+        node.start()
+
+
+def step_down(cluster):
+    cluster.leader().call("PUT", "/v1/sys/step-down", timeout=20)
+
+
+FAULTS = [kill_leader, kill_follower, stop_leader, cut_leader_off, isolate_leader, separate_all, kill_all, step_down]
+
+
+def rounds(count, *marks):
+    """All faults about equally often, mixed. The order is fixed, because all processes must collect the same tests."""
+    faults = list(itertools.islice(itertools.cycle(FAULTS), count))
+    random.Random(count).shuffle(faults)
+    return [
+        pytest.param(fault, id=f"{number}of{count}-{fault.__name__}", marks=marks)
+        for number, fault in enumerate(faults, 1)
+    ]
+
+
+def write_for(clients, seconds):
+    """Lets the clients write for this time, and at least until one has succeeded."""
+    began = time.monotonic()
+    time.sleep(seconds)
+    eventually(lambda: any(client.times and client.times[-1] > began for client in clients), "a write is acknowledged")
+
+
+def check_under_load(cluster, fault, seed):
+    """Returns the longest time without an acknowledged write."""
+    clients = [Client(cluster, number, seed) for number in range(6)]
+    for client in clients:
+        client.start()
+    try:
+        write_for(clients, 1)
+        began = time.monotonic()
+        fault(cluster)
+        cluster.serving()
+        write_for(clients, 0.5)
+    finally:
+        for client in clients:
+            client.stopped.set()
+        for client in clients:
+            client.join()
+    assert [complaint for client in clients for complaint in client.check()] == []
+    times = sorted(moment for client in clients for moment in client.times if moment >= began - 0.5)
+    return max((later - earlier for earlier, later in itertools.pairwise(times)), default=float("inf"))
+
+
+@pytest.mark.parametrize("fault", [*rounds(20), *rounds(200, pytest.mark.long)])
+def test_no_write_is_lost_and_no_read_is_stale(cluster, fault, seed, request):
+    check_under_load(cluster, fault, f"{seed}/{request.node.callspec.id}")
+
+
+@pytest.mark.bench
+@pytest.mark.parametrize("fault", FAULTS)
+def test_the_longest_time_without_a_write(cluster, fault, seed):
+    gaps = [check_under_load(cluster, fault, f"{seed}/{fault.__name__}/{number}") for number in range(3)]
+    print(f"{fault.__name__}: median {statistics.median(gaps):.2f} s, longest {max(gaps):.2f} s")

@@ -1,6 +1,5 @@
 """Large changes, and how to tell from outside whether each has happened."""
 
-import contextlib
 import threading
 import time
 
@@ -15,8 +14,10 @@ class ShamirProgram(Program):
 
     def __init__(self, binary):
         super().__init__(binary, seal="# No automatic seal.", extra="raw_storage_endpoint = true")
+        self.open_connection = self.connection(timeout=60)
 
     def start_sealed(self):
+        self.open_connection.close()
         began = time.monotonic()
         self.start(wait=False)
         self.await_health(began, 60, {200, 501, 503})
@@ -30,12 +31,11 @@ class ShamirProgram(Program):
         """True where the keys unseal the node."""
         self.ask("PUT", "sys/unseal", {"reset": True})
         for key in keys[:2]:
-            answer = self.connection().request("PUT", "/v1/sys/unseal", {"key": key})
+            answer = self.answer("PUT", "sys/unseal", {"key": key})
         return answer.status == 200 and not answer.json["sealed"]
 
     def answer(self, method, path, body=None, **more):
-        with contextlib.closing(self.connection(timeout=60)) as connection:
-            return connection.request(method, "/v1/" + path, body, **more)
+        return self.open_connection.request(method, "/v1/" + path, body, **{"token": self.root, **more})
 
     def ask(self, method, path, body=None, status=(200, 204), **more):
         answer = self.answer(method, path, body, **more)

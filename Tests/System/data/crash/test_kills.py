@@ -82,7 +82,6 @@ def serves_or_ends(server):
         return connection.request("GET", "/v1/sys/health").status == 200
 
 
-@pytest.mark.logs("stored data is damaged")
 @pytest.mark.parametrize("kind", damage.KINDS)
 @pytest.mark.parametrize("place", range(3))
 def test_a_damaged_log_is_served_or_clearly_refused(load, killed_copy, kind, place):

@@ -1,20 +1,9 @@
-import os
 import shutil
 import subprocess
 
 import pytest
 
 from harness.programs import Missing
-
-
-@pytest.fixture(scope="session")
-def vault():
-    """The program of HashiCorp, not this project's under the same name."""
-    program = os.environ.get("HASHICORP_VAULT") or shutil.which("vault")
-    version = program and subprocess.run([program, "version"], capture_output=True, text=True).stdout
-    if not version or "Coffer" in version:
-        raise Missing("HashiCorp's vault is missing")
-    return os.path.abspath(program)
 
 
 @pytest.fixture(scope="session")

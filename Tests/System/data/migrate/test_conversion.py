@@ -1,15 +1,10 @@
 """`coffer migrate vault` converts the data of a Vault, and its clients notice nothing."""
 
 import json
-import os
 import re
 import subprocess
-import sys
-
-import pytest
 
 from harness.client import Client
-from harness.paths import ROOT
 from harness.ports import free_port
 
 from .recorded import HERE, SNAPSHOT, facts, volume
@@ -40,19 +35,6 @@ def test_clients_notice_nothing_after_the_folder_of_a_raft_node(binary, folder):
 def test_clients_notice_nothing_after_file_storage(binary, folder):
     write_file_storage(folder / "files", read_snapshot(SNAPSHOT).items())
     convert_and_ask(binary, folder, folder / "files")
-
-
-@pytest.fixture(scope="module")
-def filled(vault, module_folder):
-    """The folder of a Vault that was just filled."""
-    command = [sys.executable, "-m", "data.migrate.fill", vault, module_folder]
-    subprocess.run(command, env={**os.environ, "PYTHONPATH": ROOT / "Tests/System"}, check=True)
-    return module_folder
-
-
-@pytest.mark.parametrize("source", ["vault.snap", "data"])
-def test_clients_of_a_live_vault_notice_nothing(binary, filled, folder, source):
-    convert_and_ask(binary, folder, filled / source, filled / "facts.json")
 
 
 class TestTransitSeal:

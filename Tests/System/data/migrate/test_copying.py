@@ -1,6 +1,7 @@
-"""`coffer migrate vault URL` copies what the API returns. With the program of HashiCorp, also from it and to it.
+"""`coffer migrate vault URL` copies what the API returns.
 
 The tests tell one story, in their order: the old server goes on working, and is copied again and again.
+`test_live_vault.py` repeats them from and to a Vault.
 """
 
 import contextlib
@@ -12,7 +13,7 @@ import pytest
 from harness.ports import free_port
 
 from .copied_server import KV, Side, fill_secrets, fill_settings
-from .server import Server, Vault
+from .server import Server
 
 SAME_SETTINGS = [
     "auth/approle/role/shop/role-id",
@@ -50,20 +51,15 @@ class Copying:
         return result.stdout
 
 
-@pytest.fixture(scope="module", params=["between_coffers", "from_live_vault", "to_live_vault"])
-def copying(request, binary, module_folder):
-    vault = request.getfixturevalue("vault") if "live_vault" in request.param else None
-    folder = module_folder / request.param
+@contextlib.contextmanager
+def two_servers(binary, folder, old, new):
+    """`old` and `new` are each a class of server with its program. Yields them after the first copy."""
     with contextlib.ExitStack() as stack:
-
-        def start(name, is_vault):
+        sides = []
+        for name, (kind, program) in {"old": old, "new": new}.items():
             (folder / name).mkdir(parents=True)
-            kind, program = (Vault, vault) if is_vault else (Server, binary)
-            return Side(stack.enter_context(kind(program, folder, folder / name, free_port(), name=name)))
-
-        yield Copying(
-            binary, start("old", request.param == "from_live_vault"), start("new", request.param == "to_live_vault")
-        )
+            sides.append(Side(stack.enter_context(kind(program, folder, folder / name, free_port(), name=name))))
+        yield Copying(binary, *sides)
 
 
 def assert_histories(side, wanted):
@@ -106,128 +102,111 @@ def assert_settings(old, new):
     assert new.accessor("approle") in new.read("identity/oidc/role/apps")["template"]
 
 
-def test_secrets_keep_their_versions_and_metadata(copying):
-    old, new = copying.old, copying.new
-    assert new.read(KV + "config") == old.read(KV + "config")
-    assert_histories(
-        new,
-        {
-            "app/db": {1: "a", 2: "b"},
-            "withdrawn": {1: "a", 2: "deleted"},
-            "gaps": {1: "deleted", 2: "b", 3: "destroyed", 4: "d"},
-            "gone": {1: "destroyed"},
-            "pruned": dict(enumerate("cdefghijklmn", 3)),
-            "lowered": dict(enumerate("abcdefghijklmn", 1)),
-        },
-    )
-    assert new.read(KV + "data/withdrawn").get("data") is None, "no older value becomes current"
-    assert new.read(KV + "metadata/lowered")["max_versions"] == 2
-    planned = new.read(KV + "metadata/planned")
-    assert (planned["custom_metadata"], planned["delete_version_after"]) == ({"owner": "shop"}, "24h0m0s")
-    assert new.read("plain/app") == {"value": "a"}
+class TestCopying:
+    @pytest.fixture(scope="class")
+    def copying(self, binary, module_folder):
+        with two_servers(binary, module_folder, (Server, binary), (Server, binary)) as copied:
+            yield copied
 
+    def test_secrets_keep_their_versions_and_metadata(self, copying):
+        old, new = copying.old, copying.new
+        assert new.read(KV + "config") == old.read(KV + "config")
+        assert_histories(
+            new,
+            {
+                "app/db": {1: "a", 2: "b"},
+                "withdrawn": {1: "a", 2: "deleted"},
+                "gaps": {1: "deleted", 2: "b", 3: "destroyed", 4: "d"},
+                "gone": {1: "destroyed"},
+                "pruned": dict(enumerate("cdefghijklmn", 3)),
+                "lowered": dict(enumerate("abcdefghijklmn", 1)),
+            },
+        )
+        assert new.read(KV + "data/withdrawn").get("data") is None, "no older value becomes current"
+        assert new.read(KV + "metadata/lowered")["max_versions"] == 2
+        planned = new.read(KV + "metadata/planned")
+        assert (planned["custom_metadata"], planned["delete_version_after"]) == ({"owner": "shop"}, "24h0m0s")
+        assert new.read("plain/app") == {"value": "a"}
 
-def test_the_report_names_what_people_must_do(copying):
-    assert "team/kv/withdrawn: deleted versions" in copying.first_report
-    assert "audit device requests/ (file)" in copying.first_report
-    assert "transit/keys/closed cannot be exported" in copying.first_report
-    assert "let people enrol again" in copying.first_report
-    assert "new client_id" in copying.first_report
+    def test_the_report_names_what_people_must_do(self, copying):
+        assert "team/kv/withdrawn: deleted versions" in copying.first_report
+        assert "audit device requests/ (file)" in copying.first_report
+        assert "transit/keys/closed cannot be exported" in copying.first_report
+        assert "let people enrol again" in copying.first_report
+        assert "new client_id" in copying.first_report
 
+    def test_settings_are_the_same_and_refer_to_the_new_ids(self, copying):
+        assert_settings(copying.old, copying.new)
 
-def test_settings_are_the_same_and_refer_to_the_new_ids(copying):
-    assert_settings(copying.old, copying.new)
+    def test_a_second_copy_brings_changes_and_resumes_after_each_step(self, copying):
+        old, new = copying.old, copying.new
+        old.put("app/db", "c")
+        old.put("withdrawn", "c")
+        old.change("delete", "gaps", 4)
+        old.change("destroy", "app/db", 1)
+        old.put("pruned", "o")
+        old.write(KV + "metadata/planned", {"custom_metadata": {"owner": "web"}})
+        for key in ("after-settings", "between-versions", "before-deletions"):
+            old.put(key, "a", "b", "c")
+            old.change("delete", key, 2)
+            new.write(KV + "metadata/" + key, {"max_versions": 3})
+        new.put("between-versions", "a", None)
+        new.put("before-deletions", "a", None, "c")
+        copying.copy()
 
+        resumed = {1: "a", 2: "deleted", 3: "c"}
+        assert_histories(
+            new,
+            {
+                "app/db": {1: "destroyed", 2: "b", 3: "c"},
+                "withdrawn": resumed,
+                "gaps": {1: "deleted", 2: "b", 3: "destroyed", 4: "deleted"},
+                "pruned": dict(enumerate("defghijklmno", 4)),
+                "after-settings": resumed,
+                "between-versions": resumed,
+                "before-deletions": resumed,
+            },
+        )
+        assert new.read(KV + "metadata/before-deletions")["max_versions"] == 0
+        assert new.read(KV + "metadata/planned")["custom_metadata"] == {"owner": "web"}
+        assert_settings(old, new)
 
-def test_a_second_copy_brings_changes_and_resumes_after_each_step(copying):
-    old, new = copying.old, copying.new
-    old.put("app/db", "c")
-    old.put("withdrawn", "c")
-    old.change("delete", "gaps", 4)
-    old.change("destroy", "app/db", 1)
-    old.put("pruned", "o")
-    old.write(KV + "metadata/planned", {"custom_metadata": {"owner": "web"}})
-    for key in ("after-settings", "between-versions", "before-deletions"):
-        old.put(key, "a", "b", "c")
-        old.change("delete", key, 2)
-        new.write(KV + "metadata/" + key, {"max_versions": 3})
-    new.put("between-versions", "a", None)
-    new.put("before-deletions", "a", None, "c")
-    copying.copy()
+    def test_what_the_new_server_has_of_its_own_stays_without_force(self, copying):
+        old, new = copying.old, copying.new
+        new.put("app/db", "own")
+        old.put("withdrawn", "d")
+        new.put("withdrawn", "own")
+        old.put("unrelated", "a", "b")
+        old.change("destroy", "unrelated", 1)
+        new.put("unrelated", "own")
+        old.change("undelete", "between-versions", 2)
+        old.write("plain/app", {"value": "b"})
+        old.write("transit/keys/orders/rotate", {})
+        old.write(KV + "metadata/gone", None, "DELETE")
+        old.write("sys/mounts/other", {"type": "kv", "options": {"version": "2"}})
+        new.write("sys/mounts/other", {"type": "kv"})
+        old.await_mount("other/")
+        old.write("other/data/app", {"data": {"value": "a"}})
+        remaining = ["team/kv/gone exists only on the new server", "other/ has another type"]
+        keys = ["app/db", "withdrawn", "unrelated", "between-versions"]
 
-    resumed = {1: "a", 2: "deleted", 3: "c"}
-    assert_histories(
-        new,
-        {
-            "app/db": {1: "destroyed", 2: "b", 3: "c"},
-            "withdrawn": resumed,
-            "gaps": {1: "deleted", 2: "b", 3: "destroyed", 4: "deleted"},
-            "pruned": dict(enumerate("defghijklmno", 4)),
-            "after-settings": resumed,
-            "between-versions": resumed,
-            "before-deletions": resumed,
-        },
-    )
-    assert new.read(KV + "metadata/before-deletions")["max_versions"] == 0
-    assert new.read(KV + "metadata/planned")["custom_metadata"] == {"owner": "web"}
-    assert_settings(old, new)
+        copying.copy(differences=[*remaining, *(KV + key for key in keys), "plain/app", "transit/keys/orders"])
+        assert_histories(new, {"unrelated": {1: "own"}, "withdrawn": {1: "a", 2: "deleted", 3: "c", 4: "own"}})
+        assert new.read("plain/app") == {"value": "a"}
+        assert new.read("other?list=true") == {}, "a mount of another type gets nothing"
 
+        copying.copy("-force", differences=remaining)
+        assert_histories(new, {key: old.history(key) for key in keys})
+        assert new.read("plain/app") == {"value": "b"}
+        assert new.read("transit/keys/orders")["latest_version"] == 2
 
-def test_what_the_new_server_has_of_its_own_stays_without_force(copying):
-    old, new = copying.old, copying.new
-    new.put("app/db", "own")
-    old.put("withdrawn", "d")
-    new.put("withdrawn", "own")
-    old.put("unrelated", "a", "b")
-    old.change("destroy", "unrelated", 1)
-    new.put("unrelated", "own")
-    old.change("undelete", "between-versions", 2)
-    old.write("plain/app", {"value": "b"})
-    old.write("transit/keys/orders/rotate", {})
-    old.write(KV + "metadata/gone", None, "DELETE")
-    old.write("sys/mounts/other", {"type": "kv", "options": {"version": "2"}})
-    new.write("sys/mounts/other", {"type": "kv"})
-    old.await_mount("other/")
-    old.write("other/data/app", {"data": {"value": "a"}})
-    remaining = ["team/kv/gone exists only on the new server", "other/ has another type"]
-    keys = ["app/db", "withdrawn", "unrelated", "between-versions"]
+        # The next tests begin without differences.
+        new.write(KV + "metadata/gone", None, "DELETE")
+        old.write("sys/mounts/other", None, "DELETE")
 
-    copying.copy(differences=[*remaining, *(KV + key for key in keys), "plain/app", "transit/keys/orders"])
-    assert_histories(new, {"unrelated": {1: "own"}, "withdrawn": {1: "a", 2: "deleted", 3: "c", 4: "own"}})
-    assert new.read("plain/app") == {"value": "a"}
-    assert new.read("other?list=true") == {}, "a mount of another type gets nothing"
-
-    copying.copy("-force", differences=remaining)
-    assert_histories(new, {key: old.history(key) for key in keys})
-    assert new.read("plain/app") == {"value": "b"}
-    assert new.read("transit/keys/orders")["latest_version"] == 2
-
-    # The next tests begin without differences.
-    new.write(KV + "metadata/gone", None, "DELETE")
-    old.write("sys/mounts/other", None, "DELETE")
-
-
-def test_what_the_token_may_not_read_is_reported(copying):
-    rules = {"*": '"read", "list", "sudo"', KV + "data/gaps": '"deny"', KV + "metadata/app*": '"deny"'}
-    policy = "".join(f'path "{path}" {{ capabilities = [{allowed}] }}\n' for path, allowed in rules.items())
-    copying.old.write("sys/policies/acl/most", {"policy": policy})
-    auth = copying.old.write("auth/token/create", {"policies": ["most"], "no_default_policy": True})["auth"]
-    copying.copy(token=auth["client_token"], differences=["read team/kv/data/gaps", "list team/kv/metadata/app"])
-
-
-def test_a_second_factor_of_a_live_vault_whose_keys_stay_there_still_protects_its_logins(binary, vault, folder):
-    for name in ("old", "new"):
-        (folder / name).mkdir()
-    with (
-        Vault(vault, folder, folder / "old", free_port(), name="old") as source,
-        Server(binary, folder, folder / "new", free_port(), name="new") as target,
-    ):
-        copying = Copying(binary, Side(source), Side(target))
-        old = copying.old
-        old.write("sys/auth/guests", {"type": "userpass"})
-        duo = {"secret_key": "a", "integration_key": "b", "api_hostname": "duo.invalid"}
-        method = old.write("identity/mfa/method/duo", duo)["method_id"]
-        enforcement = {"mfa_method_ids": [method], "auth_method_accessors": [old.accessor("guests")]}
-        old.write("identity/mfa/login-enforcement/guests", enforcement)
-        assert "(duo) became a TOTP method" in copying.copy()
-        assert needs_second_factor(copying.new, "guests")
+    def test_what_the_token_may_not_read_is_reported(self, copying):
+        rules = {"*": '"read", "list", "sudo"', KV + "data/gaps": '"deny"', KV + "metadata/app*": '"deny"'}
+        policy = "".join(f'path "{path}" {{ capabilities = [{allowed}] }}\n' for path, allowed in rules.items())
+        copying.old.write("sys/policies/acl/most", {"policy": policy})
+        auth = copying.old.write("auth/token/create", {"policies": ["most"], "no_default_policy": True})["auth"]
+        copying.copy(token=auth["client_token"], differences=["read team/kv/data/gaps", "list team/kv/metadata/app"])

@@ -5,7 +5,6 @@ import hashlib
 import http.client
 import http.server
 import os
-import shutil
 import subprocess
 import threading
 import time
@@ -16,7 +15,7 @@ from harness.ports import free_port
 from harness.waiting import eventually
 
 from .recorded import FACTS, KEYS, WRONG_KEY, facts, volume
-from .server import Server, Vault, migrate
+from .server import Server
 
 SERVING = {200, 429, 472, 473}
 
@@ -166,41 +165,3 @@ def test_the_first_of_three_nodes_converts_and_each_keeps_its_old_data_until_the
         assert all(database.exists() for database in databases)
         assert nodes[1].send("DELETE", "sys/migration", token=root) == (204, {})
         eventually(lambda: not any(database.exists() for database in databases), "all nodes delete the old data")
-
-
-@pytest.mark.parametrize("storage", ["raft", "file"])
-def test_a_live_vault_can_take_its_volume_back(binary, vault, folder, storage):
-    data, port = folder / "volume", free_port()
-    data.mkdir()
-    old = Vault(vault, folder, data, port, storage=storage)
-    new = Server(binary, folder, data, port, storage=storage)
-
-    def write(text):
-        # A Vault that was just unsealed can refuse requests.
-        eventually(lambda: old.send("POST", "kv/a", {"x": text}, root)[0] == 204, "the Vault takes a secret")
-
-    with old:
-        started = old.require("PUT", "sys/init", {"secret_shares": 1, "secret_threshold": 1})
-        keys, root = started["keys"], started["root_token"]
-        old.unseal(keys)
-        old.require("POST", "sys/mounts/kv", {"type": "kv"}, root)
-        write("old")
-        if storage == "raft":
-            result = migrate(binary, folder / "refused", data, keys)
-            assert result.returncode == 1
-            assert "stop it first" in result.stderr
-    with new:
-        new.unseal(keys)
-        assert new.require("GET", "kv/a", token=root)["data"] == {"x": "old"}
-    with old:
-        old.unseal(keys)
-        assert old.require("GET", "kv/a", token=root)["data"] == {"x": "old"}
-        write("newer")
-    with new:
-        status, text = refusal(new, keys[0])
-        assert status == 400 and "newer changes" in text
-    for name in ("log", "state", "term"):
-        shutil.move(data / name, folder / name)
-    with new:
-        new.unseal(keys)
-        assert new.require("GET", "kv/a", token=root)["data"] == {"x": "newer"}

@@ -3,6 +3,7 @@
 Nothing acknowledged is lost, and reads on every node see each write that was acknowledged before they began.
 """
 
+import concurrent.futures
 import itertools
 import random
 import signal
@@ -117,7 +118,8 @@ def check_under_load(cluster, fault, seed):
             client.stopped.set()
         for client in clients:
             client.join()
-    assert [complaint for client in clients for complaint in client.check()] == []
+    with concurrent.futures.ThreadPoolExecutor(len(clients)) as pool:
+        assert list(itertools.chain(*pool.map(Client.check, clients))) == []
     times = sorted(moment for client in clients for moment in client.times if moment >= began - 0.5)
     return max((later - earlier for earlier, later in itertools.pairwise(times)), default=float("inf"))
 

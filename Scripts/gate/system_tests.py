@@ -40,8 +40,9 @@ def pytest(summary: Summary, name: str, arguments: list[str]) -> None:
 
 def count(summary: Summary, name: str, results: ElementTree.Element) -> None:
     for case in results.iter("testcase"):
-        # pytest-xdist appends the test's group.
-        file, test = case.get("classname", "").replace(".", "/"), re.sub(r"@[\w.-]+$", "", case.get("name", ""))
+        # Such as data.migrate.test_live_vault.TestAccounts. pytest-xdist appends the test's group to its name.
+        file = re.sub(r"\.Test\w*$", "", case.get("classname", "")).replace(".", "/")
+        test = re.sub(r"@[\w.-]+$", "", case.get("name", ""))
         title = f"{file}.py::{test}"
         folder = re.match(r"test_transcript\[([\w-]+)/", test)
         summary.seconds[f"transcripts/{folder[1]}" if folder else file] += float(case.get("time", 0))

@@ -17,7 +17,7 @@ def search_path():
     Scripts get the Python that runs the tests. The programs of conda-forge come last, because they bring their own
     Python, and Valkey under the names of Redis.
     """
-    from_conda = [str(cache() / "programs" / name / "bin") for name in ("kubernetes", "servers")]
+    from_conda = [str(cache() / "programs" / name / "bin") for name in ("clients", "kubernetes", "servers")]
     folders = [os.path.dirname(sys.executable), *os.environ["PATH"].split(":"), "/usr/sbin", *from_conda]
     return ":".join(dict.fromkeys(folders))
 

@@ -1,0 +1,1 @@
+"""The recorded exchanges in Tests/Conformance."""

@@ -1,0 +1,172 @@
+"""Runs a transcript with Tests/Conformance/conform.py, and with the ports, databases and log checks of the harness.
+
+conform.py is a copy of the program that recorded the transcripts. It stays unchanged, and is adapted here.
+"""
+
+import contextlib
+import importlib.util
+import os
+import signal
+from pathlib import Path
+
+from harness import postgresql, server_logs
+from harness.paths import TRANSCRIPTS
+from harness.ports import free_port
+from harness.programs import find, require_root
+from harness.waiting import eventually
+
+BIN = Path(__file__).parent / "bin"
+CONTROL_PLANE = "$CONTROL_PLANE_START"
+# The programs that a transcript needs, by a text in the command that starts them.
+OTHER_SERVERS = {
+    CONTROL_PLANE: ("etcd", "kube-apiserver", "kube-controller-manager", "kubectl"),
+    "start-rabbitmq": ("/usr/lib/rabbitmq/bin/rabbitmq-server",),
+    "start-mariadb": ("mariadbd",),
+    "start-mongodb": ("mongod",),
+    "start-redis": ("redis-server",),
+    "start-directory": ("slapd",),
+    "exec slapd": ("slapd",),
+}
+
+_specification = importlib.util.spec_from_file_location("conform", TRANSCRIPTS / "conform.py")
+conform = importlib.util.module_from_spec(_specification)
+_specification.loader.exec_module(conform)
+_parse = conform.parse
+
+
+def exchanges(path):
+    return [item for kind, item in _parse(path) if kind == "exchange"]
+
+
+def differences(path, binary):
+    """Yields each exchange, and a list of what is wrong with its answer."""
+    _require_programs(path.read_text())
+    transcript = Transcript(path, binary)
+    with contextlib.closing(transcript.run()) as answers:
+        for exchange, *answer in answers:
+            yield exchange, conform.check_exchange(transcript.cli, exchange, *answer, transcript.names)
+
+
+def _require_programs(text):
+    for command, programs in OTHER_SERVERS.items():
+        if command in text:
+            for program in programs:
+                find(program)
+    if "unshare -m" in text:
+        require_root("a mount namespace")
+
+
+def _parse_with_recorded_settings(path):
+    """Recorded servers let everybody begin a root token. Coffer does so only if its configuration says so."""
+    if path.is_relative_to(TRANSCRIPTS / "own"):
+        return _parse(path)
+    return [("directive", '@config enable_unauthenticated_access = ["generate-root"]'), *_parse(path)]
+
+
+class Transcript(conform.Transcript):
+    def __init__(self, path, binary):
+        self.has_control_plane = CONTROL_PLANE in path.read_text()
+        super().__init__(path, binary)
+
+    def environment(self):
+        variables = {**super().environment(), "INJECTOR": f"{self.server.binary} kubernetes injector"}
+        if self.has_control_plane:
+            own_commands, _, other_commands = variables["PATH"].partition(":")
+            variables |= {
+                "PATH": f"{own_commands}:{BIN}:{other_commands}",
+                "REAL_KUBECTL": find("kubectl"),
+                "CONTROL_PLANE_START": str(BIN / "control-plane"),
+                "VSO_OPERATOR": str(BIN / "vso-operator"),
+                "ESO_OPERATOR": str(BIN / "eso-operator"),
+            }
+        return variables
+
+    def command(self, exchange):
+        try:
+            return super().command(exchange)
+        finally:
+            # The next command may overwrite them.
+            self.server.inspect_logs_of_commands()
+
+
+class Server(conform.Server):
+    def start(self):
+        server_logs.watch(self.dir / "log")
+        try:
+            super().start()
+        except BaseException:
+            self.process.kill()
+            self.process.wait()
+            raise
+
+    def inspect_logs_of_commands(self):
+        """Commands that run an agent or a server send its output to `log` or `NAME.log`."""
+        for path in (self.dir / "work").glob("*log"):
+            if path.is_file():
+                with contextlib.suppress(FileNotFoundError):
+                    server_logs.inspect(path.read_text(errors="replace"), path)
+
+    def close(self):
+        self.end()
+        self.inspect_logs_of_commands()
+        server_logs.release(self.dir / "log")
+        super().close()
+
+
+class Background(conform.Background):
+    def __init__(self):
+        super().__init__()
+        self.logs = set()
+        self.other_servers = set()
+
+    def start(self, name, command, *, stdout, **options):
+        if any(text in command for text in OTHER_SERVERS):
+            self.other_servers.add(name)
+        else:
+            self.logs.add(stdout.name)
+            server_logs.watch(stdout.name)
+        with stdout:
+            super().start(name, command, stdout=stdout, **options)
+
+    def stop(self, name, sign=signal.SIGTERM):
+        """Also waits for the shell's children. They hold the ports and files that the next start needs."""
+        if process := self.running.get(name):
+            super().stop(name, sign)
+            try:
+                eventually(lambda: not _has_members(process.pid), f"all processes of {name} end")
+            except BaseException:
+                os.killpg(process.pid, signal.SIGKILL)
+                raise
+
+    def close(self):
+        with contextlib.ExitStack() as stack:
+            for log in self.logs:
+                stack.callback(server_logs.release, log)
+            for name in self.running:
+                # Nobody reads the data of the other servers again, and their shutdown takes seconds.
+                stack.callback(self.stop, name, signal.SIGKILL if name in self.other_servers else signal.SIGTERM)
+
+
+def _has_members(group):
+    """Zombies do not count: in a container, nobody may ever collect them."""
+    for path in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            if os.getpgid(int(path.name)) == group and (path / "stat").read_text().rpartition(") ")[2][0] != "Z":
+                return True
+    return False
+
+
+class Postgres(conform.Postgres):
+    """The harness runs initdb once, and copies the result."""
+
+    def __init__(self):
+        self.cluster = postgresql.Cluster()
+        self.bin, self.port = Path(self.cluster.bin), self.cluster.port
+
+    def close(self):
+        self.cluster.remove()
+
+
+conform.free_port = free_port
+conform.parse = _parse_with_recorded_settings
+conform.Server, conform.Background, conform.Postgres = Server, Background, Postgres

@@ -1,0 +1,58 @@
+"""Coffer answers as each transcript says, except where known-differences.txt gives a reason."""
+
+import contextlib
+
+import pytest
+
+from harness import network
+from harness.paths import TRANSCRIPTS
+from harness.programs import Missing
+
+from . import known_differences, runner
+
+pytestmark = [pytest.mark.independent, pytest.mark.optimised]
+
+# These start first, so that no process is left with a slow transcript when the others are done.
+SLOW_FOLDERS = ("eso/", "vso/", "rabbitmq/", "kubernetes-secrets/", "cluster/", "agent/", "seals/", "injector/")
+
+
+def transcripts():
+    paths = [*TRANSCRIPTS.rglob("*.wire"), *TRANSCRIPTS.rglob("*.cli")]
+    return sorted((str(path.relative_to(TRANSCRIPTS)) for path in paths), key=slow_ones_first)
+
+
+def slow_ones_first(name):
+    return [not name.startswith(folder) for folder in SLOW_FOLDERS], name
+
+
+@pytest.fixture(scope="module", autouse=True)
+def only_loopback():
+    """Transcripts name hosts and fixed ports where nothing may answer. Without root, they use the machine's network."""
+    with contextlib.ExitStack() as stack:
+        with contextlib.suppress(Missing):
+            stack.enter_context(network.private_network())
+        yield
+
+
+@pytest.mark.parametrize("name", transcripts())
+def test_transcript(name, binary, record_property):
+    reasons = known_differences.read().get(name, {})
+    passing, differing, failures = [], [], []
+    try:
+        for exchange, problems in runner.differences(TRANSCRIPTS / name, binary):
+            place = f"{name}:{exchange.line} {exchange.head[:110]}"
+            description = "\n    ".join([place, *problems[:6]])
+            if exchange.line not in reasons:
+                (failures if problems else passing).append(description)
+            elif problems:
+                differing.append(description)
+            else:
+                failures.append(f"{place}\n    passes now: take it out of {known_differences.FILE.name}")
+    finally:
+        # An exception is often the result of an earlier wrong answer.
+        print(*(f"known difference: {text}" for text in differing), *(f"wrong: {text}" for text in failures), sep="\n")
+        record_property("exchanges", len(passing))
+        record_property("known_differences", len(differing))
+    if failures:
+        pytest.fail("\n".join(failures), pytrace=False)
+    assert passing, "the transcript checks nothing"

@@ -100,8 +100,8 @@ class Server(conform.Server):
             raise
 
     def inspect_logs_of_commands(self):
-        """Commands that run an agent or a server send its output to `log` or `NAME.log`."""
-        for path in (self.dir / "work").glob("*log"):
+        """Commands that run an agent or a server send its output to a file with `log` in its name."""
+        for path in (self.dir / "work").glob("*log*"):
             if path.is_file():
                 with contextlib.suppress(FileNotFoundError):
                     server_logs.inspect(path.read_text(errors="replace"), path)

@@ -10,7 +10,7 @@ import signal
 from pathlib import Path
 
 from harness import postgresql, server_logs
-from harness.paths import TRANSCRIPTS
+from harness.paths import TRANSCRIPTS, cache
 from harness.ports import free_port
 from harness.programs import find, require_root
 from harness.waiting import eventually
@@ -66,7 +66,10 @@ def _parse_with_recorded_settings(path):
 class Transcript(conform.Transcript):
     def __init__(self, path, binary):
         self.has_control_plane = CONTROL_PLANE in path.read_text()
+        # The recorded output needs the OpenSSL of conda-forge. Debian 12's prints names and errors differently.
+        openssl = find("openssl", first=cache() / "programs/servers/bin")
         super().__init__(path, binary)
+        (self.server.dir / "bin/openssl").symlink_to(openssl)
 
     def environment(self):
         variables = {**super().environment(), "INJECTOR": f"{self.server.binary} kubernetes injector"}
@@ -149,9 +152,12 @@ class Background(conform.Background):
 
 def _has_members(group):
     """Zombies do not count: in a container, nobody may ever collect them."""
-    for path in Path("/proc").glob("[0-9]*"):
+    for process in Path("/proc").glob("[0-9]*"):
         with contextlib.suppress(OSError):
-            if os.getpgid(int(path.name)) == group and (path / "stat").read_text().rpartition(") ")[2][0] != "Z":
+            if os.getpgid(int(process.name)) != group:
+                continue
+            # A process looks like a zombie when its first thread has ended. The others may still hold its sockets.
+            if len(os.listdir(process / "task")) > 1 or "State:\tZ" not in (process / "status").read_text():
                 return True
     return False
 

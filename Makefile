@@ -54,9 +54,9 @@ format: ## lay out the code as lint wants it
 	@exec Scripts/test format
 
 bench: build ## throughput beside nginx, latency and memory of a server as users start it
-	@Scripts/test-programs bench
+	@Scripts/test-programs tests bench
 	@Benchmarks/run && Benchmarks/Credentials/run && Benchmarks/Migrate/run && Benchmarks/Operator/run
-	@/usr/bin/python3 -m pytest Tests/System/browser -m bench -s --bin=.build/release/coffer
+	@/usr/bin/python3 -m pytest Tests/System -m bench -q -s --bin=.build/release/coffer
 
 fuzz: build ## hostile input for SECONDS (300)
 	@Scripts/test-programs tests

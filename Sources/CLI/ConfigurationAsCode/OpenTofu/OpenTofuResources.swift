@@ -1,6 +1,7 @@
 internal import Primitives
 
-/// The resources of the Vault provider, by the names of their kinds. `Tests/System/server/configuration/provider.py` checks them.
+/// The resources of the Vault provider, by the names of their kinds.
+/// `Tests/System/server/configuration/test_provider.py` checks them.
 enum OpenTofuResources {
   private typealias Resource = OpenTofuResource
 

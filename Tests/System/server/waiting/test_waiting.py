@@ -128,6 +128,7 @@ def test_requests_are_answered_while_a_new_limit_of_leases_counts_all_tokens(ser
     assert_answers_and_stops(server)
 
 
+@pytest.mark.limits_memory
 def test_with_little_memory_large_writes_wait_or_are_refused(server, is_large, tmp_path):
     # The server was initialised without the limit, so only requests meet it.
     server.stop(bound=PATIENCE)

@@ -76,7 +76,7 @@ libraries_loaded_later() {
 
 # packages_of SYSROOT FILE...: the names of the Debian packages from which these files of the sysroot come.
 packages_of() {
-  local files
-  mapfile -t files < <(realpath --relative-to "$1" "${@:2}")
-  dpkg-query --admindir="$1/var/lib/dpkg" -S "${files[@]/#//}" | sed 's/:.*//' | sort -u
+  local paths
+  mapfile -t paths < <(realpath --relative-to "$1" "${@:2}")
+  dpkg-query --admindir="$1/var/lib/dpkg" -S "${paths[@]/#//}" | sed 's/:.*//' | sort -u
 }

@@ -1,0 +1,1 @@
+"""The build, and the forms in which Coffer is handed out."""

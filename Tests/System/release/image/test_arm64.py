@@ -109,6 +109,5 @@ def test_the_story_holds_without_pods(root, tmp_path):
     program = tmp_path / "coffer"
     program.write_text(f'#!/bin/sh\nexec {shlex.join(emulated(root, "usr/bin/coffer"))} "$@"\n')
     program.chmod(0o755)
-    output_of(
-        sys.executable, "-m", "pytest", ROOT / "Tests/System/kubernetes/story", "--bin", program, "--without-pods"
-    )
+    story = ROOT / "Tests/System/kubernetes/story"
+    output_of(sys.executable, "-m", "pytest", story, "--bin", program, "-k", "not cluster")

@@ -7,6 +7,7 @@ import pytest
 
 from harness import network
 from harness.api_server import APIServer
+from harness.cluster import running_cluster
 from harness.databases import PostgreSQL
 from harness.program import Program
 from harness.waiting import eventually
@@ -88,6 +89,13 @@ def postgresql():
 def api_server():
     """A Kubernetes API server without nodes."""
     with contextlib.closing(APIServer()) as started:
+        yield started
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    """A Kubernetes cluster that runs containers. The file's tests run in its network, so ask for it first."""
+    with running_cluster() as started:
         yield started
 
 

@@ -1,0 +1,1 @@
+"""Coffer with a real API server, which has no nodes."""

@@ -1,0 +1,1 @@
+"""Coffer in the pods of a real cluster."""

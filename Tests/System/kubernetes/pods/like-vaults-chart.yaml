@@ -89,10 +89,12 @@ spec:
             exec:
               command: ["/bin/sh", "-ec", "vault status -tls-skip-verify"]
             periodSeconds: 1
+            timeoutSeconds: 3
           livenessProbe:
             httpGet:
               path: /v1/sys/health?standbyok=true&sealedcode=204&uninitcode=204
               port: 8200
+            timeoutSeconds: 3
           lifecycle:
             preStop:
               exec:

@@ -1,0 +1,1 @@
+"""How a team uses Coffer, from end to end."""

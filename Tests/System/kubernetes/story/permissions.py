@@ -1,41 +1,41 @@
 """Whether somebody can do exactly what the policies of one application allow."""
 
-from team import APPLICATIONS
+from .team import APPLICATIONS, step
 
 
-def uses_only(story, team, client, application, operates=False, uses_database=True):
+def uses_only(team, client, application, operates=False, uses_database=True):
     """Steps of a client with the application's policy, or with `operates` of those who operate it."""
     config = f"kvv2/data/{application}/config"
-    with story.step(f"reads kvv2/{application}/config"):
+    with step(f"reads kvv2/{application}/config"):
         key = client.read(config)["data"]["key"]
         assert key == f"{application}-key", key
 
     if uses_database:
-        with story.step(f"gets a login from postgres/creds/{application} and uses it"):
+        with step(f"gets a login from postgres/creds/{application} and uses it"):
             login = client.read(f"postgres/creds/{application}")
             user = {"user": login["username"], "password": login["password"]}
             assert team.postgresql.query(f"select count(*) from {application}_orders", **user) == ["0"]
     else:
-        with story.step(f"gets no login from postgres/creds/{application}"):
+        with step(f"gets no login from postgres/creds/{application}"):
             client.is_refused("GET", f"postgres/creds/{application}")
 
     if operates:
-        with story.step(f"lists and writes kvv2/{application}/config"):
+        with step(f"lists and writes kvv2/{application}/config"):
             assert client.request("LIST", f"kvv2/metadata/{application}/")["data"]["keys"] == ["config"]
             client.write(config, data={"key": f"{application}-key"})
     else:
-        with story.step(f"cannot write kvv2/{application}/config"):
+        with step(f"cannot write kvv2/{application}/config"):
             client.is_refused("POST", config, {"data": {"key": "other"}})
             client.is_refused("DELETE", config)
 
-    with story.step("cannot give itself more permissions"):
+    with step("cannot give itself more permissions"):
         policy = 'path "*" { capabilities = ["read"] }'
         client.is_refused("POST", f"sys/policies/acl/{application}-ops", {"policy": policy})
         client.is_refused("POST", "auth/token/create", {"policies": [f"{other}-ops" for other in APPLICATIONS]})
 
     for other in APPLICATIONS:
         if other != application:
-            with story.step(f"gets nothing of {other}: no values, lists, metadata or logins"):
+            with step(f"gets nothing of {other}: no values, lists, metadata or logins"):
                 has_nothing_of(client, other)
                 if not uses_database:
                     continue

@@ -2,11 +2,8 @@
 
 import base64
 import json
-import os
-import subprocess
-import tempfile
 
-from story import until
+from ..processes import Background, await_operator
 
 CONNECTION = """
 apiVersion: secrets.hashicorp.com/v1beta1
@@ -31,27 +28,18 @@ class Operator:
 
     def __init__(self, binary, pods, closing):
         self.pods = pods
-        self.log = os.path.join(closing.enter_context(tempfile.TemporaryDirectory()), "log")
-        with open(self.log, "wb") as output:
-            process = subprocess.Popen(
-                [binary, "kubernetes", "operator", "-install-crds", "-serve=vso", f"-address={pods.coffer_url}"],
-                stdout=output, stderr=output, env={**os.environ, "OPERATOR_NAMESPACE": "operator"})
-        closing.callback(process.kill)
-        # It takes the lease when the API server serves all its definitions.
-        until(lambda: pods.kubectl("get lease coffer-operator -n operator --ignore-not-found"), "the operator leads", 90)
+        command = [binary, "kubernetes", "operator", "-install-crds", "-serve=vso", f"-address={pods.coffer_url}"]
+        closing.enter_context(Background(command, {**pods.cluster.environment, "OPERATOR_NAMESPACE": "operator"}))
+        await_operator(pods.cluster, "operator")
 
     def declare(self, role, resources):
         """Applies resources that log in with the VaultAuth `role`."""
         self.pods.create_account("billing")
         manifests = [CONNECTION.replace("SERVER", self.pods.coffer_url), LOGIN.replace("ROLE", role), resources]
-        self.pods.kubectl("apply -n billing -f -", input="---".join(manifests))
+        self.pods.kubectl("apply -n billing -f -", input="---\n".join(manifests))
 
     def secret(self, name):
         """The fields of a Secret; none while it does not exist."""
         text = self.pods.kubectl(f"get secret {name} -n billing --ignore-not-found -o json")
         fields = json.loads(text)["data"] if text else {}
         return {key: base64.b64decode(value).decode() for key, value in fields.items()}
-
-    def log_tail(self):
-        with open(self.log) as file:
-            return file.read()[-2000:]

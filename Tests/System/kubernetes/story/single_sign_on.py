@@ -4,8 +4,9 @@ import os
 import subprocess
 import urllib.parse
 
-from client import Client
-from program import Connection, free_port
+from harness.client import Client
+from harness.ports import free_port
+from harness.program import Connection
 
 PASSWORD = "correct-horse"
 

@@ -5,44 +5,47 @@ import os
 import subprocess
 import tempfile
 
-from client import Client
-from issuer import Issuer
-from kms import KMS
-from postgresql import Cluster
-from program import Program
-from secrets_operator import Operator
-from server_certificate import ServerCertificate
-from story import Skipped
+from harness.client import Client
+from harness.issuer import Issuer
+from harness.kms import KMS
+from harness.postgresql import Cluster
+from harness.program import Program
+from harness.server_certificate import ServerCertificate
+from harness.waiting import eventually
+
+from .secrets_operator import Operator
 
 APPLICATIONS = ("billing", "shop")
 # Files as the team keeps them in Git.
 CONFIGURATION = os.path.join(os.path.dirname(os.path.abspath(__file__)), "configuration")
 
 
+@contextlib.contextmanager
+def step(text):
+    """Says who does what. If a chapter fails, the last line of its output names the step."""
+    print(text)
+    yield
+
+
 class Team:
-    def __init__(self, binary, pods, reason_without_pods):
-        self.binary, self.existing_pods, self.reason_without_pods = binary, pods, reason_without_pods
+    def __init__(self, binary, pods):
+        """`pods` is None if there is no cluster."""
+        self.binary, self.pods = binary, pods
         self.closing = contextlib.ExitStack()
         self.servers = []
         self.operator = None
-
-    @property
-    def pods(self):
-        if self.existing_pods is None:
-            raise Skipped(self.reason_without_pods)
-        return self.existing_pods
 
     @property
     def environment(self):
         """How commands reach Coffer."""
         return {"VAULT_ADDR": self.coffer.url, "VAULT_CACERT": self.tls.authority}
 
-    def start(self, **settings):
+    def start(self, program=None, **settings):
         """Another server, which ends with the story."""
-        server = Program(self.binary, **settings)
+        server = Program(program or self.binary, **settings)
         self.closing.callback(server.remove)
         self.servers.append(server)
-        server.start(bound=60)
+        server.start()
         return server
 
     def start_operator(self):
@@ -51,12 +54,16 @@ class Team:
         return self.operator
 
     def print_logs(self):
-        if self.operator:
-            print("== log of the operator\n" + self.operator.log_tail())
         for server in self.servers:
             print(f"== log of {server.folder}\n{server.log_tail()}")
-        if self.existing_pods:
-            print("== pods and warnings\n" + self.pods.state())
+        if self.pods:
+            print(self.pods.cluster.describe(*APPLICATIONS, "injector"))
+
+    def leader(self):
+        def leads(node):
+            return node.alive and Client(node).answer("GET", "sys/health").status == 200
+
+        return eventually(lambda: next(filter(leads, self.nodes), None), "a node leads")
 
     def start_forge(self):
         """A forge that gives tokens to the jobs of pipelines."""
@@ -68,10 +75,9 @@ class Team:
 
     def run(self, *words, status=0, **secrets):
         """The output of a command of Coffer. `secrets` are environment variables."""
-        inherited = {name: value for name, value in os.environ.items() if not name.startswith("VAULT_")}
         server = {**self.environment, "VAULT_TOKEN": self.coffer.root}
         done = subprocess.run(
-            [self.binary, *words], env={**inherited, **server, **secrets, "HOME": self.coffer.folder}, cwd=CONFIGURATION,
+            [self.binary, *words], env={**os.environ, **server, **secrets, "HOME": self.coffer.folder}, cwd=CONFIGURATION,
             capture_output=True, text=True, timeout=60)
         assert done.returncode == status, f"{words}: status {done.returncode}\n{done.stdout}{done.stderr}"
         return done.stdout
@@ -82,20 +88,19 @@ class Team:
         self.run("config", "apply", *variables, files, **secrets)
         assert self.run("config", "plan", *variables, files) == "No changes.\n"
 
-    def prepare(self, story):
-        with story.step("starts three nodes behind TLS, with an audit log, and a key in a KMS unseals them"):
+    def prepare(self):
+        with step("starts three nodes behind TLS, with an audit log, and a key in a KMS unseals them"):
             self.prepare_nodes()
-        with story.step("starts PostgreSQL, with a role for each application"):
+        with step("starts PostgreSQL, with a role for each application"):
             self.prepare_postgresql()
-        with story.step("declares the applications in files, and applies them"):
+        with step("declares the applications in files, and applies them"):
             self.forge = self.start_forge()
             variables = {"database": f"127.0.0.1:{self.postgresql.port}", "forge": self.forge.url}
-            if self.existing_pods:
-                self.pods.admit_coffer(self.tls.authority)
-                variables["kubernetes"] = self.pods.api_server
+            if self.pods:
+                variables["kubernetes"] = self.pods.cluster.url
             self.apply("applications", variables, POSTGRES_PASSWORD="first")
             self.administrator.write("postgres/rotate-root/main")
-        with story.step("enters the values that are missing"):
+        with step("enters the values that are missing"):
             values = [f"-var={name}={value}" for name, value in variables.items()]
             missing = self.run("app", "missing", *values, "applications", status=2)
             for application in APPLICATIONS:
@@ -106,12 +111,13 @@ class Team:
     def prepare_nodes(self):
         self.kms = KMS()
         self.closing.callback(self.kms.close)
-        addresses = ["127.0.0.1"] + ([self.pods.node] if self.existing_pods else [])
+        addresses = ["127.0.0.1"] + ([self.pods.cluster.node] if self.pods else [])
         self.tls = ServerCertificate(self.closing.enter_context(tempfile.TemporaryDirectory()), addresses)
-        listener = ""
-        if self.existing_pods:
+        listener, program = "", self.binary
+        if self.pods:
             listener = f'listener "tcp" {{\n  address = "{self.pods.coffer_address}"\n  {self.tls.settings}\n}}'
-        shared = {"tls": self.tls, "seal": self.kms.stanza}
+            program = self.pods.admit_coffer(self.tls.authority)
+        shared = {"program": program, "tls": self.tls, "seal": self.kms.stanza}
         self.coffer = self.start(audit=True, extra=listener, **shared)
         self.administrator = Client(self.coffer, self.coffer.root)
         self.nodes = [self.coffer] + [self.start(node=name, joins=self.coffer, **shared) for name in ("two", "three")]

@@ -1,0 +1,306 @@
+"""The server and a real API server accept what the chart renders. It has the same rights as the program prints."""
+
+import json
+import os
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from harness import paths, server_logs
+from harness.ports import free_port
+from harness.programs import find
+from harness.waiting import eventually
+
+HERE = Path(__file__).parent
+CHART = str(paths.ROOT / "Deploy/Helm/coffer")
+VALUES = sorted(path.stem for path in (HERE / "values").iterdir())
+# Pods that Pod Security "restricted" refuses may not even be created.
+RESTRICTED = [f"pod-security.kubernetes.io/{mode}=restricted" for mode in ("enforce", "warn")]
+
+
+class Helm:
+    """Works in the namespace `coffer`."""
+
+    def __init__(self, cluster):
+        self.cluster, self.rendered = cluster, {}
+
+    def run(self, *words):
+        done = self.cluster.attempt("helm", *words, "--namespace=coffer")
+        assert done.returncode == 0, done.stdout + done.stderr
+        assert "arning:" not in done.stderr
+        return done.stdout
+
+    def error(self, *words):
+        done = self.cluster.attempt("helm", *words, "--namespace=coffer")
+        assert done.returncode != 0, done.stdout
+        return done.stderr
+
+    def render(self, *words):
+        if words not in self.rendered:
+            self.rendered[words] = self.objects(self.run("template", "coffer", CHART, *words))
+        return self.rendered[words]
+
+    def objects(self, manifests):
+        """{(kind, namespace, name): object}, as the API server would store them."""
+        text = self.cluster.kubectl("create", "--dry-run=server", "-o", "json", "-f", "-", input=manifests)
+        found = []
+        while text:
+            value, end = json.JSONDecoder().raw_decode(text)
+            found += value.get("items", [value])
+            text = text[end:].lstrip()
+        return {(each["kind"], each["metadata"].get("namespace", ""), each["metadata"]["name"]): each for each in found}
+
+    def stateful_set(self, release="coffer"):
+        return json.loads(self.cluster.kubectl("-n", "coffer", "get", "statefulset", release, "-o", "json"))
+
+
+@pytest.fixture(scope="module")
+def helm(api_server):
+    find("helm")
+    for name in ("coffer", "shop", "web"):
+        api_server.kubectl("create", "namespace", name)
+        api_server.kubectl("label", "namespace", name, *RESTRICTED)
+    api_server.kubectl("create", "serviceaccount", "pod", "-n", "coffer")
+    api_server.be_pod("pod", "coffer")
+    api_server.write("pod/namespace", "coffer")
+    return Helm(api_server)
+
+
+@pytest.fixture
+def install(helm):
+    """Installs a release until the test ends."""
+    releases = []
+
+    def install(*words, release="coffer", chart=CHART):
+        releases.append(release)
+        return helm.run("install", release, chart, *words)
+
+    yield install
+    for release in releases:
+        helm.run("uninstall", release)
+
+
+@pytest.fixture
+def printed(binary, helm):
+    """The objects that the program prints."""
+
+    def printed(*flags):
+        text = subprocess.check_output([binary, "kubernetes", "manifests", *flags], text=True)
+        # The namespace exists already.
+        return helm.objects("---\n".join(part for part in text.split("---\n") if "\nkind: Namespace\n" not in part))
+
+    return printed
+
+
+def values(name):
+    return f"--values={HERE}/values/{name}.yaml"
+
+
+def container_of(stateful_set):
+    return stateful_set["spec"]["template"]["spec"]["containers"][0]
+
+
+def check_pod(cluster, workload):
+    """The API server checks the pod itself, which no controller makes here."""
+    template = workload["spec"]["template"]
+    volumes = template["spec"].get("volumes", [])
+    claims = {claim["metadata"]["name"] for claim in workload["spec"].get("volumeClaimTemplates", [])}
+    claims -= {volume["name"] for volume in volumes}
+    volumes = volumes + [{"name": claim, "persistentVolumeClaim": {"claimName": claim}} for claim in claims]
+    metadata = {
+        "name": workload["metadata"]["name"] + "-0",
+        "namespace": workload["metadata"]["namespace"],
+        "labels": template["metadata"]["labels"],
+    }
+    pod = {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": {**template["spec"], "volumes": volumes}}
+    cluster.kubectl("create", "--dry-run=server", "-f", "-", input=json.dumps(pod))
+
+
+def check_configuration(binary, cluster, objects, folder):
+    """Runs `coffer server -test` with the files, arguments and variables that the pod would have."""
+
+    def here(text):
+        return text.replace("/vault/", f"{folder}/")
+
+    server = next(each for (kind, _, _), each in objects.items() if kind == "StatefulSet")
+    container = container_of(server)
+    for mount in container["volumeMounts"]:
+        place = Path(here(mount["mountPath"]))
+        place.mkdir(parents=True, exist_ok=True)
+        if "tls" in mount["mountPath"]:
+            for name, source in {"tls.crt": "server.crt", "tls.key": "server.key", "ca.crt": "ca.crt"}.items():
+                shutil.copy(cluster.path(source), place / name)
+        if place.name == "seal-key":
+            (place / "key").touch(0o600)
+            (place / "key").write_text("A" * 43 + "=")
+
+    port = free_port()
+    files = next(each for (kind, _, name), each in objects.items() if kind == "ConfigMap" and name.endswith("-config"))
+    for name, text in files["data"].items():
+        text = re.sub(r"(\[::\]|0\.0\.0\.0):820(\d)", lambda match: f"127.0.0.1:{port + int(match[2])}", here(text))
+        (folder / "config" / name).write_text(text)
+
+    variables = {"HOSTNAME": server["metadata"]["name"] + "-0", "POD_IP": "127.0.0.1", "HOST_IP": "127.0.0.1"}
+    for variable in container["env"]:
+        if "value" in variable:
+            variables[variable["name"]] = here(
+                re.sub(r"\$\((\w+)\)", lambda match: variables[match[1]], variable["value"])
+            )
+    host, api_port = cluster.url.removeprefix("https://").split(":")
+    variables |= {"PATH": os.environ["PATH"], "KUBERNETES_SERVICE_HOST": host, "KUBERNETES_SERVICE_PORT": api_port}
+
+    command = [cluster.program_in_pod(binary), *container["args"], f"-config={folder}/config", "-test"]
+    done = subprocess.run(command, env=variables, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+    server_logs.inspect(done.stdout, "coffer server -test")
+    assert done.returncode == 0, done.stdout
+    assert "unknown key" not in done.stdout
+
+
+def operator_and_injector(objects):
+    """Their objects, without labels."""
+    found = {
+        key: {part: value for part, value in each.items() if part not in ("metadata", "status")}
+        for key, each in objects.items()
+        if key[2].startswith(("coffer-operator", "coffer-injector"))
+    }
+    assert found, "there are no such objects"
+    return found
+
+
+@pytest.mark.parametrize("name", VALUES)
+def test_lint_finds_nothing(helm, name):
+    helm.run("lint", "--strict", CHART, values(name))
+
+
+@pytest.mark.parametrize("name", [name for name in VALUES if name not in ("only-injector", "development")])
+def test_the_configuration_is_valid(binary, api_server, helm, tmp_path, name):
+    check_configuration(binary, api_server, helm.render(values(name)), tmp_path)
+
+
+@pytest.mark.parametrize("name", VALUES)
+def test_installs_where_only_restricted_pods_are_admitted(api_server, helm, install, name):
+    objects = helm.render(values(name))
+    assert "STATUS: deployed" in install(values(name))
+    for (kind, _, _), each in objects.items():
+        if kind in ("Deployment", "StatefulSet"):
+            check_pod(api_server, each)
+
+
+@pytest.mark.parametrize(
+    ("settings", "flags"),
+    [
+        ("", ""),
+        ("injectedWorkloads=true", "-injected-workloads"),
+        ("injectedWorkloads=true replaceMissingAgents=true", "-injected-workloads -replace-missing-agents"),
+        ("serve={vso}", "-serve=vso"),
+        ("serve={eso}", "-serve=eso"),
+        ("serve={vso,eso} namespaces={shop,web}", "-serve=vso,eso -namespace=shop,web"),
+    ],
+)
+def test_the_operator_is_the_one_that_the_program_prints(helm, printed, settings, flags):
+    operator = [f"--set=operator.{setting}" for setting in ("enabled=true", *settings.split())]
+    chart = helm.render("--set=injector.enabled=false", *operator)
+    program = printed("-address=http://coffer.coffer.svc:8200", *flags.split())
+    assert operator_and_injector(chart) == operator_and_injector(program)
+
+
+@pytest.mark.parametrize("version", ["1.29", "1.30"])
+def test_the_injector_is_the_one_that_the_program_prints(helm, printed, version):
+    chart = helm.render("--set=global.tlsDisable=false,server.tls.secretName=coffer-tls", f"--kube-version={version}.0")
+    program = printed("-injector", "-kubernetes-version=" + version)
+    assert operator_and_injector(chart) == operator_and_injector(program)
+
+
+def test_one_node_becomes_three(helm, install):
+    install()
+    before = helm.stateful_set()
+    upgrade = ["upgrade", "coffer", CHART, "--set=server.ha.enabled=true"]
+    helm.run(*upgrade)
+    after = helm.stateful_set()
+    assert (before["spec"]["replicas"], after["spec"]["replicas"]) == (1, 3)
+    assert before["metadata"]["uid"] == after["metadata"]["uid"]
+    for strategy in ("RollingUpdate", "OnDelete"):
+        helm.run(*upgrade, "--set=server.updateStrategyType=" + strategy)
+
+
+def test_a_refused_upgrade_names_the_command_that_makes_it_work(api_server, helm, install):
+    install()
+    upgrade = ["upgrade", "coffer", CHART, "--set=server.dataStorage.size=20Gi"]
+    error = helm.error(*upgrade)
+    assert "cannot change its volumes" in error
+    command = re.search(r"kubectl (.*--cascade=orphan)", error)[1]
+    api_server.kubectl(*command.split(), "--wait=false")
+    # The garbage collector, which does not run here, would finish the deletion.
+    api_server.kubectl(
+        "-n", "coffer", "patch", "statefulset/coffer", "--type=merge", '-p={"metadata":{"finalizers":null}}'
+    )
+    helm.run(*upgrade)
+    assert "20Gi" in json.dumps(helm.stateful_set())
+
+
+def test_a_release_of_vaults_chart_keeps_its_stateful_set(helm, install):
+    """So Coffer continues with the same pods and claims."""
+    install(release="vault", chart=str(HERE / "vaults-chart"))
+    before = helm.stateful_set("vault")
+    helm.run(
+        "upgrade", "vault", CHART, "--set=nameOverride=vault,server.auditStorage.enabled=false,server.ha.enabled=true"
+    )
+    after = helm.stateful_set("vault")
+    assert before["metadata"]["uid"] == after["metadata"]["uid"]
+    assert "coffer" in container_of(after)["image"]
+
+
+def test_pods_may_label_only_themselves(api_server, install):
+    def may(verb, name):
+        return api_server.may("coffer", "coffer", verb, name, "-n", "coffer")
+
+    install("--set=server.ha.enabled=true")
+    eventually(lambda: may("patch", "pods/coffer-2"), "the pods may label themselves")
+    assert not may("patch", "pods/other")
+    assert not may("get", "pods/coffer-0")
+    assert not may("list", "secrets")
+
+
+def test_pods_that_are_not_ready_have_metrics_too(binary, api_server, helm, tmp_path):
+    objects = helm.render("--set=server.metrics.enabled=true,server.metrics.port=8203")
+    check_configuration(binary, api_server, objects, tmp_path)
+    assert "metrics_only = true" in objects["ConfigMap", "coffer", "coffer-config"]["data"]["metrics.hcl"]
+    ports = container_of(objects["StatefulSet", "coffer", "coffer"])["ports"]
+    assert {"name": "metrics", "containerPort": 8203, "protocol": "TCP"} in ports
+    services = {
+        name
+        for (kind, _, name), each in objects.items()
+        if kind == "Service" and any(port.get("name") == "metrics" for port in each["spec"]["ports"])
+    }
+    assert services == {"coffer-internal"}
+
+
+@pytest.mark.parametrize(
+    ("settings", "timeout"),
+    [
+        ("server.preStopSleepSeconds=0", "30s"),
+        ("server.terminationGracePeriodSeconds=10,server.preStopSleepSeconds=5", "4s"),
+        ("server.extraEnvironmentVars.COFFER_SHUTDOWN_TIMEOUT=40s", "40s"),
+    ],
+)
+def test_the_server_stops_before_it_is_killed(helm, settings, timeout):
+    variables = container_of(helm.render("--set=" + settings)["StatefulSet", "coffer", "coffer"])["env"]
+    assert [each["value"] for each in variables if each["name"] == "COFFER_SHUTDOWN_TIMEOUT"] == [timeout]
+
+
+@pytest.mark.parametrize(
+    ("settings", "message"),
+    [
+        ("server.ha.replica=3", "'replica' not allowed"),
+        ("server.dataStorage.size=10GB", "/server/dataStorage/size"),
+        ("global.tlsDisable=false", "needs server.tls.secretName"),
+        ('server.standalone.config=api_addr="http://POD_IP:8200"', "does not replace the word POD_IP"),
+        ("server.ha.enabled=true,server.ha.raft.enabled=false", "no other storage"),
+        ("operator.enabled=true,operator.namespaces={shop}", "needs operator.serve"),
+    ],
+)
+def test_mistakes_are_explained(helm, settings, message):
+    assert message in helm.error("template", "coffer", CHART, "--set=" + settings)

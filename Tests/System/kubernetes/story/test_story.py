@@ -1,0 +1,360 @@
+"""How a team uses Coffer, from end to end. Each test is a chapter, and `-s` shows its steps.
+
+`team` has the servers, secrets and policies that the administrator prepared. `configuration` has the files that the
+administrator applies, as the team keeps them in Git. Chapters do not need each other. Those with "cluster" in their
+names use `pods`, a Kubernetes cluster. `-k "not cluster"` tells the story without one.
+"""
+
+import contextlib
+import json
+import os
+import subprocess
+
+import pytest
+
+from harness.client import Client
+from harness.program import Silence
+from harness.programs import Missing
+from harness.subscribers import Lines
+from harness.waiting import eventually
+
+from ..processes import Background
+from .permissions import uses_only
+from .pods import TIMEOUT, Pods, manifest
+from .single_sign_on import Provider, login
+from .team import Team, step
+
+# The first chapter also waits for the cluster, the image and the administrator.
+pytestmark = pytest.mark.timeout(600)
+
+
+@pytest.fixture(scope="module")
+def prepared_team(request, binary):
+    pods = None
+    if any(item.module is request.module and "pods" in item.fixturenames for item in request.session.items):
+        with contextlib.suppress(Missing):
+            pods = Pods(binary, request.getfixturevalue("cluster"))
+    team = Team(binary, pods)
+    with team.closing:
+        team.prepare()
+        yield team
+
+
+@pytest.fixture
+def team(prepared_team):
+    yield prepared_team
+    prepared_team.print_logs()  # pytest shows them if the chapter fails.
+
+
+@pytest.fixture
+def pods(team, cluster):
+    """Where there can be no cluster, that fixture skips the chapter."""
+    return team.pods
+
+
+def test_a_pod_in_the_cluster_logs_in_with_its_service_account(team, pods):
+    log_in = ("write", "-field=token", "auth/kubernetes/login", "role=billing", "jwt=@/vault-token/token")
+    with step("the team deploys its applications"):
+        pods.deploy("billing", "shop")
+
+    with step("the pod of billing logs in, and reads its configuration"):
+        token = pods.vault("billing", *log_in)
+        config = json.loads(pods.vault("billing", "read", "-format=json", "kvv2/data/billing/config", token=token))
+        assert config["data"]["data"] == {"key": "billing-key"}
+    uses_only(team, Client(team.coffer, token), "billing")
+
+    with step("the pod of shop cannot log in as billing"), pytest.raises(AssertionError, match="Code: 403"):
+        pods.vault("shop", *log_in)
+
+
+def test_a_pipeline_logs_in_with_the_token_of_its_job(team):
+    branch = {"repository": "acme/billing", "ref": "refs/heads/main", "ref_protected": "true"}
+    job = {"aud": "https://vault.example.com", "sub": "repo:acme/billing", **branch}
+    pipeline = Client(team.coffer)
+    forge, other_forge = team.forge, team.start_forge()
+
+    def refused(token, error):
+        pipeline.is_refused("POST", "auth/jwt/login", {"role": "gitea_cicd_billing", "jwt": token}, 400, error)
+
+    with step("the pipeline of the protected branch logs in"):
+        client = pipeline.login("auth/jwt/login", role="gitea_cicd_billing", jwt=forge.token(**job))
+    uses_only(team, client, "billing", operates=True, uses_database=False)
+
+    with step("other repositories and branches cannot log in"):
+        refused(forge.token(**job | {"repository": "acme/shop"}), 'claim "repository" does not match')
+        refused(forge.token(**job | {"ref": "refs/heads/try"}), 'claim "ref" does not match')
+        refused(forge.token(**job | {"ref_protected": "false"}), 'claim "ref_protected" does not match')
+    with step("tokens for another service, of another forge, or with another key are refused"):
+        refused(forge.token(**job | {"aud": "https://registry.example.com"}), "error validating token")
+        refused(forge.token(**job, iss=other_forge.url), "error validating token")
+        refused(other_forge.token(**job, iss=forge.url), "error validating token")
+
+
+def test_ann_logs_in_with_single_sign_on(team):
+    with step("the company's OpenID provider knows Ann and Bob, who need a one-time password"):
+        provider = Provider(team.start(dev=True))
+        provider.add("ann", group="billing")
+        provider.add("bob", group="marketing")
+        provider.require_second_factor()
+    with step("the administrator admits the people of billing"):
+        client = provider.register("http://localhost:8250/oidc/callback")
+        variables = {"provider": client["oidc_discovery_url"], "client_id": client["oidc_client_id"]}
+        team.apply("people.hcl", variables, OIDC_CLIENT_SECRET=client["oidc_client_secret"])
+
+    with step("without the one-time password, Ann does not get past the provider"):
+        assert provider.session("ann", passcode=False) is None
+    with step("Ann logs in with `coffer login`"):
+        ann = Client(team.coffer, login(team, provider, "ann"))
+    uses_only(team, ann, "billing", operates=True)
+    with step("Bob of marketing cannot log in"), pytest.raises(AssertionError, match='claim "groups" does not match'):
+        login(team, provider, "bob")
+
+
+def test_an_application_hears_that_its_configuration_has_changed(team):
+    secret = "kvv2/data/billing/config"
+    with step("the application subscribes to changes of its configuration, which it may only read"):
+        application = team.administrator.login("auth/token/create", policies=["billing"])
+        changes = Lines(team.coffer.port, application.token, timeout=60, tls=team.tls).subscribe(f"kv*?path={secret}")
+    with step("somebody changes the configuration of both applications"):
+        before = application.read(secret)["metadata"]["version"]
+        for name in ("shop", "billing"):
+            key = team.administrator.read(f"kvv2/data/{name}/config")["data"]
+            team.administrator.write(f"kvv2/data/{name}/config", data=key)
+    with step("the application hears of its own change, and reads the new version"), contextlib.closing(changes):
+        assert json.loads(changes.line())["data"]["event"]["metadata"]["path"] == secret
+        assert application.read(secret)["metadata"]["version"] == before + 1
+
+
+@contextlib.contextmanager
+def second_key(team, application):
+    """The configuration has another key for a while. Later chapters find the first one."""
+    team.administrator.write(f"kvv2/data/{application}/config", data={"key": "second-key"})
+    try:
+        yield
+    finally:
+        team.administrator.write(f"kvv2/data/{application}/config", data={"key": f"{application}-key"})
+
+
+def test_the_operator_brings_secrets_into_the_cluster(team, pods):
+    with step("the administrator starts the operator"):
+        operator = team.start_operator()
+    with step("the team of billing declares its login, and which secrets it needs"):
+        operator.declare("billing", manifest("secrets.yaml"))
+    with step("its configuration and a login for its database arrive as Secrets"):
+        eventually(lambda: operator.secret("config").get("key") == "billing-key", "the key arrives", every=0.3)
+        username = eventually(lambda: operator.secret("database"), "the login arrives", every=0.3)["username"]
+    with step("a Job reads the orders with that login"):
+        job = (
+            manifest("report.yaml").replace("PROGRAMS", team.postgresql.bin).replace("PORT", str(team.postgresql.port))
+        )
+        loader = "lib64" if os.path.isdir("/usr/lib64") else "lib"
+        pods.kubectl("apply -n billing -f -", input=job.replace("LOADER", loader))
+        assert pods.output("billing", "report") == f"{username}|0"
+    with step("a change arrives without waiting for the next refresh"), second_key(team, "billing"):
+        eventually(lambda: operator.secret("config")["key"] == "second-key", "the change arrives", within=15)
+    with step("the configuration of shop does not arrive, and the resource says why"):
+        conditions = "get vaultstaticsecret foreign -n billing -o jsonpath={.status.conditions}"
+        eventually(lambda: "permission denied" in pods.kubectl(conditions), "the resource says why", every=0.3)
+        assert operator.secret("foreign") == {}
+    with step("without the resource, the login for the database ends"):
+        pods.kubectl("delete vaultdynamicsecrets.secrets.hashicorp.com database -n billing")
+        assert not team.postgresql.query(f"select 1 from pg_roles where rolname = '{username}'")
+
+
+def test_the_agent_keeps_a_file_current_on_a_virtual_machine(team, tmp_path):
+    config, database = tmp_path / "config.env", tmp_path / "database.env"
+
+    def await_key(key):
+        eventually(lambda: config.read_text() == f"KEY={key}\n", f"the file has {key}", tolerate=FileNotFoundError)
+
+    with step("the administrator gives the machine an AppRole"):
+        team.apply("machines.hcl")
+        role = "auth/approle/role/billing"
+        (tmp_path / "role-id").write_text(team.administrator.read(f"{role}/role-id")["role_id"])
+        (tmp_path / "secret-id").write_text(team.administrator.write(f"{role}/secret-id")["secret_id"])
+        (tmp_path / "agent.hcl").write_text(manifest("agent.hcl"))
+
+    environment = {"PATH": os.environ["PATH"], **team.environment}
+    with Background([team.binary, "agent", "-config=agent.hcl"], environment, tmp_path) as agent:
+        with step("the agent writes a file for billing, and a login for its database"):
+            await_key("billing-key")
+            first_login = eventually(database.read_text, "the login arrives", tolerate=FileNotFoundError)
+        with step("the file follows a change, and the login stays"):
+            with second_key(team, "billing"):
+                await_key("second-key")
+                assert database.read_text() == first_login
+            await_key("billing-key")
+        with step("the agent ends when it is told to"):
+            assert agent.stop() == 0
+
+
+def annotated_pod(name, *command):
+    """Metadata and spec of a pod of shop that gets its configuration as a file."""
+    annotations = {
+        "agent-inject": "true",
+        "role": "shop",
+        "tls-secret": "coffer-ca",
+        "ca-cert": "/vault/tls/ca.crt",
+        # The application's role accepts only tokens that are meant for Coffer.
+        "agent-service-account-token-volume-name": "vault-token",
+        "agent-inject-secret-config.env": "kvv2/data/shop/config",
+        "agent-inject-template-config.env": (
+            '{{- with secret "kvv2/data/shop/config" }}\nKEY={{ .Data.data.key }}\n{{- end }}'
+        ),
+        "template-static-secret-render-interval": "1s",
+    }
+    token = {"serviceAccountToken": {"path": "token", "audience": "vault"}}
+    return {
+        "metadata": {"name": name, "annotations": {"vault.hashicorp.com/" + k: v for k, v in annotations.items()}},
+        "spec": {
+            "serviceAccountName": "shop",
+            "restartPolicy": "Never",
+            "containers": [{"name": name, "image": "localhost/pause:1", "command": ["/bin/busybox", *command]}],
+            "volumes": [{"name": "vault-token", "projected": {"sources": [token]}}],
+        },
+    }
+
+
+def test_pods_in_the_cluster_get_files_through_annotations(team, pods):
+    file = "/vault/secrets/config.env"
+    pod = {"apiVersion": "v1", "kind": "Pod", **annotated_pod("web", "sleep", "3600")}
+    template = annotated_pod("export", "cat", file)
+    job = {"apiVersion": "batch/v1", "kind": "Job", "metadata": {"name": "export"}, "spec": {"template": template}}
+
+    with step("the administrator installs the injector"):
+        flags = ["-injector", "-install-namespace=injector", f"-address={pods.coffer_url}", f"-image={pods.image}"]
+        pods.kubectl("apply -f -", input=team.run("kubernetes", "manifests", *flags))
+        pods.kubectl(f"rollout status deployment/coffer-injector -n injector {TIMEOUT}")
+        pods.create_account("shop")
+        pods.cluster.await_injector("shop", pod)
+    with step("a pod with annotations reads its configuration from a file"):
+        pods.kubectl("apply -n shop -f -", input=json.dumps(job))
+        pods.start("shop", "web", json.dumps(pod))
+        assert pods.read("shop", "web", file) == "KEY=shop-key"
+    with step("a Job reads the same file, and ends although it has an agent"):
+        assert pods.output("shop", "export") == "KEY=shop-key"
+    with step("the file of the pod follows a change"), second_key(team, "shop"):
+        eventually(lambda: pods.read("shop", "web", file) == "KEY=second-key", "the file follows", every=0.3)
+
+
+@pytest.fixture(scope="module")
+def root_certificate(prepared_team):
+    administrator = prepared_team.administrator
+    with step("the administrator creates a root, and an authority below it that issues certificates"):
+        prepared_team.apply("certificates.hcl")
+        root = administrator.write("root-ca/root/generate/internal", common_name="Root", key_type="ec", ttl="87600h")
+        request = administrator.write(
+            "certificates/intermediate/generate/internal", common_name="Issuing", key_type="ec"
+        )
+        signed = administrator.write("root-ca/root/sign-intermediate", csr=request["csr"], ttl="43800h")
+        administrator.write("certificates/intermediate/set-signed", certificate="\n".join(signed["ca_chain"]))
+    return root["certificate"]
+
+
+class OpenSSL:
+    """A client that trusts the root, with its files in a folder."""
+
+    def __init__(self, folder, root):
+        self.folder = folder
+        self.put(root=root)
+
+    def put(self, **files):
+        for name, text in files.items():
+            (self.folder / name).write_text(text + "\n")
+
+    def attempt(self, words):
+        return subprocess.run(["openssl", *words.split()], cwd=self.folder, capture_output=True, text=True)
+
+    def run(self, words):
+        done = self.attempt(words)
+        assert done.returncode == 0, done.stderr
+        return done.stdout
+
+    def objection(self, name, options=""):
+        """Why the file `certificate` is not valid for this server; None if it is."""
+        trust = "-x509_strict -purpose sslserver -CAfile root -untrusted chain"
+        done = self.attempt(f"verify {trust} -verify_hostname {name} {options} certificate")
+        return done.stdout + done.stderr if done.returncode else None
+
+
+def test_a_server_gets_its_certificate_from_the_companys_authority(team, root_certificate, tmp_path):
+    openssl = OpenSSL(tmp_path, root_certificate)
+    server = team.administrator.login("auth/token/create", policies=["billing-certificates"])
+
+    def sign(name):
+        request = openssl.run(
+            f"req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key -subj /CN={name}"
+        )
+        return server.answer("POST", "certificates/sign/billing", {"csr": request})
+
+    with step("the server gets a certificate for its own name, and no other"):
+        answer = sign("billing.example.com")
+        assert answer.status == 200, answer
+        assert sign("shop.example.com").status == 400
+    with step("clients that trust the root accept it"):
+        signed = answer.json["data"]
+        openssl.put(chain="\n".join(signed["ca_chain"]), certificate=signed["certificate"])
+        assert openssl.objection("billing.example.com") is None
+        assert openssl.objection("shop.example.com")
+    with step("after the administrator has revoked it, they refuse it"):
+        team.administrator.write("certificates/revoke", serial_number=signed["serial_number"])
+        openssl.put(list=team.administrator.read("certificates/issuer/default/crl")["crl"])
+        assert "revoked" in openssl.objection("billing.example.com", "-crl_check -CRLfile list")
+
+
+def test_a_pod_in_the_cluster_gets_its_certificate_from_the_operator(team, pods, root_certificate, tmp_path):
+    openssl = OpenSSL(tmp_path, root_certificate)
+    with step("the operator brings a certificate and its key to a pod"):
+        operator = team.start_operator()
+        operator.declare("billing-certificates", manifest("certificate.yaml"))
+        eventually(lambda: operator.secret("tls"), "the certificate arrives", every=0.3)
+        pods.start("billing", "server", manifest("server.yaml"))
+        certificate, key = (pods.read("billing", "server", "/tls/" + name) for name in ("tls.crt", "tls.key"))
+    with step("clients that trust the root accept it"):
+        openssl.put(chain=certificate, certificate=certificate, key=key)
+        assert openssl.objection("billing.example.com") is None
+        assert openssl.run("pkey -in key -pubout") == openssl.run("x509 -in certificate -noout -pubkey")
+
+
+def test_coffer_loses_a_node_and_gets_a_snapshot_back(team):
+    secret = "kvv2/data/billing/last"
+
+    def voters():
+        servers = team.administrator.read("sys/storage/raft/configuration")["config"]["servers"]
+        return sum(server["voter"] for server in servers)
+
+    def await_secret(node, what):
+        client = Client(node, node.root)
+        eventually(lambda: client.answer("GET", secret).status == 200, what, tolerate=Silence)
+        return client.read(secret)["data"]
+
+    with step("all three nodes have a vote"):
+        eventually(lambda: voters() == 3, "three nodes vote")
+
+    with step("each node serves the application's configuration"):
+        for node in team.nodes:
+            assert "key" in Client(node, node.root).read("kvv2/data/billing/config")["data"]
+
+    with step("the leader is killed; a client of another node writes on, and nothing is lost"):
+        leader = team.leader()
+        team.administrator.write(secret, data={"order": 1})
+        leader.kill()
+        survivor = next(node for node in team.nodes if node is not leader)
+        client = Client(survivor, survivor.root)
+        assert await_secret(survivor, "another node leads") == {"order": 1}
+        client.write(secret, data={"order": 2})
+
+    with step("the killed node comes back, the KMS unseals it, and it has the newest data"):
+        decryptions = team.kms.count("Decrypt")
+        leader.start()
+        assert team.kms.count("Decrypt") > decryptions
+        assert await_secret(leader, "the node serves") == {"order": 2}
+
+    with step("a snapshot brings back what somebody has deleted"):
+        snapshot = Client(team.leader(), leader.root).answer("GET", "sys/storage/raft/snapshot")
+        assert snapshot.status == 200, snapshot
+        client.request("DELETE", "kvv2/metadata/billing/last")
+        assert client.answer("GET", secret).status == 404
+        restored = survivor.connection(timeout=60).request("POST", "/v1/sys/storage/raft/snapshot", snapshot.body)
+        assert restored.status in (200, 204), restored
+        assert await_secret(survivor, "the secret is back") == {"order": 2}

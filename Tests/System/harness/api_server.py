@@ -9,7 +9,6 @@ import ssl
 import subprocess
 import tempfile
 
-from harness.paths import cache
 from harness.ports import free_port
 from harness.programs import find, search_path
 from harness.waiting import eventually
@@ -26,11 +25,9 @@ class Kubernetes:
         for program in programs:
             find(program)
         self.folder = tempfile.mkdtemp(prefix="coffer-kubernetes-")
-        # The machine's own kubectl may be too old for this API server.
-        path = f"{cache()}/programs/kubernetes/bin:{search_path()}"
         # The caches are not in the home folder. There, they would describe an earlier server with the same address.
         self.environment = {
-            **os.environ, "PATH": path, "KUBECONFIG": self.path("kubeconfig"), "KUBECACHEDIR": self.path("kubectl-cache"),
+            **os.environ, "PATH": search_path(), "KUBECONFIG": self.path("kubeconfig"), "KUBECACHEDIR": self.path("kubectl-cache"),
             **{f"HELM_{kind}_HOME": self.path("helm/" + kind) for kind in ("CACHE", "CONFIG", "DATA")}}
 
     def path(self, name):

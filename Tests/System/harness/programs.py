@@ -14,11 +14,12 @@ class Missing(Exception):
 def search_path():
     """PATH for the tests.
 
-    Scripts get the Python that runs the tests. The programs of conda-forge come last, because they bring their own
-    Python, and Valkey under the names of Redis.
+    Scripts get the Python that runs the tests. The machine's own kubectl may not fit the API server. The servers of
+    conda-forge come last, because they bring their own Python, and Valkey under the names of Redis.
     """
-    from_conda = [str(cache() / "programs" / name / "bin") for name in ("clients", "kubernetes", "servers")]
-    folders = [os.path.dirname(sys.executable), *os.environ["PATH"].split(":"), "/usr/sbin", *from_conda]
+    kubernetes, clients, servers = (f"{cache()}/programs/{name}/bin" for name in ("kubernetes", "clients", "servers"))
+    own = [os.path.dirname(sys.executable), *os.environ["PATH"].split(":"), "/usr/sbin"]
+    folders = [kubernetes, clients, *own, servers]
     return ":".join(dict.fromkeys(folders))
 
 

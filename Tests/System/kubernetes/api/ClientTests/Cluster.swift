@@ -5,7 +5,7 @@ import KubernetesClient
 import Primitives
 import Testing
 
-/// The API server for these tests; `Tests/System/kubernetes/api/client` starts one. Without it, they are skipped.
+/// The API server for these tests; `test_client.py` starts one. Without it, they are skipped.
 enum Cluster {
   static let kubeconfig = getenv("COFFER_TEST_KUBECONFIG").map { String(cString: $0) } ?? ""
   static var isThere: Bool { !kubeconfig.isEmpty }

@@ -8,9 +8,9 @@ import ssl
 import subprocess
 import sys
 
-from directory import ROOT
-from moto_account import ARN
-from program import Connection
+from harness.directory import ROOT
+from harness.moto_account import ARN
+from harness.program import Connection
 
 PASSWORD = "Zk3-ds8fKQ2mfb7aPq1x"
 

@@ -1,0 +1,1 @@
+"""Secrets engines, with their real clients and the systems in which they create accounts."""

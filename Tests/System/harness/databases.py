@@ -5,13 +5,12 @@ import os
 import shutil
 import subprocess
 import tempfile
-import time
 
+from harness.paths import TRANSCRIPTS
 from harness.postgresql import Cluster
 from harness.ports import free_port
 from harness.programs import find, search_path
-
-TRANSCRIPTS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Conformance")
+from harness.waiting import eventually
 
 
 class DatabaseServer:
@@ -25,7 +24,11 @@ class DatabaseServer:
         find(self.program)
         self.folder, self.port = tempfile.mkdtemp(prefix=f"coffer-{self.name}-"), free_port()
         os.chmod(self.folder, 0o755)  # MariaDB runs as another user.
-        self.start()
+        try:
+            self.start()
+        except BaseException:
+            self.remove()
+            raise
 
     def script(self, name):
         return os.path.join(TRANSCRIPTS, self.transcripts, name)
@@ -34,13 +37,12 @@ class DatabaseServer:
         self.process = subprocess.Popen(
             [self.script(self.start_script), str(self.port)], cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
             env={**os.environ, **self.variables, "PATH": search_path()})
-        for _ in range(600):
-            try:
-                self.users()
-                return
-            except subprocess.CalledProcessError:
-                time.sleep(0.1)
-        raise RuntimeError(f"{self.program} does not start")
+
+        def serves():
+            assert self.process.poll() is None, f"{self.program} ended with {self.process.returncode}"
+            return self.users() is not None
+
+        eventually(serves, f"{self.program} serves", within=120, every=0.25, tolerate=subprocess.CalledProcessError)
 
     def kill(self):
         self.process.kill()
@@ -64,6 +66,11 @@ class MariaDB(DatabaseServer):
     name, transcripts, program, start_script = "mysql", "mysql", "mariadbd", "start-mariadb"
     administrator = ("root", "rootpw")
     creation_statements = ["CREATE USER '{{name}}'@'%' IDENTIFIED BY '{{password}}'", "GRANT SELECT ON shop.* TO '{{name}}'@'%'"]
+
+    @property
+    def variables(self):
+        # When MariaDB starts, it deletes the temporary tables in this folder, even those of other servers.
+        return {"TMPDIR": os.path.join(self.folder, "mariadb")}
 
     def configuration(self):
         return {"plugin_name": "mysql-database-plugin", "connection_url": f"{{{{username}}}}:{{{{password}}}}@tcp(127.0.0.1:{self.port})/"}

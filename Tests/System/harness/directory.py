@@ -1,15 +1,18 @@
 """An OpenLDAP server on a free port of this machine."""
 
+import contextlib
 import os
 import shutil
 import signal
 import subprocess
 import tempfile
-import time
 
+from harness.paths import TRANSCRIPTS
 from harness.ports import free_port
+from harness.programs import find, search_path
+from harness.waiting import eventually
 
-START = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Conformance", "ldap-secrets", "start-directory")
+START = TRANSCRIPTS / "ldap-secrets/start-directory"
 ROOT = "dc=example,dc=com"
 
 
@@ -17,24 +20,25 @@ class Directory:
     """The account `cn=vault` with the password `vault-pw` may change everything."""
 
     def __init__(self):
+        find("slapd")
         self.folder = tempfile.mkdtemp(prefix="coffer-directory-")
         self.port = free_port()
         self.url = f"ldap://127.0.0.1:{self.port}"
-        environment = {**os.environ, "PATH": os.environ["PATH"] + ":/usr/sbin"}
+        environment = {**os.environ, "PATH": search_path()}
         with open(os.path.join(self.folder, "log"), "wb") as log:
             self.process = subprocess.Popen(
                 ["bash", START, str(self.port)], cwd=self.folder, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment,
                 start_new_session=True)
-        end = time.monotonic() + 30
-        while True:
-            try:
-                self.users()
-                return
-            except subprocess.CalledProcessError:
-                if time.monotonic() > end or self.process.poll() is not None:
-                    self.remove()
-                    raise RuntimeError("slapd does not start")
-                time.sleep(0.1)
+
+        def serves():
+            assert self.process.poll() is None, f"slapd ended with {self.process.returncode}"
+            return self.users() is not None
+
+        try:
+            eventually(serves, "slapd serves", every=0.1, tolerate=subprocess.CalledProcessError)
+        except BaseException:
+            self.remove()
+            raise
 
     def users(self):
         """The names of the accounts that were created on demand."""
@@ -44,6 +48,7 @@ class Directory:
         return {line[4:] for line in found.stdout.splitlines() if line.startswith("cn: ")}
 
     def remove(self):
-        os.killpg(self.process.pid, signal.SIGKILL)
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self.process.pid, signal.SIGKILL)
         self.process.wait()
         shutil.rmtree(self.folder, ignore_errors=True)

@@ -8,7 +8,6 @@ from harness.aws import AWS
 from harness.directory import ROOT, Directory
 from harness.moto_account import ARN, MotoAccount
 from harness.rabbitmq import Broker
-from harness.programs import find
 
 
 class Engine:
@@ -37,7 +36,6 @@ def database(kind, connections=8):
 
 
 def rabbitmq():
-    find("rabbitmq-server")
     broker = Broker()
     return Engine("rabbitmq", broker, {
         "config/connection": {"connection_uri": broker.url, "username": "admin", "password": "admin-pw"},
@@ -45,7 +43,6 @@ def rabbitmq():
 
 
 def ldap():
-    find("slapd")
     directory = Directory()
     entry = f"dn: cn={{{{.Username}}}},ou=people,{ROOT}\n"
     return Engine("ldap", directory, {
@@ -80,7 +77,7 @@ class Cluster(APIServer):
 
 
 def kubernetes():
-    cluster = Cluster(search_path())
+    cluster = Cluster()
     cluster.kubectl("create", "namespace", "shop")
     return Engine("kubernetes", cluster, method="POST", account="service_account_name", settings={
         "config": {"kubernetes_host": cluster.url, "kubernetes_ca_cert": cluster.text("ca.crt"), "service_account_jwt": "admin-token",

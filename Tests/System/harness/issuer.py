@@ -66,3 +66,4 @@ class Issuer:
 
     def close(self):
         self.server.shutdown()
+        self.server.server_close()

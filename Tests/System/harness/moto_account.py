@@ -16,6 +16,7 @@ from harness.network import require_isolation
 from harness.ports import free_port
 from harness.paths import cache
 from harness.programs import find
+from harness.waiting import eventually
 
 ARN = "arn:aws:iam::123456789012"
 VERSIONS = {"iam": "2010-05-08", "sts": "2011-06-15"}
@@ -35,7 +36,7 @@ def texts(answer, name):
 
 class MotoAccount:
     """The users `admin` and `engine` may do everything, and `backup` has no access key. The policy `read` allows
-    `ListUsers`. Keys are objects with the fields that the AWS engine returns. Call `loopback.isolate()` first."""
+    `ListUsers`. Keys are objects with the fields that the AWS engine returns. It needs a private network."""
 
     def __init__(self):
         program = find("moto_server", first=cache() / "programs/servers/bin")
@@ -56,15 +57,12 @@ class MotoAccount:
 
     def prepare(self):
         self.admin = {"access_key": "AKIAUNCHECKED", "secret_key": "unchecked"}
-        end = time.monotonic() + 120
-        while True:
-            try:
-                self.call("CreateUser", UserName="backup")
-                break
-            except urllib.error.URLError:
-                if time.monotonic() > end or self.process.poll() is not None:
-                    raise RuntimeError("moto does not start")
-                time.sleep(0.1)
+
+        def creates_user():
+            assert self.process.poll() is None, f"moto ended with {self.process.returncode}"
+            return self.call("CreateUser", UserName="backup") is not None
+
+        eventually(creates_user, "moto serves", within=120, every=0.1, tolerate=urllib.error.URLError)
         self.call("CreatePolicy", PolicyName="read", PolicyDocument=allowing("iam:ListUsers"))
         self.admin, self.engine_key = self.administrator("admin"), self.administrator("engine")
         # From now on, moto checks each request.

@@ -1,6 +1,7 @@
 """A PostgreSQL cluster of its own, and a way to it on which something can happen at any statement."""
 
 import atexit
+import contextlib
 import glob
 import os
 import pwd
@@ -10,7 +11,6 @@ import struct
 import subprocess
 import tempfile
 import threading
-import time
 
 from harness.ports import free_port
 from harness.programs import Missing
@@ -134,7 +134,9 @@ class Way:
         self.lock = threading.Lock()
         self.place, self.is_after, self.action = None, False, None
         self.seen, self.reached, self.happened = 0, threading.Event(), threading.Event()
-        self.is_stuck = False
+        # While this is cleared, no statement gets through.
+        self.flowing = threading.Event()
+        self.flowing.set()
         threading.Thread(target=self.accept, daemon=True).start()
 
     def arm(self, place, is_after, action):
@@ -150,7 +152,12 @@ class Way:
 
     def has_happened(self):
         """Whether the statement was reached, once the action is done: killing takes longer than its victims notice."""
-        return self.reached.wait(0.3) and self.happened.wait(30)
+        self.reached.wait(0.3)
+        # A later statement must not start the action after the answer was no.
+        self.disarm()
+        if self.reached.is_set():
+            assert self.happened.wait(120), "the action at the statement does not end"
+        return self.reached.is_set()
 
     def accept(self):
         while True:
@@ -182,8 +189,7 @@ class Way:
             while True:
                 head = client_data.read(5)
                 body = client_data.read(struct.unpack("!I", head[1:])[0] - 4)
-                while self.is_stuck:
-                    time.sleep(0.05)
+                self.flowing.wait()
                 if head[:1] in (b"Q", b"P") and self.is_here():
                     if self.is_after:
                         held["until"] = threading.Event()
@@ -246,6 +252,10 @@ class Way:
                 pass
 
     def close(self):
+        self.flowing.set()
+        # Closing alone does not end a call of accept.
+        with contextlib.suppress(OSError):
+            self.listener.shutdown(socket.SHUT_RDWR)
         self.listener.close()
 
 

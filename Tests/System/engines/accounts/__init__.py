@@ -1,0 +1,1 @@
+"""Accounts in RabbitMQ, a directory, AWS and Kubernetes."""

@@ -1,0 +1,1 @@
+"""Certificates for a real ACME client."""

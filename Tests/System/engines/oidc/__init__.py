@@ -1,0 +1,1 @@
+"""Identity tokens and the OIDC provider, with other people's clients."""

@@ -1,0 +1,1 @@
+"""The PKI engine with other people's verifiers."""

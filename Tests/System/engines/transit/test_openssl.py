@@ -80,8 +80,9 @@ class Transit(API):
             return
         ephemeral = os.urandom(32)
         first = openssl("pkeyutl", "-encrypt", "-pubin", "-inkey", self.wrapping_key, *OAEP, data=ephemeral)
-        # AES-KWP, with the initial value of RFC 5649.
-        second = openssl("enc", "-id-aes256-wrap-pad", "-K", ephemeral.hex(), "-iv", "A65959A6", data=key)
+        # AES-KWP, with the initial value of RFC 5649. Newer versions of openssl only wrap files.
+        cipher = ["-id-aes256-wrap-pad", "-K", ephemeral.hex(), "-iv", "A65959A6"]
+        second = openssl("enc", *cipher, "-in", self.file("key", key))
         self.write(f"t/keys/{name}/import", ciphertext=encode(first + second), **fields)
 
     def import_pair(self, name, algorithm, **fields):

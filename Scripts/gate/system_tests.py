@@ -19,7 +19,7 @@ def run(summary: Summary, name: str, binary: Path, markers: str, only: str = "",
     with summary.step(name, is_suite=False):
         if in_parallel:
             # Tests wait for much of their time, so there are more of them than processors.
-            workers = min(2 * len(os.sched_getaffinity(0)), 16)
+            workers = min(3 * len(os.sched_getaffinity(0)), 16)
             distribution = ["--numprocesses", str(workers), "--dist", "loadgroup"]
             pytest(summary, name, [*selection, "-m", f"({markers}) and not alone", *distribution])
             markers = f"({markers}) and alone"

@@ -20,6 +20,8 @@ def pytest_addoption(parser):
 
 def pytest_configure():
     os.environ["PATH"] = programs.search_path()
+    # The programs of Kubernetes need more processor time than Coffer, and much of it for their garbage collector.
+    os.environ.setdefault("GOGC", "400")
     # The settings of whoever runs the tests must not lead a command to a real server.
     for name in [name for name in os.environ if name.startswith(("VAULT_", "BAO_", "KUBECONFIG"))]:
         del os.environ[name]

@@ -59,7 +59,7 @@ private struct LogReplay {
 
   var policies: PolicySources
   private let client: APIClient?
-  private var sets: StringMap<CachedPolicySet> = [:]
+  private var sets: [[ByteKey]: CachedPolicySet] = [:]
   private var subjects: StringMap<TemplateSubject?> = [:]
 
   init(client: APIClient?) {
@@ -110,7 +110,7 @@ private struct LogReplay {
   }
 
   private mutating func set(_ request: AuditedRequest, _ call: Invocation) throws(CommandFailure) -> CachedPolicySet {
-    let key = request.policies.joined(separator: "\0") + "\0\0" + request.entityID
+    let key = ([request.entityID] + request.policies).map(ByteKey.init)
     if let cached = sets[key] { return cached }
     var found: [Policy] = []
     var absent: [String] = []

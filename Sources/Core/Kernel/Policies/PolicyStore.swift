@@ -6,10 +6,17 @@ package import StorageAPI
 
 /// Stores the named policies and caches the compiled policies of tokens.
 package final class PolicyStore: Sendable {
+  /// Everything that compiled rules depend on, apart from the policies' texts.
+  private struct CompiledKey: Hashable {
+    let names: [ByteKey]
+    let subject: ByteKey?
+    let subjectGeneration: UInt64?
+  }
+
   private struct Cache {
     /// Increases with each change, so that results from outdated policies are not cached.
     var generation: UInt64 = 0
-    var compiled: StringMap<CompiledACL> = [:]
+    var compiled: [CompiledKey: CompiledACL] = [:]
     var policies: StringMap<Policy?> = [:]
   }
 
@@ -102,8 +109,8 @@ package final class PolicyStore: Sendable {
 
   /// The compiled rules of the named policies. Names without a policy are ignored.
   func acl(_ names: [String], for subject: Subject? = nil) throws -> CompiledACL {
-    var key = names.joined(separator: "\0")
-    if let subject { key += "\0\0\(subject.id)\0\(subject.generation)" }
+    let key = CompiledKey(
+      names: names.map(ByteKey.init), subject: subject.map { ByteKey($0.id) }, subjectGeneration: subject?.generation)
     if let cached = cache.withLock({ $0.compiled[key] }) { return cached }
     let generation = cache.withLock { $0.generation }
     let compiled = CompiledACL(try names.compactMap { try policy($0) }, subject: subject?.fields())

@@ -242,3 +242,16 @@ def test_reserved_mounts(bench):
         bench.write("sys/remount", {"from": source, "to": target}, (400,))
     for path in ("auth/token/x", "sys/x", "cubbyhole/x", "audit/x"):
         bench.write("sys/mounts/" + path, {"type": "kv"}, (400,))
+
+
+def test_policy_names_with_nul(bench):
+    """A name with NUL is not two names, for whichever of the two tokens comes first."""
+    bench.write("secret/data/hr", {"data": {"a": "b"}})
+    bench.write("sys/policies/acl/ops", {"policy": 'path "secret/data/hr" { capabilities = ["read"] }'})
+    bench.write("auth/token/roles/dev", {"allowed_policies_glob": "dev-*"})
+    maker = bench.token('path "auth/token/create/dev" { capabilities = ["update"] }')
+    for name, order in (("dev-a", 1), ("dev-b", -1)):
+        rightful = bench.write("auth/token/create", {"policies": [name, "ops"]})
+        forged = bench.write("auth/token/create/dev", {"policies": [name + "\0ops"]}, token=maker)
+        for made, status in [(rightful, 200), (forged, 403)][::order]:
+            assert bench.read("secret/data/hr", made.json["auth"]["client_token"]).status == status

@@ -192,9 +192,22 @@ package final class CompiledACL: Sendable {
       if let found = exact[Array(withoutSlash)] {
         return DecidingRule(location: .exactWithoutSlash, permissions: found)
       }
-      return glob(withoutSlash) ?? glob(path[...])
+      guard let forName = glob(withoutSlash) else { return glob(path[...]) }
+      // Whoever denies `hr/*` below an allowed `*` also means the names in `hr/`.
+      guard let forFolder = glob(path[...]), forFolder.permissions.capabilities.contains(.deny),
+        let first = precedence(of: forFolder), let second = precedence(of: forName), first > second
+      else { return forName }
+      return forFolder
     }
     return glob(path[...])
+  }
+
+  private func precedence(of rule: DecidingRule) -> Precedence? {
+    switch rule.location {
+    case .exact, .exactWithoutSlash: nil
+    case .prefix(let at): prefixes[at].precedence
+    case .segmented(let at): segmented[at].precedence
+    }
   }
 
   private func glob(_ path: ArraySlice<UInt8>) -> DecidingRule? {

@@ -83,9 +83,18 @@ extension PolicySet {
   /// All matching rules, sorted by priority.
   func matchingRules(_ request: AccessRequest) -> [(pattern: PolicyPath, order: RuleOrder)] {
     let path = CompiledACL.bytes(request.path, of: request.operation)
-    return sources.keys.compactMap { pattern in
-      RuleOrder(pattern, path: path, isList: request.operation == .list).map { (pattern, $0) }
+    var rules = sources.keys.compactMap { pattern in
+      RuleOrder(pattern, path: path, isList: request.operation == .list).map { (pattern: pattern, order: $0) }
     }.sorted { $0.order < $1.order }
+    // As in `CompiledACL`, a more specific `deny` for a listed folder comes before the patterns for its name.
+    if let first = rules.first?.order, first.attempt == .patternWithoutSlash, let forName = first.precedence,
+      let index = rules.firstIndex(where: { $0.order.attempt == .pattern }),
+      let forFolder = rules[index].order.precedence, forFolder > forName,
+      sources[rules[index].pattern]?.contains(where: { $0.rule.permissions.capabilities.contains(.deny) }) == true
+    {
+      rules.insert(rules.remove(at: index), at: 0)
+    }
+    return rules
   }
 
   private func candidates(

@@ -44,7 +44,8 @@ struct RuleOrder: Comparable {
       switch attempt {
       case .exact: return "an exact path has priority over patterns"
       case .exactWithoutSlash: return "an exact path has priority over patterns; for a list, also without its slash"
-      default: return "for a list, patterns are first compared with the path without its slash"
+      case .pattern: return "it denies the folder, and is more specific"
+      case .patternWithoutSlash: return "for a list, patterns are first compared with the path without its slash"
       }
     }
     if mine.firstWildcard != theirs.firstWildcard {

@@ -2,6 +2,8 @@
 
 import base64
 
+import pytest
+
 from .bench import CANARY
 
 
@@ -50,12 +52,13 @@ def test_path_canonicalisation(bench):
     assert kept["data"]["password"] == CANARY and kept["metadata"]["version"] == 1, "a spelling changed the secret"
 
 
-def test_list_with_trailing_slash(bench):
+@pytest.mark.parametrize("denied", ["b/*", "b*"])
+def test_list_with_trailing_slash(bench, denied):
     """CVE-2026-63131: a more specific deny also applies to LIST, with and without a trailing slash."""
     bench.write("secret/data/team/b/hidden", {"data": {"a": "b"}})
     token = bench.token(
         'path "secret/metadata/team/*" { capabilities = ["list", "read"] }\n'
-        'path "secret/metadata/team/b*" { capabilities = ["deny"] }'
+        f'path "secret/metadata/team/{denied}" {{ capabilities = ["deny"] }}'
     )
     for path in (
         "secret/metadata/team/b",

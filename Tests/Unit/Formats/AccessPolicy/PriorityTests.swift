@@ -84,7 +84,13 @@ import Testing
   @Test func listPrefersThePathWithoutSlash() throws {
     try check([("k/a*", "deny"), ("k/a/*", "list")], ["k/a/": "deny", "k/a/b/": "list"])
     try check([("k/a", "deny"), ("k/a/", "list")], ["k/a/": "list"])
-    try check([("k/+", "list"), ("k/a/*", "deny")], ["k/a/": "list"])
+    try check([("k/+", "list"), ("k/a/*", "read")], ["k/a/": "list"])
+  }
+
+  @Test func listObeysAMoreSpecificDenyForTheFolder() throws {
+    try check([("k/*", "list"), ("k/a/*", "deny")], ["k/": "list", "k/a/": "deny", "k/b/": "list"])
+    try check([("k/+", "list"), ("k/a/*", "deny")], ["k/a/": "deny"])
+    try check([("k/a*", "list"), ("k/+/*", "deny")], ["k/a/": "list"])
   }
 
   /// Canonically equivalent paths are different paths, as in storage.

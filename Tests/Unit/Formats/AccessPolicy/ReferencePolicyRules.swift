@@ -116,7 +116,10 @@ struct ReferencePolicyRules {
     if list, path.hasSuffix("/") {
       let bare = String(path.dropLast())
       if exact.contains(bare) { return of(bare) }
-      if let pattern = best(bare) { return of(pattern) }
+      if let pattern = best(bare) {
+        guard let folder = best(path), Self.beats(folder, pattern) else { return of(pattern) }
+        return of(folder).contains { $0.capabilities.contains("deny") } ? of(folder) : of(pattern)
+      }
     }
     return of(best(path))
   }

@@ -115,7 +115,7 @@ struct TokenEndpoints: Engine {
     let request = try TokenEndpointFields.request(call, path: path, isOrphanPath: isOrphanPath)
     let issued = try state.tokens.create(
       request: request, parent: parent, role: role, under: issueContext, now: call.now,
-      identityPolicies: request.noParent ? [] : state.identityPolicies(of: parent))
+      identityPolicies: state.identityPolicies(of: parent))
     return Self.reply(issued)
   }
 

@@ -84,7 +84,7 @@ extension TokenStore {
     now: Timestamp, identityPolicies: [String] = []
   ) throws -> IssuedToken {
     var draft = try request.draft(parent: parent, role: role, under: context, now: now)
-    var identityPolicies = identityPolicies
+    var identityPolicies = draft.entry.entityID.isEmpty ? [] : identityPolicies
     if !request.entityAlias.isEmpty {
       guard let entity = context.entity else {
         throw EngineError.invalid("'entity_alias' requires the identity engine, which is not available")

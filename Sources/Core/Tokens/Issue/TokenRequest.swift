@@ -100,7 +100,12 @@ extension TokenRequest {
     var entry = TokenEntry(type: type, path: role?.tokenPath ?? path, policies: policies, creationTime: now)
     entry.displayName = Self.displayName(displayName)
     entry.metadata = metadata
-    entry.entityID = parent.entityID
+    // An orphan outlives its maker, and has only the policies that it names.
+    let isOrphan = role.map(\.orphan) ?? (isOrphanPath || noParent)
+    if !isOrphan {
+      entry.entityID = parent.entityID
+      entry.boundCIDRs = parent.boundCIDRs
+    }
     entry.explicitMaxTTL = explicitMaxTTL
     entry.period = period
     entry.grantedUses = numberOfUses
@@ -111,6 +116,7 @@ extension TokenRequest {
       if role.numberOfUses > 0, numberOfUses == 0 || role.numberOfUses < numberOfUses {
         entry.grantedUses = role.numberOfUses
       }
+      // A role may give more than the parent has, here as with policies.
       entry.boundCIDRs = role.boundCIDRs.value
     }
     // Batch tokens are not stored, so their uses are not counted.
@@ -120,7 +126,6 @@ extension TokenRequest {
     warnings += policies.filter { $0 != "root" && !context.policyExists($0) }.map {
       "Policy \"\($0)\" does not exist"
     }
-    let isOrphan = role.map(\.orphan) ?? (isOrphanPath || noParent)
     return TokenDraft(entry: entry, isOrphan: isOrphan, warnings: warnings)
   }
 

@@ -40,6 +40,12 @@ class Bench:
         body = {"policies": [name], "no_default_policy": True, **more}
         return self.write("auth/token/create", body).json["auth"]["client_token"]
 
+    def login(self, name, **settings):
+        """The `auth` of a new user, who has the policy `trial`."""
+        self.write("sys/auth/" + name, {"type": "userpass"})
+        self.write(f"auth/{name}/users/{name}", {"password": "pw", "token_policies": "trial", **settings})
+        return self.write(f"auth/{name}/login/{name}", {"password": "pw"}).json["auth"]
+
     def file_device(self, name, **options):
         path = os.path.join(self.program.folder, name + ".log")
         self.write("sys/audit/" + name, {"type": "file", "options": {"file_path": path, **options}})

@@ -1,9 +1,13 @@
 """Tokens, and the ceremony that creates a root token."""
 
 import base64
+import contextlib
+import http.client
 import os
 import statistics
 import time
+
+import pytest
 
 
 def test_tokens_expire_on_time(bench):
@@ -66,3 +70,44 @@ def test_token_lookup_takes_constant_time(bench):
     assert len(refusals) == 1
     middle = [statistics.median(taken) for taken in times.values()]
     assert abs(middle[0] - middle[1]) < 0.3 * max(middle), f"{middle[0] * 1e6:.0f} and {middle[1] * 1e6:.0f} us"
+
+
+MAKER = 'path "auth/token/create*" { capabilities = ["update", "sudo"] }'
+
+
+@pytest.mark.parametrize("kind", ["service", "batch"])
+def test_children_keep_the_addresses(bench, kind):
+    """A child token works only where its parent does."""
+    bench.token(MAKER)
+    parent = bench.login("ci", token_bound_cidrs="127.0.0.1/32")["client_token"]
+    child = bench.write("auth/token/create", {"type": kind}, token=parent).json["auth"]["client_token"]
+    assert bench.read("auth/token/lookup-self", child).status == 200
+    elsewhere = http.client.HTTPConnection("127.0.0.1", bench.program.port, 60, source_address=("127.0.0.2", 0))
+    with contextlib.closing(elsewhere):
+        elsewhere.request("GET", "/v1/auth/token/lookup-self", headers={"X-Vault-Token": child})
+        assert elsewhere.getresponse().status == 403
+
+
+@pytest.mark.parametrize(
+    ("route", "fields", "inherits"),
+    [
+        ("create", {}, True),
+        ("create/child", {"no_parent": True}, True),
+        ("create", {"no_parent": True}, False),
+        ("create-orphan", {}, False),
+        ("create/orphan", {}, False),
+    ],
+)
+def test_orphans_have_no_entity(bench, route, fields, inherits):
+    """Only a child has the policies of its maker's entity."""
+    bench.write("secret/data/hr", {"data": {"a": "b"}})
+    bench.write("sys/policies/acl/hr", {"policy": 'path "secret/data/hr" { capabilities = ["read"] }'})
+    bench.write("auth/token/roles/child", {"allowed_policies": "dev"})
+    bench.write("auth/token/roles/orphan", {"allowed_policies": "dev", "orphan": True})
+    bench.token(MAKER)
+    boss = bench.login("boss")
+    bench.write("identity/entity/id/" + boss["entity_id"], {"policies": ["hr"]})
+    made = bench.write("auth/token/" + route, {"policies": ["dev"], **fields}, token=boss["client_token"]).json["auth"]
+    assert made["entity_id"] == (boss["entity_id"] if inherits else "")
+    assert ("hr" in made["policies"]) == inherits
+    assert bench.read("secret/data/hr", made["client_token"]).status == (200 if inherits else 403)

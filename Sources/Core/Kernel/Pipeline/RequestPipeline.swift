@@ -221,7 +221,12 @@ final class Exchange {
       throw Failures.invalidToken
     }
     try checkEntity(of: cachedToken)
-    if route?.traits.contains(.noPolicy) == true { return }
+    if route?.traits.contains(.noPolicy) == true {
+      // Its policy is all that limits a wrapping token to unwrapping.
+      guard cachedToken.entry.isWrapping else { return }
+      denial = .policies(.noRule)
+      throw Failures.denied
+    }
     guard cachedToken.entry.numberOfUses > 0 else { return }
     guard let isLast = try state.tokens.spendUse(cachedToken.entry) else {
       denial = .unknownToken

@@ -192,10 +192,10 @@ package final class Wrapping: Sendable {
   /// Moves the response to a new token with `ttl`, or with the original TTL if `ttl` is nil. Revokes the old token.
   package func rewrap(_ text: String, ttl: TimeSpan?, asJWT: Bool, now: Timestamp) throws -> WrapInfo {
     let (wrapped, content) = try open(try signer.token(text), now: now)
+    // A policy may have limited the first TTL.
+    let ttl = min(ttl ?? wrapped.entry.creationTTL, wrapped.entry.creationTTL)
     return try wrap(
-      content, path: wrapped.entry.path, ttl: ttl ?? wrapped.entry.creationTTL, asJWT: asJWT, wrappedAccessor: "",
-      now: now,
-      replacing: wrapped)
+      content, path: wrapped.entry.path, ttl: ttl, asJWT: asJWT, wrappedAccessor: "", now: now, replacing: wrapped)
   }
 
   // MARK: The cubbyhole

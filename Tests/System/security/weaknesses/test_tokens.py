@@ -111,3 +111,23 @@ def test_orphans_have_no_entity(bench, route, fields, inherits):
     assert made["entity_id"] == (boss["entity_id"] if inherits else "")
     assert ("hr" in made["policies"]) == inherits
     assert bench.read("secret/data/hr", made["client_token"]).status == (200 if inherits else 403)
+
+
+def wrap(bench, ttl):
+    answer = bench.root.request("POST", "/v1/sys/wrapping/wrap", {"a": "b"}, [("X-Vault-Wrap-TTL", ttl)])
+    return answer.json["wrap_info"]["token"]
+
+
+@pytest.mark.parametrize(("asked", "granted"), [("87600h", 600), ("300", 300)])
+def test_rewrap_keeps_the_limit(bench, asked, granted):
+    fields = {"token": wrap(bench, "600")}
+    answer = bench.root.request("POST", "/v1/sys/wrapping/rewrap", fields, [("X-Vault-Wrap-TTL", asked)])
+    assert answer.json["wrap_info"]["ttl"] == granted
+
+
+def test_wrapping_tokens_only_unwrap(bench):
+    """Also on routes that every other token may use."""
+    token = wrap(bench, "600")
+    bench.write("sys/policies/check", {"policy": "x"}, token=bench.token('path "x" { capabilities = ["read"] }'))
+    bench.write("sys/policies/check", {"policy": "x"}, token=token, status=(403,))
+    assert bench.write("sys/wrapping/unwrap", {}, token=token).json["data"] == {"a": "b"}

@@ -69,6 +69,10 @@ extension IdentityEngine {
       if let named = name.isEmpty ? nil : store.entity(name: name), let existing, named.id != existing.id {
         throw EngineError.invalid("entity name '\(name)' is already in use")
       }
+      // Policies have seen only the path.
+      if call.captures["name"] != nil, let existing, store.entity(name: name)?.id != existing.id {
+        throw EngineError.invalid("the id belongs to another entity than '\(name)': rename it at identity/entity/id")
+      }
       let isNew = existing == nil
       var entity =
         existing ?? Entity(id: store.newID(), name: name.isEmpty ? store.unusedName("entity_") : name, now: call.now)

@@ -215,7 +215,11 @@ final class Exchange {
       denial = .wrongAddress
       throw EngineError.denied
     }
-    if isOpen { return }
+    if isOpen {
+      // Some open routes show more to a token.
+      if let found = cachedToken, !hasUsableEntity(found) { cachedToken = nil }
+      return
+    }
     guard let cachedToken else {
       denial = .unknownToken
       throw Failures.invalidToken
@@ -236,9 +240,13 @@ final class Exchange {
   }
 
   /// A token is invalid if its entity was deleted or is disabled.
+  private func hasUsableEntity(_ token: CachedToken) -> Bool {
+    token.entry.entityID.isEmpty || state.identity.entity(ofTokens: token.entry.entityID)?.isDisabled == false
+  }
+
   private func checkEntity(of token: CachedToken) throws {
     guard !token.entry.entityID.isEmpty else { return }
-    guard let entity = state.identity.entity(ofTokens: token.entry.entityID), !entity.isDisabled else {
+    guard hasUsableEntity(token) else {
       denial = .entityUnusable
       throw EngineError.denied
     }

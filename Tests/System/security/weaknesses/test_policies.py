@@ -258,3 +258,28 @@ def test_policy_names_with_nul(bench):
         forged = bench.write("auth/token/create/dev", {"policies": [name + "\0ops"]}, token=maker)
         for made, status in [(rightful, 200), (forged, 403)][::order]:
             assert bench.read("secret/data/hr", made.json["auth"]["client_token"]).status == status
+
+
+def test_entity_id_in_the_body(bench):
+    """A right to some names reaches no other entity."""
+    victim = bench.write("identity/entity", {"name": "victim"}).json["data"]["id"]
+    token = bench.token('path "identity/entity/name/team-*" { capabilities = ["create", "update"] }')
+    bench.write("identity/entity/name/team-x", {"id": victim, "disabled": True}, token=token, status=(400,))
+    found = bench.read("identity/entity/id/" + victim).json["data"]
+    assert (found["name"], found["disabled"]) == ("victim", False)
+    own = bench.write("identity/entity/name/team-x", {}, token=token).json["data"]["id"]
+    bench.write("identity/entity/name/team-x", {"id": own, "disabled": True}, token=token)
+
+
+def test_disabled_entities_on_open_routes(bench):
+    bench.write("secret/data/salaries", {"data": {"a": "b"}})
+    bench.token('path "secret/metadata/*" { capabilities = ["list"] }')
+    eve = bench.login("eve")
+
+    def statuses():
+        search = bench.root.request("POST", "/v1/sys/internal/ui/search", {"query": "sal"}, token=eve["client_token"])
+        return search.status, bench.read("sys/internal/ui/mounts/secret", eve["client_token"]).status
+
+    assert statuses() == (200, 200)
+    bench.write("identity/entity/id/" + eve["entity_id"], {"disabled": True})
+    assert statuses() == (403, 403)

@@ -283,3 +283,14 @@ def test_disabled_entities_on_open_routes(bench):
     assert statuses() == (200, 200)
     bench.write("identity/entity/id/" + eve["entity_id"], {"disabled": True})
     assert statuses() == (403, 403)
+
+
+@pytest.mark.parametrize(
+    "older", ["bound_zone", "bound_region", "bound_instance_group", "project_id", "service_accounts"]
+)
+def test_older_restrictions_of_gcp_roles(bench, older):
+    bench.write("sys/auth/gcp", {"type": "gcp"})
+    role = {"type": "gce", "bound_projects": "shop"}
+    assert older in str(bench.write("auth/gcp/role/a", {**role, older: "x"}, status=(400,)).json["errors"])
+    assert bench.read("auth/gcp/role/a").status == 404
+    bench.write("auth/gcp/role/a", {**role, older: ""})

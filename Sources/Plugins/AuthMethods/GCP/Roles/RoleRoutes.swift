@@ -147,6 +147,7 @@ extension GCPRole {
     if let text = try call[Fields.kind], !text.isEmpty, text != kind.rawValue {
       throw .invalid("role type cannot be changed for an existing role")
     }
+    try Self.refuseOlderNames(call)
     try refuseFieldsOfOtherKind(call)
     try token.update(from: call, legacyNames: Fields.legacyNames)
     try token.updateCheckedRoles(from: call)
@@ -167,6 +168,20 @@ extension GCPRole {
       if let value = try call[Fields.labels] { machines.labels = value }
     }
     try check()
+  }
+
+  /// Ignoring one of them would let machines log in that it was meant to keep out.
+  private static func refuseOlderNames(_ call: Call) throws(EngineError) {
+    let replaced = [
+      ("bound_zone", Fields.zones), ("bound_region", Fields.regions), ("bound_instance_group", Fields.instanceGroups),
+      ("project_id", Fields.projects), ("service_accounts", Fields.accounts),
+    ]
+    for (older, current) in replaced {
+      guard let values = try call[Field.commaStrings(older, "")], values.contains(where: { !$0.isEmpty }) else {
+        continue
+      }
+      throw .invalid("\(older) is not supported: use \(current.name)")
+    }
   }
 
   /// A restriction that nothing enforces is an error.

@@ -45,6 +45,10 @@ struct ProxyReader {
     let own: StringSet = ["agent_api", "proxy_api", "role"]
     var listener = ProxyConfiguration.Listener(listener: try reader.listener(stanza.without(own)))
     if listener.listener.publicPKIOnly { throw stanza.error("only a server has this setting", at: "public_pki_only") }
+    if !listener.listener.forwardedFor.authorizedAddresses.isEmpty {
+      throw stanza.error("only a server has this setting", at: "x_forwarded_for_authorized_addrs")
+    }
+    listener.isMetricsOnly = listener.listener.metricsOnly
     switch try stanza.string("role") {
     case nil, "default": break
     case "metrics_only": listener.isMetricsOnly = true

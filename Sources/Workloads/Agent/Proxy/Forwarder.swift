@@ -28,30 +28,39 @@ struct Forwarder: Sendable {
   }
 
   func forward(_ request: HTTPRequest) -> HTTPResponse {
+    guard Self.hasPlainTarget(request) else { return .errors(400, "the request's target must be a path") }
     let own = token(for: request)
-    let token = own?.text ?? request.headers["x-vault-token"] ?? bearer(request) ?? ""
+    let token = own?.text ?? clientsToken(request) ?? ""
     let namespace = namespace(request)
-    guard let cache else { return send(request, own, namespace) }
-    let key = CacheKey(request, token: token, namespace: namespace)
+    let outbound = outbound(request, own, namespace)
+    guard let cache else { return send(outbound, for: request, hasOwnToken: own != nil) }
+    let key = CacheKey(outbound)
     if let hit = cache.response(key) { return hit }
     return cache.sharing(key) {
-      let response = send(request, own, namespace)
+      let response = send(outbound, for: request, hasOwnToken: own != nil)
       return cache.record(response, to: request, key, token: token, namespace: namespace)
     }
+  }
+
+  /// The target is appended to the server's address. Without a slash at its beginning, it could change the host. With
+  /// `#`, the server would get another path than the one that is examined here.
+  private static func hasPlainTarget(_ request: HTTPRequest) -> Bool {
+    let fragment = UInt8(ascii: "#")
+    return request.method != "CONNECT" && request.path.utf8.first == UInt8(ascii: "/")
+      && !request.path.utf8.contains(fragment) && !request.query.utf8.contains(fragment)
   }
 
   /// The agent's token, if the request should get it.
   private func token(for request: HTTPRequest) -> SecretBytes? {
     switch configuration.autoAuthToken {
     case .unused: return nil
-    case .ifMissing:
-      let hasToken = request.headers["x-vault-token"]?.isEmpty == false || bearer(request) != nil
-      return hasToken ? nil : environment.token()
+    case .ifMissing: return clientsToken(request) == nil ? environment.token() : nil
     case .always: return environment.token()
     }
   }
 
-  private func bearer(_ request: HTTPRequest) -> String? {
+  private func clientsToken(_ request: HTTPRequest) -> String? {
+    if let token = request.headers["x-vault-token"], !token.isEmpty { return token }
     guard let value = request.headers["authorization"], value.lowercased().hasPrefix("bearer ") else { return nil }
     return value.dropFirst(7).trimmingWhitespace()
   }
@@ -65,17 +74,16 @@ struct Forwarder: Sendable {
 
   // MARK: Request and response
 
-  private func send(_ request: HTTPRequest, _ own: SecretBytes?, _ namespace: String) -> HTTPResponse {
-    let outbound = outbound(request, own, namespace)
+  private func send(_ outbound: OutboundRequest, for request: HTTPRequest, hasOwnToken: Bool) -> HTTPResponse {
     let response: OutboundResponse
     do throws(HTTPClientError) { response = try environment.server.http.send(outbound) } catch {
       environment.metrics.counter("vault.proxy.error").increment()
       environment.log.warn("a request could not be passed on", [("path", request.path), ("error", error.description)])
       return .errors(error.kind == .timeout ? 504 : 502, error.description)
     }
-    if own != nil, response.status == 403 { environment.tokenRefused() }
+    if hasOwnToken, response.status == 403 { environment.tokenRefused() }
     let headers = response.headers.filter { !Self.connectionHeaders.contains($0.name.lowercased()) }
-    let hidesToken = own != nil && Self.describesToken(request.path)
+    let hidesToken = hasOwnToken && Self.describesToken(request.path)
     return HTTPResponse(
       status: response.status, headers: headers,
       body: .bytes(hidesToken ? Self.withoutToken(response.body) : response.body))

@@ -1,23 +1,7 @@
-internal import Cryptography
 internal import HTTPServer
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
-
-/// Identifies equal requests.
-struct CacheKey: Sendable, Hashable {
-  /// The hash also covers the token, so the cache does not need to store it in clear text.
-  private let digest: [UInt8]
-
-  init(_ request: HTTPRequest, token: String, namespace: String) {
-    let wrapTTL = request.headers["x-vault-wrap-ttl"] ?? ""
-    var input: [UInt8] = []
-    for part in [token, request.method, request.path, request.query, namespace, wrapTTL] {
-      input += Array("\(part.utf8.count):\(part)".utf8)
-    }
-    digest = HashFunction.sha256.digest(of: input + request.body)
-  }
-}
 
 /// Keeps responses that created a lease or a token, so that equal requests get the same one.
 ///

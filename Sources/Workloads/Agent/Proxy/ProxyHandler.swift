@@ -49,7 +49,7 @@ package struct ProxyHandler: HTTPHandler {
     _ name: String, _ request: HTTPRequest, _ listener: ProxyConfiguration.Listener
   ) -> HTTPResponse {
     switch name {
-    case "metrics":
+    case "metrics" where !listener.listener.disallowMetrics:
       guard request.method == "GET" else { return .errors(405) }
       if request.query.split(separator: "&").contains("format=prometheus") {
         return HTTPResponse(

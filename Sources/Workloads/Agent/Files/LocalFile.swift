@@ -23,8 +23,10 @@ struct LocalFileError: Error, Sendable, Equatable, CustomStringConvertible {
 enum LocalFile {
   static let maxBytes = 16 << 20
 
-  static func read(_ path: String, maxBytes: Int = Self.maxBytes) throws(LocalFileError) -> [UInt8] {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
+  static func read(
+    _ path: String, maxBytes: Int = Self.maxBytes, followsLinks: Bool = true
+  ) throws(LocalFileError) -> [UInt8] {
+    let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | (followsLinks ? 0 : O_NOFOLLOW))
     guard descriptor >= 0 else { throw LocalFileError("open", path) }
     defer { close(descriptor) }
     var bytes: [UInt8] = []

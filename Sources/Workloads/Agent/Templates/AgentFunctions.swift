@@ -12,15 +12,11 @@ enum AgentFunctions {
     defineFiles(&table, context)
   }
 
-  /// - Parameter patterns: names; `*` at the end matches all that begin so.
+  /// - Parameter patterns: names, in which `*` matches any text.
   static func deny(_ patterns: [String], in table: inout FunctionTable) {
-    for name in table.names where patterns.contains(where: { matches(name, $0) }) {
+    for name in table.names where patterns.contains(where: { Glob.matches($0, name) }) {
       table.define(name, rest: .any) { (_) throws(TemplateError) in throw TemplateError("function is disabled") }
     }
-  }
-
-  private static func matches(_ name: String, _ pattern: String) -> Bool {
-    pattern.hasSuffix("*") ? name.hasPrefix(String(pattern.dropLast())) : name == pattern
   }
 
   // MARK: Secrets

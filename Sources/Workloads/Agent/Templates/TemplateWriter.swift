@@ -1,3 +1,4 @@
+internal import Glibc
 internal import Primitives
 
 /// Writes rendered files, only if they differ from what is there.
@@ -45,7 +46,11 @@ struct TemplateWriter: Sendable {
     }
   }
 
+  /// Never through a link: whoever can write to the folder could get a copy of any file that the agent can read.
   private static func existing(_ path: String) throws(LocalFileError) -> [UInt8] {
-    LocalFile.version(path) == nil ? [] : try LocalFile.read(path)
+    do throws(LocalFileError) { return try LocalFile.read(path, followsLinks: false) } catch {
+      if error.code == ENOENT { return [] }
+      throw error.code == ELOOP ? LocalFileError("cannot append to \(path): it is a symbolic link") : error
+    }
   }
 }

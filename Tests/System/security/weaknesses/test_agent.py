@@ -1,0 +1,49 @@
+"""Weaknesses of the agent's templates."""
+
+import subprocess
+
+import pytest
+
+from harness import server_logs
+
+
+@pytest.fixture
+def render(bench, binary, tmp_path):
+    """Renders a template once, and returns the agent's log."""
+
+    def render(template, setting=""):
+        (tmp_path / "token").write_text(bench.program.root)
+        (tmp_path / "template").write_text(template + "done")
+        (tmp_path / "agent.hcl").write_text(f"""
+            vault {{ address = "{bench.program.url}" }}
+            auto_auth {{
+              method "token_file" {{ config = {{ token_file_path = "token" }} }}
+            }}
+            template_config {{ exit_on_retry_failure = true }}
+            template {{
+              source = "template"
+              destination = "rendered"
+              {setting}
+            }}""")
+        command = [binary, "agent", "-config=agent.hcl", "-exit-after-auth"]
+        done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=120)
+        server_logs.inspect(done.stdout + done.stderr, "agent")
+        return done.stdout + done.stderr
+
+    return render
+
+
+@pytest.mark.parametrize(("pattern", "is_denied"), [("*File", True), ("w*To*", True), ("read*", False)])
+def test_denied_functions(render, tmp_path, pattern, is_denied):
+    log = render('{{ "x" | writeToFile "written" "" "" "0644" }}', f'function_denylist = ["{pattern}"]')
+    assert ("function is disabled" in log) == is_denied, log
+    assert (tmp_path / "written").exists() != is_denied
+
+
+def test_appending_to_a_link(render, tmp_path):
+    private, link = tmp_path / "private", tmp_path / "link"
+    private.write_text("secret")
+    link.symlink_to(private)
+    assert "it is a symbolic link" in render('{{ "x" | writeToFile "link" "" "" "0644" "append" }}')
+    assert link.is_symlink()
+    assert private.read_text() == "secret"

@@ -49,7 +49,7 @@ def lint_swift(summary: Summary) -> None:
         f"{file}:{number}: a comment with more than {LINE_LENGTH} characters"
         for file in files
         for number, line in enumerate((ROOT / file).read_text().split("\n"), 1)
-        if len(line) > LINE_LENGTH and line.lstrip().startswith("//")
+        if len(line.lstrip()) > LINE_LENGTH and line.lstrip().startswith("//")
     ]
     if files:
         command = ["Scripts/toolchain", "swift", "format", "lint", "--strict", "--parallel", *files]

@@ -2,8 +2,8 @@ package import AuditAPI
 internal import JSONText
 internal import Primitives
 
-/// The link of an entry to the one before: the last member of its line, `"chain":{…}`. docs/operate/audit.md describes the
-/// format.
+/// The link of an entry to the one before: the last member of its line, `"chain":{…}`.
+/// docs/operate/audit.md describes the format.
 ///
 /// The hash covers all bytes of the line before the hash's own digits, including the hash of the previous line. After
 /// the digits, there are always `"}}` and a line feed.

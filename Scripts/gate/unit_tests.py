@@ -10,7 +10,6 @@ from gate.summary import Summary
 
 # The system tests run these, with an API server.
 WITH_API_SERVER: str = "KubernetesClusterTests"
-MOST_SECONDS: int = 1800
 RESULT: re.Pattern[str] = re.compile(r"\S+ Test (?!run with)(.*?) (passed after|failed after|skipped)(.*)")
 ROUTINE: re.Pattern[str] = re.compile(r"[◇✔] |↳ Testing Library")
 
@@ -23,9 +22,9 @@ def affected_by(changed: Sequence[Path]) -> list[str]:
     return [name for name in tests if Path("Package.swift") in changed or package.reachable(name) & touched]
 
 
-def run(summary: Summary, name: str, build: Path, pattern: str = "") -> None:
+def run(summary: Summary, name: str, build: Path, pattern: str = "", minutes: int = 30) -> None:
     """`pattern` is a regular expression for names such as `KVEngineTests.VersionTests/rollback()`."""
-    command = ["timeout", str(MOST_SECONDS), "Scripts/toolchain", str(build / "cofferPackageTests.xctest")]
+    command = ["timeout", f"{minutes}m", "Scripts/toolchain", str(build / "cofferPackageTests.xctest")]
     command += ["--testing-library", "swift-testing", "--skip", WITH_API_SERVER]
     command += ["--filter", pattern] if pattern else []
     failures = len(summary.failures)

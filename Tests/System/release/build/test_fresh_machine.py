@@ -39,8 +39,9 @@ def first_example():
     """The commands of the README's first example after `make run`, and the lines that they print."""
     example = re.search(r"<!-- walk -->\n```console\n(.*?)```", (ROOT / "README.md").read_text(), re.S)[1]
     lines = example.splitlines()
-    commands = [line[2:] for line in lines if line.startswith(("$ ", "> "))]
-    return "\n".join(commands), [line for line in lines if not line.startswith(("$ ", "> "))]
+    commands = [line[2:] for line in lines if line.startswith("$ ")]
+    # Without a terminal, `-field` prints no line end.
+    return "\necho\n".join(commands), [line for line in lines if not line.startswith("$ ")]
 
 
 def files_of(root):

@@ -1,5 +1,6 @@
 """Runs the program that contains all unit tests."""
 
+import collections
 import re
 import subprocess
 from collections.abc import Iterable, Sequence
@@ -11,7 +12,7 @@ from gate.summary import Summary
 # The system tests run these, with an API server.
 WITH_API_SERVER: str = "KubernetesClusterTests"
 RESULT: re.Pattern[str] = re.compile(r"\S+ Test (?!run with)(.*?) (passed after|failed after|skipped)(.*)")
-ROUTINE: re.Pattern[str] = re.compile(r"[◇✔] |↳ Testing Library")
+PROBLEM: re.Pattern[str] = re.compile(r"✘ |↳ (?!Testing Library)")
 
 
 def affected_by(changed: Sequence[Path]) -> list[str]:
@@ -24,7 +25,8 @@ def affected_by(changed: Sequence[Path]) -> list[str]:
 
 def run(summary: Summary, name: str, build: Path, pattern: str = "", minutes: int = 30) -> None:
     """`pattern` is a regular expression for names such as `KVEngineTests.VersionTests/rollback()`."""
-    command = ["timeout", f"{minutes}m", "Scripts/toolchain", str(build / "cofferPackageTests.xctest")]
+    # The library writes colours into a pipe, too.
+    command = ["env", "NO_COLOR=1", "timeout", f"{minutes}m", "Scripts/toolchain", f"{build}/cofferPackageTests.xctest"]
     command += ["--testing-library", "swift-testing", "--skip", WITH_API_SERVER]
     command += ["--filter", pattern] if pattern else []
     failures = len(summary.failures)
@@ -39,9 +41,12 @@ def run(summary: Summary, name: str, build: Path, pattern: str = "", minutes: in
 def count(summary: Summary, name: str, lines: Iterable[str]) -> bool:
     """Returns whether the run came to its end."""
     is_complete = False
+    # The report of a crash or of a sanitizer is at the end.
+    last: collections.deque[str] = collections.deque(maxlen=300)
     for line in lines:
+        last.append(line)
         is_complete = is_complete or " Test run with " in line
-        if not ROUTINE.match(line):
+        if PROBLEM.match(line):
             print(line, end="", flush=True)
         result = RESULT.match(line)
         if result is None:
@@ -54,4 +59,6 @@ def count(summary: Summary, name: str, lines: Iterable[str]) -> bool:
             summary.skip(test, rest.strip(":. ") or "its condition is not met")
         else:
             summary.fail(test)
+    if not is_complete:
+        print(*last, sep="", flush=True)
     return is_complete

@@ -6,6 +6,8 @@ package import Primitives
 /// The identity engine: entities, their aliases and groups, and signed identity tokens for other systems. It is mounted
 /// once, at `identity/`.
 package struct IdentityEngine: Engine {
+  package static let names: NameForm = .exact
+
   package static let type = EngineType(
     name: "identity", mountClass: .secret, version: "v1.0.0+builtin.coffer", isSingleton: true,
     make: { context in

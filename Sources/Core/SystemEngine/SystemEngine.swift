@@ -4,6 +4,8 @@ internal import Primitives
 
 /// The engine for the server's own API below `sys/`. Each folder contains the routes of one topic.
 package struct SystemEngine: Engine {
+  package static let names: NameForm = .exact
+
   package static let type = EngineType(
     name: "system", mountClass: .secret, version: "v1.0.0+builtin", isSingleton: true,
     make: { _ in MountedEngine(SystemEngine()) })

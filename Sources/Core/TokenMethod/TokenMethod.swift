@@ -17,6 +17,8 @@ package enum TokenMethod {
 }
 
 struct TokenEndpoints: Engine {
+  static let names: NameForm = .exact
+
   let context: MountContext
 
   static let routes: [Route<TokenEndpoints>] =

@@ -18,7 +18,9 @@ extension StoresRoles {
   /// - Parameter name: in lower case.
   package static func roleKey(_ name: String) -> String { folder + name }
 
-  private static func name(_ call: Call) -> String { call.capture("name").lowercased() }
+  package static var names: NameForm { .lowercased }
+
+  private static func name(_ call: Call) -> String { call.capture("name") }
 
   /// The routes that list, read, write and delete roles.
   /// - Parameters:
@@ -30,7 +32,7 @@ extension StoresRoles {
         "role/", fields: ListPage.fields, summary: "List the roles",
         [.list: { engine, call in try ListPage(call).reply(folder, in: engine.storage) }]),
       Route(
-        "role/{name}", traits: .caseInsensitiveName, fields: fields, summary: "Read, write and delete a role",
+        "role/{name}", fields: fields, summary: "Read, write and delete a role",
         help: writes, exists: { engine, call in try engine.roleFields(name(call)) != nil },
         [
           .read: { engine, call in try engine.roleFields(name(call)).map { .data($0) } ?? .none },

@@ -4,6 +4,8 @@ import Primitives
 /// Replaces an engine that this program does not contain, for example after a downgrade. The mount keeps its path and
 /// data, returns an error for all requests, and can be disabled.
 struct AbsentEngine: Engine {
+  static let names: NameForm = .exact
+
   let name: String
 
   static func type(_ name: String, _ mountClass: MountClass) -> EngineType {
@@ -41,6 +43,8 @@ struct AbsentEngine: Engine {
 
 /// The same for an auth method.
 private struct AbsentMethod: Engine {
+  static let names: NameForm = .exact
+
   let name: String
   static let routes: [Route<AbsentMethod>] = AbsentEngine.everything([.freeFields, .hidden, .unauthenticated]) {
     AbsentEngine(name: $0.name).failure

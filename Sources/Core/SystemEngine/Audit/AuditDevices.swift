@@ -35,7 +35,7 @@ extension SystemEngine {
       summary: "List the request headers that the audit log contains",
       [.read: { try auditedHeaders($1) }]),
     Route(
-      "config/auditing/request-headers/{header:any}", traits: [.sudo, .dataAtTop, .caseInsensitiveName],
+      "config/auditing/request-headers/{header:any}", traits: [.sudo, .dataAtTop],
       fields: [Fields.header.description, Fields.hmac.description],
       summary: "Add or remove a request header in the audit log",
       [.read: { try auditedHeader($1) }, .update: { try auditHeader($1) }, .delete: { try stopAuditingHeader($1) }]),

@@ -24,7 +24,7 @@ extension SystemEngine {
       "config/ui/headers/", traits: [.sudo], summary: "List the custom response headers of the user interface",
       [.list: { try headerNames($1) }]),
     Route(
-      "config/ui/headers/{header:any}", traits: [.sudo, .caseInsensitiveName],
+      "config/ui/headers/{header:any}", traits: [.sudo],
       fields: [Fields.header.description, Fields.values.description, Fields.multivalue.description],
       summary: "A custom response header of the user interface",
       [.read: { try header($1) }, .update: { try setHeader($1) }, .delete: { try removeHeader($1) }]),

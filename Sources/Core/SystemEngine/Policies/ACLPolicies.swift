@@ -16,7 +16,7 @@ extension SystemEngine {
       "policy/", traits: [.dataAtTop], summary: "List the policies",
       [.read: { try names($1, isLegacyPath: true) }, .list: { try names($1, isLegacyPath: true) }]),
     Route(
-      "policy/{name...}", traits: [.dataAtTop, .caseInsensitiveName],
+      "policy/{name...}", traits: .dataAtTop,
       fields: [Fields.name.description, Fields.policy.description, Fields.rules.description],
       summary: "Read, write and delete a policy",
       [
@@ -25,7 +25,7 @@ extension SystemEngine {
       ]),
     Route("policies/acl/", summary: "List the policies", [.list: { try names($1, isLegacyPath: false) }]),
     Route(
-      "policies/acl/{name...}", traits: .caseInsensitiveName,
+      "policies/acl/{name...}",
       fields: [Fields.name.description, Fields.policy.description], summary: "Read, write and delete a policy",
       [
         .read: { try read($1, field: "policy") }, .update: { try write($1, acceptsRules: false) },

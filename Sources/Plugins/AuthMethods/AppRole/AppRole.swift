@@ -21,6 +21,8 @@ package enum AppRole {
 /// - `key`: the HMAC key of the digests. With it, storage keys reveal nothing about RoleIDs and SecretIDs that can be
 ///   guessed.
 final class AppRoleMethod: Engine {
+  static let names: NameForm = .lowercased
+
   let context: MountContext
   private let digestKey = Locked<HMACKey?>(nil)
   let roleCache = DecodedRecords<Role>()

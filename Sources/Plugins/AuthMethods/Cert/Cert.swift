@@ -14,6 +14,8 @@ package enum Cert {
 
 /// One mount. Names of roles and revocation lists are stored in lower case.
 struct CertMethod: Engine {
+  static let names: NameForm = .lowercased
+
   static let roles = "role/"
   static let revocationLists = "crl/"
   static let configurationKey = "config"

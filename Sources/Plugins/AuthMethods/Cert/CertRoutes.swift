@@ -21,7 +21,7 @@ extension CertMethod {
       "certs/", fields: ListPage.fields, summary: "List the roles",
       [.list: { engine, call in try ListPage(call).reply(roles, in: engine.storage) }]),
     Route(
-      "certs/{name}", traits: .caseInsensitiveName, fields: [nameField.description] + roleFields,
+      "certs/{name}", fields: [nameField.description] + roleFields,
       summary: "Read, write and delete a role",
       help: """
         A role accepts the certificates that its authorities issued, or exactly one certificate. A write changes only \
@@ -36,7 +36,7 @@ extension CertMethod {
       "crls/", fields: ListPage.fields, summary: "List the revocation lists",
       [.list: { engine, call in try ListPage(call).reply(revocationLists, in: engine.storage) }]),
     Route(
-      "crls/{name}", traits: .caseInsensitiveName, outbound: [.create, .update],
+      "crls/{name}", outbound: [.create, .update],
       fields: [listNameField.description] + revocationListFields, summary: "Read, write and delete a revocation list",
       help: "Certificates on any of the lists cannot log in. Lists with a URL are fetched again regularly.",
       [

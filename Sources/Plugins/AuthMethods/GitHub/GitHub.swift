@@ -13,6 +13,8 @@ package enum GitHub {
 
 /// One mount of the auth method.
 struct GitHubMethod: Engine {
+  static let names: NameForm = .lowercased
+
   let context: MountContext
   var storage: StorageView { context.storage }
 

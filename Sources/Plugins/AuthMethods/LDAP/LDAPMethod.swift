@@ -14,6 +14,8 @@ package enum LDAP {
 
 /// One mount of the auth method.
 struct LDAPMethod: Engine {
+  static let names: NameForm = .exact
+
   typealias Connect = @Sendable (LDAPSettings) throws(LDAPError) -> any DirectorySession
 
   let context: MountContext

@@ -12,6 +12,8 @@ package enum Userpass {
 
 /// One mount of the auth method.
 struct UserpassMethod: Engine {
+  static let names: NameForm = .lowercased
+
   static let folder = "user/"
 
   let context: MountContext

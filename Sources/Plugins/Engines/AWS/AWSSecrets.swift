@@ -25,6 +25,8 @@ package enum AWSSecrets {
 /// - `static-roles/NAME`: a `StaticRole`;
 /// - `creations/ID`: the record of a user that has no lease yet.
 struct AWSMount: Engine {
+  static let names: NameForm = .exact
+
   static let routes = configurationRoutes + roleRoutes + credentialRoutes + staticRoleRoutes
 
   let context: MountContext

@@ -13,6 +13,8 @@ package enum Cubbyhole {
 }
 
 struct CubbyholeEngine: Engine {
+  static let names: NameForm = .exact
+
   let storage: StorageView
 
   static let routes: [Route<CubbyholeEngine>] = [

@@ -15,6 +15,8 @@ package enum Database {
 
 /// A mount of the engine, with its connections, roles and open databases.
 struct DatabaseMount: Engine {
+  static let names: NameForm = .exact
+
   static let routes = connectionRoutes + rotationRoutes + roleRoutes + credentialRoutes + staticRoleRoutes
 
   let context: MountContext

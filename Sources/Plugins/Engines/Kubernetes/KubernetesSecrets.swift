@@ -19,6 +19,8 @@ package enum KubernetesSecrets {
 /// - `roles/NAME`: a `RoleRecord`;
 /// - `creations/ID`: the record of an account that has no lease yet.
 struct KubernetesMount: Engine {
+  static let names: NameForm = .exact
+
   static let routes = configurationRoutes + roleRoutes + tokenRoutes
 
   let context: MountContext

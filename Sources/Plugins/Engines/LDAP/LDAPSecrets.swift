@@ -16,6 +16,8 @@ package enum LDAPSecrets {
 
 /// A mount of the engine, for one directory.
 struct LDAPMount: Engine {
+  static let names: NameForm = .exact
+
   typealias Connect = @Sendable (LDAPSettings) throws(LDAPError) -> any DirectorySession
 
   static let routes = configurationRoutes + staticRoleRoutes + libraryRoutes + dynamicRoleRoutes

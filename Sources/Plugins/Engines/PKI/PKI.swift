@@ -23,6 +23,8 @@ package enum PKI {
 /// - `config/auto-tidy`: the schedule for tidying;
 /// - `config/acme` and `acme/`: see `ACMEKeys`.
 final class PKIMount: Engine {
+  static let names: NameForm = .exact
+
   // `cert/crl` comes before `cert/SERIAL`.
   static let routes =
     publicationRoutes + tidyRoutes + protocolRoutes + certificateRoutes + authorityRoutes + roleRoutes + issueRoutes

@@ -18,6 +18,8 @@ package enum RabbitMQ {
 /// - `roles/NAME`: a `RoleRecord`;
 /// - `creations/ID`: the record of a user that has no lease yet.
 struct RabbitMQMount: Engine {
+  static let names: NameForm = .exact
+
   static let routes = configurationRoutes + roleRoutes + credentialRoutes
 
   let context: MountContext

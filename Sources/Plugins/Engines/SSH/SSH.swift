@@ -16,6 +16,8 @@ package enum SSH {
 /// - `roles/NAME`: a role;
 /// - `otp/DIGEST`: a one-time password that has not been used.
 final class SSHMount: Engine {
+  static let names: NameForm = .exact
+
   static let routes = authorityRoutes + roleRoutes + signingRoutes + passwordRoutes
 
   let context: MountContext

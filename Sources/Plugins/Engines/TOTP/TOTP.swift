@@ -12,6 +12,8 @@ package enum TOTP {
 
 /// A mount with its keys and, for each key, the used passwords.
 struct TOTPEngine: Engine {
+  static let names: NameForm = .exact
+
   let context: MountContext
   var storage: StorageView { context.storage }
 

@@ -13,6 +13,8 @@ package enum Transit {
 
 /// One mount with its keys and settings.
 struct TransitMount: Engine {
+  static let names: NameForm = .exact
+
   static let routes =
     keyRoutes + encryptionRoutes + signatureRoutes + cmacRoutes + transferRoutes + toolRoutes + settingsRoutes
 

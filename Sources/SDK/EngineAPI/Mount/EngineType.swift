@@ -36,6 +36,10 @@ package final class MountedEngine: Sendable {
   /// A type-erased route.
   package final class BoundRoute: Sendable {
     package let pattern: RoutePattern
+    package let names: NameForm
+    let keepsCase: (@Sendable () throws -> Bool)?
+    package let otherNames: [RoutePattern]
+    package let otherPaths: (@Sendable (Call) throws -> [String])?
     package let traits: RouteTraits
     package let sudoOperations: Set<Operation>
     package let outboundOperations: Set<Operation>
@@ -56,6 +60,10 @@ package final class MountedEngine: Sendable {
 
     init<E: Engine>(_ route: Route<E>, of engine: E) {
       pattern = route.pattern
+      names = route.names ?? E.names
+      if let check = route.keepsCase { keepsCase = { try check(engine) } } else { keepsCase = nil }
+      otherNames = route.otherNames
+      if let paths = route.otherPaths { otherPaths = { call in try paths(engine, call) } } else { otherPaths = nil }
       traits = route.traits
       sudoOperations = route.sudoOperations
       outboundOperations = route.outboundOperations
@@ -148,8 +156,8 @@ package final class MountedEngine: Sendable {
     try renewGrant(login, call)
   }
 
-  /// The first route that matches, with the values that its pattern captured.
-  package func route(_ path: String) -> (route: BoundRoute, captures: StringMap<String>)? {
+  /// The first route that matches, with the values that its pattern captured. Requests need `match`.
+  func route(_ path: String) -> (route: BoundRoute, captures: StringMap<String>)? {
     let first = path.utf8.firstIndex(of: UInt8(ascii: "/")).map { String(path[..<$0]) } ?? path
     for route in byFirstLiteral[first] ?? withoutFirstLiteral {
       if let captures = route.pattern.match(path) { return (route, captures) }

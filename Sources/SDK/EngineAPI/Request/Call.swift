@@ -1,8 +1,16 @@
 package import JSONText
 package import Primitives
 
-/// Data about a request for the kernel's own engines. Other engines cannot read it.
-package protocol CallOrigin: Sendable {}
+/// Data about a request for the kernel's own engines. Other engines can only ask the question below.
+package protocol CallOrigin: Sendable {
+  /// Whether the caller's policies have a `deny` for this whole path. A handler that walks folders asks for each.
+  func denies(_ operation: Operation, _ path: String) throws -> Bool
+}
+
+extension CallOrigin {
+  /// No policy limits what the server does for itself.
+  package func denies(_ operation: Operation, _ path: String) throws -> Bool { false }
+}
 
 /// An authorised request, as an engine sees it.
 package final class Call: Sendable {
@@ -11,10 +19,12 @@ package final class Call: Sendable {
   package let operation: Operation
   /// The mount's path, for example `secret/` or `auth/userpass/`.
   package let mountPoint: String
-  /// The path below the mount, decoded, without a leading slash.
+  /// The path below the mount in its normal form, without a leading slash.
   package let path: String
-  /// The values that the route's pattern captured, by name.
+  /// The values that the route's pattern captured, by name and in their normal form.
   package let captures: StringMap<String>
+  /// The same values in the letter case that the client used. They are for display, and must not select an object.
+  package let spellings: StringMap<String>
   /// The members of the JSON body, the form or the query.
   package let fields: JSONObject
   /// The unchanged body, for routes with `.rawBody`.
@@ -37,7 +47,8 @@ package final class Call: Sendable {
   package let origin: any CallOrigin
 
   package init(
-    id: String, operation: Operation, mountPoint: String, path: String, captures: StringMap<String>, fields: JSONObject,
+    id: String, operation: Operation, mountPoint: String, path: String, captures: StringMap<String>,
+    spellings: StringMap<String>? = nil, fields: JSONObject,
     rawBody: [UInt8], headers: StringMap<[String]>, remoteAddress: String, clientCertificates: [[UInt8]]? = nil,
     now: Timestamp, principal: Principal?, wrapTTL: TimeSpan?,
     identity: @escaping @Sendable (_ selector: String) -> String? = { _ in nil },
@@ -48,6 +59,7 @@ package final class Call: Sendable {
     self.mountPoint = mountPoint
     self.path = path
     self.captures = captures
+    self.spellings = spellings ?? captures
     self.fields = fields
     self.rawBody = rawBody
     self.headers = headers

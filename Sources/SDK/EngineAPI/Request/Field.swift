@@ -1,40 +1,13 @@
 package import JSONText
 package import Primitives
 
-/// The type of a field, as the OpenAPI document and help texts name it.
-package enum FieldKind: String, Sendable {
-  case string, bool, int, double, duration, strings, ints, keyValues, object, any
-}
-
-/// A field without its Swift type, for lists of fields.
-package struct FieldDescription: Sendable {
-  package let name: String
-  package let kind: FieldKind
-  package let help: String
-  package var isRequired = false
-  package var isDeprecated = false
-  /// The value never appears in logs or examples.
-  package var isSecret = false
-  /// The type error of a value; nil if the value is valid.
-  let typeError: @Sendable (JSONValue) -> String?
-  /// The kernel trims the value before it evaluates the request.
-  package var isIdentifier = false
-
-  /// The same field for a route on which it names an existing object. Stored values keep their white space.
-  package var asIdentifier: FieldDescription {
-    var identifier = self
-    identifier.isIdentifier = true
-    return identifier
-  }
-}
-
 /// A named, typed value of a request. Declare it once; routes list it, and handlers read it with `try call[field]`.
 ///
 /// Conversion is lenient in the ways that clients rely on: strings for numbers and booleans, numbers for strings, `1h`,
 /// `7d` or seconds for durations, a single value or comma-separated text for lists. JSON null is the zero value.
 package struct Field<Value: Sendable>: Sendable {
   package let name: String
-  package let description: FieldDescription
+  package private(set) var description: FieldDescription
   private let reader: @Sendable (JSONValue) throws(FieldMismatch) -> Value
 
   package init(
@@ -50,6 +23,27 @@ package struct Field<Value: Sendable>: Sendable {
         return nil
       })
     self.reader = reader
+  }
+
+  /// Declares that this field sets the same thing as the field with that name.
+  package func olderName(of currentName: String) -> Field {
+    var field = self
+    field.description.currentName = currentName
+    return field
+  }
+
+  /// See `FieldDescription.isFreeText`.
+  package var asFreeText: Field {
+    var field = self
+    field.description.isFreeText = true
+    return field
+  }
+
+  /// See `FieldDescription.holdsFields`.
+  package var holdingFields: Field {
+    var field = self
+    field.description.holdsFields = true
+    return field
   }
 
   package func decode(_ raw: JSONValue) throws(EngineError) -> Value {

@@ -23,17 +23,17 @@ package struct RouteTraits: OptionSet, Sendable {
   package static let hidden = RouteTraits(rawValue: 1 << 7)
   /// The request's fields are the secret itself (KV), so unknown fields cause no warning.
   package static let freeFields = RouteTraits(rawValue: 1 << 8)
-  /// Every token may use it, whatever its policies are. The request does not count as a use of the token.
+  /// Every token may use it, whatever its policies are.
   package static let noPolicy = RouteTraits(rawValue: 1 << 9)
+  /// Works without a token, but acts for the token if there is one. That token is checked as on other routes.
+  package static let optionalToken: RouteTraits = [.unauthenticated, RouteTraits(rawValue: 1 << 12)]
+  /// Tells clients how to spell their next request, so it does not count as a use of the token.
+  package static let preflight = RouteTraits(rawValue: 1 << 22)
   /// Works on a wrapping token: the field `token`, or the caller's token if there is no such field. The kernel checks
   /// it before it authorises the caller, so a request with an invalid wrapping token does not use up anything.
   package static let wrappingToken = RouteTraits(rawValue: 1 << 10)
   /// Works without a token if the configuration lists `rekey` in `enable_unauthenticated_access`.
   package static let unauthenticatedIfConfigured = RouteTraits(rawValue: 1 << 11)
-  /// The first capture of the pattern is a name that ignores case and surrounding blanks, stored as
-  /// `CaseInsensitiveName.storageKey(for:)` returns it. Policies are evaluated for the normalised path. Otherwise a
-  /// different spelling could bypass a rule.
-  package static let caseInsensitiveName = RouteTraits(rawValue: 1 << 12)
   /// Works without a token on listeners that allow unauthenticated access to the requests in flight.
   package static let unauthenticatedInFlightRequests = RouteTraits(rawValue: 1 << 13)
   /// Works without a token on listeners that allow unauthenticated access to profiles of the process.
@@ -72,8 +72,20 @@ package struct Route<E: Engine>: Sendable {
   package typealias Handler = @Sendable (E, Call) throws -> Reply
   package typealias ExistenceCheck = @Sendable (E, Call) throws -> Bool
   package typealias LoginName = @Sendable (E, Call) throws -> String
+  package typealias OtherPaths = @Sendable (E, Call) throws -> [String]
 
   package let pattern: RoutePattern
+  /// The normal form of the names in the path; nil for that of the engine.
+  package let names: NameForm?
+  /// For names whose letter case counts if a setting of the mount says so.
+  package let keepsCase: (@Sendable (E) throws -> Bool)?
+  /// The older and newer names of this route, with the same captures. What a policy restricts under one name is
+  /// restricted under all.
+  package let otherNames: [RoutePattern]
+  /// The paths below the mount at which the objects of a request can also be reached, such as the path with the ID that
+  /// the body names. A `deny` for one of them refuses the request. It runs before the request is authorised, so it must
+  /// change nothing.
+  package var otherPaths: OtherPaths?
   package let traits: RouteTraits
   package let fields: [FieldDescription]
   /// One line without a full stop.
@@ -95,13 +107,18 @@ package struct Route<E: Engine>: Sendable {
   package let outboundOperations: Set<Operation>
 
   package init(
-    _ pattern: RoutePattern, traits: RouteTraits = [], sudo sudoOperations: Set<Operation> = [],
+    _ pattern: RoutePattern, names: NameForm? = nil, keepsCase: (@Sendable (E) throws -> Bool)? = nil,
+    otherNames: [RoutePattern] = [], traits: RouteTraits = [], sudo sudoOperations: Set<Operation> = [],
     outbound outboundOperations: Set<Operation> = [], fields: [FieldDescription] = [],
     summary: String, help: String = "", exists: ExistenceCheck? = nil, loginName: LoginName? = nil,
-    loginRole: LoginName? = nil,
+    loginRole: LoginName? = nil, otherPaths: OtherPaths? = nil,
     _ handlers: [Operation: Handler]
   ) {
     self.pattern = pattern
+    self.names = names
+    self.keepsCase = keepsCase
+    self.otherNames = otherNames
+    self.otherPaths = otherPaths
     self.traits = traits
     self.sudoOperations = sudoOperations
     self.outboundOperations = outboundOperations
@@ -119,6 +136,9 @@ package struct Route<E: Engine>: Sendable {
 package protocol Engine: Sendable {
   /// All endpoints, in the order in which they are matched.
   static var routes: [Route<Self>] { get }
+
+  /// The normal form of the names in the paths of all routes that declare no other.
+  static var names: NameForm { get }
 
   /// The kernel calls this after a change of the mount's options or TTLs.
   func tuned() throws

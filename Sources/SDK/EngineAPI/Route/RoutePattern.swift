@@ -81,19 +81,14 @@ package struct RoutePattern: Sendable, Equatable, ExpressibleByStringLiteral, Cu
   /// The first segment if it is a literal.
   var firstLiteral: String? { if case .literal(let text)? = segments.first { text } else { nil } }
 
-  /// `path`, which must match, with its first captured value normalised by `CaseInsensitiveName`.
-  package func normalizingName(in path: String) -> String {
-    var start = path.startIndex
-    for segment in segments {
-      let end = path[start...].utf8.firstIndex(of: UInt8(ascii: "/")) ?? path.endIndex
+  /// The path that has these values in the places of the captures.
+  package func path(with captures: StringMap<String>) -> String {
+    segments.map { segment in
       switch segment {
-      case .literal: start = end == path.endIndex ? end : path.utf8.index(after: end)
-      case .name, .any:
-        return path[..<start] + CaseInsensitiveName.storageKey(for: String(path[start..<end])) + path[end...]
-      case .rest: return path[..<start] + CaseInsensitiveName.storageKey(for: String(path[start...]))
+      case .literal(let text): text
+      case .name(let name), .any(let name), .rest(let name, _): captures[name] ?? ""
       }
-    }
-    return path
+    }.joined(separator: "/")
   }
 
   /// Letters, digits and `_`, with `-` and `.` between them.

@@ -24,7 +24,8 @@ struct EngineCalls {
 
   /// Calls the route. Nil if the engine has accepted the fields.
   private func refusal(_ path: String, _ fields: JSONObject) throws -> String? {
-    guard let (route, captures) = engine.route(path) else { return "this program has no such path" }
+    guard let match = try? engine.match(path, isList: false) else { return "this program has no such path" }
+    let (route, captures) = (match.route, match.captures)
     func call(_ operation: Operation) -> Call {
       Call(
         id: "", operation: operation, mountPoint: context.path(), path: path, captures: captures, fields: fields,

@@ -9,6 +9,8 @@ import Testing
 struct AbsentEngineTests {
   /// Has a lease and a stored key at `lent/`, which remain when the engine is missing.
   private struct LeasingEngine: Engine {
+    static let names: NameForm = .exact
+
     static let type = EngineType(name: "lender", mountClass: .secret, version: "v1") { context in
       MountedEngine(LeasingEngine(context: context))
     }

@@ -8,6 +8,8 @@ import Testing
 /// What happens to leases if the audit log cannot record the response.
 struct AuditFailureTests {
   private struct LeasingEngine: Engine {
+    static let names: NameForm = .exact
+
     static let type = EngineType(name: "lender", mountClass: .secret, version: "v1") { _ in
       MountedEngine(LeasingEngine())
     }

@@ -7,6 +7,8 @@ import Testing
 
 /// Writes a key for each request, but waits until the test opens it.
 private struct BlockingWriter: Engine {
+  static let names: NameForm = .exact
+
   struct State {
     var waiting = 0
     var isOpen = false

@@ -8,6 +8,8 @@ import Testing
 @Suite struct OutboundLimitTests {
   /// Waits for another system, which responds when the test lets it.
   private struct Caller: Engine {
+    static let names: NameForm = .exact
+
     static let type = EngineType(name: "caller", mountClass: .secret, version: "v1") { context in
       MountedEngine(Caller(context: context))
     }

@@ -213,6 +213,8 @@ final class TestAuditDevice: AuditDevice {
 
 /// An auth method that accepts every name.
 struct NameLogin: Engine {
+  static let names: NameForm = .exact
+
   static let type = EngineType(name: "badge", mountClass: .auth, version: "v1") { context in
     MountedEngine(NameLogin(context: context))
   }
@@ -233,6 +235,8 @@ struct NameLogin: Engine {
 
 /// A secrets engine whose only route waits until the test opens it.
 struct BlockingEngine: Engine {
+  static let names: NameForm = .exact
+
   struct State {
     var isWaiting = false
     var isOpen = false

@@ -69,6 +69,8 @@ final class SecretSystem: Sendable {
 }
 
 struct LeasingEngine: Engine {
+  static let names: NameForm = .exact
+
   let system: SecretSystem
   static let routes: [Route<LeasingEngine>] = []
 

@@ -85,6 +85,8 @@ final class Front {
 
 /// An engine that returns the end of the path.
 struct Echo: Engine {
+  static let names: NameForm = .exact
+
   static let type = EngineType(name: "echo", mountClass: .secret, version: "v1") { _ in MountedEngine(Echo()) }
 
   static let routes: [Route<Echo>] = [

@@ -26,7 +26,7 @@ extension AWSMethod {
 
   static let tagRoutes: [Route<AWSMethod>] = [
     Route(
-      "role/{name}/tag", traits: .caseInsensitiveName, fields: Fields.all,
+      "role/{name}/tag", fields: Fields.all,
       summary: "Create the value of a tag that gives machines only a part of what the role gives",
       [.update: { engine, call in try engine.createTag(call) }]),
     Route(

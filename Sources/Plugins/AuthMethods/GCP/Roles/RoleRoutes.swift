@@ -76,7 +76,7 @@ extension GCPMethod: StoresRoles {
       "roles/", fields: ListPage.fields, summary: "List the roles",
       [.list: { engine, call in try ListPage(call).reply("role/", in: engine.storage) }]),
     Route(
-      "role/{name}/service-accounts", traits: .caseInsensitiveName,
+      "role/{name}/service-accounts",
       fields: [Fields.name.description, Fields.addedAccounts.description, Fields.removedAccounts.description],
       summary: "Add and remove service accounts of a role of the type iam",
       [
@@ -89,7 +89,7 @@ extension GCPMethod: StoresRoles {
         }
       ]),
     Route(
-      "role/{name}/labels", traits: .caseInsensitiveName,
+      "role/{name}/labels",
       fields: [Fields.name.description, Fields.addedLabels.description, Fields.removedLabels.description],
       summary: "Add and remove labels of a role of the type gce",
       [

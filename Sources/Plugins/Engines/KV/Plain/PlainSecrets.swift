@@ -5,6 +5,8 @@ internal import StorageAPI
 
 /// Version 1: one value per key. Each write replaces the complete value.
 struct PlainSecrets: Engine {
+  static let names: NameForm = .exact
+
   /// The storage folder with the values.
   static let folder = "s/"
 

@@ -5,6 +5,8 @@ internal import StorageAPI
 
 /// Version 2: each key has metadata and several versions of its value.
 struct VersionedSecrets: Engine {
+  static let names: NameForm = .exact
+
   let context: MountContext
   var storage: StorageView { context.storage }
   /// Nil until the engine has checked whether it must upgrade values of version 1.

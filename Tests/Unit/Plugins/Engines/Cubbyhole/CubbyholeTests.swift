@@ -45,7 +45,8 @@ struct CubbyholeTests {
 
   private func call(_ operation: Operation, _ path: String, _ fields: JSONObject = [:], folder: String) throws -> Reply
   {
-    let (route, captures) = try #require(engine.route(path))
+    let match = try #require(try engine.match(path, isList: operation == .list))
+    let (route, captures) = (match.route, match.captures)
     let principal = Principal(
       displayName: "token", accessor: "", policies: [], entityID: "", type: folder.isEmpty ? .batch : .service,
       metadata: [:], cubbyholeID: folder, clientID: "", isRoot: false, expires: nil)

@@ -117,7 +117,8 @@ final class DynamicRoleMount: Sendable {
   @discardableResult
   func call(_ operation: EngineAPI.Operation, _ path: String, _ fields: JSONObject = [:]) throws -> Reply {
     let engine = MountedEngine(try mount)
-    let (route, captures) = try #require(engine.route(path))
+    let match = try #require(try engine.match(path, isList: operation == .list))
+    let (route, captures) = (match.route, match.captures)
     return try route.run(
       Call(
         id: "1", operation: operation, mountPoint: "db/", path: path, captures: captures, fields: fields, rawBody: [],

@@ -153,7 +153,8 @@ final class StaticRoleMount: Sendable {
   @discardableResult
   func call(_ operation: EngineAPI.Operation, _ path: String, _ fields: JSONObject = [:]) throws -> JSONObject? {
     let engine = MountedEngine(mount)
-    let (route, captures) = try #require(engine.route(path))
+    let match = try #require(try engine.match(path, isList: operation == .list))
+    let (route, captures) = (match.route, match.captures)
     let reply = try route.run(
       Call(
         id: "id", operation: operation, mountPoint: "database/", path: path, captures: captures, fields: fields,

@@ -56,7 +56,8 @@ private final class ACMEMount {
   }
 
   func send(_ operation: EngineAPI.Operation, _ path: String, _ body: [UInt8] = []) throws -> (Int, JSONValue) {
-    let (route, captures) = try #require(pki.engine.route(path))
+    let match = try #require(try pki.engine.match(path, isList: operation == .list))
+    let (route, captures) = (match.route, match.captures)
     let reply = try route.run(
       Call(
         id: "id", operation: operation, mountPoint: "pki/", path: path, captures: captures, fields: [:], rawBody: body,

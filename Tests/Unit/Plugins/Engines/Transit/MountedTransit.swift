@@ -43,7 +43,8 @@ final class MountedTransit: Sendable {
 
   @discardableResult
   func call(_ operation: Operation, _ path: String, _ fields: JSONObject = [:]) throws -> Answer {
-    guard let (route, captures) = engine.route(path) else { return Answer(status: 404, errors: ["unsupported path"]) }
+    guard let match = try? engine.match(path, isList: operation == .list) else { return Answer(status: 404, errors: ["unsupported path"]) }
+    let (route, captures) = (match.route, match.captures)
     func made(_ operation: Operation) -> Call {
       Call(
         id: "id", operation: operation, mountPoint: "transit/", path: path, captures: captures, fields: fields,

@@ -1,0 +1,67 @@
+package import JSONText
+internal import Primitives
+
+/// The type of a field, as the OpenAPI document and help texts name it.
+package enum FieldKind: String, Sendable {
+  case string, bool, int, double, duration, strings, ints, keyValues, object, any
+}
+
+/// A field without its Swift type, for lists of fields. The parameter rules of policies rely on it.
+package struct FieldDescription: Sendable {
+  package let name: String
+  package let kind: FieldKind
+  package let help: String
+  package var isRequired = false
+  package var isDeprecated = false
+  /// The value never appears in logs or examples.
+  package var isSecret = false
+  /// The type error of a value; nil if the value is valid.
+  let typeError: @Sendable (JSONValue) -> String?
+  /// The kernel trims the value before it evaluates the request.
+  package var isIdentifier = false
+  /// The field that sets the same thing. Rules for one of the two names apply to both.
+  package var currentName: String?
+  /// Commas in the text do not separate values. In other texts, the `*` of an allowed value does not match a comma.
+  package var isFreeText = false
+  /// The value is an object of further fields, or a list of such objects. Rules for these fields apply there, too.
+  package var holdsFields = false
+  /// The field exists only to refuse a restriction that Coffer cannot enforce.
+  package var isRefused = false
+
+  /// The same field for a route on which it names an existing object. Stored values keep their white space.
+  package var asIdentifier: FieldDescription {
+    var identifier = self
+    identifier.isIdentifier = true
+    return identifier
+  }
+
+  /// A field of Vault that Coffer cannot act on, and must not ignore. Tools send all fields that they know, so an empty
+  /// value, zero and false are accepted.
+  package static func refused(_ name: String, _ kind: FieldKind, because reason: String) -> FieldDescription {
+    FieldDescription(
+      name: name, kind: kind, help: "Not supported: \(reason).",
+      typeError: { raw in
+        let unset: [JSONValue] = ["", false, .int(0), .array([]), .object([:])]
+        return kind.converted(raw).map(unset.contains) == true ? nil : "\"\(name)\" is not supported: \(reason)"
+      }, isRefused: true)
+  }
+}
+
+extension FieldKind {
+  /// The one JSON value for all spellings that the readers of this kind take for the same. Durations are nanoseconds.
+  /// Nil if the value does not have this type.
+  package func converted(_ raw: JSONValue) -> JSONValue? {
+    switch self {
+    case .string: (try? Coercion.string(raw)).map { .string($0) }
+    case .bool: (try? Coercion.bool(raw)).map { .bool($0) }
+    case .int: (try? Coercion.int(raw)).map { .int($0) }
+    case .double: (try? Coercion.double(raw)).map { .number(JSONNumber(text: String($0))) }
+    case .duration: (try? Coercion.duration(raw)).map { .int($0.nanoseconds) }
+    case .strings: (try? Coercion.strings(raw, splitting: true)).map { .strings($0) }
+    case .ints: (try? Coercion.ints(raw)).map { .array($0.map { .int($0) }) }
+    case .keyValues:
+      (try? Coercion.keyValues(raw)).map { .object(JSONObject($0.map { ($0.key, .string($0.value)) }).sorted) }
+    case .object, .any: raw
+    }
+  }
+}

@@ -15,20 +15,13 @@ NO_TESTS_SELECTED: int = 5
 
 
 def run(summary: Summary, name: str, binary: Path, markers: str, only: str = "", in_parallel: bool = True) -> None:
-    selection = [f"--bin={binary}", f"--only={only}"]
-    with summary.step(name, is_suite=False):
-        if in_parallel:
-            # Tests wait for much of their time, so there are more of them than processors.
-            workers = min(3 * len(os.sched_getaffinity(0)), 16)
-            distribution = ["--numprocesses", str(workers), "--dist", "loadgroup"]
-            pytest(summary, name, [*selection, "-m", f"({markers}) and not alone", *distribution])
-            markers = f"({markers}) and alone"
-        pytest(summary, name, [*selection, "-m", markers])
-
-
-def pytest(summary: Summary, name: str, arguments: list[str]) -> None:
+    arguments = [f"--bin={binary}", f"--only={only}", "-m", markers]
+    if in_parallel:
+        # Tests wait for much of their time, so there are more of them than processors.
+        workers = min(3 * len(os.sched_getaffinity(0)), 16)
+        arguments += ["--numprocesses", str(workers), "--dist", "loadgroup"]
     failures = len(summary.failures)
-    with tempfile.TemporaryDirectory() as folder:
+    with summary.step(name, is_suite=False), tempfile.TemporaryDirectory() as folder:
         results = Path(folder, "results.xml")
         command = [sys.executable, "-m", "pytest", "Tests/System", "--quiet", f"--junitxml={results}", *arguments]
         status = subprocess.run(command, cwd=ROOT).returncode

@@ -248,7 +248,7 @@ let server = Folder(
     Module("Consensus", imports: ["CRaft"], tests: []),
     Module(
       "Gateway",
-      imports: ["Cryptography", "EngineAPI", "HTTPServer", "Kernel", "ServerMetrics", "WebInterface"],
+      imports: ["Cryptography", "EngineAPI", "HTTPServer", "Kernel", "ServerLogging", "ServerMetrics", "WebInterface"],
       tests: [
         "CubbyholeEngine", "IdentityEngine", "KVEngine", "MemoryStore", "ShamirSeal", "SystemEngine", "TokenMethod",
       ]),

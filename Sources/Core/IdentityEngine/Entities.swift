@@ -18,23 +18,27 @@ extension IdentityEngine {
   static let entityRoutes: [Route<IdentityEngine>] = [
     Route(
       "entity", fields: Fields.entity, summary: "Creates or changes an entity",
+      otherPaths: { try IdentityPaths.entity($1) },
       [.update: { try write($1) }]),
     Route("entity/id/", summary: "The ids of all entities", [.list: { try listByID($1) }]),
     Route(
       "entity/id/{id}", fields: Fields.entity, summary: "An entity by its id",
+      otherPaths: { try IdentityPaths.entity($1) },
       [
         .read: { try read($1, entity(byID: $1)) },
         .update: { try write($1) }, .delete: { try delete($1, entity(byID: $1)) },
       ]),
     Route("entity/name/", summary: "The names of all entities", [.list: { try listByName($1) }]),
     Route(
-      "entity/name/{name...}", fields: Fields.entity, summary: "An entity by its name",
+      "entity/name/{name...}", names: .lowercased, fields: Fields.entity, summary: "An entity by its name",
+      otherPaths: { try IdentityPaths.entity($1) },
       [
         .read: { try read($1, entity(byName: $1)) }, .update: { try write($1) },
         .delete: { try delete($1, entity(byName: $1)) },
       ]),
     Route(
       "entity/batch-delete", fields: [Fields.ids.description], summary: "Deletes several entities",
+      otherPaths: { try IdentityPaths.entities(try $1[Fields.ids] ?? [], $1) },
       [.update: { try deleteMany($1) }]),
     EntityMerge.route,
   ]
@@ -54,7 +58,7 @@ extension IdentityEngine {
   /// With an id, `name` is the entity's new name. Without one, it selects the entity.
   private static func write(_ call: Call) throws -> Reply {
     let store = try call.identity.store
-    let name = try call[IdentityFields.name] ?? ""
+    let name = try call.spellings["name"] ?? call[IdentityFields.name] ?? ""
     let metadata = try IdentityFields.metadata(call, of: "entity")
     let policies = try IdentityFields.policies(call)
     let disabled = try call[Fields.disabled]

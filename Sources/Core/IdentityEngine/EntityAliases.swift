@@ -11,19 +11,24 @@ private let aliasFields = [
 ]
 
 extension IdentityEngine {
-  static let entityAliasRoutes: [Route<IdentityEngine>] = ["entity-alias", "alias", "persona"].flatMap { name in
+  static let entityAliasRoutes: [Route<IdentityEngine>] = IdentityPaths.aliasRouteNames.flatMap { name in
     let isOld = name != "entity-alias"
+    func others(_ rest: String) -> [RoutePattern] {
+      IdentityPaths.aliasRouteNames.filter { $0 != name }.map { RoutePattern(stringLiteral: $0 + rest) }
+    }
     return [
       Route<IdentityEngine>(
-        RoutePattern(stringLiteral: name), traits: isOld ? .hidden : [], fields: aliasFields,
-        summary: "Creates or changes an alias of an entity", [.update: { try writeAlias($1, id: nil) }]),
+        RoutePattern(stringLiteral: name), otherNames: others(""), traits: isOld ? .hidden : [], fields: aliasFields,
+        summary: "Creates or changes an alias of an entity", otherPaths: { try IdentityPaths.entityAlias($1) },
+        [.update: { try writeAlias($1, id: nil) }]),
       Route(
-        RoutePattern(stringLiteral: name + "/id/"), traits: isOld ? .hidden : [],
+        RoutePattern(stringLiteral: name + "/id/"), otherNames: others("/id/"), traits: isOld ? .hidden : [],
         summary: "The ids of all aliases of entities",
         [.list: { try listAliases($1) }]),
       Route(
-        RoutePattern(stringLiteral: name + "/id/{id}"), traits: isOld ? .hidden : [], fields: aliasFields,
-        summary: "An alias of an entity",
+        RoutePattern(stringLiteral: name + "/id/{id}"), otherNames: others("/id/{id}"), traits: isOld ? .hidden : [],
+        fields: aliasFields,
+        summary: "An alias of an entity", otherPaths: { try IdentityPaths.entityAlias($1) },
         [
           .read: { try readAlias($1) }, .update: { try writeAlias($1, id: $1.capture("id")) },
           .delete: { try deleteAlias($1) },

@@ -17,7 +17,9 @@ enum EntityMerge {
 
   static let route = Route<IdentityEngine>(
     "entity/merge", fields: [from.description, to.description, force.description, keptAliasIDs.description],
-    summary: "Merges entities into one", [.update: { try merge($1) }])
+    summary: "Merges entities into one",
+    otherPaths: { try IdentityPaths.entities((try $1[from] ?? []) + [try $1[to] ?? ""], $1) },
+    [.update: { try merge($1) }])
 
   private static func merge(_ call: Call) throws -> Reply {
     var fromIDs: [String] = []

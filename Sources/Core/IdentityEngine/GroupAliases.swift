@@ -13,10 +13,12 @@ extension IdentityEngine {
   static let groupAliasRoutes: [Route<IdentityEngine>] = [
     Route(
       "group-alias", fields: groupAliasFields, summary: "Creates or changes the alias of an external group",
+      otherPaths: { try IdentityPaths.groupAlias($1) },
       [.update: { try writeGroupAlias($1, id: nil) }]),
     Route("group-alias/id/", summary: "The ids of all aliases of groups", [.list: { try listGroupAliases($1) }]),
     Route(
       "group-alias/id/{id}", fields: groupAliasFields, summary: "An alias of a group",
+      otherPaths: { try IdentityPaths.groupAlias($1) },
       [
         .read: { try readGroupAlias($1) }, .update: { try writeGroupAlias($1, id: $1.capture("id")) },
         .delete: { try deleteGroupAlias($1) },

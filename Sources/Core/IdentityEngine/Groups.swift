@@ -19,18 +19,19 @@ private enum Fields {
 extension IdentityEngine {
   static let groupRoutes: [Route<IdentityEngine>] = [
     Route(
-      "group", fields: Fields.group, summary: "Creates or changes a group",
+      "group", fields: Fields.group, summary: "Creates or changes a group", otherPaths: { try IdentityPaths.group($1) },
       [.update: { try writeGroup($1, named: nil) }]),
     Route("group/id/", summary: "The ids of all groups", [.list: { try listGroups($1) }]),
     Route(
-      "group/id/{id}", fields: Fields.group, summary: "A group by its id",
+      "group/id/{id}", fields: Fields.group, summary: "A group by its id", otherPaths: { try IdentityPaths.group($1) },
       [
         .read: { try readGroup($1, group(byID: $1)) },
         .update: { try writeGroup($1, named: nil) }, .delete: { try deleteGroup($1, group(byID: $1)) },
       ]),
     Route("group/name/", summary: "The names of all groups", [.list: { try listGroupNames($1) }]),
     Route(
-      "group/name/{name...}", fields: Fields.group, summary: "A group by its name",
+      "group/name/{name...}", names: .lowercased, fields: Fields.group, summary: "A group by its name",
+      otherPaths: { try IdentityPaths.group($1) },
       [
         .read: { try readGroup($1, group(byName: $1)) }, .update: { try writeGroup($1, named: $1.capture("name")) },
         .delete: { try deleteGroup($1, group(byName: $1)) },
@@ -51,7 +52,7 @@ extension IdentityEngine {
   ///   ignored. This way, the response to a read can be written under another name to copy a group.
   private static func writeGroup(_ call: Call, named pathName: String?) throws -> Reply {
     let store = try call.identity.store
-    let name = try call[IdentityFields.name] ?? ""
+    let name = try call.spellings["name"] ?? call[IdentityFields.name] ?? ""
     let metadata = try IdentityFields.metadata(call, of: "group")
     let policies = try IdentityFields.policies(call)
     let kind = try call[Fields.type]

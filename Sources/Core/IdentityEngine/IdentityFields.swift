@@ -10,7 +10,8 @@ enum IdentityFields {
   static let policies = Field.commaStrings(
     "policies", "The policies for the tokens of the entity or of the group's members.")
   static let canonicalID = Field.string("canonical_id", "The entity or group that the alias belongs to.")
-  static let entityID = Field.string("entity_id", "The old name of `canonical_id`.", deprecated: true)
+  static let entityID = Field.string("entity_id", "The old name of `canonical_id`.", deprecated: true).olderName(
+    of: "canonical_id")
   static let mountAccessor = Field.string("mount_accessor", "The accessor of the auth method.")
   static let externalID = Field.string("external_id", "The id of the alias in the external service.")
   static let issuer = Field.string("issuer", "The issuer of `external_id`.")

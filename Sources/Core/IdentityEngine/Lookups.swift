@@ -20,9 +20,11 @@ extension IdentityEngine {
   static let lookupRoutes: [Route<IdentityEngine>] = [
     Route(
       "lookup/entity", fields: Fields.all, summary: "Finds an entity by its id, name or alias",
+      otherPaths: { IdentityPaths.of(try entity($1)) },
       [.update: { try lookUpEntity($1) }]),
     Route(
       "lookup/group", fields: Fields.all, summary: "Finds a group by its id, name or alias",
+      otherPaths: { IdentityPaths.of(try group($1)) },
       [.update: { try lookUpGroup($1) }]),
   ]
 
@@ -51,29 +53,32 @@ extension IdentityEngine {
     return query
   }
 
+  private static func entity(_ call: Call) throws -> Entity? {
+    let store = try call.identity.store
+    switch try query(call) {
+    case .id(let id): return store.entity(id: id)
+    case .name(let name): return store.entity(name: name)
+    case .aliasID(let id): return store.entity(aliasID: id)
+    case .alias(let accessor, let name): return store.entity(mountAccessor: accessor, alias: name)
+    }
+  }
+
   private static func lookUpEntity(_ call: Call) throws -> Reply {
-    let responses = try call.responses
-    let found =
-      switch try query(call) {
-      case .id(let id): responses.store.entity(id: id)
-      case .name(let name): responses.store.entity(name: name)
-      case .aliasID(let id): responses.store.entity(aliasID: id)
-      case .alias(let accessor, let name): responses.store.entity(mountAccessor: accessor, alias: name)
-      }
-    guard let found else { return .none }
-    return .data(responses.entity(found))
+    try entity(call).map { .data(try call.responses.entity($0)) } ?? .none
+  }
+
+  private static func group(_ call: Call) throws -> Group? {
+    let store = try call.identity.store
+    switch try query(call) {
+    case .id(let id): return store.group(id: id)
+    case .name(let name): return store.group(name: name)
+    case .aliasID(let id): return store.group(aliasID: id)
+    case .alias(let accessor, let name): return store.group(mountAccessor: accessor, alias: name)
+    }
   }
 
   private static func lookUpGroup(_ call: Call) throws -> Reply {
-    let responses = try call.responses
-    let found =
-      switch try query(call) {
-      case .id(let id): responses.store.group(id: id)
-      case .name(let name): responses.store.group(name: name)
-      case .aliasID(let id): responses.store.group(aliasID: id)
-      case .alias(let accessor, let name): responses.store.group(mountAccessor: accessor, alias: name)
-      }
-    guard let found else { return .none }
-    return .data(responses.group(found))
+    try group(call).map { .data(try call.responses.group($0)) } ?? .none
   }
+
 }

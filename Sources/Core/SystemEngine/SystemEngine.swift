@@ -32,6 +32,7 @@ package struct SystemEngine: Engine {
     policyRoutes,
     passwordPolicyRoutes,
     explanationRoutes,
+    policyReviewRoutes,
     manifestCheckRoutes,
     capabilityRoutes,
     lockedUserRoutes,

@@ -29,9 +29,19 @@ struct DecidingRule {
     case exact, exactWithoutSlash
     case prefix(Int)
     case segmented(Int)
+    /// A rule that applies through another spelling or another path.
+    case written(PolicyPath)
   }
   let location: Location
   let permissions: Permissions
+
+  var denies: Bool { permissions.capabilities.contains(.deny) }
+}
+
+extension DecidingRule {
+  init(_ pattern: PolicyPath, _ permissions: Permissions) {
+    self.init(location: .written(pattern), permissions: permissions)
+  }
 }
 
 /// The combined rules of all policies of a token. Exactly one rule, the most specific match, decides about a request.
@@ -52,6 +62,11 @@ package final class CompiledACL: Sendable {
   }
 
   package let isRoot: Bool
+  /// Without a `deny`, the other paths of a request need not be looked up.
+  package let hasDenials: Bool
+  let rules: [PolicyPath: Permissions]
+  /// The paths that a normal form can change.
+  let unusual: [PolicyPath]
   private let exact: [[UInt8]: Permissions]
   /// Sorted by bytes.
   private let prefixes: [PrefixRule]
@@ -60,12 +75,12 @@ package final class CompiledACL: Sendable {
 
   /// Rules whose templates have no value for the subject are omitted. The root policy has an effect only if it is the
   /// only policy.
-  package init(_ policies: [Policy], subject: TemplateSubject?) {
-    isRoot = !policies.isEmpty && policies.allSatisfy { $0.name == Policy.rootName }
+  package convenience init(_ policies: [Policy], subject: TemplateSubject?) {
+    let isRoot = !policies.isEmpty && policies.allSatisfy { $0.name == Policy.rootName }
     var joined: [PolicyPath: Permissions] = [:]
     for policy in policies where !isRoot {
       for rule in policy.rules {
-        guard let pattern = rule.path.resolved(subject) else { continue }
+        guard let (pattern, rule) = rule.resolved(subject) else { continue }
         let permissions = rule.permissions.from(policy: policy.name)
         if var existing = joined[pattern] {
           existing.join(permissions)
@@ -75,6 +90,14 @@ package final class CompiledACL: Sendable {
         }
       }
     }
+    self.init(joined, isRoot: isRoot)
+  }
+
+  init(_ joined: [PolicyPath: Permissions], isRoot: Bool = false) {
+    self.isRoot = isRoot
+    rules = joined
+    hasDenials = joined.values.contains { $0.capabilities.contains(.deny) }
+    unusual = joined.keys.filter(\.isUnusual)
     var exact: [[UInt8]: Permissions] = [:]
     var byPrefix: [(prefix: [UInt8], permissions: Permissions)] = []
     var segmented: [SegmentRule] = []
@@ -107,30 +130,52 @@ package final class CompiledACL: Sendable {
   ///   - parameters: the request's body and query.
   ///   - wrapTTL: the requested wrapping; nil if there is none.
   package func decide(
-    _ operation: AccessOperation, path: String, parameters: JSONObject, wrapTTL: TimeSpan?
+    _ operation: AccessOperation, path: String, parameters: JSONObject, wrapTTL: TimeSpan?,
+    meaning: RequestMeaning = RequestMeaning()
   ) -> AccessDecision {
     if isRoot { return AccessDecision(hasSudo: true, grantingPolicies: [Policy.rootName], isRoot: true) }
     if operation == .help { return AccessDecision() }
-    guard let rule = rule(for: operation, path: path) else { return AccessDecision(refusal: .noRule) }
-    let permissions = rule.permissions
-    let hasSudo = permissions.capabilities.contains(.sudo)
-    if let refusal = permissions.refusal(operation, parameters, wrapTTL: wrapTTL) {
-      return AccessDecision(refusal: refusal, hasSudo: hasSudo)
+    guard let rule = rule(for: operation, path: path, spelledAs: meaning) else {
+      return AccessDecision(refusal: .noRule)
     }
+    let permissions = rule.permissions
+    var hasSudo = permissions.capabilities.contains(.sudo)
+    var refusal = permissions.refusal(operation, parameters, meaning.parameters, wrapTTL: wrapTTL)
+    for other in limitingRules(beside: rule, for: operation, path: path, meaning) {
+      hasSudo = hasSudo && other.permissions.capabilities.contains(.sudo)
+      refusal = refusal ?? other.permissions.refusal(operation, parameters, meaning.parameters, wrapTTL: wrapTTL)
+    }
+    if let refusal { return AccessDecision(refusal: refusal, hasSudo: hasSudo) }
     return AccessDecision(hasSudo: hasSudo, grantingPolicies: permissions.policies(granting: CapabilitySet(operation)))
   }
 
-  /// The rule that decides about the operation.
+  /// Whether the rule that decides about the path has `deny`.
+  package func denies(_ operation: AccessOperation, _ path: String, meaning: RequestMeaning = RequestMeaning()) -> Bool
+  {
+    hasDenials && rule(for: operation, path: path, spelledAs: meaning)?.denies == true
+  }
+
+  /// The rule that decides about the operation, for the path as it is written.
   func rule(for operation: AccessOperation, path: String) -> DecidingRule? {
     rule(Self.bytes(path, of: operation), isList: operation == .list)
   }
 
   /// The token's capabilities on a path, sorted: `["root"]`, `["deny"]`, or names. A path that ends in `/` is treated
   /// as a list request.
-  package func capabilities(_ path: String) -> [String] {
+  package func capabilities(_ path: String, meaning: RequestMeaning = RequestMeaning()) -> [String] {
     if isRoot { return [Policy.rootName] }
-    let bytes = Self.bytes(path)
-    return rule(bytes, isList: bytes.last == UInt8(ascii: "/"))?.permissions.capabilities.sortedNames ?? ["deny"]
+    func granted(_ operation: AccessOperation) -> CapabilitySet {
+      guard let own = rule(for: operation, path: path, spelledAs: meaning) else { return [] }
+      return limitingRules(beside: own, for: operation, path: path, meaning).reduce(own.permissions.capabilities) {
+        $0.intersection($1.permissions.capabilities)
+      }
+    }
+    if path.utf8.last == UInt8(ascii: "/") { return granted(.list).sortedNames }
+    guard meaning.hasOtherSpellings else { return granted(.read).sortedNames }
+    // Each operation can have its own spelling of the rule.
+    return [.read, .create, .update, .patch, .delete].reduce(granted(.read)) {
+      $0.union(granted($1).intersection(CapabilitySet($1)))
+    }.sortedNames
   }
 
   /// Whether any path at or below `prefix` has a capability. `prefix` is a mount's path with its slash.
@@ -204,7 +249,7 @@ package final class CompiledACL: Sendable {
 
   private func precedence(of rule: DecidingRule) -> Precedence? {
     switch rule.location {
-    case .exact, .exactWithoutSlash: nil
+    case .exact, .exactWithoutSlash, .written: nil
     case .prefix(let at): prefixes[at].precedence
     case .segmented(let at): segmented[at].precedence
     }
@@ -224,6 +269,7 @@ package final class CompiledACL: Sendable {
   /// The pattern of a rule that `rule(for:path:)` returned for the path.
   func pattern(of rule: DecidingRule, path: [UInt8]) -> PolicyPath {
     switch rule.location {
+    case .written(let pattern): pattern
     case .exact: .exact(path)
     case .exactWithoutSlash: .exact(path.dropLast())
     case .prefix(let at): .prefix(prefixes[at].prefix)

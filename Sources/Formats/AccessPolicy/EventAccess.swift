@@ -12,7 +12,7 @@ extension CompiledACL {
     if isRoot { return true }
     guard let permissions = rule(for: .read, path: path)?.permissions else { return false }
     let mayList = permissions.capabilities.contains(.list)
-    if isNamed || mayList, permissions.refusal(.read, [:], wrapTTL: nil) == nil { return true }
+    if isNamed || mayList, permissions.refusal(.read, [:], nil, wrapTTL: nil) == nil { return true }
     return mayList && permissions.capabilities.contains(.subscribe)
       && permissions.eventTypes.contains { Glob.matches($0, type) }
       && decide(.read, path: subscription, parameters: [:], wrapTTL: nil).isAllowed
@@ -24,10 +24,5 @@ extension CompiledACL {
     guard let capabilities = rule(for: .read, path: path)?.permissions.capabilities else { return false }
     return capabilities.isSuperset(of: isPattern ? [.read, .list] : .read)
       || capabilities.isSuperset(of: [.list, .subscribe])
-  }
-
-  /// Whether the rule for the path contains `deny`.
-  package func denies(_ path: String) -> Bool {
-    rule(for: .read, path: path)?.permissions.capabilities.contains(.deny) ?? false
   }
 }

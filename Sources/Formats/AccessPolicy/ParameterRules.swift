@@ -19,31 +19,57 @@ struct ParameterRules: Sendable, Equatable {
     required += other.required.filter { seen.insert($0).inserted }
   }
 
+  /// The parameters that the rules name, sorted.
+  var names: [String] { StringSet(Array(allowed.keys) + Array(denied.keys) + required).sorted() }
+
   /// The first rule that the parameters violate; nil if they violate none.
-  func refusal(_ parameters: JSONObject) -> DenialReason? {
+  func refusal(_ parameters: JSONObject, _ declarations: (any ParameterDeclarations)?) -> DenialReason? {
     if isEmpty { return nil }
-    for name in required where parameters[name] == nil { return .missingParameter(name) }
+    for name in required {
+      guard let value = parameters[name] else { return .missingParameter(name) }
+      guard let declared = declarations?.parameter(name) else { continue }
+      let winner = declared.currentName.flatMap { parameters[$0] }
+      if declared.isEmpty(value) || winner.map(declared.isEmpty) == true { return .missingParameter(name) }
+    }
     guard let first = parameters.members.first else { return nil }
-    if !denied.isEmpty {
-      if denied["*"] != nil { return .deniedParameter(first.name) }
-      for member in parameters.members {
-        guard let values = denied[member.name.lowercased()] else { continue }
-        if values.isEmpty { return .deniedParameter(member.name) }
-        if Self.isDenied(member.value, values) { return .deniedValue(member.name) }
-      }
+    if denied["*"] != nil { return .deniedParameter(first.name) }
+    let inner = parameters.members.filter { declarations?.parameter($0.name)?.holdsFields == true }.flatMap {
+      ($0.value.arrayValue ?? [$0.value]).flatMap { $0.objectValue?.members ?? [] }
+    }
+    for member in parameters.members + inner {
+      if let refusal = denial(of: member, declarations?.parameter(member.name)) { return refusal }
     }
     if allowed.isEmpty { return nil }
-    let anyName = allowed["*"] != nil
-    if anyName && allowed.count == 1 { return nil }
     for member in parameters.members {
-      guard let values = allowed[member.name.lowercased()] else {
-        if anyName { continue }
-        return .unlistedParameter(member.name)
+      if allowed["*"] == nil, allowed[member.name.lowercased()] == nil { return .unlistedParameter(member.name) }
+      if !isListed(member, declarations?.parameter(member.name)) { return .unlistedValue(member.name) }
+    }
+    return inner.first { !isListed($0, declarations?.parameter($0.name)) }.map { .unlistedValue($0.name) }
+  }
+
+  private func denial(of member: JSONObject.Member, _ declared: DeclaredParameter?) -> DenialReason? {
+    let name = member.name.lowercased()
+    for spelling in [name] + (declared?.synonyms ?? []) {
+      guard let values = denied[spelling] else { continue }
+      if values.isEmpty {
+        // Authors deny an older name, so that their rules for the current one cannot be bypassed.
+        if spelling == name || !names.contains(name) { return .deniedParameter(member.name) }
+      } else if declared?.isDenied(member.value, values) ?? Self.isDenied(member.value, values) {
+        return .deniedValue(member.name)
       }
-      if !values.isEmpty && !Self.isAllowed(member.value, within: values) { return .unlistedValue(member.name) }
     }
     return nil
   }
+
+  /// True also if the rules do not limit the parameter's values.
+  private func isListed(_ member: JSONObject.Member, _ declared: DeclaredParameter?) -> Bool {
+    let lists = allowed[member.name.lowercased()].map { [$0] } ?? declared?.synonyms.compactMap { allowed[$0] } ?? []
+    return lists.allSatisfy {
+      $0.isEmpty || declared?.isAllowed(member.value, within: $0) ?? Self.isAllowed(member.value, within: $0)
+    }
+  }
+
+  // MARK: Values without a type
 
   /// Whether the allowed values match the whole value, or each element of a list or comma-separated string.
   static func isAllowed(_ value: JSONValue, within values: [JSONValue]) -> Bool {
@@ -77,7 +103,7 @@ struct ParameterRules: Sendable, Equatable {
     return String(part[first...last]) ?? ""
   }
 
-  private static func matches(_ value: JSONValue, _ pattern: JSONValue) -> Bool {
+  static func matches(_ value: JSONValue, _ pattern: JSONValue) -> Bool {
     if case .string(let text) = value, case .string(let glob) = pattern { return matches(text, glob: glob) }
     return equals(value, pattern)
   }

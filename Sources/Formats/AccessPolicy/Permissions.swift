@@ -58,6 +58,8 @@ struct Permissions: Sendable {
     return min(a, b)
   }
 
+  var hasLimits: Bool { minWrapping != nil || maxWrapping != nil || !parameters.isEmpty }
+
   /// The names of the capabilities, sorted; empty if there are none.
   var names: [String] { capabilities.isEmpty ? [] : capabilities.sortedNames }
 
@@ -76,7 +78,10 @@ struct Permissions: Sendable {
   }
 
   /// Why the request is denied; nil if it is allowed.
-  func refusal(_ operation: AccessOperation, _ parameters: JSONObject, wrapTTL: TimeSpan?) -> DenialReason? {
+  func refusal(
+    _ operation: AccessOperation, _ parameters: JSONObject, _ declarations: (any ParameterDeclarations)?,
+    wrapTTL: TimeSpan?
+  ) -> DenialReason? {
     let needed = CapabilitySet(operation)
     if capabilities.contains(.deny) { return .denied }
     if needed.isEmpty || !capabilities.contains(needed) { return .missingCapability(operation) }
@@ -87,7 +92,7 @@ struct Permissions: Sendable {
       if let maxWrapping, ttl > maxWrapping { return .wrappedTooLong(maximum: maxWrapping) }
     }
     switch operation {
-    case .read, .create, .update, .patch: return self.parameters.refusal(parameters)
+    case .read, .create, .update, .patch: return self.parameters.refusal(parameters, declarations)
     case .list, .delete, .help: return nil
     }
   }

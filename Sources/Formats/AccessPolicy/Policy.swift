@@ -11,7 +11,7 @@ package struct Policy: Sendable {
   package let templated: Bool
   /// Warnings for the author, about parts that have no effect.
   package let warnings: [String]
-  /// Restrictions in the text that this program cannot enforce, with the path to which they apply.
+  /// Restrictions in the text that this program cannot enforce, with the path to which they apply. Their rules deny.
   package let restrictionsWithoutEffect: [(path: String, key: String)]
   let rules: [Rule]
 
@@ -20,7 +20,22 @@ package struct Policy: Sendable {
     /// The path as written, and the line of its block.
     let text: String
     let line: Int
-    let permissions: Permissions
+    var permissions: Permissions
+    let allowsSlashes: Bool
+
+    /// Users often choose their values. An empty one, or one with a slash, would open the folders of others.
+    func isWithheld(from subject: TemplateSubject?) -> Bool {
+      !permissions.capabilities.contains(.deny)
+        && path.values(of: subject).contains { $0.isEmpty || (!allowsSlashes && $0.utf8.contains(UInt8(ascii: "/"))) }
+    }
+
+    /// The rule for this subject; nil if a template has no value. A withheld rule stays, because it may limit what a
+    /// more general one allows.
+    func resolved(_ subject: TemplateSubject?) -> (pattern: PolicyPath, rule: Rule)? {
+      var rule = self
+      if isWithheld(from: subject) { rule.permissions = Permissions([]) }
+      return path.resolved(subject).map { ($0, rule) }
+    }
   }
 
   /// Parses HCL or JSON. Error messages start with "failed to parse policy: ".
@@ -36,6 +51,14 @@ package struct Policy: Sendable {
     templated = rules.contains { $0.path.isTemplated }
     warnings = reader.warnings
     restrictionsWithoutEffect = reader.ignored
+  }
+
+  /// Parses a policy that somebody wants to store.
+  /// - Throws: also if it has a restriction that Coffer cannot enforce.
+  package init(new name: String, text: String) throws(PolicyError) {
+    try self.init(name: name, text: text)
+    guard let (path, key) = restrictionsWithoutEffect.first else { return }
+    throw PolicyError("path \"\(path)\": Coffer cannot enforce \(key); remove it, or deny the path")
   }
 
   private init(root name: String) {
@@ -68,8 +91,11 @@ private struct PolicyReader {
   private static let stanzaKeys: StringSet = [
     "comment", "policy", "capabilities", "allowed_parameters", "denied_parameters", "required_parameters",
     "min_wrapping_ttl", "max_wrapping_ttl", "mfa_methods", "control_group", "subscribe_event_types",
+    "allow_slashes_in_templates",
   ]
-  private static let ignoredKeys = ["mfa_methods", "control_group"]
+  private static let unenforceableKeys = ["mfa_methods", "control_group"]
+  /// The rule of the default policy for one's own entity. Its value cannot name anything else.
+  private static let ownEntity = "identity/entity/name/{{identity.entity.name}}"
 
   mutating func rules(_ text: String) throws(PolicyParseError) -> [Policy.Rule] {
     let body: HCLBody
@@ -106,12 +132,19 @@ private struct PolicyReader {
       throw PolicyParseError(message: "path \"\(path)\": invalid use of wildcards ('+*' is forbidden)")
     }
     if let reason = UnreachablePath.reason(template) { warnings.append("path \"\(path)\" matches nothing: \(reason)") }
-    for key in Self.ignoredKeys where stanza.body.contains(key) {
-      warnings.append("path \"\(path)\": \(key) has no effect")
-      ignored.append((path, key))
+    var permissions = try permissions(path, stanza.body)
+    for item in stanza.body.items where Self.unenforceableKeys.contains(item.key) {
+      if item.value == .list([]) || item.value == .null { continue }
+      ignored.append((path, item.key))
+      permissions = .denied
+    }
+    let allowsSlashes: Bool
+    do throws(HCLError) { allowsSlashes = try stanza.body.bool("allow_slashes_in_templates") ?? false } catch {
+      throw PolicyParseError(message: "path \"\(path)\": " + error.message)
     }
     return Policy.Rule(
-      path: template, text: path, line: stanza.line, permissions: try permissions(path, stanza.body))
+      path: template, text: path, line: stanza.line, permissions: permissions,
+      allowsSlashes: allowsSlashes || path == Self.ownEntity)
   }
 
   /// Compares bytes, because a combining mark after the star would make it another character.

@@ -79,6 +79,11 @@ enum PolicyPath: Hashable, Sendable {
     }
   }
 
+  /// A list also matches without its slash.
+  func matches(_ path: [UInt8], of operation: AccessOperation) -> Bool {
+    matches(path[...]) || (operation == .list && path.last == UInt8(ascii: "/") && matches(path.dropLast()))
+  }
+
   /// Nil for exact paths, which always have priority.
   var precedence: Precedence? {
     switch self {
@@ -154,6 +159,20 @@ struct PathTemplate: Sendable, Equatable {
 
   var isTemplated: Bool {
     pieces.contains { if case .selector = $0 { true } else { false } }
+  }
+
+  /// The path with a name in the place of each template.
+  var sample: [UInt8] {
+    pieces.flatMap { piece in
+      switch piece {
+      case .text(let bytes): bytes
+      case .selector: [UInt8(ascii: "x")]
+      }
+    }
+  }
+
+  func values(of subject: TemplateSubject?) -> [String] {
+    pieces.compactMap { if case .selector(let selector) = $0 { subject?.value(of: selector) } else { nil } }
   }
 
   /// The text before the first template.

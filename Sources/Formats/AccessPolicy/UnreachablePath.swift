@@ -4,13 +4,7 @@ internal import Primitives
 enum UnreachablePath {
   /// Why no request can match the path; nil if some can.
   static func reason(_ path: PathTemplate) -> String? {
-    // Replace templates with a sample name.
-    let text = path.pieces.flatMap { piece in
-      switch piece {
-      case .text(let bytes): bytes
-      case .selector: [UInt8(ascii: "x")]
-      }
-    }
+    let text = path.sample
     let beginning = text.first == UInt8(ascii: "/") ? text.dropFirst() : text[...]
     if beginning.starts(with: "v1/".utf8) { return "paths in policies do not begin with \"v1/\"" }
     if beginning.first == UInt8(ascii: " ") { return "it starts with a space" }

@@ -28,12 +28,17 @@ package enum TokenFields {
     aliasMetadata.description,
   ]
 
-  package static let legacyPolicies = Field.commaStrings("policies", "Use token_policies.", deprecated: true).olderName(of: "token_policies")
+  package static let legacyPolicies = Field.commaStrings("policies", "Use token_policies.", deprecated: true).olderName(
+    of: "token_policies")
   package static let legacyTTL = Field.duration("ttl", "Use token_ttl.", deprecated: true).olderName(of: "token_ttl")
-  package static let legacyMaxTTL = Field.duration("max_ttl", "Use token_max_ttl.", deprecated: true).olderName(of: "token_max_ttl")
-  package static let legacyPeriod = Field.duration("period", "Use token_period.", deprecated: true).olderName(of: "token_period")
-  package static let legacyNumberOfUses = Field.int("num_uses", "Use token_num_uses.", deprecated: true).olderName(of: "token_num_uses")
-  package static let legacyBoundCIDRs = Field.commaStrings("bound_cidrs", "Use token_bound_cidrs.", deprecated: true).olderName(of: "token_bound_cidrs")
+  package static let legacyMaxTTL = Field.duration("max_ttl", "Use token_max_ttl.", deprecated: true).olderName(
+    of: "token_max_ttl")
+  package static let legacyPeriod = Field.duration("period", "Use token_period.", deprecated: true).olderName(
+    of: "token_period")
+  package static let legacyNumberOfUses = Field.int("num_uses", "Use token_num_uses.", deprecated: true).olderName(
+    of: "token_num_uses")
+  package static let legacyBoundCIDRs = Field.commaStrings("bound_cidrs", "Use token_bound_cidrs.", deprecated: true)
+    .olderName(of: "token_bound_cidrs")
 
   /// The fields for the legacy names that an auth method accepts.
   package static func legacy(_ names: TokenParameters.LegacyFieldNames) -> [FieldDescription] {

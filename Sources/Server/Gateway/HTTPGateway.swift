@@ -3,6 +3,7 @@ package import HTTPServer
 internal import JSONText
 package import Kernel
 internal import Primitives
+internal import ServerLogging
 internal import ServerMetrics
 internal import WebInterface
 
@@ -14,6 +15,7 @@ package struct HTTPGateway: HTTPHandler {
   private let standbyPipeline: StandbyPipeline
   private let listeners: [ListenerBehaviour]
   private let statuses: StatusCounters
+  private let hasLoggedNamespace = Locked(false)
 
   /// - Parameter listeners: in the same order as the HTTP server's listeners.
   package init(node: Node, listeners: [ListenerBehaviour]) {
@@ -90,7 +92,7 @@ package struct HTTPGateway: HTTPHandler {
     // Clients must not take a missing revocation list for final.
     guard let mounts = node.knownMounts else { return .errors(503, []) }
     guard let (mount, rest) = mounts.resolve(path), mount.entry.type == "pki",
-      mount.engine.route(rest)?.route.traits.contains(.unauthenticated) == true
+      (try? mount.engine.match(rest, isList: false))?.route.traits.contains(.unauthenticated) == true
     else { return .errors(404, []) }
     return nil
   }
@@ -125,7 +127,7 @@ package struct HTTPGateway: HTTPHandler {
     guard target.hasPrefix(Self.apiPrefix), let path = try? Self.path(target, .read),
       let (mount, rest) = node.state?.mounts.resolve(path)
     else { return false }
-    return mount.engine.route(rest)?.route.traits.contains(.dataInPath) ?? false
+    return (try? mount.engine.match(rest, isList: false))?.route.traits.contains(.dataInPath) ?? false
   }
 
   private func webInterface(_ request: HTTPRequest) -> WireResponse {
@@ -335,6 +337,7 @@ package struct HTTPGateway: HTTPHandler {
     headers += behaviour.nodeHeaders
     if let namespace = request?.headers["x-vault-namespace"], !namespace.isEmpty {
       headers.append(("X-Vault-Namespace", namespace.hasSuffix("/") ? namespace : namespace + "/"))
+      if !["/", "root", "root/"].contains(namespace) { headers.append(ignoredNamespace()) }
     }
     headers += response.headers
     switch response.body {
@@ -347,6 +350,16 @@ package struct HTTPGateway: HTTPHandler {
     case .messages(let stream):
       return HTTPResponse(status: response.status, headers: headers, body: .messages(MessageSource(stream: stream)))
     }
+  }
+
+  /// Anybody can send the header, so only the first one is logged.
+  private func ignoredNamespace() -> (name: String, value: String) {
+    let isFirst = hasLoggedNamespace.withLock { logged in
+      defer { logged = true }
+      return !logged
+    }
+    if isFirst { node.log.warn("a request had the header X-Vault-Namespace, which is ignored") }
+    return (WireResponse.warningHeader, "Coffer has no namespaces, and ignored the header X-Vault-Namespace")
   }
 
   private static let redactedPaths = [

@@ -54,10 +54,14 @@ package final class MountedFixture<E: Engine>: Sendable {
     certificates: [[UInt8]]? = nil, principal: Principal? = nil,
     identity: @escaping @Sendable (String) -> String? = { _ in nil }
   ) throws -> Answer {
-    guard let (route, captures) = engine.route(path) else { return Answer(status: 404, error: "unsupported path") }
+    guard let match = try engine.match(path, isList: operation == .list) else {
+      return Answer(status: 404, error: "unsupported path")
+    }
+    let route = match.route
     func made(_ operation: Operation) -> Call {
       Call(
-        id: "id", operation: operation, mountPoint: self.path, path: path, captures: captures, fields: fields,
+        id: "id", operation: operation, mountPoint: self.path, path: match.path, captures: match.captures,
+        spellings: match.spellings, fields: fields,
         rawBody: [], headers: [:], remoteAddress: address, clientCertificates: certificates, now: now.withLock { $0 },
         principal: principal, wrapTTL: nil, identity: identity, origin: NoOrigin())
     }
@@ -82,10 +86,10 @@ package final class MountedFixture<E: Engine>: Sendable {
 
   /// The name by which the kernel counts this login.
   package func loginName(_ path: String, _ fields: JSONObject = [:]) throws -> String? {
-    guard let (route, captures) = engine.route(path) else { return nil }
-    return try route.loginName?(
+    guard let match = try engine.match(path, isList: false) else { return nil }
+    return try match.route.loginName?(
       Call(
-        id: "id", operation: .update, mountPoint: self.path, path: path, captures: captures, fields: fields,
+        id: "id", operation: .update, mountPoint: self.path, path: match.path, captures: match.captures, fields: fields,
         rawBody: [], headers: [:], remoteAddress: "127.0.0.1", now: now.withLock { $0 }, principal: nil, wrapTTL: nil,
         origin: NoOrigin()))
   }

@@ -15,10 +15,11 @@ extension IdentityEngine {
       Route(
         RoutePattern(stringLiteral: path), fields: fields,
         summary: "Creates an MFA method of type \(kind.rawValue), or lists the methods of this type",
+        otherPaths: { try methodPaths($1) },
         [.update: { try writeMethod($1, kind) }, .list: { try listMethods($1, kind) }]),
       Route(
         RoutePattern(stringLiteral: path + "{method_id}"), fields: fields,
-        summary: "An MFA method of type \(kind.rawValue)",
+        summary: "An MFA method of type \(kind.rawValue)", otherPaths: { try methodPaths($1) },
         [
           .read: { try readMethod($1, kind) }, .update: { try writeMethod($1, kind) },
           .delete: { try deleteMethod($1, kind) },
@@ -30,6 +31,7 @@ extension IdentityEngine {
     Route("mfa/method/", summary: "The ids of all MFA methods", [.list: { try listMethods($1, nil) }]),
     Route(
       "mfa/method/{method_id}", fields: [MethodFields.methodID.description], summary: "An MFA method of any type",
+      otherPaths: { try methodPaths($1) },
       [
         .read: { try readMethod($1, nil) },
         .update: { _, call in
@@ -38,6 +40,14 @@ extension IdentityEngine {
         },
       ]),
   ]
+
+  /// A method is at its ID, with and without its type. A write without an ID selects it by its name.
+  private static func methodPaths(_ call: Call) throws -> [String] {
+    let (id, name) = (call.capture(MethodFields.methodID.name), try call[MethodFields.name] ?? "")
+    return try call.mfa.configuration.methods.filter { $0.id == id || (!name.isEmpty && $0.name == name) }.flatMap {
+      ["mfa/method/\($0.id)", "mfa/method/\($0.kind.rawValue)/\($0.id)"]
+    }
+  }
 
   /// The requested method. Nil if it is of another type than the path requires.
   private static func method(_ call: Call, _ kind: MFAMethod.Kind?) throws -> MFAMethod? {

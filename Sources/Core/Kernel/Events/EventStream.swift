@@ -103,7 +103,7 @@ private struct EventAccess {
 
   init(_ token: TokenEntry, _ state: ActiveState) throws { acl = token.isRoot ? nil : try state.acl(for: token) }
 
-  func denies(_ path: String) -> Bool { acl?.denies(path) ?? false }
+  func denies(_ path: String) -> Bool { acl?.denies(.read, path) ?? false }
 
   func allowsSubscription(path: String, isPattern: Bool) -> Bool {
     acl?.allowsSubscription(path: path, isPattern: isPattern) ?? true

@@ -9,8 +9,13 @@ package import UserLockout
 /// restart.
 package final class LoginGuard: Sendable {
   private static let allTypes = "all"
+  /// Anybody can invent names, so their length and the number of stored locks are limited.
+  private static let maxNameBytes = 256
+  private static let maxStoredLocks = 4096
 
   private let lockout = Locked(UserLockout())
+  /// When the stored locks end.
+  private let storedLocks = Locked<[LoginUser: Timestamp]>([:])
   private let store: any LogicalStore
   private let rules: StringMap<LockoutRule>
 
@@ -32,6 +37,7 @@ package final class LoginGuard: Sendable {
         {
           let user = LoginUser(mountAccessor: String(folder.dropLast()), name: alias)
           lockout.withLock { $0.restore(user, until: Timestamp(nanoseconds: end)) }
+          storedLocks.withLock { $0[user] = Timestamp(nanoseconds: end) }
         } else {
           try delete(key)
         }
@@ -49,7 +55,7 @@ package final class LoginGuard: Sendable {
   ) throws -> Reply {
     let rule = rule(for: mount)
     if rule.isDisabled { return try login() }
-    func user() throws -> LoginUser { LoginUser(mountAccessor: mount.accessor, name: try name()) }
+    func user() throws -> LoginUser { LoginUser(mountAccessor: mount.accessor, name: Self.shortened(try name())) }
     func refuseLocked(_ user: LoginUser) throws {
       if lockout.withLock({ $0.isLocked(user, by: rule, now: now) }) { throw EngineError.denied }
     }
@@ -59,7 +65,7 @@ package final class LoginGuard: Sendable {
     do { reply = try login() } catch let error as EngineError where error.isFailedLogin {
       guard let user = try? user() else { throw error }
       try refuseLocked(user)
-      if let end = lockout.withLock({ $0.failed(user, by: rule, now: now) }) { storeLock(user, until: end) }
+      if let end = lockout.withLock({ $0.failed(user, by: rule, now: now) }) { storeLock(user, until: end, now: now) }
       throw error
     }
     if hasFailures, case .login = reply.content {
@@ -104,9 +110,24 @@ package final class LoginGuard: Sendable {
 
   private var hasFailures: Bool { lockout.withLock { $0.count > 0 } }
 
-  private func storeLock(_ user: LoginUser, until end: Timestamp) {
-    // If this fails, the lock still applies in this process.
-    try? store(user, until: end)
+  /// A long name ends with its digest, so it stays different from all others.
+  private static func shortened(_ name: String) -> String {
+    guard name.utf8.count > maxNameBytes else { return name }
+    return String(decoding: name.utf8.prefix(128), as: UTF8.self) + "..."
+      + Hex.encode(HashFunction.sha256.digest(of: Array(name.utf8)))
+  }
+
+  /// If this stores nothing, the lock still applies in this process.
+  private func storeLock(_ user: LoginUser, until end: Timestamp, now: Timestamp) {
+    let (hasRoom, replaced) = storedLocks.withLock { locks -> (Bool, LoginUser?) in
+      let isFull = locks[user] == nil && locks.count >= Self.maxStoredLocks
+      let expired = isFull ? locks.first { $0.value <= now }?.key : nil
+      if let expired { locks[expired] = nil } else if isFull { return (false, nil) }
+      locks[user] = end
+      return (true, expired)
+    }
+    if let replaced { try? delete(Self.key(replaced)) }
+    if hasRoom { try? store(user, until: end) }
   }
 
   /// Stores a lock, which applies from the next start on.

@@ -35,6 +35,8 @@ package final class ActiveState: Sendable {
   package let leaseCounts: LeaseCounts
   package let inFlight = InFlightRequests()
   package let denials = DenialLog()
+  /// The unknown fields that the log has named, each list after its mount and route.
+  let loggedFields = Locked(Set<[ByteKey]>())
   package let events: EventPublisher
   package let migrations: MountMigrations
   package let since: Timestamp

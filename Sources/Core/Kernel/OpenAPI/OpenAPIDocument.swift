@@ -131,6 +131,7 @@ package struct OpenAPIDocument {
     case .any: break
     }
     if field.isDeprecated { property["deprecated"] = true }
+    if field.isRefused { property["x-coffer-refused"] = true }
     if field.isSecret { property["x-vault-displayAttrs"] = ["sensitive": true] }
     return property
   }

@@ -27,13 +27,15 @@ extension ActiveState {
   ) throws -> JSONObject? {
     guard let (mount, rest) = mounts.enter(path) else { return nil }
     defer { mount.leave() }
-    guard let (route, captures) = mount.engine.route(rest), route.operations.contains(operation) else { return nil }
+    guard let match = try mount.engine.match(rest, isList: operation == .list),
+      match.route.operations.contains(operation)
+    else { return nil }
     let question = Call(
-      id: id, operation: operation, mountPoint: mount.entry.requestPath, path: rest, captures: captures,
+      id: id, operation: operation, mountPoint: mount.entry.requestPath, path: match.path, captures: match.captures,
       fields: fields, rawBody: [], headers: [:], remoteAddress: remoteAddress, now: now, principal: nil,
       wrapTTL: nil, origin: origin)
     let reply: Reply
-    do { reply = try route.run(question) } catch let error as EngineError where error.status == 404 { return nil }
+    do { reply = try match.route.run(question) } catch let error as EngineError where error.status == 404 { return nil }
     guard case .data(let text) = reply.content, reply.status != 404 else { return nil }
     return try text.parsed().objectValue
   }

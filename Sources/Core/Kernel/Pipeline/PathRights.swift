@@ -1,5 +1,7 @@
+package import AccessPolicy
 package import EngineAPI
-internal import Primitives
+package import JSONText
+package import Primitives
 
 /// The permissions that a route requires.
 extension MountedEngine.BoundRoute {
@@ -11,38 +13,66 @@ extension MountedEngine.BoundRoute {
   }
 
   func needsSudo(_ operation: Operation) -> Bool { traits.contains(.sudo) || sudoOperations.contains(operation) }
-
-  /// The path for which policies are evaluated.
-  func policyPath(mountPoint: String, rest: String) -> String {
-    mountPoint + (traits.contains(.caseInsensitiveName) ? pattern.normalizingName(in: rest) : rest)
-  }
 }
 
 /// The permissions that a path requires, determined without a request.
 package struct PathRights: Sendable {
-  /// The path for which policies are evaluated.
+  /// The normal form, for which policies are evaluated.
   package private(set) var path: String
+  package private(set) var meaning = RequestMeaning()
   package private(set) var isMounted = false
   /// True if the mount's engine has a route for the path.
   package private(set) var hasRoute = false
+  package private(set) var hasOtherPaths = false
   package private(set) var isOpen = false
   /// True if every token may use the path, whatever its policies are.
   package private(set) var isForAnyToken = false
   package private(set) var needsSudo = false
   /// True if a write can be a create or an update.
   package private(set) var distinguishesCreate = false
+  private let parameters: JSONObject
 
-  package init(_ operation: Operation, path: String, node: Node, state: ActiveState) {
+  package init(
+    _ operation: Operation, path: String, parameters: JSONObject = [:], node: Node, state: ActiveState
+  ) {
     self.path = operation == .list && !path.hasSuffix("/") ? path + "/" : path
-    guard let (mount, rest) = state.mounts.resolve(self.path) else { return }
+    self.parameters = parameters
+    guard let (mount, rest) = state.mounts.resolve(self.path), mount.enter() else { return }
+    defer { mount.leave() }
     isMounted = true
-    guard let (route, _) = mount.engine.route(rest) else { return }
+    guard let match = try? mount.engine.match(rest, isList: operation == .list) else { return }
+    let (route, mountPoint) = (match.route, mount.entry.requestPath)
     hasRoute = true
-    let mountPoint = mount.entry.requestPath
-    if self.path.hasPrefix(mountPoint) { self.path = route.policyPath(mountPoint: mountPoint, rest: rest) }
+    hasOtherPaths = route.otherPaths != nil
+    if self.path.hasPrefix(mountPoint) { self.path = mountPoint + match.path }
     isOpen = route.isOpen(node.settings, state)
     isForAnyToken = route.traits.contains(.noPolicy)
     needsSudo = route.needsSudo(operation)
     distinguishesCreate = route.exists != nil
+    meaning = match.meaning(in: mount.engine, at: mountPoint, isList: operation == .list)
+    guard hasOtherPaths else { return }
+    let inbound = InboundRequest.question(operation, path: path, now: state.clock.now())
+    let call = Call(
+      id: "", operation: operation, mountPoint: mountPoint, path: match.path, captures: match.captures,
+      fields: parameters, rawBody: [], headers: [:], remoteAddress: "", now: inbound.received, principal: nil,
+      wrapTTL: nil, origin: Session(node: node, state: state, inbound: inbound, token: nil))
+    meaning.otherPaths = (try? match.otherPaths(of: call, in: mount.engine)) ?? []
+  }
+
+  package func request(_ operation: AccessOperation, wrapTTL: TimeSpan? = nil) -> AccessRequest {
+    AccessRequest(
+      operation, path: path, parameters: parameters, wrapTTL: wrapTTL, needsSudo: needsSudo, meaning: meaning)
+  }
+}
+
+extension InboundRequest {
+  /// A request that nobody has sent.
+  fileprivate static func question(_ operation: Operation, path: String, now: Timestamp) -> InboundRequest {
+    struct NoHeaders: HeaderSource {
+      func values(_ name: String) -> [String] { [] }
+    }
+    return InboundRequest(
+      id: "", operation: operation, path: path, query: [:], body: [], contentType: "", headers: NoHeaders(), token: "",
+      wrapTTL: nil, wrapsAsJWT: false, remoteAddress: "", remotePort: 0, received: now, limits: .unlimited)
   }
 }

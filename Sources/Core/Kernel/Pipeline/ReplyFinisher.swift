@@ -55,16 +55,17 @@ extension Exchange {
   private func finish(_ reply: consuming Reply, lease: Lease?) throws -> Outcome {
     var issued: IssuedToken?
     var hasNewEntity = false
-    var wrapping = (ttl: request.wrapTTL, asJWT: request.wrapsAsJWT, path: path)
+    var wrapping = (ttl: grantedWrapTTL, asJWT: request.wrapsAsJWT, path: path)
     switch reply.content {
     case .none:
       if reply.warnings.isEmpty {
         let isRead = operation == .read || operation == .list || operation == .header
-        return Outcome(.none, status: reply.status ?? (isRead ? 404 : 204), headers: reply.headers)
+        return Outcome(.none, status: reply.status ?? (isRead ? 404 : 204), headers: reply.headers + unusedFieldHeaders)
       }
       reply.content = .data(.null)
     case .plain, .raw, .stream, .messages, .envelope:
-      guard let ttl = request.wrapTTL, mayBeWrapped(reply) else { return Self.bare(reply) }
+      reply.headers += unusedFieldHeaders
+      guard let ttl = wrapping.ttl, mayBeWrapped(reply) else { return Self.bare(reply) }
       let wrapped = try state.wrapping.wrap(
         try Self.wrappable(reply), path: path, ttl: ttl, asJWT: request.wrapsAsJWT,
         wrappedAccessor: reply.wrappedAccessor, creator: token?.displayName ?? "",
@@ -83,17 +84,20 @@ extension Exchange {
       } else {
         issued = try issue(login)
         hasNewEntity = login.hasNewEntity
+        wrapping.ttl = request.wrapTTL
       }
     case .resumed(let pending):
       guard let login = pending as? Login else { throw Failures.internalError }
       issued = try issue(login)
       hasNewEntity = login.hasNewEntity
+      wrapping.ttl = request.wrapTTL
       if wrapping.ttl == nil { wrapping = (login.wrapTTL, login.wrapsAsJWT, login.path) }
     case .data, .auth: break
     }
     if let issued {
       reply.content = .auth(issued)
       reply.warnings += issued.warnings
+      wrapping.ttl = wrapping.ttl.map { min($0, max(issued.entry.ttl, node.settings.maxLeaseTTL)) }
     }
 
     if operation == .list, case .data(let data) = reply.content, reply.warnings.isEmpty, hasNoKeys(data) {
@@ -108,7 +112,7 @@ extension Exchange {
       envelope.leaseID = reply.leaseID
       (envelope.renewable, envelope.leaseDuration) = (reply.isRenewable, reply.leaseDuration)
     }
-    envelope.warnings = warnings(reply)
+    envelope.warnings = reply.warnings + unusedFieldWarnings()
     var responseToken: IssuedToken?
     switch reply.content {
     case .data(let data): envelope.data = data
@@ -137,6 +141,22 @@ extension Exchange {
     outcome.leaseID = envelope.leaseID
     outcome.hasNewLease = lease != nil
     return outcome
+  }
+
+  /// Wrapping stores a response. Without a token, only a login earns that. A wrapping token cannot make its response
+  /// last longer than the policy of its maker allowed.
+  private var grantedWrapTTL: TimeSpan? {
+    guard let ttl = request.wrapTTL, let token, !ignoresToken else { return nil }
+    guard token.isWrapping else { return ttl }
+    return isOpen ? nil : min(ttl, token.creationTTL)
+  }
+
+  /// What a stranger reads is public, and is sent as it is. What a write returns can be secret, and must not be.
+  func refuseStrangersWrapping(_ route: MountedEngine.BoundRoute) throws(EngineError) {
+    guard request.wrapTTL != nil, grantedWrapTTL == nil, operation.isWrite,
+      route.traits.isDisjoint(with: [.returnsNodeState, .unaudited, .wrappingToken, .finishesLogin])
+    else { return }
+    throw .invalid("without a token, only logins can be wrapped: leave out the header X-Vault-Wrap-TTL")
   }
 
   /// Help texts and unaudited responses, such as the node's status, are not secret. They are not wrapped, so that
@@ -172,29 +192,5 @@ extension Exchange {
     if data.isNull || data == .emptyObject { return true }
     guard data.bytes.count < 32, let keys = try? data.parsed()["keys"] else { return false }
     return keys.isNull || keys == .array([])
-  }
-
-  /// The engine's warnings, followed by those about unused fields.
-  private func warnings(_ reply: Reply) -> [String] {
-    var warnings = reply.warnings
-    guard !fields.isEmpty, let route, !route.traits.contains(.freeFields), !route.traits.contains(.rawBody)
-    else { return warnings }
-    var (replaced, unknown): ([String], [String]) = ([], [])
-    for field in fields.members {
-      if captures[field.name] != nil {
-        replaced.append(field.name)
-      } else if !route.fieldNames.contains(field.name) {
-        unknown.append(field.name)
-      }
-    }
-    if !unknown.isEmpty {
-      warnings.append("Endpoint ignored these unrecognized parameters: [\(unknown.sorted().joined(separator: " "))]")
-    }
-    if !replaced.isEmpty {
-      warnings.append(
-        "Endpoint replaced the value of these parameters with the values captured from the endpoint's path: "
-          + "[\(replaced.sorted().joined(separator: " "))]")
-    }
-    return warnings
   }
 }

@@ -37,8 +37,9 @@ extension Exchange {
 
   /// The role of a login; empty if there is none.
   private var role: String {
-    guard let loginRole = route?.loginRole else { return namedRole }
+    guard route?.traits.isSuperset(of: .login) == true, !exceedsStrangersBudget else { return "" }
     if fields.isEmpty { fields = (try? readFields()) ?? [:] }
+    guard let loginRole = route?.loginRole else { return namedRole }
     return (try? loginRole(call)) ?? ""
   }
 
@@ -46,7 +47,7 @@ extension Exchange {
   var namedRole: String {
     guard route?.traits.isSuperset(of: .login) == true else { return "" }
     if let name = captures["role"] ?? captures["username"] ?? captures["name"] { return name }
-    return (try? RequestFields.read(request))?["role"]?.stringValue ?? ""
+    return fields["role"].flatMap { try? Coercion.string($0) } ?? ""
   }
 
   func refuse(_ limit: RateLimitResult, _ refusal: EngineError) -> WireResponse {

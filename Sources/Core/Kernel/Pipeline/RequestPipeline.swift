@@ -36,7 +36,7 @@ final class Exchange {
   let started = WallClock.monotonicNanoseconds()
 
   var operation: Operation
-  /// Lists have a trailing "/", which policies and engines expect.
+  /// The normal form. Lists have a trailing "/", which policies and engines expect.
   var path: String
   /// The request has entered the mount's gate and must leave it.
   var mount: Mount?
@@ -45,13 +45,16 @@ final class Exchange {
   var mountPoint = ""
   var rest = ""
   var route: MountedEngine.BoundRoute?
-  var captures: StringMap<String> = [:]
+  private var match: RouteMatch?
+  var captures: StringMap<String> { match?.captures ?? [:] }
   var fields: JSONObject = [:]
   var cachedToken: CachedToken?
   /// The policies that the token's entity adds.
   var identityPolicies: [String] = []
   var grantingPolicies: [String] = []
   var isLastUse = false
+  /// An open route treats the token of a disabled entity like none. The audit log still names it.
+  private(set) var ignoresToken = false
   /// The reason for which the token or its policies were refused.
   private var denial: Denial.Cause?
 
@@ -76,7 +79,12 @@ final class Exchange {
         if let refusal = limit.refusal { return refuse(limit, refusal) }
         limitHeaders = limit.headers
       }
-      if !isRaw { fields = try readFields() }
+      // Without its fields, the request still gets its refusal and its audit entry.
+      if exceedsStrangersBudget {
+        if isOpen { throw Self.tooLarge }
+      } else if !isRaw {
+        fields = try readFields()
+      }
     } catch { return Failures.response(to: error, log: node.log) }
     var response = runAudited()
     if !limitHeaders.isEmpty { response.headers += limitHeaders }
@@ -166,14 +174,21 @@ final class Exchange {
         while path.hasSuffix("/") { path.removeLast() }
         while self.rest.hasSuffix("/") { self.rest.removeLast() }
       }
-      if let (route, captures) = mount.engine.route(self.rest) {
-        self.route = route
-        self.captures = captures
-      }
+      guard let match = try mount.engine.match(self.rest, isList: operation == .list) else { return }
+      self.match = match
+      route = match.route
+      if match.path != self.rest { (self.rest, path) = (match.path, mountPoint + match.path) }
     } else if request.path.hasSuffix("/"), operation.isWrite {
       throw EngineError.invalid("cannot write to a path ending in '/'")
     }
   }
+
+  static let strangersBodyBytes = 1 << 20
+  static let tooLarge = EngineError(status: 413, messages: ["a request without a token can have at most 1 MiB"])
+
+  /// Parsing takes many times the size of a body, so a large one needs a token first.
+  private(set) lazy var exceedsStrangersBudget: Bool =
+    request.body.count > Self.strangersBodyBytes && !state.isValid(token: request.token, from: request.remoteAddress)
 
   /// The request's fields, with trimmed identifiers. All later stages use this form.
   func readFields() throws(EngineError) -> JSONObject {
@@ -193,7 +208,8 @@ final class Exchange {
   }
 
   func identify() throws {
-    let isOpen = isOpen && operation != .help
+    let actsForToken = route?.traits.isSuperset(of: .optionalToken) == true && !request.token.isEmpty
+    let isOpen = isOpen && operation != .help && !actsForToken
     if route?.traits.contains(.wrappingToken) == true, operation != .help {
       let wrapping = try state.wrapping.admit(
         field: fields["token"], callerToken: request.token, now: request.received)
@@ -216,22 +232,20 @@ final class Exchange {
       throw EngineError.denied
     }
     if isOpen {
-      // Some open routes show more to a token.
-      if let found = cachedToken, !hasUsableEntity(found) { cachedToken = nil }
+      ignoresToken = cachedToken.map { !hasUsableEntity($0) } ?? false
       return
     }
-    guard let cachedToken else {
+    guard let cachedToken, !exceedsStrangersBudget else {
       denial = .unknownToken
       throw Failures.invalidToken
     }
     try checkEntity(of: cachedToken)
-    if route?.traits.contains(.noPolicy) == true {
-      // Its policy is all that limits a wrapping token to unwrapping.
-      guard cachedToken.entry.isWrapping else { return }
+    // Its policy is all that limits a wrapping token to unwrapping.
+    if actsForToken || route?.traits.contains(.noPolicy) == true, cachedToken.entry.isWrapping {
       denial = .policies(.noRule)
       throw Failures.denied
     }
-    guard cachedToken.entry.numberOfUses > 0 else { return }
+    guard cachedToken.entry.numberOfUses > 0, route?.traits.contains(.preflight) != true else { return }
     guard let isLast = try state.tokens.spendUse(cachedToken.entry) else {
       denial = .unknownToken
       throw Failures.invalidToken
@@ -271,19 +285,25 @@ final class Exchange {
       denial = .operation
       throw Failures.denied
     }
-    let decision = try state.acl(for: cachedToken.entry).decide(
-      operation, path: policyPath, parameters: fields, wrapTTL: request.wrapTTL)
+    let acl = try state.acl(for: cachedToken.entry)
+    let (meaning, lookupError) = meaning(for: acl)
+    let decision = acl.decide(operation, path: path, parameters: fields, wrapTTL: request.wrapTTL, meaning: meaning)
     guard decision.isAllowed, decision.hasSudo || !needsSudo else {
       denial = decision.refusal.map { .policies($0) } ?? .missingSudo
       throw Failures.denied
     }
+    // The error may tell about objects, so it is only for a caller who may use the path.
+    if let lookupError { throw lookupError }
     grantingPolicies = decision.grantingPolicies
   }
 
-  /// The path for which policies are evaluated.
-  private var policyPath: String {
-    guard let route, route.traits.contains(.caseInsensitiveName) else { return path }
-    return route.policyPath(mountPoint: mountPoint, rest: rest)
+  /// - Returns: with an error if the other paths of the request's objects are unknown.
+  private func meaning(for acl: CompiledACL) -> (RequestMeaning, (any Error)?) {
+    guard let match, let engine = mount?.engine else { return (RequestMeaning(), nil) }
+    var meaning = match.meaning(in: engine, at: mountPoint, isList: operation == .list)
+    guard acl.hasDenials, match.route.otherPaths != nil else { return (meaning, nil) }
+    do { meaning.otherPaths = try match.otherPaths(of: call, in: engine) } catch { return (meaning, error) }
+    return (meaning, nil)
   }
 
   /// True if the request has no effect other than its response.
@@ -307,7 +327,7 @@ final class Exchange {
     }
     state.denials.add(
       Denial(
-        id: request.id, time: request.received, operation: operation, path: short(policyPath),
+        id: request.id, time: request.received, operation: operation, path: short(path),
         remoteAddress: request.remoteAddress, cause: denial ?? .engine, needsSudo: needsSudo, wrapTTL: request.wrapTTL,
         displayName: short(token?.displayName ?? ""), accessor: token?.accessor ?? "", entityID: token?.entityID ?? "",
         policies: token.map { state.policyNames(of: $0) } ?? [], policyGeneration: state.policies.generation))
@@ -320,18 +340,20 @@ final class Exchange {
   private var isRaw: Bool { route?.traits.contains(.rawBody) == true }
 
   var call: Call {
-    Call(
-      id: request.id, operation: operation, mountPoint: mountPoint, path: rest, captures: captures, fields: fields,
+    let caller = ignoresToken ? nil : cachedToken
+    return Call(
+      id: request.id, operation: operation, mountPoint: mountPoint, path: rest, captures: captures,
+      spellings: match?.spellings, fields: fields,
       rawBody: isRaw ? request.body : [], headers: passedHeaders,
       remoteAddress: request.remoteAddress, clientCertificates: request.clientCertificates, now: request.received,
-      principal: cachedToken?.principal,
+      principal: caller?.principal,
       wrapTTL: request.wrapTTL, identity: identityOfCaller,
-      origin: Session(node: node, state: state, inbound: request, token: cachedToken))
+      origin: Session(node: node, state: state, inbound: request, token: caller))
   }
 
   /// Evaluated only when an engine calls it, because few do.
   private var identityOfCaller: @Sendable (_ selector: String) -> String? {
-    guard let entityID = cachedToken?.entry.entityID, !entityID.isEmpty else { return { _ in nil } }
+    guard !ignoresToken, let entityID = cachedToken?.entry.entityID, !entityID.isEmpty else { return { _ in nil } }
     return { [state] selector in state.templateSubject(entityID)?.value(of: selector) }
   }
 
@@ -358,7 +380,10 @@ final class Exchange {
     guard WallClock.monotonicNanoseconds() < request.deadline else { throw Failures.deadlineExceeded }
     guard let mount else { throw unmounted }
     guard let route else { throw EngineError.unsupportedPath }
-    guard route.traits.isSuperset(of: .login) else { return try run(route) }
+    guard route.traits.isSuperset(of: .login) else {
+      try refuseStrangersWrapping(route)
+      return try run(route)
+    }
     guard operation.isWrite || route.operations.contains(operation) else {
       throw EngineError(status: 405, messages: ["unsupported operation"])
     }

@@ -26,7 +26,7 @@ extension Exchange {
     defer { mount?.leave() }
     try resolve()
     // Each node would count the requests for itself.
-    guard isPure, state.quotas.isEmpty, let mark = try reads.begin() else { return nil }
+    guard isPure, state.quotas.isEmpty, !exceedsStrangersBudget, let mark = try reads.begin() else { return nil }
     fields = try readFields()
     // A token with limited uses is an error here, because its use has to be stored.
     try identify()

@@ -26,10 +26,16 @@ extension ScopedRule {
     if self.mount.isEmpty { return true }
     guard self.mount == mount else { return false }
     if !suffix.isEmpty {
-      if suffix.utf8.last == UInt8(ascii: "*") { return rest.utf8.starts(with: suffix.utf8.dropLast()) }
-      return Self.withoutSlash(rest).elementsEqual(Self.withoutSlash(suffix))
+      // The names of users, roles and entities are in lower case in a request's path.
+      let hasCaselessNames = mount.hasPrefix("auth/") || mount == "identity/" || mount == "sys/"
+      return Self.matches(rest, suffix) || (hasCaselessNames && Self.matches(rest.lowercased(), suffix.lowercased()))
     }
-    return role.isEmpty || role == requestRole()
+    return role.isEmpty || role.trimmingWhitespace().lowercased() == requestRole().trimmingWhitespace().lowercased()
+  }
+
+  private static func matches(_ rest: String, _ suffix: String) -> Bool {
+    if suffix.utf8.last == UInt8(ascii: "*") { return rest.utf8.starts(with: suffix.utf8.dropLast()) }
+    return withoutSlash(rest).elementsEqual(withoutSlash(suffix))
   }
 
   /// A folder matches with and without its slash, because lists add one.

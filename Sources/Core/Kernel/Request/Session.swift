@@ -1,3 +1,4 @@
+internal import AccessPolicy
 package import EngineAPI
 internal import Primitives
 package import Tokens
@@ -17,6 +18,11 @@ package final class Session: CallOrigin {
     self.state = state
     self.inbound = inbound
     cachedToken = token
+  }
+
+  package func denies(_ operation: Operation, _ path: String) throws -> Bool {
+    guard let state, let token, !token.isRoot, let operation = AccessOperation(operation) else { return false }
+    return try state.acl(for: token).denies(operation, path)
   }
 }
 

@@ -9,6 +9,9 @@ package struct WireResponse: Sendable {
     case stream(@Sendable (_ send: ([UInt8]) throws -> Void) throws -> Void)
     case messages(any MessageStream)
   }
+  /// Carries warnings where the body has no place for them.
+  package static let warningHeader = "X-Coffer-Warning"
+
   package var status: Int
   /// Empty for a response without a body.
   package var contentType: String

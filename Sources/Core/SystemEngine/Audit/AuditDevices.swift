@@ -6,7 +6,7 @@ internal import Primitives
 private enum Fields {
   static let path = Field.string("path", "The path of the device.")
   static let type = Field.string("type", "The type of the device: file, socket, syslog or http.", required: true)
-  static let description = Field.string("description", "A description of the device.")
+  static let description = Field.string("description", "A description of the device.").asFreeText
   static let options = Field.keyValues("options", "Options of the device, such as file_path.")
   static let local = Field.bool("local", "Exclude the device from replication.")
   static let input = Field.string("input", "The text to hash.", secret: true)
@@ -18,24 +18,25 @@ extension SystemEngine {
   static let auditRoutes: [Route<SystemEngine>] = [
     Route("audit/", traits: [.sudo, .dataAtTop], summary: "List the audit devices", [.read: { try devices($1) }]),
     Route(
-      "audit/{path...}", traits: [.sudo, .dataAtTop],
+      "audit/{path...}", names: .withoutEmptySegments, traits: [.sudo, .dataAtTop],
       fields: [
         Fields.path.description, Fields.type.description, Fields.description.description, Fields.options.description,
         Fields.local.description,
       ], summary: "Enable and disable an audit device",
       [.update: { try enableDevice($1) }, .delete: { try disableDevice($1) }]),
     Route(
-      "audit-hash/{path...}", traits: [.dataAtTop], fields: [Fields.path.description, Fields.input.description],
+      "audit-hash/{path...}", names: .withoutEmptySegments, traits: [.dataAtTop],
+      fields: [Fields.path.description, Fields.input.description],
       summary: "The hash of a text in the entries of a device", [.update: { try hash($1) }]),
     Route(
-      "audit-chain/{path...}", traits: [.sudo], fields: [Fields.path.description],
+      "audit-chain/{path...}", names: .withoutEmptySegments, traits: [.sudo], fields: [Fields.path.description],
       summary: "The latest entry of a device that chains its entries", [.read: { try chainHead($1) }]),
     Route(
       "config/auditing/request-headers/", traits: [.sudo, .dataAtTop],
       summary: "List the request headers that the audit log contains",
       [.read: { try auditedHeaders($1) }]),
     Route(
-      "config/auditing/request-headers/{header:any}", traits: [.sudo, .dataAtTop],
+      "config/auditing/request-headers/{header:any}", names: [.lowercased, .trimmed], traits: [.sudo, .dataAtTop],
       fields: [Fields.header.description, Fields.hmac.description],
       summary: "Add or remove a request header in the audit log",
       [.read: { try auditedHeader($1) }, .update: { try auditHeader($1) }, .delete: { try stopAuditingHeader($1) }]),

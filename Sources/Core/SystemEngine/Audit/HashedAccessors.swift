@@ -11,7 +11,8 @@ private enum Fields {
 extension SystemEngine {
   static let hashedAccessorRoutes: [Route<SystemEngine>] = [
     Route(
-      "audit-accessors/{path...}", traits: .sudo, fields: [Fields.path.description, Fields.hashes.description],
+      "audit-accessors/{path...}", names: .withoutEmptySegments, traits: .sudo,
+      fields: [Fields.path.description, Fields.hashes.description],
       summary: "Find the tokens whose hashed accessors are in the entries of a device",
       help: "Only tokens that still exist are found. Batch tokens have no accessor.",
       [.update: { try find($1) }])

@@ -24,7 +24,7 @@ extension SystemEngine {
       "config/ui/headers/", traits: [.sudo], summary: "List the custom response headers of the user interface",
       [.list: { try headerNames($1) }]),
     Route(
-      "config/ui/headers/{header:any}", traits: [.sudo],
+      "config/ui/headers/{header:any}", names: [.lowercased, .trimmed], traits: [.sudo],
       fields: [Fields.header.description, Fields.values.description, Fields.multivalue.description],
       summary: "A custom response header of the user interface",
       [.read: { try header($1) }, .update: { try setHeader($1) }, .delete: { try removeHeader($1) }]),
@@ -88,14 +88,14 @@ extension SystemEngine {
   }
 
   private static func header(_ call: Call) throws -> Reply {
-    guard let values = try call.active.state.responseHeaders.value[call.capture("header").lowercased()]?.arrayValue
+    guard let values = try call.active.state.responseHeaders.value[call.capture("header")]?.arrayValue
     else { return .none }
     if try call[Fields.multivalue] == true { return .data(["values": .array(values)]) }
     return .data(["value": values.first ?? ""])
   }
 
   private static func setHeader(_ call: Call) throws -> Reply {
-    let name = call.capture("header").lowercased()
+    let name = call.capture("header")
     let values = try call[Fields.values] ?? []
     guard !values.isEmpty else { throw EngineError.invalid("header and values must be specified") }
     guard !name.hasPrefix("x-vault-") else { throw EngineError.invalid("X-Vault headers cannot be set") }
@@ -119,7 +119,7 @@ extension SystemEngine {
   }
 
   private static func removeHeader(_ call: Call) throws -> Reply {
-    try call.active.state.responseHeaders.change { $0[call.capture("header").lowercased()] = nil }
+    try call.active.state.responseHeaders.change { $0[call.capture("header")] = nil }
     return .none
   }
 

@@ -14,7 +14,7 @@ private enum Fields {
 extension SystemEngine {
   static let nameSearchRoutes: [Route<SystemEngine>] = [
     Route(
-      "internal/ui/search", traits: [.unauthenticated],
+      "internal/ui/search", traits: .optionalToken,
       fields: [Fields.query.description, Fields.path.description, Fields.limit.description],
       summary: "Find secrets by a part of their path, in the folders that the caller may list",
       [.update: { try searchNames($1) }])
@@ -25,7 +25,7 @@ extension SystemEngine {
 
   private static func searchNames(_ call: Call) throws -> Reply {
     let state = try call.active.state
-    guard let token = try caller(call) else { throw EngineError.denied }
+    guard let token = try call.session.token else { throw EngineError.denied }
     let query = (try call[Fields.query] ?? "").lowercased()
     guard !query.isEmpty else { throw EngineError.invalid("missing query") }
     let limit = min(Int(clamping: try call[Fields.limit] ?? 100), maximumResults)

@@ -11,14 +11,14 @@ private enum Fields {
 extension SystemEngine {
   static let specificationRoutes: [Route<SystemEngine>] = [
     Route(
-      "internal/specs/openapi", traits: [.unauthenticated],
+      "internal/specs/openapi", traits: .optionalToken,
       fields: [Fields.generic.description, Fields.context.description], summary: "The API as an OpenAPI document",
       [.read: { try specification($1) }, .update: { try specification($1) }])
   ]
 
   private static func specification(_ call: Call) throws -> Reply {
     let (session, state) = try call.active
-    let token = try caller(call)
+    let token = try call.session.token
     let usesParameters = try call[Fields.generic] ?? false
     var document = OpenAPIDocument(version: session.node.settings.version)
     for mountClass in [MountClass.secret, .auth] {

@@ -8,10 +8,10 @@ internal import Tokens
 extension SystemEngine {
   static let userInterfaceRoutes: [Route<SystemEngine>] = [
     Route(
-      "internal/ui/mounts/", traits: [.unauthenticated], summary: "The mounts that are visible to the caller",
+      "internal/ui/mounts/", traits: .optionalToken, summary: "The mounts that are visible to the caller",
       [.read: { try visibleMounts($1) }]),
     Route(
-      "internal/ui/mounts/{path...}", traits: [.unauthenticated], summary: "The mount that contains a path",
+      "internal/ui/mounts/{path...}", traits: [.optionalToken, .preflight], summary: "The mount that contains a path",
       [.read: { try mount($1) }]),
     Route(
       "internal/ui/resultant-acl", summary: "All rules of the caller's policies", [.read: { try resultantACL($1) }]),
@@ -20,7 +20,7 @@ extension SystemEngine {
       summary: "Feature flags of the user interface",
       [.read: { _, _ in Reply(.plain(JSONText(["feature_flags": .null] as JSONObject))) }]),
     Route(
-      "internal/ui/namespaces", traits: [.unauthenticated], summary: "The namespaces that are visible to the caller",
+      "internal/ui/namespaces", traits: .optionalToken, summary: "The namespaces that are visible to the caller",
       [.read: { try namespaces($1) }]),
     Route(
       "internal/ui/authenticated-messages", traits: [.unauthenticated],
@@ -30,16 +30,6 @@ extension SystemEngine {
       "internal/ui/unauthenticated-messages", traits: [.unauthenticated], summary: "Messages for all users",
       [.read: { _, _ in .data([:]) }]),
   ]
-
-  /// The caller's token, or nil if the request has none. An invalid token is an error, unlike on other endpoints that
-  /// need no token.
-  static func caller(_ call: Call) throws -> TokenEntry? {
-    let session = try call.session
-    if session.token == nil && !session.inbound.token.isEmpty {
-      throw EngineError.list(status: 403, ["permission denied", "invalid token"])
-    }
-    return session.token
-  }
 
   private static func hasAccess(_ token: TokenEntry, _ mount: Mount, _ state: ActiveState) throws -> Bool {
     if token.isRoot { return true }
@@ -62,7 +52,7 @@ extension SystemEngine {
 
   private static func visibleMounts(_ call: Call) throws -> Reply {
     let state = try call.active.state
-    let token = try caller(call)
+    let token = try call.session.token
     func section(_ mountClass: MountClass) throws -> JSONValue {
       var section = JSONObject()
       for mount in state.mounts.all(mountClass) {
@@ -83,7 +73,7 @@ extension SystemEngine {
 
   private static func mount(_ call: Call) throws -> Reply {
     let state = try call.active.state
-    guard let token = try caller(call) else { throw EngineError.denied }
+    guard let token = try call.session.token else { throw EngineError.denied }
     let path = MountPath.normalized(call.capture("path"))
     guard let (mount, _) = state.mounts.resolve(path), try hasAccess(token, mount, state) else {
       throw EngineError.denied(
@@ -96,7 +86,7 @@ extension SystemEngine {
 
   /// Only the root namespace exists.
   private static func namespaces(_ call: Call) throws -> Reply {
-    guard try caller(call) != nil else { throw EngineError.denied }
+    guard try call.session.token != nil else { throw EngineError.denied }
     return .keys([""])
   }
 

@@ -32,7 +32,7 @@ struct AccessQuestion {
     let (session, state) = try call.active
     let path = completePath(state)
     let rights = PathRights(operation, path: path, node: session.node, state: state)
-    let request = AccessRequest(access, path: rights.path, needsSudo: rights.needsSudo)
+    let request = rights.request(access)
     let isAllowed = policies.allows(request)
     var answer: JSONObject = ["path": .string(path), "allowed": .bool(isAllowed), "missing_rule": ""]
     guard isAllowed else {
@@ -83,7 +83,7 @@ private struct SecretPresence {
     let segments = rest.split(separator: "/").map(String.init)
     guard segments.count >= 2, let folder = Self.roleFolders[segments[segments.count - 2]] else { return }
     let role = "\(mount.entry.requestPath)\(folder)/\(segments[segments.count - 1])"
-    guard mount.engine.route("\(folder)/\(segments[segments.count - 1])") != nil else { return }
+    guard try mount.engine.match("\(folder)/\(segments[segments.count - 1])", isList: false) != nil else { return }
     exists = try state.ask(.read, role, for: call) != nil
   }
 

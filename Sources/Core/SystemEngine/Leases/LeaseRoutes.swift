@@ -50,27 +50,39 @@ extension SystemEngine {
     let isLegacyPath = folder.isEmpty
     let note = isLegacyPath ? "The legacy path of sys/leases/…" : ""
     func pattern(_ text: String) -> RoutePattern { RoutePattern(stringLiteral: folder + text) }
+    func other(_ text: String) -> [RoutePattern] {
+      [RoutePattern(stringLiteral: (isLegacyPath ? "leases/" : "") + text)]
+    }
+    /// The paths for a request that has the ID in its body.
+    func withID(_ action: String) -> Route<SystemEngine>.OtherPaths {
+      { _, call in try call[Fields.leaseID].map { ["leases/\(action)/\($0)", "\(action)/\($0)"] } ?? [] }
+    }
     return [
       Route(
-        pattern("renew"), outbound: [.update], fields: Fields.renewing, summary: "Prolong a lease", help: note,
-        [.update: { try renew(try id($1), $1) }]),
+        pattern("renew"), otherNames: other("renew"), outbound: [.update], fields: Fields.renewing,
+        summary: "Prolong a lease", help: note,
+        otherPaths: withID("renew"), [.update: { try renew(try id($1), $1) }]),
       Route(
-        pattern("renew/{url_lease_id...}"), outbound: [.update], fields: Fields.renewing, summary: "Prolong a lease",
+        pattern("renew/{url_lease_id...}"), otherNames: other("renew/{url_lease_id...}"), outbound: [.update],
+        fields: Fields.renewing, summary: "Prolong a lease",
         help: note,
         [.update: { try renew($1.capture("url_lease_id"), $1) }]),
       Route(
-        pattern("revoke"), outbound: [.update], fields: Fields.revoking,
+        pattern("revoke"), otherNames: other("revoke"), outbound: [.update], fields: Fields.revoking,
         summary: "Revoke a lease and its secret", help: note,
-        [.update: { try revoke(try id($1), $1) }]),
+        otherPaths: withID("revoke"), [.update: { try revoke(try id($1), $1) }]),
       Route(
-        pattern("revoke/{url_lease_id...}"), outbound: [.update], fields: Fields.revoking,
+        pattern("revoke/{url_lease_id...}"), otherNames: other("revoke/{url_lease_id...}"), outbound: [.update],
+        fields: Fields.revoking,
         summary: "Revoke a lease and its secret",
         help: note, [.update: { try revoke($1.capture("url_lease_id"), $1) }]),
       Route(
-        pattern("revoke-prefix/{prefix...}"), traits: .sudo, outbound: [.update], fields: Fields.revokingPrefix,
+        pattern("revoke-prefix/{prefix...}"), otherNames: other("revoke-prefix/{prefix...}"), traits: .sudo,
+        outbound: [.update], fields: Fields.revokingPrefix,
         summary: "Revoke all leases and tokens below a path", help: note, [.update: { try revokePrefix($1) }]),
       Route(
-        pattern("revoke-force/{prefix...}"), traits: .sudo, outbound: [.update], fields: [Fields.prefix.description],
+        pattern("revoke-force/{prefix...}"), otherNames: other("revoke-force/{prefix...}"), traits: .sudo,
+        outbound: [.update], fields: [Fields.prefix.description],
         summary: "Delete all leases below a path, even if the secrets cannot be revoked",
         help: "The secrets may remain valid. " + note, [.update: { try revokeForce($1) }]),
     ]
@@ -106,14 +118,22 @@ extension SystemEngine {
     return Reply(.none, status: sync ? 204 : 202)
   }
 
+  /// Leases have the normal form of their path. Those of earlier releases and of Vault have the client's spelling.
+  private static func prefixes(_ call: Call) throws -> [String] {
+    let (session, state) = try call.active
+    let prefix = call.capture("prefix")
+    let normal = PathRights(.update, path: prefix, node: session.node, state: state).path
+    return normal == prefix ? [prefix] : [prefix, normal]
+  }
+
   private static func revokePrefix(_ call: Call) throws -> Reply {
     let sync = try call[Fields.sync] ?? true
-    try call.active.state.leases.revokePrefix(call.capture("prefix"), sync: sync, now: call.now)
+    for prefix in try prefixes(call) { try call.active.state.leases.revokePrefix(prefix, sync: sync, now: call.now) }
     return Reply(.none, status: sync ? 204 : 202)
   }
 
   private static func revokeForce(_ call: Call) throws -> Reply {
-    try call.active.state.leases.revokeForce(call.capture("prefix"), now: call.now)
+    for prefix in try prefixes(call) { try call.active.state.leases.revokeForce(prefix, now: call.now) }
     return .none
   }
 

@@ -26,7 +26,8 @@ extension SystemEngine {
   /// `sys/mfa/…`: the second step of a login with multi-factor authentication.
   static let mfaRoutes: [Route<SystemEngine>] = [
     Route(
-      "mfa/validate", traits: .unauthenticated, fields: [Fields.requestID.description, Fields.payload.description],
+      "mfa/validate", traits: [.unauthenticated, .finishesLogin],
+      fields: [Fields.requestID.description, Fields.payload.description],
       summary: "Validate the second factor of a pending login",
       help: "The response contains the token. A login is pending for five minutes.",
       [.update: { try validate($1) }])

@@ -8,7 +8,7 @@ internal import Primitives
 enum MountTuning {
   static let defaultTTL = Field.string("default_lease_ttl", "The default TTL of the mount's leases and tokens.")
   static let maxTTL = Field.string("max_lease_ttl", "The maximum TTL of the mount's leases and tokens.")
-  static let description = Field.string("description", "A description of the mount.")
+  static let description = Field.string("description", "A description of the mount.").asFreeText
   static let visibility = Field.string("listing_visibility", "`unauth` shows the mount to clients without a token.")
   static let requestKeys = Field.commaStrings(
     "audit_non_hmac_request_keys", "Request fields that the audit log contains in plain text.")

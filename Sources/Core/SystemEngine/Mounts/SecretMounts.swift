@@ -6,7 +6,7 @@ internal import Primitives
 private enum Fields {
   static let path = Field.string("path", "The path of the mount.")
   static let type = Field.string("type", "The type of the engine.", required: true)
-  static let config = Field.object("config", "The settings of the mount. They are the fields of tune.")
+  static let config = Field.object("config", "The settings of the mount. They are the fields of tune.").holdingFields
   static let local = Field.bool("local", "Exclude the mount from replication.")
   static let sealWrap = Field.bool("seal_wrap", "Has no effect. Accepted for compatibility.")
   static let entropy = Field.bool("external_entropy_access", "Has no effect. Accepted for compatibility.")
@@ -25,13 +25,15 @@ extension SystemEngine {
   static let mountRoutes: [Route<SystemEngine>] = [
     Route("mounts/", traits: [.dataAtTop], summary: "List the secrets engines", [.read: { try list(.secret, $1) }]),
     Route(
-      "mounts/auth/{path:any}/tune", traits: [.dataAtTop], fields: MountTuning.fields,
-      summary: "Read and write the settings of an auth method",
+      "mounts/auth/{path:any}/tune", names: .withoutEmptySegments, traits: [.dataAtTop], fields: MountTuning.fields,
+      summary: "Read and write the settings of an auth method", otherPaths: { try otherPaths(.auth, $1) },
       [.read: { try tuning(.auth, $1) }, .update: { try tune(.auth, $1) }]),
     // A mount's path can have several segments. So this route also matches `…/tune`, which its handlers detect.
     Route(
-      "mounts/{path...}", traits: [.dataAtTop], outbound: [.delete], fields: Fields.enabling + MountTuning.fields,
+      "mounts/{path...}", names: .withoutEmptySegments, traits: [.dataAtTop], outbound: [.delete],
+      fields: Fields.enabling + MountTuning.fields,
       summary: "One secrets engine: enable, read, tune (below /tune), disable",
+      otherPaths: { try otherPaths(.secret, $1) },
       [
         .read: { try read(.secret, $1) }, .update: { try write(.secret, $1) }, .delete: { try disable(.secret, $1) },
       ]),
@@ -40,8 +42,9 @@ extension SystemEngine {
   static let authMountRoutes: [Route<SystemEngine>] = [
     Route("auth/", traits: [.dataAtTop], summary: "List the auth methods", [.read: { try list(.auth, $1) }]),
     Route(
-      "auth/{path...}", traits: [.dataAtTop, .sudo], fields: Fields.enabling + MountTuning.fields,
-      summary: "One auth method: enable, read, tune (below /tune), disable",
+      "auth/{path...}", names: .withoutEmptySegments, traits: [.dataAtTop, .sudo],
+      fields: Fields.enabling + MountTuning.fields,
+      summary: "One auth method: enable, read, tune (below /tune), disable", otherPaths: { try otherPaths(.auth, $1) },
       [.read: { try read(.auth, $1) }, .update: { try write(.auth, $1) }, .delete: { try disable(.auth, $1) }]),
   ]
 
@@ -49,10 +52,26 @@ extension SystemEngine {
     Route(
       "remount", traits: [.sudo, .dataAtTop], outbound: [.update],
       fields: [Fields.from.description, Fields.to.description],
-      summary: "Move a mount to another path", [.update: { try remount($1) }]),
+      summary: "Move a mount to another path", otherPaths: { try movedPaths($1) }, [.update: { try remount($1) }]),
     Route(
       "remount/status/{id}", summary: "The status of a mount's move", [.read: { try migration($1) }]),
   ]
+
+  /// A read finds a mount by any path below it, and auth methods are also below `mounts/auth/`.
+  private static func otherPaths(_ mountClass: MountClass, _ call: Call) throws -> [String] {
+    let path = MountPath.tuned(call, mountClass)
+    let found = try call.active.state.mounts.resolve(path)?.mount.entry.requestPath
+    return routes(ofMount: found ?? path).map { $0 + (call.path.hasSuffix("/tune") ? "/tune" : "") }
+  }
+
+  private static func movedPaths(_ call: Call) throws -> [String] {
+    try [Fields.from, Fields.to].compactMap { try call[$0] }.flatMap { routes(ofMount: MountPath.normalized($0)) }
+  }
+
+  private static func routes(ofMount path: String) -> [String] {
+    let name = String(path.dropLast())
+    return MountPath.auth(path) == nil ? ["mounts/" + name] : ["mounts/" + name, name]
+  }
 
   // MARK: Read
 

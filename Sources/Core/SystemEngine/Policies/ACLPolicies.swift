@@ -5,27 +5,30 @@ internal import Kernel
 internal import Primitives
 
 private enum Fields {
-  static let policy = Field.string("policy", "The policy in HCL or JSON, optionally encoded in base64.")
-  static let rules = Field.string("rules", "The legacy name of `policy`.", deprecated: true)
+  static let policy = Field.string("policy", "The policy in HCL or JSON, optionally encoded in base64.").asFreeText
+  static let rules = Field.string("rules", "The legacy name of `policy`.", deprecated: true).olderName(of: "policy")
+    .asFreeText
   static let name = Field.string("name", "The policy's name.")
 }
 
 extension SystemEngine {
   static let policyRoutes: [Route<SystemEngine>] = [
     Route(
-      "policy/", traits: [.dataAtTop], summary: "List the policies",
+      "policy/", traits: [.dataAtTop], summary: "List the policies", otherPaths: { _, _ in ["policies/acl"] },
       [.read: { try names($1, isLegacyPath: true) }, .list: { try names($1, isLegacyPath: true) }]),
     Route(
-      "policy/{name...}", traits: .dataAtTop,
+      "policy/{name...}", names: [.lowercased, .trimmed], otherNames: ["policies/acl/{name...}"], traits: .dataAtTop,
       fields: [Fields.name.description, Fields.policy.description, Fields.rules.description],
       summary: "Read, write and delete a policy",
       [
         .read: { try read($1, field: "rules") }, .update: { try write($1, acceptsRules: true) },
         .delete: { try delete($1) },
       ]),
-    Route("policies/acl/", summary: "List the policies", [.list: { try names($1, isLegacyPath: false) }]),
     Route(
-      "policies/acl/{name...}",
+      "policies/acl/", summary: "List the policies", otherPaths: { _, _ in ["policy"] },
+      [.list: { try names($1, isLegacyPath: false) }]),
+    Route(
+      "policies/acl/{name...}", names: [.lowercased, .trimmed], otherNames: ["policy/{name...}"],
       fields: [Fields.name.description, Fields.policy.description], summary: "Read, write and delete a policy",
       [
         .read: { try read($1, field: "policy") }, .update: { try write($1, acceptsRules: false) },
@@ -36,8 +39,7 @@ extension SystemEngine {
       summary: "Check the text of a policy without storing it", [.update: { try check($1) }]),
   ]
 
-  /// The policy name of a request, in lower case and without surrounding whitespace.
-  private static func name(_ call: Call) -> String { CaseInsensitiveName.storageKey(for: call.capture("name")) }
+  private static func name(_ call: Call) -> String { call.capture("name") }
 
   private static func names(_ call: Call, isLegacyPath: Bool) throws -> Reply {
     let names = try call.active.state.policies.names() + ["root"]
@@ -55,8 +57,7 @@ extension SystemEngine {
   private static func write(_ call: Call, acceptsRules: Bool) throws -> Reply {
     let name = name(call)
     var warnings: [String] = []
-    let requestedName = call.capture("name")
-    if requestedName != requestedName.lowercased() { warnings.append("policy name was converted to \(name)") }
+    if call.spellings["name"] != name { warnings.append("policy name was converted to \(name)") }
     var text = try call[Fields.policy] ?? ""
     if text.isEmpty && acceptsRules, let rules = try call[Fields.rules], !rules.isEmpty {
       text = rules
@@ -64,8 +65,11 @@ extension SystemEngine {
     }
     guard !text.isEmpty else { throw EngineError.invalid("'policy' parameter not supplied or empty") }
     let policy: Policy
-    do { policy = try Policy(name: name, text: PolicyText.decoded(text)) } catch {
+    do { policy = try Policy(new: name, text: PolicyText.decoded(text)) } catch {
       throw EngineError.invalid(error.description)
+    }
+    if name.containsByte(where: { $0 < 0x20 || $0 == 0x7F }) {
+      throw EngineError.invalid("the name of a policy cannot contain control characters")
     }
     if name.contains("..") { throw EngineError.invalid("relative paths not supported") }
     if PolicyStore.immutable.contains(name) { throw EngineError.invalid("cannot update \"\(name)\" policy") }
@@ -79,7 +83,7 @@ extension SystemEngine {
   private static func check(_ call: Call) throws -> Reply {
     let text = try call[Fields.policy] ?? ""
     do {
-      let policy = try Policy(name: "checked", text: PolicyText.decoded(text))
+      let policy = try Policy(new: "checked", text: PolicyText.decoded(text))
       return .data(["valid": true, "error": "", "warnings": .strings(policy.warnings)])
     } catch {
       return .data(["valid": false, "error": .string(error.description), "warnings": []])

@@ -7,7 +7,7 @@ internal import Tokens
 
 private enum Fields {
   static let paths = Field.commaStrings("paths", "The paths to check.")
-  static let path = Field.commaStrings("path", "The legacy name of `paths`.", deprecated: true)
+  static let path = Field.commaStrings("path", "The legacy name of `paths`.", deprecated: true).olderName(of: "paths")
   static let token = Field.string("token", "The token to check.", secret: true)
   static let namespace = Field.string("namespace", "Ignored: there is only one namespace.")
   static let accessor = Field.string("accessor", "The accessor of the token to check.")
@@ -40,7 +40,7 @@ extension SystemEngine {
     guard let token = try state.tokens.lookup(text, now: call.now) else {
       throw EngineError.list(status: 400, ["invalid token"])
     }
-    return try capabilities(token, paths, state)
+    return try capabilities(token, paths, call)
   }
 
   private static func capabilitiesOfAccessor(_ call: Call) throws -> Reply {
@@ -51,13 +51,12 @@ extension SystemEngine {
     guard let token = try state.tokens.entry(accessor: accessor, now: call.now) else {
       throw EngineError.list(status: 400, ["invalid accessor"])
     }
-    return try capabilities(token, try paths(call), state)
+    return try capabilities(token, try paths(call), call)
   }
 
   private static func capabilitiesOfCaller(_ call: Call) throws -> Reply {
-    let (session, state) = try call.active
-    guard let token = session.token else { throw EngineError.denied }
-    return try capabilities(token, try paths(call), state)
+    guard let token = try call.session.token else { throw EngineError.denied }
+    return try capabilities(token, try paths(call), call)
   }
 
   private static func paths(_ call: Call) throws -> [String] {
@@ -68,13 +67,19 @@ extension SystemEngine {
     return paths
   }
 
-  private static func capabilities(_ token: TokenEntry, _ paths: [String], _ state: ActiveState) throws -> Reply {
+  private static func capabilities(_ token: TokenEntry, _ paths: [String], _ call: Call) throws -> Reply {
+    let (session, state) = try call.active
     let acl = token.isRoot ? nil : try state.acl(for: token)
     var result = JSONObject()
     for path in paths {
       guard !path.isEmpty else { throw EngineError.list(status: 400, ["missing path"]) }
       let relativePath = path.hasPrefix("/") ? String(path.dropFirst()) : path
-      result[path] = .strings(acl?.capabilities(relativePath) ?? ["root"])
+      var rights = PathRights(.read, path: relativePath, node: session.node, state: state)
+      // A mount's path often ends with a slash. Elsewhere, that asks about a list.
+      if path.hasSuffix("/"), !rights.meaning.slashIsOptional {
+        rights = PathRights(.list, path: relativePath, node: session.node, state: state)
+      }
+      result[path] = .strings(acl?.capabilities(rights.path, meaning: rights.meaning) ?? ["root"])
     }
     if paths.count == 1, let only = paths.first { result["capabilities"] = result[only] }
     return .data(result)

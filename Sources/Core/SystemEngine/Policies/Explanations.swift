@@ -32,7 +32,7 @@ extension SystemEngine {
       summary: "Explain whether a request would be allowed, or list the recently denied requests",
       [.update: { try explain($1) }, .list: { try denials($1) }]),
     Route(
-      "policies/explain/{request_id:any}", traits: [.sudo], fields: [Fields.requestID.description],
+      "policies/explain/{request_id:any}", names: .lowercased, traits: [.sudo], fields: [Fields.requestID.description],
       summary: "Explain why a request was denied", [.read: { try denial($1) }]),
     Route(
       "policies/explain-self", fields: Fields.question,
@@ -51,7 +51,7 @@ extension SystemEngine {
     }
     if !names.isEmpty {
       let set = try state.policySet(
-        names.map { CaseInsensitiveName.storageKey(for: $0) }, entityID: try call[Fields.entity] ?? "")
+        names.map(PolicyNames.normalized), entityID: try call[Fields.entity] ?? "")
       return try answer(call, set, token: nil)
     }
     let token =
@@ -88,11 +88,9 @@ extension SystemEngine {
     let (access, operation) = try operation(call)
     let path = String((try call[Fields.path] ?? "").drop { $0 == "/" })
     guard !path.isEmpty else { throw EngineError.invalid("missing path") }
-    let rights = PathRights(operation, path: path, node: session.node, state: state)
-    let explanation = set.explain(
-      AccessRequest(
-        access, path: rights.path, parameters: try call[Fields.parameters] ?? [:], wrapTTL: try call[Fields.wrapTTL],
-        needsSudo: rights.needsSudo))
+    let rights = PathRights(
+      operation, path: path, parameters: try call[Fields.parameters] ?? [:], node: session.node, state: state)
+    let explanation = set.explain(rights.request(access, wrapTTL: try call[Fields.wrapTTL]))
     var data = explanation.json
     if let token {
       data["token"] = description(of: token, state)
@@ -166,7 +164,7 @@ extension SystemEngine {
 
   private static func denial(_ call: Call) throws -> Reply {
     let state = try call.active.state
-    guard let denial = state.denials.denial(call.capture("request_id").lowercased()) else {
+    guard let denial = state.denials.denial(call.capture("request_id")) else {
       throw EngineError.notFound("no denied request with this ID is stored: it was not denied, or is too old")
     }
     var data: JSONObject = [
@@ -186,8 +184,8 @@ extension SystemEngine {
     default: return .data(data)
     }
     guard let access = AccessOperation(rawValue: denial.operation.rawValue) else { return .data(data) }
-    let question = AccessRequest(
-      access, path: denial.path, wrapTTL: denial.wrapTTL, needsSudo: denial.needsSudo)
+    let question = PathRights(denial.operation, path: denial.path, node: try call.session.node, state: state).request(
+      access, wrapTTL: denial.wrapTTL)
     let set = try state.policySet(denial.policies.filter { $0 != Policy.rootName }, entityID: denial.entityID)
     // The denial does not store the parameters of the request, so reuse the recorded refusal. After a change of
     // policies, it may be outdated.

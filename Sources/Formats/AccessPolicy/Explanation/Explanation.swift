@@ -51,20 +51,22 @@ package struct Explanation: Sendable {
 extension PolicySet {
   /// The maximum number of matching rules in an explanation.
   private static let maxMatchingRules = 50
+  private static let withheldNote =
+    "the rule grants nothing, because the value of a template is empty or has a slash; see allow_slashes_in_templates"
 
   /// - Parameter known: the recorded reason of an earlier denial. Use it if the values of the parameters are no longer
   ///   available.
   package func explain(_ request: AccessRequest, refusal recorded: DenialReason? = nil) -> Explanation {
-    let decision = acl.decide(
-      request.operation, path: request.path, parameters: request.parameters, wrapTTL: request.wrapTTL)
+    let decision = decide(request)
     let refusal = recorded ?? decision.refusal
     let lacksSudo = request.needsSudo && !decision.hasSudo
     let isAllowed = refusal == nil && !lacksSudo
     let deciding =
-      decision.isRoot || request.operation == .help ? nil : acl.rule(for: request.operation, path: request.path)
-    let matching = decision.isRoot ? [] : matchingRules(request)
+      decision.isRoot || request.operation == .help ? nil : decidingRule(request)
     let path = CompiledACL.bytes(request.path, of: request.operation)
     let winner = deciding.map { acl.pattern(of: $0, path: path) }
+    let matching = decision.isRoot ? [] : matchingRules(request, winner: winner)
+    let isWithheld = winner.flatMap { sources[$0] }?.contains { $0.rule.isWithheld(from: subject) } == true
     var minimalRule = MinimalRule.none
     if recorded?.parameter != nil {
       minimalRule = .withoutParameters
@@ -77,24 +79,25 @@ extension PolicySet {
       candidates: candidates(matching, winner: winner, deciding),
       missing: missingRights(request, refusal, lacksSudo: lacksSudo),
       skipped: unresolved.filter { path.starts(with: $0.rule.path.literalPrefix) }.map(\.reference),
-      minimalRule: minimalRule.text, note: minimalRule.note)
+      minimalRule: minimalRule.text, note: isWithheld && !isAllowed ? Self.withheldNote : minimalRule.note)
   }
 
-  /// All matching rules, sorted by priority.
-  func matchingRules(_ request: AccessRequest) -> [(pattern: PolicyPath, order: RuleOrder)] {
+  /// All matching rules: the one that decides, then the others by priority.
+  private func matchingRules(_ request: AccessRequest, winner: PolicyPath?) -> [(pattern: PolicyPath, order: RuleOrder)]
+  {
     let path = CompiledACL.bytes(request.path, of: request.operation)
     var rules = sources.keys.compactMap { pattern in
-      RuleOrder(pattern, path: path, isList: request.operation == .list).map { (pattern: pattern, order: $0) }
+      RuleOrder(pattern.normalized(for: request.meaning), path: path, isList: request.operation == .list).map {
+        (pattern: pattern, order: $0)
+      }
     }.sorted { $0.order < $1.order }
-    // As in `CompiledACL`, a more specific `deny` for a listed folder comes before the patterns for its name.
-    if let first = rules.first?.order, first.attempt == .patternWithoutSlash, let forName = first.precedence,
-      let index = rules.firstIndex(where: { $0.order.attempt == .pattern }),
-      let forFolder = rules[index].order.precedence, forFolder > forName,
-      sources[rules[index].pattern]?.contains(where: { $0.rule.permissions.capabilities.contains(.deny) }) == true
+    guard let winner else { return rules }
+    var order = rules.firstIndex { $0.pattern == winner }.map { rules.remove(at: $0).order } ?? RuleOrder(.otherPath)
+    if let next = rules.first?.order, !(order < next), (next.attempt, order.attempt) != (.patternWithoutSlash, .pattern)
     {
-      rules.insert(rules.remove(at: index), at: 0)
+      order = RuleOrder(.otherSpelling)
     }
-    return rules
+    return [(winner, order)] + rules
   }
 
   private func candidates(

@@ -34,7 +34,7 @@ extension PolicySet {
     }
     // First assume that all hidden values are allowed. If the request is denied nevertheless, the decision is certain.
     let lenient = rule.permissions.withoutValues(of: hidden.map { $0.name.lowercased() })
-    if let refusal = lenient.refusal(request.operation, request.parameters, wrapTTL: request.wrapTTL) {
+    if let refusal = lenient.refusal(request.operation, request.parameters, nil, wrapTTL: request.wrapTTL) {
       return .refused(refusal, stanzas.map(\.reference))
     }
     if request.needsSudo && !rule.permissions.capabilities.contains(.sudo) {

@@ -11,16 +11,18 @@ package struct AccessRequest: Sendable {
   package var wrapTTL: TimeSpan?
   /// Whether the path is protected, so that it requires `sudo` besides the operation's capability.
   package var needsSudo: Bool
+  package var meaning: RequestMeaning
 
   package init(
     _ operation: AccessOperation, path: String, parameters: JSONObject = [:], wrapTTL: TimeSpan? = nil,
-    needsSudo: Bool = false
+    needsSudo: Bool = false, meaning: RequestMeaning = RequestMeaning()
   ) {
     self.operation = operation
     self.path = path
     self.parameters = parameters
     self.wrapTTL = wrapTTL
     self.needsSudo = needsSudo
+    self.meaning = meaning
   }
 }
 
@@ -55,11 +57,10 @@ package struct PolicySet: Sendable {
     var unresolved: [Source] = []
     for policy in policies where !acl.isRoot {
       for rule in policy.rules {
-        let source = Source(policy: policy.name, rule: rule)
-        if let pattern = rule.path.resolved(subject) {
-          sources[pattern, default: []].append(source)
+        if let (pattern, rule) = rule.resolved(subject) {
+          sources[pattern, default: []].append(Source(policy: policy.name, rule: rule))
         } else {
-          unresolved.append(source)
+          unresolved.append(Source(policy: policy.name, rule: rule))
         }
       }
     }
@@ -72,9 +73,24 @@ package struct PolicySet: Sendable {
 
   /// Whether the server would allow the request. This includes `sudo`.
   package func allows(_ request: AccessRequest) -> Bool {
-    let decision = acl.decide(
-      request.operation, path: request.path, parameters: request.parameters, wrapTTL: request.wrapTTL)
+    let decision = decide(request)
     return decision.isAllowed && (decision.hasSudo || !request.needsSudo)
+  }
+
+  func decide(_ request: AccessRequest) -> AccessDecision {
+    acl.decide(
+      request.operation, path: request.path, parameters: request.parameters, wrapTTL: request.wrapTTL,
+      meaning: request.meaning)
+  }
+
+  /// The rule of the request's path, unless that allows the request and the rule of another path does not.
+  func decidingRule(_ request: AccessRequest) -> DecidingRule? {
+    let (operation, meaning) = (request.operation, request.meaning)
+    guard let own = acl.rule(for: operation, path: request.path, spelledAs: meaning) else { return nil }
+    return ([own] + acl.limitingRules(beside: own, for: operation, path: request.path, meaning)).first {
+      $0.permissions.refusal(operation, request.parameters, meaning.parameters, wrapTTL: request.wrapTTL) != nil
+        || (request.needsSudo && !$0.permissions.capabilities.contains(.sudo))
+    } ?? own
   }
 }
 

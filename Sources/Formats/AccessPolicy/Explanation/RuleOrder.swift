@@ -4,11 +4,16 @@ internal import Primitives
 struct RuleOrder: Comparable {
   /// The order in which the ACL searches: the exact path, for lists the exact path without its slash, then patterns.
   enum Attempt: Int {
-    case exact, exactWithoutSlash, patternWithoutSlash, pattern
+    case otherPath, otherSpelling, exact, exactWithoutSlash, patternWithoutSlash, pattern
   }
 
   let attempt: Attempt
   let precedence: Precedence?
+
+  init(_ attempt: Attempt) {
+    self.attempt = attempt
+    precedence = nil
+  }
 
   /// Nil if the rule does not match.
   init?(_ pattern: PolicyPath, path: [UInt8], isList: Bool) {
@@ -42,6 +47,8 @@ struct RuleOrder: Comparable {
   func reasonForPriority(over other: RuleOrder) -> String {
     guard attempt == other.attempt, let mine = precedence, let theirs = other.precedence else {
       switch attempt {
+      case .otherPath: return "it restricts another path to the same thing"
+      case .otherSpelling: return "of rules that spell a name differently, the one that restricts it decides"
       case .exact: return "an exact path has priority over patterns"
       case .exactWithoutSlash: return "an exact path has priority over patterns; for a list, also without its slash"
       case .pattern: return "it denies the folder, and is more specific"

@@ -19,7 +19,9 @@ package struct NameForm: OptionSet, Sendable {
   package func normalized(_ name: String) -> String {
     if self == .exact { return name }
     let (slash, blank) = (UInt8(ascii: "/"), UInt8(ascii: " "))
-    let text = contains(.withoutEmptySegments) ? name.utf8.split(separator: slash).map { Substring($0) }.joined(separator: "/") : name
+    let text =
+      contains(.withoutEmptySegments)
+      ? name.utf8.split(separator: slash).map { Substring($0) }.joined(separator: "/") : name
     var bytes = text.utf8[...]
     while contains(.withoutTrailingSlashes), bytes.last == slash { bytes.removeLast() }
     while contains(.trimmed), bytes.last == blank { bytes.removeLast() }

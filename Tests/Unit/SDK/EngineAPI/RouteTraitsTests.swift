@@ -4,7 +4,7 @@ import Testing
 @Test func traitsDoNotOverlap() {
   let traits: [RouteTraits] = [
     .unauthenticated, .sudo, .beforeUnseal, .rawBody, .dataAtTop, .unaudited, .hidden, .freeFields, .noPolicy,
-    .wrappingToken, .unauthenticatedIfConfigured, .caseInsensitiveName, .unauthenticatedInFlightRequests,
+    .wrappingToken, .unauthenticatedIfConfigured, .preflight, .finishesLogin, .unauthenticatedInFlightRequests,
     .unauthenticatedProfiles,
     .rootGenerationAttempt, .errorsWithoutMessage, .nonBlocking, .returnsNodeState,
   ]

@@ -67,7 +67,9 @@ final class MountedKV: Sendable {
     _ operation: Operation, _ path: String, _ fields: JSONObject = [:], by principal: Principal? = person("token")
   ) throws -> Answer {
     let engine = engine.withLock { $0 }
-    guard let match = try? engine.match(path, isList: operation == .list) else { return Answer(status: 404, errors: ["unsupported path"]) }
+    guard let match = try? engine.match(path, isList: operation == .list) else {
+      return Answer(status: 404, errors: ["unsupported path"])
+    }
     let (route, captures) = (match.route, match.captures)
     func made(_ operation: Operation) -> Call {
       Call(

@@ -43,7 +43,9 @@ final class MountedTransit: Sendable {
 
   @discardableResult
   func call(_ operation: Operation, _ path: String, _ fields: JSONObject = [:]) throws -> Answer {
-    guard let match = try? engine.match(path, isList: operation == .list) else { return Answer(status: 404, errors: ["unsupported path"]) }
+    guard let match = try? engine.match(path, isList: operation == .list) else {
+      return Answer(status: 404, errors: ["unsupported path"])
+    }
     let (route, captures) = (match.route, match.captures)
     func made(_ operation: Operation) -> Call {
       Call(

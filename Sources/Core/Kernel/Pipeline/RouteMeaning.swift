@@ -1,0 +1,68 @@
+package import AccessPolicy
+package import EngineAPI
+internal import JSONText
+internal import Primitives
+
+/// Tells the policies what a route declares.
+extension RouteMatch {
+  /// Everything but the other paths, which need the request.
+  func meaning(in engine: MountedEngine, at mountPoint: String, isList: Bool) -> RequestMeaning {
+    var meaning = spelling(at: mountPoint, isList: isList)
+    if !route.traits.contains(.freeFields) { meaning.parameters = route }
+    if !route.otherNames.isEmpty {
+      meaning.otherNames = otherNames.map { Self.other($0, in: engine, at: mountPoint, isList: isList) }
+    }
+    return meaning
+  }
+
+  func otherPaths(of call: Call, in engine: MountedEngine) throws -> [RequestMeaning.OtherPath] {
+    try route.otherPaths?(call).map {
+      Self.other($0, in: engine, at: call.mountPoint, isList: call.operation == .list)
+    } ?? []
+  }
+
+  private static func other(
+    _ path: String, in engine: MountedEngine, at mountPoint: String, isList: Bool
+  ) -> RequestMeaning.OtherPath {
+    let match = try? engine.match(path, isList: isList)
+    return RequestMeaning.OtherPath(
+      mountPoint + (match?.path ?? path), meaning: match?.spelling(at: mountPoint, isList: isList) ?? RequestMeaning())
+  }
+
+  private func spelling(at mountPoint: String, isList: Bool) -> RequestMeaning {
+    var meaning = RequestMeaning()
+    if form == .exact && route.otherNames.isEmpty { return meaning }
+    func slashes(_ text: String) -> Int { text.utf8.count { $0 == UInt8(ascii: "/") } }
+    let first = slashes(mountPoint)
+    var names: [Int] = []
+    meaning.fixedBytes = mountPoint.utf8.count
+    for (index, segment) in route.pattern.segments.enumerated() {
+      switch segment {
+      case .literal(let text): if names.isEmpty { meaning.fixedBytes += text.utf8.count + 1 }
+      case .name, .any: names.append(first + index)
+      case .rest(let name, _): names += (first + index)...(first + index + slashes(captures[name] ?? ""))
+      }
+    }
+    if form.contains(.lowercased) { meaning.caselessSegments = names }
+    meaning.slashIsOptional = form.contains(.withoutEmptySegments) && !names.isEmpty && !isList
+    return meaning
+  }
+}
+
+extension MountedEngine.BoundRoute: ParameterDeclarations {
+  package func parameter(_ name: String) -> DeclaredParameter? {
+    guard let field = fields.first(where: { $0.name == name }) else { return nil }
+    let current = field.currentName ?? name
+    let synonyms = fields.filter { $0.name != name && ($0.currentName ?? $0.name) == current }.map(\.name)
+    let shape: DeclaredParameter.Shape =
+      switch field.kind {
+      case .bool, .int, .double, .duration, .keyValues: .single
+      case .string: field.isFreeText || field.isSecret ? .freeText : .text
+      case .strings, .ints: .list
+      case .object, .any: .untyped
+      }
+    return DeclaredParameter(
+      shape, synonyms: synonyms, currentName: field.currentName, holdsFields: field.holdsFields,
+      convert: { [kind = field.kind] in kind.converted($0) })
+  }
+}

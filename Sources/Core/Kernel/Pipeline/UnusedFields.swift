@@ -1,0 +1,63 @@
+internal import EngineAPI
+internal import JSONText
+internal import Primitives
+internal import ServerLogging
+
+/// Tells clients and operators about fields that had no effect. One of them may be a misspelt restriction.
+extension Exchange {
+  private static let maxNames = 20
+  private static let maxLogged = 1000
+
+  /// - Parameter text: how a name appears.
+  func unusedFieldWarnings(as text: (String) -> String = { $0 }) -> [String] {
+    guard !fields.isEmpty, let route, route.traits.isDisjoint(with: [.freeFields, .rawBody]) else { return [] }
+    var (replaced, unknown): ([String], [String]) = ([], [])
+    for field in fields.members {
+      if captures[field.name] != nil {
+        replaced.append(field.name)
+      } else if !route.fieldNames.contains(field.name) {
+        unknown.append(field.name)
+      }
+    }
+    func list(_ names: [String]) -> String {
+      "[" + names.sorted().prefix(Self.maxNames).map(text).joined(separator: " ")
+        + (names.count > Self.maxNames ? " ...]" : "]")
+    }
+    var warnings: [String] = []
+    if !unknown.isEmpty {
+      log(unknown: unknown.sorted().prefix(Self.maxNames).map(Self.plain), of: route)
+      warnings.append("Endpoint ignored these unrecognized parameters: " + list(unknown))
+    }
+    if !replaced.isEmpty {
+      warnings.append(
+        "Endpoint replaced the value of these parameters with the values captured from the endpoint's path: "
+          + list(replaced))
+    }
+    return warnings
+  }
+
+  /// For responses that have no place for warnings. Many clients repeat the path's name in the body, which is no loss.
+  var unusedFieldHeaders: [(name: String, value: String)] {
+    guard operation.isWrite || operation == .patch, let route,
+      fields.members.contains(where: { !route.fieldNames.contains($0.name) && captures[$0.name] == nil })
+    else { return [] }
+    return unusedFieldWarnings(as: Self.plain).prefix(1).map { (WireResponse.warningHeader, $0) }
+  }
+
+  /// A client may have mixed up a name and its value, so only what looks like the name of a field is repeated.
+  private static func plain(_ name: String) -> String {
+    let isPlain = name.utf8.allSatisfy { (0x61...0x7A).contains($0) || "_-".utf8.contains($0) }
+    return isPlain && (1...48).contains(name.utf8.count) ? name : "?"
+  }
+
+  /// Each field of a route is logged once, and only for a caller with a token.
+  private func log(unknown names: [String], of route: MountedEngine.BoundRoute) {
+    guard operation.isWrite || operation == .patch, cachedToken != nil else { return }
+    let entry = [mountPoint, route.pattern.description] + names
+    let isNew = state.loggedFields.withLock { $0.count < Self.maxLogged && $0.insert(entry.map(ByteKey.init)).inserted }
+    guard isNew else { return }
+    node.log.warn(
+      "a write had fields that its route does not know",
+      [("route", mountPoint + route.pattern.description), ("fields", names.joined(separator: " "))])
+  }
+}

@@ -1,0 +1,32 @@
+internal import AccessPolicy
+internal import EngineAPI
+internal import Identity
+internal import JSONText
+internal import Kernel
+internal import Primitives
+
+extension SystemEngine {
+  static let policyReviewRoutes: [Route<SystemEngine>] = [
+    Route(
+      "policies/review", traits: .sudo, summary: "List the stored rules that do not do just what they say",
+      [.read: { try review($1) }])
+  ]
+
+  private static func review(_ call: Call) throws -> Reply {
+    let (session, state) = try call.active
+    let policies = try state.policies.names().compactMap { try state.policies.policy($0) }
+    let subjects = state.identity.entities.compactMap { state.templateSubject($0.id) }
+    let findings = policies.flatMap { policy in
+      policy.findings(subjects: subjects) { path in
+        let rights = PathRights(.read, path: path, node: session.node, state: state)
+        return (rights.path, rights.meaning, rights.hasOtherPaths)
+      }.map { finding -> JSONValue in
+        [
+          "policy": .string(policy.name), "line": .int(finding.line), "path": .string(finding.path),
+          "kind": .string(finding.kind.rawValue), "text": .string(finding.text),
+        ]
+      }
+    }
+    return .data(["findings": .array(findings)])
+  }
+}

@@ -1,0 +1,33 @@
+internal import Primitives
+
+extension CompiledACL {
+  /// The rules for other paths that must allow a request, too. They never grant anything.
+  /// - Parameter own: the rule that decides about the path of the request.
+  func limitingRules(
+    beside own: DecidingRule, for operation: AccessOperation, path: String, _ meaning: RequestMeaning
+  ) -> [DecidingRule] {
+    if meaning.otherNames.isEmpty && meaning.otherPaths.isEmpty { return [] }
+    let bytes = Self.bytes(path, of: operation)
+    let mine = pattern(of: own, path: bytes).normalized(for: meaning)
+
+    func limitingRule(for other: RequestMeaning.OtherPath, isName: Bool) -> DecidingRule? {
+      guard let rule = rule(for: operation, path: other.path, spelledAs: other.meaning) else { return nil }
+      let otherBytes = Self.bytes(other.path, of: operation)
+      let theirs = pattern(of: rule, path: otherBytes)
+      // Such a rule has competed for the request itself.
+      if theirs.normalized(for: meaning).matches(bytes, of: operation) { return nil }
+      let isMoreSpecific =
+        mine.matches(otherBytes, of: operation) || theirs.namedBytes(other.meaning) > mine.namedBytes(meaning)
+      return rule.denies || (isName && isMoreSpecific) ? DecidingRule(theirs, rule.permissions) : nil
+    }
+    return meaning.otherNames.compactMap { limitingRule(for: $0, isName: true) }
+      + meaning.otherPaths.compactMap { limitingRule(for: $0, isName: false) }
+  }
+}
+
+extension PolicyPath {
+  /// How much of the names in a path the rule fixes. Unlike its length, this is the same under each name of a route.
+  fileprivate func namedBytes(_ meaning: RequestMeaning) -> Int {
+    precedence.map { max(0, $0.firstWildcard - meaning.fixedBytes) } ?? .max
+  }
+}

@@ -171,6 +171,14 @@ struct PathTemplate: Sendable, Equatable {
     }
   }
 
+  /// Apart from a star.
+  var endsWithTemplate: Bool {
+    if case .selector? = (pieces.last == .text([UInt8(ascii: "*")]) ? pieces.dropLast().last : pieces.last) {
+      return true
+    }
+    return false
+  }
+
   func values(of subject: TemplateSubject?) -> [String] {
     pieces.compactMap { if case .selector(let selector) = $0 { subject?.value(of: selector) } else { nil } }
   }

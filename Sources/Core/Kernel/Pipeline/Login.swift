@@ -6,7 +6,7 @@ internal import Tokens
 struct Login: PendingLogin {
   let grant: LoginGrant
   let mountAccessor: String
-  /// The path of the login request, which becomes the token's path.
+  /// The path of the login request, in the client's letter case. It becomes the token's path.
   let path: String
   /// The role of the login; empty if there is none.
   let role: String
@@ -24,7 +24,8 @@ extension Exchange {
   func login(_ grant: LoginGrant) throws -> Login {
     guard let mount, route?.traits.isSuperset(of: .login) == true else { throw Failures.internalError }
     var login = Login(
-      grant: grant, mountAccessor: mount.entry.accessor, path: path, role: grant.role ?? namedRole,
+      grant: grant, mountAccessor: mount.entry.accessor, path: request.path.hasSuffix("/") ? path : request.path,
+      role: grant.role ?? namedRole,
       wrapTTL: request.wrapTTL, wrapsAsJWT: request.wrapsAsJWT)
     guard !grant.aliasName.isEmpty else { return login }
     let found = try state.identity.login(

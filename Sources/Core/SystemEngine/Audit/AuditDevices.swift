@@ -113,8 +113,8 @@ extension SystemEngine {
 
   private static func auditedHeader(_ call: Call) throws -> Reply {
     // Clients expect the name as they wrote it in the request.
-    let name = call.capture("header")
-    guard let isHashed = try call.active.state.audit.auditedHeaders[name.lowercased()] else {
+    let name = call.spellings["header"] ?? ""
+    guard let isHashed = try call.active.state.audit.auditedHeaders[call.capture("header")] else {
       throw EngineError.invalid("Could not find header in config")
     }
     return .data(JSONObject([(name, ["hmac": .bool(isHashed)] as JSONValue)]))

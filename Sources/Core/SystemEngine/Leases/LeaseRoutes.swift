@@ -1,3 +1,4 @@
+internal import AccessPolicy
 internal import EngineAPI
 internal import JSONText
 internal import Kernel
@@ -118,12 +119,18 @@ extension SystemEngine {
     return Reply(.none, status: sync ? 204 : 202)
   }
 
-  /// Leases have the normal form of their path. Those of earlier releases and of Vault have the client's spelling.
+  /// The path of a token has the user's name as it was typed, so one name can have several prefixes.
   private static func prefixes(_ call: Call) throws -> [String] {
     let (session, state) = try call.active
+    func rights(_ path: String) -> PathRights { PathRights(.update, path: path, node: session.node, state: state) }
     let prefix = call.capture("prefix")
-    let normal = PathRights(.update, path: prefix, node: session.node, state: state).path
-    return normal == prefix ? [prefix] : [prefix, normal]
+    let wanted = rights(prefix)
+    guard !wanted.meaning.caselessSegments.isEmpty, let slash = prefix.utf8.lastIndex(of: UInt8(ascii: "/")) else {
+      return [prefix]
+    }
+    let folder = String(prefix[...slash])
+    let others = try state.leases.names(below: folder).filter { $0.hasSuffix("/") }.map { folder + $0.dropLast() }
+    return [prefix] + others.filter { $0 != prefix && rights($0).path == wanted.path }
   }
 
   private static func revokePrefix(_ call: Call) throws -> Reply {

@@ -104,9 +104,9 @@ private func refusal(_ text: String) -> String {
     #expect(policy.literalStarPaths == ["a/*/b", "a/**", "*/a"])
   }
 
-  @Test func warnings() throws {
+  @Test func properties() throws {
     let policy = try Policy(name: "p", text: #"path "a" { capabilities = ["read"] control_group = { ttl = "1h" } }"#)
-    #expect(policy.warnings == ["path \"a\": control_group has no effect"])
+    #expect(policy.restrictionsWithoutEffect.map(\.key) == ["control_group"])
     #expect(!policy.templated)
     #expect(try Policy(name: "p", text: BuiltinPolicies.default).templated)
   }
@@ -150,7 +150,9 @@ private func refusal(_ text: String) -> String {
       path "n/{{identity.entity.name}}" { capabilities = ["read"] }
       path "m/{{ identity.entity.metadata.team }}-{{identity.entity.id}}/*" { capabilities = ["read"] }
       path "p/{{identity.entity.metadata.plus}}/x" { capabilities = ["read"] }
-      path "s/{{identity.entity.metadata.path}}/+" { capabilities = ["read"] }
+      path "s/{{identity.entity.metadata.path}}/+" { capabilities = ["read"] allow_slashes_in_templates = true }
+      path "t/{{identity.entity.metadata.path}}/+" { capabilities = ["read"] }
+      path "v/{{identity.entity.metadata.empty}}*" { capabilities = ["read"] }
       path "e/{{identity.entity.metadata.empty}}/x" { capabilities = ["read"] }
       path "u/{{identity.entity.metadata.none}}" { capabilities = ["read"] }
       path "al/{{identity.entity.aliases.acc_1.name}}/{{identity.entity.aliases.acc_1.custom_metadata.cost}}" {
@@ -165,7 +167,7 @@ private func refusal(_ text: String) -> String {
       #expect(acl.capabilities(path) == ["read"], "\(path)")
     }
     // Wildcard characters in template values have no effect.
-    for path in ["n/ab", "m/x-e-1/x", "p/q/x", "s/x/q/z", "u/", "u/none", "al/ben/4", "al/x", "g/x"] {
+    for path in ["n/ab", "m/x-e-1/x", "p/q/x", "s/x/q/z", "u/", "u/none", "al/ben/4", "al/x", "g/x", "t/x/y/z", "v/a"] {
       #expect(acl.capabilities(path) == ["deny"], "\(path)")
     }
     let without = try compiled(

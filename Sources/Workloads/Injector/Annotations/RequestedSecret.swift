@@ -8,7 +8,7 @@ struct RequestedSecret {
   let destination: String
   /// The path in the server. With a template, any text.
   let path: String
-  private let name: String
+  let name: String
   private let annotations: Annotations
   private let failsOnMissingKey: Bool
 

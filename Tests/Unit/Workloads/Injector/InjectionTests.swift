@@ -172,6 +172,18 @@ import Testing
     #expect(ordinary.names("containers") == ["app", "vault-agent"])
   }
 
+  @Test(arguments: [
+    ["agent-revoke-on-shutdown", "true", "agent-pre-populate-only", "true"],
+    ["agent-run-as-user", "2000", "agent-set-security-context", "false"],
+    ["agent-inject-perms-db", "0400", "agent-inject-secret-DB", "secret/db"],
+    ["error-on-missing-key-db", "true", "agent-configmap", "own"],
+    ["agent-inject-perms-token", "0400", "agent-inject-token", "true"],
+  ])
+  func refusesLimitsWithoutEffect(_ pairs: [String]) throws {
+    let text = try refusal(["agent-inject": "true", "role": "a", pairs[0]: pairs[1], pairs[2]: pairs[3]])
+    #expect(text?.contains("\(pairs[0]) would have no effect") == true)
+  }
+
   @Test func followsAnInitContainerWithTheUsersConfiguration() throws {
     let pod = try InjectedPod(
       ["agent-inject": "true", "agent-configmap": "own", "agent-native-sidecar": "true"], native: true)

@@ -27,8 +27,10 @@ package struct SecretQuery: Sendable, Hashable {
     self.destination = destination
   }
 
-  /// Differs for different queries.
-  package var id: String { ([kind.rawValue, path, destination] + arguments).joined(separator: "\0") }
+  /// Differs for different queries: the parts can contain any byte, so each has its length in front.
+  package var id: String {
+    ([kind.rawValue, path, destination] + arguments).map { "\($0.utf8.count):\($0)" }.joined()
+  }
 
   /// Names the query in messages. The arguments can be secret.
   package var name: String {

@@ -304,7 +304,10 @@ let workloads = Folder(
       "ManifestCheck",
       at: "Operator/ManifestCheck",
       imports: ["ExternalSecrets", "Injector", "KubernetesClient", "Reconciliation", "VaultSecrets", "YAML"]),
-    Module("Reconciliation", at: "Operator/Reconciliation", imports: ["Cryptography", "KubernetesClient"]),
+    Module(
+      "Reconciliation",
+      at: "Operator/Reconciliation",
+      imports: ["Cryptography", "KubernetesClient", "RegularExpression"]),
     Module(
       "KubernetesOperator",
       at: "Operator/Runtime",

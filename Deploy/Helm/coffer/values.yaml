@@ -291,6 +291,14 @@ operator:
   image: {}
   # Further servers that may get tokens of ServiceAccounts, beside that of this release.
   addresses: []
+  # Namespaces whose stores may log in without serviceAccountRef, as the operator itself. Empty: none.
+  ownIdentityNamespaces: ["*"]
+  # What resources may set in logins with tokens of ServiceAccounts: skipTLSVerify, tlsServerName, ca, names of headers.
+  allowInLogins: []
+  # Refuse each CA and header in such logins that "allowInLogins" does not name.
+  strictLogins: false
+  # Auth methods that may get tokens of ServiceAccounts. Empty: all.
+  authMounts: []
   # vso, eso or both. Empty: both.
   serve: []
   # Empty: the whole cluster. Others need "serve", and the original operator must be stopped first.

@@ -50,15 +50,17 @@ struct ManifestsCommand: Command {
         $ coffer kubernetes manifests -injector | kubectl apply -f -
     """
   let sharedFlags: SharedFlags = []
-  let flags: [any AnyFlag] = [
-    Self.address, Self.namespace, Self.serve, Self.injectedWorkloads, Self.replaceMissingAgents, Self.image,
-    Self.installNamespace, Self.injector, Self.port, Self.hostNetwork, Self.kubernetesVersion,
-  ]
+  let flags: [any AnyFlag] =
+    [
+      Self.address, Self.namespace, Self.serve, Self.injectedWorkloads, Self.replaceMissingAgents, Self.image,
+      Self.installNamespace, Self.injector, Self.port, Self.hostNetwork, Self.kubernetesVersion,
+    ] + TenantOptions.flags
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let home = call[Self.installNamespace]
     let namespaces = Self.parts(call[Self.namespace])
-    for name in [home] + namespaces where !Self.isNamespace(name) {
+    let tenants = TenantOptions(call)
+    for name in [home] + namespaces + tenants.identityNamespaces.filter({ $0 != "*" }) where !Self.isNamespace(name) {
       throw .local("\"\(name)\" is not the name of a namespace")
     }
     let families = try Self.families(call[Self.serve])
@@ -83,7 +85,7 @@ struct ManifestsCommand: Command {
           + OperatorInstallation(
             namespace: home, image: image, addresses: addresses, namespaces: namespaces, families: families,
             servesInjectedWorkloads: call[Self.injectedWorkloads],
-            replacesMissingAgents: call[Self.replaceMissingAgents]
+            replacesMissingAgents: call[Self.replaceMissingAgents], tenants: tenants
           ).documents
       }
     call.print(String(Manifest.joined(documents).dropLast()))

@@ -16,6 +16,7 @@ struct OperatorInstallation {
   let families: [ResourceFamily]
   var servesInjectedWorkloads = false
   var replacesMissingAgents = false
+  var tenants = TenantOptions()
 
   var documents: [String] {
     [account(Self.name), "# For stores that name no ServiceAccount. It has no rights.\n" + account(Self.storeAccount)]
@@ -85,7 +86,7 @@ struct OperatorInstallation {
     if !families.isEmpty { arguments.append("-serve=" + families.map(\.rawValue).joined(separator: ",")) }
     if servesInjectedWorkloads { arguments.append("-injected-workloads") }
     if replacesMissingAgents { arguments.append("-replace-missing-agents") }
-    return arguments
+    return arguments + tenants.arguments
   }
 
   private var deployment: String {

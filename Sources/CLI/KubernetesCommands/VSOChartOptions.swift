@@ -14,6 +14,7 @@ package struct VSOChartOptions: Sendable, Equatable {
   package let job: Job
   /// The servers that may get tokens of ServiceAccounts.
   package let addresses: [String]
+  package let tenants: TenantOptions
   /// Empty for none.
   package let probeAddress: String
   /// Empty for none.
@@ -64,7 +65,7 @@ package struct VSOChartOptions: Sendable, Equatable {
       Flag<Bool>("leader-elect", "No effect: replicas always elect a leader."), Flag<Bool>("zap-devel", "No effect."),
     ]
     for name in textsWithoutEffect { flags.append(Flag<String>(name, "No effect.")) }
-    return flags
+    return flags + TenantOptions.loginFlags
   }
 
   package init(_ call: Invocation) throws(CommandFailure) {
@@ -85,6 +86,7 @@ package struct VSOChartOptions: Sendable, Equatable {
     self.warnings = warnings
     job = call[Self.uninstall] ? .uninstall : call[Self.upgradeDefinitions] ? .upgradeDefinitions : .serve
     addresses = call[Self.address]
+    tenants = TenantOptions(logins: call)
     probeAddress = call[Self.probes] == "0" ? "" : call[Self.probes]
     metricsAddress = call[Self.metrics] == "0" ? "" : call[Self.metrics]
     keepsTokens = model == "direct-unencrypted"

@@ -1,6 +1,7 @@
 internal import CommandFramework
 internal import HTTPClient
 internal import KubernetesClient
+internal import KubernetesCommands
 internal import Primitives
 internal import ResourceDefinitions
 internal import ServerLogging
@@ -47,10 +48,11 @@ struct OperatorCommand: Command {
     Try it from outside:       KUBECONFIG=FILE coffer kubernetes operator -install-crds
     """
   let sharedFlags: SharedFlags = []
-  let flags: [any AnyFlag] = [
-    address, namespace, serve, installDefinitions, operatorNamespace, account, kubeconfig, context, excludeRaw,
-    injectedWorkloads, replaceMissingAgents, metricsAddress, logLevel, logFormat,
-  ]
+  let flags: [any AnyFlag] =
+    [
+      address, namespace, serve, installDefinitions, operatorNamespace, account, kubeconfig, context, excludeRaw,
+      injectedWorkloads, replaceMissingAgents, metricsAddress, logLevel, logFormat,
+    ] + TenantOptions.flags
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let variables = call.environment.variables
@@ -95,7 +97,7 @@ struct OperatorCommand: Command {
           excludesRaw: call[Self.excludeRaw], servesInjectedWorkloads: call[Self.injectedWorkloads],
           replacesMissingAgents: call[Self.replaceMissingAgents],
           metricsAddress: call[Self.metricsAddress].isEmpty && isInPod ? ":8080" : call[Self.metricsAddress],
-          instance: variables["HOSTNAME"] ?? "operator"), log: log)
+          instance: variables["HOSTNAME"] ?? "operator", tenants: TenantOptions(call)), log: log)
       try process.run()
     } catch { throw .local("\(error)") }
   }

@@ -4,6 +4,7 @@ internal import InjectedWorkloads
 internal import InjectorServer
 internal import JSONText
 internal import KubernetesClient
+internal import KubernetesCommands
 internal import KubernetesOperator
 internal import Primitives
 internal import Reconciliation
@@ -33,6 +34,7 @@ struct OperatorProcess {
     var metricsAddress: String
     /// Names this replica.
     var instance: String
+    var tenants = TenantOptions()
     /// A second address, without the metrics.
     var probeAddress = ""
     /// The name of the lease that the leader holds.
@@ -150,8 +152,10 @@ struct OperatorProcess {
     var secrets = VaultSecretsSettings(
       operatorNamespace: settings.account.namespace, digestKey: try digestKey(api))
     secrets.excludesRaw = settings.excludesRaw
-    var runtime = OperatorRuntime.Settings(
-      addresses: AddressPolicy(settings.addresses), account: settings.account)
+    let tenants = settings.tenants
+    let addresses = AddressPolicy(
+      settings.addresses, allowed: tenants.allowed, mounts: tenants.mounts, isStrict: tenants.isStrict)
+    var runtime = OperatorRuntime.Settings(addresses: addresses, account: settings.account)
     runtime.keepsTokens = settings.keepsTokens
     runtime.isServed = { [others] type in type.group != ResourceFamily.vso.group || !others.isRunning(.vso) }
     return OperatorRuntime(
@@ -173,7 +177,8 @@ struct OperatorProcess {
       ]
     }
     if serves(.eso) {
-      let selection = StoreSelection { [others] in others.isRunning(.eso) }
+      let identity = OwnIdentity(account: settings.account, namespaces: settings.tenants.identityNamespaces)
+      let selection = StoreSelection(identity: identity) { [others] in others.isRunning(.eso) }
       reconcilers += ExternalSecretsResources.reconcilers(selection, isClusterWide: settings.namespaces.isEmpty)
     }
     if settings.servesInjectedWorkloads {

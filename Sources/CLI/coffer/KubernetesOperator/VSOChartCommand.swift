@@ -57,6 +57,7 @@ struct VSOChartCommand: Command {
       replacesMissingAgents: false, metricsAddress: options.metricsAddress,
       instance: variables["HOSTNAME"] ?? "operator")
     settings.probeAddress = options.probeAddress
+    settings.tenants = options.tenants
     settings.lease = Self.lease
     settings.noticesOtherOperators = false
     settings.keepsTokens = options.keepsTokens

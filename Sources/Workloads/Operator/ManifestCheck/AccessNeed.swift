@@ -47,6 +47,9 @@ struct NeedsReader {
 
   /// Nil for objects that need no secrets.
   func needs(of object: KubernetesObject) -> ObjectNeeds? {
+    if let warning = OwnIdentity.warning(about: object) {
+      return ObjectNeeds(findings: [ManifestFinding(.warning, warning)])
+    }
     if object.apiVersion.hasPrefix("secrets.hashicorp.com/") || object.apiVersion.hasPrefix("external-secrets.io/") {
       return resource(object)
     }

@@ -4,7 +4,7 @@ internal import Primitives
 
 /// One result about an object.
 package struct ManifestFinding: Sendable, Equatable {
-  package enum Result: String, Sendable { case ok, failed, skipped }
+  package enum Result: String, Sendable { case ok, failed, skipped, warning }
 
   package var result: Result
   package var text: String

@@ -30,11 +30,13 @@ package struct Controller: Sendable {
   /// Objects that wait for a server, by its address.
   private var waiting: StringMap<Set<ObjectKey>> = [:]
 
-  /// - Parameter scopes: what the watches report.
-  package init(reconciled: [ResourceType], scopes: [WatchScope], backoff: Backoff = Backoff()) {
+  /// - Parameters:
+  ///   - scopes: what the watches report.
+  ///   - workers: how many attempts run at the same time.
+  package init(reconciled: [ResourceType], scopes: [WatchScope], backoff: Backoff = Backoff(), workers: Int = 16) {
     self.reconciled = StringSet(reconciled.map(\.plural))
     self.scopes = scopes
-    queue = WorkQueue(backoff: backoff)
+    queue = WorkQueue(backoff: backoff, workers: workers)
   }
 
   // MARK: Changes in the cluster
@@ -121,7 +123,13 @@ package struct Controller: Sendable {
   /// The time of the next attempt.
   package mutating func nextAttempt() -> Timestamp? { queue.next() }
 
-  /// Begins the attempt that is due first.
+  /// Whether the object was deleted after its attempt began.
+  package func isDeleted(_ work: Work) -> Bool {
+    guard let object = cache[work.key], object.uid == work.object.uid else { return true }
+    return object.isBeingDeleted && !work.object.isBeingDeleted
+  }
+
+  /// Begins an attempt that is due, for the namespace whose turn it is.
   package mutating func begin(now: Timestamp) -> Work? {
     while let key = queue.take(now: now) {
       if let object = cache[key] { return Work(key: key, object: object, memory: memories[key] ?? [:]) }

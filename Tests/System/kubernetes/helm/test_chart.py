@@ -197,6 +197,10 @@ def test_installs_where_only_restricted_pods_are_admitted(api_server, helm, inst
         ("injectedWorkloads=true replaceMissingAgents=true", "-injected-workloads -replace-missing-agents"),
         ("serve={vso}", "-serve=vso"),
         ("serve={eso}", "-serve=eso"),
+        (
+            "ownIdentityNamespaces={a,b} allowInLogins={ca} strictLogins=true authMounts={c}",
+            "-own-identity-namespaces=a,b -allow-in-logins=ca -strict-logins -auth-mounts=c",
+        ),
         ("serve={vso,eso} namespaces={shop,web}", "-serve=vso,eso -namespace=shop,web"),
     ],
 )

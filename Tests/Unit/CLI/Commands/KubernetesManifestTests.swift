@@ -37,6 +37,12 @@ import Testing
     #expect(!text.contains("kind: CustomResourceDefinition"))
   }
 
+  @Test func passesOnWhatTenantsMayDo() {
+    let flags = ["-own-identity-namespaces=", "-allow-in-logins=ca,Host", "-strict-logins", "-auth-mounts=a,b"]
+    let text = manifests(flags[0], flags[1], flags[2], flags[3])
+    for flag in flags { #expect(text.contains("- \"\(flag)\"")) }
+  }
+
   @Test func servesSomeNamespacesWithoutRightsInTheOthers() {
     let text = manifests(
       "-namespace=shop, web,shop", "-serve=vso", "-install-namespace=vault", "-image=example.com/c:1")

@@ -56,6 +56,18 @@ spec:
             {{- if $operator.replaceMissingAgents }}
             - -replace-missing-agents
             {{- end }}
+            {{- if and (kindIs "slice" $operator.ownIdentityNamespaces) (not (has "*" $operator.ownIdentityNamespaces)) }}
+            - {{ printf "-own-identity-namespaces=%s" (join "," $operator.ownIdentityNamespaces) | quote }}
+            {{- end }}
+            {{- with $operator.allowInLogins }}
+            - {{ printf "-allow-in-logins=%s" (join "," .) | quote }}
+            {{- end }}
+            {{- if $operator.strictLogins }}
+            - -strict-logins
+            {{- end }}
+            {{- with $operator.authMounts }}
+            - {{ printf "-auth-mounts=%s" (join "," .) | quote }}
+            {{- end }}
           ports:
             - name: metrics
               containerPort: 8080

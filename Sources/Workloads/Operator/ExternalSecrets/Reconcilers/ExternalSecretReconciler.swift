@@ -94,7 +94,7 @@ package struct ExternalSecretReconciler: Reconciler {
       }
     }
     let last = attempt.memory["tokens"]
-    attempt.memory["tokens"] = tokens.joined(separator: " ")
+    attempt.memory["tokens"] = CompoundKey.of(tokens)
     return last == nil || last == attempt.memory["tokens"]
   }
 

@@ -117,6 +117,8 @@ package struct FanOutReconciler: Reconciler {
   }
 
   private static func version(_ child: KubernetesObject) -> String {
-    "\(child.uid) \(child.generation) \(GoMapText.text(child.labels)) \(GoMapText.text(child.annotations)) "
+    CompoundKey.of([
+      child.uid, String(child.generation), CompoundKey.of(map: child.labels), CompoundKey.of(map: child.annotations),
+    ])
   }
 }

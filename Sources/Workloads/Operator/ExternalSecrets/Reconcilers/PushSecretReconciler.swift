@@ -56,7 +56,7 @@ package struct PushSecretReconciler: Reconciler {
       let writer = RemoteWriter(attempt: attempt, store: try resolver.access(store, for: push.name.namespace))
       var entries = push.data
       for bulk in push.dataTo where selects(bulk, store, push.name.namespace, attempt) {
-        let expanded = try checked { () throws(SyncFailure) in try bulk.expanded(data) }
+        let expanded = try checked { () throws(SyncFailure) in try bulk.expanded(data, resolver.budget) }
         let isTwice = expanded.entries.contains { new in entries.contains { $0.remoteKey == new.remoteKey } }
         if isTwice { throw .failed(.reading, "two entries of data and dataTo write the same secret of the store") }
         try writer.push(expanded.entries, of: expanded.data, onlyIfAbsent: push.onlyIfAbsent)

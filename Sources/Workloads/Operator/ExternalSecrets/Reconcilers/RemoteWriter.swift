@@ -147,6 +147,9 @@ struct RemoteWriter {
 
   private func write(_ fields: JSONObject, _ place: SecretPlace, _ remote: Remote) throws(Interruption) {
     guard isVersioned else {
+      if store.provider.requiresCheckAndSet {
+        throw .failed(.reading, "checkAndSet needs version v2 of the KV engine, and \(store.name) has v1")
+      }
       var fields = fields
       fields[Self.markField] = .object(Self.mark)
       _ = try send("PUT", place.data, fields)

@@ -81,7 +81,8 @@ final class SecretReader {
   private func read(
     _ path: String, _ store: StoreAccess, method: String = "GET", query: [(name: String, value: String)] = []
   ) throws(Interruption) -> JSONObject? {
-    let key = ([store.id, store.provider.namespace, method, path] + query.map(\.value)).joined(separator: "\n")
+    let key = CompoundKey.of(
+      [store.id, store.provider.namespace, method, path] + query.flatMap { [$0.name, $0.value] })
     if let known = answers[key] { return known }
     var request = store.request(method, path)
     request.query = query

@@ -99,10 +99,10 @@ struct SecretWriter {
   private static func digest(_ contents: SecretContents, _ resource: ExternalSecret) -> String {
     let target = resource.target
     return DataHash.digest(
-      [
-        DataHash.ofData(contents.data), GoMapText.text(contents.labels), GoMapText.text(contents.annotations),
-        contents.type ?? "", contents.finalizers.joined(separator: " "), target.creationPolicy.rawValue,
+      CompoundKey.of([
+        DataHash.ofData(contents.data), CompoundKey.of(map: contents.labels), CompoundKey.of(map: contents.annotations),
+        contents.type ?? "", CompoundKey.of(contents.finalizers), target.creationPolicy.rawValue,
         String(target.isImmutable),
-      ].joined(separator: "\n"))
+      ]))
   }
 }

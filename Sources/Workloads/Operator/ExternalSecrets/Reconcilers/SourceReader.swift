@@ -48,18 +48,19 @@ struct SourceReader {
       }
       return try checked { () throws(SyncFailure) in
         try FetchedData.finish(
-          try secret.values(reference), source.rewrites, reference.values, of: reference.name)
+          try secret.values(reference), source.rewrites, reference.values, of: reference.name, resolver.budget)
       }
     case .find(let search):
       let found = try find(search, try access(source.store))
       return try checked { () throws(SyncFailure) in
-        try FetchedData.finish(found, source.rewrites, search.values, of: "the found secrets")
+        try FetchedData.finish(found, source.rewrites, search.values, of: "the found secrets", resolver.budget)
       }
     case .generator(let reference):
       let generated = try GeneratorReader(attempt: attempt, resolver: resolver).read(
         reference, namespace: resource.name.namespace)
       return try checked { () throws(SyncFailure) in
-        try FetchedData.finish(generated, source.rewrites, ValueRules(), of: "the generator \(reference.name)")
+        try FetchedData.finish(
+          generated, source.rewrites, ValueRules(), of: "the generator \(reference.name)", resolver.budget)
       }
     }
   }
@@ -83,7 +84,7 @@ struct SourceReader {
 
   private func find(_ search: Search, _ store: StoreAccess) throws(Interruption) -> SecretData {
     let expression = try search.name.map { (name) throws(Interruption) in
-      try checked { () throws(SyncFailure) in try RegularExpression.compiled(name) }
+      try checked { () throws(SyncFailure) in try resolver.budget.compile(name) }
     }
     guard let secrets = try reader.list(search.path ?? "", store) else {
       throw .failed(.reading, "\(store.name) has no folder \"\(search.path ?? "")\"")
@@ -91,8 +92,10 @@ struct SourceReader {
     var data = SecretData()
     for place in secrets {
       if let expression {
-        guard expression.firstMatch(in: place.name) != nil else { continue }
-      } else {
+        let isFound = try checked { () throws(SyncFailure) in try resolver.budget.finds(expression, in: place.name) }
+        guard isFound else { continue }
+      }
+      if !search.tags.isEmpty {
         guard store.provider.version == .v2 else {
           throw .failed(.reading, "find by tags needs version v2 of the KV engine, and \(store.name) has v1")
         }

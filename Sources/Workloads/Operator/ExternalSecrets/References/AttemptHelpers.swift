@@ -39,10 +39,11 @@ extension Interruption {
 
 extension Attempt {
   /// An entry of a Secret or ConfigMap.
+  /// - Parameter isForLogin: see `loginSecret`.
   func entry(
-    _ type: ResourceType, _ name: ObjectName, _ key: String
+    _ type: ResourceType, _ name: ObjectName, _ key: String, isForLogin: Bool = false
   ) throws(Interruption) -> (object: KubernetesObject, value: SecretBytes) {
-    guard let object = try get(type, name) else {
+    guard let object = try isForLogin && type == .secret ? loginSecret(name) : get(type, name) else {
       throw .failed(.reading, "the \(type.kind) \"\(name.name)\" does not exist in the namespace \(name.namespace)")
     }
     let value = type == .secret ? object.secretData[key] : object["data"]?[key]?.stringValue.map { SecretBytes($0) }

@@ -35,6 +35,7 @@ final class StoreResolver {
   private let attempt: Attempt
   private let selection: StoreSelection
   private var known: [StoreReference: StoreAccess] = [:]
+  let budget = NameBudget()
 
   init(attempt: Attempt, selection: StoreSelection) {
     self.attempt = attempt
@@ -47,9 +48,10 @@ final class StoreResolver {
       throw missing(reference, namespace)
     }
     let store = try checked { () throws(SyncFailure) in try SecretStore(object) }
-    guard try admits(store, namespace) else {
+    guard try admits(store.conditions, namespace) else {
       throw .failed(
-        .reading, "ClusterSecretStore \(reference.name) does not admit the namespace \(namespace): see its conditions")
+        .reading,
+        "\(reference.kind.rawValue) \(reference.name) does not admit the namespace \(namespace): see its conditions")
     }
     return store
   }
@@ -66,30 +68,61 @@ final class StoreResolver {
     let name = "\(store.reference.kind.rawValue) \(store.reference.name)"
     do throws(Interruption) {
       let provider = try checked { () throws(SyncFailure) in try store.vault() }
-      let login = try login(provider) { store.namespace(of: $0, for: namespace) }
+      let login = try login(provider, for: namespace, isOfCluster: store.reference.kind == .cluster) {
+        store.namespace(of: $0, for: namespace)
+      }
       return StoreAccess(name, provider, login)
     } catch { throw error.about(name) }
   }
 
   /// A generator has its own settings, and refers to objects of its own namespace.
   func access(_ generator: DynamicSecretGenerator, _ name: ObjectName) throws(Interruption) -> StoreAccess {
-    let login = try login(generator.provider) { _ in name.namespace }
+    if StoreSelection.isForeign(controller: generator.controller) {
+      throw .failed(.reading, "VaultDynamicSecret \(name.name) is for the controller \"\(generator.controller)\"")
+    }
+    let login = try login(generator.provider, for: name.namespace, isOfCluster: false) { _ in name.namespace }
     return StoreAccess("VaultDynamicSecret \(name.name)", generator.provider, login)
   }
 
   // MARK: Namespaces
 
-  private func admits(_ store: SecretStore, _ namespace: String) throws(Interruption) -> Bool {
-    if store.conditions.isEmpty { return true }
+  private func admits(_ conditions: [NamespaceCondition], _ namespace: String) throws(Interruption) -> Bool {
+    if conditions.isEmpty { return true }
     let labels = attempt.object(.namespace, ObjectName(name: namespace))?.labels ?? [:]
-    for condition in store.conditions {
+    for condition in conditions {
       if condition.names.contains(namespace) || condition.selector?.matches(labels) == true { return true }
       for pattern in condition.patterns {
-        let expression = try checked { () throws(SyncFailure) in try RegularExpression.compiled(pattern) }
-        if expression.firstMatch(in: namespace) != nil { return true }
+        if try checked({ () throws(SyncFailure) in try budget.finds(budget.compile(pattern), in: namespace) }) {
+          return true
+        }
       }
     }
     return false
+  }
+
+  /// The server cannot tell for which namespace the operator's own identity logs in, so the operator decides.
+  private func admit(_ namespace: String, to role: OwnIdentity.Role) throws(Interruption) {
+    guard selection.identity.admits(namespace) else {
+      throw .failed(
+        .reading,
+        "the namespace \(namespace) may not use the operator's own identity: "
+          + "set serviceAccountRef, or see the operator's flag -own-identity-namespaces")
+    }
+    var refusing: String?
+    for reservation in selection.identity.reservations(attempt) where reservation.role.mayBe(role) {
+      // A change of the store starts the next attempt.
+      _ = attempt.object(.clusterSecretStore, ObjectName(name: reservation.store))
+      if try !admits(reservation.conditions, namespace) {
+        refusing = min(refusing ?? reservation.store, reservation.store)
+      } else if reservation.role.isSurely(role) {
+        return
+      }
+    }
+    guard let refusing else { return }
+    throw .failed(
+      .reading,
+      "the namespace \(namespace) may not use the operator's own identity with this role: "
+        + "see the conditions of ClusterSecretStore \(refusing)")
   }
 
   /// Says what to write instead, if a store of this name is somewhere else.
@@ -117,9 +150,13 @@ final class StoreResolver {
   // MARK: Login
 
   private func login(
-    _ provider: VaultProvider, _ namespace: (String?) -> String
+    _ provider: VaultProvider, for user: String, isOfCluster: Bool, _ namespace: (String?) -> String
   ) throws(Interruption) -> LoginSettings {
+    // Without a namespace, a ClusterSecretStore checks its own login.
+    if !user.isEmpty, let role = selection.identity.role(of: provider, namespace) { try admit(user, to: role) }
     var connection = try connection(provider, namespace)
+    // A reference without a namespace takes the CA from whoever uses the store.
+    connection.isOfInstallation = isOfCluster && (provider.authoritySource.map { $0.entry.namespace != nil } ?? true)
     var mount = ""
     let method: LoginSettings.Method
     switch provider.login {
@@ -212,7 +249,8 @@ final class StoreResolver {
     switch text {
     case .literal(let text): return text
     case .entry(let reference):
-      let value = try entry(.secret, reference, namespace).value
+      let name = ObjectName(namespace: namespace(reference.namespace), name: reference.name)
+      let value = try attempt.entry(.secret, name, reference.key).value
       return String(decoding: value.bytes, as: UTF8.self).trimmingWhitespace()
     }
   }
@@ -221,6 +259,6 @@ final class StoreResolver {
     _ type: ResourceType, _ reference: KeyReference, _ namespace: (String?) -> String
   ) throws(Interruption) -> (object: KubernetesObject, value: SecretBytes) {
     let name = ObjectName(namespace: namespace(reference.namespace), name: reference.name)
-    return try attempt.entry(type, name, reference.key)
+    return try attempt.entry(type, name, reference.key, isForLogin: true)
   }
 }

@@ -9,8 +9,15 @@ package struct StoreSelection: Sendable {
   /// Whether an External Secrets Operator runs, too. It serves all stores that name no controller. The answer can
   /// change: all objects then need another attempt.
   private let onlyNamed: @Sendable () -> Bool
+  let identity: OwnIdentity
 
-  package init(onlyNamed: @escaping @Sendable () -> Bool = { false }) { self.onlyNamed = onlyNamed }
+  package init(identity: OwnIdentity = OwnIdentity(), onlyNamed: @escaping @Sendable () -> Bool = { false }) {
+    self.identity = identity
+    self.onlyNamed = onlyNamed
+  }
+
+  /// Whether the class is that of another operator in any case.
+  static func isForeign(controller: String) -> Bool { !["", "default", name].contains(controller) }
 
   func serves(_ store: KubernetesObject) -> Bool {
     store.spec.object("provider")?.object("vault") != nil && serves(controller: store.spec.text("controller") ?? "")

@@ -35,13 +35,15 @@ package struct BulkPush: Sendable, Equatable {
   }
 
   /// The matching values with their new names, and what to write of them.
-  package func expanded(_ data: SecretData) throws(SyncFailure) -> (data: SecretData, entries: [PushEntry]) {
+  package func expanded(_ data: SecretData, _ budget: NameBudget) throws(SyncFailure) -> (
+    data: SecretData, entries: [PushEntry]
+  ) {
     var selected = data
     if let pattern {
-      let expression = try RegularExpression.compiled(pattern)
-      selected = data.filter { expression.firstMatch(in: $0.key) != nil }
+      let expression = try budget.compile(pattern)
+      for key in data.keys where try !budget.finds(expression, in: key) { selected[key] = nil }
     }
-    for rewrite in rewrites { selected = try rewrite.applied(to: selected) }
+    for rewrite in rewrites { selected = try rewrite.applied(to: selected, budget) }
     if selected.isEmpty { return (selected, []) }
     if let remoteKey {
       return (selected, [PushEntry(secretKey: nil, remoteKey: remoteKey, restoresCharacters: restoresCharacters)])

@@ -9,7 +9,7 @@ package struct SecretStore: Sendable, Equatable {
   /// The operator that serves the store, if the manifest names one.
   package let controller: String
   package let refreshInterval: TimeSpan?
-  /// Which namespaces can use a ClusterSecretStore. Empty for all.
+  /// Which namespaces can use the store. Empty for all.
   package let conditions: [NamespaceCondition]
   private let provider: JSONObject
 
@@ -19,7 +19,7 @@ package struct SecretStore: Sendable, Equatable {
     self.object = object.name
     controller = spec.text("controller") ?? ""
     refreshInterval = try spec.duration("refreshInterval")
-    conditions = reference.kind == .cluster ? spec.objects("conditions").map(NamespaceCondition.init) : []
+    conditions = spec.objects("conditions").map(NamespaceCondition.init)
     provider = spec.object("provider") ?? [:]
   }
 

@@ -112,11 +112,13 @@ package enum StoreLogin: Sendable, Equatable {
     } else if let source = fields.object("kubernetesServiceAccountToken"),
       let account = AccountReference(source.object("serviceAccountRef"))
     {
+      let lifetime = source["expirationSeconds"]?.int64Value ?? 600
+      guard lifetime >= 600 else { throw SyncFailure("expirationSeconds: Kubernetes makes no token for less than 600") }
       let audiences = account.audiences + source.texts("audiences")
       credential = .account(
         AccountReference(
           name: account.name, namespace: account.namespace, audiences: audiences.isEmpty ? ["vault"] : audiences),
-        lifetime: .seconds(source["expirationSeconds"]?.int64Value ?? 600))
+        lifetime: .seconds(lifetime))
     } else {
       throw SyncFailure("auth.jwt needs secretRef or kubernetesServiceAccountToken")
     }

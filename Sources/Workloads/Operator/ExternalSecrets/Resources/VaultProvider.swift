@@ -20,6 +20,7 @@ package struct VaultProvider: Sendable, Equatable {
   package let headers: StringMap<String>
   /// Requests that would find an outdated standby go to the active node.
   package let forwardsInconsistent: Bool
+  package let requiresCheckAndSet: Bool
   package let login: StoreLogin
 
   /// A Secret or ConfigMap with the certificates of the server's authority.
@@ -48,6 +49,7 @@ package struct VaultProvider: Sendable, Equatable {
     clientKey = KeyReference(tls.object("keySecretRef"), defaultKey: "tls.key")
     headers = fields.textMap("headers")
     forwardsInconsistent = fields.flag("forwardInconsistent") && fields.flag("readYourWrites")
+    requiresCheckAndSet = fields.object("checkAndSet")?.flag("required") ?? false
     login = try StoreLogin(auth)
   }
   /// Whether a reference names no namespace. In a ClusterSecretStore it then means that of whoever uses the store.

@@ -1,18 +1,25 @@
 internal import GoTemplate
 internal import Primitives
+internal import Reconciliation
 internal import RegularExpression
+internal import SecretMemory
 
 extension RewriteRule {
   /// Applies the rule to all keys.
-  package func applied(to data: SecretData) throws(SyncFailure) -> SecretData {
+  package func applied(to data: SecretData, _ budget: NameBudget) throws(SyncFailure) -> SecretData {
+    try budget.spend(data.reduce(0) { $0 + 20 + $1.key.utf8.count })
     switch self {
     case .regexp(let source, let target):
-      let expression = try RegularExpression.compiled(source)
-      return try Self.renamed(data) { (key) throws(SyncFailure) in try expression.replacingAll(in: key, with: target) }
+      let expression = try budget.compile(source)
+      return try Self.renamed(data) { (key) throws(SyncFailure) in
+        try expression.replacingAll(in: key, with: target, budget)
+      }
     case .transform(let text):
-      var template = try KeyTemplate(text)
-      return try Self.renamed(data) { (key) throws(SyncFailure) in try template.render(key) }
-    case .merge(let merge): return try merge.applied(to: data)
+      let template = try KeyTemplate(text)
+      return try Self.renamed(data) { (key) throws(SyncFailure) in try template.render(key, budget) }
+    case .merge(let merge):
+      try budget.spend(data.reduce(0) { $0 + $1.value.count / 4 })
+      return try merge.applied(to: data)
     }
   }
 
@@ -38,7 +45,6 @@ extension RewriteRule {
 /// A template that makes a new key from the old one, which is `.value`.
 private struct KeyTemplate {
   private var templates = SecretTemplate.emptySet
-  private var budget = TemplateBudget()
 
   init(_ text: String) throws(SyncFailure) {
     do throws(TemplateError) { try templates.parse("rewrite", text) } catch {
@@ -46,27 +52,24 @@ private struct KeyTemplate {
     }
   }
 
-  mutating func render(_ key: String) throws(SyncFailure) -> String {
+  func render(_ key: String, _ budget: NameBudget) throws(SyncFailure) -> String {
     do throws(TemplateError) {
-      return try templates.render("rewrite", .map(TemplateMap(strings: ["value": key])), within: &budget).text
+      return try templates.render("rewrite", .map(TemplateMap(strings: ["value": key])), within: &budget.templates).text
     } catch { throw SyncFailure("rewrite.transform of the key \"\(key)\": \(error)") }
   }
 }
 
 extension RegularExpression {
-  static func compiled(_ pattern: String) throws(SyncFailure) -> RegularExpression {
-    do throws(RegularExpressionError) { return try RegularExpression(pattern) } catch {
-      throw SyncFailure("\(error)")
-    }
-  }
-
   /// `$1` and `${name}` in the replacement are groups.
-  fileprivate func replacingAll(in text: String, with replacement: String) throws(SyncFailure) -> String {
+  fileprivate func replacingAll(in text: String, with replacement: String, _ budget: NameBudget) throws(SyncFailure)
+    -> String
+  {
     let input = Array(text.utf8)
     let replacement = Array(replacement.utf8)
     var output: [UInt8] = []
     var at = 0
-    for match in matches(in: input, spend: { _ in }) {
+    for match in try budget.matches(self, in: input) {
+      try budget.spend(replacement.count * groupNames.count)
       guard let range = match[0] else { continue }
       output += input[at..<range.lowerBound]
       var size = output.count

@@ -54,8 +54,10 @@ package final class Attempt {
   }
 
   /// Runs the reconciler until it is finished. `perform` performs one action.
+  /// - Parameter stop: is asked before each action, and ends the attempt by returning a reason.
   package func run(
-    _ reconcile: (Attempt) throws(Interruption) -> Outcome, perform: (Action) -> ActionResult
+    _ reconcile: (Attempt) throws(Interruption) -> Outcome, perform: (Action) -> ActionResult,
+    stop: () -> String? = { nil }
   ) -> Outcome {
     var responseBytes = 0
     // Most reconcilers need about ten actions, but a search reads each secret that it finds. More than this would be an
@@ -71,6 +73,7 @@ package final class Attempt {
       memory = initialMemory
       do throws(Interruption) { return try reconcile(self) } catch {
         guard case .suspended = error, let action = pending else { return Outcome(.retry(error.description)) }
+        if let reason = stop() { return Outcome(.retry(reason)) }
         let result = perform(action)
         if case .response(let response) = result { responseBytes += response.bytes }
         // Whoever creates a resource chooses its server, which could use up the memory.
@@ -97,7 +100,7 @@ package final class Attempt {
 
   /// All watched objects of a type in a namespace. Changes of them don't start an attempt.
   package func objects(_ type: ResourceType, namespace: String) -> [KubernetesObject] {
-    let key = "\(type.plural) \(namespace)"
+    let key = CompoundKey.of([type.plural, namespace])
     if let found = searches[key] { return found }
     let found = search(type, namespace)
     searches[key] = found
@@ -107,7 +110,15 @@ package final class Attempt {
   // MARK: Actions
 
   package func get(_ type: ResourceType, _ name: ObjectName) throws(Interruption) -> KubernetesObject? {
-    try object(perform(.get(type, name)))
+    let found = try object(perform(.get(type, name)))
+    if type == .secret, let found { try ClusterCredentials.refuseReading(found) }
+    return found
+  }
+
+  /// A Secret that the settings of a login refer to. If it gives access to the cluster, only its CA has a value: the
+  /// runtime reads the token when it has checked where the login goes.
+  package func loginSecret(_ name: ObjectName) throws(Interruption) -> KubernetesObject? {
+    try object(perform(.get(.secret, name))).map(ClusterCredentials.withoutCredentials)
   }
 
   package func create(_ type: ResourceType, _ object: KubernetesObject) throws(Interruption) -> KubernetesObject {
@@ -213,7 +224,9 @@ package final class Attempt {
     _ type: ResourceType, namespace: String, selector: String
   ) throws(Interruption) -> [KubernetesObject] {
     switch try perform(.list(type, namespace: namespace, selector: selector)) {
-    case .objects(let objects): return objects
+    case .objects(let objects):
+      if type == .secret { for secret in objects { try ClusterCredentials.refuseReading(secret) } }
+      return objects
     case .kubernetesError(let error): throw .kubernetes(error)
     default: return []
     }

@@ -1,9 +1,16 @@
+internal import KubernetesClient
 package import Primitives
 
 /// Which objects are due for an attempt, and when. An object has one attempt at a time.
+///
+/// Namespaces take turns, and one gets another worker only while it has fewer than are free. So objects that hang hold
+/// at most half of the workers that the other namespaces leave.
 package struct WorkQueue: Sendable {
   private var due = ExpiryQueue()
-  /// The objects of `due`, whose keys are texts.
+  /// Objects whose time has come, by namespace, and these namespaces in the order of their turns.
+  private var ready: StringMap<ExpiryQueue> = [:]
+  private var turns: [String] = []
+  /// The objects of `due` and `ready`, whose keys are texts.
   private var keys: StringMap<ObjectKey> = [:]
   private var running: Set<ObjectKey> = []
   /// Objects that changed during their attempt.
@@ -12,11 +19,18 @@ package struct WorkQueue: Sendable {
   /// Objects whose next attempt begins because their server seems to be back.
   private var resumed: Set<ObjectKey> = []
   private let backoff: Backoff
+  private let workers: Int
 
-  package init(backoff: Backoff = Backoff()) { self.backoff = backoff }
+  package init(backoff: Backoff = Backoff(), workers: Int = 16) {
+    self.backoff = backoff
+    self.workers = workers
+  }
 
-  /// The time of the next attempt.
-  package mutating func next() -> Timestamp? { due.next() }
+  /// The time of the next attempt. A namespace that has its share has none until an attempt ends.
+  package mutating func next() -> Timestamp? {
+    guard let turn, let time = ready[turns[turn]]?.next() else { return due.next() }
+    return time
+  }
 
   /// Requests an attempt at this time, or earlier if one is due earlier.
   package mutating func add(_ key: ObjectKey, at time: Timestamp) {
@@ -24,17 +38,43 @@ package struct WorkQueue: Sendable {
       changed.insert(key)
       return
     }
-    let text = key.description
+    let text = Self.text(key)
+    if ready[key.name.namespace]?.time(of: text) != nil { return }
     if let planned = due.time(of: text), planned <= time { return }
     keys[text] = key
     due.schedule(text, at: time)
   }
 
-  /// Begins the attempt that is due first.
+  /// Begins the attempt that is due first in the namespace whose turn it is.
   package mutating func take(now: Timestamp) -> ObjectKey? {
-    guard let text = due.takeDue(now, limit: 1).first, let key = keys.removeValue(forKey: text) else { return nil }
+    while let time = due.next(), let text = due.takeDue(now, limit: 1).first {
+      guard let namespace = keys[text]?.name.namespace else { continue }
+      if ready[namespace] == nil { turns.append(namespace) }
+      ready[namespace, default: ExpiryQueue()].schedule(text, at: time)
+    }
+    guard let turn else { return nil }
+    let namespace = turns.remove(at: turn)
+    turns.append(namespace)
+    let text = ready[namespace]?.takeDue(Timestamp(nanoseconds: .max), limit: 1).first
+    dropIfEmpty(namespace)
+    guard let text, let key = keys.removeValue(forKey: text) else { return nil }
     running.insert(key)
     return key
+  }
+
+  /// The place of the first namespace in `turns` that may have another worker.
+  private var turn: Int? {
+    turns.firstIndex { namespace in running.count { $0.name.namespace == namespace } < workers - running.count }
+  }
+
+  private mutating func dropIfEmpty(_ namespace: String) {
+    guard ready[namespace]?.count == 0 else { return }
+    ready[namespace] = nil
+    turns.removeAll { $0 == namespace }
+  }
+
+  private static func text(_ key: ObjectKey) -> String {
+    CompoundKey.of([key.type.plural, key.name.namespace, key.name.name])
   }
 
   /// Ends the attempt. `next` is the time of the next one.
@@ -65,8 +105,10 @@ package struct WorkQueue: Sendable {
 
   /// Forgets an object that is gone.
   package mutating func remove(_ key: ObjectKey) {
-    let text = key.description
+    let text = Self.text(key)
     due.cancel(text)
+    ready[key.name.namespace]?.cancel(text)
+    dropIfEmpty(key.name.namespace)
     keys[text] = nil
     changed.remove(key)
     resumed.remove(key)

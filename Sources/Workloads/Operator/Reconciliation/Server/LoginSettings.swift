@@ -17,6 +17,8 @@ package struct ServerConnection: Sendable, Equatable {
   package var headers: StringMap<String> = [:]
   /// For one request; nil for the default.
   package var timeout: TimeSpan?
+  /// Only those who install the operator can change these settings.
+  package var isOfInstallation = false
 
   package init(address: String) {
     var address = address
@@ -55,11 +57,19 @@ package struct LoginSettings: Sendable, Equatable {
   package var method: Method
   /// Sent with the login only.
   package var headers: StringMap<String> = [:]
+  /// False if the token must not be kept in a Secret without encryption.
+  package var mayBeStored = true
 
   package init(connection: ServerConnection, mount: String, method: Method) {
     self.connection = connection
     self.mount = mount
     self.method = method
+  }
+
+  /// The path of an auth method below `auth/`. `kubernetes`, `auth/kubernetes` and `/auth/kubernetes/` are the same.
+  package static func segments(ofMount mount: String) -> [String] {
+    let segments = mount.split(separator: "/").map(String.init)
+    return segments.count > 1 && segments[0] == "auth" ? Array(segments.dropFirst()) : segments
   }
 
   /// A digest that identifies the login in the status of resources, without telling the settings.
@@ -70,7 +80,7 @@ package struct LoginSettings: Sendable, Equatable {
       connection.timeout?.goDescription ?? "",
     ]
     for map in [connection.headers, headers] {
-      fields += map.sorted { $0.key < $1.key }.flatMap { [$0.key, $0.value] } + ["end"]
+      fields += map.sorted { $0.key < $1.key }.flatMap { [Self.word($0.key), $0.value] } + ["end"]
     }
     switch method {
     case .jwt(let role, let credential): fields += ["jwt", role, Self.text(credential)]
@@ -80,17 +90,22 @@ package struct LoginSettings: Sendable, Equatable {
     case .certificate(let role): fields += ["cert", role]
     case .token(let credential): fields += ["token", Self.text(credential)]
     }
-    // Lengths keep neighbouring fields apart.
-    let text = fields.map { "\($0.utf8.count):\($0)" }.joined()
-    return Hex.encode(HashFunction.sha256.digest(of: Array(text.utf8)).prefix(16))
+    return Hex.encode(HashFunction.sha256.digest(of: Array(CompoundKey.of(fields).utf8)).prefix(16))
+  }
+
+  /// Encodes a text that could be taken for a separator. Others stay as they are, because stored tokens and the status
+  /// of resources have ids.
+  private static func word(_ text: String) -> String {
+    let isPlain = !text.isEmpty && text != "end" && !text.hasPrefix("%") && !text.contains(" ")
+    return isPlain ? text : "%" + Hex.encode(Array(text.utf8))
   }
 
   private static func text(_ credential: Credential?) -> String {
     switch credential {
     case nil: ""
     case .account(let name, let uid, let audiences, let lifetime):
-      "account \(name) \(uid) \(audiences.joined(separator: " ")) \(lifetime.goDescription)"
-    case .secret(let name, let key, let uid, let version): "secret \(name) \(key) \(uid) \(version)"
+      "account \(name) \(uid) \(audiences.map(word).joined(separator: " ")) \(lifetime.goDescription)"
+    case .secret(let name, let key, let uid, let version): "secret \(name) \(word(key)) \(uid) \(version)"
     case .operatorAccount: "operator"
     }
   }

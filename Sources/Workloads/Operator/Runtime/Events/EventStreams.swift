@@ -127,7 +127,7 @@ final class EventStreams: Sendable {
     let token = try session.token()
     var call = session.call("GET", "sys/events/subscribe/kv*", token: token.secret)
     call.query = [("json", "true")] + stream.paths.map { ("path", $0) }
-    var request = ServerClient.request(call)
+    var request = try ServerClient.request(call)
     request.limits.total = nil
     // The server sends an empty line every 20 seconds.
     request.limits.idle = .seconds(65)

@@ -5,49 +5,48 @@ internal import Primitives
 internal import Reconciliation
 internal import SecretMemory
 
-/// Gets the secret of a login from the cluster.
+/// Gets the secret of a login from the cluster. Nothing else gets tokens of ServiceAccounts, so each login that has one
+/// has passed the address policy.
 struct CredentialReader: Sendable {
   let api: any KubernetesAPI
   let addresses: AddressPolicy
   /// For stores that name no ServiceAccount.
   let ownAccount: ObjectName
 
-  func credentials(_ login: LoginSettings) throws(ServerError) -> LoginCredentials {
-    let address = login.connection.address
+  /// Throws if the settings alone show that the login is not allowed.
+  func check(_ login: LoginSettings) throws(ServerError) {
     switch login.method {
-    case .jwt(let role, let credential):
-      return .jwt(role: role, token: try secret(credential, for: address))
+    case .jwt(_, .account), .jwt(_, .operatorAccount): try addresses.check(login)
+    default: break
+    }
+  }
+
+  func credentials(_ login: LoginSettings) throws(ServerError) -> LoginCredentials {
+    switch login.method {
+    case .jwt(let role, let credential): return .jwt(role: role, token: try secret(credential, for: login))
     case .appRole(let role, let credential):
       guard let credential else { return .appRole(roleID: role, secretID: nil) }
-      return .appRole(roleID: role, secretID: try secret(credential, for: address))
+      return .appRole(roleID: role, secretID: try secret(credential, for: login))
     case .userpass(let name, let credential):
-      return .userpass(username: name, password: try secret(credential, for: address))
-    case .ldap(let name, let credential):
-      return .ldap(username: name, password: try secret(credential, for: address))
+      return .userpass(username: name, password: try secret(credential, for: login))
+    case .ldap(let name, let credential): return .ldap(username: name, password: try secret(credential, for: login))
     case .certificate(let role): return .certificate(role: role.isEmpty ? nil : role)
     case .token: throw .configuration("a token needs no login")
     }
   }
 
-  func secret(_ credential: Credential, for address: String) throws(ServerError) -> SecretBytes {
+  func secret(_ credential: Credential, for login: LoginSettings) throws(ServerError) -> SecretBytes {
     switch credential {
-    case .secret(let name, let key, _, _):
-      return SecretBytes(copying: trimmed(try value(name, key)))
-    case .account(let name, _, let audiences, let lifetime):
-      return try token(name, audiences, lifetime, address)
-    case .operatorAccount:
-      return try token(ownAccount, [], .seconds(600), address)
+    case .secret(let name, let key, _, _): return SecretBytes(copying: trimmed(try value(name, key, for: login)))
+    case .account(let name, _, let audiences, let lifetime): return try token(name, audiences, lifetime, login)
+    case .operatorAccount: return try token(ownAccount, [], .seconds(600), login)
     }
   }
 
   private func token(
-    _ account: ObjectName, _ audiences: [String], _ lifetime: TimeSpan, _ address: String
+    _ account: ObjectName, _ audiences: [String], _ lifetime: TimeSpan, _ login: LoginSettings
   ) throws(ServerError) -> SecretBytes {
-    guard addresses.admits(address) else {
-      throw .configuration(
-        "\(address) gets no tokens of ServiceAccounts: add it to the operator's flag -address, if you trust this server"
-      )
-    }
+    try addresses.check(login)
     do throws(KubernetesError) {
       return try api.token(account, audiences: audiences, lifetime: lifetime).token
     } catch {
@@ -64,12 +63,19 @@ struct CredentialReader: Sendable {
     )
   }
 
-  private func value(_ name: ObjectName, _ key: String) throws(ServerError) -> [UInt8] {
+  private func value(_ name: ObjectName, _ key: String, for login: LoginSettings? = nil) throws(ServerError) -> [UInt8]
+  {
     let secret: KubernetesObject?
     do throws(KubernetesError) { secret = try api.get(.secret, name) } catch {
       throw .configuration("cannot read the Secret \(name): \(error)")
     }
     guard let secret else { throw .configuration("secrets \"\(name.name)\" not found") }
+    if ClusterCredentials.areIn(secret) {
+      guard let login, case .jwt = login.method else {
+        throw .configuration("the Secret \(name) gives access to the cluster, so only kubernetes and jwt logins use it")
+      }
+      try addresses.check(login)
+    }
     guard let text = secret["data"]?[key]?.stringValue, let bytes = try? Base64.decode(text) else {
       throw .configuration("the Secret \(name) has no key \"\(key)\"")
     }

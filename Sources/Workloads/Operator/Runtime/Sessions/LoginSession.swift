@@ -54,11 +54,13 @@ final class LoginSession: Sendable {
   }
 
   /// Returns a valid token, and logs in if necessary. While one caller logs in, the others wait for the result.
-  func token() throws(ServerError) -> Token {
+  func token(_ limit: WorkLimit? = nil) throws(ServerError) -> Token {
     if let current { return current }
     return try turn.withTurn { _ throws(ServerError) -> Token in
       if let current { return current }
-      advance()
+      // The caller can have waited long, and its end is no failure of the login, which others share.
+      if let reason = limit?.reached { throw .configuration(reason) }
+      advance(limit)
       if let current { return current }
       throw state.withLock { $0.lastError } ?? .configuration("the login failed")
     }
@@ -75,16 +77,16 @@ final class LoginSession: Sendable {
   }
 
   /// Does what is due for the token.
-  func maintain() {
-    turn.withTurn { _ in advance() }
+  func maintain(_ limit: WorkLimit? = nil) {
+    turn.withTurn { _ in advance(limit) }
     state.withLock { $0.isMaintained = false }
   }
 
   /// The server refused a request. If it no longer knows the token, a new login follows at once.
-  func requestRefused() {
+  func requestRefused(_ limit: WorkLimit?) {
     let now = clock.now()
     state.withLock { $0.lifecycle.requestRefused(at: now) }
-    maintain()
+    maintain(limit)
   }
 
   /// The server responds again. A login that it did not answer need not wait any longer.
@@ -98,12 +100,12 @@ final class LoginSession: Sendable {
 
   /// Continues with the token of an earlier leader, if there is one.
   /// - Throws: if the server is away. A login in the meantime would replace all secrets that have leases of that token.
-  func adopt(from tokens: TokenStore) throws(ServerError) {
+  func adopt(from tokens: TokenStore, _ limit: WorkLimit?) throws(ServerError) {
     try turn.withTurn { _ throws(ServerError) in
       guard current == nil, let token = tokens.token(of: id) else { return }
       do throws(ServerError) {
         try readCertificate()
-        let found = try validity(of: token)
+        let found = try validity(of: token, limit)
         logIn(token, accessor: found.accessor, found.validity)
       } catch {
         guard case .refused(let status, _) = error, status < 500, status != 429 else { throw error }
@@ -121,17 +123,17 @@ final class LoginSession: Sendable {
 
   // MARK: Lifecycle
 
-  private func advance() {
+  private func advance(_ limit: WorkLimit?) {
     // Each action has an outcome that plans the next one.
-    for _ in 0..<4 {
+    for _ in 0..<4 where limit?.reached == nil {
       let now = clock.now()
       switch state.withLock({ $0.lifecycle.next(at: now) }) {
       case .wait(let time):
         state.withLock { $0.due = time }
         return
-      case .logIn: logIn()
-      case .renew: renew()
-      case .lookUp: lookUp()
+      case .logIn: logIn(limit)
+      case .renew: renew(limit)
+      case .lookUp: lookUp(limit)
       }
     }
     let retry = clock.now() + .seconds(1)
@@ -145,16 +147,16 @@ final class LoginSession: Sendable {
     state.withLock { $0.certificate = certificate }
   }
 
-  private func logIn() {
+  private func logIn(_ limit: WorkLimit?) {
     do throws(ServerError) {
       try readCertificate()
       if case .token(let credential) = settings.method {
-        let token = try credentials.secret(credential, for: settings.connection.address)
-        let found = try validity(of: token)
+        let token = try credentials.secret(credential, for: settings)
+        let found = try validity(of: token, limit)
         return logIn(token, accessor: found.accessor, found.validity)
       }
       let request = try credentials.credentials(settings).request(mount: settings.mount)
-      var call = call("PUT", request.path)
+      var call = call("PUT", request.path, limit: limit)
       call.body = request.body
       call.headers = settings.headers
       let response: ServerClient.Response
@@ -189,10 +191,10 @@ final class LoginSession: Sendable {
     }
   }
 
-  private func renew() {
+  private func renew(_ limit: WorkLimit?) {
     guard let token = state.withLock({ $0.token }) else { return }
     do throws(ServerError) {
-      var call = call("PUT", "auth/token/renew-self", token: token.secret)
+      var call = call("PUT", "auth/token/renew-self", token: token.secret, limit: limit)
       call.body = [:]
       let response = try client.send(call)
       let validity = Self.validity(response.json["auth"]?.objectValue ?? [:], "lease_duration")
@@ -206,18 +208,21 @@ final class LoginSession: Sendable {
     }
   }
 
-  private func lookUp() {
+  private func lookUp(_ limit: WorkLimit?) {
     guard let token = state.withLock({ $0.token }) else { return }
     var isKnown: Bool? = true
-    do throws(ServerError) { _ = try validity(of: token.secret) } catch {
+    do throws(ServerError) { _ = try validity(of: token.secret, limit) } catch {
       if case .refused = error { isKnown = false } else { isKnown = nil }
     }
     let now = clock.now()
     state.withLock { $0.lifecycle.lookedUp(isKnown: isKnown, at: now) }
   }
 
-  private func validity(of token: SecretBytes) throws(ServerError) -> (accessor: String, validity: TokenValidity) {
-    let data = try client.send(call("GET", "auth/token/lookup-self", token: token)).json["data"]?.objectValue ?? [:]
+  private func validity(of token: SecretBytes, _ limit: WorkLimit?) throws(ServerError) -> (
+    accessor: String, validity: TokenValidity
+  ) {
+    let call = call("GET", "auth/token/lookup-self", token: token, limit: limit)
+    let data = try client.send(call).json["data"]?.objectValue ?? [:]
     return (data["accessor"]?.stringValue ?? "", Self.validity(data, "ttl"))
   }
 
@@ -225,9 +230,9 @@ final class LoginSession: Sendable {
     TokenValidity(ttl: .seconds(json[ttl]?.int64Value ?? 0), isRenewable: json["renewable"]?.boolValue ?? false)
   }
 
-  func call(_ method: String, _ path: String, token: SecretBytes? = nil) -> ServerClient.Call {
+  func call(_ method: String, _ path: String, token: SecretBytes? = nil, limit: WorkLimit? = nil) -> ServerClient.Call {
     ServerClient.Call(
       connection: settings.connection, method: method, path: path, namespace: settings.namespace, token: token,
-      certificate: state.withLock { $0.certificate })
+      certificate: state.withLock { $0.certificate }, limit: limit)
   }
 }

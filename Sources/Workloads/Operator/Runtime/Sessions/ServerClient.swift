@@ -7,6 +7,8 @@ internal import SecretMemory
 /// Sends requests to Coffer and Vault servers, and turns their errors into `ServerError`.
 struct ServerClient: Sendable {
   private static let timeout = TimeSpan.seconds(15)
+  /// For the timeouts of resources. A request holds a worker.
+  private static let maxTimeout = TimeSpan.seconds(60)
 
   let http: any HTTPClient
 
@@ -22,6 +24,8 @@ struct ServerClient: Sendable {
     var headers: StringMap<String> = [:]
     /// The client's certificate and key in PEM.
     var certificate: (chain: String, key: SecretBytes)?
+    /// Of the object that waits for the response.
+    var limit: WorkLimit?
   }
 
   struct Response {
@@ -35,9 +39,10 @@ struct ServerClient: Sendable {
 
   /// Returns responses with status 2xx and 404 without errors; throws for all others.
   func send(_ call: Call) throws(ServerError) -> Response {
-    let request = Self.request(call)
+    let request = try Self.request(call)
     let response: OutboundResponse
     do throws(HTTPClientError) { response = try http.send(request) } catch {
+      if let reason = call.limit?.reached { throw .configuration(reason) }
       let text = "\(call.method) \(Self.shown(request.url)): \(error)"
       switch error.kind {
       // Resources with other settings can reach the same server.
@@ -57,9 +62,10 @@ struct ServerClient: Sendable {
     }
   }
 
-  static func request(_ call: Call) -> OutboundRequest {
-    let path = PercentEncoding.encode(call.path, keeping: "/$&+,:;=@")
-    var url = "\(call.connection.address)/v1/\(path)"
+  /// Makes each request to a server. It follows no redirect, which would take a login to another address.
+  static func request(_ call: Call) throws(ServerError) -> OutboundRequest {
+    if let reason = call.limit?.reached { throw .configuration(reason) }
+    var url = try url(call.connection.address, RequestPath(call.path))
     if !call.query.isEmpty {
       url +=
         "?"
@@ -86,9 +92,17 @@ struct ServerClient: Sendable {
       request.tls.key = certificate.key
     }
     request.limits.responseBytes = maxResponseBytes
-    request.limits.total = call.connection.timeout ?? timeout
+    request.limits.total = call.connection.timeout.flatMap { $0 > .zero ? min($0, maxTimeout) : nil } ?? timeout
+    if let limit = call.limit { request.isObsolete = { limit.reached != nil } }
     request.limits.connect = min(request.limits.connect, request.limits.total ?? request.limits.connect)
     return request
+  }
+
+  private static func url(_ address: String, _ path: RequestPath) throws(ServerError) -> String {
+    guard RequestPath.isPlain(address), !address.contains("?"), !address.contains("#") else {
+      throw .configuration("the server's address must not have ?, #, or . or .. as a folder")
+    }
+    return "\(address)/v1/\(path.encoded)"
   }
 
   private static func message(_ method: String, _ url: String, _ status: Int, _ json: JSONObject) -> String {

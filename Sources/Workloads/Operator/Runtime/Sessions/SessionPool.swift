@@ -55,33 +55,35 @@ final class SessionPool: Sendable {
 
   // MARK: Requests
 
-  func logIn(_ settings: LoginSettings) throws(ServerError) -> ServerResponse {
-    let session = try prepared(settings)
-    return ServerResponse(status: 200, json: [:], tokenID: try session.token().id)
+  func logIn(_ settings: LoginSettings, _ limit: WorkLimit? = nil) throws(ServerError) -> ServerResponse {
+    let session = try prepared(settings, limit)
+    return ServerResponse(status: 200, json: [:], tokenID: try session.token(limit).id)
   }
 
-  func send(_ request: ServerRequest) throws(ServerError) -> ServerResponse {
-    let session = try prepared(request.login)
-    let token = try session.token()
-    do throws(ServerError) { return try send(request, session, token) } catch {
+  func send(_ request: ServerRequest, _ limit: WorkLimit? = nil) throws(ServerError) -> ServerResponse {
+    let session = try prepared(request.login, limit)
+    let token = try session.token(limit)
+    do throws(ServerError) { return try send(request, session, token, limit) } catch {
       guard case .refused(403, _) = error else { throw error }
-      session.requestRefused()
-      let next = try session.token()
+      session.requestRefused(limit)
+      let next = try session.token(limit)
       // The same token: the request itself is not allowed.
       if next.id == token.id { throw error }
-      return try send(request, session, next)
+      return try send(request, session, next, limit)
     }
   }
 
   private func send(
-    _ request: ServerRequest, _ session: LoginSession, _ token: LoginSession.Token
+    _ request: ServerRequest, _ session: LoginSession, _ token: LoginSession.Token, _ limit: WorkLimit?
   ) throws(ServerError) -> ServerResponse {
-    var call = session.call(request.method, request.path, token: token.secret)
+    var call = session.call(request.method, request.path, token: token.secret, limit: limit)
     call.query = request.query
     call.body = request.body
     call.namespace = request.namespace
     let response = try client.send(call)
-    if request.createsLease, response.json["lease_id"]?.stringValue?.isEmpty == false { store(session, token) }
+    if request.createsLease, response.json["lease_id"]?.stringValue?.isEmpty == false {
+      store(session, token, inSecret: request.login.mayBeStored)
+    }
     return ServerResponse(
       status: response.status, json: response.json, tokenID: token.id, bytes: response.bytes)
   }
@@ -108,19 +110,22 @@ final class SessionPool: Sendable {
 
   // MARK: Tokens with leases
 
-  private func prepared(_ settings: LoginSettings) throws(ServerError) -> LoginSession {
+  private func prepared(_ settings: LoginSettings, _ limit: WorkLimit?) throws(ServerError) -> LoginSession {
+    // Before the session exists: the installation's own resources can have a login with the same id.
+    try credentials.check(settings)
     let session = session(settings)
-    if session.current == nil, tokens.token(of: session.id) != nil { try session.adopt(from: tokens) }
+    if session.current == nil, tokens.token(of: session.id) != nil { try session.adopt(from: tokens, limit) }
     return session
   }
 
   /// Keeps the token for the next leader, once for each token.
-  private func store(_ session: LoginSession, _ token: LoginSession.Token) {
+  private func store(_ session: LoginSession, _ token: LoginSession.Token, inSecret: Bool) {
     let isStored = state.withLock { state in
       defer { state.stored[session.id] = token.id }
       return state.stored[session.id] == token.id
     }
-    if !isStored { tokens.store(session.id, token.secret) }
+    if isStored { return }
+    if inSecret { tokens.store(session.id, token.secret) } else { tokens.remove(session.id) }
   }
 
   // MARK: Maintenance
@@ -171,10 +176,11 @@ final class SessionPool: Sendable {
     return true
   }
 
-  func probe(_ connection: ServerConnection) throws(ServerError) {
+  func probe(_ connection: ServerConnection, _ limit: WorkLimit? = nil) throws(ServerError) {
     state.withLock { $0.connections[connection.address] = connection }
     do throws(ServerError) {
-      _ = try client.send(ServerClient.Call(connection: connection, method: "GET", path: "sys/seal-status"))
+      _ = try client.send(
+        ServerClient.Call(connection: connection, method: "GET", path: "sys/seal-status", limit: limit))
     } catch {
       // A sealed server responds, too.
       if case .unavailable(_, 503, _) = error { return }

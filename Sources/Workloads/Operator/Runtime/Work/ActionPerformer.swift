@@ -13,7 +13,7 @@ struct ActionPerformer: Sendable {
   /// Whether objects other than this one have leases of the login.
   let isLoginUsed: @Sendable (_ login: String, ObjectKey) -> Bool
 
-  func perform(_ action: Action, for object: KubernetesObject, _ key: ObjectKey) -> ActionResult {
+  func perform(_ action: Action, for object: KubernetesObject, _ key: ObjectKey, _ limit: WorkLimit) -> ActionResult {
     do throws(KubernetesError) {
       switch action {
       case .get(let type, let name): return .object(try api.get(type, name))
@@ -34,7 +34,7 @@ struct ActionPerformer: Sendable {
         return .done
       case .list(let type, let namespace, let selector):
         return .objects(try api.list(type, namespace: namespace, selector: selector).objects)
-      case .request, .logIn, .probe, .requestWithHeldLogin, .logOut: return performOnServer(action, key)
+      case .request, .logIn, .probe, .requestWithHeldLogin, .logOut: return performOnServer(action, key, limit)
       }
     } catch { return .kubernetesError(error) }
   }
@@ -44,12 +44,12 @@ struct ActionPerformer: Sendable {
     return .object(object)
   }
 
-  private func performOnServer(_ action: Action, _ key: ObjectKey) -> ActionResult {
+  private func performOnServer(_ action: Action, _ key: ObjectKey, _ limit: WorkLimit) -> ActionResult {
     do throws(ServerError) {
       switch action {
-      case .request(let request): return .response(try sessions.send(request))
-      case .logIn(let login): return .response(try sessions.logIn(login))
-      case .probe(let connection): try sessions.probe(connection)
+      case .request(let request): return .response(try sessions.send(request, limit))
+      case .logIn(let login): return .response(try sessions.logIn(login, limit))
+      case .probe(let connection): try sessions.probe(connection, limit)
       case .requestWithHeldLogin(let id, let path, let body): try sessions.send(id: id, path, body)
       case .logOut(let id): if !isLoginUsed(id, key) { sessions.logOut(id: id) }
       default: break

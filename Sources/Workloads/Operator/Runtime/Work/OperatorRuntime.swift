@@ -10,6 +10,8 @@ package final class OperatorRuntime: Sendable {
   package struct Settings: Sendable {
     /// How many attempts run at the same time.
     package var workers = 16
+    /// How long one attempt may take.
+    package var deadline = TimeSpan.minutes(2)
     package var addresses: AddressPolicy
     /// The ServiceAccount of stores that name none, in the operator's own namespace.
     package var account: ObjectName
@@ -29,6 +31,7 @@ package final class OperatorRuntime: Sendable {
     /// Watches that have not yet reported the objects that exist.
     var missingLists: Int
     var isStopped = false
+    var running: [ObjectKey: (work: Controller.Work, limit: WorkLimit)] = [:]
   }
 
   private let state: ConditionLocked<State>
@@ -50,7 +53,7 @@ package final class OperatorRuntime: Sendable {
     reconcilers: [any Reconciler], scopes: [WatchScope], settings: Settings, log: Logger, metrics: MetricsRegistry,
     clock: WallClock = .system, random: RandomSource = .system
   ) {
-    let controller = Controller(reconciled: reconcilers.map(\.type), scopes: scopes)
+    let controller = Controller(reconciled: reconcilers.map(\.type), scopes: scopes, workers: settings.workers)
     let state = ConditionLocked(State(controller: controller, missingLists: scopes.count))
     let tokens = TokenStore(api, namespace: settings.account.namespace, keepsTokens: settings.keepsTokens)
     let client = ServerClient(http: http)
@@ -130,16 +133,21 @@ package final class OperatorRuntime: Sendable {
   private func work() {
     while case .attempt(let work, let attempt) = nextStep() {
       guard let reconciler = reconcilers[work.key.type.plural] else { continue }
+      let limit = WorkLimit(settings.deadline, clock: clock)
+      state.withLock { $0.running[work.key] = (work, limit) }
       let outcome = attempt.run { attempt throws(Interruption) in
         guard settings.isServed(work.key.type) else { return Outcome(.never) }
         return try reconciler.reconcile(work.object, attempt)
       } perform: { action in
-        performer.perform(action, for: work.object, work.key)
+        performer.perform(action, for: work.object, work.key, limit)
+      } stop: {
+        limit.exceeded
       }
       let now = clock.now()
       let random = random.below(.max)
       let wasAwaited = state.update { state in
         let awaited = state.controller.awaitedServers
+        state.running[work.key] = nil
         state.controller.end(work.key, attempt, outcome, now: now, random: random)
         return awaited
       }
@@ -201,6 +209,7 @@ package final class OperatorRuntime: Sendable {
     var seconds = 0
     while state.wait(atMost: .seconds(1), until: { $0.isStopped ? true : nil }) == nil {
       seconds += 1
+      cancelDeleted()
       let isRepeated = seconds % 5 == 0
       let (used, awaited, wanted) = state.withLock { state in
         (
@@ -216,6 +225,16 @@ package final class OperatorRuntime: Sendable {
       metrics.unavailableServers.set(Double(awaited.count))
       if isRepeated { metrics.update(state.withLock { $0.controller.outOfSync }, now: clock.now()) }
       if seconds % 2 == 0 { for address in awaited { checkServer(address) } }
+    }
+  }
+
+  private func cancelDeleted() {
+    let deleted = state.withLock { state in
+      let controller = state.controller
+      return state.running.values.filter { controller.isDeleted($0.work) }
+    }
+    for (work, limit) in deleted where limit.cancel("the object was deleted") {
+      log.info("\(work.key) was deleted, so its work is cancelled")
     }
   }
 

@@ -127,7 +127,7 @@ struct Transformation {
       }
       contents["_raw"] = JSONText(sorting: raw).bytes
     }
-    for field in fields.members where filter.admits(field.name) {
+    for field in fields.members where try filter.admits(field.name) {
       contents[field.name] = SecretFields.bytes(field.value)
     }
     guard !outputs.isEmpty else { return contents }

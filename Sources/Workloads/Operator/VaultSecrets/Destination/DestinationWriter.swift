@@ -49,7 +49,7 @@ struct DestinationWriter {
   func isIntact(_ known: String, digest: (StringMap<[UInt8]>) -> String) throws(Interruption) -> Bool {
     guard let watched else { return false }
     if known.isEmpty { return true }
-    let start = known + "\n"
+    let start = CompoundKey.of([known])
     if attempt.memory[Self.memoryKey]?.hasPrefix(Self.memory(watched, start)) == true { return true }
     guard let live = try attempt.get(.secret, destination.name), digest(Self.decoded(live)) == known else {
       return false
@@ -90,8 +90,9 @@ struct DestinationWriter {
   func write(
     _ data: StringMap<[UInt8]>, digest: String, beforeChange: () throws(Interruption) -> Void = {}
   ) throws(Interruption) -> Change {
-    let desired = [digest, destination.type, Self.text(destination.labels), Self.text(destination.annotations)]
-      .joined(separator: "\n")
+    let desired = CompoundKey.of([
+      digest, destination.type, CompoundKey.of(map: destination.labels), CompoundKey.of(map: destination.annotations),
+    ])
     if let watched, attempt.memory[Self.memoryKey] == Self.memory(watched, desired) { return .none }
     let (secret, change) = try write(data, beforeChange)
     attempt.memory[Self.memoryKey] = Self.memory(secret, desired)
@@ -99,11 +100,7 @@ struct DestinationWriter {
   }
 
   private static func memory(_ secret: KubernetesObject, _ desired: String) -> String {
-    "\(secret.uid) \(secret.resourceVersion) \(desired)"
-  }
-
-  private static func text(_ map: StringMap<String>) -> String {
-    map.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }.joined(separator: ",")
+    CompoundKey.of([secret.uid, secret.resourceVersion]) + desired
   }
 
   private func write(

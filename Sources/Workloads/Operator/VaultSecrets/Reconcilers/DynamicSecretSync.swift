@@ -224,9 +224,7 @@ struct DynamicSecretSync {
 /// Labels and annotations that people change to ask for a new secret.
 enum ContentLabels {
   static func text(_ object: KubernetesObject) -> String {
-    [object.labels, object.annotations].map { texts in
-      texts.filter { !ObjectChange.isIgnored($0.key) }.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
-        .joined(separator: "\n")
-    }.joined(separator: "\n\n")
+    let maps = [object.labels, object.annotations].map { texts in texts.filter { !ObjectChange.isIgnored($0.key) } }
+    return CompoundKey.of(maps.map { CompoundKey.of(map: $0) })
   }
 }

@@ -22,7 +22,8 @@ struct LoginResolver {
     guard let auth = attempt.object(VaultResources.auth, name) else {
       throw Self.failure("VaultAuth.secrets.hashicorp.com \"\(name)\" not found")
     }
-    guard isDefault || admits(auth, user.namespace) else {
+    // The default serves all namespaces, unless it lists some.
+    guard (isDefault && auth.spec.texts("allowedNamespaces").isEmpty) || admits(auth, user.namespace) else {
       let allowed = auth.spec.texts("allowedNamespaces").joined(separator: " ")
       throw Self.failure(
         "target namespace \"\(user.namespace)\" is not allowed by auth method \(name), allowedNamespaces=[\(allowed)]")
@@ -33,6 +34,9 @@ struct LoginResolver {
       method: try method(complete, namespace: user.namespace))
     login.namespace = complete.namespace
     login.headers = complete.headers
+    // The operator cannot encrypt tokens. A VaultAuth in its own namespace asks that for all logins.
+    let asking = [auth] + attempt.objects(VaultResources.auth, namespace: settings.operatorNamespace)
+    login.mayBeStored = asking.allSatisfy { $0.spec.object("storageEncryption").isEmpty }
     return login
   }
 
@@ -89,6 +93,7 @@ struct LoginResolver {
   func connection(_ object: KubernetesObject) throws(Interruption) -> ServerConnection {
     let spec = object.spec
     var connection = ServerConnection(address: spec.text("address"))
+    connection.isOfInstallation = object.name.namespace == settings.operatorNamespace
     connection.headers = spec.textMap("headers")
     if connection.headers.contains(where: { $0.key.lowercased() == "x-vault-namespace" }) {
       throw Self.failure("VaultConnection \(object.name): the header X-Vault-Namespace is set by resources, not here")
@@ -104,7 +109,8 @@ struct LoginResolver {
     let reference = spec.text("caCertSecretRef")
     if !reference.isEmpty {
       let secret = try self.secret(ObjectName(namespace: object.name.namespace, name: reference))
-      guard let text = secret["data"]?["ca.crt"]?.stringValue, let bytes = try? Base64.decode(text) else {
+      guard let text = secret["data"]?["ca.crt"]?.stringValue, let bytes = try? Base64.decode(text), !bytes.isEmpty
+      else {
         throw Self.failure("the Secret \"\(reference)\" has no key \"ca.crt\"")
       }
       connection.authorities = String(decoding: bytes, as: UTF8.self)
@@ -147,7 +153,7 @@ struct LoginResolver {
   }
 
   private func secret(_ name: ObjectName) throws(Interruption) -> KubernetesObject {
-    guard let secret = try attempt.get(.secret, name) else {
+    guard let secret = try attempt.loginSecret(name) else {
       throw Self.failure("secrets \"\(name.name)\" not found in the namespace \(name.namespace)")
     }
     return secret

@@ -93,7 +93,7 @@ import Testing
     let rule = try RewriteRule(["regexp": ["source": "(.+)", "target": "$1$1"]])
     #expect(throws: SyncFailure.self) {
       var data: SecretData = ["user": SecretBytes("shop")]
-      for _ in 0..<40 { data = try rule.applied(to: data) }
+      for _ in 0..<40 { data = try rule.applied(to: data, NameBudget()) }
     }
   }
 
@@ -120,7 +120,7 @@ import Testing
       "eu/queue": SecretBytes(#"{"password": "third", "port": "5672"}"#),
     ]
     func merged(_ rule: JSONObject) throws -> SecretData {
-      try RewriteRule(["merge": .object(rule)]).applied(to: data)
+      try RewriteRule(["merge": .object(rule)]).applied(to: data, NameBudget())
     }
     #expect { try merged([:]) } throws: { "\($0)".contains("password") }
     #expect(try merged(["conflictPolicy": "Ignore"])["password"] == SecretBytes("third"))

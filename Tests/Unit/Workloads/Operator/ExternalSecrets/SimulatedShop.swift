@@ -13,10 +13,11 @@ struct SimulatedShop {
   var cluster: SimulatedCluster { simulation.cluster }
   var vault: SimulatedVault { simulation.vault }
 
-  init(seed: UInt64 = 1) throws {
+  init(seed: UInt64 = 1, identity: OwnIdentity = OwnIdentity()) throws {
     let scopes = ExternalSecretsResources.scopes(namespace: nil) + [WatchScope(.serviceAccount)]
     simulation = OperatorSimulation(
-      ExternalSecretsResources.reconcilers(StoreSelection(), isClusterWide: true), scopes: scopes, seed: seed)
+      ExternalSecretsResources.reconcilers(StoreSelection(identity: identity), isClusterWide: true), scopes: scopes,
+      seed: seed)
     for namespace in [Self.namespace, "web"] {
       try cluster.create(.namespace, KubernetesObject(.namespace, ObjectName(name: namespace)))
     }

@@ -56,6 +56,17 @@ private let login = """
     spec: {type: kv-v2, mount: kv, path: web/config, vaultAuthRef: web, destination: {name: config}}
     """
 
+  @Test func warnsOfTheOperatorsOwnIdentity() throws {
+    let store = """
+      apiVersion: external-secrets.io/v1
+      kind: SecretStore
+      metadata: {name: vault}
+      spec: {provider: {vault: {server: "https://vault", auth: {kubernetes: {role: web}}}}}
+      """
+    #expect(try TestServer().check(store).first?.hasPrefix("SecretStore vault warning: logs in with the op") == true)
+    #expect(try TestServer().check(store.replacing("web", with: "web, serviceAccountRef: {name: web}")).isEmpty)
+  }
+
   @Test func saysIfTheTokenLacksAnAudience() throws {
     let server = TestServer()
     server.data["needs_audience"] = true

@@ -17,7 +17,8 @@ struct WorkloadWarnings {
       // The token's volume is added later, so it cannot be checked here.
       let request = try AgentRequest(pod, annotations, settings, supportsNativeSidecars: false)
       try request.checkSettings()
-      return account(pod, request) + wrappedSecrets(annotations, request)
+      return try account(pod, request) + wrappedSecrets(annotations, request)
+        + IneffectiveLimits.warnings(annotations, request.placement)
     } catch {
       return ["The pods will be refused: \(error)"]
     }

@@ -54,7 +54,7 @@ struct AgentRequest {
   /// Checks what does not depend on the pod's volumes, so it is also possible before the pod exists.
   func checkSettings() throws(InjectionError) {
     if image.isEmpty { throw InjectionError("no Vault image found") }
-    try IneffectiveLimits.check(annotations, placement, secrets: configuration.secrets)
+    try IneffectiveLimits.check(annotations, secrets: configuration.secrets)
     if hasOwnConfiguration { return }
     try configuration.login.check()
     if configuration.connection.address.isEmpty { throw InjectionError("no Vault address found") }

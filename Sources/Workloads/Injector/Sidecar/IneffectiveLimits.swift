@@ -1,23 +1,27 @@
 internal import Primitives
 
-/// Refuses annotations that limit something and would have no effect on this pod.
+/// Finds annotations that limit something and would have no effect on this pod.
 enum IneffectiveLimits {
-  static func check(
-    _ annotations: Annotations, _ placement: AgentPlacement, secrets: [RequestedSecret]
-  ) throws(InjectionError) {
-    func refusal(_ name: String, _ reason: String) -> InjectionError {
-      InjectionError("\(Annotations.prefix)\(name) would have no effect: \(reason)")
-    }
+  /// Limits for a part that another annotation switches off. Charts set them for all pods, so they only get a warning.
+  static func warnings(_ annotations: Annotations, _ placement: AgentPlacement) throws(InjectionError) -> [String] {
+    var warnings: [String] = []
     if placement.sidecar == .none, try annotations.flag("agent-revoke-on-shutdown", default: false) {
-      throw refusal("agent-revoke-on-shutdown", "with agent-pre-populate-only, no agent runs when the pod ends")
+      warnings.append(text("agent-revoke-on-shutdown", "with agent-pre-populate-only, no agent runs when the pod ends"))
     }
     if try !annotations.flag("agent-set-security-context", default: true) {
-      let isSameUser = try annotations.flag("agent-run-as-same-user", default: false)
-      let chosen = ["agent-run-as-user", "agent-run-as-group"].first { annotations[$0] != nil }
-      if let name = chosen ?? (isSameUser ? "agent-run-as-same-user" : nil) {
-        throw refusal(name, "agent-set-security-context is false")
-      }
+      warnings += ["agent-run-as-user", "agent-run-as-group", "agent-run-as-same-user"]
+        .filter { annotations[$0] != nil }.map { text($0, "agent-set-security-context is false") }
     }
+    return warnings
+  }
+
+  private static func text(_ name: String, _ reason: String) -> String {
+    "\(Annotations.prefix)\(name) would have no effect: \(reason)"
+  }
+
+  /// Refuses limits that miss their file.
+  static func check(_ annotations: Annotations, secrets: [RequestedSecret]) throws(InjectionError) {
+    func refusal(_ name: String, _ reason: String) -> InjectionError { InjectionError(text(name, reason)) }
     let writesToken = try annotations.flag("agent-inject-token", default: false)
     for group in ["agent-inject-perms-", "error-on-missing-key-"] {
       for (name, value) in annotations.group(group) where (try? Parsed.flag(value, name: name)) != false {

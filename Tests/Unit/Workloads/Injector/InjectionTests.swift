@@ -173,8 +173,6 @@ import Testing
   }
 
   @Test(arguments: [
-    ["agent-revoke-on-shutdown", "true", "agent-pre-populate-only", "true"],
-    ["agent-run-as-user", "2000", "agent-set-security-context", "false"],
     ["agent-inject-perms-db", "0400", "agent-inject-secret-DB", "secret/db"],
     ["error-on-missing-key-db", "true", "agent-configmap", "own"],
     ["agent-inject-perms-token", "0400", "agent-inject-token", "true"],

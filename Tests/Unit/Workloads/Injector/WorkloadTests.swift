@@ -33,6 +33,15 @@ import Testing
     #expect(try warnings(["agent-inject": "maybe"]).first?.contains("maybe") == true)
   }
 
+  @Test(arguments: [
+    ["agent-revoke-on-shutdown", "true", "agent-pre-populate-only", "true"],
+    ["agent-run-as-user", "2000", "agent-set-security-context", "false"],
+  ])
+  func warnsOfLimitsForPartsThatAreOff(_ pairs: [String]) throws {
+    let found = try warnings(["agent-inject": "true", "role": "a", pairs[0]: pairs[1], pairs[2]: pairs[3]])
+    #expect(found.first?.contains("\(pairs[0]) would have no effect") == true)
+  }
+
   @Test func warnsAboutMetadataInFiles() throws {
     let wrapped = try warnings(["agent-inject": "true", "role": "a", "agent-inject-secret-db": "secret/data/db"])
     #expect(wrapped.count == 1 && wrapped[0].contains("/vault/secrets/db"))

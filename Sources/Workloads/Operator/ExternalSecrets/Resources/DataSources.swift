@@ -49,10 +49,10 @@ package struct DataSource: Sendable, Equatable {
   }
 }
 
-/// `dataFrom[].find`: all secrets below a path with a matching name and with these tags.
+/// `dataFrom[].find`: all secrets below a path with a matching name or with these tags.
 package struct Search: Sendable, Equatable {
   package let path: String?
-  /// A regular expression.
+  /// A regular expression. If there is one, tags do not count.
   package let name: String?
   package let tags: StringMap<String>
   package let values: ValueRules

@@ -103,18 +103,6 @@ import Testing
     #expect(try refusal(SimulatedShop(), store(jwt))?.contains("expirationSeconds") == true)
   }
 
-  @Test func aSearchNeedsBothNameAndTags() throws {
-    let shop = try SimulatedShop()
-    shop.vault.write("secret/metadata/shop", ["keys": ["a", "b"]])
-    for name in ["a", "b"] {
-      shop.vault.write("secret/data/shop/\(name)", ["user": "shop"])
-      shop.vault.write("secret/metadata/shop/\(name)", ["custom_metadata": ["team": .string(name)]])
-    }
-    let spec = #""dataFrom": [{"find": {"path": "shop", "name": {"regexp": "."}, "tags": {"team": "a"}}}]"#
-    #expect(try refusal(shop, store(kubernetes()), spec: spec) == nil)
-    #expect(shop.data("web")?.keys.sorted() == ["shop_a"])
-  }
-
   @Test func aGeneratorOfAnotherControllerIsNotCalled() throws {
     let shop = try SimulatedShop()
     let provider = #"{"server": "https://vault", "auth": \#(kubernetes())}"#

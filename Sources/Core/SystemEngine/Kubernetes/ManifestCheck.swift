@@ -71,12 +71,16 @@ extension SystemEngine {
         "audiences": .strings(try call[Fields.audiences] ?? []),
       ], for: call)
     guard let admission else { return refused("the auth method \(mountPath)/ has no role \"\(role)\"") }
-    let login = ExpectedLogin(admission, accessor: mount.entry.accessor, state)
-    let policies = try state.policySet(login.policies, subject: login.subject)
+    var answers: [JSONValue] = []
+    // The caller chooses the account. Its name in templates and the policies of its entity could open any path.
+    if admission["admitted"] == true {
+      let login = ExpectedLogin(admission, accessor: mount.entry.accessor, state)
+      let policies = try state.policySet(login.policies, subject: login.subject)
+      answers = try questions.map { .object(try $0.answer(policies, call)) }
+    }
     return .data([
       "admitted": admission["admitted"] ?? false, "objection": admission["objection"] ?? "",
-      "needs_audience": admission["needs_audience"] ?? false,
-      "requests": .array(try questions.map { .object(try $0.answer(policies, call)) }),
+      "needs_audience": admission["needs_audience"] ?? false, "requests": .array(answers),
     ])
   }
 

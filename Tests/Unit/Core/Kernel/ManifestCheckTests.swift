@@ -64,6 +64,12 @@ struct ManifestCheckTests {
     #expect(ask(namespace: "x").data["admitted"] == false)
   }
 
+  @Test func tellsNothingAboutAnAccountThatIsNotAdmitted() throws {
+    let requests = #"[{"path": "kv/data/web/config", "fields": ["user"]}, {"path": "kv/data/hidden"}]"#
+    #expect(ask(account: "x", requests).data["requests"] == [])
+    #expect(ask(namespace: "x", requests).data["requests"] == [])
+  }
+
   @Test func comparesTheAudienceWithoutNamingIt() throws {
     func ask(_ audiences: String) -> Answer {
       let body = """

@@ -2,9 +2,11 @@ internal import EngineAPI
 internal import Identity
 internal import JSONText
 internal import Kernel
+internal import LoginMFA
 internal import Primitives
 
-/// Merges entities into one, which gets their aliases, groups and second factors, but not their policies.
+/// Merges entities into one, which gets their aliases, groups, second factors and login enforcements, but not
+/// their policies.
 enum EntityMerge {
   private static let from = Field.commaStrings(
     "from_entity_ids", "The entities to merge. They are deleted.", required: true)
@@ -44,7 +46,9 @@ enum EntityMerge {
         return source
       }
       if keptAliasIDs.isEmpty { try refuseConflicts(of: target, with: sources, responses) }
+      let before = sources + [target]
       for source in sources { try target.merge(source, keeping: keptAliasIDs) }
+      try keepEnforcements(of: before, mergedInto: target, call)
       // Do this first, because it can fail. If a later step fails, the request can be repeated.
       try transferSecondFactors(of: fromIDs, to: toID, call)
       target.updated = call.now
@@ -59,6 +63,8 @@ enum EntityMerge {
         }
       }
     }
+    // Logins do not depend on this step, because they look at the merged entities, too.
+    try call.mfa.configuration.replace(entityIDs: fromIDs, by: toID)
     try call.mfa.forget(entityIDs: fromIDs)
     return .none
   }
@@ -93,6 +99,19 @@ enum EntityMerge {
     var error = EngineError.list(status: 400, [advice] + messages)
     error.data = JSONText(.array(aliases))
     throw error
+  }
+
+  /// The next login with a dropped alias creates a new entity, for which the password would be enough.
+  private static func keepEnforcements(of entities: [Entity], mergedInto target: Entity, _ call: Call) throws {
+    for entity in entities {
+      for alias in entity.aliases where !target.aliases.contains(where: { $0.id == alias.id }) {
+        guard let name = try call.mfa.enforcementByIdentity(entityID: entity.id, mountAccessor: alias.mountAccessor)
+        else { continue }
+        throw EngineError.invalid(
+          "the merge would drop the alias \(alias.id), which would end the login enforcement \"\(name)\" for its user: "
+            + "remove this user from the auth method, and delete the alias first")
+      }
+    }
   }
 
   private static func transferSecondFactors(of fromIDs: [String], to toID: String, _ call: Call) throws {

@@ -89,12 +89,22 @@ package final class SecondFactors: Sendable {
       from: entityIDs, to: target, methodIDs: configuration.methods.map(\.id), keepsExisting: keepsExisting)
   }
 
+  /// The name of an enforcement that applies to an alias only as long as it belongs to this entity.
+  package func enforcementByIdentity(entityID: String, mountAccessor: String) -> String? {
+    let general = enforcements(mountAccessor: mountAccessor, entityID: "")
+    return enforcements(mountAccessor: mountAccessor, entityID: entityID).first { !general.contains($0) }?.name
+  }
+
   private func enforcements(for login: Login) -> [LoginEnforcement] {
+    enforcements(mountAccessor: login.mountAccessor, entityID: login.entityID)
+  }
+
+  private func enforcements(mountAccessor: String, entityID: String) -> [LoginEnforcement] {
     configuration.enforcements {
       LoginSubject(
-        mountAccessor: login.mountAccessor, mountType: mounts.mount(accessor: login.mountAccessor)?.entry.type ?? "",
-        entityID: login.entityID,
-        groupIDs: login.entityID.isEmpty ? [] : StringSet(identity.groups(of: login.entityID).map(\.id)))
+        mountAccessor: mountAccessor, mountType: mounts.mount(accessor: mountAccessor)?.entry.type ?? "",
+        entityID: entityID, mergedEntityIDs: identity.entity(ofTokens: entityID)?.mergedIDs ?? [],
+        groupIDs: entityID.isEmpty ? [] : StringSet(identity.groups(of: entityID).map(\.id)))
     }
   }
 

@@ -7,13 +7,18 @@ package struct LoginSubject: Sendable, Equatable {
   package let mountType: String
   /// Empty if the login has no entity.
   package let entityID: String
+  /// The entities that were merged into it. What was demanded of them is demanded of it.
+  package let mergedEntityIDs: [String]
   /// All groups of the entity, direct and inherited.
   package let groupIDs: StringSet
 
-  package init(mountAccessor: String, mountType: String, entityID: String, groupIDs: StringSet) {
+  package init(
+    mountAccessor: String, mountType: String, entityID: String, mergedEntityIDs: [String] = [], groupIDs: StringSet
+  ) {
     self.mountAccessor = mountAccessor
     self.mountType = mountType
     self.entityID = entityID
+    self.mergedEntityIDs = mergedEntityIDs
     self.groupIDs = groupIDs
   }
 }
@@ -37,6 +42,7 @@ package struct LoginEnforcement: Sendable, Equatable {
   package func applies(to login: LoginSubject) -> Bool {
     mountAccessors.contains(login.mountAccessor) || mountTypes.contains(login.mountType)
       || (!login.entityID.isEmpty && entityIDs.contains(login.entityID))
+      || login.mergedEntityIDs.contains { entityIDs.contains($0) }
       || groupIDs.contains { login.groupIDs.contains($0) }
   }
 

@@ -108,6 +108,22 @@ package final class MFAStore: Sendable {
     }
   }
 
+  /// Lets all enforcements name `target` instead of the entities that were merged into it.
+  package func replace(entityIDs merged: [String], by target: String) throws {
+    try changing.withTurn { (_) throws in
+      var batch = WriteBatch()
+      var changed: [LoginEnforcement] = []
+      for var enforcement in enforcements where enforcement.entityIDs.contains(where: { merged.contains($0) }) {
+        enforcement.entityIDs = enforcement.entityIDs.filter { $0 != target && !merged.contains($0) } + [target]
+        batch.put(Self.enforcementFolder + enforcement.id, enforcement.bytes)
+        changed.append(enforcement)
+      }
+      if changed.isEmpty { return }
+      _ = try store.commit(batch)
+      table.withLock { table in for enforcement in changed { table.enforcements[enforcement.name] = enforcement } }
+    }
+  }
+
   package func deleteEnforcement(name: String) throws {
     try changing.withTurn { (_) throws in
       guard let enforcement = enforcement(name: name) else { return }

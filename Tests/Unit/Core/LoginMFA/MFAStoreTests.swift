@@ -127,3 +127,11 @@ struct MFAStoreTests {
     #expect(throws: StoreError.self) { try MFAStore(store: plain).load() }
   }
 }
+
+/// Merges of earlier releases have not changed the enforcement.
+@Test func anEnforcementFollowsAMergedEntity() {
+  var rule = LoginEnforcement(id: "id", name: "rule")
+  rule.entityIDs = ["old"]
+  let login = LoginSubject(mountAccessor: "a", mountType: "t", entityID: "new", mergedEntityIDs: ["old"], groupIDs: [])
+  #expect(rule.applies(to: login))
+}

@@ -61,7 +61,7 @@ extension CommandTopic {
     CommandTopic("token", "Manage tokens") {
       [
         TokenCreateCommand(), TokenLookupCommand(), TokenRenewCommand(), TokenRevokeCommand(),
-        TokenCapabilitiesCommand(),
+        TokenCapabilitiesCommand(), TokenDetachEntityCommand(),
       ]
     }
   }

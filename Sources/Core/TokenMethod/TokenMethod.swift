@@ -88,7 +88,7 @@ struct TokenEndpoints: Engine {
         fields: TokenEndpointFields.creation + [TokenRoleFields.name.description],
         summary: "Create a token with a role", help: "The role's fields limit what the request can set.",
         [.update: { engine, call in try engine.create(call, isOrphanPath: false) }]),
-    ] + roleRoutes
+    ] + roleRoutes + [inheritedEntitiesRoute]
 
   // MARK: Create
 

@@ -96,6 +96,7 @@ extension RouteAccess {
       facts: [
         Fact(.sudo, "revoke-orphan"),
         Fact(.sudo, "accessors/"),
+        Fact(.sudo, "inherited-entities"),
       ]),
     Engine(
       type: "pki", isAuth: false,

@@ -9,9 +9,9 @@ package struct DoctorCommand: Command {
   package let words = ["doctor"]
   package let synopsis = "Find out what is wrong, and what to do first"
   package let details = """
-    Checks the configuration, the server, its cluster, audit devices, leases, snapshots, auth methods
-    and certificate authorities with the other commands of this program. Works with and without a
-    running server, and changes nothing. The most urgent problem comes first.
+    Checks the configuration, the server, its cluster, audit devices, leases, snapshots, auth methods,
+    certificate authorities, policies and tokens with the other commands of this program. Works with
+    and without a running server, and changes nothing. The most urgent problem comes first.
 
     In a pod of the server, or if kubectl has a cluster, it also looks for Services that expose a
     listener without TLS.

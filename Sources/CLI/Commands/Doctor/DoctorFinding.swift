@@ -9,6 +9,8 @@ struct DoctorFinding {
     case outage
     case failure
     case warning
+    /// Worth knowing, but not a problem.
+    case info
     case skipped
     case ok
 
@@ -16,6 +18,7 @@ struct DoctorFinding {
       switch self {
       case .outage, .failure: "failure"
       case .warning: "warning"
+      case .info: "info"
       case .skipped: "skipped"
       case .ok: "ok"
       }

@@ -29,7 +29,7 @@ struct ServerChecks {
         DoctorFinding(
           .warning, "token", "this is a root token", advice: "use it only for emergencies, and revoke it afterwards"))
     }
-    return findings + auditDevices() + cluster() + leases() + leaseQuotas() + snapshots() + mounts()
+    return findings + auditDevices() + cluster() + leases() + leaseQuotas() + snapshots() + mounts() + rights()
   }
 
   /// Nil if the error is only about the token. Without a leader or a working audit device, every request fails.
@@ -140,6 +140,53 @@ struct ServerChecks {
         "the quota \(name) has \(count) of \(limit) leases" + (isFull ? ", so it refuses new ones" : ""),
         advice: "revoke leases that nobody needs, or raise max_leases of \(folder)/\(name)")
     }
+  }
+
+  // MARK: Rights
+
+  private func rights() -> [DoctorFinding] { policies() + orphans() }
+
+  private func policies() -> [DoctorFinding] {
+    let path = "sys/policies/review"
+    guard let review = read(path) else { return [skipped("policies", path)] }
+    let findings = (review["findings"]?.arrayValue ?? []).map { rule in
+      let policy = PlainText.oneLine(rule["policy"].cell)
+      let message = PlainText.oneLine(
+        "\(policy), line \(rule["line"].cell), \(rule["path"].cell): \(rule["text"].cell)")
+      return rule["kind"] == "changed"
+        ? DoctorFinding(.info, "policies", message)
+        : DoctorFinding(
+          .warning, "policies", message,
+          advice: "the rule denies its path until you change it: coffer policy read \(policy)")
+    }
+    return findings.isEmpty ? [DoctorFinding(.ok, "policies", "all rules mean what they say")] : findings
+  }
+
+  private func orphans() -> [DoctorFinding] {
+    // 100,000 tokens take seconds. They are in random order, so they are a fair sample of a larger store.
+    guard let found = try? InheritedEntities(client, pages: 20) else {
+      return [skipped("tokens", InheritedEntities.path)]
+    }
+    let advice = "coffer token detach-entity -dry-run"
+    if found.tokens.isEmpty {
+      return [
+        found.isComplete
+          ? DoctorFinding(.ok, "tokens", "no orphan has the entity of its maker")
+          : DoctorFinding(
+            .skipped, "tokens", "there are too many to look for orphans with the entity of their maker in all",
+            advice: advice)
+      ]
+    }
+    let shown = 10
+    let accessors = found.tokens.prefix(shown).map { $0["accessor"].cell } + (found.tokens.count > shown ? ["…"] : [])
+    let count = (found.isComplete ? "" : "at least ") + String(found.tokens.count)
+    return [
+      DoctorFinding(
+        found.certain.isEmpty ? .info : .warning, "tokens",
+        "orphans with the entity of their maker, and so with its policies (\(count)): "
+          + accessors.joined(separator: ", "),
+        advice: advice)
+    ]
   }
 
   // MARK: Snapshots

@@ -34,10 +34,11 @@ enum TokenRoleFields {
     "token_bound_cidrs", "The client addresses that can use the tokens, in CIDR notation.")
   static let legacyBoundCIDRs = Field.commaStrings(
     "bound_cidrs", "The old name of `token_bound_cidrs`.", deprecated: true)
-  /// Fields that roles of other auth methods have. Token roles accept and ignore them without a warning.
-  private static let ignored = ["token_policies", "token_ttl", "token_max_ttl"].map {
-    Field<JSONValue>.any($0, "Ignored by token roles.").description
-  }
+  static let tokenPolicies = Field.commaStrings(
+    "token_policies", "The policies for a request that names none. Tokens can have no others. This allows nothing.")
+  static let ttl = Field<TimeSpan>.duration("token_ttl", "The TTL for a request that names none.")
+  static let tokenMaxTTL = Field<TimeSpan>.duration(
+    "token_max_ttl", "The maximum TTL of tokens. For periodic tokens it limits each period.")
 
   static let all: [FieldDescription] =
     [
@@ -45,17 +46,21 @@ enum TokenRoleFields {
       disallowedPoliciesGlob.description, allowedEntityAliases.description, orphan.description, renewable.description,
       pathSuffix.description, noDefaultPolicy.description, kind.description, numberOfUses.description,
       period.description, legacyPeriod.description, explicitMaxTTL.description, legacyExplicitMaxTTL.description,
-      boundCIDRs.description, legacyBoundCIDRs.description,
-    ] + ignored
+      boundCIDRs.description, legacyBoundCIDRs.description, tokenPolicies.description, ttl.description,
+      tokenMaxTTL.description,
+    ]
 
   /// Updates the role with the fields of the request. Other fields keep their values.
   /// - Returns: warnings.
   static func apply(_ call: Call, to role: inout TokenRole, maxTTL: TimeSpan) throws(EngineError) -> [String] {
     var warnings: [String] = []
-    if let names = try value(allowedPolicies, call) { role.allowedPolicies = TokenRole.lowercased(names) }
-    if let names = try value(allowedPoliciesGlob, call) { role.allowedPoliciesGlob = TokenRole.lowercased(names) }
-    if let names = try value(disallowedPolicies, call) { role.disallowedPolicies = TokenRole.lowercased(names) }
-    if let names = try value(disallowedPoliciesGlob, call) { role.disallowedPoliciesGlob = TokenRole.lowercased(names) }
+    if let names = try policies(allowedPolicies, call) { role.allowedPolicies = names }
+    if let names = try policies(allowedPoliciesGlob, call) { role.allowedPoliciesGlob = names }
+    if let names = try policies(disallowedPolicies, call) { role.disallowedPolicies = names }
+    if let names = try policies(disallowedPoliciesGlob, call) { role.disallowedPoliciesGlob = names }
+    if let names = try policies(tokenPolicies, call) { role.tokenPolicies = names }
+    if let span = try value(ttl, call) { role.ttl = span }
+    if let span = try value(tokenMaxTTL, call) { role.maxTTL = span }
     if let names = try value(allowedEntityAliases, call) { role.allowedEntityAliases = TokenRole.lowercased(names) }
     if let orphan = try value(orphan, call) { role.orphan = orphan }
     if let renewable = try value(renewable, call) { role.renewable = renewable }
@@ -91,6 +96,12 @@ enum TokenRoleFields {
           + "\(maxTTL.seconds) seconds, which is what tokens will get")
     }
     return warnings
+  }
+
+  private static func policies(_ field: Field<[String]>, _ call: Call) throws(EngineError) -> [String]? {
+    guard let names = try value(field, call) else { return nil }
+    try PolicyNames.refuseControlCharacters(in: names)
+    return TokenRole.lowercased(names)
   }
 
   private static func applyRenamedField<Value>(

@@ -13,7 +13,7 @@ enum BatchRecord {
   private enum Tag: UInt64 {
     case end = 0
     case displayName, policies, metadata, entityID, ttl, creationTTL, explicitMaxTTL, period, creationTime, expireTime
-    case grantedUses, parentKey, parentAccessor, path, boundCIDRs, role, loginRole
+    case grantedUses, parentKey, parentAccessor, path, boundCIDRs, role, loginRole, loginTime
   }
 
   static func encode(_ entry: TokenEntry) -> [UInt8] {
@@ -40,6 +40,10 @@ enum BatchRecord {
     if !entry.boundCIDRs.isEmpty { writer.field(.boundCIDRs, entry.boundCIDRs) }
     writer.field(.role, entry.role)
     writer.field(.loginRole, entry.loginRole)
+    // A child finds this time at its parent, and only tokens with an entity need it.
+    if entry.orphan, !entry.entityID.isEmpty, let time = entry.inheritedLoginTime {
+      writer.field(.loginTime, time.nanoseconds)
+    }
     let missing = max(0, minimumBytes - writer.bytes.count)
     return writer.bytes + [UInt8](repeating: UInt8(Tag.end.rawValue), count: missing)
   }
@@ -88,6 +92,7 @@ enum BatchRecord {
         case .period: entry.period = TimeSpan(nanoseconds: number)
         case .creationTime: entry.creationTime = Timestamp(nanoseconds: number)
         case .expireTime: entry.expireTime = Timestamp(nanoseconds: number)
+        case .loginTime: entry.inheritedLoginTime = Timestamp(nanoseconds: number)
         default: entry.grantedUses = number
         }
       }

@@ -26,6 +26,13 @@ package struct TokenEntry: Sendable, Equatable {
   /// Nil if the client sent no metadata; responses then contain null.
   package var metadata: StringMap<String>?
   package var entityID: String
+  /// True if the entity is known to be rightful even for an orphan: it comes from `entity_alias`, or the token lost its
+  /// parent by `revoke-orphan`.
+  var keepsEntity = false
+  /// The entity that an operator has removed from the token; empty for none.
+  var removedEntityID = ""
+  /// When the maker of the token logged in. `TokenStore.loginTime` answers for all tokens.
+  var inheritedLoginTime: Timestamp?
   package var type: TokenType
   /// The TTL that was granted last; zero for a token that does not expire.
   package var ttl: TimeSpan

@@ -26,6 +26,9 @@ enum TokenRecord {
       w.value(.object(JSONObject(metadata.sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) })))
     }
     text("e", entry.entityID)
+    if entry.keepsEntity { number("ke", 1) }
+    text("re", entry.removedEntityID)
+    if let time = entry.inheritedLoginTime { number("li", time.nanoseconds) }
     if entry.type == .batch { number("b", 1) }
     number("t", entry.ttl.nanoseconds)
     number("ct", entry.creationTTL.nanoseconds)
@@ -82,6 +85,9 @@ enum TokenRecord {
         metadata.members.map { ($0.name, $0.value.stringValue ?? "") }, uniquingKeysWith: { _, last in last })
     }
     entry.entityID = text("e")
+    entry.keepsEntity = number("ke") == 1
+    entry.removedEntityID = text("re")
+    entry.inheritedLoginTime = time("li")
     entry.ttl = span("t")
     entry.creationTTL = span("ct")
     entry.explicitMaxTTL = span("xm")

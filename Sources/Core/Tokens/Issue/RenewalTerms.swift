@@ -16,7 +16,7 @@ package struct RenewalTerms: Sendable, Equatable {
   /// a period. Otherwise it ends at its maximum TTL.
   package init(of entry: TokenEntry, role: TokenRole?, isRenewal: Bool = false) {
     ttl = entry.ttl
-    methodMaxTTL = entry.methodMaxTTL
+    methodMaxTTL = role?.maxTTL ?? entry.methodMaxTTL
     explicitMaxTTL = Self.lesser(entry.explicitMaxTTL, role?.explicitMaxTTL.value ?? .zero)
     let rolesPeriod = role?.period.value ?? .zero
     period = isRenewal && role != nil && rolesPeriod <= .zero ? .zero : Self.lesser(entry.period, rolesPeriod)
@@ -33,7 +33,7 @@ package struct RenewalTerms: Sendable, Equatable {
   }
 
   /// The lower one of two limits, of which zero means no limit.
-  private static func lesser(_ a: TimeSpan, _ b: TimeSpan) -> TimeSpan {
+  static func lesser(_ a: TimeSpan, _ b: TimeSpan) -> TimeSpan {
     if a <= .zero || b <= .zero { return max(a, b) }
     return min(a, b)
   }

@@ -28,7 +28,7 @@ extension TokenStore {
   /// - Returns: the token itself.
   package func issueRoot(id: String?, now: Timestamp) throws -> String {
     let path = id == nil ? TokenEntry.rootPath : "auth/token/create"
-    var entry = TokenEntry(type: .service, path: path, policies: ["root"], creationTime: now)
+    var entry = TokenEntry(.server, type: .service, path: path, policies: ["root"], now: now)
     entry.displayName = id == nil ? "root" : "token"
     return try issue(entry, id: id, parent: nil, identityPolicies: [], warnings: [], now: now).text
   }
@@ -48,13 +48,12 @@ extension TokenStore {
   ) throws -> IssuedToken {
     let policies = PolicyNames.normalized(login.policies, addingDefault: !login.noDefaultPolicy)
     if policies.contains("root") { throw EngineError.invalid("auth methods cannot create root tokens") }
-    let type = Self.type(of: login, mountTokenType: mountTokenType)
-    var entry = TokenEntry(type: type, path: path ?? mountPath + "login", policies: policies, creationTime: now)
+    let type = try Self.type(of: login, mountTokenType: mountTokenType)
+    var entry = TokenEntry(
+      .login(login, entityID: entityID), type: type, path: path ?? mountPath + "login", policies: policies, now: now)
     entry.displayName = Self.displayName(login.displayName, mountPath: mountPath)
     entry.metadata = login.metadata.isEmpty ? nil : login.metadata
-    entry.entityID = entityID
     entry.loginRole = loginRole
-    entry.boundCIDRs = login.boundCIDRs
     var limits = EffectiveTTL.Limits(defaultTTL: defaultTTL, maxTTL: maxTTL)
     limits.methodMaxTTL = login.maxTTL
     limits.explicitMaxTTL = login.explicitMaxTTL
@@ -83,6 +82,8 @@ extension TokenStore {
     request: TokenRequest, parent: TokenEntry, role: TokenRole? = nil, under context: TokenIssueContext,
     now: Timestamp, identityPolicies: [String] = []
   ) throws -> IssuedToken {
+    var parent = parent
+    parent.inheritedLoginTime = try loginTime(of: parent)
     var draft = try request.draft(parent: parent, role: role, under: context, now: now)
     var identityPolicies = draft.entry.entityID.isEmpty ? [] : identityPolicies
     if !request.entityAlias.isEmpty {
@@ -91,6 +92,7 @@ extension TokenStore {
       }
       let aliased = try entity(PolicyNames.normalized(request.entityAlias))
       draft.entry.entityID = aliased.id
+      draft.entry.keepsEntity = true
       identityPolicies = aliased.policies
     }
     let id = request.id.flatMap { $0.isEmpty || draft.entry.type == .batch ? nil : $0 }
@@ -186,14 +188,15 @@ extension TokenStore {
       entry.key = secrets.key(text)
       entry.accessor = random.base62(24)
       entry.cubbyholeID = random.base62(24)
-      entry.clientID = clientID(entry)
       var unchanged: [CachedToken] = []
       if let parent = entry.parent {
         guard let token = try live(parent.key, now: now), token.entry.accessor == parent.accessor else {
           throw EngineError.invalid("parent token lookup failed: no parent found")
         }
         unchanged.append(token)
+        entry.dropEntity(removedFrom: token.entry)
       }
+      entry.clientID = clientID(entry)
       if try read(entry.key) != nil {
         if try live(entry.key, now: now) != nil || id == nil {
           throw EngineError.invalid("cannot create a token with a duplicate ID")
@@ -222,13 +225,17 @@ extension TokenStore {
     return batch.writes
   }
 
-  private static func type(of login: LoginGrant, mountTokenType: String) -> TokenType {
-    switch mountTokenType {
-    case "service": .service
-    case "batch": .batch
-    case "default-batch": login.tokenType ?? .batch
-    default: login.tokenType ?? .service
-    }
+  private static func type(of login: LoginGrant, mountTokenType: String) throws(EngineError) -> TokenType {
+    let isCounted = login.numberOfUses > 0
+    let type: TokenType =
+      switch mountTokenType {
+      case "service": .service
+      case "batch": .batch
+      case "default-batch": login.tokenType ?? (isCounted ? .service : .batch)
+      default: login.tokenType ?? .service
+      }
+    if type == .batch, isCounted { throw TokenRole.uncountedUses }
+    return type
   }
 
   /// The mount's path without `auth/` and with dashes instead of slashes, followed by the auth method's name for the

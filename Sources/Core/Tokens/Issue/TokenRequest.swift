@@ -97,15 +97,12 @@ extension TokenRequest {
     }
     if ttl < .zero { throw .invalid("ttl must be positive") }
 
-    var entry = TokenEntry(type: type, path: role?.tokenPath ?? path, policies: policies, creationTime: now)
+    let isOrphan = role.map(\.orphan) ?? (isOrphanPath || noParent)
+    var entry = TokenEntry(
+      isOrphan ? .orphan(loginTime: parent.inheritedLoginTime, role: role) : .child(of: parent, role: role), type: type,
+      path: role?.tokenPath ?? path, policies: policies, now: now)
     entry.displayName = Self.displayName(displayName)
     entry.metadata = metadata
-    // An orphan outlives its maker, and has only the policies that it names.
-    let isOrphan = role.map(\.orphan) ?? (isOrphanPath || noParent)
-    if !isOrphan {
-      entry.entityID = parent.entityID
-      entry.boundCIDRs = parent.boundCIDRs
-    }
     entry.explicitMaxTTL = explicitMaxTTL
     entry.period = period
     entry.grantedUses = numberOfUses
@@ -116,11 +113,8 @@ extension TokenRequest {
       if role.numberOfUses > 0, numberOfUses == 0 || role.numberOfUses < numberOfUses {
         entry.grantedUses = role.numberOfUses
       }
-      // A role may give more than the parent has, here as with policies.
-      entry.boundCIDRs = role.boundCIDRs.value
     }
-    // Batch tokens are not stored, so their uses are not counted.
-    entry.numberOfUses = type == .service ? entry.grantedUses : 0
+    entry.numberOfUses = entry.grantedUses
 
     warnings += try limitLife(&entry, parent: parent, role: role, context)
     warnings += policies.filter { $0 != "root" && !context.policyExists($0) }.map {
@@ -130,11 +124,12 @@ extension TokenRequest {
   }
 
   private func tokenType(_ role: TokenRole?) throws(EngineError) -> TokenType {
+    let isCounted = (role?.numberOfUses ?? 0) > 0
     let wanted =
       switch role?.kind {
       case .service: "service"
       case .batch: "batch"
-      case .defaultBatch: type.isEmpty ? "batch" : type
+      case .defaultBatch: type.isEmpty && !isCounted ? "batch" : type
       case .defaultService, nil: type
       }
     switch wanted {
@@ -145,6 +140,7 @@ extension TokenRequest {
       if explicitMaxTTL != .zero { throw .invalid("batch tokens cannot have \"explicit_max_ttl\" set") }
       if numberOfUses != 0 { throw .invalid("batch tokens cannot have \"num_uses\" set") }
       if period != .zero { throw .invalid("batch tokens cannot have \"period\" set") }
+      if isCounted { throw TokenRole.uncountedUses }
       return .batch
     default: throw .invalid("invalid 'token_type' value")
     }
@@ -165,6 +161,10 @@ extension TokenRequest {
   private func allowedPolicies(
     parent: TokenEntry, role: TokenRole?, _ context: TokenIssueContext
   ) throws(EngineError) -> [String] {
+    try PolicyNames.refuseControlCharacters(in: self.policies)
+    // `token_policies` only narrows: a token gets them as if the request had named them, and no others.
+    let limit = role?.tokenPolicies ?? []
+    let policies = self.policies.isEmpty ? limit : self.policies
     let parentPolicies = StringSet(parent.policies.map(PolicyNames.normalized))
     var all: [String]
     if let role, role.hasPolicyLists {
@@ -183,6 +183,9 @@ extension TokenRequest {
     }
     // A request without `default` wins over all other sources of this policy.
     if noDefaultPolicy { all.removeAll { $0 == "default" } }
+    for name in all where !limit.isEmpty && name != "default" && !limit.contains(name) {
+      throw .invalid("token policy \"\(name)\" is not among the role's token_policies")
+    }
     if all.contains("root") && !parentPolicies.contains("root") {
       throw .invalid("root tokens may not be created without parent token being root")
     }
@@ -194,8 +197,9 @@ extension TokenRequest {
     _ entry: inout TokenEntry, parent: TokenEntry, role: TokenRole?, _ context: TokenIssueContext
   ) throws(EngineError) -> [String] {
     var warnings: [String] = []
-    let terms = RenewalTerms(of: entry, role: entry.type == .batch ? nil : role)
+    let terms = RenewalTerms(of: entry, role: role)
     let (explicitMaxTTL, period) = (terms.explicitMaxTTL, terms.period)
+    let ttl = self.ttl > .zero ? self.ttl : role?.ttl ?? .zero
     if let role, entry.type == .service {
       if entry.explicitMaxTTL > .zero && role.explicitMaxTTL.value > .zero {
         warnings.append(
@@ -207,11 +211,17 @@ extension TokenRequest {
           "Period specified both during creation call and in role; using the lesser value of \(period.seconds) seconds")
       }
     }
-    // Only root tokens may have no expiry, and only if the request contains no TTL.
-    if ttl > .zero || period > .zero || !entry.isRoot {
+    // Only root tokens may have no expiry, and only if request and role contain no TTL.
+    if ttl > .zero || period > .zero || terms.methodMaxTTL > .zero || !entry.isRoot {
       var limits = EffectiveTTL.Limits(defaultTTL: context.defaultTTL, maxTTL: context.maxTTL)
       limits.explicitMaxTTL = explicitMaxTTL
-      limits.period = period
+      limits.methodMaxTTL = terms.methodMaxTTL
+      if entry.type == .service {
+        limits.period = period
+      } else {
+        // Nobody can renew a batch token, so it lives for one period at most.
+        limits.methodMaxTTL = RenewalTerms.lesser(terms.methodMaxTTL, period)
+      }
       guard let effective = EffectiveTTL.granted(ttl, within: limits, age: .zero) else {
         throw .invalid("no time to live is left")
       }

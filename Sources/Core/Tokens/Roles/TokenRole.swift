@@ -35,6 +35,8 @@ package struct TokenRole: Sendable, Equatable {
   package var allowedPoliciesGlob: [String] = []
   package var disallowedPolicies: [String] = []
   package var disallowedPoliciesGlob: [String] = []
+  /// If not empty, tokens have no other policies, apart from `default`.
+  package var tokenPolicies: [String] = []
   /// Nil if it was never set.
   package var allowedEntityAliases: [String]?
   package var orphan = false
@@ -44,6 +46,10 @@ package struct TokenRole: Sendable, Equatable {
   package var kind = Kind.defaultService
   /// Zero for no limit.
   package var numberOfUses: Int64 = 0
+  /// For requests without a TTL; zero for the mount's.
+  package var ttl = TimeSpan.zero
+  /// Zero for the mount's.
+  package var maxTTL = TimeSpan.zero
   package var period = Renamed(TimeSpan.zero)
   package var explicitMaxTTL = Renamed(TimeSpan.zero)
   package var boundCIDRs = Renamed([String]())
@@ -60,13 +66,19 @@ package struct TokenRole: Sendable, Equatable {
 
   /// Checks that the role's settings do not contradict each other.
   package func check() throws(EngineError) {
+    if maxTTL > .zero, ttl > maxTTL { throw .invalid("'token_ttl' cannot be greater than 'token_max_ttl'") }
     guard kind == .batch else { return }
     let text = "'token_type' cannot be 'batch' when role is set to generate "
     if !orphan { throw .invalid(text + "non-orphan tokens") }
     if period.value > .zero { throw .invalid(text + "periodic tokens") }
     if renewable { throw .invalid(text + "renewable tokens") }
     if explicitMaxTTL.value > .zero { throw .invalid(text + "tokens with an explicit max TTL") }
+    if numberOfUses > 0 { throw .invalid(text + "tokens with limited use count") }
   }
+
+  /// Batch tokens are not stored, so nothing could count their uses.
+  static let uncountedUses = EngineError.invalid(
+    "'token_num_uses' cannot be enforced for batch tokens: use service tokens, or remove the limit")
 
   package static func lowercased(_ names: [String]) -> [String] {
     StringSet(names.map(PolicyNames.normalized).filter { !$0.isEmpty }).sorted()

@@ -12,7 +12,8 @@ extension TokenRole {
       "period": .int(period.value.nanoseconds), "old_period": .int(period.old.nanoseconds),
       "explicit_max_ttl": .int(explicitMaxTTL.value.nanoseconds),
       "old_explicit_max_ttl": .int(explicitMaxTTL.old.nanoseconds), "bound_cidrs": .strings(boundCIDRs.value),
-      "old_bound_cidrs": .strings(boundCIDRs.old),
+      "old_bound_cidrs": .strings(boundCIDRs.old), "token_policies": .strings(tokenPolicies),
+      "ttl": .int(ttl.nanoseconds), "max_ttl": .int(maxTTL.nanoseconds),
     ]
     if let allowedEntityAliases { object["allowed_entity_aliases"] = .strings(allowedEntityAliases) }
     return object
@@ -33,6 +34,9 @@ extension TokenRole {
     noDefaultPolicy = record["no_default_policy"]?.boolValue ?? false
     kind = record["kind"]?.stringValue.flatMap(Kind.init(rawValue:)) ?? .defaultService
     numberOfUses = record["num_uses"]?.int64Value ?? 0
+    tokenPolicies = list("token_policies") ?? []
+    ttl = span("ttl")
+    maxTTL = span("max_ttl")
     period.value = span("period")
     period.old = span("old_period")
     explicitMaxTTL.value = span("explicit_max_ttl")
@@ -58,9 +62,12 @@ extension TokenRole {
     object["renewable"] = .bool(renewable)
     if !boundCIDRs.value.isEmpty { object["token_bound_cidrs"] = .strings(boundCIDRs.value) }
     object["token_explicit_max_ttl"] = .int(explicitMaxTTL.value.seconds)
+    if maxTTL > .zero { object["token_max_ttl"] = .int(maxTTL.seconds) }
     object["token_no_default_policy"] = .bool(noDefaultPolicy)
     if numberOfUses > 0 { object["token_num_uses"] = .int(numberOfUses) }
     object["token_period"] = .int(period.value.seconds)
+    if !tokenPolicies.isEmpty { object["token_policies"] = .strings(tokenPolicies) }
+    if ttl > .zero { object["token_ttl"] = .int(ttl.seconds) }
     object["token_type"] = .string(kind.rawValue)
     return object
   }

@@ -22,6 +22,10 @@ extension TokenStore {
 
   /// Revokes only this token. Its children become orphans.
   package func revokeOrphan(_ entry: TokenEntry) throws {
+    // The children cannot ask their ancestors for these facts afterwards.
+    var entry = entry
+    entry.inheritedLoginTime = try loginTime(of: entry)
+    entry.keepsEntity = try ancestor(of: entry) { $0.keepsEntity || !$0.isMadeByToken } != nil
     try orphanChildren(of: entry)
     while let token = try read(entry.key), token.entry.accessor == entry.accessor {
       var batch = WriteBatch()
@@ -155,6 +159,8 @@ extension TokenStore {
           guard let token = try read(child), token.entry.parent?.accessor == parent.accessor else { continue }
           var orphan = token.entry
           orphan.parent = nil
+          orphan.inheritedLoginTime = parent.inheritedLoginTime
+          if parent.keepsEntity { orphan.keepsEntity = true }
           orphans.append(token)
           batch.put(TokenPaths.token(child), TokenRecord.encode(orphan))
           batch.delete(TokenPaths.children(parent.key) + child)

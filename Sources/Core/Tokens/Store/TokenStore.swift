@@ -109,6 +109,7 @@ package final class TokenStore: Sendable {
       // Batch tokens of Vault do not contain the accessor of their parent.
       if parent.accessor.isEmpty { entry.parent?.accessor = current.entry.accessor }
       guard current.entry.accessor == entry.parent?.accessor else { return nil }
+      entry.dropEntity(removedFrom: current.entry)
     }
     entry.clientID = clientID(entry)
     // Batch tokens are not stored, so there is no commit index. No commit ever checks it.
@@ -138,7 +139,10 @@ package final class TokenStore: Sendable {
     }
     guard entry.isAlive(now) else { return nil }
     guard let parent = entry.parent else { return entry }
-    return try live(parent.key, now: now)?.entry.accessor == parent.accessor ? entry : nil
+    guard let current = try live(parent.key, now: now)?.entry, current.accessor == parent.accessor else { return nil }
+    var entry = entry
+    entry.dropEntity(removedFrom: current)
+    return entry
   }
 
   /// Calls `body` for all stored tokens, including invalid ones that are not deleted yet.

@@ -19,5 +19,10 @@ extension TokenStore {
   package func digest(ofToken text: String) throws -> String { try secrets().key(text) }
 
   /// The writes that store a token. `entry` has its accessor and cubbyhole already.
-  package func takeover(of entry: TokenEntry) throws -> [WriteBatch.Write] { creation(entry, try secrets()) }
+  package func takeover(of entry: TokenEntry) throws -> [WriteBatch.Write] {
+    var entry = entry
+    // Vault gives an orphan no entity by mistake.
+    entry.keepsEntity = !entry.entityID.isEmpty
+    return creation(entry, try secrets())
+  }
 }

@@ -252,8 +252,7 @@ package final class Wrapping: Sendable {
     _ content: Content, path: String, ttl: TimeSpan, asJWT: Bool, wrappedAccessor: String, now: Timestamp,
     replacing old: CachedToken?
   ) throws -> WrapInfo {
-    var draft = TokenEntry(
-      type: .service, path: path, policies: [TokenEntry.wrappingPolicy], creationTime: now)
+    var draft = TokenEntry(.server, type: .service, path: path, policies: [TokenEntry.wrappingPolicy], now: now)
     draft.ttl = ttl
     draft.creationTTL = ttl
     draft.explicitMaxTTL = ttl

@@ -330,7 +330,9 @@ package final class AuditBroker: Sendable {
     let cachedHashes = auth?.hashedTexts(of: request) ?? []
     var writer = EntryWriter(device, cachedHashes: cachedHashes, reserving: 768 &+ (sharedData.data?.bytes.count ?? 0))
     writer.request(request, data: sharedData.data, headers: sharedData.headers)
-    return AuditReceipt.Part(device: device, auth: auth?.json ?? [], request: writer.bytes, hashedTexts: cachedHashes)
+    return AuditReceipt.Part(
+      device: device, auth: auth?.json ?? [], request: writer.bytes, hashedTexts: cachedHashes,
+      isFromStranger: request.isFromStranger)
   }
 
   private func testLine(_ handle: AuditDeviceHandle) -> [UInt8] {

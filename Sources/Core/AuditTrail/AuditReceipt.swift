@@ -10,8 +10,10 @@ package final class AuditReceipt: Sendable {
     let request: [UInt8]
     /// Values of the request that the device has hashed.
     let hashedTexts: [HashedText]
+    let isFromStranger: Bool
 
-    init(device: AuditDeviceHandle, auth: [UInt8], request: [UInt8], hashedTexts: [HashedText]) {
+    init(device: AuditDeviceHandle, auth: [UInt8], request: [UInt8], hashedTexts: [HashedText], isFromStranger: Bool) {
+      self.isFromStranger = isFromStranger
       self.device = device
       self.auth = auth
       self.request = request
@@ -20,7 +22,9 @@ package final class AuditReceipt: Sendable {
 
     /// A copy with another caller.
     func by(_ caller: AuditCaller) -> Part {
-      Part(device: device, auth: caller.serialized(for: device).json, request: request, hashedTexts: hashedTexts)
+      Part(
+        device: device, auth: caller.serialized(for: device).json, request: request, hashedTexts: hashedTexts,
+        isFromStranger: isFromStranger)
     }
 
     /// - Parameter error: why the server refuses the request. Empty if it does not.

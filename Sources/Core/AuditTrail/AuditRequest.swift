@@ -72,9 +72,16 @@ package struct AuditRequest: Sendable {
   package var wrapTTL: TimeSpan?
   package var remoteAddress = ""
   package var remotePort = 0
+  /// The path as the client sent it, with `/v1/`. Empty if that is `path`.
   package var requestURI = ""
   package var replicationCluster = ""
   package var clientCertificateSerialNumber = ""
+  /// True if the caller has no valid token. `StrangerLimits` then applies to both entries.
+  package var isFromStranger = false
+  /// True if a stranger's request is refused. Its data is then never recorded.
+  package var omitsData = false
+  /// For a stranger: the body as it was sent. Its size and hash replace data that is not recorded.
+  package var body: [UInt8] = []
 
   package init(id: String, operation: String, path: String) {
     self.id = id

@@ -29,6 +29,8 @@ package final class AuditResponse {
   package var mount: AuditMount?
   /// A JSON object. Its strings are hashed. Nil for a response without data, and for a wrapped one.
   package var data: JSONText?
+  /// True if all of `data` is a secret. Otherwise numbers are hashed only below a member with the name `data`.
+  package var isSecret = false
   /// The token that the response contains.
   package var auth: AuditAuth?
   package var leaseID = ""

@@ -14,6 +14,8 @@ struct EntryWriter: ~Copyable {
   private var json: JSONWriter
   /// Tokens and accessors occur more than once, but are hashed only once.
   private var hashed: [HashedText]
+  /// True while `StrangerLimits` applies. The functions for texts and data apply it, so every member is covered.
+  private var isLimited = false
 
   init(_ device: AuditDeviceHandle, cachedHashes hashed: [HashedText] = [], reserving capacity: Int) {
     options = device.options
@@ -39,6 +41,7 @@ struct EntryWriter: ~Copyable {
   }
 
   mutating func entry(_ entry: AuditEntry) {
+    isLimited = entry.part.isFromStranger
     json.beginObject()
     if !entry.part.auth.isEmpty {
       json.name("auth")
@@ -98,17 +101,18 @@ struct EntryWriter: ~Copyable {
   mutating func request(
     _ request: AuditRequest, data: JSONText?, headers: [(name: String, values: [String], isHashed: Bool)]
   ) {
+    isLimited = request.isFromStranger
     json.beginObject()
     string("client_certificate_serial_number", request.clientCertificateSerialNumber)
     string("client_id", request.clientID)
     secret("client_token", request.clientToken)
     accessor("client_token_accessor", request.clientTokenAccessor)
-    if let data {
-      json.name("data")
-      let rules = RedactedJSON.Rules(
-        hash: options.isRaw ? nil : hash, hashesNumbers: true, clearKeys: request.mount?.clearRequestKeys ?? [])
-      json.raw { RedactedJSON.copy(data, rules, to: &$0) }
-    }
+    let rules = RedactedJSON.Rules(
+      hash: options.isRaw ? nil : hash, hashesNumbers: true, clearKeys: request.mount?.clearRequestKeys ?? [])
+    var isRecorded = !request.omitsData
+    if isRecorded, let data { isRecorded = self.data(data, rules) }
+    // The fields of a read are in its query.
+    if !isRecorded { summary(of: request.body.isEmpty ? data?.bytes ?? [] : request.body) }
     if !headers.isEmpty {
       json.name("headers")
       json.beginObject()
@@ -116,7 +120,9 @@ struct EntryWriter: ~Copyable {
         json.name(header.name)
         json.beginArray()
         // `log_raw` does not apply to these headers, because the operator has configured them to be hashed.
-        for value in header.values { if header.isHashed { json.raw(hash.quoted(value)) } else { json.string(value) } }
+        for value in limited(header.values) {
+          if header.isHashed { json.raw(hash.quoted(value)) } else { json.string(value) }
+        }
         json.endArray()
       }
       json.endObject()
@@ -143,21 +149,25 @@ struct EntryWriter: ~Copyable {
     json.beginObject()
     if let auth = response.auth {
       json.name("auth")
+      // Whoever gets a token has logged in.
+      let wasLimited = isLimited
+      isLimited = false
       self.auth(auth)
+      isLimited = wasLimited
     }
     if let data = response.data, !data.isNull, data != .emptyObject {
-      json.name("data")
       let rules = RedactedJSON.Rules(
-        hash: options.isRaw ? nil : hash, clearKeys: response.mount?.clearResponseKeys ?? [],
+        hash: options.isRaw ? nil : hash, hashesNumbers: response.isSecret,
+        clearKeys: response.mount?.clearResponseKeys ?? [],
         elidesLists: isList && options.elidesLists)
-      json.raw { RedactedJSON.copy(data, rules, to: &$0) }
+      if !self.data(data, rules) { summary(of: data.bytes) }
     }
     if !response.headers.isEmpty {
       json.name("headers")
       json.beginObject()
       for (name, values) in Self.grouped(response.headers) {
         json.name(name)
-        json.strings(values)
+        json.strings(limited(values))
       }
       json.endObject()
     }
@@ -206,16 +216,45 @@ struct EntryWriter: ~Copyable {
     json.endObject()
   }
 
+  /// Returns false, and writes nothing, if the data is too large for a stranger.
+  private mutating func data(_ data: JSONText, _ rules: RedactedJSON.Rules) -> Bool {
+    guard isLimited else {
+      json.name("data")
+      json.raw { RedactedJSON.copy(data, rules, to: &$0) }
+      return true
+    }
+    var redacted = ByteBuffer(reserving: 512)
+    RedactedJSON.copy(data, rules, to: &redacted, stoppingAfter: StrangerLimits.dataBytes)
+    if redacted.count > StrangerLimits.dataBytes { return false }
+    json.name("data")
+    json.raw(redacted.bytes)
+    return true
+  }
+
+  private mutating func summary(of data: [UInt8]) {
+    if data.isEmpty { return }
+    json.name("data_hash")
+    let hash = hash
+    json.raw { out in data.withUnsafeBytes { hash.appendQuoted($0, to: &out) } }
+    number("data_size", Int64(data.count))
+  }
+
+  private func limited(_ value: String) -> String { isLimited ? StrangerLimits.cut(value) : value }
+
+  private func limited(_ values: [String]) -> [String] {
+    isLimited ? values.prefix(StrangerLimits.listCount).map(StrangerLimits.cut) : values
+  }
+
   private mutating func string(_ name: StaticString, _ value: String) {
     if value.isEmpty { return }
     json.name(name)
-    json.string(value)
+    json.string(limited(value))
   }
 
   private mutating func strings(_ name: StaticString, _ values: [String]) {
     if values.isEmpty { return }
     json.name(name)
-    json.strings(values)
+    json.strings(limited(values))
   }
 
   private mutating func number(_ name: StaticString, _ value: Int64) {
@@ -237,7 +276,7 @@ struct EntryWriter: ~Copyable {
   private mutating func secret(_ name: StaticString, _ value: String) {
     if value.isEmpty { return }
     json.name(name)
-    if options.isRaw { return json.string(value) }
+    if options.isRaw { return json.string(limited(value)) }
     for cached in hashed where cached.text == value { return json.raw(cached.quoted) }
     let quoted = hash.quoted(value)
     hashed.append(HashedText(text: value, quoted: quoted))

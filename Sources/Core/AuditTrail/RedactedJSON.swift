@@ -9,7 +9,8 @@ struct RedactedJSON: ~Copyable {
   struct Rules {
     /// Nil leaves everything readable.
     var hash: SaltedHash?
-    /// Numbers in requests are hashed like strings. Numbers in responses are not.
+    /// Hashes all numbers like strings. Without it, only those below a member `data`: there, secrets with versions have
+    /// their values.
     var hashesNumbers = false
     var clearKeys: [String] = []
     /// Replaces the lists `keys` and `key_info` by their counts.
@@ -21,19 +22,23 @@ struct RedactedJSON: ~Copyable {
   private static let maxDepth = 1000
 
   private let input: UnsafeBufferPointer<UInt8>
-  private let rules: Rules
+  private var rules: Rules
+  /// The size of the output at which copying stops.
+  private let end: Int
   private var at = 0
 
   /// Text that is not valid JSON is hashed as a whole, because it could contain secrets.
-  static func copy(_ text: JSONText, _ rules: Rules, to out: inout ByteBuffer) {
+  /// - Parameter end: if `out` gets larger than this, the copy can be incomplete, and the caller must discard it.
+  static func copy(_ text: JSONText, _ rules: Rules, to out: inout ByteBuffer, stoppingAfter end: Int = .max) {
     let start = out.count
     text.bytes.withUnsafeBufferPointer { input in
-      var copy = RedactedJSON(input: input, rules: rules)
+      var copy = RedactedJSON(input: input, rules: rules, end: end)
       do throws(Malformed) {
         _ = try copy.value(isClear: false, depth: 0, to: &out)
         copy.skipSpace()
         if copy.at == input.count { return }
       } catch {}
+      if out.count > end { return }
       out.truncate(to: start)
       if let hash = rules.hash {
         hash.appendQuoted(UnsafeRawBufferPointer(input), to: &out)
@@ -43,8 +48,9 @@ struct RedactedJSON: ~Copyable {
     }
   }
 
-  private init(input: UnsafeBufferPointer<UInt8>, rules: Rules) {
+  private init(input: UnsafeBufferPointer<UInt8>, rules: Rules, end: Int) {
     self.input = input
+    self.end = end
     self.rules = rules
   }
 
@@ -52,7 +58,7 @@ struct RedactedJSON: ~Copyable {
   private mutating func value(
     isClear: Bool, depth: Int, to out: inout ByteBuffer
   ) throws(Malformed) -> Int {
-    if depth > Self.maxDepth { throw Malformed() }
+    if depth > Self.maxDepth || out.count > end { throw Malformed() }
     skipSpace()
     switch try peek() {
     case UInt8(ascii: "{"): return try object(depth: depth, to: &out)
@@ -90,7 +96,10 @@ struct RedactedJSON: ~Copyable {
       if depth == 0, rules.elidesLists, Self.isListKey(name), Self.startsContainer(try peek()) {
         try appendCount(depth: depth + 1, to: &out)
       } else {
+        let hashedNumbers = rules.hashesNumbers
+        if Self.is(name, "\"data\"") { rules.hashesNumbers = true }
         _ = try value(isClear: isClear(name), depth: depth + 1, to: &out)
+        rules.hashesNumbers = hashedNumbers
       }
       count += 1
       skipSpace()

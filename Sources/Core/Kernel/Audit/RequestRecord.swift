@@ -1,5 +1,6 @@
 internal import AuditTrail
 internal import EngineAPI
+internal import Identity
 internal import JSONText
 internal import Primitives
 internal import Tokens
@@ -20,9 +21,17 @@ struct RequestRecord {
   /// - Parameter refusal: the reason for which the request will not be performed, if any.
   /// - Throws: `AuditFailure`. The request must then not be performed.
   mutating func request(refusal: (any Error)?) throws {
-    self.refusal = refusal.map { Failures.message($0) }
+    self.refusal = refusal.map { Self.text(ofRefusal: $0) }
     let inbound = exchange.request
     var request = AuditRequest(id: inbound.id, operation: exchange.operation.rawValue, path: exchange.path)
+    if exchange.path != inbound.path, exchange.operation != .list || exchange.path != inbound.path + "/" {
+      request.requestURI = "/v1/" + inbound.path
+    }
+    if isStranger {
+      request.isFromStranger = true
+      request.omitsData = refusal != nil
+      request.body = inbound.body
+    }
     request.mount = mount
     request.clientToken = inbound.token
     if let token = exchange.cachedToken {
@@ -47,11 +56,12 @@ struct RequestRecord {
     case .failure(let failure):
       let message = Failures.message(failure)
       // Such texts can contain client input. The response data contains them as hashes, so omit them here.
-      error = Failures.isInvalidRequest(failure) ? Failures.invalidRequest : message
+      error = refusal ?? (Failures.isInvalidRequest(failure) ? Failures.invalidRequest : message)
       response.data = JSONText(["error": .string(message)] as JSONObject)
     case .none: return try broker.response(receipt, nil)
     case .envelope(let envelope):
       response.data = envelope.data.flatMap { $0.isNull ? nil : $0 }
+      response.isSecret = exchange.route?.traits.contains(.freeFields) == true
       response.warnings = envelope.warnings
     case .bare(let reply):
       if exchange.route?.traits.contains(.wrappingToken) == true { try? response.add(unwrapped: reply) }
@@ -74,6 +84,26 @@ struct RequestRecord {
     }
     response.headers = outcome.headers
     try broker.response(receipt, response, by: login, error: error)
+  }
+
+  /// One of a few fixed texts, because the message of an error can quote the request.
+  private static func text(ofRefusal refusal: any Error) -> String {
+    guard let error = refusal as? EngineError else { return Failures.message(Failures.internalError) }
+    if error == Failures.denied || error == Failures.invalidToken { return Failures.message(error) }
+    return switch error.status {
+    case 403: Failures.message(EngineError.denied)
+    case 429: "rate limit quota exceeded"
+    case ..<500: Failures.invalidRequest
+    default: Failures.message(Failures.internalError)
+    }
+  }
+
+  /// True if the caller has no token that is valid for more than unwrapping.
+  private var isStranger: Bool {
+    guard let token = exchange.token else { return true }
+    if token.isWrapping { return refusal != nil || exchange.isOpen }
+    return refusal != nil && !token.entityID.isEmpty
+      && state.identity.entity(ofTokens: token.entityID)?.isDisabled != false
   }
 
   private var mount: AuditMount? {
@@ -140,6 +170,8 @@ extension AuditResponse {
     let members = try JSONParser.rawMembers(body.bytes, limits: .unlimited)
     func member(_ name: String) -> JSONText? { members.first { $0.name == name }?.text }
     data = member("data").flatMap { $0.isNull ? nil : $0 }
+    // Nothing tells any more which engine it came from.
+    isSecret = true
     leaseID = (try? member("lease_id")?.parsed().stringValue) ?? ""
     warnings = (try? member("warnings")?.parsed().arrayValue?.compactMap(\.stringValue)) ?? []
     auth = (try? member("auth")?.parsed()).flatMap(AuditAuth.init(response:))

@@ -1,4 +1,5 @@
 internal import EngineAPI
+internal import Identity
 package import JSONText
 package import Primitives
 internal import SecretMemory
@@ -14,10 +15,12 @@ package final class EmergencyAccess: Sendable {
   private static let reminderTime = TimeSpan.hours(14 * 24)
 
   private let stored: StoredObject
+  private let identity: IdentityStore
   private let random: RandomSource
 
-  init(store: any LogicalStore, random: RandomSource) throws {
+  init(store: any LogicalStore, identity: IdentityStore, random: RandomSource) throws {
     stored = try StoredObject(StoragePaths.emergencyAccess, in: store)
+    self.identity = identity
     self.random = random
   }
 
@@ -28,7 +31,7 @@ package final class EmergencyAccess: Sendable {
   package func properties(_ name: String, now: Timestamp) -> JSONObject? {
     guard var entry = stored.value[name]?.objectValue else { return nil }
     entry["digest"] = nil
-    entry["state"] = .string(Self.state(entry, now: now))
+    entry["state"] = .string(state(entry, now: now))
     return entry
   }
 
@@ -36,9 +39,10 @@ package final class EmergencyAccess: Sendable {
   /// - Parameters:
   ///   - policies: the caller must hold all of them.
   ///   - creator: the display name of the caller.
+  ///   - entityID: the caller's entity, if it has one. The code works only while that exists and is enabled.
   /// - Returns: the code, which is not stored.
   package func create(
-    _ name: String, policies: [String], ttl: TimeSpan, creator: String, now: Timestamp
+    _ name: String, policies: [String], ttl: TimeSpan, creator: String, entityID: String, now: Timestamp
   ) throws -> (code: String, expires: Timestamp) {
     let code = EmergencyCode.make(random)
     let expires = now + ttl
@@ -48,7 +52,7 @@ package final class EmergencyAccess: Sendable {
       }
       entries[name] = [
         "digest": .string(EmergencyCode.digest(code)), "policies": .strings(policies), "created": .string(now.rfc3339),
-        "expires": .string(expires.rfc3339), "creator": .string(creator),
+        "expires": .string(expires.rfc3339), "creator": .string(creator), "creator_entity_id": .string(entityID),
       ]
     }
     return (code, expires)
@@ -65,7 +69,7 @@ package final class EmergencyAccess: Sendable {
   }
 
   /// Uses up the code. Call this only after the request has been audited.
-  /// - Returns: nil if the code is wrong, expired or used.
+  /// - Returns: nil if the code is wrong, expired, used or blocked.
   package func redeem(_ code: String, now: Timestamp) throws -> (name: String, policies: [String])? {
     let digest = EmergencyCode.digest(code)
     var redeemed: (name: String, policies: [String])?
@@ -73,7 +77,7 @@ package final class EmergencyAccess: Sendable {
       redeemed = nil
       for member in entries.members {
         guard var entry = member.value.objectValue, let expected = entry["digest"]?.stringValue,
-          constantTimeEqual(expected, digest), Self.state(entry, now: now) == "ready"
+          constantTimeEqual(expected, digest), state(entry, now: now) == "ready"
         else { continue }
         redeemed = (member.name, entry["policies"]?.arrayValue?.compactMap(\.stringValue) ?? [])
         entry["digest"] = nil
@@ -88,15 +92,19 @@ package final class EmergencyAccess: Sendable {
   func warnings(now: Timestamp) -> [String] {
     let needsRenewal = stored.value.members.contains { member in
       guard let entry = member.value.objectValue else { return false }
-      return Self.state(entry, now: now) != "ready"
+      return state(entry, now: now) != "ready"
         || Self.expiry(entry).map { $0 - now < Self.reminderTime } ?? true
     }
-    return needsRenewal ? ["an emergency access was used, has expired or expires soon: coffer emergency list"] : []
+    return needsRenewal
+      ? ["an emergency access was used, is blocked, has expired or expires soon: coffer emergency list"] : []
   }
 
-  private static func state(_ entry: JSONObject, now: Timestamp) -> String {
+  private func state(_ entry: JSONObject, now: Timestamp) -> String {
     if entry["used"] != nil { return "used" }
-    return expiry(entry).map { now < $0 } ?? false ? "ready" : "expired"
+    guard let expiry = Self.expiry(entry), now < expiry else { return "expired" }
+    // Otherwise, somebody who was locked out could come back with a code that they had put aside.
+    let creator = entry["creator_entity_id"]?.stringValue ?? ""
+    return creator.isEmpty || identity.entity(ofTokens: creator)?.isDisabled == false ? "ready" : "blocked"
   }
 
   private static func expiry(_ entry: JSONObject) -> Timestamp? {

@@ -105,7 +105,7 @@ package final class ActiveState: Sendable {
     cluster = try ClusterIdentity.load(from: barrier)
     rootGeneration = try RootGenerationAccess(
       in: barrier, configured: node.settings.allowsUnauthenticatedRootGeneration)
-    emergencyAccess = try EmergencyAccess(store: barrier, random: random)
+    emergencyAccess = try EmergencyAccess(store: barrier, identity: identity, random: random)
     cors = try StoredObject(StoragePaths.cors, in: barrier)
     responseHeaders = try StoredObject(StoragePaths.responseHeaders, in: barrier)
     quotas = try Quotas(store: barrier)

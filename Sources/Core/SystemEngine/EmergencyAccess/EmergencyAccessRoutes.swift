@@ -60,7 +60,7 @@ extension SystemEngine {
       throw EngineError.invalid("the TTL must be more than 0 and at most 90 days")
     }
     let created = try state.emergencyAccess.create(
-      name, policies: policies, ttl: ttl, creator: token.displayName, now: call.now)
+      name, policies: policies, ttl: ttl, creator: token.displayName, entityID: token.entityID, now: call.now)
     return .data([
       "name": .string(name), "code": .string(created.code), "expires": .string(created.expires.rfc3339),
       "policies": .strings(policies),

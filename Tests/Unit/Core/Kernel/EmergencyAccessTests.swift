@@ -71,6 +71,23 @@ struct EmergencyAccessTests {
     #expect(logIn(server, second).status == 403)
   }
 
+  @Test func isBlockedWithItsCreator() throws {
+    let server = try server()
+    try server.policy("maker", #"path "sys/emergency-access/*" { capabilities = ["create", "update", "sudo"] }"#)
+    let ann = try server.person("ann", policies: ["maker"])
+    let codes = ["a", "b"].map { create(server, $0, #"{"policies":["maker"]}"#, token: ann.token).data["code"] }
+      .compactMap { $0?.stringValue }
+    try #require(codes.count == 2)
+    server.send(.update, "identity/entity/id/\(ann.entity)", #"{"disabled":true}"#)
+    #expect(logIn(server, codes[0]).status == 403)
+    #expect(server.send(.read, "sys/emergency-access/a").data["state"] == "blocked")
+    #expect(try server.node.sealStatus().warnings.contains { $0.contains("emergency") })
+    server.send(.update, "identity/entity/id/\(ann.entity)", #"{"disabled":false}"#)
+    #expect(logIn(server, codes[0]).status == 200)
+    server.send(.delete, "identity/entity/id/\(ann.entity)")
+    #expect(logIn(server, codes[1]).status == 403)
+  }
+
   /// Without a record, nobody gets a token.
   @Test func isAuditedBeforeTheTokenExists() throws {
     let server = try server()

@@ -20,7 +20,7 @@ enum TokenEndpointFields {
   static let noDefaultPolicy = Field.bool("no_default_policy", "Leave the policy `default` out.")
   static let renewable = Field.bool("renewable", "Whether the token can be renewed. True by default.")
   static let ttl = time("ttl", "The token's initial TTL.")
-  static let lease = time("lease", "The old name of `ttl`.", deprecated: true)
+  static let lease = time("lease", "The old name of `ttl`.", deprecated: true).olderName(of: "ttl")
   static let explicitMaxTTL = time(
     "explicit_max_ttl", "The token's maximum TTL, which renewals cannot exceed.")
   static let period = time(

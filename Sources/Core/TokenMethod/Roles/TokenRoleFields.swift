@@ -26,14 +26,17 @@ enum TokenRoleFields {
   static let period = Field<TimeSpan>.duration(
     "token_period", "Create periodic tokens: they have no maximum TTL and must be renewed once per period.")
   static let legacyPeriod = Field<TimeSpan>.duration("period", "The old name of `token_period`.", deprecated: true)
+    .olderName(of: "token_period")
   static let explicitMaxTTL = Field<TimeSpan>.duration(
     "token_explicit_max_ttl", "The maximum TTL of tokens, which renewals cannot exceed.")
   static let legacyExplicitMaxTTL = Field<TimeSpan>.duration(
-    "explicit_max_ttl", "The old name of `token_explicit_max_ttl`.", deprecated: true)
+    "explicit_max_ttl", "The old name of `token_explicit_max_ttl`.", deprecated: true
+  ).olderName(of: "token_explicit_max_ttl")
   static let boundCIDRs = Field.commaStrings(
     "token_bound_cidrs", "The client addresses that can use the tokens, in CIDR notation.")
   static let legacyBoundCIDRs = Field.commaStrings(
-    "bound_cidrs", "The old name of `token_bound_cidrs`.", deprecated: true)
+    "bound_cidrs", "The old name of `token_bound_cidrs`.", deprecated: true
+  ).olderName(of: "token_bound_cidrs")
   static let tokenPolicies = Field.commaStrings(
     "token_policies", "The policies for a request that names none. Tokens can have no others. This allows nothing.")
   static let ttl = Field<TimeSpan>.duration("token_ttl", "The TTL for a request that names none.")

@@ -55,7 +55,7 @@ package struct TemplateSet: Sendable {
   ) throws(TemplateError) -> ByteString {
     let execution = TemplateExecution(self, budget.limits)
     let text = try execution.render(name, data)
-    budget.spend(steps: execution.steps, outputBytes: text.bytes.count)
+    budget.spend(steps: execution.steps, time: execution.time, outputBytes: text.bytes.count)
     return text
   }
 }

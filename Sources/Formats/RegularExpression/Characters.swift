@@ -69,11 +69,15 @@ struct CharacterSet: Sendable {
 
   mutating func add(_ other: CharacterSet) {
     ranges += other.ranges
-    categories += other.categories
+    for category in other.categories { add(category) }
   }
 
   mutating func add(_ range: ClosedRange<UInt32>) { ranges.append(range) }
-  mutating func add(_ category: Category) { categories.append(category) }
+  /// Each category only once, because a search tries all of them.
+  mutating func add(_ category: Category) {
+    if categories.contains(where: { $0.name == category.name && $0.isNegated == category.isNegated }) { return }
+    categories.append(category)
+  }
 
   /// All characters that are in none of the ranges. The ranges must be sorted.
   var complement: CharacterSet {

@@ -62,7 +62,9 @@ struct Matcher {
           matched = Array(now.positions[index * slots..<(index + 1) * slots])
           isStep = false
         case .character(let value): isStep = length > 0 && value == character
-        case .set(let set): isStep = length > 0 && program.sets[set].contains(character)
+        case .set(let set):
+          work += 4 * program.sets[set].categories.count
+          isStep = length > 0 && program.sets[set].contains(character)
         default: isStep = false
         }
         // What comes later has less precedence than a match.
@@ -81,6 +83,8 @@ struct Matcher {
       if length == 0 { break }
       at += length
     }
+    try spend(work + slots / 16)
+    work = 0
     guard let matched else { return nil }
     return (0..<slots / 2).map { group in
       let (start, end) = (matched[2 * group], matched[2 * group + 1])
@@ -112,6 +116,7 @@ struct Matcher {
         case .character, .set, .match:
           ways.instructions.append(instruction)
           ways.positions += positions
+          work += slots / 16
         }
       }
     }

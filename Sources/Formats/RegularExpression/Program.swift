@@ -19,6 +19,8 @@ struct Program: Sendable {
   private(set) var instructions: [Instruction] = []
   private(set) var sets: [CharacterSet] = []
   private let pattern: String
+  /// Repetitions of nothing take time, but add no instructions.
+  private(set) var compiledParts = 0
 
   init(_ syntax: Syntax, groups: Int, _ pattern: String) throws(RegularExpressionError) {
     self.pattern = pattern
@@ -34,6 +36,8 @@ struct Program: Sendable {
   }
 
   private mutating func compile(_ syntax: Syntax) throws(RegularExpressionError) {
+    compiledParts += 1
+    if compiledParts > 4 * Self.maxSize { throw RegularExpressionError("expression too large", pattern) }
     switch syntax {
     case .empty: break
     case .character(let value): try emit(.character(value))

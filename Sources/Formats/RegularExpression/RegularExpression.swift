@@ -11,14 +11,15 @@ package struct RegularExpression: Sendable {
   package let groupNames: [String?]
 
   package init(_ pattern: String) throws(RegularExpressionError) {
+    if pattern.utf8.count > 256 << 10 { throw RegularExpressionError("expression too large") }
     var parser = PatternParser(pattern)
     let syntax = try parser.parse()
     groupNames = parser.groupNames
     program = try Program(syntax, groups: groupNames.count, pattern)
   }
 
-  /// The number of instructions.
-  package var size: Int { program.instructions.count }
+  /// The number of instructions, or of the parts that they were made from if that is higher.
+  package var size: Int { max(program.instructions.count, program.compiledParts) }
 
   /// The ranges of the whole match and of each group. Groups that took no part are nil.
   package typealias Match = [Range<Int>?]

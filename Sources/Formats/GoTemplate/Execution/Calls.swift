@@ -25,7 +25,7 @@ extension Evaluator {
     if let piped { arguments.append(try converted(piped, function.parameter(arguments.count))) }
     let call = FunctionCall(name: name, arguments: arguments, execution: execution)
     return try invoke(name, at: (command.offset, command.description)) { () throws(TemplateError) in
-      try execution.spend(steps: 2 + arguments.reduce(0) { $0 + $1.size / 64 })
+      try execution.pay(function.price, for: arguments)
       let result = try function.body(call)
       try execution.allocate(bytes: result.size)
       try execution.check(result)

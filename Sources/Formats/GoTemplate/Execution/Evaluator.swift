@@ -125,9 +125,9 @@ struct Evaluator {
         guard try iterate(&self, .int(Int64(index)), Slot(value: .uint(UInt64(byte), .uint8))) else { break }
       }
     case .map(let map):
-      try locating { () throws(TemplateError) in try execution.spend(steps: map.count) }
+      let entries = try locating { () throws(TemplateError) in try map.sorted(execution) }
       let isInterface = map.elements == .any
-      for (key, element) in map.sorted {
+      for (key, element) in entries {
         guard try iterate(&self, key.value, Slot(value: element, isInterface: isInterface)) else { break }
       }
     default:

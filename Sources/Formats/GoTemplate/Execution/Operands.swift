@@ -100,8 +100,12 @@ extension Evaluator {
       for argument in arguments { values.append(plain(try self.argument(argument, dot))) }
       if let piped { values.append(plain(piped)) }
       let call = FunctionCall(name: name, arguments: values, execution: execution)
-      let result = try invoke(name, at: (operand.offset, operand.description)) { () throws(TemplateError) in
-        try object.call(name, call)
+      let result = try invoke(name, at: (operand.offset, operand.description)) {
+        () throws(TemplateError) -> TemplateValue? in
+        try execution.pay(object.price, for: call.arguments)
+        let result = try object.call(name, call)
+        if object.price != .copying { try execution.allocate(bytes: result?.size ?? 0) }
+        return result
       }
       if let result { return Slot(value: result) }
       guard let field = object.fields.first(where: { $0.name == name }) else { break }

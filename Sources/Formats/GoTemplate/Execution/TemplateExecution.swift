@@ -1,3 +1,4 @@
+internal import Glibc
 internal import Primitives
 
 /// The rendering of a template, as functions see it: they charge their work to its limits, and can render other
@@ -6,6 +7,9 @@ package final class TemplateExecution {
   private let templates: TemplateSet
   private let limits: TemplateLimits
   private(set) var steps = 0
+  private let start = TemplateExecution.processorNanoseconds()
+  /// The number of steps at which the clock is read next.
+  private var nextReading = TemplateExecution.stepsBetweenReadings
   private var memory = 0
   private var depth = 0
   private var growth = 0
@@ -46,6 +50,28 @@ package final class TemplateExecution {
   package func spend(steps count: Int) throws(TemplateError) {
     steps = steps.addingReportingOverflow(count).partialValue
     guard count >= 0, steps >= 0, steps <= limits.steps else { throw TemplateError("the template takes too long") }
+    guard steps >= nextReading else { return }
+    guard time <= limits.time else { throw TemplateError("the template takes too long") }
+    nextReading = steps + Self.stepsBetweenReadings
+  }
+
+  private static let stepsBetweenReadings = 1024
+
+  /// The processor time so far.
+  var time: TimeSpan { TimeSpan(nanoseconds: Self.processorNanoseconds() - start) }
+
+  private static func processorNanoseconds() -> Int64 {
+    var time = timespec()
+    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+    return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
+  }
+
+  package var freeBytes: Int { memory < 0 ? 0 : max(0, limits.memoryBytes - memory) }
+
+  /// Demands free memory for a short time, or for a result that is charged when its size is known.
+  package func reserve(bytes: Int) throws(TemplateError) {
+    // Failing in `allocate` also fails all later work, in case a function hides the error.
+    if bytes > freeBytes { try allocate(bytes: bytes) }
   }
 
   /// Charges memory, before it is allocated.
@@ -54,7 +80,7 @@ package final class TemplateExecution {
     guard bytes >= 0, memory >= 0, memory <= limits.memoryBytes else {
       throw TemplateError("the template needs too much memory")
     }
-    try spend(steps: bytes / 64)
+    try spend(steps: 1 + bytes / 64)
   }
 
   func checkOutput(_ bytes: Int) throws(TemplateError) {

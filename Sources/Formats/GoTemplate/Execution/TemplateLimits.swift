@@ -1,9 +1,11 @@
-internal import Primitives
+package import Primitives
 
 /// How much a rendering may use. Templates are written by people who must not be able to stop the program.
 package struct TemplateLimits: Sendable {
   /// Units of work of about 50 nanoseconds.
   package var steps = 50_000_000
+  /// Processor time. Steps are estimates, and this ends a rendering for which they are much too low.
+  package var time = TimeSpan.seconds(10)
   package var outputBytes = 16 << 20
   /// The sum of all values that the rendering creates.
   package var memoryBytes = 256 << 20
@@ -19,6 +21,7 @@ package struct TemplateLimits: Sendable {
 package struct TemplateBudget: Sendable {
   /// Some functions make keys, each of which takes many steps.
   private var steps = 5 * TemplateLimits.standard.steps
+  private var time = TimeSpan.seconds(20)
   private var outputBytes = TemplateLimits.standard.outputBytes
 
   package init() {}
@@ -27,11 +30,13 @@ package struct TemplateBudget: Sendable {
   var limits: TemplateLimits {
     var limits = TemplateLimits.standard
     limits.steps = min(limits.steps, steps)
+    limits.time = min(limits.time, time)
     limits.outputBytes = min(limits.outputBytes, outputBytes)
     return limits
   }
 
-  mutating func spend(steps: Int, outputBytes: Int) {
+  mutating func spend(steps: Int, time: TimeSpan, outputBytes: Int) {
+    self.time = TimeSpan(nanoseconds: self.time.nanoseconds - time.nanoseconds)
     self.steps -= steps
     self.outputBytes -= outputBytes
   }

@@ -10,6 +10,8 @@ struct FormatString {
   private var next = 0
   private var isReordered = false
   private var hasValidIndex = true
+  /// Saves searching the rest again for each `[`.
+  private var lacksBracket = false
 
   private init(_ format: ByteString, _ values: [TemplateValue]) {
     rest = format.bytes[...]
@@ -136,7 +138,8 @@ struct FormatString {
   private mutating func readIndex() -> Bool {
     guard rest.first == UInt8(ascii: "[") else { return false }
     isReordered = true
-    guard let end = rest.firstIndex(of: UInt8(ascii: "]")) else {
+    guard !lacksBracket, let end = rest.firstIndex(of: UInt8(ascii: "]")) else {
+      lacksBracket = true
       hasValidIndex = false
       rest = rest.dropFirst()
       return false

@@ -42,6 +42,8 @@ struct Printer {
   mutating func print(_ value: TemplateValue, _ verb: Verb, isNested: Bool = false) throws(TemplateError) {
     try execution.spend(steps: 1)
     try execution.allocate(bytes: verb.width ?? 0)
+    let isCopied = (verb.letter == "s" || verb.letter == "v") && !verb.showsSyntax
+    try execution.pay(isCopied ? .copying : .characters, bytes: value.textBytes)
     if verb.letter == "T", !isNested { return try write(verb.with("s").string(Array(value.typeName.utf8)) ?? []) }
     switch value {
     case .missing, .null: try null(verb, isNested)
@@ -116,7 +118,7 @@ struct Printer {
     try execution.enter()
     defer { execution.leave() }
     try write(verb.showsSyntax ? "\(map.typeName){" : "map[")
-    for (index, entry) in map.sorted.enumerated() {
+    for (index, entry) in try map.sorted(execution).enumerated() {
       if index > 0 { try write(verb.showsSyntax ? ", " : " ") }
       try print(entry.key.value, verb, isNested: true)
       try write(":")

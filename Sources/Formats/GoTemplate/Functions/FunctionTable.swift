@@ -25,6 +25,12 @@ package struct FunctionTable: Sendable {
     _ body: @escaping TemplateFunction.Body
   ) { functions[name] = TemplateFunction(parameters, rest: rest, body: body) }
 
+  /// Lowers the price of functions.
+  /// - Parameter names: separated by white space.
+  package mutating func charge(_ price: FunctionPrice, for names: String) {
+    for name in names.split(whereSeparator: \.isWhitespace) { functions[String(name)]?.price = price }
+  }
+
   /// Both tables. If both have a name, the other table's function counts.
   package func adding(_ other: FunctionTable) -> FunctionTable {
     var table = self

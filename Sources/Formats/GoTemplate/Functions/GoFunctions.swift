@@ -18,6 +18,7 @@ enum GoFunctions {
     }
     defineComparisons(&table)
     defineOutput(&table)
+    table.charge(.copying, for: "not len index slice eq ne lt gt le ge print println printf html js urlquery")
     return table
   }()
 
@@ -76,7 +77,9 @@ enum GoFunctions {
       table.define(name, rest: .any) { call throws(TemplateError) in
         // Nil prints as `<no value>` here.
         let values = call.arguments.map { $0.isNull ? .string("<no value>") : $0 }
-        return .string(ByteString(escape(try print(values, call.execution))))
+        let text = try print(values, call.execution)
+        try call.execution.pay(.characters, bytes: text.count)
+        return .string(ByteString(escape(text)))
       }
     }
     define("html", Escaping.html)

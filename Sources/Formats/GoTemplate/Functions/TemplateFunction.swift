@@ -8,6 +8,7 @@ package struct TemplateFunction: Sendable {
   /// The type of any number of arguments after the others (Go's `...string`).
   package let rest: ParameterType?
   package let body: Body
+  var price = FunctionPrice.parsing
 
   package init(_ parameters: [ParameterType], rest: ParameterType? = nil, body: @escaping Body) {
     self.parameters = parameters

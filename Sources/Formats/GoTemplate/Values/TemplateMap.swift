@@ -42,8 +42,11 @@ package final class TemplateMap: Sendable {
   package subscript(key: String) -> TemplateValue? { self[.string(ByteString(key))] }
 
   /// The entries in the order in which Go prints and ranges over them.
-  package var sorted: [(key: TemplateMapKey, value: TemplateValue)] {
-    entries.map { (key: $0.key, value: $0.value) }.sorted { $0.key < $1.key }
+  package func sorted(
+    _ execution: TemplateExecution
+  ) throws(TemplateError) -> [(key: TemplateMapKey, value: TemplateValue)] {
+    try execution.spend(steps: entries.keys.reduce(0) { $0 + 4 + $1.value.textBytes / 8 })
+    return entries.map { (key: $0.key, value: $0.value) }.sorted { $0.key < $1.key }
   }
 
   /// Changes an entry, or removes it with nil. `execution` refuses what would make the map part of itself: nothing
@@ -52,6 +55,7 @@ package final class TemplateMap: Sendable {
     _ key: TemplateMapKey, _ value: TemplateValue?, _ execution: TemplateExecution
   ) throws(TemplateError) {
     try execution.allocate(bytes: 100)
+    try execution.pay(.copying, bytes: key.value.textBytes)
     guard let value else {
       state.withLock { $0.entries[key] = nil }
       return

@@ -10,6 +10,8 @@ package protocol TemplateObject: Sendable {
   var text: ByteString? { get }
   /// The value itself if the type only names a simple one, such as `time.Duration` an integer.
   var underlying: TemplateValue? { get }
+  /// What its methods pay for their arguments.
+  var price: FunctionPrice { get }
   /// Calls a method. Nil if there is none with this name.
   func call(_ method: String, _ call: FunctionCall) throws(TemplateError) -> TemplateValue?
 }
@@ -28,5 +30,6 @@ extension TemplateObject {
   package var fields: [TemplateField] { [] }
   package var text: ByteString? { nil }
   package var underlying: TemplateValue? { nil }
+  package var price: FunctionPrice { .parsing }
   package func call(_ method: String, _ call: FunctionCall) throws(TemplateError) -> TemplateValue? { nil }
 }

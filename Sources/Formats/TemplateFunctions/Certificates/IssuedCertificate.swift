@@ -63,7 +63,7 @@ struct IssuedCertificate: TemplateObject {
   }
 
   private static func privateKey(_ pem: String) throws(TemplateError) -> OwnedPointer {
-    let bytes = Array(pem.utf8)
+    let bytes = Array(PEMBlocks(pem).privateKey.utf8)
     guard let key = coffer_private_key(bytes, bytes.count) else { throw TemplateError("the private key is malformed") }
     return OwnedPointer(key, free: EVP_PKEY_free)
   }

@@ -13,6 +13,9 @@ struct PEMBlocks {
     }
   }
 
+  /// The first one, or an empty text. OpenSSL gets only this block, because its work is paid for no other.
+  var privateKey: String { filter { $0.hasSuffix("PRIVATE KEY") }.first ?? "" }
+
   /// The blocks with certain labels, each in PEM.
   func filter(_ isIncluded: (String) -> Bool) -> [String] {
     blocks.filter { isIncluded($0.label) }.map { PEM.encode($0.label, $0.bytes) }

@@ -12,6 +12,7 @@ enum ConsulTemplate {
     defineLists(&table)
     defineStructures(&table, clock)
     defineServers(&table)
+    lowerPrices(&table)
     return table
   }
 }

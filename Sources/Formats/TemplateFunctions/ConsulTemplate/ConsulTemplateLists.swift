@@ -28,7 +28,8 @@ extension ConsulTemplate {
   ) throws(TemplateError) -> Bool {
     if case .string(let text) = container {
       guard case .string(let part) = value else { return false }
-      return ByteSearch.index(of: part.bytes, in: text.bytes) != nil
+      try call.execution.pay(.bytes, bytes: text.bytes.count + part.bytes.count)
+      return ByteSearch.contains(part.bytes, in: text.bytes)
     }
     for element in container.elements ?? [] where try DeepValues.areEqual(element, value, call.execution) {
       return true

@@ -13,8 +13,7 @@ extension ConsulTemplate {
     define("toTitle", title)
     define("trimSpace", ByteSearch.trimSpace)
     table.define("trim", [.string, .string]) { call throws(TemplateError) in
-      let characters = UTF8Decoding.scalars(call.string(0).bytes)
-      return .string(ByteSearch.trim(call.string(1).bytes) { characters.contains($0) })
+      .string(ByteSearch.trim(call.string(1).bytes, characters: call.string(0).bytes))
     }
     table.define("trimPrefix", [.string, .string]) { call throws(TemplateError) in
       .string(TextLayout.withoutPrefix(call.string(0), call.string(1)))
@@ -37,6 +36,7 @@ extension ConsulTemplate {
   }
 
   private static func expression(_ call: FunctionCall) throws(TemplateError) -> RegularExpression {
+    try RegularExpression.payForPattern(call)
     do throws(RegularExpressionError) { return try RegularExpression(call.text(0)) } catch {
       throw TemplateError("\(error.description)")
     }
@@ -45,14 +45,14 @@ extension ConsulTemplate {
   private static func defineSplitting(_ table: inout FunctionTable) {
     table.define("split", [.string, .string]) { call throws(TemplateError) in
       let text = ByteSearch.trimSpace(call.string(1).bytes).bytes
-      let parts = text.isEmpty ? [] : ByteSearch.split(text, by: call.string(0).bytes)
+      let parts = try text.isEmpty ? [] : ByteSearch.split(text, by: call.string(0).bytes, call)
       return .list(parts.map { .string($0) }, of: .string)
     }
     table.define("splitToMap", [.string, .string, .string]) { call throws(TemplateError) in
       let text = ByteSearch.trimSpace(call.string(2).bytes).bytes
       var entries: [TemplateMapKey: TemplateValue] = [:]
-      for part in text.isEmpty ? [] : ByteSearch.split(text, by: call.string(0).bytes) {
-        let pair = ByteSearch.split(part.bytes, by: call.string(1).bytes, limit: 2)
+      for part in try text.isEmpty ? [] : ByteSearch.split(text, by: call.string(0).bytes, call) {
+        let pair = try ByteSearch.split(part.bytes, by: call.string(1).bytes, limit: 2, call)
         if pair.count == 2 { entries[.string(pair[0])] = .string(pair[1]) }
       }
       return .map(TemplateMap(entries, elements: .string))

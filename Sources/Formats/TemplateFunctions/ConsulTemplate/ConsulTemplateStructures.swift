@@ -50,10 +50,14 @@ extension ConsulTemplate {
   /// Slashes in keys become levels: `db/host` is `host` in `db`.
   private static func exploded(_ map: TemplateMap, _ call: FunctionCall) throws(TemplateError) -> TemplateMap {
     let result = TemplateMap()
-    for (key, value) in map.sorted {
+    for (key, value) in try map.sorted(call.execution) {
       guard case .string(let path) = key else { continue }
       var target = result
-      let parts = ByteSearch.split(path.bytes, by: Array("/".utf8))
+      let parts = try ByteSearch.split(path.bytes, by: Array("/".utf8), call)
+      // The levels are freed by recursion, and their number is not known to the maps above them.
+      guard parts.count <= TemplateLimits.standard.nesting else {
+        throw TemplateError("lists and maps are nested too deeply")
+      }
       for part in parts.dropLast() {
         switch target[.string(part)] {
         case nil:
@@ -80,6 +84,7 @@ extension ConsulTemplate {
 /// one of them does not keep itself alive.
 struct Scratch: TemplateObject {
   var typeName: String { "*template.Scratch" }
+  var price: FunctionPrice { .copying }
 
   func call(_ method: String, _ call: FunctionCall) throws(TemplateError) -> TemplateValue? {
     let counts: StringMap<Int> = [
@@ -103,7 +108,10 @@ struct Scratch: TemplateObject {
       let inner = TemplateMapKey.string(call.string(1))
       if method == "MapSet" || map[inner] == nil { try map.set(inner, call[2], call.execution) }
       return .string("")
-    case "MapValues": return .list(try map(key, in: values, call).sorted.map { $0.value })
+    case "MapValues":
+      let map = try map(key, in: values, call)
+      try call.execution.allocate(bytes: map.count * 24)
+      return .list(try map.sorted(call.execution).map { $0.value })
     default: return nil
     }
   }

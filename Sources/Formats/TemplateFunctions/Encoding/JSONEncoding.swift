@@ -44,7 +44,7 @@ struct JSONEncoding {
       }
     case .map(let map):
       if map.hasAnyKeys { throw TemplateError("json: unsupported type: \(map.typeName)") }
-      try container("{", "}", map.sorted, depth) { (encoding, entry) throws(TemplateError) in
+      try container("{", "}", try map.sorted(execution), depth) { (encoding, entry) throws(TemplateError) in
         try encoding.member(entry.key, entry.value, depth + 1)
       }
     case .object(let object):
@@ -101,6 +101,7 @@ struct JSONEncoding {
   }
 
   private mutating func string(_ bytes: [UInt8]) throws(TemplateError) {
+    try execution.pay(.characters, bytes: bytes.count)
     var text: [UInt8] = [UInt8(ascii: "\"")]
     text.reserveCapacity(bytes.count + 2)
     UTF8Decoding.forEach(bytes) { scalar, range in

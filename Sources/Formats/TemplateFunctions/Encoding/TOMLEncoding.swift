@@ -24,7 +24,7 @@ struct TOMLEncoding {
     defer { execution.leave() }
     // A table's heading is as deep as the values of the table around it.
     let indentation = String(repeating: "  ", count: path.count)
-    let entries = map.sorted.filter { !$0.value.isNull }
+    let entries = try map.sorted(execution).filter { !$0.value.isNull }
     for (key, value) in entries where !Self.isTable(value) {
       try append((indentation + (try name(key)) + " = ").utf8)
       try inline(value)
@@ -54,6 +54,7 @@ struct TOMLEncoding {
 
   private func name(_ key: TemplateMapKey) throws(TemplateError) -> String {
     guard case .string(let key) = key else { throw TemplateError("toml: a key must be a string") }
+    try execution.pay(.characters, bytes: key.bytes.count)
     let isBare =
       !key.bytes.isEmpty
       && key.bytes.allSatisfy { byte in
@@ -63,6 +64,7 @@ struct TOMLEncoding {
   }
 
   private mutating func inline(_ value: TemplateValue) throws(TemplateError) {
+    try execution.pay(.characters, bytes: value.textBytes)
     switch value {
     case .string(let text): try append(Self.quoted(text.bytes))
     case .number(let text): try append(text.utf8)
@@ -78,7 +80,7 @@ struct TOMLEncoding {
       try append("]".utf8)
     case .map(let map):
       try append("{".utf8)
-      for (index, entry) in map.sorted.enumerated() {
+      for (index, entry) in try map.sorted(execution).enumerated() {
         if index > 0 { try append(", ".utf8) }
         try append(((try name(entry.key)) + " = ").utf8)
         try inline(entry.value)

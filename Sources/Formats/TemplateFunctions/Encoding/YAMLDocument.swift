@@ -7,6 +7,10 @@ enum YAMLDocument {
   static func parse(_ call: FunctionCall, _ index: Int) throws(TemplateError) -> TemplateValue? {
     let bytes = call.string(index).bytes
     try call.execution.allocate(bytes: bytes.count.multipliedReportingOverflow(by: 16).partialValue)
+    // Each value follows one of these characters.
+    let values = bytes.count { $0 == 44 || $0 == 58 || $0 == 91 || $0 == 123 || $0 == 45 || $0 == 63 }
+    try call.execution.spend(steps: values * 32)
+    try call.execution.reserve(bytes: values * 192)
     let node: YAMLNode?
     do throws(YAMLError) { node = try YAMLNode.read(bytes) } catch {
       throw TemplateError("yaml: line \(error.line): \(value: error.message)")

@@ -34,7 +34,11 @@ struct YAMLEncoding {
     defer { execution.leave() }
     switch value {
     case .map(let map) where map.count > 0:
-      let entries = map.sorted.sorted { YAMLKeyOrder.precedes($0.key, $1.key) }
+      let unordered = try map.sorted(execution)
+      // Each comparison reads both keys whole, and a long key can meet all others.
+      let longest = unordered.reduce(0) { max($0, $1.key.value.textBytes) }
+      try execution.spend(steps: unordered.count * (16 + longest))
+      let entries = unordered.sorted { YAMLKeyOrder.precedes($0.key, $1.key) }
       try members(entries.map { ($0.key.value, $0.value) }, indentation, position)
     case .object(let object) where object.underlying == nil && object.text == nil && !object.fields.isEmpty:
       try members(object.fields.map { (.string($0.name.lowercased()), $0.value) }, indentation, position)
@@ -76,14 +80,17 @@ struct YAMLEncoding {
       return Array(FloatFormat.text(number, .general).utf8)
     case .list: return Array("[]".utf8)
     case .map: return Array("{}".utf8)
-    case .string(let text): return self.text(text.bytes, indentation, isKey)
+    case .string(let text): return try self.text(text.bytes, indentation, isKey)
     case .number(let text): return Array(text.utf8)
-    case .bytes(let bytes): return self.text(bytes, indentation, isKey)
+    case .bytes(let bytes): return try self.text(bytes, indentation, isKey)
     default: return try value.printed(execution).bytes
     }
   }
 
-  private func text(_ bytes: [UInt8], _ indentation: Int, _ isKey: Bool) -> [UInt8] {
+  private func text(_ bytes: [UInt8], _ indentation: Int, _ isKey: Bool) throws(TemplateError) -> [UInt8] {
+    try execution.pay(.characters, bytes: bytes.count)
+    // A line can end at each of these.
+    try execution.reserve(bytes: indentation * bytes.count { $0 == 10 || $0 == 32 })
     let line = out[((out.lastIndex(of: 10) ?? -1) + 1)...]
     let text = YAMLText(indentation: max(indentation, 2), column: UTF8Decoding.count(Array(line)), isKey: isKey)
     return text.encode(bytes)

@@ -26,6 +26,7 @@ enum ExternalSecretsFunctions {
         throw TemplateError("the YAML document is not a map")
       } catch { return .map(["Error": .string(error.message)]) }
     }
+    table.charge(.characters, for: "hexdec toYaml fromYaml")
     return table
   }
 }

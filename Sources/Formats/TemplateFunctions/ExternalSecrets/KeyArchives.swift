@@ -38,6 +38,9 @@ extension ExternalSecretsFunctions {
     _ archive: ByteString, password: String, wantsKeys: Bool, _ call: FunctionCall
   ) throws(TemplateError) -> String {
     try call.execution.spend(steps: steps)
+    // OpenSSL ends the password at a zero byte, so both must get the same one.
+    let password = String(decoding: password.utf8.prefix { $0 != 0 }, as: UTF8.self)
+    try KeyWork.pay(archive: archive.bytes, password: password, call.execution)
     guard let text = coffer_pkcs12_read(archive.bytes, archive.bytes.count, password, wantsKeys ? 1 : 0) else {
       throw TemplateError("the archive or its password is wrong")
     }
@@ -49,6 +52,8 @@ extension ExternalSecretsFunctions {
     _ certificates: String, key: String?, password: String, hasChain: Bool, _ call: FunctionCall
   ) throws(TemplateError) -> String {
     try call.execution.spend(steps: steps)
+    let key = key.map { PEMBlocks($0).privateKey }
+    try KeyWork.pay(key: key ?? "", call.execution)
     var certificates = certificates
     // Without the chain, only the first certificate counts.
     if !hasChain { certificates = PEMBlocks(certificates).filter { $0 == "CERTIFICATE" }.first ?? "" }

@@ -9,12 +9,13 @@ extension ExternalSecretsFunctions {
   static func defineKeys(_ table: inout FunctionTable) {
     table.define("jwkPublicKeyPem", [.string]) { call throws(TemplateError) in
       do {
-        return .string(PEM.encode("PUBLIC KEY", try JSONKey(call.string(0).bytes).key.subjectPublicKeyInfo()))
+        return .string(
+          PEM.encode("PUBLIC KEY", try JSONKey(call.string(0).bytes, call.execution).key.subjectPublicKeyInfo()))
       } catch { throw TemplateError("the JSON Web Key is malformed") }
     }
     table.define("jwkPrivateKeyPem", [.string]) { call throws(TemplateError) in
       do {
-        let der = try JSONKey(call.string(0).bytes).key.pkcs8()
+        let der = try JSONKey(call.string(0).bytes, call.execution).key.pkcs8()
         return .string(PEM.encode("PRIVATE KEY", der.withBytes { Array($0) }))
       } catch { throw TemplateError("the JSON Web Key is malformed, or has no private part") }
     }
@@ -26,6 +27,7 @@ extension ExternalSecretsFunctions {
       case ("NONE", _): padding = .pkcs1
       default: throw TemplateError("the scheme must be None or RSA-OAEP, and the hash SHA1 or SHA256")
       }
+      try KeyWork.pay(key: call.text(3), call.execution)
       guard let key = privateKey(call.text(3)) else { throw TemplateError("the private key is malformed") }
       try call.execution.spend(steps: 100_000)
       do throws(CryptographyError) {
@@ -35,7 +37,7 @@ extension ExternalSecretsFunctions {
   }
 
   private static func privateKey(_ pem: String) -> AsymmetricKey? {
-    guard let block = PEM.first(in: pem) else { return nil }
+    guard let block = PEM.first(in: PEMBlocks(pem).privateKey) else { return nil }
     let der = SecretBytes(copying: block.bytes)
     return block.label == "RSA PRIVATE KEY"
       ? try? AsymmetricKey(traditional: der, isRSA: true) : try? AsymmetricKey(pkcs8: der)
@@ -46,10 +48,11 @@ extension ExternalSecretsFunctions {
 private struct JSONKey {
   let key: AsymmetricKey
 
-  init(_ text: [UInt8]) throws {
+  init(_ text: [UInt8], _ execution: TemplateExecution) throws {
     guard let jwk = try JSONParser.parse(text).objectValue else { throw CryptographyError.malformedKey }
     func bytes(_ name: String) throws -> [UInt8] {
       guard let text = jwk[name]?.stringValue else { throw CryptographyError.malformedKey }
+      try KeyWork.pay(numberBytes: text.utf8.count * 3 / 4, execution)
       return try Base64.decode(text, alphabet: .url, padded: false)
     }
     func secret(_ name: String) throws -> SecretBytes { SecretBytes(copying: try bytes(name)) }

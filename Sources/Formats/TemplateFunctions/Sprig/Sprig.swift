@@ -17,6 +17,7 @@ enum Sprig {
     defineDates(&table, clock)
     defineRandom(&table, random)
     defineCryptography(&table, clock, random)
+    lowerPrices(&table)
     return table
   }
 

@@ -64,6 +64,10 @@ extension Sprig {
         table.define(withKey ? name + "WithKey" : name, parameters + (withKey ? [.string] : [])) {
           call throws(TemplateError) in
           try call.execution.spend(steps: 2 * expensive)
+          if withKey { try KeyWork.pay(key: call.text(parameters.count), call.execution) }
+          if let issuer = call.object(4, as: IssuedCertificate.self) {
+            try KeyWork.pay(key: issuer.key, call.execution)
+          }
           return .object(try body(call, withKey ? call.text(parameters.count) : nil))
         }
       }

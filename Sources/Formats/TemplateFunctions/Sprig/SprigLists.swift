@@ -74,6 +74,7 @@ extension Sprig {
       guard let values = call[1].elements else { throw TemplateError("Cannot chunk type \(call[1].kind)") }
       let size = Int(clamping: min(call.integer(0), Int64(values.count) + 1))
       guard size > 0 else { throw TemplateError("runtime error: makeslice: len out of range") }
+      try call.execution.allocate(bytes: values.count * 24 + values.count / size * 96)
       let chunks = stride(from: 0, to: values.count, by: size).map { start in
         TemplateValue.list(Array(values[start..<min(start + size, values.count)]))
       }

@@ -60,12 +60,16 @@ extension Sprig {
   private static func defineSelections(_ table: inout FunctionTable) {
     // Go's order is random. Sorted keys make the output stable.
     table.define("keys", rest: .map) { call throws(TemplateError) in
-      let maps = call.arguments.indices.map { call.map($0) }
-      return .list(maps.flatMap { $0.sorted.map { $0.key.value } }, of: .string)
+      var keys: [TemplateValue] = []
+      for index in call.arguments.indices { keys += try call.map(index).sorted(call.execution).map { $0.key.value } }
+      return .list(keys, of: .string)
     }
-    table.define("values", [.map]) { call throws(TemplateError) in .list(call.map(0).sorted.map { $0.value }) }
+    table.define("values", [.map]) { call throws(TemplateError) in
+      .list(try call.map(0).sorted(call.execution).map { $0.value })
+    }
     table.define("pluck", [.string], rest: .map) { call throws(TemplateError) in
-      .list(call.arguments.indices.dropFirst().compactMap { call.map($0)[key(call, 0)] })
+      try call.execution.pay(.copying, bytes: call[0].textBytes * call.arguments.count)
+      return .list(call.arguments.indices.dropFirst().compactMap { call.map($0)[key(call, 0)] })
     }
     table.define("pick", [.map], rest: .string) { call throws(TemplateError) in
       var entries: [TemplateMapKey: TemplateValue] = [:]

@@ -5,6 +5,7 @@ internal import RegularExpression
 extension Sprig {
   static func defineRegularExpressions(_ table: inout FunctionTable) {
     table.define("regexMatch", [.string, .string]) { call throws(TemplateError) in
+      try RegularExpression.payForPattern(call)
       // Go hides the error of a faulty pattern here.
       guard let expression = try? RegularExpression(call.text(0)) else {
         // It can have been found to be too large only at the end.
@@ -43,6 +44,7 @@ extension Sprig {
   }
 
   private static func expression(_ call: FunctionCall) throws(TemplateError) -> RegularExpression {
+    try RegularExpression.payForPattern(call)
     do throws(RegularExpressionError) { return try RegularExpression(call.text(0)) } catch {
       if call.name.contains("must") { throw TemplateError("\(error.description)") }
       throw TemplateError("regexp: Compile(\(GoQuote.literal(call.string(0)))): \(error.description)")
@@ -72,6 +74,11 @@ extension Sprig {
 
 /// Each use is charged for the size of the expression, too: a short pattern can take long to read.
 extension RegularExpression {
+  /// The pattern is the first argument.
+  static func payForPattern(_ call: FunctionCall) throws(TemplateError) {
+    try call.execution.pay(.parsing, bytes: call[0].textBytes)
+  }
+
   func matches(_ text: ByteString, _ call: FunctionCall) throws(TemplateError) -> Bool {
     try call.execution.spend(steps: size)
     let match = try firstMatch(in: text.bytes) { (steps) throws(TemplateError) in
@@ -82,10 +89,13 @@ extension RegularExpression {
 
   func all(in input: [UInt8], limit: Int = .max, _ call: FunctionCall) throws(TemplateError) -> [Match] {
     try call.execution.spend(steps: size)
+    // The search stops at the first match for which there is no memory.
+    let matchBytes = 96 + groupNames.count * 24
+    let limit = min(limit, call.execution.freeBytes / matchBytes + 1)
     let matches = try matches(in: input, limit: limit) { (steps) throws(TemplateError) in
       try call.execution.spend(steps: steps)
     }
-    try call.execution.allocate(bytes: matches.count * groupNames.count * 24)
+    try call.execution.allocate(bytes: matches.count * matchBytes)
     return matches
   }
 
@@ -103,6 +113,7 @@ extension RegularExpression {
       if isLiteral {
         out += replacement.bytes
       } else {
+        try call.execution.spend(steps: replacement.bytes.count * (1 + groupNames.count / 16))
         out += try expand(replacement.bytes, match, of: input) { (count) throws(TemplateError) in
           try call.execution.allocate(bytes: count)
         }

@@ -32,8 +32,7 @@ extension Sprig {
   private static func defineSearch(_ table: inout FunctionTable) {
     for name in ["trimAll", "trimall"] {
       table.define(name, [.string, .string]) { call throws(TemplateError) in
-        let characters = UTF8Decoding.scalars(call.string(0).bytes)
-        return .string(ByteSearch.trim(call.string(1).bytes) { characters.contains($0) })
+        .string(ByteSearch.trim(call.string(1).bytes, characters: call.string(0).bytes))
       }
     }
     table.define("trimPrefix", [.string, .string]) { call throws(TemplateError) in
@@ -43,7 +42,7 @@ extension Sprig {
       .string(TextLayout.withoutSuffix(call.string(0), call.string(1)))
     }
     table.define("contains", [.string, .string]) { call throws(TemplateError) in
-      .bool(ByteSearch.index(of: call.string(0).bytes, in: call.string(1).bytes) != nil)
+      .bool(ByteSearch.contains(call.string(0).bytes, in: call.string(1).bytes))
     }
     table.define("hasPrefix", [.string, .string]) { call throws(TemplateError) in
       .bool(call.string(1).bytes.starts(with: call.string(0).bytes))
@@ -56,19 +55,21 @@ extension Sprig {
         try ByteSearch.replace(call.string(0).bytes, with: call.string(1).bytes, in: call.string(2).bytes, call))
     }
     table.define("split", [.string, .string]) { call throws(TemplateError) in
-      numbered(ByteSearch.split(call.string(1).bytes, by: call.string(0).bytes))
+      try numbered(ByteSearch.split(call.string(1).bytes, by: call.string(0).bytes, call), call)
     }
     table.define("splitn", [.string, .int, .string]) { call throws(TemplateError) in
-      numbered(
-        ByteSearch.split(call.string(2).bytes, by: call.string(0).bytes, limit: Int(clamping: call.integer(1))))
+      let limit = Int(clamping: call.integer(1))
+      return try numbered(ByteSearch.split(call.string(2).bytes, by: call.string(0).bytes, limit: limit, call), call)
     }
     table.define("splitList", [.string, .string]) { call throws(TemplateError) in
-      .list(ByteSearch.split(call.string(1).bytes, by: call.string(0).bytes).map { .string($0) }, of: .string)
+      .list(try ByteSearch.split(call.string(1).bytes, by: call.string(0).bytes, call).map { .string($0) }, of: .string)
     }
   }
 
   /// A map with the keys `_0`, `_1` and so on.
-  private static func numbered(_ parts: [ByteString]) -> TemplateValue {
+  private static func numbered(_ parts: [ByteString], _ call: FunctionCall) throws(TemplateError) -> TemplateValue {
+    try call.execution.spend(steps: parts.count * 16)
+    try call.execution.reserve(bytes: parts.count * 192)
     var entries: [TemplateMapKey: TemplateValue] = [:]
     for (index, part) in parts.enumerated() { entries[.string(ByteString("_\(index)"))] = .string(part) }
     return .map(TemplateMap(entries, elements: .string))
@@ -113,13 +114,17 @@ extension Sprig {
     table.define("quote", rest: .any) { call throws(TemplateError) in
       var texts: [ByteString] = []
       for value in call.arguments where !value.isNull {
-        texts.append(ByteString(GoQuote.quote(try value.string(call).bytes)))
+        let text = try value.string(call).bytes
+        // A list is longer as a text than as an argument.
+        if value.textBytes == 0 { try call.execution.pay(.characters, bytes: text.count) }
+        texts.append(ByteString(GoQuote.quote(text)))
       }
       return .string(try ByteSearch.join(texts, [32], call))
     }
     table.define("squote", rest: .any) { call throws(TemplateError) in
       var texts: [ByteString] = []
       for value in call.arguments where !value.isNull {
+        try call.execution.allocate(bytes: value.textBytes)
         texts.append(ByteString([39] + (try value.printed(call.execution)).bytes + [39]))
       }
       return .string(try ByteSearch.join(texts, [32], call))

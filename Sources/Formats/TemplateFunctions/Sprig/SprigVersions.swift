@@ -5,6 +5,8 @@ extension Sprig {
   static func defineVersions(_ table: inout FunctionTable) {
     table.define("semver", [.string]) { call throws(TemplateError) in .object(try version(call, 0)) }
     table.define("semverCompare", [.string, .string]) { call throws(TemplateError) in
+      // Each condition reads the version.
+      try call.execution.spend(steps: call[0].textBytes * call[1].textBytes)
       guard let constraint = VersionConstraint(call.text(0)) else {
         throw TemplateError("improper constraint: \(call.text(0))")
       }

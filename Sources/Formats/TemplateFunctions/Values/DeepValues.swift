@@ -8,7 +8,7 @@ enum DeepValues {
   static func areEqual(
     _ a: TemplateValue, _ b: TemplateValue, _ execution: TemplateExecution
   ) throws(TemplateError) -> Bool {
-    try execution.spend(steps: 1)
+    try execution.spend(steps: 1 + min(a.textBytes, b.textBytes) / 64)
     switch (a, b) {
     case (.null, .null), (.missing, .missing), (.null, .missing), (.missing, .null): return true
     case (.bool(let a), .bool(let b)): return a == b
@@ -32,6 +32,7 @@ enum DeepValues {
       defer { execution.leave() }
       let others = b.entries
       for (key, value) in a.entries {
+        try execution.pay(.bytes, bytes: key.value.textBytes)
         guard let other = others[key], try areEqual(value, other, execution) else { return false }
       }
       return true
@@ -48,6 +49,7 @@ enum DeepValues {
     case .list(let list):
       try execution.enter()
       defer { execution.leave() }
+      try execution.allocate(bytes: 96)
       var values: [TemplateValue] = []
       for element in list.values { values.append(try copy(element, execution)) }
       return .list(values, of: list.elements)
@@ -55,7 +57,11 @@ enum DeepValues {
       try execution.enter()
       defer { execution.leave() }
       var entries = map.entries
-      for (key, element) in entries { entries[key] = try copy(element, execution) }
+      try execution.allocate(bytes: entries.count * 64)
+      for (key, element) in entries {
+        try execution.pay(.bytes, bytes: key.value.textBytes)
+        entries[key] = try copy(element, execution)
+      }
       return .map(TemplateMap(entries, elements: map.elements, hasAnyKeys: map.hasAnyKeys))
     default: return value
     }
@@ -68,7 +74,7 @@ enum DeepValues {
   ) throws(TemplateError) {
     try execution.enter()
     defer { execution.leave() }
-    for (key, value) in source.sorted {
+    for (key, value) in try source.sorted(execution) {
       try execution.spend(steps: 1)
       if case .map(let inner) = value, case .map(let existing)? = target[key] {
         if inner !== existing { try merge(inner, into: existing, overwrites: overwrites, execution) }

@@ -32,9 +32,13 @@ extension TemplateValue {
   /// The texts of a list without its nils. A value that is no list counts as a list with one element.
   func strings(_ call: FunctionCall) throws(TemplateError) -> [ByteString] {
     guard let elements else { return isNull ? [] : [try string(call)] }
+    try call.execution.allocate(bytes: elements.count * 8)
     var strings: [ByteString] = []
     strings.reserveCapacity(elements.count)
-    for element in elements where !element.isNull { strings.append(try element.string(call)) }
+    for element in elements where !element.isNull {
+      if element.textBytes == 0 { try call.execution.allocate(bytes: 48) }
+      strings.append(try element.string(call))
+    }
     return strings
   }
 }

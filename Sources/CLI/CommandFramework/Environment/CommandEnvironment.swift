@@ -1,3 +1,4 @@
+package import Client
 package import HTTPClientAPI
 package import Primitives
 
@@ -47,6 +48,7 @@ package struct CommandEnvironment {
   package var programPath: String
   /// The version as `version` prints it, such as `1.21.0+coffer.0.1.0`.
   package var version: String
+  let shownWarnings = ServerWarnings()
 
   package init(
     variables: StringMap<String>, writeOutput: @escaping ([UInt8]) -> Void,
@@ -84,6 +86,23 @@ package struct CommandEnvironment {
       text = color.rawValue + line + "\u{1B}[0m"
     }
     writeErrorBytes(Array((text + "\n").utf8))
+  }
+
+  /// A client that shows the warnings in the server's headers, each once in a run.
+  package func client(_ configuration: ClientConfiguration) -> APIClient {
+    var client = APIClient(configuration, http: http, random: random, sleep: sleep)
+    // They would garble the line that a shell completes.
+    if variables["COMP_LINE"] == nil { client.warn = { writeWarnings(shownWarnings.unseen($0)) } }
+    return client
+  }
+
+  func writeWarnings(_ warnings: [String]) {
+    if warnings.isEmpty { return }
+    writeError("WARNING! The following warnings were returned from Vault:\n", color: .yellow)
+    for warning in warnings {
+      let lines = Paragraph.lines("* " + warning, width: 76).map { "  " + $0 }
+      writeError(lines.joined(separator: "\n") + "\n", color: .yellow)
+    }
   }
 
   /// Replaces a leading `~` by the home folder.

@@ -72,10 +72,7 @@ package struct Invocation {
     } else if configuration.token.isEmpty {
       configuration.token = try TokenFile(environment).token() ?? ""
     }
-    let environment = environment
-    var client = APIClient(
-      configuration, http: environment.http, random: environment.random,
-      sleep: environment.sleep)
+    var client = environment.client(configuration)
     if self[ClientFlags.outputCurl] {
       client.showsInstead = .curl(program: programName)
     } else if self[ClientFlags.outputPolicy] {

@@ -95,14 +95,9 @@ package struct Output {
   }
 
   package func warnings(of secret: Secret) {
-    guard let warnings = secret.warnings, !warnings.isEmpty else { return }
-    environment.writeError("WARNING! The following warnings were returned from Vault:\n", color: .yellow)
-    for warning in warnings {
-      // The server suggests commands of `vault`, because its clients match the text.
-      let text = warning.replacing("'vault kv ", with: "'\(programName) kv ")
-      let lines = Paragraph.lines("* " + text, width: 76).map { "  " + $0 }
-      environment.writeError(lines.joined(separator: "\n") + "\n", color: .yellow)
-    }
+    let warnings = (secret.warnings ?? []).filter { !environment.shownWarnings.contains($0) }
+    // The server suggests commands of `vault`, because its clients match the text.
+    environment.writeWarnings(warnings.map { $0.replacing("'vault kv ", with: "'\(programName) kv ") })
   }
 
   /// Prints the warnings of an error response.

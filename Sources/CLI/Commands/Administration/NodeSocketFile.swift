@@ -19,9 +19,7 @@ package enum NodeSocketFile {
       // checked.
       configuration.namespace = server.configuration.namespace
       configuration.retries.limit = 0
-      let client = APIClient(
-        configuration, http: call.environment.http, random: call.environment.random,
-        sleep: call.environment.sleep)
+      let client = call.environment.client(configuration)
       guard self.cluster(of: client) == cluster else { continue }
       call.warn("Connecting to the server through \(path)")
       return client

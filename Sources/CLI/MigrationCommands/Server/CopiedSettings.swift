@@ -44,7 +44,8 @@ extension ServerCopy {
     for folder in settings.folders {
       try forEach(in: mount + folder) { name, record in
         let path = mount + folder + "/" + name
-        var record = record
+        // Reads repeat the name, which writes take only from the path.
+        var record = record.except("name", "key")
         // Programs have this ID in their configuration.
         if type == "approle" { record["role_id"] = try source.read(path + "/role-id")?["role_id"] }
         // This can only be set when a role is created, so a second copy would be refused.
@@ -59,21 +60,22 @@ extension ServerCopy {
   func copyRecord(_ path: String) throws {
     try step {
       guard let record = try source.read(path), try target.read(path) != record else { return }
-      try write(path, record, "configurations")
+      try write(path, record.except("token_reviewer_jwt_set"), "configurations")
     }
   }
 
   func copySystemSettings() throws {
     try forEach(in: "auth/token/roles") { name, record in
       // The fields with the prefix `token_` have the same values.
-      try write("auth/token/roles/" + name, record.except("period", "explicit_max_ttl", "bound_cidrs"), "token roles")
+      let fields = record.except("name", "period", "explicit_max_ttl", "bound_cidrs")
+      try write("auth/token/roles/" + name, fields, "token roles")
     }
     try step { try copyCORS() }
     try copyAuditSettings()
     try copyRecord("sys/quotas/config")
     for folder in ["sys/quotas/rate-limit", "sys/quotas/lease-count"] {
       try forEach(in: folder) { name, record in
-        try write(folder + "/" + name, record.except("type", "counter"), "quotas")
+        try write(folder + "/" + name, record.except("name", "type", "counter"), "quotas")
       }
     }
   }

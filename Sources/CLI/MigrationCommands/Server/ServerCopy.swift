@@ -29,8 +29,7 @@ package struct ServerCopy {
     do throws(ConfigurationError) { configuration = try ClientConfiguration(variables: variables) } catch {
       throw .local("failed to read environment: \(error)")
     }
-    let client = APIClient(
-      configuration, http: call.environment.http, random: call.environment.random, sleep: call.environment.sleep)
+    let client = call.environment.client(configuration)
     source = CopiedServer(call: call, client: client, name: "the old server")
   }
 

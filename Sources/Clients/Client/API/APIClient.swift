@@ -31,6 +31,8 @@ package struct APIClient {
   package var configuration: ClientConfiguration
   /// Set, no request is sent.
   package var showsInstead: RequestRendering?
+  /// Gets the warnings in the headers of each response that has some.
+  package var warn: ([String]) -> Void = { _ in }
   private let http: any HTTPClient
   private let sleep: (TimeSpan) -> Void
   private let random: RandomSource
@@ -140,6 +142,8 @@ package struct APIClient {
       try redirect(&outbound, to: location)
       response = try attempt(outbound, sink: sink)
     }
+    let warnings = ServerWarnings.texts(in: response)
+    if !warnings.isEmpty { warn(warnings) }
     return (response, outbound.url)
   }
 

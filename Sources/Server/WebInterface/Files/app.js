@@ -1,6 +1,6 @@
 // Shows the view that belongs to the address.
 
-import { calls, overdue } from './lib/api.js';
+import { calls, connect, overdue } from './lib/api.js';
 import { h, keepingFocus } from './lib/dom.js';
 import { href, match, parse, safeTarget } from './lib/paths.js';
 import * as router from './lib/router.js';
@@ -299,6 +299,7 @@ async function start() {
   effect(() => {
     if (session.isSealed.value && needsUnsealed(router.place.peek()) && !router.isGuarded()) untracked(showSealed);
   });
+  connect({ warned: (text) => void import('./parts/toast.js').then(({ warn }) => warn(text)) });
   const waiting = h('div', { class: 'toast waiting', role: 'status' }, texts.errors.waiting);
   effect(() => (overdue.value ? document.body.append(waiting) : waiting.remove()));
   effect(() => {

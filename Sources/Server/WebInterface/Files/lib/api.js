@@ -22,6 +22,7 @@ import { signal } from './signals.js';
  * @property {string} [wrapTTL]
  * @property {AbortSignal} [signal]
  * @property {boolean} [quiet] Background work that the page does not show among its requests.
+ * @property {boolean} [showsWarnings] The page itself shows the warnings in the answer.
  * @property {boolean} [isFile] The answer is a file, and `data` its Blob.
  * @property {number[]} [accept] Statuses that are no errors here, such as 404 for an empty list.
  */
@@ -91,12 +92,14 @@ function watch(cancelled) {
   return { signal: cancelled ? AbortSignal.any([cancelled, limit.signal]) : limit.signal, stop };
 }
 
-/** What the session adds: its token, and what it wants to know about errors. */
+/** What the session and the page add: the token, and what they want to know about errors and warnings. */
 const hooks = {
   token: () => '',
   worked: () => {},
   /** @param {ApiError} _error */
   failed: (_error) => {},
+  /** @param {string} _text */
+  warned: (_text) => {},
 };
 
 /** @param {Partial<typeof hooks>} added */
@@ -140,6 +143,9 @@ export async function request(method, path, options = {}) {
     });
     status = response.status;
     requestId = response.headers.get('X-Vault-Request-Id') ?? '';
+    // Browsers join the values of several such headers with commas.
+    const warning = response.headers.get('X-Coffer-Warning');
+    if (warning) hooks.warned(warning);
     if (options.isFile && response.ok) {
       // A large file takes as long as it takes.
       waiting.stop();
@@ -158,6 +164,9 @@ export async function request(method, path, options = {}) {
   const hasWorked = status >= 200 && status < 300;
   const error = new ApiError(status, body?.errors ?? [], call, body, requestId);
   if (options.token === undefined) hasWorked ? hooks.worked() : hooks.failed(error);
+  if (hasWorked && options.body !== undefined && !options.quiet && !options.showsWarnings) {
+    for (const warning of body?.warnings ?? []) hooks.warned(warning);
+  }
   if (hasWorked || options.accept?.includes(status)) {
     return {
       status,

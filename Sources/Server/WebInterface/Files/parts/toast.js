@@ -1,10 +1,12 @@
-// Short news about what has worked. Errors and values never appear here.
+// Short news about what has worked, and warnings of the server. Errors and values never appear here.
 
 import { h } from '../lib/dom.js';
+import { icon } from '../lib/icons.js';
 import { texts } from '../texts.js';
 import { button } from './fields.js';
 
 const DURATION = 6000;
+const WARNING_DURATION = 20_000;
 const MOST = 3;
 
 /**
@@ -12,11 +14,6 @@ const MOST = 3;
  * @param {() => unknown} [undo]
  */
 export function toast(text, undo) {
-  let list = document.querySelector('.toasts');
-  if (!list) {
-    list = h('div', { class: 'toasts', role: 'status' });
-    document.body.append(list);
-  }
   const element = h(
     'div',
     { class: 'toast' },
@@ -31,8 +28,26 @@ export function toast(text, undo) {
         { kind: 'link' },
       ),
   );
+  show(element, DURATION);
+}
+
+/** @param {string} text */
+export function warn(text) {
+  if ([...document.querySelectorAll('.toast.warning > span')].some((shown) => shown.textContent === text)) return;
+  const close = button(texts.close, () => element.remove(), { kind: 'link' });
+  const element = h('div', { class: 'toast warning' }, icon('warning'), h('span', null, text), close);
+  show(element, WARNING_DURATION);
+}
+
+/** @param {Element} element @param {number} duration */
+function show(element, duration) {
+  let list = document.querySelector('.toasts');
+  if (!list) {
+    list = h('div', { class: 'toasts', role: 'status' });
+    document.body.append(list);
+  }
   list.append(element);
   while (list.children.length > MOST) list.firstElementChild?.remove();
   const leave = () => (element.matches(':hover, :focus-within') ? setTimeout(leave, 1000) : element.remove());
-  setTimeout(leave, DURATION);
+  setTimeout(leave, duration);
 }

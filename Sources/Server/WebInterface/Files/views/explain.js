@@ -38,15 +38,15 @@ export function render({ place: { query }, can }) {
   const ask = async () => {
     const { operation, path, accessor, policies } = question;
     const body = { operation, path: cleanAPIPath(path) };
+    const subject = () =>
+      who.peek() === 'accessor'
+        ? { accessor: accessor.trim() }
+        : { policies: policies.split(/[\s,]+/).filter(Boolean) };
+    const options = { showsWarnings: true };
     answer.value =
       who.peek() === 'me'
-        ? await write('sys/policies/explain-self', body)
-        : await write('sys/policies/explain', {
-            ...body,
-            ...(who.peek() === 'accessor'
-              ? { accessor: accessor.trim() }
-              : { policies: policies.split(/[\s,]+/).filter(Boolean) }),
-          });
+        ? await write('sys/policies/explain-self', body, options)
+        : await write('sys/policies/explain', { ...body, ...subject() }, options);
   };
   const people = /** @type {[string, string][]} */ ([
     ...(can.me ? [['me', t.me]] : []),

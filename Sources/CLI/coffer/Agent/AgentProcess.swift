@@ -32,7 +32,8 @@ struct AgentProcess {
       logFile?.write(line)
     }
     let logger = sink.logger(program.name)
-    let server = ServerAccess(client, http: CurlHTTPClient(variables: variables))
+    let server = ServerAccess(
+      client, http: CurlHTTPClient(variables: variables), warn: { logger.warn("the server warns", [("warning", $0)]) })
     let agent = Agent(configuration, AgentEnvironment(server: server, variables: variables, log: sink))
     if let problem = agent.check() { throw CommandFailure.local(problem) }
     let proxy = try configuration.proxy.map { try RunningProxy(program, $0, agent, server: server, log: sink) }

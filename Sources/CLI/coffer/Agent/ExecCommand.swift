@@ -64,11 +64,14 @@ struct ExecCommand: Command, ForwardsFlags {
   ) throws(ExecError) -> Int32 {
     let signals = ProcessSignals()
     ProcessMemory.forbidDumps()
+    let server = ServerAccess(
+      client, http: CurlHTTPClient(variables: variables),
+      warn: { text in
+        let line = Array("WARNING! \(text)\n".utf8)
+        _ = Glibc.write(STDERR_FILENO, line, line.count)
+      })
     let session = ExecSession(
-      settings,
-      AgentEnvironment(
-        server: ServerAccess(client, http: CurlHTTPClient(variables: variables)), variables: variables,
-        log: LogSink(level: .error)))
+      settings, AgentEnvironment(server: server, variables: variables, log: LogSink(level: .error)))
     BackgroundThread {
       while true {
         let signal = signals.next()

@@ -19,12 +19,7 @@ package struct AgentConfigurationReader: Sendable {
 
   private func configuration(_ documents: [Stanza]) throws(ConfigurationError) -> AgentConfiguration {
     var configuration = AgentConfiguration()
-    for document in documents {
-      for unknown in document.body.unknownKeys(known: Self.keys) {
-        configuration.warnings.append("\(document.file):\(unknown.line): unknown key \"\(unknown.key)\" is ignored")
-      }
-      try readScalars(document, into: &configuration)
-    }
+    for document in documents { try readScalars(document, into: &configuration) }
     configuration.server = try serverSettings(documents)
     configuration.autoAuth = try AutoAuthReader.autoAuth(documents)
     let proxy = try ProxyReader(program).proxy(documents, autoAuth: configuration.autoAuth)
@@ -32,6 +27,7 @@ package struct AgentConfigurationReader: Sendable {
     configuration.warnings += proxy.warnings
     if program == .agent { try TemplateReader.read(documents, into: &configuration) }
     try ConfigurationRules(program, documents: documents).check(configuration)
+    configuration.warnings += try StanzaKeys.check(documents, program)
     return configuration
   }
 
@@ -79,12 +75,6 @@ package struct AgentConfigurationReader: Sendable {
 
   /// The agent keeps few connections in any case, so the lists have no effect beyond this check.
   private static let connectionFeatures: StringSet = ["auto-auth", "caching", "proxying", "templating"]
-
-  private static let keys: StringSet = [
-    "vault", "auto_auth", "api_proxy", "cache", "listener", "template", "template_config", "exec", "env_template",
-    "pid_file", "exit_after_auth", "log_level", "log_file", "log_format", "log_rotate_bytes", "log_rotate_duration",
-    "log_rotate_max_files", "disable_idle_connections", "disable_keep_alives", "telemetry",
-  ]
 }
 
 extension [Stanza] {

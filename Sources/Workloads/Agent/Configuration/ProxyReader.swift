@@ -12,7 +12,7 @@ struct ProxyReader {
     _ documents: [Stanza], autoAuth: AutoAuthConfiguration?
   ) throws(ConfigurationError) -> (configuration: ProxyConfiguration?, warnings: [String]) {
     var proxy = ProxyConfiguration()
-    var reader = ListenerReader(defaultMaxRequestDuration: .seconds(90))
+    var reader = ListenerReader(defaultMaxRequestDuration: .zero)
     for document in documents {
       for stanza in try document.stanzas("listener", labels: 1) {
         proxy.listeners.append(try listener(stanza, &reader))
@@ -44,9 +44,10 @@ struct ProxyReader {
   ) throws(ConfigurationError) -> ProxyConfiguration.Listener {
     let own: StringSet = ["agent_api", "proxy_api", "role"]
     var listener = ProxyConfiguration.Listener(listener: try reader.listener(stanza.without(own)))
-    if listener.listener.publicPKIOnly { throw stanza.error("only a server has this setting", at: "public_pki_only") }
-    if !listener.listener.forwardedFor.authorizedAddresses.isEmpty {
-      throw stanza.error("only a server has this setting", at: "x_forwarded_for_authorized_addrs")
+    try Self.refuseWhatIsNotEnforced(stanza, listener.listener)
+    for telemetry in try stanza.stanzas("telemetry", labels: 0) {
+      // A proxy cannot check tokens.
+      if try telemetry.bool("unauthenticated_metrics_access") == false { listener.listener.disallowMetrics = true }
     }
     listener.isMetricsOnly = listener.listener.metricsOnly
     switch try stanza.string("role") {
@@ -59,6 +60,43 @@ struct ProxyReader {
     }
     return listener
   }
+
+  /// The reader is the server's, and knows settings that a proxy does not have.
+  private static func refuseWhatIsNotEnforced(
+    _ stanza: Stanza, _ read: ListenerConfiguration
+  ) throws(ConfigurationError) {
+    for key in ["tls_require_and_verify_client_cert", "tls_client_ca_file"] where read.tls == nil && stanza.isSet(key) {
+      throw stanza.error("\"\(key)\" needs TLS", at: key)
+    }
+    var enforced = ListenerConfiguration(address: read.address, maxRequestDuration: read.maxRequestDuration)
+    func keep<Value>(_ setting: WritableKeyPath<ListenerConfiguration, Value>) {
+      enforced[keyPath: setting] = read[keyPath: setting]
+    }
+    keep(\.tls)
+    keep(\.maxRequestSize)
+    keep(\.maxTokenHeaderSize)
+    keep(\.jsonLimits)
+    keep(\.customResponseHeaders)
+    for timeout in [\ListenerConfiguration.readTimeout, \.readHeaderTimeout, \.writeTimeout, \.idleTimeout] {
+      keep(timeout)
+    }
+    for flag in [\ListenerConfiguration.requireRequestHeader, \.metricsOnly, \.disallowMetrics] { keep(flag) }
+    // These restrict nothing.
+    keep(\.clusterAddress)
+    keep(\.unauthenticatedMetricsAccess)
+    keep(\.unauthenticatedInFlightRequestAccess)
+    keep(\.unauthenticatedProfileAccess)
+    if read.forwardedFor.authorizedAddresses.isEmpty { keep(\.forwardedFor) }
+    if enforced == read { return }
+    let key = serverKeys.first { stanza.isSet($0) }
+    throw stanza.error("only a server has this setting" + (key.map { ": \"\($0)\"" } ?? ""), at: key)
+  }
+
+  /// Only for the message.
+  private static let serverKeys = [
+    "public_pki_only", "x_forwarded_for_authorized_addrs", "redact_addresses", "redact_cluster_name", "redact_version",
+    "disable_replication_status_endpoints", "disable_unauthed_generate_root_endpoints",
+  ]
 
   private static func token(_ stanza: Stanza) throws(ConfigurationError) -> ProxyConfiguration.AutoAuthToken {
     switch try stanza.string("use_auto_auth_token")?.lowercased() {
@@ -82,9 +120,9 @@ struct ProxyReader {
       }
       proxy.autoAuthToken = old
     }
-    guard program == .proxy else { return true }
-    let cachesStatic = try cache.bool("cache_static_secrets") ?? false
     let cachesDynamic = try !(cache.bool("disable_caching_dynamic_secrets") ?? false)
+    guard program == .proxy else { return cachesDynamic }
+    let cachesStatic = try cache.bool("cache_static_secrets") ?? false
     if cachesStatic && autoAuth == nil {
       throw ConfigurationError(
         message: "cache.cache_static_secrets=true requires an auto-auth block configured, to use the token to connect "

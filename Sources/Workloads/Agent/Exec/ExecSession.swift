@@ -84,18 +84,18 @@ package final class ExecSession: Sendable {
   /// Each path is read once, so that the user name and the password of an account belong together.
   private func readSecrets(_ token: SecretBytes, _ leases: LeaseKeeper) throws(ExecError) -> StringMap<String> {
     let reader = SecretReader(environment.server.with { $0.retries.limit = 2 })
-    var answers: StringMap<Secret> = [:]
+    var answers: [SecretQuery: Secret] = [:]
     var values: StringMap<String> = [:]
     for variable in settings.variables {
-      let id = variable.query.id
-      if answers[id] == nil {
+      let query = variable.query
+      if answers[query] == nil {
         do throws(SecretError) {
           let secret = try reader.fetch(variable.query, token: token)
-          answers[id] = secret
+          answers[query] = secret
           leases.add(secret)
         } catch { throw ExecError(error.description) }
       }
-      values[variable.name] = try variable.value(in: answers[id]?.data ?? [:])
+      values[variable.name] = try variable.value(in: answers[query]?.data ?? [:])
     }
     return values
   }

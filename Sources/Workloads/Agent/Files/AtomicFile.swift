@@ -24,47 +24,68 @@ struct AtomicFile {
     return slash == path.startIndex ? "/" : String(path[..<slash])
   }
 
+  /// A link with the file's name is replaced, not followed.
+  private func place() throws(LocalFileError) -> FilePlace {
+    try FilePlace(path, followsLink: false, createsFolders: createsFolder)
+  }
+
   /// Whether the file already has this content, mode and owner.
   func isCurrent(_ bytes: [UInt8]) -> Bool {
-    var status = stat()
-    guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG, Int64(status.st_size) == Int64(bytes.count)
+    guard let place = try? FilePlace(path, followsLink: true), let status = place.status, status.isRegularFile,
+      Int64(status.st_size) == Int64(bytes.count)
     else { return false }
     if let mode, mode != status.st_mode & 0o7777 { return false }
     if let owner, owner != status.st_uid { return false }
     if let group, group != status.st_gid { return false }
-    return (try? LocalFile.read(path)) == bytes
+    return (try? place.read())?.bytes == bytes
   }
 
   func write(_ bytes: [UInt8], random: RandomSource) throws(LocalFileError) {
-    if createsFolder { try makeFolder() }
-    let temporary = temporaryPath(random)
-    let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode_t(0o600))
-    guard descriptor >= 0 else { throw LocalFileError("open", temporary) }
+    try write(bytes, at: try place(), random: random)
+  }
+
+  func write(_ bytes: [UInt8], at place: FilePlace, random: RandomSource) throws(LocalFileError) {
+    // The folder must stay open.
+    defer { withExtendedLifetime(place) {} }
+    let (descriptor, temporary) = try createTemporary(at: place, random)
     do throws(LocalFileError) {
       defer { close(descriptor) }
       try fill(descriptor, bytes)
+      if keepsBackup {
+        // A second name for the old file, so that it never disappears. Without an old file, there is no backup.
+        unlinkat(place.folder, place.name + ".bak", 0)
+        linkat(place.folder, place.name, place.folder, place.name + ".bak", 0)
+      }
+      guard renameat(place.folder, temporary, place.folder, place.name) == 0 else {
+        throw LocalFileError("rename", path)
+      }
     } catch {
-      unlink(temporary)
-      throw error
-    }
-    if keepsBackup { backUp() }
-    guard rename(temporary, path) == 0 else {
-      let error = LocalFileError("rename", path)
-      unlink(temporary)
+      unlinkat(place.folder, temporary, 0)
       throw error
     }
   }
 
   /// Checks that a file can be written later.
   func check(random: RandomSource) throws(LocalFileError) {
-    let temporary = temporaryPath(random)
-    let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, mode_t(0o600))
-    guard descriptor >= 0 else { throw LocalFileError("open", temporary) }
+    // Scripts know the error with the temporary file's name.
+    let place = try FilePlace(path + Self.suffix(random), followsLink: false)
+    defer { withExtendedLifetime(place) {} }
+    let (descriptor, temporary) = try createTemporary(at: place, random)
     close(descriptor)
-    unlink(temporary)
+    unlinkat(place.folder, temporary, 0)
   }
 
-  private func temporaryPath(_ random: RandomSource) -> String { "\(path).tmp.\(Hex.encode(random.bytes(8)))" }
+  private static func suffix(_ random: RandomSource) -> String { ".tmp.\(Hex.encode(random.bytes(8)))" }
+
+  private func createTemporary(
+    at place: FilePlace, _ random: RandomSource
+  ) throws(LocalFileError) -> (descriptor: Int32, name: String) {
+    let suffix = Self.suffix(random)
+    let flags = O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW
+    let descriptor = openat(place.folder, place.name + suffix, flags, mode_t(0o600))
+    guard descriptor >= 0 else { throw LocalFileError("open", path + suffix) }
+    return (descriptor, place.name + suffix)
+  }
 
   private func fill(_ descriptor: Int32, _ bytes: [UInt8]) throws(LocalFileError) {
     var written = 0
@@ -74,11 +95,10 @@ struct AtomicFile {
       }
       if count > 0 { written += count } else if errno != EINTR { throw LocalFileError("write", path) }
     }
-    var existing = stat()
-    let exists = stat(path, &existing) == 0
-    let mode = mode ?? (exists ? existing.st_mode & 0o7777 : Self.defaultMode)
+    let existing = (try? FilePlace(path, followsLink: true))?.status.flatMap { $0.isRegularFile ? $0 : nil }
+    let mode = mode ?? existing.map { $0.st_mode & 0o7777 } ?? Self.defaultMode
     // Only root may give files away. The files of others stay their own.
-    if exists, self.mode == nil { _ = fchown(descriptor, existing.st_uid, existing.st_gid) }
+    if let existing, self.mode == nil { _ = fchown(descriptor, existing.st_uid, existing.st_gid) }
     let noChange = uid_t.max
     // Before the mode, because a change of the owner removes some of its bits.
     if owner != nil || group != nil, fchown(descriptor, owner ?? noChange, group ?? noChange) != 0 {
@@ -87,20 +107,6 @@ struct AtomicFile {
     guard fchmod(descriptor, mode_t(mode)) == 0 else { throw LocalFileError("chmod", path) }
     // Otherwise, the file could be empty after a loss of power.
     guard fdatasync(descriptor) == 0 || errno == EINVAL || errno == EROFS else { throw LocalFileError("sync", path) }
-  }
-
-  private func makeFolder() throws(LocalFileError) {
-    var made = path.hasPrefix("/") ? "" : "."
-    for part in folder.split(separator: "/") where part != "." {
-      made += "/" + part
-      guard mkdir(made, 0o755) == 0 || errno == EEXIST else { throw LocalFileError("mkdir", made) }
-    }
-  }
-
-  /// A second name for the old file, so that it never disappears. Without an old file, there is no backup.
-  private func backUp() {
-    unlink(path + ".bak")
-    link(path, path + ".bak")
   }
 }
 

@@ -29,6 +29,10 @@ enum LocalFile {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | (followsLinks ? 0 : O_NOFOLLOW))
     guard descriptor >= 0 else { throw LocalFileError("open", path) }
     defer { close(descriptor) }
+    return try read(descriptor, path: path, maxBytes: maxBytes)
+  }
+
+  static func read(_ descriptor: Int32, path: String, maxBytes: Int = Self.maxBytes) throws(LocalFileError) -> [UInt8] {
     var bytes: [UInt8] = []
     var buffer = [UInt8](repeating: 0, count: 16 << 10)
     while true {

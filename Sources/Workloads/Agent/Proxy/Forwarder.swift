@@ -12,10 +12,8 @@ struct Forwarder: Sendable {
     "connection", "content-length", "expect", "host", "keep-alive", "proxy-authenticate", "proxy-authorization",
     "proxy-connection", "te", "trailer", "transfer-encoding", "upgrade", "date",
   ]
-  /// Requests whose responses contain the token that they were sent with.
-  private static let tokenPaths: StringSet = [
-    "/v1/auth/token/lookup-self", "/v1/auth/token/lookup", "/v1/auth/token/renew-self", "/v1/auth/token/renew",
-  ]
+  /// A response that is wrapped, compressed or cut could not be searched for the token.
+  private static let formHeaders: StringSet = ["x-vault-wrap-ttl", "accept-encoding", "range"]
 
   private let configuration: ProxyConfiguration
   private let cache: LeaseCache?
@@ -27,27 +25,22 @@ struct Forwarder: Sendable {
     self.environment = environment
   }
 
-  func forward(_ request: HTTPRequest) -> HTTPResponse {
-    guard Self.hasPlainTarget(request) else { return .errors(400, "the request's target must be a path") }
-    let own = token(for: request)
+  /// - Parameter duration: how long the server may take. Zero for the client's usual limit.
+  func forward(_ request: HTTPRequest, to target: ProxyTarget, within duration: TimeSpan) -> HTTPResponse {
+    let own = target.isAPI ? token(for: request) : nil
     let token = own?.text ?? clientsToken(request) ?? ""
     let namespace = namespace(request)
-    let outbound = outbound(request, own, namespace)
-    guard let cache else { return send(outbound, for: request, hasOwnToken: own != nil) }
+    guard var outbound = outbound(request, target, own, namespace) else {
+      return .errors(400, "the request's target must be a path")
+    }
+    if duration > .zero { outbound.limits.total = min(outbound.limits.total ?? duration, duration) }
+    guard let cache else { return send(outbound, for: request, target, hasOwnToken: own != nil) }
     let key = CacheKey(outbound)
     if let hit = cache.response(key) { return hit }
     return cache.sharing(key) {
-      let response = send(outbound, for: request, hasOwnToken: own != nil)
+      let response = send(outbound, for: request, target, hasOwnToken: own != nil)
       return cache.record(response, to: request, key, token: token, namespace: namespace)
     }
-  }
-
-  /// The target is appended to the server's address. Without a slash at its beginning, it could change the host. With
-  /// `#`, the server would get another path than the one that is examined here.
-  private static func hasPlainTarget(_ request: HTTPRequest) -> Bool {
-    let fragment = UInt8(ascii: "#")
-    return request.method != "CONNECT" && request.path.utf8.first == UInt8(ascii: "/")
-      && !request.path.utf8.contains(fragment) && !request.query.utf8.contains(fragment)
   }
 
   /// The agent's token, if the request should get it.
@@ -74,7 +67,9 @@ struct Forwarder: Sendable {
 
   // MARK: Request and response
 
-  private func send(_ outbound: OutboundRequest, for request: HTTPRequest, hasOwnToken: Bool) -> HTTPResponse {
+  private func send(_ outbound: OutboundRequest, for request: HTTPRequest, _ target: ProxyTarget, hasOwnToken: Bool)
+    -> HTTPResponse
+  {
     let response: OutboundResponse
     do throws(HTTPClientError) { response = try environment.server.http.send(outbound) } catch {
       environment.metrics.counter("vault.proxy.error").increment()
@@ -83,36 +78,30 @@ struct Forwarder: Sendable {
     }
     if hasOwnToken, response.status == 403 { environment.tokenRefused() }
     let headers = response.headers.filter { !Self.connectionHeaders.contains($0.name.lowercased()) }
-    let hidesToken = hasOwnToken && Self.describesToken(request.path)
+    let hidesToken = hasOwnToken && target.describesToken
     return HTTPResponse(
       status: response.status, headers: headers,
       body: .bytes(hidesToken ? Self.withoutToken(response.body) : response.body))
   }
 
-  private func outbound(_ request: HTTPRequest, _ own: SecretBytes?, _ namespace: String) -> OutboundRequest {
-    // A wrapped response could not be searched for the token.
-    let isUnwrapped = own != nil && Self.describesToken(request.path)
-    var headers = request.headers.all.filter { field in
-      if isUnwrapped, field.name == "x-vault-wrap-ttl" { return false }
+  /// Nil if the request would not go to the server.
+  private func outbound(
+    _ request: HTTPRequest, _ target: ProxyTarget, _ own: SecretBytes?, _ namespace: String
+  ) -> OutboundRequest? {
+    let isSearched = own != nil && target.describesToken
+    let headers = request.headers.all.filter { field in
+      if isSearched, Self.formHeaders.contains(field.name) { return false }
       if Self.connectionHeaders.contains(field.name) || field.name == "x-vault-namespace" { return false }
       return own == nil || field.name != "x-vault-token" && field.name != "authorization"
     }
-    if let own { headers.append(("X-Vault-Token", own.text)) }
-    if !namespace.isEmpty { headers.append(("X-Vault-Namespace", namespace)) }
-    let target = request.path + (request.query.isEmpty ? "" : "?" + request.query)
     let hasBody = !request.body.isEmpty || ["POST", "PUT", "PATCH"].contains(request.method)
-    return environment.server.outbound(
-      request.method, target: target, headers: headers, body: hasBody ? request.body : nil)
-  }
-
-  /// Also for other spellings of the path, which the server accepts or redirects.
-  private static func describesToken(_ path: String) -> Bool {
-    let decoded = PercentEncoding.decodeBytes(path.utf8[...]).map { String(decoding: $0, as: UTF8.self) } ?? path
-    var segments: [Substring] = []
-    for segment in decoded.split(separator: "/") where segment != "." {
-      if segment == ".." { _ = segments.popLast() } else { segments.append(segment) }
+    let body = hasBody ? request.body : nil
+    guard var outbound = environment.server.outbound(request.method, target, headers: headers, body: body) else {
+      return nil
     }
-    return tokenPaths.contains("/" + segments.joined(separator: "/"))
+    if let own { outbound.headers.append(("X-Vault-Token", own.text)) }
+    if !namespace.isEmpty { outbound.headers.append(("X-Vault-Namespace", namespace)) }
+    return outbound
   }
 
   /// Clients can use the agent's token, but not take it along.

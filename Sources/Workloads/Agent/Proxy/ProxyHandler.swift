@@ -1,6 +1,7 @@
 package import HTTPServer
 internal import JSONText
 internal import Primitives
+internal import ServerConfiguration
 
 /// Serves the listeners: the proxy's own endpoints, and everything else by asking the server.
 package struct ProxyHandler: HTTPHandler {
@@ -27,15 +28,47 @@ package struct ProxyHandler: HTTPHandler {
     defer { environment.metrics.summary("vault.proxy.request").observe(since: start) }
     guard listeners.indices.contains(request.listener) else { return .errors(404) }
     let listener = listeners[request.listener]
+    var response = respond(to: request, listener)
+    // Those for one status replace those for its class, which replace the default ones.
+    let statuses: [CustomResponseHeaders.Statuses] = [.all, .hundreds(response.status / 100), .one(response.status)]
+    for status in statuses {
+      for header in listener.listener.customResponseHeaders.filter({ $0.statuses == status }).flatMap(\.headers) {
+        response.headers.removeAll { $0.name.lowercased() == header.name.lowercased() }
+        response.headers.append((header.name, header.values.joined(separator: "; ")))
+      }
+    }
+    return response
+  }
+
+  private func respond(to request: HTTPRequest, _ listener: ProxyConfiguration.Listener) -> HTTPResponse {
+    let settings = listener.listener
+    if request.path == ownPrefix + "metrics" { return own("metrics", request, listener) }
+    if listener.isMetricsOnly || request.path == ownPrefix + "quit" && !listener.canQuit { return .errors(404) }
+    // Web pages cannot send this header to other origins, and mistaken proxies do not add it.
+    if settings.requireRequestHeader, request.headers["x-vault-request"] != "true" {
+      return .errors(412, "missing \"X-Vault-Request\" header")
+    }
     if request.path.hasPrefix(ownPrefix) {
       return own(String(request.path.dropFirst(ownPrefix.utf8.count)), request, listener)
     }
-    if listener.isMetricsOnly { return .errors(404) }
-    // Web pages cannot send this header to other origins, and mistaken proxies do not add it.
-    if listener.listener.requireRequestHeader, request.headers["x-vault-request"] != "true" {
-      return .errors(412, "missing \"X-Vault-Request\" header")
+    guard let target = ProxyTarget(request) else { return .errors(400, "the request's target must be a path") }
+    if settings.disallowMetrics, target.isMetrics { return .errors(404) }
+    return Self.refusal(request, settings)
+      ?? forwarder.forward(request, to: target, within: settings.maxRequestDuration)
+  }
+
+  /// For requests beyond the listener's limits.
+  private static func refusal(_ request: HTTPRequest, _ settings: ListenerConfiguration) -> HTTPResponse? {
+    for (name, value) in request.headers.all where name == "x-vault-token" || name == "authorization" {
+      if value.utf8.count > settings.maxTokenHeaderSize { return .errors(400, "the token is too long") }
     }
-    return forwarder.forward(request)
+    // The server applies the standard limits itself. Other bodies, such as snapshots, are no JSON.
+    let first = request.body.first { $0 > 32 }
+    guard settings.jsonLimits != .standard, first == UInt8(ascii: "{") || first == UInt8(ascii: "[") else { return nil }
+    do throws(JSONError) { _ = try JSONParser.parse(request.body, limits: settings.jsonLimits) } catch {
+      return .errors(400, "failed to parse JSON input: \(error)")
+    }
+    return nil
   }
 
   package func failure(_ failure: HTTPFailure, listener: Int) -> HTTPResponse {
@@ -57,11 +90,11 @@ package struct ProxyHandler: HTTPHandler {
           body: .bytes(Array(environment.metrics.prometheus().utf8)))
       }
       return .json(200, .object(environment.metrics.json()))
-    case "quit" where listener.canQuit && !listener.isMetricsOnly:
+    case "quit":
       guard request.method == "POST" || request.method == "PUT" else { return .errors(405) }
       environment.quit()
       return HTTPResponse(status: 200)
-    case "cache-clear" where !listener.isMetricsOnly:
+    case "cache-clear":
       guard request.method == "POST" || request.method == "PUT" else { return .errors(405) }
       do throws(CacheClearingError) {
         let clearing = try CacheClearing(body: request.body)

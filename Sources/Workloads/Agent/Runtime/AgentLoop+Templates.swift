@@ -63,7 +63,7 @@ extension AgentLoop {
     switch result {
     case .success(let secret):
       guard runner.needs(query) else { return }
-      secrets[query.id] = StoredSecret(secret)
+      secrets[query] = StoredSecret(secret)
       runner.fetched(query, SecretValidity(secret, at: WallClock.system.now()), at: now)
       // The answer came for the old token.
       if login != self.login, let previousEnd { runner.tokenReplaced(for: query, end: previousEnd, at: now) }

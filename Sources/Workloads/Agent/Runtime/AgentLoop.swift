@@ -18,7 +18,7 @@ final class AgentLoop {
   private let sinks: SinkWriter
 
   var runner: TemplateRunner
-  var secrets: StringMap<StoredSecret> = [:]
+  var secrets: [SecretQuery: StoredSecret] = [:]
   /// Counts the logins, so that answers to requests with an old token are recognised.
   var login = 0
   var previousEnd: Timestamp?

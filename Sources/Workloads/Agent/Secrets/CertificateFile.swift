@@ -1,5 +1,6 @@
 internal import Client
 internal import Cryptography
+internal import Glibc
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
@@ -13,8 +14,9 @@ enum CertificateFile {
 
   /// Nil if the file has no certificate for the names of the query, or one that ends soon.
   static func secret(in path: String, for query: SecretQuery, at now: Timestamp) -> Secret? {
-    guard let bytes = try? LocalFile.read(path, maxBytes: 1 << 20),
-      let blocks = PEM.all(in: String(decoding: bytes, as: UTF8.self)),
+    // Never from a link: the key would be copied into the file that replaces it.
+    guard let file = try? FilePlace(path, followsLink: false).read(), file.status.st_nlink == 1,
+      file.bytes.count <= 1 << 20, let blocks = PEM.all(in: String(decoding: file.bytes, as: UTF8.self)),
       let key = blocks.first(where: { $0.label.hasSuffix("PRIVATE KEY") })
     else { return nil }
     let certificates = blocks.filter { $0.label == "CERTIFICATE" }.compactMap { try? Certificate(der: $0.bytes) }

@@ -27,8 +27,8 @@ package struct SecretQuery: Sendable, Hashable {
     self.destination = destination
   }
 
-  /// Differs for different queries.
-  package var id: String { ([kind.rawValue, path, destination] + arguments).joined(separator: "\0") }
+  /// Compared as bytes.
+  private var parts: [ByteKey] { ([kind.rawValue, path, destination] + arguments).map(ByteKey.init) }
 
   /// Names the query in messages. The arguments can be secret.
   package var name: String {
@@ -40,6 +40,6 @@ package struct SecretQuery: Sendable, Hashable {
     }
   }
 
-  package static func == (a: SecretQuery, b: SecretQuery) -> Bool { a.id == b.id }
-  package func hash(into hasher: inout Hasher) { for byte in id.utf8 { hasher.combine(byte) } }
+  package static func == (a: SecretQuery, b: SecretQuery) -> Bool { a.parts == b.parts }
+  package func hash(into hasher: inout Hasher) { hasher.combine(parts) }
 }

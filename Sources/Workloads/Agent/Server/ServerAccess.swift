@@ -9,8 +9,15 @@ package struct ServerAccess: Sendable {
   package private(set) var configuration: ClientConfiguration
   package let http: any HTTPClient
   private let random: RandomSource
+  private let warnings = ServerWarnings()
+  private let warn: @Sendable (String) -> Void
 
-  package init(_ configuration: ClientConfiguration, http: any HTTPClient, random: RandomSource = .system) {
+  /// - Parameter warn: gets each warning of the server's headers once.
+  package init(
+    _ configuration: ClientConfiguration, http: any HTTPClient, random: RandomSource = .system,
+    warn: @escaping @Sendable (String) -> Void = { _ in }
+  ) {
+    self.warn = warn
     self.configuration = configuration
     // The agent has its own schedule for repeated requests.
     self.configuration.retries.limit = 0
@@ -30,17 +37,18 @@ package struct ServerAccess: Sendable {
     var configuration = configuration
     configuration.token = token?.text ?? ""
     configuration.wrapTTL = wrapTTL > .zero ? wrapTTL.goDescription : ""
-    return APIClient(
-      configuration, http: http, random: random, sleep: { Pause.sleep($0) })
+    var client = APIClient(configuration, http: http, random: random, sleep: { Pause.sleep($0) })
+    client.warn = { [warnings, warn] texts in for text in warnings.unseen(texts) { warn(text) } }
+    return client
   }
 
-  /// A request that is passed on as it is.
-  /// - Parameter target: path and query, escaped.
+  /// A request that is passed on as it is. Nil if its URL would not have the server's origin.
   func outbound(
-    _ method: String, target: String, headers: [(name: String, value: String)], body: [UInt8]?
-  ) -> OutboundRequest {
-    configuration.request(
-      method, target: configuration.address.basePath + target, headers: headers, body: body)
+    _ method: String, _ target: ProxyTarget, headers: [(name: String, value: String)], body: [UInt8]?
+  ) -> OutboundRequest? {
+    let address = configuration.address
+    let request = configuration.request(method, target: address.basePath + target.text, headers: headers, body: body)
+    return (try? ServerAddress(request.url))?.origin == address.origin ? request : nil
   }
 }
 

@@ -10,11 +10,15 @@ enum AgentFunctions {
     defineSecrets(&table, context)
     defineVariables(&table, context)
     defineFiles(&table, context)
+    table.charge(.characters, for: "secret plugin")
+    table.charge(.copying, for: "writeToFile envOrDefault")
   }
 
   /// - Parameter patterns: names, in which `*` matches any text.
   static func deny(_ patterns: [String], in table: inout FunctionTable) {
-    for name in table.names where patterns.contains(where: { Glob.matches($0, name) }) {
+    // Go's own functions are in no table. Only their exact names count, as `*` would leave no way to write a template.
+    let exact = patterns.filter { !$0.contains("*") }
+    for name in table.names + exact where patterns.contains(where: { Glob.matches($0, name) }) {
       table.define(name, rest: .any) { (_) throws(TemplateError) in throw TemplateError("function is disabled") }
     }
   }
@@ -67,6 +71,7 @@ enum AgentFunctions {
     table.define("plugin", [.string], rest: .string) { call throws(TemplateError) in
       let words = call.arguments.indices.map { call.text($0).trimmingWhitespace() }.filter { !$0.isEmpty }
       guard !words.isEmpty else { throw TemplateError("plugin: the name is empty") }
+      try call.execution.spend(steps: 20_000)
       do throws(ChildProcessError) {
         let output = try CapturedCommand.run(words, variables: context.readVariables(), timeout: pluginTimeout)
         return .string(String(decoding: output, as: UTF8.self).trimmingWhitespace())
@@ -80,18 +85,23 @@ enum AgentFunctions {
     table.define("file", [.string]) { call throws(TemplateError) in
       let path = call.text(0)
       if path.isEmpty { return .string("") }
-      if let sandbox = context.sandbox, !isInside(path, sandbox) {
-        throw TemplateError("'\(path)' is outside of sandbox")
+      var checked = path
+      if let sandbox = context.sandbox {
+        guard let file = resolved(path, inside: sandbox) else { throw TemplateError("'\(path)' is outside of sandbox") }
+        checked = file
       }
       context.reads(path)
-      let bytes: [UInt8]
-      do throws(LocalFileError) { bytes = try LocalFile.read(path) } catch { throw TemplateError("file: \(error)") }
-      try call.execution.allocate(bytes: bytes.count)
-      return .string(ByteString(bytes))
+      try call.execution.spend(steps: 200)
+      try call.execution.reserve(bytes: min(Int(clamping: LocalFile.version(checked)?.size ?? 0), LocalFile.maxBytes))
+      do throws(LocalFileError) {
+        return .string(ByteString(try LocalFile.read(checked, followsLinks: context.sandbox == nil)))
+      } catch { throw TemplateError("file: \(error)") }
     }
     // path, user, group, mode, flags if there are any, content
     table.define("writeToFile", [.string, .string, .string, .string, .string], rest: .string) {
       call throws(TemplateError) in
+      try call.execution.allocate(bytes: call.arguments.reduce(1024) { $0 + $1.textBytes })
+      try call.execution.pay(.parsing, bytes: call.arguments.dropLast().reduce(0) { $0 + $1.textBytes })
       let flags = call.arguments.count > 5 ? call.text(4).split(separator: ",").map { $0.trimmingWhitespace() } : []
       if let unknown = flags.first(where: { $0 != "append" && $0 != "newline" }) {
         throw TemplateError("writeToFile: unknown flag \(unknown)")
@@ -109,10 +119,10 @@ enum AgentFunctions {
     }
   }
 
-  /// Also follows symbolic links.
-  private static func isInside(_ path: String, _ folder: String) -> Bool {
-    guard let file = resolved(path), let root = resolved(folder) else { return false }
-    return file == root || file.hasPrefix(root.hasSuffix("/") ? root : root + "/")
+  /// The path without symbolic links. Nil if it is outside of the folder.
+  private static func resolved(_ path: String, inside folder: String) -> String? {
+    guard let file = resolved(path), let root = resolved(folder) else { return nil }
+    return (file + "/").utf8.starts(with: (root == "/" ? root : root + "/").utf8) ? file : nil
   }
 
   private static func resolved(_ path: String) -> String? {

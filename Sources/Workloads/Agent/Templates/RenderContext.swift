@@ -20,11 +20,11 @@ final class RenderContext: Sendable {
   let sandbox: String?
   /// The file that the template writes; empty for variables.
   let destination: String
-  private let secrets: StringMap<StoredSecret>
+  private let secrets: [SecretQuery: StoredSecret]
   private let state = Locked(Requests())
 
   init(
-    secrets: StringMap<StoredSecret>, variables: StringMap<String>, sandbox: String?, destination: String
+    secrets: [SecretQuery: StoredSecret], variables: StringMap<String>, sandbox: String?, destination: String
   ) {
     self.secrets = secrets
     self.variables = variables
@@ -36,7 +36,7 @@ final class RenderContext: Sendable {
 
   /// The answer to a query. Nil if there is none yet.
   func answer(_ query: SecretQuery) -> TemplateValue? {
-    let secret = secrets[query.id]
+    let secret = secrets[query]
     state.withLock { state in
       state.readsData = true
       if !state.queries.contains(query) { state.queries.append(query) }

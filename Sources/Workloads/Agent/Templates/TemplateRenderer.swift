@@ -32,7 +32,7 @@ struct TemplateRenderer: Sendable {
   let destination: String
   let variables: StringMap<String>
 
-  func render(_ secrets: StringMap<StoredSecret>) -> Result {
+  func render(_ secrets: [SecretQuery: StoredSecret]) -> Result {
     let context = RenderContext(
       secrets: secrets, variables: variables, sandbox: text.sandbox, destination: destination)
     let outcome = outcome(context)

@@ -52,7 +52,7 @@ struct TemplateRunner: Sendable {
 
   private let settings: Settings
   private let random: RandomSource
-  private var sources: StringMap<Source> = [:]
+  private var sources: [SecretQuery: Source] = [:]
   private var templates: [Template]
   private var hasToken = false
   private var changed: [Int] = []
@@ -109,7 +109,7 @@ struct TemplateRunner: Sendable {
   }
 
   private func hasAnswers(_ queries: [SecretQuery]) -> Bool {
-    queries.allSatisfy { sources[$0.id]?.hasAnswer ?? false }
+    queries.allSatisfy { sources[$0]?.hasAnswer ?? false }
   }
 
   // MARK: Tokens
@@ -123,33 +123,33 @@ struct TemplateRunner: Sendable {
 
   /// A secret was read with a token that has been replaced since.
   mutating func tokenReplaced(for query: SecretQuery, end: Timestamp, at now: Timestamp) {
-    sources[query.id]?.timer.tokenReplaced(end: end, at: now)
+    sources[query]?.timer.tokenReplaced(end: end, at: now)
   }
 
   // MARK: Secrets
 
   mutating func fetched(_ query: SecretQuery, _ validity: SecretValidity, at now: Timestamp) {
-    guard sources[query.id] != nil else { return }
-    sources[query.id]?.timer.fetched(validity, at: now)
-    sources[query.id]?.hasAnswer = true
+    guard sources[query] != nil else { return }
+    sources[query]?.timer.fetched(validity, at: now)
+    sources[query]?.hasAnswer = true
     for index in templates.indices where templates[index].queries.contains(query) { change(index, at: now) }
   }
 
   /// - Returns: whether the error is final for now. The secret is still tried again later.
   mutating func fetchFailed(_ query: SecretQuery, _ reason: String, at now: Timestamp) -> Bool {
-    sources[query.id]?.timer.fetchFailed(at: now)
-    guard let source = sources[query.id], source.timer.failures > settings.retries else { return false }
+    sources[query]?.timer.fetchFailed(at: now)
+    guard let source = sources[query], source.timer.failures > settings.retries else { return false }
     let isFatal = templates.contains { $0.isFatal && $0.queries.contains(query) }
     if settings.exitsOnFailure && isFatal { failure = reason }
     return true
   }
 
   mutating func renewed(_ query: SecretQuery, ttl: TimeSpan, isRenewable: Bool, at now: Timestamp) {
-    sources[query.id]?.timer.renewed(ttl: ttl, isRenewable: isRenewable, at: now)
+    sources[query]?.timer.renewed(ttl: ttl, isRenewable: isRenewable, at: now)
   }
 
   mutating func renewalFailed(_ query: SecretQuery, isRefused: Bool, at now: Timestamp) {
-    sources[query.id]?.timer.renewalFailed(isRefused: isRefused, at: now)
+    sources[query]?.timer.renewalFailed(isRefused: isRefused, at: now)
   }
 
   private mutating func change(_ index: Int, at now: Timestamp) {
@@ -197,10 +197,10 @@ struct TemplateRunner: Sendable {
   private mutating func finishRendering(_ index: Int, _ queries: [SecretQuery], at now: Timestamp) {
     templates[index].isRendering = false
     templates[index].queries = queries
-    for query in queries where sources[query.id] == nil {
-      sources[query.id] = Source(query: query, timer: SecretTimer(settings.timer, random: random, start: now))
+    for query in queries where sources[query] == nil {
+      sources[query] = Source(query: query, timer: SecretTimer(settings.timer, random: random, start: now))
     }
-    let needed = StringSet(templates.flatMap(\.queries).map(\.id))
+    let needed = Set(templates.flatMap(\.queries))
     for id in Array(sources.keys) where !needed.contains(id) { sources[id] = nil }
   }
 
@@ -210,6 +210,5 @@ struct TemplateRunner: Sendable {
   }
 
   /// The secrets that templates still need.
-  func needs(_ query: SecretQuery) -> Bool { needs(query.id) }
-  func needs(_ id: String) -> Bool { sources[id] != nil }
+  func needs(_ query: SecretQuery) -> Bool { sources[query] != nil }
 }

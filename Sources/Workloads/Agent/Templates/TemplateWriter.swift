@@ -30,27 +30,33 @@ struct TemplateWriter: Sendable {
         additions[write.path] = nil
       }
     }
-    for (path, addition) in additions {
-      let existing = try Self.existing(path)
-      // Secrets are read and rendered every few minutes, and the file would grow each time.
-      contents[path] = existing.contains(addition) ? existing : existing + addition
-    }
     var done: StringSet = []
     for write in writes.reversed() where done.insert(write.path).inserted {
       var file = AtomicFile(write.path, mode: write.mode)
-      file.createsFolder = true
       file.owner = write.user.isEmpty ? nil : try SystemAccounts.user(write.user)
       file.group = write.group.isEmpty ? nil : try SystemAccounts.group(write.group)
-      let content = contents[write.path] ?? []
-      if !file.isCurrent(content) { try file.write(content, random: random) }
+      let place = try FilePlace(write.path, followsLink: true, createsFolders: true)
+      let status = place.status
+      if place.isBehindLink, status?.isRegularFile == false {
+        throw LocalFileError("write \(write.path): the symbolic link leads to no regular file")
+      }
+      var content = contents[write.path] ?? additions[write.path] ?? []
+      if let addition = additions[write.path], status != nil {
+        let existing = try place.read()
+        if place.isBehindLink || existing.status.st_nlink > 1 { try Self.keepAccess(existing.status, &file) }
+        // Secrets are read and rendered every few minutes, and the file would grow each time.
+        content = existing.bytes.contains(addition) ? existing.bytes : existing.bytes + addition
+      }
+      if !file.isCurrent(content) { try file.write(content, at: place, random: random) }
     }
   }
 
-  /// Never through a link: whoever can write to the folder could get a copy of any file that the agent can read.
-  private static func existing(_ path: String) throws(LocalFileError) -> [UInt8] {
-    do throws(LocalFileError) { return try LocalFile.read(path, followsLinks: false) } catch {
-      if error.code == ENOENT { return [] }
-      throw error.code == ELOOP ? LocalFileError("cannot append to \(path): it is a symbolic link") : error
+  /// Appending writes the old content again. Nobody new may get to read that of a link's target.
+  private static func keepAccess(_ target: stat, _ file: inout AtomicFile) throws(LocalFileError) {
+    guard (file.owner ?? target.st_uid) == target.st_uid, (file.group ?? target.st_gid) == target.st_gid else {
+      throw LocalFileError("cannot append to \(file.path): it is a link to a file with another owner or group")
     }
+    (file.owner, file.group) = (target.st_uid, target.st_gid)
+    file.mode = (file.mode ?? 0o777) & target.st_mode & 0o777
   }
 }

@@ -43,7 +43,9 @@ def test_denied_functions(render, tmp_path, pattern, is_denied):
 def test_appending_to_a_link(render, tmp_path):
     private, link = tmp_path / "private", tmp_path / "link"
     private.write_text("secret")
+    private.chmod(0o600)
     link.symlink_to(private)
-    assert "it is a symbolic link" in render('{{ "x" | writeToFile "link" "" "" "0644" "append" }}')
+    render('{{ "x" | writeToFile "link" "" "" "0644" "append" }}')
     assert link.is_symlink()
-    assert private.read_text() == "secret"
+    assert private.read_text() == "secretx"
+    assert private.stat().st_mode & 0o777 == 0o600

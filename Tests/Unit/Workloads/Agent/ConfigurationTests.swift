@@ -159,4 +159,25 @@ import Testing
       for program in [AgentProgram.agent, .proxy] { _ = try? configuration(text, program) }
     }
   }
+
+  @Test(arguments: [
+    ("redact_version = true", "", "only a server"), ("tls_require_and_verify_client_cert = true", "", "needs TLS"),
+    ("", "template_config { function_denylist = [\"plugin\"] }", "would restrict nothing"),
+    ("", "api_proxy { require_request_header = true }", "would restrict nothing"),
+    (
+      "",
+      "auto_auth {\nmethod \"kubernetes\" { config { role = \"a\" } }\n"
+        + "sink \"file\" { config { path = \"a\", wrap_ttl = \"1m\" } }\n}", "would restrict nothing"
+    ),
+  ])
+  func restrictionsWithoutEffectAreRefused(_ setting: String, _ stanza: String, _ expected: String) {
+    #expect(configurationError("listener \"unix\" {\naddress = \"a\"\n\(setting)\n}\n" + stanza).contains(expected))
+  }
+
+  @Test func nestedKeysAreUsedOrNamed() throws {
+    let agent = try configuration(
+      "listener \"unix\" { address = \"a\" }\ncache { disable_caching_dynamic_secrets = true }\nvault { ca_cret = 1 }")
+    #expect(agent.proxy?.cachesLeases == false)
+    #expect(agent.warnings == [#"agent.hcl:3: vault: unknown key "ca_cret" is ignored"#])
+  }
 }

@@ -158,4 +158,49 @@ import Testing
     renewer.renewDue()
     #expect(ask(handler, "GET", "/v1/database/creds/shop").cache == "MISS")
   }
+
+  @Test(arguments: ["/../x", "/v1/%2e%2E/../x", "/v1/a%2F..%2F..%2Fx", "@other/x", "/v1/x#y"])
+  func targetsStayBelowTheServersAddress(_ path: String) throws {
+    #expect(ask(try handler(), "GET", path).status == 400)
+  }
+
+  @Test func onlyTheAPIGetsTheToken() throws {
+    server["GET /shop/"] = { .json(#"{"token":"\#($0.header("X-Vault-Token") ?? "")"}"#) }
+    for path in ["/shop/", "/v1/../shop/"] { #expect(ask(try handler(), "GET", path).text == #"{"token":""}"#) }
+    #expect(ask(try handler(), "TRACE", "/v1/x").status == 400)
+  }
+
+  @Test(arguments: ["/v1/team/auth/token/lookup-self", "/v1/auth/token/LOOKUP-SELF%20"])
+  func namespacesAndCapitalsDoNotShowTheToken(_ path: String) throws {
+    server["GET " + path] = { _ in .json(#"{"data":{"id":"own"}}"#) }
+    #expect(ask(try handler(), "GET", path).text == #"{"data":{}}"# + "\n")
+  }
+
+  @Test func passesWarningsOn() throws {
+    server["PUT /v1/a"] = { _ in
+      OutboundResponse(status: 204, headers: [("X-Coffer-Warning", "one"), ("X-Coffer-Warning", "two")])
+    }
+    let response = try handler().handle(HTTPRequest(method: "PUT", path: "/v1/a", headers: HTTPHeaders([])))
+    #expect(response.headers.filter { $0.name == "X-Coffer-Warning" }.map(\.value) == ["one", "two"])
+  }
+
+  @Test func enforcesTheListenersLimits() throws {
+    server["GET /v1/sys/metrics"] = { _ in .json("{}") }
+    server["PUT /v1/a"] = { .json("\($0.limits.total?.seconds ?? 0)") }
+    let handler = try handler {
+      $0.listener.maxRequestDuration = .seconds(7)
+      $0.listener.maxTokenHeaderSize = 4
+      $0.listener.jsonLimits.arrayElements = 2
+      $0.listener.disallowMetrics = true
+      $0.listener.customResponseHeaders = [.init(statuses: .all, headers: [.init(name: "A", values: ["b"])])]
+    }
+    #expect(ask(handler, "PUT", "/v1/a", body: #"{"a":[1]}"#).text == "7")
+    #expect(ask(handler, "PUT", "/v1/a", body: #"{"a":[1,2,3]}"#).status == 400)
+    #expect(ask(handler, "PUT", "/v1/a", token: "12345").status == 400)
+    #expect(ask(handler, "GET", "/v1/sys/metrics").status == 404)
+    let response = handler.handle(HTTPRequest(method: "PUT", path: "/v1/a", headers: HTTPHeaders([])))
+    #expect(response.headers.contains { $0.name == "A" })
+    let strict = try self.handler { ($0.listener.requireRequestHeader, $0.canQuit) = (true, true) }
+    #expect(ask(strict, "POST", "/proxy/v1/quit").status == 412)
+  }
 }

@@ -1,3 +1,4 @@
+import Glibc
 import Primitives
 import Testing
 
@@ -9,7 +10,7 @@ import Testing
   private func append(_ texts: String...) throws {
     let template = TemplateConfiguration(text: TemplateText(source: .contents("")), destination: folder["main"])
     let writes = texts.map {
-      FileWrite(path: folder["log"], user: "", group: "", mode: 0o600, appends: true, content: Array($0.utf8))
+      FileWrite(path: folder["log"], user: "", group: "", mode: 0o644, appends: true, content: Array($0.utf8))
     }
     try TemplateWriter(template: template, random: .system).write(writes)
   }
@@ -20,5 +21,41 @@ import Testing
     #expect(folder.read("log") == "start\na\nb\n")
     try append("c\n")
     #expect(folder.read("log") == "start\na\nb\nc\n")
+  }
+
+  @Test func anOwnLinkIsFollowedAndPublishesNothing() throws {
+    folder.write("private", "secret\n")
+    chmod(folder["private"], 0o600)
+    symlink("private", folder["log"])
+    try append("a\n")
+    #expect(folder.read("private") == "secret\na\n")
+    #expect(folder.mode("log") == 0o600)
+  }
+
+  @Test func aHardLinkPublishesNothing() throws {
+    folder.write("private", "secret\n")
+    chmod(folder["private"], 0o600)
+    link(folder["private"], folder["log"])
+    try append("a\n")
+    #expect(folder.mode("log") == 0o600)
+  }
+
+  /// Only root can give a link away.
+  @Test(.enabled(if: geteuid() == 0)) func linksOfOthersAreNotFollowed() throws {
+    folder.write("private", "secret")
+    chmod(folder["private"], 0o666)
+    for (name, target) in [("log", "private"), ("main", "private"), ("folder", ".")] {
+      symlink(target, folder[name])
+      lchown(folder[name], 1234, 1234)
+    }
+    #expect(throws: LocalFileError.self) { try append("a") }
+    #expect(throws: LocalFileError.self) { try AtomicFile(folder["folder/private"]).write([1], random: .system) }
+    try AtomicFile(folder["main"]).write([65], random: .system)
+    #expect(folder.read("main") == "A" && folder.mode("main") == 0o644)
+    #expect(folder.read("private") == "secret")
+  }
+
+  @Test func queriesDifferByTheirParts() {
+    #expect(SecretQuery(.write, "a", arguments: ["b=1\0c=2"]) != SecretQuery(.write, "a", arguments: ["b=1", "c=2"]))
   }
 }

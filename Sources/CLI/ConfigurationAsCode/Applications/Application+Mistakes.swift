@@ -5,8 +5,14 @@ extension Application {
   /// A reason to refuse the declaration.
   var mistake: String? { valueMistake ?? roleMistake ?? bindingMistake }
 
-  /// These mistakes give nobody more rights, and the application's other parts work.
-  var warnings: [String] { [grantsMistake, kubernetesMistake, pipelineMistake].compactMap { $0 } }
+  /// What may be meant, and mistakes with which the application's other parts work.
+  var warnings: [String] { [grantsMistake, kubernetesMistake, namespaceRisk, pipelineMistake].compactMap { $0 } }
+
+  private var namespaceRisk: String? {
+    let isAny = namespaces.contains { !$0.isEmpty && $0.allSatisfy { $0 == "*" } }
+    guard isAny, !serviceAccounts.isEmpty else { return nil }
+    return "whoever can start a pod in any namespace can log in as \"\(name)\". Name the namespaces"
+  }
 
   private var valueMistake: String? {
     let keys = generated.map(\.key) + entered.map(\.key)

@@ -57,6 +57,10 @@ struct ApplicationExpansion {
   ) throws(ConfigurationFileError) -> ConfigurationObject {
     guard let kind = ObjectKinds.named(kind) else { throw ConfigurationFileError("unknown kind \(kind)") }
     var object = ConfigurationObject(kind, mount: mount, name: name, fields: fields)
+    if kind.builtinNames.contains(name.lowercased()) {
+      throw ConfigurationFileError(
+        "the application \"\(app.name)\" would replace the built-in \(object.title)", at: app.position)
+    }
     object.position = app.position
     object.app = app.name
     return object
@@ -79,6 +83,10 @@ struct ApplicationExpansion {
       }
       let name = defaults.value("shared_path", owner.name, name: parts[1])
       paths.append("\(value("kv_mount", owner))/data/\(name)")
+    }
+    // Variables in app_defaults come here, too.
+    if let path = paths.first(where: Variables.hasPolicySyntax) {
+      throw ConfigurationFileError("\(HCLText.quoted(path)) cannot be the path of a secret", at: app.position)
     }
     return Self.policy(paths.map { ($0, ["read"]) }, "What the application \"\(app.name)\" reads.")
   }

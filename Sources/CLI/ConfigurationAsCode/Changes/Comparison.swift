@@ -8,6 +8,9 @@ package struct Comparison: Sendable {
   /// Mounts and other objects with data that may be deleted: `kvv2`, `auth/oidc`, `audit/file`, `transit/keys/a`.
   package var destroyable: StringSet = []
 
+  /// Applications that may overwrite objects which they have not made.
+  package var takingOver: StringSet = []
+
   /// Whether values that a person would have to enter get placeholders.
   package var fillsPlaceholders = false
 
@@ -25,6 +28,7 @@ package struct Comparison: Sendable {
     }
     let groups = StringSet((declared + server.objects).filter { $0.kind.name == "group" }.map(\.name))
     let connections = DatabaseConnections(declared: declared, existing: server.objects)
+    let takeover = Takeover(declared: declared, existing: existing)
     var changes: [Change] = []
     for object in ObjectOrder.sorted(declared) {
       let recorded = server.secretVersions[object.path] ?? 1
@@ -35,6 +39,10 @@ package struct Comparison: Sendable {
       change.refusal =
         change.refusal ?? missing(change, groups) ?? withoutKey(change) ?? unsupported(change, server.catalog)
       change.refusal = change.refusal ?? occupied(change, mountTypes) ?? connections.refusal(change)
+      if change.refusal == nil, !takingOver.contains(object.app), takeover.isTakeover(change) {
+        change.refusal =
+          "the application \"\(object.app)\" has not made this object. Allow this with -take-over=\(object.app)"
+      }
       changes.append(change)
     }
     return changes + deletions(declared, server)

@@ -12,7 +12,7 @@ struct BlockReader {
     let position = FilePosition(file: file.path, line: 0)
     guard let kind = ObjectKinds.named("policy") else { throw ConfigurationFileError("policies are unknown") }
     let text = try located(position) { () throws(ConfigurationFileError) in
-      try variables.expand(file.text, keepsOthers: true)
+      try variables.forPolicy.expand(file.text, keepsOthers: true)
     }
     var object = ConfigurationObject(kind, name: file.stem, fields: ["policy": .string(text)])
     object.position = position
@@ -45,7 +45,11 @@ struct BlockReader {
       throw ConfigurationFileError(
         "\"\(repeated.key)\" is repeated", at: FilePosition(file: position.file, line: repeated.line))
     }
-    for item in body.items { try add(item, to: &object) }
+    if labels.last?.contains("${var.") == true, kind.builtinNames.contains(object.name.lowercased()) {
+      throw ConfigurationFileError("a variable cannot name the built-in \(object.title)", at: position)
+    }
+    let reader = kind.name == "policy" ? BlockReader(variables: variables.forPolicy) : self
+    for item in body.items { try reader.add(item, to: &object) }
     if kind.name == "mount" { object.fields = MountFields.normalized(object.fields) }
     try check(object)
     return object

@@ -4,8 +4,21 @@ package import Primitives
 /// Replaces `${var.NAME}` in texts. `$${` is a literal `${`.
 package struct Variables: Sendable {
   package var values: StringMap<String>
+  private var isForPolicy = false
 
   package init(_ values: StringMap<String> = [:]) { self.values = values }
+
+  /// For the text of a policy, in which a value must not add rules or widen a path. Pipelines often pass names that
+  /// others have chosen.
+  var forPolicy: Variables {
+    var variables = self
+    variables.isForPolicy = true
+    return variables
+  }
+
+  static func hasPolicySyntax(_ text: String) -> Bool {
+    text.containsByte { $0 < 0x20 || $0 == 0x7F || "\"\\*+{}".utf8.contains($0) }
+  }
 
   /// Plain policies can contain other texts in `${…}`, which stay.
   func expand(_ text: String, keepsOthers: Bool = false) throws(ConfigurationFileError) -> String {
@@ -28,6 +41,11 @@ package struct Variables: Sendable {
         guard let value = values[name] else {
           throw ConfigurationFileError(
             "the variable \(HCLText.quoted(name)) has no value. Use -var \(name)=VALUE, or give it a default")
+        }
+        if isForPolicy, Self.hasPolicySyntax(value) {
+          throw ConfigurationFileError(
+            "the variable \(HCLText.quoted(name)) is used in a policy, so its value cannot contain quotes, "
+              + "backslashes, line ends, braces, * or +")
         }
         output += value.utf8
         at = end + 1

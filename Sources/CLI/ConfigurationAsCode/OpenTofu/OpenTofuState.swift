@@ -5,7 +5,7 @@ internal import Primitives
 /// because state files contain secrets.
 package struct OpenTofuState: Sendable {
   /// A resource's type and id, with a space between them. Files know groups only by name, so they have that instead.
-  private var resources: StringSet = []
+  private var resources: StringMap<StringSet> = [:]
 
   /// Nil if the text is no state file.
   package init?(_ text: String) {
@@ -18,7 +18,7 @@ package struct OpenTofuState: Sendable {
         guard let id = instance["attributes"]?[type == "vault_identity_group" ? "name" : "id"]?.stringValue else {
           continue
         }
-        resources.insert("\(type) \(id)")
+        resources[type, default: []].insert(id)
       }
     }
   }
@@ -26,6 +26,6 @@ package struct OpenTofuState: Sendable {
   package func manages(_ object: ConfigurationObject) -> Bool {
     guard let resource = OpenTofuResource.of(object.kind) else { return false }
     let id = object.kind.name == "group" ? object.name : resource.id(of: object)
-    return OpenTofuResource.types(for: object.kind).contains { resources.contains("\($0) \(id)") }
+    return OpenTofuResource.types(for: object.kind).contains { resources[$0]?.contains(id) == true }
   }
 }

@@ -218,4 +218,27 @@ import Testing
     #expect(lines.contains { $0.hasSuffix("-->|reads| m1") })
     #expect(lines.contains { $0.hasSuffix("-->|reads, writes| m0") })
   }
+
+  @Test func builtInPoliciesAreNotReplaced() {
+    #expect(error(#"app "default" {}"#).contains("built-in"))
+    #expect(error("app_defaults { ops_policy = \"Default\" }\napp \"a\" {}").contains("built-in"))
+    #expect(error("variable \"a\" { default = \"default\" }\npolicy \"${var.a}\" {}").contains("built-in"))
+  }
+
+  @Test func warnsAboutAllNamespaces() throws {
+    #expect(try read(#"app "a" { namespaces = ["*"] }"#).warnings.first?.contains("any namespace") == true)
+  }
+
+  @Test(arguments: [#"x" { capabilities = ["read"] } path "secret"#, "*", "+", "{{identity.entity.name}}", "a\n", "\\"])
+  func variablesAddNoRules(_ value: String) throws {
+    for text in [
+      #"path "a/${var.b}" { capabilities = ["read"] }"#,
+      #"policy "a" { policy = "path \"a/${var.b}\" { capabilities = [\"read\"] }" }"#,
+      "app_defaults { database_role = \"${var.b}\" }\napp \"a\" { database = \"main\" }",
+    ] {
+      let files = [SourceFile(path: "a.hcl", text: text)]
+      _ = try DeclaredConfiguration(files, variables: ["b": "feature/a-1"])
+      #expect(throws: ConfigurationFileError.self) { try DeclaredConfiguration(files, variables: ["b": value]) }
+    }
+  }
 }

@@ -22,6 +22,7 @@ struct EmergencyRevokeCommand: Command {
     Run it where the files of the audit device are, or name copies with -log. In a cluster, each node
     has its own log: pass the logs of all nodes.
 
+    If a token cannot be revoked, the command goes on, and fails at the end.
     Batch tokens cannot be revoked. Copies of the secret in files, pods and other systems remain.
     """
   let arity = Arity.atLeast(1)
@@ -55,7 +56,17 @@ struct EmergencyRevokeCommand: Command {
     show(call, readers, tokens, leaked)
     showGaps(call, client, readers, leaked)
     if call[dryRun] { return }
-    revokeTokens(call, client, tokens)
+    // The secret is replaced in any case: that helps against readers who keep their tokens, too.
+    let failures = revokeTokens(call, client, tokens)
+    try replace(call, client, target, leaked)
+    if failures > 0 {
+      throw .remote("\(failures) of the readers' tokens could not be revoked, and can still read the secret")
+    }
+  }
+
+  private func replace(
+    _ call: Invocation, _ client: APIClient, _ target: KVPath, _ leaked: LeakedVersions
+  ) throws(CommandFailure) {
     let program = Array(call.arguments.dropFirst())
     if program.isEmpty {
       call.warn(
@@ -189,7 +200,9 @@ struct EmergencyRevokeCommand: Command {
     }
   }
 
-  private func revokeTokens(_ call: Invocation, _ client: APIClient, _ tokens: StringMap<LivingToken>) {
+  /// - Returns: how many could not be revoked.
+  private func revokeTokens(_ call: Invocation, _ client: APIClient, _ tokens: StringMap<LivingToken>) -> Int {
+    var failures = 0
     for token in tokens.values.sorted(by: { $0.accessor < $1.accessor }) {
       if token.isOwn {
         call.warn("Your own token has read the secret, too. Revoke it when you are done: coffer token revoke -self")
@@ -198,7 +211,11 @@ struct EmergencyRevokeCommand: Command {
       do throws(APIError) {
         _ = try client.put("auth/token/revoke-accessor", ["accessor": .string(token.accessor)])
         call.print("Revoked the token with the accessor \(token.accessor) and its leases.")
-      } catch { call.warn("Cannot revoke the token with the accessor \(token.accessor): \(error)") }
+      } catch {
+        call.warn("Cannot revoke the token with the accessor \(token.accessor): \(error)")
+        failures += 1
+      }
     }
+    return failures
   }
 }

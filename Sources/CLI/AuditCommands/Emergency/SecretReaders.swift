@@ -20,7 +20,8 @@ struct SecretReaders {
   let versions: [Int64]?
   /// Requests of this command, which are no reads by others.
   let ignoredRequests: StringSet
-  private(set) var byAccessor: StringMap<Reader> = [:]
+  /// By accessor. Batch tokens have none, and differ by entity and name.
+  private var readers: [[ByteKey]: Reader] = [:]
   /// The time of the oldest entry. What happened before is unknown.
   private(set) var oldestEntry: Timestamp?
 
@@ -32,7 +33,7 @@ struct SecretReaders {
   }
 
   /// Latest first.
-  var all: [Reader] { byAccessor.values.sorted { $0.last > $1.last } }
+  var all: [Reader] { readers.values.sorted { $0.last > $1.last } }
 
   mutating func add(_ line: ArraySlice<UInt8>) {
     guard let entry = AuditEntry(line: line), let time = entry.time else { return }
@@ -47,14 +48,15 @@ struct SecretReaders {
       return
     }
     let accessor = entry.json["auth"]?["accessor"]?.stringValue ?? ""
+    let key = (accessor.isEmpty ? [accessor, entry.entityID, entry.displayName] : [accessor]).map(ByteKey.init)
     var reader =
-      byAccessor[accessor]
+      readers[key]
       ?? Reader(
         hashedAccessor: accessor, displayName: entry.displayName,
         isBatchToken: entry.json["auth"]?["token_type"]?.stringValue == "batch" || accessor.isEmpty, last: time)
     reader.reads += 1
     reader.last = max(reader.last, time)
     reader.addresses.insert(entry.remoteAddress)
-    byAccessor[accessor] = reader
+    readers[key] = reader
   }
 }

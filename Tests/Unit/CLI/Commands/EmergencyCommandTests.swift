@@ -166,4 +166,19 @@ import Testing
     #expect(fixture.output == "t" && fixture.body(0) == #"{"code":"ABCD-EFGH"}"#)
     #expect(fixture.header("X-Vault-Token") == nil)
   }
+
+  @Test func namesEachReaderWithABatchToken() {
+    reporting()
+    let line = read("", "2023-11-05T00:00:00Z", type: "batch")
+    fixture.files["/log/audit.log", default: []] += line.replacing("eve", with: "mallory").utf8
+    #expect(fixture.run("emergency", "revoke", "-dry-run", "secret/app") == 0, "\(fixture.errors)")
+    #expect(fixture.output.contains("mallory"))
+  }
+
+  @Test func failsIfATokenStays() {
+    reporting()
+    fixture.on("PUT /v1/auth/token/revoke-accessor", 403, refusal("permission denied"))
+    #expect(fixture.run("emergency", "revoke", "secret/app") == 2)
+    #expect(fixture.errors.contains("could not be revoked"))
+  }
 }

@@ -26,6 +26,7 @@ struct ForgeWorkflow {
 
   let forge: Forge
   let loginURL: String
+  let revokeURL: String
   let role: String
   let audience: String
   /// The secret's path in the API, for people.
@@ -103,7 +104,7 @@ struct ForgeWorkflow {
   private var settings: String {
     var settings: JSONObject = [
       "COFFER_LOGIN_URL": .string(loginURL), "COFFER_ROLE": .string(role), "COFFER_SECRET_URL": .string(secretURL),
-      "COFFER_NAMES": .string(names.joined(separator: " ")),
+      "COFFER_NAMES": .string(names.joined(separator: " ")), "COFFER_REVOKE_URL": .string(revokeURL),
     ]
     if forge != .gitlab { settings["COFFER_AUDIENCE"] = .string(audience) }
     if !authorities.isEmpty { settings["COFFER_CA"] = .string(authorities) }
@@ -129,6 +130,7 @@ struct ForgeWorkflow {
       answer=$(post "$COFFER_LOGIN_URL" '{role: env.COFFER_ROLE, jwt: env.COFFER_JWT}') || fail "The login failed. $answer"
       COFFER_TOKEN=$(printf '%s' "$answer" | jq -r .auth.client_token)
       export COFFER_TOKEN
+      trap 'post "$COFFER_REVOKE_URL" "{}" > /dev/null || echo "The token was not revoked." >&2' EXIT
       answer=$(post "$COFFER_SECRET_URL" '\#(isVersioned ? "{\(options)data: \(values)}" : values)') || fail "Nothing was written. $answer"
       echo "Written: $COFFER_SECRET_URL"
       """#

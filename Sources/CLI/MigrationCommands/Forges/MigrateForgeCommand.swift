@@ -51,12 +51,15 @@ struct MigrateForgeCommand: Command {
     guard case .tcp = server.address.endpoint else {
       throw .local("The runner needs the server's address: use -address=https://…")
     }
+    if !server.address.isSecure {
+      call.warn("The workflow would send its token and the secrets without encryption. Use -address=https://…")
+    }
     func url(_ path: String) -> String {
       server.address.origin + RequestTarget.path(server.namespace + path, base: server.address.basePath)
     }
     let login = call[path].isEmpty ? forge.loginMount : Invocation.trimmed(call[path])
     let workflow = ForgeWorkflow(
-      forge: forge, loginURL: url("auth/\(login)/login"),
+      forge: forge, loginURL: url("auth/\(login)/login"), revokeURL: url("auth/token/revoke-self"),
       role: call[role].isEmpty ? forge.role(String(app)) : call[role],
       audience: call[audience].isEmpty ? server.address.origin : call[audience], path: root.api("data"),
       secretURL: url(root.api("data")), isVersioned: root.isVersioned, overwrites: call[force], names: names,

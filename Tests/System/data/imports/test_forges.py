@@ -90,8 +90,10 @@ class TestWorkflow:
 def test_force_replaces_a_secret(importer, forge, tmp_path):
     importer.client.write("secret/data/shop/forced", data=VALUES)
     text = importer.output("migrate", "forge", "-force", "secret/shop/forced", "PASSWORD")
+    tokens = importer.client.read("auth/token/accessors?list=true")["keys"]
     result = Workflow(text, forge, tmp_path).run(SHELLS["dash"], {"PASSWORD": "new"}, importer.url)
     assert result.returncode == 0, result
+    assert importer.client.read("auth/token/accessors?list=true")["keys"] == tokens
     assert importer.secret("shop/forced") == {"PASSWORD": "new"}
 
 

@@ -20,6 +20,7 @@ import Testing
       "          VALUE_API_KEY: ${{ secrets.API_KEY }}", "          set +x -eu",
     ] { #expect(fixture.output.contains("\n" + line), "\(line)") }
     #expect(fixture.output.contains("options: {cas: 0}"))
+    #expect(fixture.errors.contains("without encryption"))
   }
 
   @Test func followsItsFlags() {

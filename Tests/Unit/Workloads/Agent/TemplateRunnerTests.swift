@@ -8,6 +8,10 @@ import Testing
   private let database = SecretQuery(.read, "database/creds/shop") ?? .placeholder
   private let settings = SecretQuery(.read, "secret/shop") ?? .placeholder
 
+  @Test func differentQueriesShareNoAnswer() {
+    #expect(SecretQuery(.write, "a", arguments: ["b\0c"]) != SecretQuery(.write, "a", arguments: ["b", "c"]))
+  }
+
   private func runner(
     _ count: Int = 1, isFatal: Bool = true, hasCommand: Bool = false, quiet: QuietPeriod? = nil,
     _ change: (inout TemplateRunner.Settings) -> Void = { _ in }

@@ -9,22 +9,28 @@ package enum ConfigurationFields {
   static let minTLSVersion = Field.string("tls_min_version", "The lowest version of TLS: tls10, tls11, tls12 or tls13.")
   static let maxTLSVersion = Field.string(
     "tls_max_version", "The highest version of TLS: tls10, tls11, tls12 or tls13.")
-  static let authorities = Field.string("certificate", "PEM certificates to trust instead of the system's.")
+  static let authorities = Field.string("certificate", "PEM certificates to trust instead of the system's.").asFreeText
   static let clientCertificate = Field.string(
-    "client_tls_cert", "The server's own certificate for the directory, in PEM.")
+    "client_tls_cert", "The server's own certificate for the directory, in PEM."
+  ).asFreeText
   static let clientKey = Field.string("client_tls_key", "The private key of client_tls_cert, in PEM.", secret: true)
+    .asFreeText
   package static let bindPassword = Field.string(
-    "bindpass", "The password of binddn. It is never returned.", secret: true)
+    "bindpass", "The password of binddn. It is never returned.", secret: true
+  ).asFreeText
   static let userAttribute = Field.string("userattr", "The attribute with the name of a user, for example uid.")
   static let userFilter = Field.string(
-    "userfilter", "The filter of the search for a user, with {{.UserAttr}} and {{.Username}}.")
+    "userfilter", "The filter of the search for a user, with {{.UserAttr}} and {{.Username}}."
+  ).asFreeText
   static let groupFilter = Field.string(
-    "groupfilter", "The filter of the search for a user's groups, with {{.UserDN}} and {{.Username}}.")
+    "groupfilter", "The filter of the search for a user's groups, with {{.UserDN}} and {{.Username}}."
+  ).asFreeText
   static let pageSize = Field.int(
     "max_page_size", "The number of entries that a search requests at a time. 0 or -1 means all at once.")
   static let schema = Field.string("schema", "How rotate-root sets a password: openldap or ad.")
   static let rotationPeriod = Field.duration("rotation_period", "Not supported yet. Use config/rotate-root.")
   static let rotationSchedule = Field.string("rotation_schedule", "Not supported yet. Use config/rotate-root.")
+    .asFreeText
   static let rotationWindow = Field.duration("rotation_window", "Not supported yet.")
   static let rotationPolicy = Field.string("rotation_policy", "Not supported yet.")
   static let disablesRotation = Field.bool("disable_automated_rotation", "Not supported yet.")
@@ -52,15 +58,18 @@ extension LDAPConfiguration {
         \.dereferencing
       ),
       (ConfigurationFields.schema, \.schema),
-      (.string("binddn", "The name of the account that searches for users and groups."), \.bindName),
+      (.string("binddn", "The name of the account that searches for users and groups.").asFreeText, \.bindName),
       (.string("password_policy", "The password policy for rotate-root."), \.passwordPolicy),
       (.string("rotation_url", "The servers for rotate-root, if they are others than in url."), \.rotationURL),
-      (.string("userdn", "The entry below which users are, for example ou=people,dc=example,dc=com."), \.userBase),
+      (
+        .string("userdn", "The entry below which users are, for example ou=people,dc=example,dc=com.").asFreeText,
+        \.userBase
+      ),
       (ConfigurationFields.userAttribute, \.userAttribute), (ConfigurationFields.userFilter, \.userFilter),
       (
         .string("upndomain", "The domain of user principal names. Users then log in as NAME@DOMAIN."), \.principalDomain
       ),
-      (.string("groupdn", "The entry below which groups are. Empty for no groups."), \.groupBase),
+      (.string("groupdn", "The entry below which groups are. Empty for no groups.").asFreeText, \.groupBase),
       (.string("groupattr", "The attribute with the name of a group."), \.groupAttribute),
       (ConfigurationFields.groupFilter, \.groupFilter),
     ]

@@ -44,6 +44,10 @@ package struct ConfigurationReader: Sendable {
       let listener = try listenerReader.listener(stanza)
       let conflicts = configuration.listeners.contains { Self.conflict($0.address, listener.address) }
       if conflicts { throw stanza.error("another listener already uses this address", at: "address") }
+      let rekey = "disable_unauthed_rekey_endpoints"
+      if stanza.isSet(rekey), configuration.unauthenticatedAccess.contains("rekey") {
+        throw stanza.error("\"\(rekey)\" cannot be true if \"enable_unauthenticated_access\" has \"rekey\"", at: rekey)
+      }
       configuration.listeners.append(listener)
     }
     if configuration.listeners.isEmpty { throw Self.missing("listener", documents) }

@@ -136,7 +136,11 @@ package struct ListenerReader {
   private func tls(_ stanza: Stanza, isTCP: Bool) throws(ConfigurationError) -> TLSConfiguration? {
     let certificate = try stanza.string("tls_cert_file")
     let key = try stanza.string("tls_key_file")
-    if try stanza.bool("tls_disable") ?? (!isTCP && certificate == nil && key == nil) { return nil }
+    if try stanza.bool("tls_disable") ?? (!isTCP && certificate == nil && key == nil) {
+      let required = "tls_require_and_verify_client_cert"
+      if try stanza.bool(required) == true { throw stanza.error("\"\(required)\" needs TLS", at: required) }
+      return nil
+    }
     guard let certificate, let key else {
       let missing =
         certificate == nil && key == nil
@@ -213,6 +217,10 @@ package struct ListenerReader {
     forwarded.authorizedAddresses = try stanza.strings(addresses) ?? []
     for address in forwarded.authorizedAddresses where !isBlock(address) {
       throw stanza.error("\"\(addresses)\" must contain addresses and CIDR blocks", at: addresses)
+    }
+    for key in ["x_forwarded_for_reject_not_present", "x_forwarded_for_reject_not_authorized"]
+    where forwarded.authorizedAddresses.isEmpty && stanza.isSet(key) {
+      throw stanza.error("\"\(key)\" needs the proxies' addresses in \"\(addresses)\"", at: key)
     }
     forwarded.hopSkips = try stanza.int("x_forwarded_for_hop_skips", in: 0...1000) ?? 0
     forwarded.rejectsNotPresent = try stanza.bool("x_forwarded_for_reject_not_present") ?? true
@@ -298,8 +306,8 @@ package struct ListenerReader {
   {
     for inner in try stanza.stanzas("telemetry", labels: 0) {
       warnings += try inner.checkKeys(Self.telemetryKeys)
-      listener.metricsOnly = try inner.bool("metrics_only") ?? false
-      listener.disallowMetrics = try inner.bool("disallow_metrics") ?? false
+      listener.metricsOnly = try inner.bool("metrics_only") ?? listener.metricsOnly
+      listener.disallowMetrics = try inner.bool("disallow_metrics") ?? listener.disallowMetrics
       if listener.metricsOnly && listener.disallowMetrics {
         throw inner.error("\"metrics_only\" and \"disallow_metrics\" exclude each other", at: "disallow_metrics")
       }
@@ -348,10 +356,11 @@ package struct ListenerReader {
     ),
     ("it is a setting of Vault Agent", ["agent_api", "proxy_api"]),
     ("changed certificates are always reloaded", ["tls_auto_reload", "tls_auto_reload_interval"]),
-    ("the TLS library decides", ["tls_prefer_server_cipher_suites", "tls_key_exchange_preferences"]),
-    ("use the max_json_ keys to limit requests", ["max_request_json_memory", "max_request_json_strings"]),
+    ("the TLS library decides", ["tls_prefer_server_cipher_suites"]),
   ]
   private static let commonUnsupported = [
+    ("the TLS library decides", ["tls_key_exchange_preferences"]),
+    ("use the max_json_ keys to limit requests", ["max_request_json_memory", "max_request_json_strings"]),
     ("client addresses would be wrong without it", ["proxy_protocol_behavior", "proxy_protocol_authorized_addrs"]),
     ("the listener would allow access to all namespaces without it", ["chroot_namespace"]),
     (

@@ -21,7 +21,7 @@ package struct VaultMigration: Sendable {
   package let lacking: [VaultMount]
   private let engines: [EngineType]
   /// The names of what limits access there, and cannot be replaced by a policy that denies it: Sentinel policies for
-  /// paths, and the agent registry with its ceilings if it is used.
+  /// paths, the agent registry with its ceilings if it is used, and the revocation lists for logins with certificates.
   package let restrictions: [String]
 
   /// - Parameter engines: the engines of the program.
@@ -39,6 +39,12 @@ package struct VaultMigration: Sendable {
       var isUsed = false
       try vault.forEach(below: registry.folder) { _, _ in isUsed = true }
       if isUsed { names.append(registry.entry.requestPath) }
+    }
+    // Vault keeps only the serial numbers of these lists, and a list here must have the issuer's name.
+    for mount in mounts where mount.entry.mountClass == .auth && mount.entry.type == "cert" {
+      try VaultFolder(vault, path: mount.folder + "crls/").forEach { name, _ in
+        names.append(mount.entry.requestPath + "crls/" + name)
+      }
     }
     restrictions = names
     if try vault.value("core/namespaces") != nil {
@@ -143,10 +149,11 @@ package struct VaultMigration: Sendable {
     let context = MountContext(converting: mount.entry, in: state)
     let engine = try type.make(context)
     defer { engine.close() }
+    let converted = collector(mount, writer, report)
     try MountConverter.convert(
       MountConverter.Input(
-        mount: mount, folder: folder, calls: EngineCalls(engine: engine, context: context),
-        converted: collector(mount, writer, report), flush: writer.flush))
+        mount: mount, folder: folder, calls: EngineCalls(engine: engine, context: context, note: converted.note),
+        converted: converted, flush: writer.flush))
     try writer.flush()
   }
 

@@ -6,8 +6,8 @@ package struct ACMEProblem: Error, Sendable, Equatable, CustomStringConvertible 
   /// The last part of the error's URN.
   package enum Kind: String, Sendable {
     case accountDoesNotExist, badCSR, badNonce, badRevocationReason, badSignatureAlgorithm, connection, dns,
-      externalAccountRequired, incorrectResponse, invalidContact, malformed, orderNotReady, rejectedIdentifier,
-      serverInternal, tls, unauthorized, unsupportedIdentifier
+      externalAccountRequired, incorrectResponse, invalidContact, malformed, orderNotReady, rateLimited,
+      rejectedIdentifier, serverInternal, tls, unauthorized, unsupportedIdentifier
   }
 
   package static let contentType = "application/problem+json"
@@ -27,6 +27,7 @@ package struct ACMEProblem: Error, Sendable, Equatable, CustomStringConvertible 
     switch kind {
     case .unauthorized, .externalAccountRequired: 401
     case .orderNotReady: 403
+    case .rateLimited: 429
     case .serverInternal: 500
     default: 400
     }

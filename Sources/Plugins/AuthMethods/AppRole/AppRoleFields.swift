@@ -11,7 +11,8 @@ enum AppRoleFields {
   static let secretIDBlocks = Field.commaStrings(
     "secret_id_bound_cidrs", "The CIDR blocks of the clients that can log in.")
   static let legacySecretIDBlocks = Field.commaStrings(
-    "bound_cidr_list", "Use secret_id_bound_cidrs.", deprecated: true)
+    "bound_cidr_list", "Use secret_id_bound_cidrs.", deprecated: true
+  ).olderName(of: "secret_id_bound_cidrs")
   static let secretIDUses = Field.int(
     "secret_id_num_uses", "The number of logins that a SecretID can be used for. 0 means no limit.")
   static let secretIDTTL = Field.duration("secret_id_ttl", "The TTL of SecretIDs. 0 means no limit.")

@@ -33,6 +33,7 @@ extension AppRoleMethod {
         "role/{role_name}", fields: roleFields, summary: "Read, write and delete a role",
         help: "A write changes only the fields that it contains. Deleting a role deletes its SecretIDs.",
         exists: { engine, call in try engine.role(named: name(call)) != nil },
+        otherPaths: { engine, call in try engine.endpointsOfChangedFields(call) },
         [
           .read: { engine, call in try engine.readRole(call) },
           .update: { engine, call in try engine.writeRole(call) },
@@ -41,6 +42,7 @@ extension AppRoleMethod {
       Route(
         "role/{role_name}/role-id", fields: [AppRoleFields.roleName.description, AppRoleFields.roleID.description],
         summary: "Read or set a role's RoleID",
+        otherPaths: { _, call in call.operation == .read ? [] : ["role/" + name(call)] },
         [
           .read: { engine, call in
             guard let role = try engine.role(named: name(call)) else { return .none }
@@ -52,7 +54,7 @@ extension AppRoleMethod {
         ]),
       Route(
         "role/{role_name}/local-secret-ids", fields: [AppRoleFields.roleName.description],
-        summary: "Whether SecretIDs stay in this cluster",
+        summary: "Whether SecretIDs stay in this cluster", otherPaths: { _, call in ["role/" + name(call)] },
         [
           .read: { engine, call in
             guard let role = try engine.role(named: name(call)) else { return .none }
@@ -69,7 +71,7 @@ extension AppRoleMethod {
         ]),
       Route(
         "role/{role_name}/custom-secret-id", fields: creationFields + [AppRoleFields.secretID.description],
-        summary: "Create a SecretID with a given value",
+        summary: "Create a SecretID with a given value", otherPaths: { _, call in ["role/\(name(call))/secret-id"] },
         [.update: { engine, call in try engine.createCustomSecretID(call) }]),
       Route(
         "role/{role_name}/secret-id/lookup",
@@ -102,4 +104,11 @@ extension AppRoleMethod {
         [.update: { engine, call in try engine.tidy(call) }]),
       checkRoute,
     ]
+
+  /// A write to an existing role does what the endpoints of its fields do.
+  private func endpointsOfChangedFields(_ call: Call) throws -> [String] {
+    guard call.operation.isWrite, try role(named: Self.name(call)) != nil else { return [] }
+    let changed = RoleFieldEndpoint.all.filter { endpoint in endpoint.fields.contains { call.fields[$0.name] != nil } }
+    return (changed.map(\.path) + (call.has(AppRoleFields.roleID) ? ["role-id"] : [])).map { call.path + "/" + $0 }
+  }
 }

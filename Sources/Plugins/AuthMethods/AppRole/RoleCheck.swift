@@ -11,6 +11,7 @@ extension AppRoleMethod {
       AppRoleFields.secretID.description.asIdentifier, CheckRoute.addressDescription,
     ],
     summary: "Check why a program cannot log in", help: "Nothing is changed, and no use of the SecretID is counted.",
+    otherPaths: { _, call in try call[CheckRoute.role].map { ["role/" + $0.lowercased()] } ?? [] },
     [.update: { engine, call in try engine.check(call) }])
 
   private func check(_ call: Call) throws -> Reply {

@@ -127,11 +127,20 @@ struct RoleFieldEndpoint: Sendable {
     }
   }
 
+  private var otherNames: [RoutePattern] {
+    switch path {
+    case "bound-cidr-list": ["role/{role_name}/secret-id-bound-cidrs"]
+    case "secret-id-bound-cidrs": ["role/{role_name}/bound-cidr-list"]
+    default: []
+    }
+  }
+
   /// The route of this endpoint below `role/NAME`.
   var route: Route<AppRoleMethod> {
     Route(
-      RoutePattern(stringLiteral: "role/{role_name}/" + path), fields: [AppRoleFields.roleName.description] + fields,
-      summary: summary,
+      RoutePattern(stringLiteral: "role/{role_name}/" + path), otherNames: otherNames,
+      fields: [AppRoleFields.roleName.description] + fields, summary: summary,
+      otherPaths: { _, call in ["role/" + AppRoleMethod.name(call)] },
       [
         .read: { engine, call in
           guard let role = try engine.role(named: AppRoleMethod.name(call)) else { return .none }

@@ -5,11 +5,10 @@ internal import StorageAPI
 internal import TokenParameters
 
 extension AppRoleMethod {
-  /// The role name of a request in lower case. Role names are case-insensitive.
-  static func name(_ call: Call) -> String { call.capture("role_name").lowercased() }
+  static func name(_ call: Call) -> String { call.capture("role_name") }
 
   static func roleNotFound(_ call: Call, status: Int = 404) -> EngineError {
-    EngineError(status: status, messages: ["role \"\(call.capture("role_name"))\" does not exist"])
+    EngineError(status: status, messages: ["role \"\(call.spellings["role_name"] ?? "")\" does not exist"])
   }
 
   func role(named name: String) throws -> Role? {
@@ -27,7 +26,7 @@ extension AppRoleMethod {
   /// that the SecretID was deleted together with its role, and continues.
   func roleOfSecretID(_ call: Call) throws -> Role {
     guard let role = try role(named: Self.name(call)) else {
-      throw EngineError.list(status: 500, ["role \"\(call.capture("role_name"))\" does not exist"])
+      throw EngineError.list(status: 500, ["role \"\(call.spellings["role_name"] ?? "")\" does not exist"])
     }
     return role
   }

@@ -25,7 +25,7 @@ struct CertMethod: Engine {
   let decodedLists = DecodedRecords<StoredRevocationList>()
   var storage: StorageView { context.storage }
 
-  static func name(_ call: Call) -> String { call.capture("name").lowercased() }
+  static func name(_ call: Call) -> String { call.capture("name") }
 
   func role(_ name: String) throws -> CertRole? {
     let key = Self.roles + name

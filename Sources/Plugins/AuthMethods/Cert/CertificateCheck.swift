@@ -6,13 +6,15 @@ internal import X509
 
 extension CertMethod {
   private static let certificate = Field.string(
-    "certificate", "The client's certificate with its chain, in PEM. By default, the certificate of this connection.")
+    "certificate", "The client's certificate with its chain, in PEM. By default, the certificate of this connection."
+  ).asFreeText
 
   static let checkRoute = Route<CertMethod>(
     CheckRoute.path, outbound: [.update],
     fields: [CheckRoute.role.description.asIdentifier, certificate.description, CheckRoute.addressDescription],
     summary: "Check why a certificate is accepted or refused",
     help: "Nothing is changed, and nobody is logged in. Without a role, all roles are compared.",
+    otherPaths: { _, call in try call[CheckRoute.role].map { ["certs/" + $0.lowercased()] } ?? [] },
     [.update: { engine, call in try engine.check(call) }])
 
   private func check(_ call: Call) throws -> Reply {

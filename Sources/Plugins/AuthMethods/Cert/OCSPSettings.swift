@@ -7,7 +7,8 @@ internal import X509
 struct OCSPSettings: Sendable {
   private static let enabled = Field.bool("ocsp_enabled", "Ask an OCSP responder whether a certificate was revoked.")
   private static let authorities = Field.string(
-    "ocsp_ca_certificates", "PEM certificates that may sign OCSP responses, beside the issuer.")
+    "ocsp_ca_certificates", "PEM certificates that may sign OCSP responses, beside the issuer."
+  ).asFreeText
   private static let servers = Field.commaStrings(
     "ocsp_servers_override", "URLs of OCSP responders to use instead of those in the certificates.")
   private static let failOpen = Field.bool(

@@ -47,8 +47,9 @@ struct StoredRevocationList: Sendable {
 }
 
 extension CertMethod {
-  private static let crl = Field.string("crl", "The revocation list in PEM.")
+  private static let crl = Field.string("crl", "The revocation list in PEM.").asFreeText
   private static let url = Field.string("url", "The URL of the list, which is fetched now and then regularly.")
+    .asFreeText
   static let revocationListFields = [crl.description, url.description]
   private static let retryInterval = TimeSpan.seconds(300)
 

@@ -9,12 +9,14 @@ extension CertMethod {
   static let legacyNames: TokenParameters.LegacyFieldNames = [.policies, .ttl, .maxTTL, .period, .boundCIDRs]
   private static let certificate = Field.string(
     "certificate", "PEM certificates of the authorities whose clients may log in, or the certificate of one client.",
-    required: true)
+    required: true
+  ).asFreeText
   private static let displayName = Field.string(
-    "display_name", "The display name of the tokens. The role's name by default.")
+    "display_name", "The display name of the tokens. The role's name by default."
+  ).asFreeText
   private static let metadataExtensions = Field.commaStrings(
     "allowed_metadata_extensions", "Object identifiers of extensions whose text becomes metadata of the token.")
-  private static let lease = Field.int("lease", "Use token_ttl.", deprecated: true)
+  private static let lease = Field.duration("lease", "Use token_ttl.", deprecated: true).olderName(of: "token_ttl")
 
   static let roleFields =
     [certificate.description, displayName.description, metadataExtensions.description, lease.description]
@@ -49,8 +51,8 @@ extension CertMethod {
       try role.constraints.update(from: call)
       try role.ocsp.update(from: call)
       try role.token.update(from: call, legacyNames: Self.legacyNames)
-      if let seconds = try call[Self.lease], !call.has(TokenFields.ttl), !call.has(TokenFields.legacyTTL) {
-        role.token.ttl = .seconds(max(0, seconds))
+      if let ttl = try call[Self.lease], !call.has(TokenFields.ttl), !call.has(TokenFields.legacyTTL) {
+        role.token.ttl = ttl
         role.token.legacyNames.insert(.ttl)
         try role.token.check()
       }

@@ -9,7 +9,8 @@ extension GitHubMethod {
   private static let organizationID = Field.int(
     "organization_id", "The identifier of the organization. Without it, the server asks the forge.")
   private static let baseURL = Field.string(
-    "base_url", "The address of the API, for example https://git.example.com/api/v1/. GitHub's by default.")
+    "base_url", "The address of the API, for example https://git.example.com/api/v1/. GitHub's by default."
+  ).asFreeText
 
   static let configurationRoutes: [Route<GitHubMethod>] = [
     Route(

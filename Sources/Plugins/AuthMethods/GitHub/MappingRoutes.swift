@@ -8,8 +8,8 @@ extension GitHubMethod {
   enum Kind: String {
     case teams, users
 
-    /// Names are case-insensitive.
-    func key(_ name: String) -> String { "map/\(rawValue)/\(name.lowercased())" }
+    /// - Parameter name: in lower case.
+    func key(_ name: String) -> String { "map/\(rawValue)/\(name)" }
   }
 
   /// The name whose policies everyone gets.
@@ -33,7 +33,7 @@ extension GitHubMethod {
           .read: { engine, call in
             let key = try mappedName(call)
             guard let value = try engine.value(kind, key) else { return .data(JSONText.null) }
-            return .data(["key": .string(key), "value": .string(value)])
+            return .data(["key": .string(call.spellings[name.name] ?? key), "value": .string(value)])
           },
           .update: { engine, call in
             let text = try call[value] ?? ""

@@ -34,7 +34,7 @@ struct User {
 
 /// The fields of a request that set a password: the password itself or its hash.
 enum PasswordInput {
-  static let password = Field.string("password", "The password, at most 72 bytes.", secret: true)
+  static let password = Field.string("password", "The password, at most 72 bytes.", secret: true).asFreeText
   static let passwordHash = Field.string(
     "password_hash", "The bcrypt hash of the password, instead of the password.", secret: true)
   static let fields = [password.description, passwordHash.description]

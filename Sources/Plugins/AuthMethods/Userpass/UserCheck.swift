@@ -6,6 +6,7 @@ extension UserpassMethod {
   static let checkRoute = Route<UserpassMethod>(
     CheckRoute.path, fields: [CheckRoute.username.description.asIdentifier, CheckRoute.addressDescription],
     summary: "Check why a user cannot log in", help: "Nothing is changed, and nobody is logged in.",
+    otherPaths: { _, call in try call[CheckRoute.username].map { ["users/" + $0.lowercased()] } ?? [] },
     [.update: { engine, call in try engine.check(call) }])
 
   private func check(_ call: Call) throws -> Reply {

@@ -22,7 +22,7 @@ struct UserpassMethod: Engine {
   static func key(_ username: String) -> String { folder + username }
 
   /// The username of a request in lower case. Usernames are case-insensitive in storage, logins and lockouts.
-  static func username(_ call: Call) -> String { call.capture("username").lowercased() }
+  static func username(_ call: Call) -> String { call.capture("username") }
 
   func user(_ name: String) throws -> User? { try storage.get(Self.key(name)).map { try User($0.bytes) } }
 

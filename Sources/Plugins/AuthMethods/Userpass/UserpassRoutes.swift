@@ -29,6 +29,7 @@ extension UserpassMethod {
       summary: "Read, write and delete a user",
       help: "A write changes only the fields that it contains. A new user needs a password or its bcrypt hash.",
       exists: { engine, call in try engine.user(username(call)) != nil },
+      otherPaths: { engine, call in try engine.endpointsOfChangedFields(call) },
       [
         .read: { engine, call in try engine.read(call) },
         .update: { engine, call in try engine.write(call) },
@@ -36,7 +37,7 @@ extension UserpassMethod {
       ]),
     Route(
       "users/{username}/password", fields: [usernameField.description] + PasswordInput.fields,
-      summary: "Change a user's password",
+      summary: "Change a user's password", otherPaths: { _, call in ["users/" + username(call)] },
       [
         .update: { engine, call in
           let name = username(call)
@@ -50,7 +51,7 @@ extension UserpassMethod {
     Route(
       "users/{username}/policies",
       fields: [usernameField.description, TokenFields.policies.description] + TokenFields.legacy(.policies),
-      summary: "Change a user's policies",
+      summary: "Change a user's policies", otherPaths: { _, call in ["users/" + username(call)] },
       [
         .update: { engine, call in
           try engine.change(username(call)) { user in
@@ -65,6 +66,14 @@ extension UserpassMethod {
       ]),
     checkRoute,
   ]
+
+  /// A write to an existing user does what the endpoints of its fields do.
+  private func endpointsOfChangedFields(_ call: Call) throws -> [String] {
+    guard call.operation.isWrite, try user(Self.username(call)) != nil else { return [] }
+    let hasPassword = call.has(PasswordInput.password) || call.has(PasswordInput.passwordHash)
+    let hasPolicies = call.has(TokenFields.policies) || call.has(TokenFields.legacyPolicies)
+    return (hasPassword ? [call.path + "/password"] : []) + (hasPolicies ? [call.path + "/policies"] : [])
+  }
 
   private func read(_ call: Call) throws -> Reply {
     guard let user = try user(Self.username(call)) else { return .none }

@@ -13,11 +13,13 @@ extension DatabaseMount {
     static let allowedRoles = Field.commaStrings(
       "allowed_roles", "Names of the roles that may use the connection. * matches any characters.")
     static let rootRotationStatements = Field.strings(
-      "root_rotation_statements", "Statements that set a new password for the engine's own user.")
+      "root_rotation_statements", "Statements that set a new password for the engine's own user."
+    ).asFreeText
     static let passwordPolicy = Field.string("password_policy", "The password policy for generated passwords.")
     static let rotationPeriod = Field.duration("rotation_period", "Must be 0: automated rotation is not supported.")
     static let rotationSchedule = Field.string(
-      "rotation_schedule", "Must be empty: automated rotation is not supported.")
+      "rotation_schedule", "Must be empty: automated rotation is not supported."
+    ).asFreeText
     static let rotationWindow = Field.duration("rotation_window", "Must be 0: automated rotation is not supported.")
     static let rotationPolicy = Field.string("rotation_policy", "Ignored.")
     static let disableAutomatedRotation = Field.bool(
@@ -46,7 +48,7 @@ extension DatabaseMount {
       Field(name, kind: .strings, help: help) { (raw) throws(FieldMismatch) in
         if let text = raw.stringValue?.trimmingWhitespace() { return text.isEmpty ? [] : [text] }
         return try Coercion.strings(raw, splitting: false).filter { !$0.isEmpty }
-      }
+      }.asFreeText
     }
   }
 }

@@ -16,7 +16,7 @@ package enum LDAPSecrets {
 
 /// A mount of the engine, for one directory.
 struct LDAPMount: Engine {
-  static let names: NameForm = .exact
+  static let names: NameForm = .withoutTrailingSlashes
 
   typealias Connect = @Sendable (LDAPSettings) throws(LDAPError) -> any DirectorySession
 

@@ -6,11 +6,7 @@ internal import StorageAPI
 extension LDAPMount {
   static let name = Field.string("name", "The name. It can contain slashes.")
 
-  /// The name in the path, without a slash at its end.
-  static func nameInPath(_ call: Call) -> String {
-    let name = call.capture(name.name)
-    return name.withoutTrailingSlash
-  }
+  static func nameInPath(_ call: Call) -> String { call.capture(name.name) }
 
   /// The names below the folder in the path.
   func list(_ folder: String, _ call: Call) throws -> Reply {

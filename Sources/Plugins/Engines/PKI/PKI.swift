@@ -27,8 +27,19 @@ final class PKIMount: Engine {
 
   // `cert/crl` comes before `cert/SERIAL`.
   static let routes =
-    publicationRoutes + tidyRoutes + protocolRoutes + certificateRoutes + authorityRoutes + roleRoutes + issueRoutes
-    + verbatimRoutes
+    (publicationRoutes + tidyRoutes + protocolRoutes + certificateRoutes + authorityRoutes + roleRoutes + issueRoutes
+    + verbatimRoutes).map(withOtherPathsOfIssuer)
+
+  /// So no route that names an issuer can forget them.
+  private static func withOtherPathsOfIssuer(_ route: Route<PKIMount>) -> Route<PKIMount> {
+    var route = route
+    if route.otherPaths == nil, !route.traits.contains(.unauthenticated),
+      route.pattern.segments.contains(.name("issuer_ref"))
+    {
+      route.otherPaths = { engine, call in try engine.pathsOfIssuer(call) }
+    }
+    return route
+  }
 
   private static let publicationRoutes =
     listRoutes + customListRoutes + listSettingsRoutes + revocationRoutes + issuerRevocationRoutes + ocspRoutes
@@ -55,6 +66,7 @@ final class PKIMount: Engine {
 
   let cachedACMESettings = DecodedRecords<ACMESettings>()
   let nonces: Locked<NonceWindow>
+  let acmeBudget = Locked(ACMEBudget())
   let validations = ConditionLocked(ValidationQueue())
   let network: ValidationNetwork
   let hasMissingACMEHeaders = Locked(false)

@@ -9,14 +9,17 @@ extension RabbitMQMount {
   private enum Fields {
     static let url = Field.string(
       "connection_uri", "The URL of the management API, for example https://rabbitmq.example.com:15671.",
-      required: true)
+      required: true
+    ).asFreeText
     static let username = Field.string("username", "A user with the tag administrator.", required: true)
     static let password = Field.string("password", "The password of this user.", required: true, secret: true)
+      .asFreeText
     static let verify = Field.bool(
       "verify_connection", "Whether to test the login before the connection is stored. Default: true.")
     static let passwordPolicy = Field.string("password_policy", "The password policy for new users.")
     static let usernameTemplate = Field.string(
-      "username_template", "The names of new users, with {{.DisplayName}} and {{.RoleName}}.")
+      "username_template", "The names of new users, with {{.DisplayName}} and {{.RoleName}}."
+    ).asFreeText
     static let ttl = Field.duration("ttl", "The initial duration of a lease. 0 for the mount's.")
     static let maxTTL = Field.duration("max_ttl", "The maximum duration, including renewals. 0 for the mount's.")
   }
@@ -33,6 +36,7 @@ extension RabbitMQMount {
     // Clients of Vault expect that a read of config/connection is refused.
     Route(
       "config/details", summary: "The connection to RabbitMQ, without its password",
+      otherPaths: { _, _ in ["config/connection"] },
       [.read: { mount, _ in try mount.connection().map { .data($0.responseFields) } ?? .none }]),
     Route(
       "config/lease", fields: [Fields.ttl.description, Fields.maxTTL.description],

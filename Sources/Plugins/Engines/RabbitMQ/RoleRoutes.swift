@@ -8,7 +8,7 @@ extension RabbitMQMount {
 
   private enum Fields {
     static let tags = Field<String>(
-      "tags", kind: .string, help: "Tags of the users, separated by commas, for example management."
+      "tags", kind: .strings, help: "Tags of the users, separated by commas, for example management."
     ) { (raw) throws(FieldMismatch) in
       guard raw.arrayValue != nil else { return try Coercion.string(raw) }
       return try Coercion.strings(raw, splitting: false).joined(separator: ",")
@@ -20,7 +20,7 @@ extension RabbitMQMount {
 
     /// JSON, or a text that contains it.
     private static func json(_ name: String, _ help: String) -> Field<JSONValue> {
-      Field(name, kind: .string, help: help) { (raw) throws(FieldMismatch) in raw }
+      Field(name, kind: .string, help: help) { (raw) throws(FieldMismatch) in raw }.asFreeText
     }
   }
 

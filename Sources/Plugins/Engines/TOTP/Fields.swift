@@ -10,10 +10,12 @@ enum Fields {
   static let exported = Field.bool(
     "exported", "Whether the response contains a generated key. The default is true.")
   static let keySize = Field.int("key_size", "The length of a generated key in bytes. The default is 20.")
-  static let url = Field.string("url", "An existing key as an otpauth:// URL.", secret: true)
+  static let url = Field.string("url", "An existing key as an otpauth:// URL.", secret: true).asFreeText
   static let secret = Field.string("key", "An existing key in base32.", secret: true)
   static let issuer = Field.string("issuer", "The service to which the account belongs. Required for generated keys.")
+    .asFreeText
   static let accountName = Field.string("account_name", "The name of the account. Required for generated keys.")
+    .asFreeText
   static let period = Field<TimeSpan>.duration("period", "How long a password is valid. The default is 30 seconds.")
   static let algorithm = Field.string("algorithm", "SHA1 (default), SHA256 or SHA512.")
   static let digits = Field.int("digits", "The number of digits of a password: 6 (default) or 8.")

@@ -25,7 +25,8 @@ enum Fields {
   static let keyVersion = Field.int("key_version", "The version of the key to use; 0 for the latest.")
   static let nonce = Field.string("nonce", "Only for convergent keys with convergence version 1, in base64.")
   static let batch = Field.any(
-    "batch_input", "A list of objects with the fields of a single request. The response has a list of results.")
+    "batch_input", "A list of objects with the fields of a single request. The response has a list of results."
+  ).holdingFields
   static let reference = "reference"
   static let paddingScheme = Field.string("padding_scheme", "oaep or pkcs1v15, for RSA keys.")
   static let partialFailure = Field.int(

@@ -18,7 +18,7 @@ extension TransitMount {
 
   static let toolRoutes: [Route<TransitMount>] = [
     Route(
-      "random/{source...?}", traits: .pureUpdates,
+      "random/{source...?}", otherNames: ["random"], traits: .pureUpdates,
       fields: [
         ToolFields.source.description, ToolFields.urlBytes.description, ToolFields.bytes.description,
         ToolFields.format.description,
@@ -30,7 +30,7 @@ extension TransitMount {
       fields: [ToolFields.input.description, ToolFields.algorithm.description, ToolFields.format.description],
       summary: "A digest of the input", [.update: { mount, call in try mount.digest(call) }]),
     Route(
-      "hash/{urlalgorithm}", traits: .pureUpdates,
+      "hash/{urlalgorithm}", otherNames: ["hash"], traits: .pureUpdates,
       fields: [
         ToolFields.urlAlgorithm.description, ToolFields.input.description, ToolFields.algorithm.description,
         ToolFields.format.description,

@@ -16,6 +16,14 @@ struct APIFields {
     if let value = record[name], !value.isNull { fields[newName] = value }
   }
 
+  /// Vault converts the names that old versions have stored only when it reads the record. They count if the field has
+  /// no value yet.
+  mutating func copyOlder(_ names: String..., as newName: String) {
+    for name in names where fields[newName].map({ Self.isEmpty($0) || $0 == "0s" }) ?? true {
+      if let value = record[name], !Self.isEmpty(value) { fields[newName] = value }
+    }
+  }
+
   /// Copies all fields except these.
   mutating func copyAll(except names: StringSet) {
     for member in record.members where !names.contains(member.name) { copy(member.name) }
@@ -66,7 +74,8 @@ struct APIFields {
     if record["use_pre111_group_cn_behavior"] == true { set("use_pre111_group_cn_behavior", true) }
   }
 
-  private static func isEmpty(_ value: JSONValue) -> Bool {
-    value.isNull || value == 0 || value == "" || value.arrayValue?.isEmpty == true
+  static func isEmpty(_ value: JSONValue) -> Bool {
+    value.isNull || value == 0 || value == "" || value == false || value.objectValue?.isEmpty == true
+      || value.arrayValue?.isEmpty == true
   }
 }

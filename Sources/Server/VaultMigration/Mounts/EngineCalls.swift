@@ -9,6 +9,7 @@ struct EngineCalls {
 
   let engine: MountedEngine
   let context: MountContext
+  let note: (_ text: String) -> Void
 
   /// - Throws: the engine's error, with the path.
   func write(_ path: String, _ fields: JSONObject) throws {
@@ -28,13 +29,17 @@ struct EngineCalls {
     let (route, captures) = (match.route, match.captures)
     func call(_ operation: Operation) -> Call {
       Call(
-        id: "", operation: operation, mountPoint: context.path(), path: path, captures: captures, fields: fields,
+        id: "", operation: operation, mountPoint: context.path(), path: match.path, captures: captures, fields: fields,
         rawBody: [], headers: [:], remoteAddress: "127.0.0.1", now: context.clock.now(), principal: nil, wrapTTL: nil,
         origin: NoOrigin())
     }
     do {
       let exists = try route.exists?(call(.update)) ?? true
       _ = try route.run(call(exists ? .update : .create))
+      // A write warns of unknown fields, too.
+      for field in fields.members where !route.fieldNames.contains(field.name) && !APIFields.isEmpty(field.value) {
+        note("the setting \(field.name) of \(path) was left out: this program does not know it")
+      }
       return nil
     } catch let error as EngineError {
       return error.messages.joined(separator: "; ")

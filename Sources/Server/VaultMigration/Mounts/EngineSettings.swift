@@ -69,6 +69,8 @@ enum EngineSettings {
       for (stored, api) in renamed { role.copy(stored, as: api) }
       role.copyDuration("ttl_duration", as: "ttl")
       role.copyDuration("max_ttl_duration", as: "max_ttl")
+      role.copyOlder("max_ttl", "lease_max", as: "max_ttl")
+      role.copyOlder("ttl", "lease", as: "ttl")
       role.copyDurations("not_before_duration")
       if record["not_after"] != "" { role.copy("not_after") }
       try calls.write("roles/" + name, role.fields)

@@ -26,6 +26,7 @@ enum LoginSettings {
       role.copyTokenSettings(older: [("policies", "policies"), ("period", "period")])
       role.copy("role_id", "bind_secret_id", "secret_id_num_uses", "secret_id_bound_cidrs")
       role.copyDurations("secret_id_ttl")
+      role.copyOlder("bound_cidr_list_list", "bound_cidr_list", as: "secret_id_bound_cidrs")
       if record["secret_id_prefix"]?.stringValue?.hasPrefix("secret_id_local") == true {
         role.set("local_secret_ids", true)
       }

@@ -33,14 +33,10 @@ struct PolicyConverter {
     let restrictions = policy.restrictionsWithoutEffect
     if restrictions.isEmpty { return policy }
     let paths = restrictions.map { "\"\($0.path)\" (\($0.key))" }.joined(separator: ", ")
-    report.note("the policy \(name) denies \(paths), because this program cannot enforce what it requires there")
-    let denials = restrictions.map { restriction in
-      "\n# \(restriction.key) cannot be enforced, so access is denied. Remove this to allow access without it.\n"
-        + "path \"\(restriction.path)\" { capabilities = [\"deny\"] }\n"
-    }
-    // Text cannot be added to a policy in JSON. Then the whole policy has to be replaced.
-    if let restricted = try? Policy(name: name, text: text + denials.joined()) { return restricted }
-    return try Policy(name: name, text: Self.denyAll)
+    report.note(
+      "the policy \(name) denies \(paths), because this program cannot enforce what it requires there. "
+        + "Remove the requirement to allow access without it")
+    return policy
   }
 
   private static let denyAll = """

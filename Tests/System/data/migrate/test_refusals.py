@@ -1,5 +1,7 @@
 """What `coffer migrate vault` cannot convert gets a clear error and leaves nothing behind."""
 
+import gzip
+import json
 import re
 import subprocess
 
@@ -51,13 +53,17 @@ def test_restrictions_of_vault_enterprise_stop_the_conversion_until_each_is_drop
     entries = read_snapshot(SNAPSHOT)
     barrier = Barrier(entries, KEYS)
     registration = f"logical/{barrier.mounts()['agent-registry/']['uuid']}/registration"
-    for path, value in {"sys/policy/office-hours": b'{"Type":2,"Raw":"main = false"}', registration: b"{}"}.items():
+    auth = json.loads(gzip.decompress(barrier.value("core/auth")[1:]))
+    auth["entries"].append({"path": "tls/", "type": "cert", "accessor": "auth_cert_1", "uuid": "tls"})
+    added = {"sys/policy/office-hours": b'{"Type":2,"Raw":"main = false"}', registration: b"{}"}
+    added |= {"core/auth": json.dumps(auth).encode(), "auth/tls/crls/stolen": b'{"serials":{"5":{}}}'}
+    for path, value in added.items():
         entries[path] = barrier.encrypt(path, value)
     source, target = folder / "restricted.snap", folder / "data"
     write_snapshot(source, sorted(entries.items()))
 
     flags = []
-    for name in ("office-hours", "agent-registry/"):
+    for name in ("office-hours", "agent-registry/", "auth/tls/crls/stolen"):
         result = migrate(binary, target, source, KEYS, *flags)
         assert result.returncode == 1
         assert name in result.stderr

@@ -285,12 +285,13 @@ def test_disabled_entities_on_open_routes(bench):
     assert statuses() == (403, 403)
 
 
-@pytest.mark.parametrize(
-    "older", ["bound_zone", "bound_region", "bound_instance_group", "project_id", "service_accounts"]
-)
-def test_older_restrictions_of_gcp_roles(bench, older):
+def test_older_restrictions_of_gcp_roles(bench):
     bench.write("sys/auth/gcp", {"type": "gcp"})
-    role = {"type": "gce", "bound_projects": "shop"}
-    assert older in str(bench.write("auth/gcp/role/a", {**role, older: "x"}, status=(400,)).json["errors"])
-    assert bench.read("auth/gcp/role/a").status == 404
-    bench.write("auth/gcp/role/a", {**role, older: ""})
+    names = {name: name + "s" for name in ("bound_zone", "bound_region", "bound_instance_group")}
+    names |= {"project_id": "bound_projects", "service_accounts": "bound_service_accounts"}
+    value = "a@shop.iam.gserviceaccount.com"
+    bench.write("auth/gcp/role/a", {"type": "gce", **dict.fromkeys(names, value)})
+    bench.write("auth/gcp/role/a", dict.fromkeys(names, ""))
+    role = bench.read("auth/gcp/role/a").json["data"]
+    assert [role[name] for name in names.values()] == [[value]] * 5
+    bench.write("auth/gcp/role/a", {"project_id": "a", "bound_projects": "b"}, status=(400,))

@@ -49,6 +49,19 @@ struct ValidConfigurationTests {
     #expect(listener.tls == nil && listener.maxRequestSize == 32 << 20 && listener.jsonLimits == .standard)
   }
 
+  @Test func restrictionsOfListenersAreEnforcedOrRefused() throws {
+    for setting in [
+      "tls_require_and_verify_client_cert = true", "x_forwarded_for_reject_not_authorized = true",
+      "max_request_json_memory = 1", "tls_key_exchange_preferences = [\"X25519\"]",
+      "disable_unauthed_rekey_endpoints = true",
+    ] {
+      let text = listener("tls_disable = true\n" + setting) + "\nenable_unauthenticated_access = [\"rekey\"]"
+      #expect(throws: ConfigurationError.self) { try read(text) }
+    }
+    let twice = try read(listener("tls_disable = true\ntelemetry { metrics_only = true }\ntelemetry {}"))
+    #expect(twice.listeners.first?.metricsOnly == true)
+  }
+
   @Test func readsAuditFiles() throws {
     #expect(try read(completeConfiguration("")).auditFiles == nil)
     let standard = try #require(try read(completeConfiguration("audit_files {}")).auditFiles)

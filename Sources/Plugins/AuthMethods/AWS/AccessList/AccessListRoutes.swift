@@ -12,10 +12,12 @@ extension AWSMethod {
 
   static let accessListRoutes: [Route<AWSMethod>] = [
     Route(
-      "identity-accesslist/", fields: ListPage.fields, summary: "List the machines that have logged in",
+      "identity-accesslist/", otherNames: ["identity-whitelist/"], fields: ListPage.fields,
+      summary: "List the machines that have logged in",
       [.list: { engine, call in try ListPage(call).reply(AccessEntry.folder, in: engine.storage) }]),
     Route(
-      "identity-accesslist/{instance_id}", fields: [machineField.description],
+      "identity-accesslist/{instance_id}", names: .exact, otherNames: ["identity-whitelist/{instance_id}"],
+      fields: [machineField.description],
       summary: "Read or delete the entry of a machine that has logged in",
       help: "After its entry is deleted, a machine can log in without the nonce of its first login.",
       [

@@ -55,9 +55,11 @@ extension AWSMethod {
 
   static let tidyRoutes = ExpiringList.allCases.flatMap { list -> [Route<AWSMethod>] in
     [
-      settingsRoute(list, name: list.rawValue), settingsRoute(list, name: list.formerName),
+      settingsRoute(list, name: list.rawValue, or: list.formerName),
+      settingsRoute(list, name: list.formerName, or: list.rawValue),
       Route(
-        RoutePattern(stringLiteral: "tidy/" + list.rawValue), fields: [Fields.buffer.description],
+        RoutePattern(stringLiteral: "tidy/" + list.rawValue),
+        otherNames: [RoutePattern(stringLiteral: "tidy/" + list.formerName)], fields: [Fields.buffer.description],
         summary: "Delete expired entries of \(list.rawValue)",
         [
           .update: { engine, call in
@@ -69,9 +71,10 @@ extension AWSMethod {
     ]
   }
 
-  private static func settingsRoute(_ list: ExpiringList, name: String) -> Route<AWSMethod> {
+  private static func settingsRoute(_ list: ExpiringList, name: String, or other: String) -> Route<AWSMethod> {
     Route(
       RoutePattern(stringLiteral: "config/tidy/" + name),
+      otherNames: [RoutePattern(stringLiteral: "config/tidy/" + other)],
       fields: [Fields.buffer.description, Fields.isDisabled.description],
       summary: "Configure when expired entries of \(list.rawValue) are deleted",
       exists: { engine, _ in try engine.storage.get(TidySettings.key(list)) != nil },

@@ -48,7 +48,7 @@ extension AWSMethod {
       "config/sts/", fields: ListPage.fields, summary: "List the accounts whose machines the server sees by a role",
       [.list: { engine, call in try ListPage(call).reply(AccountRole.folder, in: engine.storage) }]),
     Route(
-      "config/sts/{account_id}", fields: Fields.all,
+      "config/sts/{account_id}", names: .exact, fields: Fields.all,
       summary: "Set the role by which the server sees the machines of another account",
       exists: { engine, call in try engine.accountRole(call.capture("account_id")) != nil },
       [

@@ -51,7 +51,8 @@ struct CertificateRecord: Sendable {
 private enum Fields {
   static let name = Field.string("cert_name", "The name of the certificate.")
   static let certificate = Field.string(
-    "aws_public_cert", "The certificate that AWS publishes for a region, in PEM, or that in base64.", required: true)
+    "aws_public_cert", "The certificate that AWS publishes for a region, in PEM, or that in base64.", required: true
+  ).asFreeText
   static let kind = Field.string(
     "type", "What it verifies: pkcs7 (the default) for the login field pkcs7, or identity for identity and signature.")
   static let all = [name.description, certificate.description, kind.description]
@@ -70,7 +71,7 @@ extension AWSMethod {
       "config/certificates/", fields: ListPage.fields, summary: "List the added certificates of AWS",
       [.list: { engine, call in try ListPage(call).reply(CertificateRecord.folder, in: engine.storage) }]),
     Route(
-      "config/certificate/{cert_name}", fields: Fields.all,
+      "config/certificate/{cert_name}", names: .exact, fields: Fields.all,
       summary: "Add a certificate with which AWS signs the identity documents of machines",
       help: "Most of them are known. AWS lists them in the user guide of EC2.",
       exists: { engine, call in try engine.certificate(named: call.capture("cert_name")) != nil },

@@ -72,9 +72,9 @@ private enum Fields {
     "The ID of the server's access key. Only roles with unique IDs or wildcards, and those for machines need it. For "
       + "machines, the role of the server's own machine is enough.")
   static let secretKey = Field.string("secret_key", "The secret of the access key.", secret: true)
-  static let machinesEndpoint = Field.string("endpoint", "The URL of EC2. That of AWS by default.")
-  static let usersEndpoint = Field.string("iam_endpoint", "The URL of IAM. That of AWS by default.")
-  static let tokensEndpoint = Field.string("sts_endpoint", "The URL of STS. That of AWS by default.")
+  static let machinesEndpoint = Field.string("endpoint", "The URL of EC2. That of AWS by default.").asFreeText
+  static let usersEndpoint = Field.string("iam_endpoint", "The URL of IAM. That of AWS by default.").asFreeText
+  static let tokensEndpoint = Field.string("sts_endpoint", "The URL of STS. That of AWS by default.").asFreeText
   static let tokensRegion = Field.string("sts_region", "The region of STS, if sts_endpoint is not set.")
   static let serverID = Field.string(
     "iam_server_id_header_value",
@@ -92,12 +92,19 @@ private enum Fields {
     tokensRegion.description, serverID.description, allowedHeaders.description, maxRetries.description,
     clientRegion.description,
   ]
+
+  static let refused: [FieldDescription] = [
+    .refused("identity_token_audience", .string, because: "the server has no workload identity federation"),
+    .refused("role_arn", .string, because: "the server has no workload identity federation"),
+    .refused("rotation_period", .duration, because: "nothing rotates the credentials by a schedule"),
+    .refused("rotation_schedule", .string, because: "nothing rotates the credentials by a schedule"),
+  ]
 }
 
 extension AWSMethod {
   static let clientRoutes: [Route<AWSMethod>] = [
     Route(
-      "config/client", fields: Fields.all, summary: "Configure the connection to AWS",
+      "config/client", fields: Fields.all + Fields.refused, summary: "Configure the connection to AWS",
       help: "A write changes only the fields that it contains.",
       exists: { engine, _ in try engine.storage.get(ClientConfiguration.key) != nil },
       [

@@ -30,7 +30,8 @@ extension AWSMethod {
       summary: "Create the value of a tag that gives machines only a part of what the role gives",
       [.update: { engine, call in try engine.createTag(call) }]),
     Route(
-      "roletag-denylist/", fields: ListPage.fields, summary: "List the role tags that are denied",
+      "roletag-denylist/", otherNames: ["roletag-blacklist/"], fields: ListPage.fields,
+      summary: "List the role tags that are denied",
       [
         .list: { engine, call in
           let page = try ListPage(call)
@@ -39,8 +40,12 @@ extension AWSMethod {
         }
       ]),
     Route(
-      "roletag-denylist/{role_tag...}", fields: [Fields.tag.description],
+      "roletag-denylist/{role_tag...}", names: .exact, otherNames: ["roletag-blacklist/{role_tag...}"],
+      fields: [Fields.tag.description],
       summary: "Deny all logins with a role tag",
+      otherPaths: { _, call in
+        [tag(of: call), Base64.encode(Array(tag(of: call).utf8))].map { "roletag-denylist/" + $0 }
+      },
       [
         .read: { engine, call in
           guard let denied = try engine.deniedTag(tag(of: call)) else { return .none }
@@ -66,7 +71,7 @@ extension AWSMethod {
   }
 
   private func createTag(_ call: Call) throws -> Reply {
-    let name = call.capture("name").lowercased()
+    let name = call.capture("name")
     guard let role = try role(named: name) else { throw EngineError.invalid("entry not found for role \(name)") }
     guard let settings = role.tag else { throw EngineError.invalid("tag creation is not enabled for this role") }
     var tag = RoleTag(role: name)

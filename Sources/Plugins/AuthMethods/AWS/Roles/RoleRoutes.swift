@@ -58,12 +58,18 @@ private enum Fields {
 }
 
 extension AWSMethod: StoresRoles {
+  /// The list has two names here, so it is among the other routes.
   static let roleRoutes = makeRoleRoutes(Fields.all, writes: "A write changes only the fields that it contains.")
+    .filter { $0.pattern != "role/" }
   static let otherRoleRoutes: [Route<AWSMethod>] = [
-    Route(
-      "roles/", fields: ListPage.fields, summary: "List the roles",
-      [.list: { engine, call in try ListPage(call).reply("role/", in: engine.storage) }])
+    roleList("role/", or: "roles/"), roleList("roles/", or: "role/"),
   ]
+
+  private static func roleList(_ pattern: RoutePattern, or other: RoutePattern) -> Route<AWSMethod> {
+    Route(
+      pattern, otherNames: [other], fields: ListPage.fields, summary: "List the roles",
+      [.list: { engine, call in try ListPage(call).reply("role/", in: engine.storage) }])
+  }
 
   func roleFields(_ name: String) throws -> JSONObject? { try role(named: name)?.responseFields }
 

@@ -12,7 +12,8 @@ private enum Fields {
   static let credentials = Field.string(
     "credentials",
     "The key file of a service account, in JSON. Only roles that bind labels or instance groups, group aliases and IDs "
-      + "of accounts need it. By default, the account of the server's own machine.", secret: true)
+      + "of accounts need it. By default, the account of the server's own machine.", secret: true
+  ).asFreeText
   static let alias = Field.string(
     "iam_alias",
     "What identifies the entity of a service account: role_id (all logins with a role are one entity) or "
@@ -37,12 +38,20 @@ private enum Fields {
     credentials.description, alias.description, metadata.description, machineAlias.description,
     machineMetadata.description, endpoints.description,
   ]
+
+  static let refused: [FieldDescription] = [
+    .refused("identity_token_audience", .string, because: "the server has no workload identity federation"),
+    .refused("service_account_email", .string, because: "the server has no workload identity federation"),
+    .refused("rotation_period", .duration, because: "nothing rotates the credentials by a schedule"),
+    .refused("rotation_schedule", .string, because: "nothing rotates the credentials by a schedule"),
+  ]
 }
 
 extension GCPMethod {
   static let configurationRoutes: [Route<GCPMethod>] = [
     Route(
-      "config", fields: Fields.all, summary: "Configure the entities of logins, and the server's account",
+      "config", fields: Fields.all + Fields.refused,
+      summary: "Configure the entities of logins, and the server's account",
       help: "The method works without a configuration. A write changes only the fields that it contains.",
       [
         .read: { engine, _ in .data(try engine.configuration().responseFields) },

@@ -41,18 +41,29 @@ private enum Fields {
     "For gce: the labels that the machine must have, as KEY:VALUE. Needs an account of the server that may read "
       + "machines.")
 
+  static let older = [
+    olderField("bound_zone", zones), olderField("bound_region", regions),
+    olderField("bound_instance_group", instanceGroups), olderField("project_id", projects),
+    olderField("service_accounts", accounts),
+  ]
+
   static let all: [FieldDescription] =
     [
       name.description, kind.description, accounts.description, projects.description, groupAliases.description,
       expiration.description, inference.description, zones.description, regions.description,
       instanceGroups.description, labels.description,
-    ] + TokenFields.all + [TokenFields.checkedRoles.description] + TokenFields.legacy(legacyNames)
+    ] + older.map(\.description) + TokenFields.all + [TokenFields.checkedRoles.description]
+    + TokenFields.legacy(legacyNames)
 
   // Changes of single elements.
   static let addedAccounts = Field.commaStrings("add", "The email addresses or IDs to add.")
   static let removedAccounts = Field.commaStrings("remove", "The email addresses or IDs to remove.")
   static let addedLabels = labelsField("add", "The labels to add, as KEY:VALUE.")
   static let removedLabels = Field.commaStrings("remove", "The keys of the labels to remove.")
+
+  private static func olderField(_ name: String, _ current: Field<[String]>) -> Field<[String]> {
+    Field.commaStrings(name, "Use \(current.name).", deprecated: true).olderName(of: current.name)
+  }
 
   private static func labelsField(_ name: String, _ help: String) -> Field<StringMap<String>> {
     Field(name, kind: .strings, help: help) { (raw: JSONValue) throws(FieldMismatch) -> StringMap<String> in
@@ -70,15 +81,16 @@ private enum Fields {
 }
 
 extension GCPMethod: StoresRoles {
+  /// The list has two names here, so it is among the other routes.
   static let roleRoutes = makeRoleRoutes(Fields.all, writes: "A write changes only the fields that it contains.")
+    .filter { $0.pattern != "role/" }
   static let otherRoleRoutes: [Route<GCPMethod>] = [
-    Route(
-      "roles/", fields: ListPage.fields, summary: "List the roles",
-      [.list: { engine, call in try ListPage(call).reply("role/", in: engine.storage) }]),
+    roleList("role/", or: "roles/"), roleList("roles/", or: "role/"),
     Route(
       "role/{name}/service-accounts",
       fields: [Fields.name.description, Fields.addedAccounts.description, Fields.removedAccounts.description],
       summary: "Add and remove service accounts of a role of the type iam",
+      otherPaths: { _, call in ["role/" + call.capture("name")] },
       [
         .update: { engine, call in
           try engine.edit(call, .iam) { role throws(EngineError) in
@@ -92,6 +104,7 @@ extension GCPMethod: StoresRoles {
       "role/{name}/labels",
       fields: [Fields.name.description, Fields.addedLabels.description, Fields.removedLabels.description],
       summary: "Add and remove labels of a role of the type gce",
+      otherPaths: { _, call in ["role/" + call.capture("name")] },
       [
         .update: { engine, call in
           try engine.edit(call, .gce) { role throws(EngineError) in
@@ -101,6 +114,12 @@ extension GCPMethod: StoresRoles {
         }
       ]),
   ]
+
+  private static func roleList(_ pattern: RoutePattern, or other: RoutePattern) -> Route<GCPMethod> {
+    Route(
+      pattern, otherNames: [other], fields: ListPage.fields, summary: "List the roles",
+      [.list: { engine, call in try ListPage(call).reply("role/", in: engine.storage) }])
+  }
 
   func roleFields(_ name: String) throws -> JSONObject? { try role(named: name)?.responseFields }
 
@@ -118,7 +137,7 @@ extension GCPMethod: StoresRoles {
   private func edit(
     _ call: Call, _ kind: GCPRole.Kind, _ change: (inout GCPRole) throws(EngineError) -> Void
   ) throws -> Reply {
-    let name = call.capture("name").lowercased()
+    let name = call.capture("name")
     try storage.transaction { transaction in
       guard var role = try transaction.get(Self.roleKey(name)).map({ try GCPRole($0) }) else {
         throw EngineError.notFound("role \"\(name)\" not found")
@@ -147,12 +166,11 @@ extension GCPRole {
     if let text = try call[Fields.kind], !text.isEmpty, text != kind.rawValue {
       throw .invalid("role type cannot be changed for an existing role")
     }
-    try Self.refuseOlderNames(call)
     try refuseFieldsOfOtherKind(call)
     try token.update(from: call, legacyNames: Fields.legacyNames)
     try token.updateCheckedRoles(from: call)
-    if let value = try call[Fields.accounts] { accounts = value.filter { !$0.isEmpty } }
-    if let value = try call[Fields.projects] { projects = value.filter { !$0.isEmpty } }
+    if let value = try Self.values(Fields.accounts, call) { accounts = value }
+    if let value = try Self.values(Fields.projects, call) { projects = value }
     if let value = try call[Fields.groupAliases] { addsGroupAliases = value }
     switch kind {
     case .iam:
@@ -162,26 +180,26 @@ extension GCPRole {
         maximumExpiration = value > .zero ? value : Self.standardExpiration
       }
     case .gce:
-      if let value = try call[Fields.zones] { machines.zones = value.filter { !$0.isEmpty } }
-      if let value = try call[Fields.regions] { machines.regions = value.filter { !$0.isEmpty } }
-      if let value = try call[Fields.instanceGroups] { machines.instanceGroups = value.filter { !$0.isEmpty } }
+      if let value = try Self.values(Fields.zones, call) { machines.zones = value }
+      if let value = try Self.values(Fields.regions, call) { machines.regions = value }
+      if let value = try Self.values(Fields.instanceGroups, call) { machines.instanceGroups = value }
       if let value = try call[Fields.labels] { machines.labels = value }
     }
     try check()
   }
 
-  /// Ignoring one of them would let machines log in that it was meant to keep out.
-  private static func refuseOlderNames(_ call: Call) throws(EngineError) {
-    let replaced = [
-      ("bound_zone", Fields.zones), ("bound_region", Fields.regions), ("bound_instance_group", Fields.instanceGroups),
-      ("project_id", Fields.projects), ("service_accounts", Fields.accounts),
-    ]
-    for (older, current) in replaced {
-      guard let values = try call[Field.commaStrings(older, "")], values.contains(where: { !$0.isEmpty }) else {
-        continue
-      }
-      throw .invalid("\(older) is not supported: use \(current.name)")
+  /// The values of a field and of its older name. Nil if the request sets neither. Clients send older names with empty
+  /// values, which must not remove a restriction.
+  private static func values(_ field: Field<[String]>, _ call: Call) throws(EngineError) -> [String]? {
+    let current = try call[field]?.filter { !$0.isEmpty }
+    guard let olderField = Fields.older.first(where: { $0.description.currentName == field.name }),
+      let older = try call[olderField]?.filter({ !$0.isEmpty }), !older.isEmpty
+    else { return current }
+    guard let current, !current.isEmpty else { return older }
+    guard StringSet(older).subtracting(StringSet(current)).isEmpty else {
+      throw .invalid("\(olderField.name) is the older name of \(field.name): set only one of them")
     }
+    return current
   }
 
   /// A restriction that nothing enforces is an error.
@@ -191,7 +209,7 @@ extension GCPRole {
     case .iam:
       var names: [String] = []
       for field in [Fields.zones, Fields.regions, Fields.instanceGroups] {
-        if try !(call[field] ?? []).filter({ !$0.isEmpty }).isEmpty { names.append(field.name) }
+        if try !(Self.values(field, call) ?? []).isEmpty { names.append(field.name) }
       }
       if try !(call[Fields.labels] ?? [:]).isEmpty { names.append(Fields.labels.name) }
       others = names

@@ -5,9 +5,13 @@ internal import Primitives
 struct BrowserLogins: Sendable {
   static let lifetime = TimeSpan.minutes(10)
   static let maxCount = 10_000
+  /// Everybody can post a form with a token, which waits here for its client.
+  static let maxForms = 100
 
   private var logins: StringMap<BrowserLogin> = [:]
   private var expirations = ExpiryQueue()
+  /// The states of the latest logins that got a form, the oldest first.
+  private var forms: [String] = []
 
   var count: Int { logins.count }
 
@@ -29,6 +33,13 @@ struct BrowserLogins: Sendable {
   /// Replaces a login that still exists.
   mutating func update(_ state: String, _ login: BrowserLogin) {
     if logins[state] != nil { logins[state] = login }
+  }
+
+  /// Keeps a provider's form. Clients fetch it within seconds, so the login with the oldest one ends if there are many.
+  mutating func keep(_ form: BrowserLogin.FormResponse, for state: String, now: Timestamp) {
+    logins[state]?.mode = .client(form)
+    forms = forms.filter { logins[$0] != nil } + [state]
+    if forms.count > Self.maxForms { _ = take(forms.removeFirst(), now: now) }
   }
 
   /// Removes a login and returns it. No state works twice.

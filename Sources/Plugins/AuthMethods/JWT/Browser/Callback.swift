@@ -113,9 +113,12 @@ extension JWTMethod {
     }
     let error = try providerError(call)
     let isKnown = logins.withLock { logins in
-      guard var login = logins.login(state, now: call.now), case .client(nil) = login.mode else { return false }
-      login.mode = .client(response)
-      if error == nil { logins.update(state, login) } else { _ = logins.take(state, now: call.now) }
+      guard let login = logins.login(state, now: call.now), case .client(nil) = login.mode else { return false }
+      if error == nil {
+        logins.keep(response, for: state, now: call.now)
+      } else {
+        _ = logins.take(state, now: call.now)
+      }
       return true
     }
     guard isKnown else { return CallbackPage.failure("Expired or missing OAuth state.") }

@@ -15,6 +15,7 @@ extension JWTMethod {
       ],
       summary: "Check the connection to the issuer, and why a token is accepted or refused",
       help: "Nothing is changed, and nobody is logged in.",
+      otherPaths: { _, call in try call[CheckRoute.role].map { ["role/" + $0.lowercased()] } ?? [] },
       [.update: { engine, call in try engine.check(call) }])
   ]
 

@@ -97,6 +97,8 @@ struct Configuration: Sendable {
     algorithms = try texts("jwt_supported_algs").compactMap(SignatureAlgorithm.init)
     boundIssuer = try text("bound_issuer")
     providerSettings = record["provider_config"]?.objectValue ?? [:]
+    // Records from a Vault can name other providers. Their settings contain keys, which a read would show.
+    if dialect == nil { providerSettings = [:] }
     hasNamespaceInState = record["namespace_in_state"] != false
     ignoredCertificateExtensions = try texts("unsupported_critical_cert_extensions")
   }

@@ -5,15 +5,19 @@ internal import Primitives
 enum ConfigurationFields {
   static let publicKeys = Field.commaStrings(
     "jwt_validation_pubkeys", "Public keys or certificates in PEM that verify tokens.")
-  static let keySetURL = Field.string("jwks_url", "URL of the JSON Web Key Set that verifies tokens.")
+  static let keySetURL = Field.string("jwks_url", "URL of the JSON Web Key Set that verifies tokens.").asFreeText
   static let keySetAuthorities = Field.string(
-    "jwks_ca_pem", "CA certificates in PEM for the server of jwks_url. The system's by default.")
+    "jwks_ca_pem", "CA certificates in PEM for the server of jwks_url. The system's by default."
+  ).asFreeText
   static let keySets = Field.any(
-    "jwks_pairs", "Several key sets: a list of objects with jwks_url and jwks_ca_pem. A key of any of them is enough.")
+    "jwks_pairs", "Several key sets: a list of objects with jwks_url and jwks_ca_pem. A key of any of them is enough."
+  ).holdingFields
   static let providerURL = Field.string(
-    "oidc_discovery_url", "Issuer URL of an OpenID provider, without /.well-known. Its keys verify tokens.")
+    "oidc_discovery_url", "Issuer URL of an OpenID provider, without /.well-known. Its keys verify tokens."
+  ).asFreeText
   static let providerAuthorities = Field.string(
-    "oidc_discovery_ca_pem", "CA certificates in PEM for the provider's server. The system's by default.")
+    "oidc_discovery_ca_pem", "CA certificates in PEM for the provider's server. The system's by default."
+  ).asFreeText
   static let clientID = Field.string("oidc_client_id", "Client ID at the provider, for logins in the browser.")
   static let clientSecret = Field.string(
     "oidc_client_secret",
@@ -27,7 +31,8 @@ enum ConfigurationFields {
   static let algorithms = Field.commaStrings(
     "jwt_supported_algs", "The signature algorithms to accept. By default all that fit the keys.")
   static let boundIssuer = Field.string(
-    "bound_issuer", "The issuer (iss) that tokens must have. With oidc_discovery_url, that URL by default.")
+    "bound_issuer", "The issuer (iss) that tokens must have. With oidc_discovery_url, that URL by default."
+  ).asFreeText
   static let providerSettings = Field<JSONObject>.objectOrText(
     "provider_config", "For providers with their own form of groups: provider is azure, ibmisam or secureauth.")
   static let hasNamespaceInState = Field.bool("namespace_in_state", "Accepted for compatibility. It has no effect.")

@@ -13,7 +13,7 @@ enum RoleFields {
     "user_claim_json_pointer", "Whether user_claim is a JSON pointer, such as /user/name.")
   static let boundAudiences = Field.commaStrings(
     "bound_audiences", "The token must be for one of these audiences (aud).")
-  static let boundSubject = Field.string("bound_subject", "The subject (sub) that the token must have.")
+  static let boundSubject = Field.string("bound_subject", "The subject (sub) that the token must have.").asFreeText
   static let boundClaims = Field<JSONObject>.objectOrText(
     "bound_claims",
     "Claims with the value, or a list of values, that the token must have. "

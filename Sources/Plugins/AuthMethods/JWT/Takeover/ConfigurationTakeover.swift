@@ -15,7 +15,12 @@ extension JWT {
     // Vault writes empty lists as null.
     let defaults = try JSONText(trusted: Configuration().encoded).parsed().objectValue ?? [:]
     for member in defaults.members where record[member.name]?.isNull ?? true { record[member.name] = member.value }
-    try converted.put(JWTMethod.configurationKey, try Configuration(JSONText(record).bytes).encoded)
+    let configuration = try Configuration(JSONText(record).bytes)
+    if configuration.dialect == nil, let provider = record["provider_config"]?["provider"]?.stringValue {
+      converted.note(
+        "provider_config was left out: \(provider) is not supported. Roles that need its groups or claims admit nobody")
+    }
+    try converted.put(JWTMethod.configurationKey, configuration.encoded)
     converted.count("configurations")
   }
 }

@@ -26,7 +26,7 @@ extension KubernetesMethod {
       namespace: try call[Self.namespace] ?? "", name: try call[Self.account] ?? "", uid: "")
     if account.name.isEmpty { throw EngineError.invalid("missing service_account_name") }
     if account.namespace.isEmpty { throw EngineError.invalid("missing service_account_namespace") }
-    guard let role = try role(named: call.capture("name").lowercased()) else { return .none }
+    guard let role = try role(named: call.capture("name")) else { return .none }
     let objection = try objection(to: account, audiences: call[Self.audiences] ?? [], role)
     let aliasName = role.aliasSource == .uid ? "" : account.namespace + "/" + account.name
     return .data([

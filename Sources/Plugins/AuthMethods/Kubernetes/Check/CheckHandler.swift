@@ -14,6 +14,7 @@ extension KubernetesMethod {
       fields: [CheckRoute.role.description.asIdentifier, token.description.asIdentifier],
       summary: "Check the connection to the cluster, and why a token is accepted or refused",
       help: "Nothing is changed, and nobody is logged in.",
+      otherPaths: { _, call in try call[CheckRoute.role].map { ["role/" + $0.lowercased()] } ?? [] },
       [.update: { engine, call in try engine.check(call) }])
   ]
 

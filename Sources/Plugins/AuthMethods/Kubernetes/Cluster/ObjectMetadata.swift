@@ -23,9 +23,7 @@ extension APIServer {
   }
 
   func addAnnotations(of account: ServiceAccount, to metadata: inout StringMap<String>) throws(EngineError) {
-    let response = try get(
-      "/api/v1/namespaces/" + PercentEncoding.encode(account.namespace) + "/serviceaccounts/"
-        + PercentEncoding.encode(account.name))
+    let response = try get(Self.path(ofAccount: account.name, in: account.namespace))
     guard response.isSuccess else {
       throw EngineError(
         status: 502, messages: ["cannot read the annotations of the ServiceAccount (status \(response.status))"])
@@ -37,6 +35,23 @@ extension APIServer {
       }
       if !key.isEmpty { metadata[key] = value }
     }
+  }
+
+  /// Whether the API server says that the account is gone, or that another one has its name. False if it does not
+  /// respond or refuses: many installations grant only the review of tokens, and an outage must not end all tokens.
+  func hasDeleted(_ account: String, in namespace: String, uid: String) -> Bool {
+    // Without the right, each renewal would add a line to the log.
+    let quiet = APIServer(host: host, authorities: authorities, credential: credential, http: http, log: { _, _ in })
+    guard let response = try? quiet.get(Self.path(ofAccount: account, in: namespace)),
+      let object = try? JSONParser.parse(response.body)
+    else { return false }
+    if response.status == 404 { return object["reason"] == "NotFound" }
+    guard response.isSuccess, !uid.isEmpty, let current = object["metadata"]?["uid"]?.stringValue else { return false }
+    return current != uid
+  }
+
+  private static func path(ofAccount name: String, in namespace: String) -> String {
+    "/api/v1/namespaces/" + PercentEncoding.encode(namespace) + "/serviceaccounts/" + PercentEncoding.encode(name)
   }
 
   /// A map of texts in the metadata of an object.

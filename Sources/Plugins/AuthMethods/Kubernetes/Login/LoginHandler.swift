@@ -113,11 +113,21 @@ extension KubernetesMethod {
     return grant
   }
 
-  /// Renews a token while its role exists. Changed policies count from the next login on.
+  /// Renews a token while its role and its ServiceAccount exist. Changed policies count from the next login on.
   func renew(_ login: LoginGrant) throws -> LoginGrant {
     let name = login.internalData[Self.roleNameKey]?.stringValue ?? ""
     guard let role = try role(named: name) else {
       throw EngineError.invalid("role \(name) does not exist during renewal")
+    }
+    // The token that logged in is not kept, so only a credential of the server can ask.
+    if let settings = try configuration()?.value, ownCredential(settings) != nil,
+      let namespace = login.metadata["service_account_namespace"], let account = login.metadata["service_account_name"]
+    {
+      let uid = login.metadata["service_account_uid"] ?? ""
+      let server = apiServer(settings, caller: nil)
+      if try Self.callOut({ () throws(EngineError) in server.hasDeleted(account, in: namespace, uid: uid) }) {
+        throw EngineError.invalid("the ServiceAccount \(namespace)/\(account) was deleted")
+      }
     }
     return role.token.withCurrentTTLs(of: login)
   }

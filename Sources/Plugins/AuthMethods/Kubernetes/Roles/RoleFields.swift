@@ -11,7 +11,8 @@ enum RoleFields {
   static let namespaceSelector = Field.string(
     "bound_service_account_namespace_selector",
     "A label selector in JSON or YAML. It admits further namespaces by their labels, which Coffer reads from the API "
-      + "server.")
+      + "server."
+  ).asFreeText
   static let audience = Field.string(
     "audience", "The audience that tokens must have. Without it, tokens for other services are accepted, too.")
   static let aliasSource = Field.string(

@@ -10,6 +10,10 @@ extension LDAPMethod {
       fields: [CheckRoute.username.description.asIdentifier, CheckRoute.addressDescription],
       summary: "Check the connection to the directory, and what it knows about a user",
       help: "Nothing is changed, and nobody is logged in.",
+      otherPaths: { engine, call in
+        guard let name = try call[CheckRoute.username] else { return [] }
+        return ["users/" + (try engine.configuration().isCaseSensitive ? name : name.lowercased())]
+      },
       [.update: { engine, call in try engine.check(call) }])
   ]
 

@@ -8,6 +8,7 @@ internal import TokenParameters
 extension LDAPMethod {
   private static let username = Field.string("username", "The name of the user.")
   private static let password = Field.string("password", "The user's password in the directory.", secret: true)
+    .asFreeText
 
   static let loginRoutes: [Route<LDAPMethod>] = [
     Route(
@@ -19,10 +20,29 @@ extension LDAPMethod {
       [.update: { engine, call in try engine.login(call) }])
   ]
 
-  /// The name without what directories ignore when they compare names (RFC 4518): case and additional blanks. So a
-  /// different spelling gives no further attempts before the lockout.
+  /// The name without what directories ignore when they compare names (RFC 4518): case, width, invisible characters and
+  /// additional blanks. So a different spelling gives no further attempts before the lockout.
   static func normalized(_ username: String) -> String {
-    username.lowercased().unicodeScalars.split { $0.properties.isWhitespace }.map { String($0) }.joined(separator: " ")
+    // The way through upper case also folds ß and ligatures.
+    let scalars = username.uppercased().lowercased().unicodeScalars.compactMap { scalar -> Unicode.Scalar? in
+      let properties = scalar.properties
+      if properties.isWhitespace { return " " }
+      if (0xFF01...0xFF5E).contains(scalar.value) { return Unicode.Scalar(scalar.value - 0xFEE0) }
+      let isInvisible =
+        properties.isDefaultIgnorableCodePoint || [.control, .format].contains(properties.generalCategory)
+        || [0x1806, 0xFFFC].contains(scalar.value)
+      return isInvisible || accents.contains(scalar.value) ? nil : scalar
+    }
+    return scalars.split(separator: " ").map { String(String.UnicodeScalarView($0)) }.joined(separator: " ")
+  }
+
+  private static let accents: ClosedRange<UInt32> = 0x300...0x36F
+
+  /// Whether the directory would take the name for one that `normalized` cannot tell: it has accents that are separate
+  /// from their letters, or variants such as mathematical letters.
+  private static func hasUnknownNormalForm(_ username: String) -> Bool {
+    username.unicodeScalars.contains { accents.contains($0.value) }
+      || normalized(username).unicodeScalars.contains { $0.properties.changesWhenNFKCCaseFolded }
   }
 
   private func login(_ call: Call) throws -> Reply {
@@ -30,6 +50,9 @@ extension LDAPMethod {
     let password = SecretBytes(copying: (try call[Self.password] ?? "").utf8)
     if password.count == 0 {
       throw EngineError.invalid("password cannot be of zero length when passwordless binds are being denied")
+    }
+    if Self.hasUnknownNormalForm(username) {
+      throw EngineError.invalid("the name contains Unicode variants of letters: use the usual letters")
     }
     let configuration = try configuration()
     guard configuration.token.admits(call.remoteAddress) else { throw EngineError.denied }

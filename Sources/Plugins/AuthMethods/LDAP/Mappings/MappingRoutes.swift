@@ -26,12 +26,13 @@ extension LDAPMethod {
         RoutePattern(stringLiteral: "\(kind.rawValue)/"), summary: "List the \(noun)s with policies",
         [.list: { engine, _ in try engine.list(kind) }]),
       Route(
-        RoutePattern(stringLiteral: "\(kind.rawValue)/{name...}"),
+        RoutePattern(stringLiteral: "\(kind.rawValue)/{name...}"), names: .lowercased,
+        keepsCase: { try $0.configuration().isCaseSensitive },
         fields: [name.description, policies.description] + (isUser ? [groups.description] : []),
         summary: "Read, write and delete the policies of a \(noun)", help: "A write replaces all values.",
         [
           .read: { engine, call in
-            guard let mapping = try engine.mapping(kind, try engine.name(call)) else { return .none }
+            guard let mapping = try engine.mapping(kind, call.capture(name.name)) else { return .none }
             var data: JSONObject = ["policies": .strings(mapping.policies)]
             if isUser { data["groups"] = .string(mapping.groups.joined(separator: ",")) }
             return .data(data)
@@ -40,20 +41,15 @@ extension LDAPMethod {
             var mapping = Mapping()
             mapping.policies = TokenParameters.sanitized(try call[policies] ?? [])
             if isUser { mapping.groups = try engine.groups(call) }
-            try engine.storage.put(kind.key(try engine.name(call)), mapping.encoded)
+            try engine.storage.put(kind.key(call.capture(name.name)), mapping.encoded)
             return .none
           },
           .delete: { engine, call in
-            try engine.storage.delete(kind.key(try engine.name(call)))
+            try engine.storage.delete(kind.key(call.capture(name.name)))
             return .none
           },
         ]),
     ]
-  }
-
-  private func name(_ call: Call) throws -> String {
-    let name = call.capture(Self.name.name)
-    return try configuration().isCaseSensitive ? name : name.lowercased()
   }
 
   private func groups(_ call: Call) throws -> [String] {

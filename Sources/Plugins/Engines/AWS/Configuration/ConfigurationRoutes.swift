@@ -8,14 +8,22 @@ private enum Fields {
   static let accessKey = Field.string("access_key", "The ID of the access key that the engine uses.", required: true)
   static let secretKey = Field.string("secret_key", "The secret part of the access key.", required: true, secret: true)
   static let region = Field.string("region", "The region. Default: us-east-1.")
-  static let usersEndpoint = Field.string("iam_endpoint", "Another URL for IAM.")
-  static let tokensEndpoint = Field.string("sts_endpoint", "Another URL for STS.")
+  static let usersEndpoint = Field.string("iam_endpoint", "Another URL for IAM.").asFreeText
+  static let tokensEndpoint = Field.string("sts_endpoint", "Another URL for STS.").asFreeText
   static let tokensRegion = Field.string("sts_region", "The region of STS. Default: region.")
   static let maxRetries = Field.int("max_retries", "Has no effect.")
   static let usernameTemplate = Field.string(
-    "username_template", "The names of new IAM users, with {{.DisplayName}} and {{.PolicyName}}.")
+    "username_template", "The names of new IAM users, with {{.DisplayName}} and {{.PolicyName}}."
+  ).asFreeText
   static let lease = Field.duration("lease", "The initial duration of the leases of IAM users.")
   static let leaseMax = Field.duration("lease_max", "Their maximum duration, including renewals.")
+
+  static let refused: [FieldDescription] = [
+    .refused("identity_token_audience", .string, because: "the server has no workload identity federation"),
+    .refused("role_arn", .string, because: "the server has no workload identity federation"),
+    .refused("rotation_period", .duration, because: "nothing rotates the credentials by a schedule"),
+    .refused("rotation_schedule", .string, because: "nothing rotates the credentials by a schedule"),
+  ]
 }
 
 extension AWSMount {
@@ -26,7 +34,7 @@ extension AWSMount {
         Fields.accessKey.description, Fields.secretKey.description, Fields.region.description,
         Fields.usersEndpoint.description, Fields.tokensEndpoint.description, Fields.tokensRegion.description,
         Fields.maxRetries.description, Fields.usernameTemplate.description,
-      ], summary: "The access key of the engine",
+      ] + Fields.refused, summary: "The access key of the engine",
       help: "A write replaces all settings. Credentials of the machine or pod are not supported.",
       [
         .read: { mount, _ in try mount.rootConfiguration().map { .data($0.responseFields) } ?? .none },

@@ -14,11 +14,13 @@ extension AWSMount {
     static let code = Field.string("mfa_code", "The current code of the device in mfa_serial_number.", secret: true)
   }
 
-  static let credentialRoutes: [Route<AWSMount>] = [issuing("creds/{name}"), issuing("sts/{name}")]
+  static let credentialRoutes: [Route<AWSMount>] = [
+    issuing("creds/{name}", or: "sts/{name}"), issuing("sts/{name}", or: "creds/{name}"),
+  ]
 
-  private static func issuing(_ pattern: RoutePattern) -> Route<AWSMount> {
+  private static func issuing(_ pattern: RoutePattern, or other: RoutePattern) -> Route<AWSMount> {
     Route(
-      pattern, outbound: [.read, .update],
+      pattern, otherNames: [other], outbound: [.read, .update],
       fields: [
         name.description, Fields.role.description, Fields.ttl.description, Fields.session.description,
         Fields.code.description,

@@ -8,7 +8,7 @@ private enum Fields {
     "credential_type", "iam_user, assumed_role, federation_token or session_token.", required: true)
   static let roles = Field.commaStrings("role_arns", "The roles that clients can assume.")
   static let policies = Field.commaStrings("policy_arns", "Policies for the credentials.")
-  static let policyDocument = Field.string("policy_document", "A policy in JSON for the credentials.")
+  static let policyDocument = Field.string("policy_document", "A policy in JSON for the credentials.").asFreeText
   static let groups = Field.commaStrings("iam_groups", "The groups of new IAM users.")
   static let userTags = Field.keyValues("iam_tags", "The tags of new IAM users.")
   static let sessionTags = Field.keyValues("session_tags", "The tags of sessions with an assumed role.")
@@ -34,7 +34,8 @@ extension AWSMount {
         Fields.policyDocument.description, Fields.groups.description, Fields.userTags.description,
         Fields.sessionTags.description, Fields.externalID.description, Fields.boundary.description,
         Fields.userPath.description, Fields.device.description, Fields.defaultTTL.description,
-        Fields.maxTTL.description,
+        Fields.maxTTL.description, .refused("arn", .string, because: "use role_arns or policy_arns"),
+        .refused("policy", .string, because: "use policy_document"),
       ], summary: "A role: which credentials it issues, and with which rights",
       [
         .read: { mount, call in
@@ -96,6 +97,14 @@ extension RoleRecord {
     }
     // Vault limits a session to the policies of these groups. Ignoring them would give all rights of the AWS role.
     if type != .user, !groups.isEmpty { throw Self.invalid("iam_groups only applies to iam_user: use policy_arns") }
+    let withoutEffect = [
+      (Fields.boundary.name, type != .user && !permissionsBoundary.isEmpty),
+      (Fields.device.name, type != .sessionToken && !mfaDevice.isEmpty),
+      (Fields.maxTTL.name, type == .user && maxTTL > .zero),
+      (Fields.policies.name, type == .sessionToken && !policies.isEmpty),
+      (Fields.policyDocument.name, type == .sessionToken && !policyDocument.isEmpty),
+    ]
+    for (field, isSet) in withoutEffect where isSet { throw Self.invalid("\(field) does not apply to \(name)") }
     if !userPath.isEmpty, !userPath.hasPrefix("/") || !userPath.hasSuffix("/") {
       throw Self.invalid("user_path must begin and end with /")
     }

@@ -18,7 +18,7 @@ extension DatabaseMount {
       "config/", summary: "The names of all connections",
       [.list: { mount, _ in .keys(try mount.storage.list(Folder.connections)) }]),
     Route(
-      "config/{name}", traits: [.freeFields], outbound: [.update], fields: settingFields,
+      "config/{name}", outbound: [.update], fields: settingFields + PluginFields.all,
       summary: "A connection to a database",
       help: "All other fields belong to the plugin: connection_url, username, password, username_template and so on.",
       exists: { mount, call in try mount.storage.get(Folder.connections + call.capture("name")) != nil },

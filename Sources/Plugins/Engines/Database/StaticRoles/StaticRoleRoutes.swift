@@ -7,7 +7,8 @@ extension DatabaseMount {
   enum StaticFields {
     static let username = Field.string("username", "An existing user of the database.", required: true)
     static let password = Field.string(
-      "password", "The user's current password, for a role that does not rotate it at once.", secret: true)
+      "password", "The user's current password, for a role that does not rotate it at once.", secret: true
+    ).asFreeText
     static let selfManagedPassword = Field.string(
       "self_managed_password", "The user's current password. Rotations log in with it as this user.",
       secret: true)
@@ -15,7 +16,8 @@ extension DatabaseMount {
       "rotation_period", "The time between rotations, at least 5 seconds. Not together with rotation_schedule.")
     static let rotationSchedule = Field.string(
       "rotation_schedule",
-      "When to rotate the password: a cron expression with five fields, in UTC. Not together with rotation_period.")
+      "When to rotate the password: a cron expression with five fields, in UTC. Not together with rotation_period."
+    ).asFreeText
     static let rotationWindow = Field.duration(
       "rotation_window", "How long after a scheduled time the rotation may still start, at least an hour.")
     static let rotationStatements = Fields.statements(

@@ -26,7 +26,7 @@ extension VersionedSecrets {
   }
 
   func readSubkeys(_ call: Call) throws -> Reply {
-    let key = try Self.trimmedKey(call)
+    let key = try Self.key(call)
     let depth = try call[Fields.depth] ?? 0
     guard let found = try find(key, version: try call[Fields.version] ?? 0, now: call.now) else { return .none }
     var writer = JSONWriter()

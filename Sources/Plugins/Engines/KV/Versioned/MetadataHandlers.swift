@@ -33,7 +33,7 @@ extension VersionedSecrets {
   // MARK: A key's metadata
 
   func readMetadata(_ call: Call) throws -> Reply {
-    let key = try Self.trimmedKey(call)
+    let key = try Self.key(call)
     guard !key.isEmpty, let stored = try storage.get(Self.metadataKey(key)) else { return .none }
     let metadata = try Self.metadata(stored.bytes)
     var writer = JSONWriter(reserving: 512 + metadata.versions.count * 256)
@@ -82,7 +82,7 @@ extension VersionedSecrets {
     let settings = try Settings(call)
     let custom = try Self.field(call, Fields.customMetadata).map { CustomMetadata.json(try CustomMetadata.entries($0)) }
     if !settings.isAnyPresent && custom == nil { return .none }
-    let key = try Self.trimmedKey(call)
+    let key = try Self.key(call)
     if key.isEmpty { throw EngineError.invalid("missing path") }
     return try storage.transaction { transaction in
       var metadata = try metadata(key, &transaction) ?? KeyMetadata(created: call.now)
@@ -97,7 +97,7 @@ extension VersionedSecrets {
     let settings = try Settings(call)
     let patch = try call[Fields.customMetadata]
     let removesAll = call.fields[Fields.customMetadata.name]?.isNull ?? false
-    let key = try Self.trimmedKey(call)
+    let key = try Self.key(call)
     return try storage.transaction { transaction in
       guard var metadata = try metadata(key, &transaction) else { return Self.nothingToPatch }
       settings.apply(to: &metadata)
@@ -112,7 +112,7 @@ extension VersionedSecrets {
   }
 
   func deleteMetadata(_ call: Call) throws -> Reply {
-    let key = try Self.trimmedKey(call)
+    let key = try Self.key(call)
     if key.isEmpty { return .none }
     return try storage.transaction { transaction in
       guard let metadata = try metadata(key, &transaction) else { return .none }

@@ -63,7 +63,17 @@ extension VersionedSecrets {
     var found: [(key: String, schedule: RotationSchedule)] = []
     var unreadable: [(String, JSONValue)] = []
     var count: Int64 = 0
+    var isIncomplete = false
+    // The kernel has checked only the first folder.
+    func isDenied(_ operation: Operation, _ key: String) throws -> Bool {
+      let isDenied = try ["rotation/", "metadata/"].contains {
+        try call.origin.denies(operation, call.mountPoint + $0 + key)
+      }
+      if isDenied { isIncomplete = true }
+      return isDenied
+    }
     while let folder = folders.popLast() {
+      if try isDenied(.list, folder) { continue }
       var after: String?
       while true {
         let names = try storage.list(Self.metadataKey(folder), after: after, limit: Self.pageSize)
@@ -72,6 +82,7 @@ extension VersionedSecrets {
             folders.append(folder + name)
             continue
           }
+          if try isDenied(.read, folder + name) { continue }
           count += 1
           guard let stored = try storage.get(Self.metadataKey(folder + name)),
             // Most secrets have neither setting, so their records need not be decoded.
@@ -97,7 +108,7 @@ extension VersionedSecrets {
       "secrets": .int(count),
     ]
     if !unreadable.isEmpty { data["unreadable"] = .object(JSONObject(unreadable)) }
-    return .data(data)
+    return .data(data, warnings: isIncomplete ? ["Folders and secrets that your policies deny are left out."] : [])
   }
 
   private static let pageSize = 256

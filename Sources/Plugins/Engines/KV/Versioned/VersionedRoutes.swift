@@ -107,7 +107,7 @@ extension VersionedSecrets {
       "metadata", traits: [.hidden, .freeFields, .pureReads], fields: listFields, summary: "The folder of all secrets",
       rootHandlers.merging([.list: upgradeFirst { engine, call in try engine.listKeys(call) }]) { $1 }),
     Route(
-      "metadata/{path...?}", traits: .pureReads,
+      "metadata/{path...?}", names: .withoutTrailingSlashes, traits: .pureReads,
       fields: [
         Fields.path.description, Fields.maxVersions.description, Fields.casRequired.description,
         Fields.deleteVersionAfter.description, Fields.customMetadata.description,
@@ -117,7 +117,7 @@ extension VersionedSecrets {
         A write changes only the settings that it contains, and creates the key if it does not exist. A delete removes \
         the key with all its versions. A list contains the keys and subfolders of a folder. Subfolders end with a slash.
         """,
-      exists: { engine, call in try engine.exists(trimmedKey(call)) },
+      exists: { engine, call in try engine.exists(key(call)) },
       [
         .read: upgradeFirst { engine, call in try engine.readMetadata(call) },
         .update: upgradeFirst { engine, call in try engine.writeMetadata(call) },
@@ -132,7 +132,7 @@ extension VersionedSecrets {
     Route(
       "subkeys", traits: [.hidden, .freeFields], summary: "No endpoint", handlers { _, call in try noEndpoint(call) }),
     Route(
-      "subkeys/{path...?}", traits: .pureReads,
+      "subkeys/{path...?}", names: .withoutTrailingSlashes, traits: .pureReads,
       fields: [Fields.path.description, Fields.version.description, Fields.depth.description],
       summary: "The field names of a secret without the values",
       help: "The response contains null instead of each value.",

@@ -100,13 +100,6 @@ struct VersionedSecrets: Engine {
     return path
   }
 
-  /// The key in the path, without slashes at its end.
-  static func trimmedKey(_ call: Call) throws -> String {
-    var key = try key(call)
-    while key.utf8.last == UInt8(ascii: "/") { key.removeLast() }
-    return key
-  }
-
   // MARK: Responses to invalid paths
 
   static func wrongPath(_ call: Call) -> Reply {

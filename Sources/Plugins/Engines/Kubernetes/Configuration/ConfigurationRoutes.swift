@@ -8,11 +8,13 @@ internal import StorageAPI
 extension KubernetesMount {
   private enum Fields {
     static let host = Field.string(
-      "kubernetes_host", "The URL of the API server. Default: that of the cluster in which the server runs.")
+      "kubernetes_host", "The URL of the API server. Default: that of the cluster in which the server runs."
+    ).asFreeText
     static let authorities = Field.string(
       "kubernetes_ca_cert",
       "The authority of the API server's certificate in PEM. Default: the pod's own ca.crt if the server runs in a pod, "
-        + "otherwise the system's authorities.")
+        + "otherwise the system's authorities."
+    ).asFreeText
     static let token = Field.string(
       "service_account_jwt",
       "The ServiceAccount token with which the server logs in. Default: the pod's own, which Kubernetes renews.",
@@ -43,6 +45,7 @@ extension KubernetesMount {
     // Clients of Vault expect no further member in the response of config.
     Route(
       "config/details", summary: "The connection, and whether it has a token of its own",
+      otherPaths: { _, _ in ["config"] },
       [.read: { mount, _ in try mount.configuration().map { .data($0.details) } ?? .none }]),
     Route(
       "check", summary: "Check whether the server runs in a pod and can use its ServiceAccount",

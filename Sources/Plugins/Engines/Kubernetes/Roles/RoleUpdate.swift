@@ -8,12 +8,14 @@ enum RoleFields {
   static let namespaces = Field.commaStrings(
     "allowed_kubernetes_namespaces", "The namespaces in which the role issues tokens. * for all.")
   static let namespaceSelector = Field.string(
-    "allowed_kubernetes_namespace_selector", "A label selector for more namespaces, in JSON or YAML.")
+    "allowed_kubernetes_namespace_selector", "A label selector for more namespaces, in JSON or YAML."
+  ).asFreeText
   static let account = Field.string("service_account_name", "An existing ServiceAccount.")
   static let existingRole = Field.string(
     "kubernetes_role_name", "An existing Role or ClusterRole for new ServiceAccounts.")
   static let rules = Field.string(
-    "generated_role_rules", "The rules of a new Role or ClusterRole for each new ServiceAccount, in JSON or YAML.")
+    "generated_role_rules", "The rules of a new Role or ClusterRole for each new ServiceAccount, in JSON or YAML."
+  ).asFreeText
   static let roleType = Field.string("kubernetes_role_type", "Role (default) or ClusterRole.")
   static let defaultTTL = Field.duration(
     "token_default_ttl", "How long a token lasts if the request does not say it. 0 for the mount's default.")
@@ -21,7 +23,8 @@ enum RoleFields {
   static let audiences = Field.commaStrings(
     "token_default_audiences", "The audiences of tokens. Default: the API server's own.")
   static let nameTemplate = Field.string(
-    "name_template", "The names of new objects, with {{.DisplayName}} and {{.RoleName}}.")
+    "name_template", "The names of new objects, with {{.DisplayName}} and {{.RoleName}}."
+  ).asFreeText
   static let labels = Field.keyValues("extra_labels", "Labels for new objects.")
   static let annotations = Field.keyValues("extra_annotations", "Annotations for new objects.")
 

@@ -7,13 +7,17 @@ extension LDAPMount {
   fileprivate enum Fields {
     static let creation = Field.string(
       "creation_ldif", "LDIF that creates the account, with {{.Username}} and {{.Password}}. Can be in base64.",
-      required: true)
+      required: true
+    ).asFreeText
     static let deletion = Field.string(
-      "deletion_ldif", "LDIF that deletes the account at the end of its lease.", required: true)
+      "deletion_ldif", "LDIF that deletes the account at the end of its lease.", required: true
+    ).asFreeText
     static let rollback = Field.string(
-      "rollback_ldif", "LDIF that cleans up after a failed creation. Default: deletion_ldif.")
+      "rollback_ldif", "LDIF that cleans up after a failed creation. Default: deletion_ldif."
+    ).asFreeText
     static let usernameTemplate = Field.string(
-      "username_template", "The names of new accounts, with {{.DisplayName}} and {{.RoleName}}.")
+      "username_template", "The names of new accounts, with {{.DisplayName}} and {{.RoleName}}."
+    ).asFreeText
     static let defaultTTL = Field.duration("default_ttl", "The initial duration of a lease.")
     static let maxTTL = Field.duration("max_ttl", "The maximum duration of a lease, including renewals.")
   }

@@ -9,7 +9,8 @@ extension LDAPMount {
   enum StaticFields {
     static let username = Field.string("username", "The name of an existing account.", required: true)
     static let entry = Field.string(
-      "dn", "The name of its entry. Default: the entry below userdn whose userattr is the username.")
+      "dn", "The name of its entry. Default: the entry below userdn whose userattr is the username."
+    ).asFreeText
     static let period = Field.duration(
       "rotation_period", "The time between rotations, at least 5 seconds.")
     static let skipsImportRotation = Field.bool(

@@ -5,7 +5,8 @@ internal import Primitives
 private enum Fields {
   static let path = Field.string("path", "The URL of this mount for clients, such as https://HOST/v1/pki.")
   static let aiaPath = Field.string(
-    "aia_path", "The URL of this mount in certificates. It can use plain HTTP, which some clients require.")
+    "aia_path", "The URL of this mount in certificates. It can use plain HTTP, which some clients require."
+  ).asFreeText
 }
 
 extension PKIMount {

@@ -12,13 +12,14 @@ extension PKIMount {
   static let defaultIssuerRoutes: [Route<PKIMount>] = [
     Route(
       "config/issuers", fields: [Fields.issuer.description, Fields.followsLatest.description],
-      summary: "The default issuer",
+      summary: "The default issuer", otherPaths: { _, call in call.operation == .read ? [] : ["root/replace"] },
       [
         .read: { engine, _ in .data(try engine.authorities().defaultMembers) },
         .update: { engine, call in try engine.setDefaultIssuer(call, otherwise: "") },
       ]),
     Route(
-      "root/replace", fields: [Fields.issuer.description], summary: "Make another root the default",
+      "root/replace", otherNames: ["config/issuers"], fields: [Fields.issuer.description],
+      summary: "Make another root the default",
       help: "Without a name this is the issuer next, which root/rotate creates.",
       [.update: { engine, call in try engine.setDefaultIssuer(call, otherwise: "next") }]),
   ]

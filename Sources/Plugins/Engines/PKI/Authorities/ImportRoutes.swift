@@ -3,8 +3,9 @@ internal import JSONText
 internal import Primitives
 
 private enum Fields {
-  static let certificate = Field.string("certificate", "Certificates in PEM.", required: true)
+  static let certificate = Field.string("certificate", "Certificates in PEM.", required: true).asFreeText
   static let bundle = Field.string("pem_bundle", "Certificates and private keys in PEM.", required: true, secret: true)
+    .asFreeText
   static let keyName = Field.string("key_name", "A name for the key, unique in the mount.")
 }
 
@@ -12,7 +13,7 @@ extension PKIMount {
   static let importRoutes: [Route<PKIMount>] =
     [
       Route(
-        "intermediate/set-signed", fields: [Fields.certificate.description],
+        "intermediate/set-signed", otherNames: ["issuers/import/cert"], fields: [Fields.certificate.description],
         summary: "Import the signed certificate of an intermediate",
         help: "Import the root, too. Then certificates have the whole chain.",
         [
@@ -21,16 +22,18 @@ extension PKIMount {
           }
         ]),
       Route(
-        "issuers/import/cert", fields: [Fields.bundle.description], summary: "Import certificates of authorities",
+        "issuers/import/cert", otherNames: ["intermediate/set-signed"], fields: [Fields.bundle.description],
+        summary: "Import certificates of authorities",
         [
           .update: { engine, call in
             try engine.importBundle(try call[Fields.bundle] ?? "", allowsKeys: false)
           }
         ]),
     ]
-    + ["issuers/import/bundle", "config/ca"].map { pattern in
+    + ["issuers/import/bundle", "config/ca"].routes { pattern, others in
       Route(
-        pattern, fields: [Fields.bundle.description], summary: "Import authorities with their private keys",
+        pattern, otherNames: others, fields: [Fields.bundle.description],
+        summary: "Import authorities with their private keys",
         [
           .update: { engine, call in
             try engine.importBundle(try call[Fields.bundle] ?? "", allowsKeys: true)

@@ -15,19 +15,27 @@ extension PKIMount {
     + AuthorityFields.signature + AuthorityFields.names + AuthorityFields.output
 
   static let intermediateRoutes: [Route<PKIMount>] =
-    ["intermediate/generate/{exported}", "issuers/generate/intermediate/{exported}"].map { pattern in
+    ["intermediate/generate/{exported}", "issuers/generate/intermediate/{exported}"].routes { pattern, others in
       Route(
-        pattern, fields: intermediateFields, summary: "Generate a key and a certificate request for an authority",
+        pattern, otherNames: others, fields: intermediateFields,
+        summary: "Generate a key and a certificate request for an authority",
         help: "Another authority signs the request. Import its certificate with intermediate/set-signed.",
+        otherPaths: { engine, call in
+          try engine.pathsOfExistingKey(call)
+            + (call.capture("exported") == "existing" ? ["intermediate/cross-sign"] : [])
+        },
         [.update: { engine, call in try engine.requestIntermediate(call, kind: call.capture("exported")) }])
     } + [
       Route(
-        "intermediate/cross-sign", fields: intermediateFields,
+        "intermediate/cross-sign",
+        otherNames: ["intermediate/generate/existing", "issuers/generate/intermediate/existing"],
+        fields: intermediateFields,
         summary: "Create a certificate request for an existing key",
         help: """
           If an older root signs the request with the same subject, clients that trust only the older root accept \
           certificates of this key, too.
           """,
+        otherPaths: { engine, call in try engine.pathsOfExistingKey(call) },
         [.update: { engine, call in try engine.requestIntermediate(call, kind: "existing") }])
     ]
 

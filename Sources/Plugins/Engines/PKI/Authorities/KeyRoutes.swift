@@ -35,6 +35,7 @@ extension PKIMount {
       Route(
         "key/{key_ref}", fields: [Fields.key.description, AuthorityFields.keyName.description],
         summary: "Read, rename and delete a key", help: "Private keys are never returned. A key in use stays.",
+        otherPaths: { engine, call in try engine.paths(ofKey: call.capture("key_ref")) },
         [
           .read: { engine, call in .data(try engine.authorities().key(call.capture("key_ref")).members) },
           .update: { engine, call in

@@ -9,16 +9,21 @@ extension PKIMount {
     [AuthorityFields.kind.description, AuthorityFields.issuerName.description] + AuthorityFields.newKey
     + AuthorityFields.signature + AuthorityFields.names + AuthorityFields.certificate + AuthorityFields.output
 
+  private static let generatingNames: [RoutePattern] = ["root/generate/{exported}", "issuers/generate/root/{exported}"]
+
   static let rootRoutes: [Route<PKIMount>] =
-    ["root/generate/{exported}", "issuers/generate/root/{exported}"].map { pattern in
+    generatingNames.routes { pattern, others in
       Route(
-        pattern, fields: rootFields, summary: "Generate a self-signed authority",
+        pattern, otherNames: others + ["root/rotate/{exported}"], fields: rootFields,
+        summary: "Generate a self-signed authority",
         help: "Earlier issuers stay. The first issuer of a mount is its default.",
+        otherPaths: { engine, call in try engine.pathsOfExistingKey(call) },
         [.update: { engine, call in try engine.generateRoot(call, name: try call[AuthorityFields.issuerName] ?? "") }])
     } + [
       Route(
-        "root/rotate/{exported}", fields: rootFields, summary: "Generate the next root",
+        "root/rotate/{exported}", otherNames: generatingNames, fields: rootFields, summary: "Generate the next root",
         help: "The new issuer gets the name next. root/replace makes it the default.",
+        otherPaths: { engine, call in try engine.pathsOfExistingKey(call) },
         [
           .update: { engine, call in
             var name = try call[AuthorityFields.issuerName] ?? ""
@@ -28,6 +33,7 @@ extension PKIMount {
         ]),
       Route(
         "root", traits: .sudo, summary: "Delete all issuers and keys",
+        otherPaths: { engine, _ in try engine.pathsOfAllAuthorities() },
         [
           .delete: { engine, _ in
             try engine.changeAuthorities { authorities, transaction in

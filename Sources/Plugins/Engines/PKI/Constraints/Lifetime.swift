@@ -20,6 +20,8 @@ struct Lifetime: Sendable, Equatable {
     /// A fixed end, also for requests with another one.
     var notAfter = ""
     var notBefore = TimeSpan.seconds(30)
+    /// Whether `maxTTL` also limits a fixed end.
+    var limitsFixedEnd = false
   }
 
   /// Adds two equal warnings when it shortens the TTL, because clients of this API compare the list.
@@ -31,6 +33,12 @@ struct Lifetime: Sendable, Equatable {
     }
     if !end.isEmpty {
       notAfter = try NotAfterText.time(end)
+      if limits.limitsFixedEnd, notAfter > now + limits.maxTTL {
+        notAfter = now + limits.maxTTL
+        warnings = [
+          "not_after is later than maxTTL \"\(limits.maxTTL.goDescription)\" permits, so maxTTL is being used"
+        ]
+      }
     } else {
       var ttl = request.ttl > .zero ? request.ttl : limits.defaultTTL
       if ttl > limits.maxTTL {

@@ -24,6 +24,7 @@ extension PKIMount {
           Fields.subjectKeyID.description, Fields.enforcesEnd.description, IssueFields.format.description,
         ] + AuthorityFields.signature + AuthorityFields.names + AuthorityFields.certificate,
         summary: "Sign the certificate request of an intermediate authority",
+        otherPaths: { engine, call in try engine.pathsOfSigner(call, "sign-intermediate") },
         [.update: { engine, call in try engine.signIntermediate(call) }])
     }
 
@@ -33,8 +34,7 @@ extension PKIMount {
     _ = try certificateRequest.checkKey()
     let usesRequest = try call[Fields.usesRequestValues] ?? false
     let request = try AuthorityRequest(call, commonName: certificateRequest.subject.commonName)
-    let reference = call.capture("issuer_ref")
-    let signer = try signer(reference.isEmpty ? "default" : reference)
+    let signer = try signer(try issuerInPath(call))
 
     let lifetime = try lifetime(of: request, signer, enforcesEnd: try call[Fields.enforcesEnd] ?? false, now: call.now)
     var extensions = StandardExtensions(publicKey: certificateRequest.publicKey)

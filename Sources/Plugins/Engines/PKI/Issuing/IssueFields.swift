@@ -21,7 +21,7 @@ enum IssueFields {
     "exclude_cn_from_sans", "Do not add the common name to the alternative names.")
   static let removesRoots = Field.bool("remove_roots_from_chain", "Leave self-signed certificates out of ca_chain.")
   static let metadata = Field.string("cert_metadata", "Not supported.")
-  static let request = Field.string("csr", "The certificate request in PEM.", required: true)
+  static let request = Field.string("csr", "The certificate request in PEM.", required: true).asFreeText
 
   static let requested = [
     commonName.description, names.description, ipAddresses.description, uris.description, otherNames.description,

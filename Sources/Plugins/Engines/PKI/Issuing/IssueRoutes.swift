@@ -12,7 +12,9 @@ extension PKIMount {
         fields: [IssueFields.role.description, IssueFields.issuer.description, IssueFields.keyFormat.description]
           + IssueFields.requested + IssueFields.output,
         summary: "Generate a key and issue a certificate",
-        help: "The private key is returned and not stored.", [.update: { engine, call in try engine.issue(call) }])
+        help: "The private key is returned and not stored.",
+        otherPaths: { engine, call in try engine.pathsOfRole(call, "issue") },
+        [.update: { engine, call in try engine.issue(call) }])
     }
     + ["sign/{role}", "issuer/{issuer_ref}/sign/{role}"].map { pattern in
       Route(
@@ -21,6 +23,7 @@ extension PKIMount {
           + IssueFields.requested + IssueFields.output,
         summary: "Issue a certificate for a certificate request",
         help: "Names come from the request unless the role says otherwise. Everything else follows from the role.",
+        otherPaths: { engine, call in try engine.pathsOfRole(call, "sign") },
         [.update: { engine, call in try engine.sign(call) }])
     }
 

@@ -55,6 +55,8 @@ extension PKIMount {
     let settings = context.settings()
     return Lifetime.Limits(
       defaultTTL: role.ttl > .zero ? role.ttl : settings.defaultTTL,
-      maxTTL: role.maxTTL > .zero ? role.maxTTL : settings.maxTTL, notAfter: role.notAfter, notBefore: role.notBefore)
+      maxTTL: role.maxTTL > .zero ? role.maxTTL : settings.maxTTL, notAfter: role.notAfter, notBefore: role.notBefore,
+      // The end in a role replaces the mount's maximum, as the role's max_ttl does.
+      limitsFixedEnd: role.notAfter.isEmpty || role.maxTTL > .zero)
   }
 }

@@ -4,7 +4,7 @@ internal import Primitives
 internal import X509
 
 private enum Fields {
-  static let certificate = Field.string("certificate", "The self-issued certificate in PEM.", required: true)
+  static let certificate = Field.string("certificate", "The self-issued certificate in PEM.", required: true).asFreeText
   static let requiresSameAlgorithm = Field.bool(
     "require_matching_certificate_algorithms", "Refuse certificates whose keys have another type than the issuer's.")
 }
@@ -18,6 +18,7 @@ extension PKIMount {
           IssueFields.issuer.description, Fields.certificate.description, Fields.requiresSameAlgorithm.description,
         ], summary: "Sign the certificate of another root",
         help: "Only the issuer and the signature change. Clients that trust this issuer then accept the other root.",
+        otherPaths: { engine, call in try engine.pathsOfSigner(call, "sign-self-issued") },
         [.update: { engine, call in try engine.signSelfIssued(call) }])
     }
 
@@ -32,8 +33,7 @@ extension PKIMount {
     }
     if !certificate.isAuthority { throw EngineError.invalid("given certificate is not a CA certificate") }
     if !certificate.isSelfIssued { throw EngineError.invalid("given certificate is not self-issued") }
-    let reference = call.capture("issuer_ref")
-    let signer = try signer(reference.isEmpty ? "default" : reference)
+    let signer = try signer(try issuerInPath(call))
     if try call[Fields.requiresSameAlgorithm] ?? false {
       let submitted = (try? AsymmetricKey(subjectPublicKeyInfo: certificate.publicKey))?.kind.algorithmName
       let own = signer.key.kind.algorithmName

@@ -26,11 +26,16 @@ extension PKIMount {
           No role checks the names. A role only decides about the lifetime, the issuer and the storage. Allow this path \
           only to those who may get any certificate.
           """,
+        otherPaths: { engine, call in try engine.pathsOfRole(call, "sign-verbatim") },
         [.update: { engine, call in try engine.signVerbatim(call) }])
     }
 
   private func signVerbatim(_ call: Call) throws -> Reply {
     let name = call.capture("role")
+    // Ignoring it would drop the role's limits, and using it would give the role's issuer without a policy for it.
+    if name.isEmpty, try !(call[IssueFields.role] ?? "").isEmpty {
+      throw EngineError.invalid("name the role in the path, as sign-verbatim/ROLE")
+    }
     var role = name.isEmpty ? Role.anyNames : try existingRole(named: name)
     role.signatureBits = try call[AuthorityFields.signatureBits] ?? role.signatureBits
     role.usesPSS = try call[AuthorityFields.usesPSS] ?? role.usesPSS
@@ -40,7 +45,7 @@ extension PKIMount {
     guard !request.asksForAuthority else {
       throw EngineError.invalid("refusing to accept CSR with Basic Constraints extension setting isCA=true")
     }
-    let signer = try signer(issuerReference(call, role))
+    let signer = try signer(name.isEmpty ? try issuerInPath(call) : issuerReference(call, role))
     var lifetime = try Lifetime(try IssueFields.lifetime(call), limits(of: role), now: call.now)
     try lifetime.fit(signer.issuer.lifetime, signer.issuer.leafNotAfter)
 

@@ -19,8 +19,13 @@ extension PKIMount {
       ]),
   ]
 
+  /// The size of a body that is parsed for a client without a token.
+  static let maxAnonymousBytes = 64 << 10
+
   func answerOCSP(_ request: [UInt8], now: Timestamp) throws -> Reply {
-    guard let query = try? OCSPQuery(der: request) else { return Self.failure(.malformedRequest, status: 400) }
+    guard request.count <= Self.maxAnonymousBytes, let query = try? OCSPQuery(der: request) else {
+      return Self.failure(.malformedRequest, status: 400)
+    }
     let settings = try listSettings()
     let issuers = try authorities().issuers
     // One issuer signs the response, so it knows only its own certificates.

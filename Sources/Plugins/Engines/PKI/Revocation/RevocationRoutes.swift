@@ -9,9 +9,11 @@ internal import X509
 private enum Fields {
   static let serial = Field.string("serial_number", "The serial number, as hexadecimal digits with colons or hyphens.")
   static let certificate = Field.string(
-    "certificate", "The certificate in PEM instead, also if it was not stored. An issuer of this mount has signed it.")
+    "certificate", "The certificate in PEM instead, also if it was not stored. An issuer of this mount has signed it."
+  ).asFreeText
   static let privateKey = Field.string(
-    "private_key", "The private key of the certificate, in PEM.", required: true, secret: true)
+    "private_key", "The private key of the certificate, in PEM.", required: true, secret: true
+  ).asFreeText
 }
 
 extension PKIMount {

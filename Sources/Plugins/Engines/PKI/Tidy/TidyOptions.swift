@@ -73,11 +73,12 @@ struct TidyOptions: Sendable, Equatable {
     (operation, Field.bool(operation.rawValue, help(operation)))
   }
   private static let oldRevocationField = Field.bool(
-    "tidy_revocation_list", "The same as tidy_revoked_certs.", deprecated: true)
+    "tidy_revocation_list", "The same as tidy_revoked_certs.", deprecated: true
+  ).olderName(of: "tidy_revoked_certs")
   private static let bufferFields = buffers.map { buffer in
     (buffer, Field.signedDuration(buffer.name, "How long expired objects are kept: \(buffer.usual.goDescription)."))
   }
-  private static let pauseField = Field.string(
+  private static let pauseField = Field.durationText(
     "pause_duration", "A pause after each 100 certificates, so that other requests get more of the processor.")
 
   static let fields =

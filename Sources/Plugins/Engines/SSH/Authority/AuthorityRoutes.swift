@@ -7,8 +7,9 @@ internal import StorageAPI
 
 private enum Fields {
   static let privateKey = Field.string(
-    "private_key", "The authority's private key in OpenSSH's format or PEM, without a passphrase.", secret: true)
-  static let publicKey = Field.string("public_key", "The public key that belongs to private_key.")
+    "private_key", "The authority's private key in OpenSSH's format or PEM, without a passphrase.", secret: true
+  ).asFreeText
+  static let publicKey = Field.string("public_key", "The public key that belongs to private_key.").asFreeText
   static let generates = Field.bool(
     "generate_signing_key", "Generate a new key pair. The default if the request contains no keys.")
   static let type = Field.string(
@@ -17,8 +18,8 @@ private enum Fields {
       + "ecdsa-sha2-nistp521 or ssh-ed25519; also rsa, ec or ed25519.")
   static let bits = Field.int(
     "key_bits", "The length of the generated key, for rsa (4096 by default) and ec (256 by default).")
-  static let managedName = Field.string("managed_key_name", "Ignored: managed keys are not supported.")
-  static let managedID = Field.string("managed_key_id", "Ignored: managed keys are not supported.")
+  static let managedName = FieldDescription.refused("managed_key_name", .string, because: "there are no managed keys")
+  static let managedID = FieldDescription.refused("managed_key_id", .string, because: "there are no managed keys")
 }
 
 extension SSHMount {
@@ -29,8 +30,8 @@ extension SSHMount {
       "config/ca",
       fields: [
         Fields.privateKey.description, Fields.publicKey.description, Fields.generates.description,
-        Fields.type.description, Fields.bits.description, Fields.managedName.description,
-        Fields.managedID.description,
+        Fields.type.description, Fields.bits.description, Fields.managedName,
+        Fields.managedID,
       ],
       summary: "The key pair of the certificate authority",
       help: """

@@ -29,6 +29,7 @@ extension SSHMount {
     Route(
       "config/zeroaddress", fields: [Fields.roles.description],
       summary: "The roles that create passwords for any address", help: "A write replaces the list.",
+      otherPaths: { _, call in try (call[Fields.roles] ?? []).map { "roles/" + $0 } },
       [
         .read: { engine, _ in
           let stored = try engine.storage.get(SSHMount.zeroAddressKey)

@@ -47,7 +47,8 @@ enum RoleFields {
   static let allowsKeyIDs = Field.bool("allow_user_key_ids", "ca: whether requests can set the key ID.")
   static let keyIDFormat = Field.string(
     "key_id_format",
-    "ca: a template for the key ID, with the variables {{token_display_name}}, {{role_name}} and {{public_key_hash}}.")
+    "ca: a template for the key ID, with the variables {{token_display_name}}, {{role_name}} and {{public_key_hash}}."
+  ).asFreeText
   static let keyLengths = Field<KeyLengths>(
     "allowed_user_key_lengths", kind: .object, help: "ca: a map from key types to their allowed lengths."
   ) { (raw) throws(FieldMismatch) in try KeyLengths(field: raw) }

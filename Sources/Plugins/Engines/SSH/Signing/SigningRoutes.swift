@@ -6,6 +6,7 @@ internal import SSHKeys
 
 private enum Fields {
   static let publicKey = Field.string("public_key", "The public key to sign, in OpenSSH's format.", required: true)
+    .asFreeText
   static let type = Field.string("key_type", "The type of the generated key: rsa (the default), ec or ed25519.")
   static let bits = Field.int("key_bits", "The length of the generated key. By default 2048 for rsa, 256 for ec.")
 }

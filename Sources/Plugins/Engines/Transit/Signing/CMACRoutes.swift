@@ -14,7 +14,8 @@ extension TransitMount {
 
   static let cmacRoutes: [Route<TransitMount>] = ["", "/{url_mac_length}"].map { tail in
     Route(
-      RoutePattern(stringLiteral: "cmac/{name}" + tail), traits: .pureUpdates,
+      RoutePattern(stringLiteral: "cmac/{name}" + tail), otherNames: tail.isEmpty ? [] : ["cmac/{name}"],
+      traits: .pureUpdates,
       fields: [
         Fields.name.description, CMACFields.urlLength.description, CMACFields.input.description,
         CMACFields.length.description,

@@ -8,7 +8,7 @@ extension TransitMount {
     static let input = Field.string("input", "The data to sign or verify, in base64.")
     static let hash = Field.string(
       "hash_algorithm", "sha1, sha2-224, sha2-256, sha2-384, sha2-512, sha3-224 to sha3-512 or none.")
-    static let algorithm = Field.string("algorithm", "The hash of an HMAC.")
+    static let algorithm = Field.string("algorithm", "The hash of an HMAC.").olderName(of: "hash_algorithm")
     static let urlAlgorithm = Field.string("urlalgorithm", "The hash, in the path.")
     static let signatureAlgorithm = Field.string("signature_algorithm", "pss or pkcs1v15, for RSA keys.")
     static let marshaling = Field.string("marshaling_algorithm", "asn1 or jws.")
@@ -49,17 +49,29 @@ extension TransitMount {
   static let signatureRoutes: [Route<TransitMount>] = ["", "/{urlalgorithm}"].flatMap { tail in
     [
       Route(
-        RoutePattern(stringLiteral: "sign/{name}" + tail), traits: .pureUpdates, fields: signFields,
-        summary: "Sign data",
+        RoutePattern(stringLiteral: "sign/{name}" + tail), otherNames: tail.isEmpty ? [] : ["sign/{name}"],
+        traits: .pureUpdates, fields: signFields,
+        summary: "Sign data", otherPaths: { _, call in try pathsWithAlgorithm(call) },
         [.update: { mount, call in try mount.sign(call) }]),
       Route(
-        RoutePattern(stringLiteral: "verify/{name}" + tail), traits: .pureUpdates, fields: verifyFields,
-        summary: "Verify a signature, HMAC or CMAC", [.update: { mount, call in try mount.verify(call) }]),
+        RoutePattern(stringLiteral: "verify/{name}" + tail), otherNames: tail.isEmpty ? [] : ["verify/{name}"],
+        traits: .pureUpdates, fields: verifyFields,
+        summary: "Verify a signature, HMAC or CMAC", otherPaths: { _, call in try pathsWithAlgorithm(call) },
+        [.update: { mount, call in try mount.verify(call) }]),
       Route(
-        RoutePattern(stringLiteral: "hmac/{name}" + tail), traits: .pureUpdates, fields: hmacFields,
-        summary: "Create an HMAC",
+        RoutePattern(stringLiteral: "hmac/{name}" + tail), otherNames: tail.isEmpty ? [] : ["hmac/{name}"],
+        traits: .pureUpdates, fields: hmacFields,
+        summary: "Create an HMAC", otherPaths: { _, call in try pathsWithAlgorithm(call) },
         [.update: { mount, call in try mount.authenticate(call) }]),
     ]
+  }
+
+  /// The paths that name the hash which the body selects.
+  private static func pathsWithAlgorithm(_ call: Call) throws -> [String] {
+    if call.captures[SignatureFields.urlAlgorithm.name] != nil { return [] }
+    return try [SignatureFields.hash, SignatureFields.algorithm].compactMap { try call[$0] }.map {
+      call.path + "/" + $0
+    }
   }
 
   // MARK: Signing

@@ -15,8 +15,23 @@ extension TransitMount {
     return .data(["backup": .string(changed.result)])
   }
 
+  /// Empty if only the backup names the key.
+  private static func requestedName(_ call: Call) -> String {
+    let name = call.capture("name")
+    return name.isEmpty ? (try? Coercion.string(call.fields["name"] ?? .null)) ?? "" : name
+  }
+
+  static func pathsOfRestoredKey(_ call: Call) -> [String] {
+    var name = requestedName(call)
+    if name.isEmpty, let bytes = try? call.bytes(TransferFields.backup), let backup = try? BackupCodec.decode(bytes) {
+      name = backup.0
+    }
+    return (call.capture("name").isEmpty ? ["restore"] : [])
+      + (name.isEmpty ? [] : ["restore/" + name, "keys/" + name])
+  }
+
   func restore(_ call: Call) throws -> Reply {
-    let requested = call.capture("name")
+    let requested = Self.requestedName(call)
     let text = try call[TransferFields.backup] ?? ""
     let force = try call[TransferFields.force] ?? false
     if text.isEmpty { throw EngineError.invalid("'backup' must be supplied") }

@@ -39,6 +39,21 @@ extension TransitMount {
     return .data(["keys": .object(keys), "name": .string(key.name), "type": .string(key.type.name)])
   }
 
+  /// The path of all versions, and those of each version that an export returns.
+  func pathsOfVersions(_ call: Call, key name: String) throws -> [String] {
+    let version = call.capture("version")
+    let all = version.isEmpty ? call.path : String(call.path.dropLast(version.utf8.count + 1))
+    guard let record = try load(name)?.record, let versions = try? Self.selectedVersions(record, version) else {
+      return [all]
+    }
+    var paths = [all]
+    for (number, _) in versions {
+      paths += ["\(all)/\(number)", "\(all)/v\(number)"]
+      if number == record.latest { paths.append(all + "/latest") }
+    }
+    return paths
+  }
+
   /// The versions that the path selects.
   static func selectedVersions(_ record: KeyRecord, _ text: String) throws -> [(Int64, KeyVersion)] {
     if text.isEmpty { return record.usable.map { ($0.number, $0.version) } }

@@ -14,7 +14,7 @@ extension TransitMount {
       "ciphertext",
       "An AES-256 key encrypted with the wrapping key (RSA-OAEP), followed by the key to import, wrapped with that "
         + "AES key (AES-KWP); in base64.")
-    static let publicKey = Field.string("public_key", "A public key in PEM, to import only that.")
+    static let publicKey = Field.string("public_key", "A public key in PEM, to import only that.").asFreeText
     static let hashFunction = Field.string("hash_function", "The hash of OAEP: SHA1, SHA224, SHA256, SHA384, SHA512.")
     static let hash = Field.string("hash", "The hash of OAEP: SHA1, SHA224, SHA256, SHA384, SHA512.")
     static let allowRotation = Field.bool("allow_rotation", "Whether the server can rotate the imported key.")
@@ -22,7 +22,8 @@ extension TransitMount {
     static let destination = Field.string("destination", "The RSA key that encrypts the exported key.")
     static let source = Field.string("source", "The key to export.")
     static let request = Field.string("csr", "A certificate request in PEM; its subject and extensions are used.")
-    static let chain = Field.string("certificate_chain", "Certificates in PEM, the leaf certificate first.")
+      .asFreeText
+    static let chain = Field.string("certificate_chain", "Certificates in PEM, the leaf certificate first.").asFreeText
   }
 
   static let transferRoutes: [Route<TransitMount>] =
@@ -30,7 +31,9 @@ extension TransitMount {
       Route(
         RoutePattern(stringLiteral: "export/{type}/{name}" + tail),
         fields: [TransferFields.exportType.description, Fields.name.description, TransferFields.version.description],
-        summary: "Export a key", [.read: { mount, call in try mount.export(call) }])
+        summary: "Export a key",
+        otherPaths: { mount, call in try mount.pathsOfVersions(call, key: call.capture("name")) },
+        [.read: { mount, call in try mount.export(call) }])
     }
     + ["", "/{version}"].map { tail in
       Route(
@@ -40,6 +43,7 @@ extension TransitMount {
           TransferFields.hash.description,
         ],
         summary: "Export a key, wrapped for import into another mount",
+        otherPaths: { mount, call in try mount.pathsOfVersions(call, key: call.capture("source")) },
         [.read: { mount, call in try mount.wrapForExport(call) }])
     } + [
       Route(
@@ -49,7 +53,8 @@ extension TransitMount {
       Route(
         "restore/{name...?}",
         fields: [Fields.name.description, TransferFields.backup.description, TransferFields.force.description],
-        summary: "Restore a key from a backup", [.update: { mount, call in try mount.restore(call) }]),
+        summary: "Restore a key from a backup", otherPaths: { _, call in pathsOfRestoredKey(call) },
+        [.update: { mount, call in try mount.restore(call) }]),
       Route(
         "wrapping_key", summary: "The public key that wraps keys for import",
         [.read: { mount, _ in try mount.showWrappingKey() }]),

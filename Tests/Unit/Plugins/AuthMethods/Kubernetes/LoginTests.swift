@@ -214,6 +214,19 @@ struct LoginTests {
     #expect(try mount.login(cluster.token()) == Answer(status: 400, error: "invalid role name \"app\""))
   }
 
+  @Test func renewalEndsWithTheServiceAccount() throws {
+    let cluster = try TestCluster()
+    let mount = try MountedKubernetes(cluster.http, configuration: ["token_reviewer_jwt": .string(try cluster.token())])
+    let grant = try #require(try mount.login(cluster.token()).grant)
+    for (body, status, isRenewed) in [
+      (#"{"metadata":{"uid":"\#(TestCluster.uid)"}}"#, 200, true), (#"{"metadata":{"uid":"new"}}"#, 200, false),
+      (#"{"reason":"NotFound"}"#, 404, false), (#"{"reason":"Forbidden"}"#, 403, true),
+    ] {
+      cluster.respond("/api/v1/namespaces/billing/serviceaccounts/default", .json(body, status: status))
+      #expect(((try? mount.method.renew(grant)) != nil) == isRenewed, "\(body)")
+    }
+  }
+
   @Test func withoutAConfigurationNobodyLogsIn() throws {
     let cluster = try TestCluster()
     let mount = try MountedKubernetes(cluster.http, configuration: ["kubernetes_host": ""])

@@ -74,6 +74,19 @@ struct LoginTests {
     }
   }
 
+  @Test func unicodeVariantsGiveNoFurtherAttempts() throws {
+    for name in ["\u{FF42}ob", "\u{FF22}OB", "b\u{AD}o\u{200B}b", "bob\u{1}", "\u{3000}bob"] {
+      #expect(try mount.loginName("login/" + name) == "bob")
+    }
+    #expect(try mount.loginName("login/Straße") == "strasse")
+    for name in ["\u{1D41B}ob", "\u{24D1}ob", "jo\u{308}rg", "jörg"] {
+      directory.state.withLock {
+        $0.entries["\(base)?(uid=\(SearchFilter.escape(name)))"] = $0.entries["\(base)?(uid=bob)"]
+      }
+      #expect(try (login(name).grant != nil) == name.utf8.elementsEqual("jörg".utf8))
+    }
+  }
+
   @Test func loginsWithoutAPasswordAreRefused() throws {
     try configure(["deny_null_bind": false])
     directory.state.withLock { $0.passwords["uid=Bob,\(base)"] = "" }

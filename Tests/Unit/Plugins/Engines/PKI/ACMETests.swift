@@ -168,6 +168,20 @@ private final class ACMEMount {
   }
 
   /// `sign-verbatim` would copy every name of the request.
+  @Test func strangersHaveABudget() throws {
+    let mount = try ACMEMount()
+    #expect(try mount.createAccount(#"{"unused":"\#(String(repeating: "a", count: 64 << 10))"}"#) == 400)
+    #expect(try mount.createAccount() == 201)
+    let now = mount.pki.time
+    mount.pki.method.acmeBudget.withLock { budget in
+      for bits in (0...22).reversed() { _ = budget.spend(1 << bits, now: now) }
+    }
+    let order = #"{"identifiers":[{"type":"dns","value":"shop.example.com"}]}"#
+    #expect(try mount.post("acme/new-order", order).0 == 429)
+    mount.pki.step(.hours(1))
+    #expect(try mount.post("acme/new-order", order).0 == 201)
+  }
+
   @Test func certificatesContainOnlyProvedNames() throws {
     let mount = try ACMEMount()
     _ = try mount.createAccount()

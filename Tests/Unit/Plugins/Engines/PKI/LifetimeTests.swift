@@ -20,7 +20,7 @@ private func lifetime(
   #expect(long.warnings.first == "TTL \"6h0m0s\" is longer than permitted maxTTL \"5h0m0s\", so maxTTL is being used")
 }
 
-@Test func aFixedEndMayExceedTheMaximum() throws {
+@Test func theFixedEndOfAnAuthorityMayExceedTheMaximum() throws {
   #expect(try lifetime(until: "2031-01-01T00:00:00Z").notAfter == Timestamp(rfc3339: "2031-01-01T00:00:00Z"))
   #expect(throws: EngineError.self) { try lifetime(ttl: .hours(1), until: "2031-01-01T00:00:00Z") }
   #expect(throws: EngineError.self) { try lifetime(until: "2029-01-01T00:00:00Z") }

@@ -121,6 +121,9 @@ extension PKIMount {
   }
 
   private func exchange(_ call: Call, _ directory: ACMEDirectory, _ signer: ACMESigner) throws -> ACMEExchange {
+    guard call.rawBody.count <= Self.maxAnonymousBytes else {
+      throw ACMEProblem(.malformed, "a request can have at most \(Self.maxAnonymousBytes) bytes")
+    }
     let request = try SignedRequest(call.rawBody)
     var account: Account?
     let key: AccountKey

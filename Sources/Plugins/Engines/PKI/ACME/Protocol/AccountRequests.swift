@@ -26,6 +26,7 @@ extension PKIMount {
     try account.update(payload, now: exchange.now)
     guard account.status == .valid else { throw ACMEProblem(.malformed, "a new account must be valid") }
 
+    try charge(account, bytes: JSONText(account.record).bytes.count, now: exchange.now)
     try storage.transaction { [account] transaction in
       if try transaction.get(keyKey) != nil { throw ACMEProblem(.malformed, "this account is just being created") }
       if let external = binding?.external {
@@ -48,6 +49,9 @@ extension PKIMount {
       throw ACMEProblem(.unauthorized, "this is another account")
     }
     guard let payload = exchange.payload else { return answer(account, exchange.directory) }
+    if let contacts = payload["contact"] {
+      try charge(account, bytes: JSONText(["contact": contacts] as JSONObject).bytes.count, now: exchange.now)
+    }
     let changed = try changeAccount(account.id) { try $0.update(payload, now: exchange.now) }
     return answer(changed ?? account, exchange.directory)
   }

@@ -25,6 +25,8 @@ extension PKIMount {
         Authorization(id: context.random.uuid(), identifier, now: exchange.now, random: context.random))
     }
     let order = Order(id: context.random.uuid(), authorizations, now: exchange.now)
+    let records = authorizations.map(\.record) + [order.record]
+    try charge(account, bytes: records.reduce(0) { $0 + JSONText($1).bytes.count }, now: exchange.now)
     var batch = WriteBatch()
     for authorization in authorizations {
       batch.put(ACMEKeys.authorizations(account.id) + authorization.id, JSONText(authorization.record).bytes)

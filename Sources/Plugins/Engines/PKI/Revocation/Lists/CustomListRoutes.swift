@@ -10,11 +10,11 @@ private enum Fields {
   static let baseNumber = Field.int(
     "delta_crl_base_number", "For a list of changes: the number of the complete list. -1 by default, for none.")
   static let format = Field.string("format", "`pem`, or `der` for DER in base64.")
-  static let nextUpdate = Field.string("next_update", "How long the list is valid, 72h by default.")
+  static let nextUpdate = Field.durationText("next_update", "How long the list is valid, 72h by default.")
   static let revoked = Field.any(
     "revoked_certs", "A list of objects with serial_number, revocation_time and, if needed, extensions.")
   static let extensions = Field.any("extensions", "A list of objects with id, critical and value, which is in base64.")
-  static let lists = Field.strings("crls", "Revocation lists of this issuer in PEM.")
+  static let lists = Field.strings("crls", "Revocation lists of this issuer in PEM.").asFreeText
 }
 
 extension PKIMount {

@@ -2,19 +2,19 @@ internal import EngineAPI
 internal import Primitives
 
 private enum Fields {
-  static let expiry = Field.string("expiry", "How long a revocation list is valid, 72h by default.")
+  static let expiry = Field.durationText("expiry", "How long a revocation list is valid, 72h by default.")
   static let disable = Field.bool("disable", "Publish empty lists.")
   static let rebuild = Field.bool(
     "auto_rebuild", "Make a new list only before the old one expires, and not after each revocation.")
-  static let grace = Field.string(
+  static let grace = Field.durationText(
     "auto_rebuild_grace_period", "How long before its end a list is replaced, 12h by default.")
   static let delta = Field.bool("enable_delta", "Publish lists of the changes between two complete lists.")
-  static let interval = Field.string(
+  static let interval = Field.durationText(
     "delta_rebuild_interval", "How often a list of changes is replaced, 15m by default.")
   static let maxEntries = Field.int(
     "max_crl_entries", "A list with more entries causes a warning in the log. -1 for no warning.")
   static let ocspDisable = Field.bool("ocsp_disable", "Answer no OCSP requests.")
-  static let ocspExpiry = Field.string(
+  static let ocspExpiry = Field.durationText(
     "ocsp_expiry", "How long clients may use an OCSP response, 12h by default. 0 if they must always ask again.")
   static let queue = Field.bool("cross_cluster_revocation", "Not supported.")
   static let unified = Field.bool("unified_crl", "Not supported.")

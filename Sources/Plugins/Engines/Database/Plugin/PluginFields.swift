@@ -7,7 +7,7 @@ enum PluginFields {
   static let all: [FieldDescription] = [
     fields(.bool, ["disable_escaping", "insecure_tls", "self_managed", "tls", "tls_skip_verify"]),
     fields(.int, ["max_idle_connections", "max_open_connections", "port"]),
-    fields(.duration, ["max_connection_lifetime"]),
+    fields(.duration, ["connect_timeout", "max_connection_lifetime", "server_selection_timeout", "socket_timeout"]),
     fields(.string, ["auth_type", "host", "password_authentication", "tls_server_name", "username"]),
     // Some URLs list several servers with commas, so they are no free text.
     fields(.string, ["connection_url"], secret: true),

@@ -26,7 +26,9 @@ extension TransitMount {
     static let chain = Field.string("certificate_chain", "Certificates in PEM, the leaf certificate first.").asFreeText
   }
 
-  static let transferRoutes: [Route<TransitMount>] =
+  static let transferRoutes = exportRoutes + wrappedExportRoutes + keyTransferRoutes
+
+  private static let exportRoutes: [Route<TransitMount>] =
     ["", "/{version}"].map { tail in
       Route(
         RoutePattern(stringLiteral: "export/{type}/{name}" + tail),
@@ -35,60 +37,63 @@ extension TransitMount {
         otherPaths: { mount, call in try mount.pathsOfVersions(call, key: call.capture("name")) },
         [.read: { mount, call in try mount.export(call) }])
     }
-    + ["", "/{version}"].map { tail in
-      Route(
-        RoutePattern(stringLiteral: "byok-export/{destination}/{source}" + tail),
-        fields: [
-          TransferFields.destination.description, TransferFields.source.description, TransferFields.version.description,
-          TransferFields.hash.description,
-        ],
-        summary: "Export a key, wrapped for import into another mount",
-        otherPaths: { mount, call in try mount.pathsOfVersions(call, key: call.capture("source")) },
-        [.read: { mount, call in try mount.wrapForExport(call) }])
-    } + [
-      Route(
-        "backup/{name}", fields: [Fields.name.description],
-        summary: "Back up a key with all its versions, in plaintext",
-        [.read: { mount, call in try mount.backUp(call) }]),
-      Route(
-        "restore/{name...?}",
-        fields: [Fields.name.description, TransferFields.backup.description, TransferFields.force.description],
-        summary: "Restore a key from a backup", otherPaths: { _, call in pathsOfRestoredKey(call) },
-        [.update: { mount, call in try mount.restore(call) }]),
-      Route(
-        "wrapping_key", summary: "The public key that wraps keys for import",
-        [.read: { mount, _ in try mount.showWrappingKey() }]),
-      Route(
-        "keys/{name}/import",
-        fields: [
-          Fields.name.description, Fields.type.description, Fields.parameterSet.description,
-          TransferFields.ciphertext.description,
-          TransferFields.publicKey.description,
-          TransferFields.hashFunction.description, Fields.derived.description, Fields.convergent.description,
-          Fields.exportable.description, Fields.plaintextBackup.description, TransferFields.allowRotation.description,
-          Fields.rotationPeriod.description, Fields.context.description,
-        ],
-        summary: "Import a key", [.update: { mount, call in try mount.importKey(call) }]),
-      Route(
-        "keys/{name}/import_version",
-        fields: [
-          Fields.name.description, TransferFields.ciphertext.description, TransferFields.publicKey.description,
-          TransferFields.hashFunction.description, TransferFields.numberedVersion.description,
-        ],
-        summary: "Import a new version, or the private key of an existing version",
-        [.update: { mount, call in try mount.importVersion(call) }]),
-      Route(
-        "keys/{name}/csr",
-        fields: [
-          Fields.name.description, TransferFields.numberedVersion.description, TransferFields.request.description,
-        ],
-        summary: "Create a certificate request", [.update: { mount, call in try mount.requestText(call) }]),
-      Route(
-        "keys/{name}/set-certificate",
-        fields: [
-          Fields.name.description, TransferFields.numberedVersion.description, TransferFields.chain.description,
-        ],
-        summary: "Store a certificate chain with a key",
-        [.update: { mount, call in try mount.setCertificate(call) }]),
-    ]
+
+  private static let wrappedExportRoutes: [Route<TransitMount>] = ["", "/{version}"].map { tail in
+    Route(
+      RoutePattern(stringLiteral: "byok-export/{destination}/{source}" + tail),
+      fields: [
+        TransferFields.destination.description, TransferFields.source.description, TransferFields.version.description,
+        TransferFields.hash.description,
+      ],
+      summary: "Export a key, wrapped for import into another mount",
+      otherPaths: { mount, call in try mount.pathsOfVersions(call, key: call.capture("source")) },
+      [.read: { mount, call in try mount.wrapForExport(call) }])
+  }
+
+  private static let keyTransferRoutes: [Route<TransitMount>] = [
+    Route(
+      "backup/{name}", fields: [Fields.name.description],
+      summary: "Back up a key with all its versions, in plaintext",
+      [.read: { mount, call in try mount.backUp(call) }]),
+    Route(
+      "restore/{name...?}",
+      fields: [Fields.name.description, TransferFields.backup.description, TransferFields.force.description],
+      summary: "Restore a key from a backup", otherPaths: { _, call in pathsOfRestoredKey(call) },
+      [.update: { mount, call in try mount.restore(call) }]),
+    Route(
+      "wrapping_key", summary: "The public key that wraps keys for import",
+      [.read: { mount, _ in try mount.showWrappingKey() }]),
+    Route(
+      "keys/{name}/import",
+      fields: [
+        Fields.name.description, Fields.type.description, Fields.parameterSet.description,
+        TransferFields.ciphertext.description,
+        TransferFields.publicKey.description,
+        TransferFields.hashFunction.description, Fields.derived.description, Fields.convergent.description,
+        Fields.exportable.description, Fields.plaintextBackup.description, TransferFields.allowRotation.description,
+        Fields.rotationPeriod.description, Fields.context.description,
+      ],
+      summary: "Import a key", [.update: { mount, call in try mount.importKey(call) }]),
+    Route(
+      "keys/{name}/import_version",
+      fields: [
+        Fields.name.description, TransferFields.ciphertext.description, TransferFields.publicKey.description,
+        TransferFields.hashFunction.description, TransferFields.numberedVersion.description,
+      ],
+      summary: "Import a new version, or the private key of an existing version",
+      [.update: { mount, call in try mount.importVersion(call) }]),
+    Route(
+      "keys/{name}/csr",
+      fields: [
+        Fields.name.description, TransferFields.numberedVersion.description, TransferFields.request.description,
+      ],
+      summary: "Create a certificate request", [.update: { mount, call in try mount.requestText(call) }]),
+    Route(
+      "keys/{name}/set-certificate",
+      fields: [
+        Fields.name.description, TransferFields.numberedVersion.description, TransferFields.chain.description,
+      ],
+      summary: "Store a certificate chain with a key",
+      [.update: { mount, call in try mount.setCertificate(call) }]),
+  ]
 }

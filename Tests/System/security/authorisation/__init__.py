@@ -1,0 +1,1 @@
+"""Nobody gets more than a policy gives: a model of authorisation, and a walk over all routes."""

@@ -1,0 +1,394 @@
+"""Authorisation a second time, from policies.md, identity.md and tokens.md in docs/concepts.
+
+It is slow and plain on purpose. Change it when those pages change, and never just to agree with the program.
+"""
+
+import re
+from dataclasses import dataclass, field, replace
+
+# Stand for the wildcards of a rule, because `*` and `+` in the value of a template are ordinary characters.
+STAR, PLUS = "\ue000", "\ue001"
+# The note of a verdict that the docs do not decide. The program may allow or deny.
+OPEN = "left open by the docs"
+
+
+@dataclass
+class Rule:
+    path: str
+    capabilities: set
+    required: set = field(default_factory=set)
+    allowed: dict = field(default_factory=dict)
+    denied: dict = field(default_factory=dict)
+    allow_slashes: bool = False
+    # What is remarkable about this rule, for the statistics of verdicts.
+    notes: frozenset = frozenset()
+
+    @property
+    def denies(self):
+        return "deny" in self.capabilities
+
+    @property
+    def limits(self):
+        return bool(self.required or self.allowed or self.denied)
+
+
+@dataclass(eq=False)
+class Entity:
+    id: str
+    name: str
+    policies: list = field(default_factory=list)
+    metadata: dict = field(default_factory=dict)
+    disabled: bool = False
+
+
+@dataclass(eq=False)
+class Group:
+    id: str
+    name: str
+    policies: list = field(default_factory=list)
+    metadata: dict = field(default_factory=dict)
+    # Entities and groups.
+    members: list = field(default_factory=list)
+
+
+@dataclass(eq=False)
+class Token:
+    policies: list
+    parent: "Token" = None
+    entity: Entity = None
+    address: str = None
+    uses: int = None
+    batch: bool = False
+    revoked: bool = False
+    id: str = None
+
+
+@dataclass
+class Request:
+    operation: str
+    path: str
+    parameters: dict = field(default_factory=dict)
+    address: str = "127.0.0.1"
+
+
+@dataclass
+class Verdict:
+    allowed: bool
+    reason: str
+    rule: Rule = None
+    notes: frozenset = frozenset()
+
+
+# One meaning for each request
+
+LOWER_CASE = r"(auth/approle/role/|sys/policy/|sys/policies/acl/|identity/entity/name/)[^/]"
+OLDER_NAMES = [("sys/policy/", "sys/policies/acl/"), ("sys/policies/acl/", "sys/policy/")]
+NEEDS_SUDO = ["auth/token/accessors/"]
+
+
+def normal(text, request):
+    """The normal form of the path of this request, or of a rule's path in the eyes of this request."""
+    if found := re.match(LOWER_CASE, request.path):
+        segments, place = text.split("/"), found[1].count("/")
+        return "/".join(part.lower() if index == place else part for index, part in enumerate(segments))
+    if request.path.startswith("sys/mounts/"):
+        return re.sub("/+", "/", text).rstrip("/")
+    if re.match("secret/(metadata|subkeys)/", request.path) and request.operation != "list":
+        return text.removesuffix("/")
+    return text
+
+
+def matches(pattern, path):
+    return re.fullmatch(re.escape(pattern).replace(PLUS, "[^/]*").replace(STAR, ".*"), path) is not None
+
+
+def spelled_alike(one, other):
+    """For two rules that match the same request: no difference in letter case or slashes where both have text."""
+    if STAR not in one + other and one.count("/") != other.count("/"):
+        return False
+    pairs = zip(one.split("/"), other.split("/"), strict=False)
+    return all(a == b or a.lower() != b.lower() for pair in pairs for a, b in zip(*pair, strict=False))
+
+
+# Which rule decides
+
+EXACT = (float("inf"),)
+
+
+def priority(pattern):
+    """The greater one is more specific."""
+    wildcard = re.search(f"[{STAR}{PLUS}]", pattern)
+    if not wildcard:
+        return EXACT
+    written = pattern.replace(STAR, "*").replace(PLUS, "+")
+    return wildcard.start(), not pattern.endswith(STAR), -pattern.count(PLUS), len(pattern), written
+
+
+def joined(one, other):
+    """The names and values of both. An empty list is any value."""
+    both = {name: one[name] and other[name] and one[name] + other[name] for name in one if name in other}
+    return one | other | both
+
+
+def merged(rules):
+    by_path = {}
+    for rule in rules:
+        if other := by_path.get(rule.path):
+            rule = Rule(
+                rule.path,
+                rule.capabilities | other.capabilities,
+                rule.required | other.required,
+                joined(rule.allowed, other.allowed),
+                joined(rule.denied, other.denied),
+                notes=rule.notes | other.notes | {"merged rules"},
+            )
+        by_path[rule.path] = rule
+    return list(by_path.values())
+
+
+def rank(rule, request):
+    return priority(normal(rule.path, request))
+
+
+def best(rules, path, request):
+    """The most specific rule for a path in normal form, or None."""
+    found = [rule for rule in rules if matches(normal(rule.path, request), path)]
+
+    def order(rule):
+        return rank(rule, request), rule.denies, request.operation in rule.capabilities, rule.limits
+
+    rule = max(found, key=order, default=None)
+    for denial in (other for other in found if other.denies and not rule.denies):
+        alike = {spelled_alike(other.path, denial.path) for other in found if order(other) == order(rule)}
+        if alike == {False}:
+            return replace(denial, notes=denial.notes | {"no exception in another spelling"})
+        if alike == {False, True}:
+            # "One of them decides", and only one of them is an exception.
+            rule = replace(rule, notes=rule.notes | {OPEN})
+    if len(found) > 1:
+        rule = replace(rule, notes=rule.notes | {"several rules match"})
+    return rule
+
+
+def deciding(rules, request):
+    path = normal(request.path, request)
+    rule = best(rules, path, request)
+    if request.operation != "list":
+        return rule
+    bare = best(rules, path.removesuffix("/"), request)
+    for exact in (rule, bare):
+        if exact and priority(exact.path) == EXACT:
+            return exact
+    if rule and bare and rule.denies and rank(rule, request) > rank(bare, request):
+        return replace(rule, notes=rule.notes | {"deny for a folder"})
+    return bare or rule
+
+
+# Limit parameters
+
+
+def boolean(value):
+    return str(value).lower() in ("1", "t", "true")
+
+
+def duration(value):
+    number, unit = re.fullmatch(r"(\d*)([smh]?)", str(value)).groups()
+    return int(number or 0) * {"": 1, "s": 1, "m": 60, "h": 3600}[unit]
+
+
+def elements(value):
+    """A list, however it is written: as a list, with commas, or as the text of a JSON list."""
+    parts = value if isinstance(value, list) else re.sub(r'[\[\]"]', "", value).split(",")
+    return [part.strip() for part in parts if part.strip()]
+
+
+# Of the roles of AppRole. The histories limit no other fields that have a type.
+TYPES = {"token_policies": elements, "token_ttl": duration, "token_no_default_policy": boolean}
+OLDER_FIELDS = {"policies": "token_policies"}
+
+
+def fits(wanted, text):
+    start, middle, end = re.fullmatch(r"(\*?)(.*?)(\*?)", wanted).groups()
+    return re.fullmatch((start and ".*") + re.escape(middle) + (end and ".*"), text) is not None
+
+
+def is_listed(value, values, convert, denial):
+    """One element is enough for a denial. Otherwise, all must be listed."""
+    if not values:
+        return True
+    if convert in (boolean, duration):
+        return convert(value) in map(convert, values)
+    if convert is elements:
+        parts = elements(value) or [""]
+        if denial:
+            parts, values = [part.lower() for part in parts], [wanted.strip().lower() for wanted in values]
+    else:
+        if isinstance(value, str) and any(isinstance(wanted, str) and fits(wanted, value) for wanted in values):
+            return True
+        parts = value.split(",") if isinstance(value, str) else value if isinstance(value, list) else [value]
+    texts = [wanted for wanted in values if isinstance(wanted, str)]
+    found = (isinstance(part, str) and any(fits(wanted, part) for wanted in texts) for part in parts)
+    return any(found) if denial else all(found)
+
+
+def parameter_fault(rule, request):
+    is_role = re.fullmatch("auth/approle/role/[^/]+", request.path)
+    types, older = (TYPES, OLDER_FIELDS) if is_role else ({}, {})
+    if any(request.parameters.get(name, "") in ("", []) for name in rule.required):
+        return "a required parameter is missing"
+    for name, value in request.parameters.items():
+        current = older.get(name, name)
+        convert = types.get(current)
+        if "*" in rule.denied or current in rule.denied and is_listed(value, rule.denied[current], convert, True):
+            return "a parameter is denied"
+        if rule.allowed and name not in rule.allowed and "*" not in rule.allowed:
+            return "a parameter is not allowed"
+        if not is_listed(value, rule.allowed.get(current), convert, False):
+            return "a value is not allowed"
+    return None
+
+
+def fault(rule, request):
+    """Why this rule does not allow the request, or None."""
+    if not rule:
+        return "no rule"
+    if rule.denies:
+        return "deny"
+    if request.operation not in rule.capabilities:
+        return "a capability is missing"
+    if request.path in NEEDS_SUDO and "sudo" not in rule.capabilities:
+        return "sudo is missing"
+    return None if request.operation in ("list", "delete") else parameter_fault(rule, request)
+
+
+class World:
+    def __init__(self):
+        self.policies, self.entities, self.groups, self.tokens = {}, [], [], []
+
+    # Entities, groups and templates
+
+    def groups_of(self, member):
+        direct = [group for group in self.groups if member in group.members]
+        return direct + [outer for group in direct for outer in self.groups_of(group)]
+
+    def template_values(self, entity):
+        if not entity:
+            return {}
+        values = {"entity.id": entity.id, "entity.name": entity.name}
+        values |= {f"entity.metadata.{key}": value for key, value in entity.metadata.items()}
+        for group in self.groups_of(entity):
+            values |= {f"groups.ids.{group.id}.name": group.name, f"groups.names.{group.name}.id": group.id}
+            for key, value in group.metadata.items():
+                values[f"groups.ids.{group.id}.metadata.{key}"] = value
+                values[f"groups.names.{group.name}.metadata.{key}"] = value
+        return values
+
+    def policies_of(self, token):
+        """Each name, with a note about its origin."""
+        holders = [(token, "policy of the token")]
+        if token.entity:
+            holders.append((token.entity, "policy of the entity"))
+            for group in self.groups_of(token.entity):
+                holders.append((group, "policy of a group" if token.entity in group.members else "nested group"))
+        return {name.lower(): origin for holder, origin in reversed(holders) for name in holder.policies}
+
+    def rules_of(self, token):
+        values, rules = self.template_values(token.entity), []
+        for name, origin in self.policies_of(token).items():
+            for rule in self.policies.get(name, []):
+                path = re.sub(r"(?<![^/])\+(?![^/])", PLUS, re.sub(r"\*$", STAR, rule.path))
+                keys = re.findall(r"{{identity\.(.*?)}}", path)
+                if any(key not in values for key in keys):
+                    continue
+                ends_empty = keys and path.removesuffix(STAR).endswith("}}") and not values[keys[-1]]
+                path = re.sub(r"{{identity\.(.*?)}}", lambda found: values[found[1]], path)
+                notes = {origin, "template"} if keys else {origin}
+                if ends_empty or not rule.allow_slashes and any("/" in values[key] for key in keys):
+                    rule, notes = Rule(path, rule.capabilities & {"deny"}), notes | {"unsafe value in a template"}
+                rules.append(replace(rule, path=path, notes=frozenset(notes)))
+        return merged(rules)
+
+    # Requests
+
+    def other_ways(self, path):
+        for entity in self.entities:
+            ways = {f"identity/entity/name/{entity.name}", f"identity/entity/id/{entity.id}"}
+            if path in ways:
+                yield from ways - {path}
+
+    def judge(self, token, request):
+        rules, path = self.rules_of(token), normal(request.path, request)
+        rule = deciding(rules, request)
+        notes = rule.notes if rule else frozenset()
+        if path != request.path or rule and normal(rule.path, request) != rule.path:
+            notes |= {"other spelling"}
+        if reason := fault(rule, request):
+            return Verdict(False, reason, rule, notes)
+
+        def restricting(other_path):
+            other = replace(request, path=other_path)
+            found = deciding(rules, other)
+            # A rule that also matches the path of the request has had its turn.
+            is_new = found and not matches(normal(found.path, request), path)
+            return (found, rank(found, other)) if is_new else (None, None)
+
+        for name in (path.replace(own, other, 1) for own, other in OLDER_NAMES if path.startswith(own)):
+            other, its_rank = restricting(name)
+            if other and OPEN in other.notes:
+                notes |= {OPEN}
+            if not other or not fault(other, request):
+                continue
+            are_patterns = EXACT not in (its_rank, rank(rule, request))
+            if not other.denies and are_patterns and not matches(normal(rule.path, replace(request, path=name)), name):
+                # The criteria compare patterns for the same path. Each of these matches only one of the names.
+                notes |= {OPEN}
+            elif other.denies or its_rank > rank(rule, request):
+                return Verdict(False, "another name of the route", other, notes)
+        for other, _ in map(restricting, self.other_ways(path)):
+            if other and OPEN in other.notes:
+                notes |= {OPEN}
+            if other and other.denies:
+                return Verdict(False, "another way to the object", other, notes)
+        return Verdict(True, "parameters fit" if rule.limits and request.parameters else "capability", rule, notes)
+
+    def ask(self, token, request):
+        """The verdict. The request counts as a use."""
+        if token.revoked:
+            return Verdict(False, "revoked")
+        if token.uses == 0:
+            return Verdict(False, "used up")
+        if self.has_ended(token.parent):
+            return Verdict(False, "the parent has ended")
+        if token.address not in (None, request.address):
+            return Verdict(False, "wrong address")
+        if token.uses:
+            token.uses -= 1
+        if token.entity and token.entity.disabled:
+            return Verdict(False, "disabled entity")
+        return self.judge(token, request)
+
+    # Tokens
+
+    def has_ended(self, token):
+        return token is not None and (token.revoked or token.uses == 0 or self.has_ended(token.parent))
+
+    def create(self, maker, request, sudo, role=None):
+        """The token for a request that the policies allow, or None if it is refused."""
+        fields, role = request.parameters, role or {}
+        policies = fields.get("policies") or role.get("allowed_policies") or maker.policies
+        permitted = role.get("allowed_policies") or (policies if sudo else maker.policies)
+        if maker.batch or maker.uses is not None or fields.get("no_parent") and not sudo:
+            return None
+        if not {name.lower() for name in policies} <= {name.lower() for name in permitted}:
+            return None
+        token = Token(policies, uses=fields.get("num_uses"), batch=fields.get("type") == "batch")
+        if not (fields.get("no_parent") or role.get("orphan") or request.path.endswith("create-orphan")):
+            token.parent, token.entity, token.address = maker, maker.entity, None if role else maker.address
+        return token
+
+    def revoke(self, token, keep_children=False):
+        if keep_children and not self.has_ended(token):
+            # A batch token has its parent in its own record, which nobody can change.
+            for child in (child for child in self.tokens if child.parent is token and not child.batch):
+                child.parent = None
+        token.revoked = True

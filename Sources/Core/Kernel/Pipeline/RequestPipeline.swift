@@ -301,8 +301,10 @@ final class Exchange {
   private func meaning(for acl: CompiledACL) -> (RequestMeaning, (any Error)?) {
     guard let match, let engine = mount?.engine else { return (RequestMeaning(), nil) }
     var meaning = match.meaning(in: engine, at: mountPoint, isList: operation == .list)
-    guard acl.hasDenials, match.route.otherPaths != nil else { return (meaning, nil) }
-    do { meaning.otherPaths = try match.otherPaths(of: call, in: engine) } catch { return (meaning, error) }
+    guard acl.hasDenials else { return (meaning, nil) }
+    // A `deny` for the folder `a/` does not concern the secret `a`, but it does concern a request that names `a/`.
+    if request.path != path { meaning.otherPaths = [.init(request.path, meaning: RequestMeaning())] }
+    do { meaning.otherPaths += try match.otherPaths(of: call, in: engine) } catch { return (meaning, error) }
     return (meaning, nil)
   }
 

@@ -38,7 +38,7 @@ extension SystemEngine {
         "leases/lookup", fields: [Fields.leaseID.description], summary: "Properties of a lease",
         [.update: { try lookUp(try id($1), $1) }]),
       Route(
-        "leases/lookup/{prefix...?}", traits: .sudo, fields: [Fields.prefix.description],
+        "leases/lookup/{prefix...?}", names: .withoutEmptySegments, traits: .sudo, fields: [Fields.prefix.description],
         summary: "List the leases and subfolders of a path",
         [.list: { .keys(try $1.active.state.leases.names(below: $1.capture("prefix"))) }]),
       Route(
@@ -57,6 +57,9 @@ extension SystemEngine {
     /// The paths for a request that has the ID in its body.
     func withID(_ action: String) -> Route<SystemEngine>.OtherPaths {
       { _, call in try call[Fields.leaseID].map { ["leases/\(action)/\($0)", "\(action)/\($0)"] } ?? [] }
+    }
+    func withSpellings(_ action: String) -> Route<SystemEngine>.OtherPaths {
+      { _, call in try prefixes(call).flatMap { ["leases/\(action)/\($0)", "\(action)/\($0)"] } }
     }
     return [
       Route(
@@ -78,14 +81,18 @@ extension SystemEngine {
         summary: "Revoke a lease and its secret",
         help: note, [.update: { try revoke($1.capture("url_lease_id"), $1) }]),
       Route(
-        pattern("revoke-prefix/{prefix...}"), otherNames: other("revoke-prefix/{prefix...}"), traits: .sudo,
+        pattern("revoke-prefix/{prefix...}"), names: .withoutEmptySegments,
+        otherNames: other("revoke-prefix/{prefix...}"), traits: .sudo,
         outbound: [.update], fields: Fields.revokingPrefix,
-        summary: "Revoke all leases and tokens below a path", help: note, [.update: { try revokePrefix($1) }]),
+        summary: "Revoke all leases and tokens below a path", help: note, otherPaths: withSpellings("revoke-prefix"),
+        [.update: { try revokePrefix($1) }]),
       Route(
-        pattern("revoke-force/{prefix...}"), otherNames: other("revoke-force/{prefix...}"), traits: .sudo,
+        pattern("revoke-force/{prefix...}"), names: .withoutEmptySegments,
+        otherNames: other("revoke-force/{prefix...}"), traits: .sudo,
         outbound: [.update], fields: [Fields.prefix.description],
         summary: "Delete all leases below a path, even if the secrets cannot be revoked",
-        help: "The secrets may remain valid. " + note, [.update: { try revokeForce($1) }]),
+        help: "The secrets may remain valid. " + note, otherPaths: withSpellings("revoke-force"),
+        [.update: { try revokeForce($1) }]),
     ]
   }
 
@@ -130,7 +137,7 @@ extension SystemEngine {
     }
     let folder = String(prefix[...slash])
     let others = try state.leases.names(below: folder).filter { $0.hasSuffix("/") }.map { folder + $0.dropLast() }
-    return [prefix] + others.filter { $0 != prefix && rights($0).path == wanted.path }
+    return StringSet([prefix, wanted.path] + others.filter { rights($0).path == wanted.path }).sorted()
   }
 
   private static func revokePrefix(_ call: Call) throws -> Reply {

@@ -5,7 +5,7 @@ import random
 import re
 from dataclasses import dataclass, field
 
-from .model import OPEN, Entity, Group, Request, Rule, Token, World, normal
+from .model import OPEN, Entity, Group, Request, Rule, Token, World, path_of
 
 POLICIES = ["p1", "p2", "p3", "p4"]
 FIXED_POLICIES = {
@@ -354,7 +354,7 @@ class History:
         token, path = token or self.token(), self.random.choice(list(self.area.paths))
         request = Request(self.random.choice(self.area.paths[path]), self.respelled(path))
         request.address = ELSEWHERE if self.chance(0.08) else HERE
-        place = normal(request.path, request)
+        place = path_of(request)
         if request.operation in ("write", "patch"):
             request.parameters = self.parameters()
         if request.operation == "write":

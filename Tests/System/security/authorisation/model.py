@@ -93,9 +93,14 @@ def normal(text, request):
         return "/".join(part.lower() if index == place else part for index, part in enumerate(segments))
     if request.path.startswith("sys/mounts/"):
         return re.sub("/+", "/", text).rstrip("/")
-    if re.match("secret/(metadata|subkeys)/", request.path) and request.operation != "list":
-        return text.removesuffix("/")
     return text
+
+
+def path_of(request):
+    """In KV, only a request loses its trailing slash. A rule with one is for a folder."""
+    if re.match("secret/(metadata|subkeys)/", request.path) and request.operation != "list":
+        return request.path.removesuffix("/")
+    return normal(request.path, request)
 
 
 def matches(pattern, path):
@@ -171,7 +176,7 @@ def best(rules, path, request):
 
 
 def deciding(rules, request):
-    path = normal(request.path, request)
+    path = path_of(request)
     rule = best(rules, path, request)
     if request.operation != "list":
         return rule
@@ -317,7 +322,7 @@ class World:
                 yield from ways - {path}
 
     def judge(self, token, request):
-        rules, path = self.rules_of(token), normal(request.path, request)
+        rules, path = self.rules_of(token), path_of(request)
         rule = deciding(rules, request)
         notes = rule.notes if rule else frozenset()
         if path != request.path or rule and normal(rule.path, request) != rule.path:
@@ -332,6 +337,10 @@ class World:
             is_new = found and not matches(normal(found.path, request), path)
             return (found, rank(found, other)) if is_new else (None, None)
 
+        if path != normal(request.path, request):
+            folder = best(rules, request.path, request)
+            if folder and folder.denies and not matches(folder.path, path):
+                return Verdict(False, "deny", folder, notes)
         for name in (path.replace(own, other, 1) for own, other in OLDER_NAMES if path.startswith(own)):
             other, its_rank = restricting(name)
             if other and OPEN in other.notes:

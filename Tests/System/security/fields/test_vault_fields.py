@@ -62,7 +62,8 @@ def covers(entry, field):
 
 
 def test_each_ignored_field_is_harmless(ignored, harmless):
-    assert sorted(field for field in ignored if not any(covers(entry, field) for entry in harmless)) == []
+    unlisted = sorted(" ".join(field) for field in ignored if not any(covers(entry, field) for entry in harmless))
+    assert not unlisted, "\n".join(unlisted)
 
 
 def test_the_list_has_only_fields_that_are_ignored(ignored, harmless):

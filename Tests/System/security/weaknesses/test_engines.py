@@ -4,9 +4,6 @@ import contextlib
 import time
 
 import pytest
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.x509 import ocsp
 
 from .bench import Bench
 
@@ -100,10 +97,16 @@ def test_rotation_list_leaves_out_what_is_denied(bench):
 
 
 def test_large_ocsp_requests_are_not_parsed(bench):
+    def der(tag, *parts):
+        content = b"".join(parts)
+        return bytes([tag, 0x83]) + len(content).to_bytes(3, "big") + content
+
     def status(size):
-        request = ocsp.OCSPRequestBuilder().add_certificate_by_hash(bytes(32), bytes(32), 1, hashes.SHA256())
-        der = request.add_extension(x509.OCSPNonce(bytes(size)), False).build().public_bytes(serialization.Encoding.DER)
-        return bench.root.request("POST", "/v1/pki/ocsp", der).status
+        sha1, nonce = bytes.fromhex("300906052b0e03021a0500"), bytes.fromhex("06092b0601050507300102")
+        item = der(0x30, der(0x30, sha1, der(4, bytes(20)), der(4, bytes(20)), b"\2\1\1"))
+        extensions = der(0xA2, der(0x30, der(0x30, nonce, der(4, bytes(size)))))
+        request = der(0x30, der(0x30, der(0x30, item), extensions))
+        return bench.root.request("POST", "/v1/pki/ocsp", request).status
 
     assert (status(16), status(64 << 10)) == (401, 400)
 

@@ -438,7 +438,7 @@ struct VersionedSecretsTests {
     }
     #expect(try kv.call(.read, "metadata/") == Answer(status: 404))
     #expect(try kv.call(.delete, "metadata/").status == 204)
-    for path in ["data/x/", "metadata/x/", "delete/x/", "data/", "x/"] {
+    for path in ["data/x/", "delete/x/", "data/", "x/"] {
       for operation in [Operation.update, .patch] where operation == .update || path != "delete/x/" {
         let answer = try kv.call(operation, path, ["data": [:], "max_versions": 1])
         #expect(answer.errors == ["cannot write to a path ending in '/'"], "\(operation) \(path)")

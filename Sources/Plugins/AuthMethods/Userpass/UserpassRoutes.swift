@@ -18,7 +18,8 @@ extension UserpassMethod {
     // For names that no user can have, such as email addresses. Without this route, the response would be the error for
     // a missing token.
     Route(
-      "login/{username...}", traits: [.login, .hidden], summary: "Log in with a name that no user can have",
+      "login/{username...}", names: .exact, traits: [.login, .hidden],
+      summary: "Log in with a name that no user can have",
       [.update: { _, _ in throw EngineError.unsupportedPath }]),
     Route(
       "users/", fields: ListPage.fields, summary: "List the users",

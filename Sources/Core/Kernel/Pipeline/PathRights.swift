@@ -32,8 +32,10 @@ package struct PathRights: Sendable {
   package private(set) var distinguishesCreate = false
   private let parameters: JSONObject
 
+  /// - Parameter acl: the policies that the question is about.
   package init(
-    _ operation: Operation, path: String, parameters: JSONObject = [:], node: Node, state: ActiveState
+    _ operation: Operation, path: String, parameters: JSONObject = [:], acl: CompiledACL? = nil, node: Node,
+    state: ActiveState
   ) {
     self.path = operation == .list && !path.hasSuffix("/") ? path + "/" : path
     self.parameters = parameters
@@ -55,7 +57,7 @@ package struct PathRights: Sendable {
     let call = Call(
       id: "", operation: operation, mountPoint: mountPoint, path: match.path, captures: match.captures,
       fields: parameters, rawBody: [], headers: [:], remoteAddress: "", now: inbound.received, principal: nil,
-      wrapTTL: nil, origin: Session(node: node, state: state, inbound: inbound, token: nil))
+      wrapTTL: nil, origin: Session(node: node, state: state, inbound: inbound, token: nil, acl: acl))
     meaning.otherPaths = (try? match.otherPaths(of: call, in: mount.engine)) ?? []
   }
 

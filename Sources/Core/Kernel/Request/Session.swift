@@ -1,4 +1,4 @@
-internal import AccessPolicy
+package import AccessPolicy
 package import EngineAPI
 internal import Primitives
 package import Tokens
@@ -13,7 +13,11 @@ package final class Session: CallOrigin {
   /// The caller's token; nil if the request has no valid token.
   package var token: TokenEntry? { cachedToken?.entry }
 
-  package init(node: Node, state: ActiveState?, inbound: InboundRequest, token: CachedToken?) {
+  /// For a question about policies, which has no token.
+  private let acl: CompiledACL?
+
+  package init(node: Node, state: ActiveState?, inbound: InboundRequest, token: CachedToken?, acl: CompiledACL? = nil) {
+    self.acl = acl
     self.node = node
     self.state = state
     self.inbound = inbound
@@ -21,8 +25,8 @@ package final class Session: CallOrigin {
   }
 
   package func denies(_ operation: Operation, _ path: String) throws -> Bool {
-    guard let state, let token, !token.isRoot, let operation = AccessOperation(operation) else { return false }
-    return try state.acl(for: token).denies(operation, path)
+    guard let operation = AccessOperation(operation) else { return false }
+    return try (acl ?? token.flatMap { try state?.acl(for: $0) })?.denies(operation, path) == true
   }
 }
 

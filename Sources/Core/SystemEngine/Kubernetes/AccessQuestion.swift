@@ -31,7 +31,7 @@ struct AccessQuestion {
   func answer(_ policies: PolicySet, _ call: Call) throws -> JSONObject {
     let (session, state) = try call.active
     let path = completePath(state)
-    let rights = PathRights(operation, path: path, node: session.node, state: state)
+    let rights = PathRights(operation, path: path, acl: policies.acl, node: session.node, state: state)
     let request = rights.request(access)
     let isAllowed = policies.allows(request)
     var answer: JSONObject = ["path": .string(path), "allowed": .bool(isAllowed), "missing_rule": ""]

@@ -89,7 +89,8 @@ extension SystemEngine {
     let path = String((try call[Fields.path] ?? "").drop { $0 == "/" })
     guard !path.isEmpty else { throw EngineError.invalid("missing path") }
     let rights = PathRights(
-      operation, path: path, parameters: try call[Fields.parameters] ?? [:], node: session.node, state: state)
+      operation, path: path, parameters: try call[Fields.parameters] ?? [:], acl: set.acl, node: session.node,
+      state: state)
     let explanation = set.explain(rights.request(access, wrapTTL: try call[Fields.wrapTTL]))
     var data = explanation.json
     if let token {

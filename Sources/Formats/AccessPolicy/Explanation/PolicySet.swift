@@ -41,7 +41,7 @@ package struct PolicySet: Sendable {
   package let policies: [Policy]
   /// Names of policies that do not exist.
   package let absent: [String]
-  let acl: CompiledACL
+  package let acl: CompiledACL
   let subject: TemplateSubject?
   /// The original rules for each path.
   let sources: [PolicyPath: [Source]]

@@ -48,6 +48,7 @@ extension RouteAccess {
         Fact(.sudo, "revoke-force/{prefix...}"),
         Fact(.sudo, "policies/explain/"),
         Fact(.sudo, "policies/explain/{request_id:any}"),
+        Fact(.sudo, "policies/review"),
         Fact(.sudo, "audit/"),
         Fact(.sudo, "audit/{path...}"),
         Fact(.sudo, "audit-chain/{path...}"),

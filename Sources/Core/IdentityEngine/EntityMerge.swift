@@ -45,6 +45,9 @@ enum EntityMerge {
         guard let source = store.entity(id: id) else {
           throw EngineError.invalid("entity id to merge from is invalid")
         }
+        if source.isDisabled && !target.isDisabled {
+          throw EngineError.invalid("the entity \(id) is disabled, and a merge would let its tokens work again")
+        }
         return source
       }
       if keptAliasIDs.isEmpty { try refuseConflicts(of: target, with: sources, responses) }

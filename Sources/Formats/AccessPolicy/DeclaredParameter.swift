@@ -5,16 +5,19 @@ internal import Primitives
 package protocol ParameterDeclarations: Sendable {
   /// Nil if the route does not declare the field.
   func parameter(_ name: String) -> DeclaredParameter?
+  /// Values in the path that set the same thing as a field.
+  var valuesInPath: [JSONObject.Member] { get }
 }
 
 /// A field with a type. Rules compare the value that the handler gets, not the way in which a client wrote it.
 package struct DeclaredParameter: Sendable {
   package enum Shape: Sendable {
-    /// A boolean, a number, a duration or a map.
+    /// A boolean, a number or a duration.
     case single
     /// Handlers may split it at commas.
     case text
     case freeText
+    /// The elements of a map are `key=value`.
     case list
     /// Any JSON. It is compared as it is written.
     case untyped
@@ -72,7 +75,7 @@ package struct DeclaredParameter: Sendable {
     }
   }
 
-  /// In doubt, a value is denied: handlers may ignore case and blanks, split at commas, or read a duration.
+  /// In doubt, a value is denied: handlers may ignore case and blanks, split at commas, or read a duration or base64.
   func isDenied(_ raw: JSONValue, _ patterns: [JSONValue]) -> Bool {
     if ParameterRules.isDenied(raw, patterns) { return true }
     guard shape != .untyped, let value = convert(raw) else { return false }
@@ -110,6 +113,9 @@ package struct DeclaredParameter: Sendable {
     guard let text = value.stringValue?.trimmingWhitespace(), let glob = pattern.stringValue?.trimmingWhitespace()
     else { return equals(value, pattern) }
     if let span = TimeSpan(api: text), span == TimeSpan(api: glob) { return true }
+    if let bytes = try? Base64.decode(text, strayBits: true), bytes == (try? Base64.decode(glob, strayBits: true)) {
+      return true
+    }
     return ParameterRules.matches(text.lowercased(), glob: glob.lowercased())
   }
 }

@@ -31,9 +31,9 @@ struct ParameterRules: Sendable, Equatable {
       let winner = declared.currentName.flatMap { parameters[$0] }
       if declared.isEmpty(value) || winner.map(declared.isEmpty) == true { return .missingParameter(name) }
     }
-    guard let first = parameters.members.first else { return nil }
-    if denied["*"] != nil { return .deniedParameter(first.name) }
-    let inner = parameters.members.filter { declarations?.parameter($0.name)?.holdsFields == true }.flatMap {
+    if denied["*"] != nil, let first = parameters.members.first { return .deniedParameter(first.name) }
+    var inner = declarations?.valuesInPath ?? []
+    inner += parameters.members.filter { declarations?.parameter($0.name)?.holdsFields == true }.flatMap {
       ($0.value.arrayValue ?? [$0.value]).flatMap { $0.objectValue?.members ?? [] }
     }
     for member in parameters.members + inner {

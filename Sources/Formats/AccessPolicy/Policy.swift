@@ -23,12 +23,11 @@ package struct Policy: Sendable {
     var permissions: Permissions
     let allowsSlashes: Bool
 
-    /// Users often choose their values. One with a slash, or an empty one at the end, would open the folders of others.
+    /// Users often choose their values. One with a slash, or an empty one, would open the folders of others.
     func isWithheld(from subject: TemplateSubject?) -> Bool {
       guard path.isTemplated, !permissions.capabilities.contains(.deny) else { return false }
-      let values = path.values(of: subject)
-      return (path.endsWithTemplate && values.last?.isEmpty == true)
-        || (!allowsSlashes && values.contains { $0.utf8.contains(UInt8(ascii: "/")) })
+      return path.hasVanishingValue(of: subject)
+        || (!allowsSlashes && path.values(of: subject).contains { $0.utf8.contains(UInt8(ascii: "/")) })
     }
 
     /// The rule for this subject; nil if a template has no value. A withheld rule stays, because it may limit what a

@@ -171,12 +171,19 @@ struct PathTemplate: Sendable, Equatable {
     }
   }
 
-  /// Apart from a star.
-  var endsWithTemplate: Bool {
-    if case .selector? = (pieces.last == .text([UInt8(ascii: "*")]) ? pieces.dropLast().last : pieces.last) {
-      return true
+  /// Whether a value is empty in a place where that changes the rest of the path, as in `{{…}}/*` or `home/{{…}}*`.
+  /// Between two slashes it only gives a segment that nobody else has.
+  func hasVanishingValue(of subject: TemplateSubject?) -> Bool {
+    let slash = UInt8(ascii: "/")
+    return pieces.indices.contains { index in
+      guard case .selector(let selector) = pieces[index], subject?.value(of: selector)?.isEmpty == true else {
+        return false
+      }
+      guard index > 0, index + 1 < pieces.count, case .text(let before) = pieces[index - 1],
+        case .text(let after) = pieces[index + 1]
+      else { return true }
+      return before.last != slash || after.first != slash
     }
-    return false
   }
 
   func values(of subject: TemplateSubject?) -> [String] {

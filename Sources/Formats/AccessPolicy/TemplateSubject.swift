@@ -59,7 +59,7 @@ package struct TemplateSubject: Sendable, Equatable {
     }
     if let rest = selector.after("identity.groups.names.") {
       let (name, member) = rest.splitAtDot()
-      return groups.first { $0.name == name }.flatMap { groupValue($0, member) }
+      return groups.first { $0.name.lowercased() == name.lowercased() }.flatMap { groupValue($0, member) }
     }
     return nil
   }

@@ -22,12 +22,16 @@ extension IdentityEngine {
     Route(
       "mfa/method/totp/admin-generate", fields: Fields.forEntity, summary: "Enrols an entity in a TOTP method",
       help: "Returns the key for an authenticator app as a URL and as a QR code. It cannot be read again.",
-      [.update: { try enrolEntity($1) }]),
+      otherPaths: { try entityPaths($1) }, [.update: { try enrolEntity($1) }]),
     Route(
       "mfa/method/totp/admin-destroy", fields: Fields.forEntity,
       summary: "Deletes an entity's enrolment in a TOTP method",
-      [.update: { try deleteEnrolment($1) }]),
+      otherPaths: { try entityPaths($1) }, [.update: { try deleteEnrolment($1) }]),
   ]
+
+  private static func entityPaths(_ call: Call) throws -> [String] {
+    try IdentityPaths.entities([try call[Fields.entityID] ?? ""], call)
+  }
 
   private static func enrolCaller(_ call: Call) throws -> Reply {
     try enrol(call.principal?.entityID ?? "", call)

@@ -101,7 +101,7 @@ struct RequestRecord {
   /// True if the caller has no token that is valid for more than unwrapping.
   private var isStranger: Bool {
     guard let token = exchange.token, !exchange.ignoresToken else { return true }
-    if token.isWrapping { return refusal != nil || exchange.isOpen }
+    if token.isWrapping { return refusal != nil || exchange.isOpen || exchange.request.body.count > 1024 }
     return refusal != nil && !token.entityID.isEmpty
       && state.identity.entity(ofTokens: token.entityID)?.isDisabled != false
   }

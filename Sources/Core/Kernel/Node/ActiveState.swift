@@ -120,7 +120,7 @@ package final class ActiveState: Sendable {
   private func countLeases() throws {
     let (leases, tokens, counts) = (leases, tokens, leaseCounts)
     @Sendable func isCounted(_ entry: TokenEntry) -> Bool {
-      entry.type == .service && entry.expireTime != nil && entry.path.hasPrefix("auth/")
+      entry.type == .service && entry.expireTime != nil && entry.path.hasPrefix("auth/") && !entry.isWrapping
     }
     try counts.load { [weak leases, weak tokens] body in
       try leases?.forEachStored { id in body(id, id, "") }

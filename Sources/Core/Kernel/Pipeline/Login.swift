@@ -46,6 +46,8 @@ extension Exchange {
     guard let loginMount, loginMount === mount || loginMount.enter() else { throw EngineError.denied }
     defer { if loginMount !== mount { loginMount.leave() } }
     let entry = loginMount.entry
+    // Moving or removing a mount finds its tokens by their path.
+    guard login.path.hasPrefix(entry.requestPath) else { throw EngineError.denied }
     let settings = state.mounts.settings(of: entry)
     return try state.tokens.issue(
       login: login.grant, mountPath: entry.requestPath, mountTokenType: entry.configuration.tokenType,

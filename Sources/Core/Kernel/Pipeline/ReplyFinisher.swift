@@ -1,3 +1,4 @@
+internal import AccessPolicy
 internal import EngineAPI
 internal import JSONText
 internal import Leases
@@ -143,12 +144,17 @@ extension Exchange {
     return outcome
   }
 
-  /// Wrapping stores a response. Without a token, only a login earns that. A wrapping token cannot make its response
-  /// last longer than the policy of its maker allowed.
+  /// Wrapping stores a response. Where no policy is asked, only a login earns that, or a token that may wrap anything. A
+  /// wrapping token cannot make its response last longer than itself.
   private var grantedWrapTTL: TimeSpan? {
     guard let ttl = request.wrapTTL, let token, !ignoresToken else { return nil }
-    guard token.isWrapping else { return ttl }
-    return isOpen ? nil : min(ttl, token.creationTTL)
+    if isOpen {
+      let decision = try? state.acl(for: token).decide(
+        .update, path: "sys/wrapping/wrap", parameters: [:], wrapTTL: ttl)
+      return token.isRoot || (token.numberOfUses == 0 && decision?.isAllowed == true) ? ttl : nil
+    }
+    guard token.isWrapping, let end = token.expireTime else { return ttl }
+    return min(ttl, end - request.received)
   }
 
   /// What a stranger reads is public, and is sent as it is. What a write returns can be secret, and must not be.
@@ -156,7 +162,7 @@ extension Exchange {
     guard request.wrapTTL != nil, grantedWrapTTL == nil, operation.isWrite,
       route.traits.isDisjoint(with: [.returnsNodeState, .unaudited, .wrappingToken, .finishesLogin])
     else { return }
-    throw .invalid("without a token, only logins can be wrapped: leave out the header X-Vault-Wrap-TTL")
+    throw .invalid("this client may wrap only logins here: leave out the header X-Vault-Wrap-TTL")
   }
 
   /// Help texts and unaudited responses, such as the node's status, are not secret. They are not wrapped, so that

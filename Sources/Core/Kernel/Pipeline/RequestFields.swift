@@ -40,10 +40,15 @@ enum RequestFields {
     }
   }
 
+  /// Repeated names count, too, because each one is searched among the others.
+  private static let maxPairs = 1000
+
   /// Parses `a=1&b=2`. Repeated names are joined with a comma.
   private static func form(_ body: [UInt8]) throws(EngineError) -> JSONObject {
     var values: [(name: String, value: String)] = []
-    for pair in body.split(separator: UInt8(ascii: "&")) {
+    let pairs = body.split(separator: UInt8(ascii: "&"), maxSplits: maxPairs)
+    guard pairs.count <= maxPairs else { throw .invalid("too many form fields") }
+    for pair in pairs {
       let parts = pair.split(separator: UInt8(ascii: "="), maxSplits: 1, omittingEmptySubsequences: false)
       guard let rawName = parts.first, let name = PercentEncoding.decode(rawName, plusIsSpace: true),
         let value = PercentEncoding.decode(parts.count > 1 ? parts[1] : [], plusIsSpace: true)
@@ -53,7 +58,6 @@ enum RequestFields {
       } else {
         values.append((name, value))
       }
-      if values.count > 1000 { throw .invalid("too many form fields") }
     }
     return JSONObject(members: values.map { JSONObject.Member(name: $0.name, value: .string($0.value)) })
   }

@@ -1,5 +1,5 @@
-package import AccessPolicy
-package import EngineAPI
+internal import AccessPolicy
+internal import EngineAPI
 internal import JSONText
 internal import Primitives
 
@@ -8,7 +8,7 @@ extension RouteMatch {
   /// Everything but the other paths, which need the request.
   func meaning(in engine: MountedEngine, at mountPoint: String, isList: Bool) -> RequestMeaning {
     var meaning = spelling(at: mountPoint, isList: isList)
-    if !route.traits.contains(.freeFields) { meaning.parameters = route }
+    if !route.traits.contains(.freeFields) { meaning.parameters = Declarations(route: route, captures: captures) }
     if !route.otherNames.isEmpty {
       meaning.otherNames = otherNames.map { Self.other($0, in: engine, at: mountPoint, isList: isList) }
     }
@@ -49,16 +49,26 @@ extension RouteMatch {
   }
 }
 
-extension MountedEngine.BoundRoute: ParameterDeclarations {
-  package func parameter(_ name: String) -> DeclaredParameter? {
+private struct Declarations: ParameterDeclarations {
+  let route: MountedEngine.BoundRoute
+  let captures: StringMap<String>
+
+  var valuesInPath: [JSONObject.Member] {
+    route.fields.filter { $0.currentName != nil }.compactMap { field in
+      captures[field.name].map { JSONObject.Member(name: field.name, value: .string($0)) }
+    }
+  }
+
+  func parameter(_ name: String) -> DeclaredParameter? {
+    let fields = route.fields
     guard let field = fields.first(where: { $0.name == name }) else { return nil }
     let current = field.currentName ?? name
     let synonyms = fields.filter { $0.name != name && ($0.currentName ?? $0.name) == current }.map(\.name)
     let shape: DeclaredParameter.Shape =
       switch field.kind {
-      case .bool, .int, .double, .duration, .keyValues: .single
+      case .bool, .int, .double, .duration: .single
       case .string: field.isFreeText || field.isSecret ? .freeText : .text
-      case .strings, .ints: .list
+      case .strings, .ints, .keyValues: .list
       case .object, .any: .untyped
       }
     return DeclaredParameter(

@@ -43,8 +43,28 @@ extension ScopedRule {
     path.utf8.last == UInt8(ascii: "/") ? path.utf8.dropLast() : path.utf8[...]
   }
 
+  func moved(to mount: String) -> Self {
+    var rule = self
+    (rule.mount, rule.path) = (mount, mount + suffix)
+    return rule
+  }
+
   /// True if both rules apply to the same requests.
   func hasSameScope(as other: Self) -> Bool {
     name != other.name && mount == other.mount && suffix == other.suffix && role == other.role
+  }
+}
+
+extension ActiveState {
+  /// Lets the quotas of a mount follow it. They replace those that an earlier mount has left at the new path.
+  package func moveQuotas(from old: String, to new: String) throws {
+    for rule in quotas.rules.filter({ $0.mount == old }).map({ $0.moved(to: new) }) {
+      for stale in quotas.rules where stale.hasSameScope(as: rule) { try quotas.remove(stale.name) }
+      try quotas.set(rule)
+    }
+    for rule in leaseCounts.rules.filter({ $0.mount == old }).map({ $0.moved(to: new) }) {
+      for stale in leaseCounts.rules where stale.hasSameScope(as: rule) { try leaseCounts.remove(stale.name) }
+      try leaseCounts.set(rule)
+    }
   }
 }

@@ -11,6 +11,7 @@ private enum Fields {
   static let sealWrap = Field.bool("seal_wrap", "Has no effect. Accepted for compatibility.")
   static let entropy = Field.bool("external_entropy_access", "Has no effect. Accepted for compatibility.")
   static let pluginName = Field.string("plugin_name", "The engine's type if `type` is `plugin`.", deprecated: true)
+    .olderName(of: "type")
   static let from = Field.string("from", "The current path of the mount.", required: true)
   static let to = Field.string("to", "The new path of the mount.", required: true)
 
@@ -297,6 +298,7 @@ extension SystemEngine {
           throw error
         }
       }
+      try state.moveQuotas(from: from, to: to)
       session.node.log.info("moved a mount", details)
     } catch {
       guard let revocationError else { throw error }

@@ -19,14 +19,21 @@ extension SystemEngine {
       "locked-users/{mount_accessor}/unlock/{alias_identifier...}",
       fields: [Fields.accessor.description, Fields.alias.description],
       summary: "Unlock a user",
+      otherPaths: { _, call in ["locked-users/\(call.capture("mount_accessor"))/unlock/\(spellings(call)[1])"] },
       [
         .update: { _, call in
-          let user = LoginUser(mountAccessor: call.capture("mount_accessor"), name: call.capture("alias_identifier"))
-          try call.active.state.logins.unlock(user)
+          for name in spellings(call) {
+            try call.active.state.logins.unlock(LoginUser(mountAccessor: call.capture("mount_accessor"), name: name))
+          }
           return .none
         }
       ]),
   ]
+
+  /// Users are counted in lower case, and RoleIDs as they are.
+  private static func spellings(_ call: Call) -> [String] {
+    [call.capture("alias_identifier"), call.capture("alias_identifier").lowercased()]
+  }
 
   private static func lockedUsers(_ call: Call) throws -> Reply {
     let accessor = try call[Fields.accessor] ?? ""

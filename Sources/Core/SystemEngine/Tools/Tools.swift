@@ -12,7 +12,8 @@ private enum Fields {
   static let urlBytes = Field.string("urlbytes", "The number of random bytes, or the source.")
   static let input = Field.string("input", "The bytes to hash, in base64.", secret: true)
   static let algorithm = Field.string("algorithm", "The hash function, such as sha2-256.")
-  static let urlAlgorithm = Field.string("urlalgorithm", "The hash function, such as sha2-256.")
+  static let urlAlgorithm = Field.string("urlalgorithm", "The hash function, such as sha2-256.").olderName(
+    of: "algorithm")
 }
 
 extension SystemEngine {

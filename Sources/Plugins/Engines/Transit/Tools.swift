@@ -13,7 +13,7 @@ extension TransitMount {
     static let urlBytes = Field.string("urlbytes", "The number of random bytes, or the source, in the path.")
     static let input = Field.string("input", "The data to hash, in base64.")
     static let algorithm = Field.string("algorithm", "The hash function, such as sha2-256.")
-    static let urlAlgorithm = Field.string("urlalgorithm", "The hash function, in the path.")
+    static let urlAlgorithm = Field.string("urlalgorithm", "The hash function, in the path.").olderName(of: "algorithm")
   }
 
   static let toolRoutes: [Route<TransitMount>] = [

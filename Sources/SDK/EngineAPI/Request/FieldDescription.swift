@@ -48,7 +48,8 @@ package struct FieldDescription: Sendable {
 }
 
 extension FieldKind {
-  /// The one JSON value for all spellings that the readers of this kind take for the same. Durations are nanoseconds.
+  /// The one JSON value for all spellings that the readers of this kind take for the same. Durations are nanoseconds,
+  /// and maps lists of `key=value`.
   /// Nil if the value does not have this type.
   package func converted(_ raw: JSONValue) -> JSONValue? {
     switch self {
@@ -60,7 +61,7 @@ extension FieldKind {
     case .strings: (try? Coercion.strings(raw, splitting: true)).map { .strings($0) }
     case .ints: (try? Coercion.ints(raw)).map { .array($0.map { .int($0) }) }
     case .keyValues:
-      (try? Coercion.keyValues(raw)).map { .object(JSONObject($0.map { ($0.key, .string($0.value)) }).sorted) }
+      (try? Coercion.keyValues(raw)).map { .strings($0.map { $0.key + "=" + $0.value }.sorted()) }
     case .object, .any: raw
     }
   }

@@ -305,10 +305,11 @@ class World:
                 keys = re.findall(r"{{identity\.(.*?)}}", path)
                 if any(key not in values for key in keys):
                     continue
-                ends_empty = keys and path.removesuffix(STAR).endswith("}}") and not values[keys[-1]]
+                outer = re.findall(r"{{identity\.(.*?)}}", re.sub(r"(?<=/){{[^{}]*}}(?=/)", "", path))
+                vanishes = not all(values[key] for key in outer)
                 path = re.sub(r"{{identity\.(.*?)}}", lambda found: values[found[1]], path)
                 notes = {origin, "template"} if keys else {origin}
-                if ends_empty or not rule.allow_slashes and any("/" in values[key] for key in keys):
+                if vanishes or not rule.allow_slashes and any("/" in values[key] for key in keys):
                     rule, notes = Rule(path, rule.capabilities & {"deny"}), notes | {"unsafe value in a template"}
                 rules.append(replace(rule, path=path, notes=frozenset(notes)))
         return merged(rules)

@@ -74,6 +74,7 @@ def test_objects_in_the_body(bench, status):
             ("entity", {"name": "VICTIM", "disabled": True}),
             ("entity/id/" + victim["id"], {"disabled": True}),
             ("entity/name/VICTIM", {"disabled": True}),
+            ("mfa/method/totp/admin-destroy", {"entity_id": victim["id"], "method_id": "any"}),
             ("lookup/entity", {"id": victim["id"]}),
             ("entity/batch-delete", {"entity_ids": [victim["id"]]}),
             ("entity-alias", {"canonical_id": victim["id"], "name": "me", "mount_accessor": "any"}),
@@ -124,6 +125,41 @@ def test_converted_parameters(bench, status, limit, allowed, refused):
     assert [body for body in refused if status(token, "POST", "auth/roles/role/x", body) != 403] == []
 
 
+@pytest.mark.parametrize(
+    ("path", "limit", "body"),
+    [
+        ("transit/decrypt/k", 'denied_parameters = { context = ["aHI="] }', {"context": "aH\nJ="}),
+        ("transit/sign/k/sha1", 'allowed_parameters = { hash_algorithm = ["sha2-256"], "*" = [] }', {"input": ""}),
+        ("sys/mounts/new", 'denied_parameters = { type = ["ssh"] }', {"type": "plugin", "plugin_name": "ssh"}),
+        ("identity/entity", 'denied_parameters = { metadata = ["team=a"] }', {"metadata": {"team": "a", "x": "y"}}),
+    ],
+)
+def test_other_sources_of_parameters(bench, status, path, limit, body):
+    bench.write("sys/mounts/transit", {"type": "transit"}, (204, 400))
+    assert status(bench.token(rule(path)), "POST", path, {}) != 403
+    assert status(bench.token(rule(path, more=limit)), "POST", path, body) == 403
+
+
+def test_group_names_in_templates(bench, status):
+    bench.token(rule("secret/*") + rule("secret/data/{{identity.groups.names.ext.metadata.no}}", DENY))
+    auth = bench.login("external")
+    bench.write("identity/group/name/Ext", {"member_entity_ids": [auth["entity_id"]], "metadata": {"no": "top"}})
+    assert status(auth["client_token"], "GET", "secret/data/top") == 403
+
+
+def test_merging_a_disabled_entity(bench):
+    ids = [bench.write("identity/entity", {"disabled": disabled}).json["data"]["id"] for disabled in (True, False)]
+    bench.write("identity/entity/merge", {"from_entity_ids": ids[0], "to_entity_id": ids[1]}, (400,))
+
+
+def test_quotas_follow_their_mount(bench, status):
+    bench.login("before")
+    bench.write("sys/quotas/lease-count/one", {"path": "auth/before/", "max_leases": 1})
+    bench.write("sys/remount", {"from": "auth/before", "to": "auth/after"})
+    login = ("POST", "/v1/auth/after/login/before", {"password": "pw"}, [("X-Vault-Wrap-TTL", "60")], None)
+    assert [bench.root.request(*login).status for _ in range(2)] == [200, 429]
+
+
 def test_slashes_in_templates(bench, status):
     home = "secret/data/home/{{identity.entity.metadata.team}}"
     bench.write("secret/data/home/a/private/key", {"data": {"a": "b"}})
@@ -132,6 +168,7 @@ def test_slashes_in_templates(bench, status):
         ("a", rule(home + "/*"), 200),
         ("a/private", rule(home + "/*"), 403),
         ("", rule(home + "*"), 403),
+        ("", rule("{{identity.entity.metadata.team}}/*"), 403),
         ("a/private", rule(home + "/*", more="allow_slashes_in_templates = true"), 200),
         ("a/private", rule("secret/*") + rule(home + "/*", DENY), 403),
         ("a/private", rule("secret/*") + rule(home + "/*", '["list"]'), 403),

@@ -110,6 +110,14 @@ def test_second_factor_guesses_are_limited(bench):
     assert answer.status == 403 and b"exceeded" in answer.body, answer
 
 
+def test_pending_logins_end_when_their_mount_moves(bench):
+    """The token would have a path by which the removal of the mount could not find it."""
+    enrolled = Enrolled(bench)
+    body = {"mfa_request_id": enrolled.pending(), "mfa_payload": {"phone": [code_of(enrolled.url)]}}
+    bench.write("sys/remount", {"from": "auth/userpass", "to": "auth/moved"})
+    assert bench.root.request("POST", "/v1/sys/mfa/validate", body, token=None).status == 403
+
+
 def test_second_factor_is_not_logged(bench):
     """The audit log contains neither codes nor keys of second factors."""
     enrolled = Enrolled(bench)

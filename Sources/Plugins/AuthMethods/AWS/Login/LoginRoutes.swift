@@ -37,7 +37,17 @@ extension AWSMethod {
     Route(
       "login", traits: .login, outbound: [.update], fields: Fields.all,
       summary: "Log in with a signed GetCallerIdentity request, or with the identity document of a machine",
-      [.update: { engine, call in try engine.logIn(call) }])
+      [
+        .update: { engine, call in
+          var reply = try engine.logIn(call)
+          // A request without a role gets the one that is named after the caller. Quotas must know it.
+          if case .login(var grant) = reply.content {
+            grant.role = grant.internalData[roleNameKey]?.stringValue
+            reply.content = .login(grant)
+          }
+          return reply
+        }
+      ])
   ]
 
   private func logIn(_ call: Call) throws -> Reply {

@@ -9,7 +9,7 @@ extension TransitMount {
     static let hash = Field.string(
       "hash_algorithm", "sha1, sha2-224, sha2-256, sha2-384, sha2-512, sha3-224 to sha3-512 or none.")
     static let algorithm = Field.string("algorithm", "The hash of an HMAC.").olderName(of: "hash_algorithm")
-    static let urlAlgorithm = Field.string("urlalgorithm", "The hash, in the path.")
+    static let urlAlgorithm = Field.string("urlalgorithm", "The hash, in the path.").olderName(of: "hash_algorithm")
     static let signatureAlgorithm = Field.string("signature_algorithm", "pss or pkcs1v15, for RSA keys.")
     static let marshaling = Field.string("marshaling_algorithm", "asn1 or jws.")
     static let salt = Field.string("salt_length", "auto, hash or a number of bytes, for pss.")

@@ -41,6 +41,14 @@ struct EmergencyRevokeCommand: Command {
     let client = try call.client()
     let target = try KVPath(call, client, mount: call[mount], argument: call.argument(0))
     guard target.isVersioned else { throw .remote("KV engine mount must be version 2 for this command") }
+    // The server would find the secret, but its readers would not be found in the logs.
+    guard
+      !target.key.split(separator: "/", omittingEmptySubsequences: false).contains(where: {
+        ["", ".", ".."].contains($0)
+      })
+    else {
+      throw .local("Write the path of the secret without empty segments, . or ..")
+    }
     let leaked = try LeakedVersions(call, client, target, field: call[field])
     let (devicePath, files) = try logFiles(call, client)
     var readers = SecretReaders(

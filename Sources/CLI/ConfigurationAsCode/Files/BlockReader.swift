@@ -96,12 +96,24 @@ struct BlockReader {
     if let field, let expected = Self.mismatch(value, field) {
       throw ConfigurationFileError("\"\(item.key)\" must be \(expected)", at: position)
     }
+    if field?.type == .list, case .attribute(.string(let text)) = item.content, Self.addsElements(text, value) {
+      throw ConfigurationFileError("a comma in a variable would add an element to \"\(item.key)\"", at: position)
+    }
     if case .string(let text) = value, Self.containsPassword(url: text) {
       throw ConfigurationFileError(
         "\"\(item.key)\" contains a password. Use {{password}} in its place, or a reference to the whole text",
         at: position)
     }
     object.fields[item.key] = value
+  }
+
+  /// Whether a variable that is only a part of an element has brought a comma.
+  private static func addsElements(_ text: String, _ expanded: JSONValue) -> Bool {
+    let parts = text.split(separator: ",", omittingEmptySubsequences: false).map { $0.trimmingWhitespace() }
+    let hasPartialVariable = parts.contains { part in
+      part.contains("${var.") && !(part.hasPrefix("${var.") && part.utf8.drop { $0 != UInt8(ascii: "}") }.count == 1)
+    }
+    return hasPartialVariable && (expanded.stringValue ?? "").utf8.count { $0 == UInt8(ascii: ",") } >= parts.count
   }
 
   /// A reference can contain variables, but their values cannot make a text a reference.
@@ -196,12 +208,16 @@ struct BlockReader {
     try located(object.position) { () throws(ConfigurationFileError) in
       if object.kind.hasMount { try Self.checkPath(object.mount) }
       if object.kind.hasName { try Self.checkPath(object.name) }
+      // The server trims some names, so this one could replace another object.
+      if object.name != object.name.trimmingWhitespace() {
+        throw ConfigurationFileError("the name \(HCLText.quoted(object.name)) cannot begin or end with a blank")
+      }
       if object.kind.name == "policy" {
         if object.name.lowercased() == "root" {
           throw ConfigurationFileError("the policy \"root\" cannot be changed")
         }
         do throws(PolicyError) {
-          _ = try Policy(name: object.name, text: object.fields["policy"]?.stringValue ?? "")
+          _ = try Policy(new: object.name, text: object.fields["policy"]?.stringValue ?? "")
         } catch { throw ConfigurationFileError("the policy \"\(object.name)\" is not valid: \(error)") }
       }
     }

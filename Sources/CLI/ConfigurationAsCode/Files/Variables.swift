@@ -20,6 +20,13 @@ package struct Variables: Sendable {
     text.containsByte { $0 < 0x20 || $0 == 0x7F || "\"\\*+{}".utf8.contains($0) }
   }
 
+  /// Without their values, `${…}/*` and `team/${…}*` would match everything below the part before them.
+  private static func widensPath(_ value: String, after previous: UInt8?, before next: UInt8?) -> Bool {
+    func isBoundary(_ byte: UInt8?) -> Bool { byte == UInt8(ascii: "/") || byte == UInt8(ascii: "\"") }
+    return value.utf8.allSatisfy { " /".utf8.contains($0) }
+      && (next == UInt8(ascii: "*") || (isBoundary(previous) && isBoundary(next)))
+  }
+
   /// Plain policies can contain other texts in `${…}`, which stay.
   func expand(_ text: String, keepsOthers: Bool = false) throws(ConfigurationFileError) -> String {
     guard text.contains("${") else { return text }
@@ -46,6 +53,10 @@ package struct Variables: Sendable {
           throw ConfigurationFileError(
             "the variable \(HCLText.quoted(name)) is used in a policy, so its value cannot contain quotes, "
               + "backslashes, line ends, braces, * or +")
+        }
+        if isForPolicy, Self.widensPath(value, after: output.last, before: input[(end + 1)...].first) {
+          throw ConfigurationFileError(
+            "the variable \(HCLText.quoted(name)) is empty, which would widen a path of a policy")
         }
         output += value.utf8
         at = end + 1

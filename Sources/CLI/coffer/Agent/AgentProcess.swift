@@ -25,7 +25,9 @@ struct AgentProcess {
     let signals = ProcessSignals()
     ProcessMemory.keepSmall()
     ProcessMemory.forbidDumps()
-    let logFile = try log.file.map { try LogFile(path: $0, rotation: log.rotation, clock: .system) }
+    let logFile = try log.file.map {
+      try LogFile(path: $0, rotation: log.rotation, clock: .system, open: AgentOutput.open)
+    }
     let standardError = LogSink.descriptor(STDERR_FILENO)
     let sink = LogSink(format: log.format, level: log.level) { line in
       standardError(line)
@@ -38,7 +40,7 @@ struct AgentProcess {
     if let problem = agent.check() { throw CommandFailure.local(problem) }
     let proxy = try configuration.proxy.map { try RunningProxy(program, $0, agent, server: server, log: sink) }
     defer { proxy?.stop(grace: Self.shutdownTimeout) }
-    let pid = try configuration.pidFile.map { try PIDFile(path: $0) }
+    let pid = try configuration.pidFile.map { try PIDFile(path: $0, open: AgentOutput.open) }
     defer { pid?.remove() }
 
     let name = program == .agent ? "Agent" : "Proxy"

@@ -28,13 +28,18 @@ final class LogFile: Sendable {
   private let path: String
   private let rotation: LogRotation
   private let clock: WallClock
+  private let opener: FileOpener
   private let state: Locked<State>
 
-  init(path: String, rotation: LogRotation, clock: WallClock) throws {
+  init(
+    path: String, rotation: LogRotation, clock: WallClock,
+    open opener: @escaping FileOpener = { Glibc.open($0, $1, $2) }
+  ) throws {
+    self.opener = opener
     self.path = path
     self.rotation = rotation
     self.clock = clock
-    guard let opened = Self.open(path, clock) else {
+    guard let opened = Self.open(path, clock, opener) else {
       throw CommandFailure.local("The log file \(path) cannot be opened: \(String(cString: strerror(errno)))")
     }
     state = Locked(opened)
@@ -42,8 +47,8 @@ final class LogFile: Sendable {
 
   deinit { state.withLock { _ = close($0.descriptor) } }
 
-  private static func open(_ path: String, _ clock: WallClock) -> State? {
-    let descriptor = Glibc.open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o640)
+  private static func open(_ path: String, _ clock: WallClock, _ opener: FileOpener) -> State? {
+    let descriptor = opener(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o640)
     guard descriptor >= 0 else { return nil }
     var status = stat()
     let bytes = fstat(descriptor, &status) == 0 ? Int64(status.st_size) : 0
@@ -62,7 +67,7 @@ final class LogFile: Sendable {
 
   /// Opens the file again after another program has rotated it. If that fails, the old file stays in use.
   func reopen() {
-    guard let opened = Self.open(path, clock) else { return }
+    guard let opened = Self.open(path, clock, opener) else { return }
     state.withLock { state in
       close(state.descriptor)
       state = opened
@@ -75,7 +80,8 @@ final class LogFile: Sendable {
     let (stem, fileExtension) = Self.splitExtension(path)
     // If the rotation fails, the next attempt is made after another interval.
     state.opened = now
-    guard rename(path, "\(stem)-\(now.nanoseconds)\(fileExtension)") == 0, let opened = Self.open(path, clock) else {
+    guard rename(path, "\(stem)-\(now.nanoseconds)\(fileExtension)") == 0, let opened = Self.open(path, clock, opener)
+    else {
       return
     }
     close(state.descriptor)

@@ -13,7 +13,7 @@ struct Parser {
   private var depth = 0
   private var ranges = 0
   /// The declared variables. Blocks remove theirs when they end.
-  private var variables = ["$"]
+  private var variables = DeclaredVariables()
   private var definitions: [ParsedTemplate] = []
 
   private init(_ source: TemplateSource, _ functions: FunctionTable, _ options: TemplateSet.Options) {
@@ -126,7 +126,7 @@ struct Parser {
   /// A template inside the text. It sees none of the variables around it.
   private mutating func addDefinition(_ name: String) throws(TemplateError) {
     let outer = (variables, ranges)
-    variables = ["$"]
+    variables = DeclaredVariables()
     ranges = 0
     let (nodes, ending) = try list()
     guard ending == .end else { throw error("unexpected {{else}} in define clause") }
@@ -204,7 +204,7 @@ struct Parser {
 
   private mutating func branch(_ kind: Branch.Kind) throws(TemplateError) -> Branch {
     let declared = variables.count
-    defer { variables.removeLast(variables.count - declared) }
+    defer { variables.keep(declared) }
     let pipeline = try pipeline(kind.rawValue, until: .rightDelimiter)
     if kind == .range { ranges += 1 }
     let (body, ending) = try list()
@@ -280,7 +280,7 @@ struct Parser {
           default: break
           }
         }
-        if !assigns { variables += declared }
+        if !assigns { variables.declare(declared) }
         return Pipeline(
           offset: offset, variables: declared, assigns: assigns, isRange: context == "range",
           endsWithPipe: endsWithPipe, commands: commands)

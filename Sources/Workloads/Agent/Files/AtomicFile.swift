@@ -96,7 +96,7 @@ struct AtomicFile {
       if count > 0 { written += count } else if errno != EINTR { throw LocalFileError("write", path) }
     }
     let existing = (try? FilePlace(path, followsLink: true))?.status.flatMap { $0.isRegularFile ? $0 : nil }
-    let mode = mode ?? existing.map { $0.st_mode & 0o7777 } ?? Self.defaultMode
+    let mode = mode ?? existing.map { $0.st_mode & 0o777 } ?? Self.defaultMode
     // Only root may give files away. The files of others stay their own.
     if let existing, self.mode == nil { _ = fchown(descriptor, existing.st_uid, existing.st_gid) }
     let noChange = uid_t.max

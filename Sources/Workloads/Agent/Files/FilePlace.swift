@@ -1,7 +1,7 @@
-internal import Glibc
+package import Glibc
 internal import Primitives
 
-/// An open folder and a name in it, for a file that the agent writes.
+/// An open folder and a name in it, for a file that the agent reads or writes.
 ///
 /// Whoever can write to a folder on the way could lead the agent to other files. So a symbolic link is followed only if
 /// the agent's user or root owns it. Each step starts from an open folder, so nothing can be swapped after its check.
@@ -14,6 +14,8 @@ final class FilePlace {
   private(set) var name = "."
   /// Whether the path itself names a link, which was followed.
   private(set) var isBehindLink = false
+  /// The name is a link in `/proc`, as behind `/dev/stdout`. Only the system can follow it to a pipe or a terminal.
+  private var isDescriptor = false
   private let path: String
 
   /// - Parameter followsLink: for the last part of the path. Otherwise, a link is itself the file.
@@ -47,6 +49,11 @@ final class FilePlace {
       guard status.st_uid == 0 || status.st_uid == geteuid() else {
         throw LocalFileError("open \(path): the symbolic link \(step) belongs to another user")
       }
+      var processes = stat()
+      if rest.isEmpty, stat("/proc/self", &processes) == 0, processes.st_dev == status.st_dev {
+        (isDescriptor, isBehindLink) = (true, true)
+        return
+      }
       links += 1
       var target = [CChar](repeating: 0, count: 4096)
       let count = readlinkat(next, "", &target, 4096)
@@ -71,14 +78,38 @@ final class FilePlace {
     return fstatat(folder, name, &status, AT_SYMLINK_NOFOLLOW) == 0 ? status : nil
   }
 
+  /// Negative, with `errno`, if the file cannot be opened.
+  func open(_ flags: Int32, mode: mode_t = 0) -> Int32 {
+    openat(folder, name, flags | O_CLOEXEC | (isDescriptor ? 0 : O_NOFOLLOW), mode)
+  }
+
   /// The content, and the status of the same file.
-  func read() throws(LocalFileError) -> (bytes: [UInt8], status: stat) {
-    let descriptor = openat(folder, name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW)
+  func read(maxBytes: Int = LocalFile.maxBytes) throws(LocalFileError) -> (bytes: [UInt8], status: stat) {
+    let descriptor = open(O_RDONLY | O_NONBLOCK)
     guard descriptor >= 0 else { throw LocalFileError("open", path) }
     defer { close(descriptor) }
     var status = stat()
     guard fstat(descriptor, &status) == 0 else { throw LocalFileError("stat", path) }
-    return (try LocalFile.read(descriptor, path: path), status)
+    return (try LocalFile.read(descriptor, path: path, maxBytes: maxBytes), status)
+  }
+}
+
+/// Opens the files that the agent writes in place: its log, its PID file, and the output of its program.
+package enum AgentOutput {
+  /// Like `open(2)`, but refuses the links of other users and files with a second name.
+  package static func open(_ path: String, _ flags: Int32, _ mode: mode_t) -> Int32 {
+    let place: FilePlace
+    do throws(LocalFileError) { place = try FilePlace(path, followsLink: true) } catch {
+      errno = error.code == 0 ? EPERM : error.code
+      return -1
+    }
+    let descriptor = place.open(flags & ~O_TRUNC, mode: mode)
+    var status = stat()
+    guard descriptor >= 0, fstat(descriptor, &status) == 0, status.isRegularFile else { return descriptor }
+    if status.st_nlink <= 1, flags & O_TRUNC == 0 || ftruncate(descriptor, 0) == 0 { return descriptor }
+    close(descriptor)
+    errno = EMLINK
+    return -1
   }
 }
 

@@ -26,10 +26,7 @@ enum LocalFile {
   static func read(
     _ path: String, maxBytes: Int = Self.maxBytes, followsLinks: Bool = true
   ) throws(LocalFileError) -> [UInt8] {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | (followsLinks ? 0 : O_NOFOLLOW))
-    guard descriptor >= 0 else { throw LocalFileError("open", path) }
-    defer { close(descriptor) }
-    return try read(descriptor, path: path, maxBytes: maxBytes)
+    try FilePlace(path, followsLink: followsLinks).read(maxBytes: maxBytes).bytes
   }
 
   static func read(_ descriptor: Int32, path: String, maxBytes: Int = Self.maxBytes) throws(LocalFileError) -> [UInt8] {
@@ -49,12 +46,13 @@ enum LocalFile {
 
   /// Removes a file. Optionally removes the file behind a symbolic link, and the link stays.
   static func remove(_ path: String, followsLinks: Bool = false) throws(LocalFileError) {
-    var target = path
-    if followsLinks, let resolved = realpath(path, nil) {
-      target = String(cString: resolved)
-      free(resolved)
+    let place: FilePlace
+    do throws(LocalFileError) { place = try FilePlace(path, followsLink: followsLinks) } catch {
+      if error.code == ENOENT { return }
+      throw error
     }
-    guard unlink(target) == 0 || errno == ENOENT else { throw LocalFileError("remove", target) }
+    defer { withExtendedLifetime(place) {} }
+    guard unlinkat(place.folder, place.name, 0) == 0 || errno == ENOENT else { throw LocalFileError("remove", path) }
   }
 
   /// When the file was last changed. Nil if it does not exist.

@@ -41,9 +41,14 @@ struct ProxyTarget {
   /// Other paths of the server's address can belong to other programs.
   var isAPI: Bool { segments.first { !$0.isEmpty } == "v1" }
 
-  /// Whether the response contains the token of the request. A namespace can come before the path.
+  /// Whether the response contains the token of the request. A namespace can come before the path, and one in
+  /// a header can have its first segments.
   var describesToken: Bool {
-    ["lookup-self", "lookup", "renew-self", "renew"].contains { ends(with: ["auth", "token", $0]) }
+    let end = Array(names.dropFirst().suffix(3))
+    return !end.isEmpty
+      && ["lookup-self", "lookup", "renew-self", "renew"].contains {
+        ["auth", "token", $0].suffix(end.count).elementsEqual(end)
+      }
   }
 
   var isMetrics: Bool { ends(with: ["sys", "metrics"]) }

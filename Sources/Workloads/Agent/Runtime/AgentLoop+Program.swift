@@ -56,7 +56,7 @@ extension AgentLoop {
 
   private static func open(_ path: String?) throws(ChildProcessError) -> Int32? {
     guard let path else { return nil }
-    let descriptor = Glibc.open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o640)
+    let descriptor = AgentOutput.open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o640)
     if descriptor < 0 { throw ChildProcessError(LocalFileError("open", path).description) }
     return descriptor
   }

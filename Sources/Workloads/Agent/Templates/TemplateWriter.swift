@@ -43,7 +43,10 @@ struct TemplateWriter: Sendable {
       var content = contents[write.path] ?? additions[write.path] ?? []
       if let addition = additions[write.path], status != nil {
         let existing = try place.read()
-        if place.isBehindLink || existing.status.st_nlink > 1 { try Self.keepAccess(existing.status, &file) }
+        let isPrivate = existing.status.st_mode & 0o004 == 0 && !existing.bytes.isEmpty
+        if isPrivate || place.isBehindLink || existing.status.st_nlink > 1 {
+          try Self.keepAccess(existing.status, &file)
+        }
         // Secrets are read and rendered every few minutes, and the file would grow each time.
         content = existing.bytes.contains(addition) ? existing.bytes : existing.bytes + addition
       }
@@ -51,10 +54,11 @@ struct TemplateWriter: Sendable {
     }
   }
 
-  /// Appending writes the old content again. Nobody new may get to read that of a link's target.
+  /// Appending writes the old content again. Somebody may have linked or renamed another file to this name, so
+  /// nobody new may get to read it.
   private static func keepAccess(_ target: stat, _ file: inout AtomicFile) throws(LocalFileError) {
     guard (file.owner ?? target.st_uid) == target.st_uid, (file.group ?? target.st_gid) == target.st_gid else {
-      throw LocalFileError("cannot append to \(file.path): it is a link to a file with another owner or group")
+      throw LocalFileError("cannot append to \(file.path): the file has another owner or group")
     }
     (file.owner, file.group) = (target.st_uid, target.st_gid)
     file.mode = (file.mode ?? 0o777) & target.st_mode & 0o777

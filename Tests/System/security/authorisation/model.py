@@ -338,9 +338,9 @@ class World:
             is_new = found and not matches(normal(found.path, request), path)
             return (found, rank(found, other)) if is_new else (None, None)
 
-        if path != normal(request.path, request):
-            folder = best(rules, request.path, request)
-            if folder and folder.denies and not matches(folder.path, path):
+        if request.path.endswith("/") and request.operation != "list":
+            folder = best(rules, request.path, replace(request, path=""))
+            if folder and folder.denies and not matches(normal(folder.path, request), path):
                 return Verdict(False, "deny", folder, notes)
         for name in (path.replace(own, other, 1) for own, other in OLDER_NAMES if path.startswith(own)):
             other, its_rank = restricting(name)

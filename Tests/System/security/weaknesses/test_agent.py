@@ -40,6 +40,13 @@ def test_denied_functions(render, tmp_path, pattern, is_denied):
     assert (tmp_path / "written").exists() != is_denied
 
 
+def test_templates_with_many_variables(render, tmp_path):
+    """A search among all variables for each use would take minutes."""
+    declarations = "".join(f"{{{{$a{number}:=1}}}}" for number in range(15000))
+    render("{{if false}}" + declarations + "{{$a14999}}" * 15000 + "{{end}}")
+    assert (tmp_path / "rendered").read_text() == "done"
+
+
 def test_appending_to_a_link(render, tmp_path):
     private, link = tmp_path / "private", tmp_path / "link"
     private.write_text("secret")

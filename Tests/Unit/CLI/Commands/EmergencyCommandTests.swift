@@ -175,6 +175,13 @@ import Testing
     #expect(fixture.output.contains("mallory"))
   }
 
+  @Test func refusesAPathThatTheLogsWouldNotHave() {
+    reporting()
+    fixture.on("GET /v1/sys/internal/ui/mounts/secret", 200, #"{"data":{"path":"secret/","options":{"version":"2"}}}"#)
+    #expect(fixture.run("emergency", "revoke", "-mount=secret", "a//pp") == 1)
+    #expect(fixture.errors.contains("without empty segments"))
+  }
+
   @Test func failsIfATokenStays() {
     reporting()
     fixture.on("PUT /v1/auth/token/revoke-accessor", 403, refusal("permission denied"))

@@ -241,4 +241,16 @@ import Testing
       #expect(throws: ConfigurationFileError.self) { try DeclaredConfiguration(files, variables: ["b": value]) }
     }
   }
+
+  @Test(arguments: [
+    [#"path "${var.b}/*" { capabilities = ["read"] }"#, ""],
+    [#"path "a/${var.b}*" { capabilities = ["read"] }"#, ""],
+    [#"policy "${var.b}" { policy = "path \"a\" { capabilities = [\"read\"] }" }"#, "default "],
+    [#"approle_role "approle" "a" { token_policies = "preview-${var.b}" }"#, "x,admin"],
+  ])
+  func variablesWidenNothing(_ test: [String]) throws {
+    let files = [SourceFile(path: "a.hcl", text: test[0])]
+    _ = try DeclaredConfiguration(files, variables: ["b": "x"])
+    #expect(throws: ConfigurationFileError.self) { try DeclaredConfiguration(files, variables: ["b": test[1]]) }
+  }
 }

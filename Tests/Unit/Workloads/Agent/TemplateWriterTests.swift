@@ -49,10 +49,35 @@ import Testing
       lchown(folder[name], 1234, 1234)
     }
     #expect(throws: LocalFileError.self) { try append("a") }
+    #expect(throws: LocalFileError.self) { try LocalFile.read(folder["log"]) }
+    #expect(throws: LocalFileError.self) { try LocalFile.remove(folder["log"], followsLinks: true) }
+    #expect(AgentOutput.open(folder["log"], O_WRONLY | O_TRUNC, 0o644) < 0)
     #expect(throws: LocalFileError.self) { try AtomicFile(folder["folder/private"]).write([1], random: .system) }
     try AtomicFile(folder["main"]).write([65], random: .system)
     #expect(folder.read("main") == "A" && folder.mode("main") == 0o644)
     #expect(folder.read("private") == "secret")
+  }
+
+  @Test func appendingShowsNoRenamedFile() throws {
+    folder.write("log", "token")
+    chmod(folder["log"], 0o600)
+    try append("a")
+    #expect(folder.read("log") == "tokena" && folder.mode("log") == 0o600)
+  }
+
+  @Test func aReplacedFilePassesOnNoSetuidBit() throws {
+    folder.write("main", "old")
+    chmod(folder["main"], 0o6755)
+    try AtomicFile(folder["main"]).write([65], random: .system)
+    #expect(folder.mode("main") == 0o755)
+  }
+
+  @Test func outputCanGoToAPipe() throws {
+    var ends: [Int32] = [0, 0]
+    try #require(pipe(&ends) == 0)
+    let descriptor = AgentOutput.open("/dev/fd/\(ends[1])", O_WRONLY | O_APPEND | O_CREAT, 0o640)
+    #expect(descriptor >= 0)
+    for end in ends + [descriptor] { close(end) }
   }
 
   @Test func queriesDifferByTheirParts() {

@@ -13,6 +13,8 @@ final class SessionPool: Sendable {
     var stored: StringMap<String> = [:]
     /// The last connection to each address, to see when a server is back.
     var connections: StringMap<ServerConnection> = [:]
+    /// Since when an address has not responded.
+    var awaitedSince: StringMap<Timestamp> = [:]
     var lastUse: StringMap<Timestamp> = [:]
     /// The last token of each login that `maintain` saw.
     var seenTokens: StringMap<String> = [:]
@@ -160,8 +162,19 @@ final class SessionPool: Sendable {
     if let thread = BackgroundThread(body) { thread.detach() } else { body() }
   }
 
-  /// Whether the server at this address takes requests again.
+  /// Whether the objects that wait for this address should try again. Any tenant can have chosen the connection that is
+  /// used for asking, so they also try once a minute.
   func isAvailable(_ address: String) -> Bool {
+    let (responds, now) = (responds(address), clock.now())
+    return state.withLock { state in
+      let since = state.awaitedSince[address] ?? now
+      let isDue = responds || now - since >= .minutes(1)
+      state.awaitedSince[address] = isDue ? nil : since
+      return isDue
+    }
+  }
+
+  private func responds(_ address: String) -> Bool {
     guard let connection = state.withLock({ $0.connections[address] }) else { return true }
     var call = ServerClient.Call(connection: connection, method: "GET", path: "sys/health")
     call.query = [("standbyok", "true"), ("perfstandbyok", "true")]

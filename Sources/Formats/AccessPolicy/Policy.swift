@@ -27,7 +27,7 @@ package struct Policy: Sendable {
     func isWithheld(from subject: TemplateSubject?) -> Bool {
       guard path.isTemplated, !permissions.capabilities.contains(.deny) else { return false }
       return path.hasVanishingValue(of: subject)
-        || (!allowsSlashes && path.values(of: subject).contains { $0.utf8.contains(UInt8(ascii: "/")) })
+        || (!allowsSlashes && path.hasUnexpectedSlash(of: subject))
     }
 
     /// The rule for this subject; nil if a template has no value. A withheld rule stays, because it may limit what a

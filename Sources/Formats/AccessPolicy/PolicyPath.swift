@@ -186,8 +186,11 @@ struct PathTemplate: Sendable, Equatable {
     }
   }
 
-  func values(of subject: TemplateSubject?) -> [String] {
-    pieces.compactMap { if case .selector(let selector) = $0 { subject?.value(of: selector) } else { nil } }
+  func hasUnexpectedSlash(of subject: TemplateSubject?) -> Bool {
+    pieces.contains { piece in
+      guard case .selector(let selector) = piece, !TemplateSubject.isPath(selector) else { return false }
+      return subject?.value(of: selector)?.utf8.contains(UInt8(ascii: "/")) == true
+    }
   }
 
   /// The text before the first template.

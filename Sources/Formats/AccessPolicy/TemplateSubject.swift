@@ -64,6 +64,15 @@ package struct TemplateSubject: Sendable, Equatable {
     return nil
   }
 
+  /// Whether the value is a path by its nature, and another system vouches for it: the repository of a pipeline, or
+  /// `NAMESPACE/NAME` of a ServiceAccount.
+  static func isPath(_ selector: String) -> Bool {
+    guard let (accessor, member) = selector.after("identity.entity.aliases.")?.splitAtDot() else { return false }
+    if accessor.hasPrefix("auth_kubernetes_") { return member == "name" }
+    return (accessor.hasPrefix("auth_jwt_") || accessor.hasPrefix("auth_oidc_"))
+      && ["metadata.repository", "metadata.project_path", "metadata.namespace_path"].contains(String(member))
+  }
+
   private func entityValue(_ member: Substring) -> String? {
     if member == "id" { return entityID }
     if member == "name" { return entityName }

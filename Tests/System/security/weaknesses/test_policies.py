@@ -248,14 +248,16 @@ def test_reserved_mounts(bench):
 
 
 def test_policy_names_with_nul(bench):
-    """A name with NUL is not two names, for whichever of the two tokens comes first."""
+    """A name with NUL is not two names, and new tokens cannot have one."""
     bench.write("secret/data/hr", {"data": {"a": "b"}})
     bench.write("sys/policies/acl/ops", {"policy": 'path "secret/data/hr" { capabilities = ["read"] }'})
-    bench.write("auth/token/roles/dev", {"allowed_policies_glob": "dev-*"})
-    maker = bench.token('path "auth/token/create/dev" { capabilities = ["update"] }')
+    bench.write("auth/token/create", {"policies": ["dev-a\0ops"]}, (400,))
+    # A login stands for a token that an earlier release has stored.
+    bench.write("sys/auth/userpass", {"type": "userpass"})
     for name, order in (("dev-a", 1), ("dev-b", -1)):
         rightful = bench.write("auth/token/create", {"policies": [name, "ops"]})
-        forged = bench.write("auth/token/create/dev", {"policies": [name + "\0ops"]}, token=maker)
+        bench.write("auth/userpass/users/ann", {"password": "pw", "token_policies": [name + "\0ops"]})
+        forged = bench.write("auth/userpass/login/ann", {"password": "pw"})
         for made, status in [(rightful, 200), (forged, 403)][::order]:
             assert bench.read("secret/data/hr", made.json["auth"]["client_token"]).status == status
 

@@ -176,8 +176,7 @@ import Testing
   }
 
   @Test func refusesAPathThatTheLogsWouldNotHave() {
-    reporting()
-    fixture.on("GET /v1/sys/internal/ui/mounts/secret", 200, #"{"data":{"path":"secret/","options":{"version":"2"}}}"#)
+    fixture.onPreflight("secret")
     #expect(fixture.run("emergency", "revoke", "-mount=secret", "a//pp") == 1)
     #expect(fixture.errors.contains("without empty segments"))
   }

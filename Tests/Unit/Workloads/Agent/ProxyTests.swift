@@ -170,7 +170,7 @@ import Testing
     #expect(ask(try handler(), "TRACE", "/v1/x").status == 400)
   }
 
-  @Test(arguments: ["/v1/team/auth/token/lookup-self", "/v1/auth/token/LOOKUP-SELF%20"])
+  @Test(arguments: ["/v1/team/auth/token/lookup-self", "/v1/auth/token/LOOKUP-SELF%20", "/v1/lookup-self"])
   func namespacesAndCapitalsDoNotShowTheToken(_ path: String) throws {
     server["GET " + path] = { _ in .json(#"{"data":{"id":"own"}}"#) }
     #expect(ask(try handler(), "GET", path).text == #"{"data":{}}"# + "\n")

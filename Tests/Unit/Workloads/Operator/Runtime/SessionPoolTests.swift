@@ -28,11 +28,12 @@ import Testing
       method: .userpass(username: "shop", password: .secret(Self.password, key: "password", uid: "", version: "")))
   }
 
-  private func pool(_ http: ScriptedHTTPClient) -> SessionPool {
+  private func pool(_ http: ScriptedHTTPClient, clock: WallClock = .system) -> SessionPool {
     let account = ObjectName(namespace: Self.own, name: "operator")
     return SessionPool(
       client: ServerClient(http: http),
-      credentials: CredentialReader(api: cluster, addresses: AddressPolicy([]), ownAccount: account), tokens: tokens)
+      credentials: CredentialReader(api: cluster, addresses: AddressPolicy([]), ownAccount: account), tokens: tokens,
+      clock: clock)
   }
 
   @Test(arguments: [true, false]) func tokensAreStoredOnlyIfThatIsWanted(keepsTokens: Bool) throws {
@@ -102,6 +103,21 @@ import Testing
     let paths = subscribed.wait(atMost: .seconds(10)) { $0.isEmpty ? nil : $0 }
     #expect(paths == ["secret/data/shop"])
     #expect(http.requests.last?.headers.contains { $0.name == "X-Vault-Token" && $0.value == "new" } == true)
+  }
+
+  @Test func waitingObjectsTryAgainAlthoughTheProbeFails() throws {
+    let failure = HTTPClientError(.unreachable, "connection refused")
+    let health = "https://vault/v1/sys/health?standbyok=true&perfstandbyok=true"
+    let http = ScriptedHTTPClient([
+      .init("PUT", "https://vault/v1/auth/userpass/login/shop", failure: failure),
+      .init("GET", health, failure: failure), .init("GET", health, failure: failure),
+    ])
+    let now = Locked(Timestamp(seconds: 1_800_000_000))
+    let pool = pool(http, clock: WallClock { now.withLock { $0 } })
+    #expect(throws: ServerError.self) { try pool.logIn(login) }
+    #expect(!pool.isAvailable("https://vault"))
+    now.withLock { $0 = $0 + .minutes(1) }
+    #expect(pool.isAvailable("https://vault"))
   }
 
   @Test func aServerThatIsBackGetsTheLoginAtOnce() throws {

@@ -42,7 +42,9 @@ struct AliasKey: Hashable, Sendable {
 
   init(mountAccessor: String, name: String) {
     self.mountAccessor = mountAccessor
-    foldedName = name.lowercased()
+    // In lower case, the Kelvin sign is a `k`. It would give one user the entity of another.
+    foldedName = name.unicodeScalars.split(separator: "\u{212A}", omittingEmptySubsequences: false)
+      .map { String($0).lowercased() }.joined(separator: "\u{212A}")
   }
 }
 

@@ -29,17 +29,21 @@ package struct DeclaredParameter: Sendable {
   /// The synonym that wins if a request has both.
   let currentName: String?
   let holdsFields: Bool
+  /// Clients send empty texts for what they leave out. But for a stored object, one would erase a restriction.
+  private let ignoresEmptyText: Bool
   /// Nil if the value does not have the type.
   private let convert: @Sendable (JSONValue) -> JSONValue?
 
   package init(
     _ shape: Shape, synonyms: [String] = [], currentName: String? = nil, holdsFields: Bool = false,
+    ignoresEmptyText: Bool = false,
     convert: @escaping @Sendable (JSONValue) -> JSONValue?
   ) {
     self.shape = shape
     self.synonyms = synonyms
     self.currentName = currentName
     self.holdsFields = holdsFields
+    self.ignoresEmptyText = ignoresEmptyText
     self.convert = convert
   }
 
@@ -53,15 +57,17 @@ package struct DeclaredParameter: Sendable {
   }
 
   func isAllowed(_ raw: JSONValue, within patterns: [JSONValue]) -> Bool {
+    if shape == .untyped, isEmpty(raw) { return patterns.contains(where: isEmpty) }
+    if raw == "", ignoresEmptyText, shape == .text || shape == .freeText { return true }
     // A value of another type gets no further than the handler's check of types.
     guard shape != .untyped, let value = convert(raw) else { return ParameterRules.isAllowed(raw, within: patterns) }
     let converted = patterns.compactMap(convert)
     if converted.contains(where: { Self.equals($0, value) }) { return true }
     switch shape {
     case .single, .untyped: return matchesGlob(raw, patterns)
-    case .freeText: return raw == "" || converted.contains { ParameterRules.matches(value, $0) }
+    case .freeText: return converted.contains { ParameterRules.matches(value, $0) }
     case .text:
-      if raw == "" || converted.contains(where: { Self.matchesOne(value, $0) }) { return true }
+      if converted.contains(where: { Self.matchesOne(value, $0) }) { return true }
       return Self.parts(value.stringValue ?? "").allSatisfy { part in
         converted.contains { Self.matchesOne(.string(part), $0) }
       }

@@ -20,11 +20,16 @@ package struct Variables: Sendable {
     text.containsByte { $0 < 0x20 || $0 == 0x7F || "\"\\*+{}".utf8.contains($0) }
   }
 
-  /// Without their values, `${…}/*` and `team/${…}*` would match everything below the part before them.
-  private static func widensPath(_ value: String, after previous: UInt8?, before next: UInt8?) -> Bool {
-    func isBoundary(_ byte: UInt8?) -> Bool { byte == UInt8(ascii: "/") || byte == UInt8(ascii: "\"") }
-    return value.utf8.allSatisfy { " /".utf8.contains($0) }
-      && (next == UInt8(ascii: "*") || (isBoundary(previous) && isBoundary(next)))
+  /// Without their values, `${…}/*` and `team/${…}*` would match everything below the part before them. With an empty
+  /// segment or a dot segment, a `deny` would match nothing.
+  private static func distortsPath(_ value: String, after previous: UInt8?, before next: UInt8?) -> Bool {
+    let slash = UInt8(ascii: "/")
+    func isBoundary(_ byte: UInt8?) -> Bool { byte == slash || byte == UInt8(ascii: "\"") }
+    if value.utf8.allSatisfy({ " /".utf8.contains($0) }) {
+      return next == UInt8(ascii: "*") || (isBoundary(previous) && isBoundary(next))
+    }
+    let text = (previous == slash ? "/" : "x") + value + (next == slash ? "/" : "x")
+    return ["//", "/./", "/../", "/ ", " /"].contains { text.contains($0) }
   }
 
   /// Plain policies can contain other texts in `${…}`, which stay.
@@ -54,9 +59,9 @@ package struct Variables: Sendable {
             "the variable \(HCLText.quoted(name)) is used in a policy, so its value cannot contain quotes, "
               + "backslashes, line ends, braces, * or +")
         }
-        if isForPolicy, Self.widensPath(value, after: output.last, before: input[(end + 1)...].first) {
+        if isForPolicy, Self.distortsPath(value, after: output.last, before: input[(end + 1)...].first) {
           throw ConfigurationFileError(
-            "the variable \(HCLText.quoted(name)) is empty, which would widen a path of a policy")
+            "the variable \(HCLText.quoted(name)) would change the meaning of a path in a policy")
         }
         output += value.utf8
         at = end + 1

@@ -34,7 +34,8 @@ extension IdentityEngine {
   }
 
   private static func enrolCaller(_ call: Call) throws -> Reply {
-    try enrol(call.principal?.entityID ?? "", call)
+    let id = call.principal?.entityID ?? ""
+    return try enrol(try call.identity.store.entity(ofTokens: id)?.id ?? id, call)
   }
 
   private static func enrolEntity(_ call: Call) throws -> Reply {

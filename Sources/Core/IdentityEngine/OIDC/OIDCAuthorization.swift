@@ -135,7 +135,7 @@ extension IdentityEngine {
       throw OAuthError(.accessDenied, "identity entity must be associated with the request")
     }
     let identity = try call.identity.store
-    guard let entity = identity.entity(id: id), !entity.isDisabled else {
+    guard let entity = identity.entity(ofTokens: id), !entity.isDisabled else {
       throw OAuthError(.accessDenied, "identity entity associated with the request not found")
     }
     guard try isAssigned(entity, to: client, identity) else {

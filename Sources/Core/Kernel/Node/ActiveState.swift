@@ -194,9 +194,13 @@ package final class ActiveState: Sendable {
     }
   }
 
-  /// True if the token is valid and this address may use it. This does not count as a use of the token.
+  /// True if the token is valid for more than unwrapping, and this address may use it. This does not count as a use of the token.
   package func isValid(token: String, from address: String) -> Bool {
-    (try? tokens.identify(token, now: clock.now(), remoteAddress: address)) != nil
+    guard let entry = try? tokens.identify(token, now: clock.now(), remoteAddress: address) else {
+      return false
+    }
+    return !entry.isWrapping
+      && (entry.entityID.isEmpty || identity.entity(ofTokens: entry.entityID)?.isDisabled == false)
   }
 
   /// The policies that the token's entity and its groups currently add.

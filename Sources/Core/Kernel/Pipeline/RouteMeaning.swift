@@ -73,6 +73,7 @@ private struct Declarations: ParameterDeclarations {
       }
     return DeclaredParameter(
       shape, synonyms: synonyms, currentName: field.currentName, holdsFields: field.holdsFields,
+      ignoresEmptyText: !route.operations.contains(.read),
       convert: { [kind = field.kind] in kind.converted($0) })
   }
 }

@@ -9,7 +9,9 @@ extension Exchange {
   private static let maxLogged = 1000
 
   /// - Parameter text: how a name appears.
-  func unusedFieldWarnings(as text: (String) -> String = { $0 }) -> [String] {
+  func unusedFieldWarnings(as text: (String) -> String = { String(decoding: $0.utf8.prefix(256), as: UTF8.self) })
+    -> [String]
+  {
     guard !fields.isEmpty, let route, route.traits.isDisjoint(with: [.freeFields, .rawBody]) else { return [] }
     var (replaced, unknown): ([String], [String]) = ([], [])
     for field in fields.members {

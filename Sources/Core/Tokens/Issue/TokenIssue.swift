@@ -48,6 +48,9 @@ extension TokenStore {
   ) throws -> IssuedToken {
     let policies = PolicyNames.normalized(login.policies, addingDefault: !login.noDefaultPolicy)
     if policies.contains("root") { throw EngineError.invalid("auth methods cannot create root tokens") }
+    for name in policies where PolicyNames.unassignable.contains(name) {
+      throw EngineError.invalid("cannot assign policy \"\(name)\"")
+    }
     let type = try Self.type(of: login, mountTokenType: mountTokenType)
     var entry = TokenEntry(
       .login(login, entityID: entityID), type: type, path: path ?? mountPath + "login", policies: policies, now: now)

@@ -28,6 +28,7 @@ extension AppRoleMethod {
 
     // `token_bound_cidrs` does not prevent a login. It only limits where the token can be used.
     var grant = LoginGrant(aliasName: role.roleID, displayName: "", policies: [])
+    grant.isAliasExact = true
     role.token.fill(&grant)
     if let secretID, !secretID.tokenBlocks.isEmpty {
       grant.boundCIDRs = secretID.tokenBlocks.compactMap { AddressBlock($0)?.description }

@@ -130,6 +130,8 @@ package protocol PendingLogin: Sendable {}
 package struct LoginGrant: Sendable, Equatable {
   /// The name by which this auth method identifies the user, for the entity's alias. Empty for no alias.
   package var aliasName: String
+  /// The same name in another letter case belongs to somebody else, so it must not find this alias.
+  package var isAliasExact = false
   /// The auth method's metadata for the alias. Each login replaces it.
   package var aliasMetadata: StringMap<String> = [:]
   /// The custom metadata for an alias that has none yet. Later, only operators change it.

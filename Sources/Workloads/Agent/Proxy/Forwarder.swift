@@ -78,10 +78,15 @@ struct Forwarder: Sendable {
     }
     if hasOwnToken, response.status == 403 { environment.tokenRefused() }
     let headers = response.headers.filter { !Self.connectionHeaders.contains($0.name.lowercased()) }
-    let hidesToken = hasOwnToken && target.describesToken
-    return HTTPResponse(
-      status: response.status, headers: headers,
-      body: .bytes(hidesToken ? Self.withoutToken(response.body) : response.body))
+    let body = hasOwnToken && target.describesToken ? Self.withoutToken(response.body) : response.body
+    // The last guard, for a response that could not be parsed or came from another path. Short tokens, such as `root`,
+    // are ordinary words.
+    if hasOwnToken, let token = outbound.headers.last(where: { $0.name == "X-Vault-Token" })?.value,
+      token.utf8.count >= 20, Self.contains(body, token)
+    {
+      return .errors(502, "the server's response contains the proxy's token")
+    }
+    return HTTPResponse(status: response.status, headers: headers, body: .bytes(body))
   }
 
   /// Nil if the request would not go to the server.
@@ -106,12 +111,17 @@ struct Forwarder: Sendable {
 
   /// Clients can use the agent's token, but not take it along.
   private static func withoutToken(_ body: [UInt8]) -> [UInt8] {
-    guard case .object(var object)? = try? JSONParser.parse(body) else { return body }
+    guard case .object(var object)? = try? JSONParser.parse(body, limits: .unlimited) else { return body }
     for (section, names) in [("data", ["id", "accessor"]), ("auth", ["client_token", "accessor"])] {
       guard case .object(var inner)? = object[section] else { continue }
       for name in names { inner[name] = nil }
       object[section] = .object(inner)
     }
     return JSONText(object).bytes + [10]
+  }
+
+  private static func contains(_ body: [UInt8], _ token: String) -> Bool {
+    let token = Array(token.utf8)
+    return body.indices.contains { body[$0] == token[0] && body[$0...].starts(with: token) }
   }
 }

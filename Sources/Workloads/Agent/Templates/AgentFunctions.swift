@@ -94,6 +94,8 @@ enum AgentFunctions {
       try call.execution.spend(steps: 200)
       try call.execution.reserve(bytes: min(Int(clamping: LocalFile.version(checked)?.size ?? 0), LocalFile.maxBytes))
       do throws(LocalFileError) {
+        // The check of the sandbox has followed everybody's links.
+        if context.sandbox != nil { _ = try FilePlace(path, followsLink: true) }
         return .string(ByteString(try LocalFile.read(checked, followsLinks: context.sandbox == nil)))
       } catch { throw TemplateError("file: \(error)") }
     }

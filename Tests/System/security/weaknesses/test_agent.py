@@ -1,10 +1,12 @@
 """Weaknesses of the agent's templates."""
 
+import os
 import subprocess
 
 import pytest
 
 from harness import server_logs
+from harness.programs import Missing
 
 
 @pytest.fixture
@@ -45,6 +47,17 @@ def test_templates_with_many_variables(render, tmp_path):
     declarations = "".join(f"{{{{$a{number}:=1}}}}" for number in range(15000))
     render("{{if false}}" + declarations + "{{$a14999}}" * 15000 + "{{end}}")
     assert (tmp_path / "rendered").read_text() == "done"
+
+
+def test_a_sandbox_behind_a_foreign_link(render, tmp_path):
+    if os.geteuid() != 0:
+        raise Missing("only root can give a link to another user")
+    (tmp_path / "private").mkdir()
+    (tmp_path / "private/key").write_text("secret")
+    (tmp_path / "box").symlink_to("private")
+    os.lchown(tmp_path / "box", 1234, 1234)
+    assert "belongs to another user" in render('{{ file "box/key" }}', 'sandbox_path = "box"')
+    assert not (tmp_path / "rendered").exists()
 
 
 def test_appending_to_a_link(render, tmp_path):

@@ -20,6 +20,8 @@ def test_strangers_wrap_only_logins(bench):
 def test_strangers_bodies_are_not_parsed(bench):
     body = b"[" + b" " * (1 << 20)
     assert bench.root.request("POST", "/v1/sys/decode-token", body, token=None).status == 413
+    wrapped = bench.root.request("POST", "/v1/sys/wrapping/wrap", {"a": "b"}, headers=TEN_YEARS).json["wrap_info"]
+    assert bench.root.request("POST", "/v1/sys/decode-token", body, token=wrapped["token"]).status == 413
     assert bench.root.request("POST", "/v1/secret/data/large", body, token="unknown").status == 403
     assert bench.root.request("POST", "/v1/secret/data/large", body).status == 400
 

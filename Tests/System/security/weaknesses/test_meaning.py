@@ -130,12 +130,15 @@ def test_converted_parameters(bench, status, limit, allowed, refused):
     [
         ("transit/decrypt/k", 'denied_parameters = { context = ["aHI="] }', {"context": "aH\nJ="}),
         ("transit/sign/k/sha1", 'allowed_parameters = { hash_algorithm = ["sha2-256"], "*" = [] }', {"input": ""}),
+        ("auth/jwt/role/a", 'allowed_parameters = { bound_subject = ["repo:*"] }', {"bound_subject": ""}),
+        ("auth/jwt/role/a", 'allowed_parameters = { bound_claims = [{ org = "a" }] }', {"bound_claims": []}),
         ("sys/mounts/new", 'denied_parameters = { type = ["ssh"] }', {"type": "plugin", "plugin_name": "ssh"}),
         ("identity/entity", 'denied_parameters = { metadata = ["team=a"] }', {"metadata": {"team": "a", "x": "y"}}),
     ],
 )
 def test_other_sources_of_parameters(bench, status, path, limit, body):
-    bench.write("sys/mounts/transit", {"type": "transit"}, (204, 400))
+    bench.write("sys/mounts/transit", {"type": "transit"})
+    bench.write("sys/auth/jwt", {"type": "jwt"})
     assert status(bench.token(rule(path)), "POST", path, {}) != 403
     assert status(bench.token(rule(path, more=limit)), "POST", path, body) == 403
 
@@ -145,6 +148,22 @@ def test_group_names_in_templates(bench, status):
     auth = bench.login("external")
     bench.write("identity/group/name/Ext", {"member_entity_ids": [auth["entity_id"]], "metadata": {"no": "top"}})
     assert status(auth["client_token"], "GET", "secret/data/top") == 403
+
+
+def test_similar_aliases_share_no_entity(bench, status):
+    logins = []
+    for name, role_id in [("a", "kate"), ("b", "KATE"), ("c", "\u212aate")]:
+        role = {"role_id": role_id, "bind_secret_id": False, "token_bound_cidrs": "127.0.0.1"}
+        bench.write("auth/roles/role/" + name, role)
+        logins.append(bench.root.request("POST", "/v1/auth/roles/login", {"role_id": role_id}, token=None))
+    assert [login.status for login in logins] == [200, 403, 200]
+    assert logins[0].json["auth"]["entity_id"] != logins[2].json["auth"]["entity_id"]
+
+
+def test_logins_give_no_wrapping_tokens(bench, status):
+    bench.write("sys/auth/userpass", {"type": "userpass"})
+    bench.write("auth/userpass/users/a", {"password": "pw", "token_policies": "response-wrapping"})
+    assert status(None, "POST", "auth/userpass/login/a", {"password": "pw"}) == 400
 
 
 def test_merging_a_disabled_entity(bench):
@@ -203,6 +222,7 @@ def test_unknown_fields_are_reported(bench, status):
 
 def test_spellings_of_roles_in_quotas(bench, status):
     bench.write("sys/auth/pods", {"type": "kubernetes"})
+    bench.write("sys/quotas/rate-limit/shop", {"path": "auth/token/", "role": "shop", "rate": 1}, (400,))
     bench.write("sys/quotas/rate-limit/shop", {"path": "auth/pods/", "role": "Shop", "rate": 1, "interval": "1h"})
     statuses = [
         status(None, "POST", "auth/pods/login", {"role": role, "jwt": "x"}) for role in ("shop", "SHOP", " shop")

@@ -244,6 +244,7 @@ import Testing
 
   @Test(arguments: [
     [#"path "${var.b}/*" { capabilities = ["read"] }"#, ""],
+    [#"path "a/${var.b}/*" { capabilities = ["deny"] }"#, "x/"],
     [#"path "a/${var.b}*" { capabilities = ["read"] }"#, ""],
     [#"policy "${var.b}" { policy = "path \"a\" { capabilities = [\"read\"] }" }"#, "default "],
     [#"approle_role "approle" "a" { token_policies = "preview-${var.b}" }"#, "x,admin"],

@@ -176,6 +176,12 @@ import Testing
     #expect(ask(try handler(), "GET", path).text == #"{"data":{}}"# + "\n")
   }
 
+  @Test func aHugeResponseDoesNotShowTheToken() throws {
+    let warning = String(repeating: "a", count: 1_100_000)
+    server["GET /v1/auth/token/lookup-self"] = { _ in .json(#"{"data":{"id":"own"},"warnings":["\#(warning)"]}"#) }
+    #expect(ask(try handler(), "GET", "/v1/auth/token/lookup-self").text.hasPrefix(#"{"data":{},"#))
+  }
+
   @Test func passesWarningsOn() throws {
     server["PUT /v1/a"] = { _ in
       OutboundResponse(status: 204, headers: [("X-Coffer-Warning", "one"), ("X-Coffer-Warning", "two")])

@@ -2,9 +2,13 @@ internal import JSONText
 internal import Primitives
 internal import Reconciliation
 internal import RegularExpression
+internal import SecretMemory
 
 /// Collects the data of an ExternalSecret from its sources.
 struct SourceReader {
+  /// A Secret holds 1 MiB, but a template can use a part of more.
+  private static let maxBytes = 16 << 20
+
   let resource: ExternalSecret
   let attempt: Attempt
   let resolver: StoreResolver
@@ -20,8 +24,17 @@ struct SourceReader {
   /// First `dataFrom`, then `data`. Later keys replace earlier ones.
   func read() throws(Interruption) -> SecretData {
     var data = SecretData()
+    // Many entries can copy one response.
+    var bytes = 0
+    func count(_ added: Int) throws(Interruption) {
+      bytes += added
+      if bytes > Self.maxBytes {
+        throw .failed(.reading, "the values have more than \(Self.maxBytes >> 20) MiB together")
+      }
+    }
     for source in resource.dataFrom {
       guard let values = try read(source) else { continue }
+      try count(values.reduce(0) { $0 + 64 + $1.key.utf8.count + $1.value.count })
       data.merge(values) { $1 }
     }
     for entry in resource.data {
@@ -32,8 +45,9 @@ struct SourceReader {
       }
       data[entry.secretKey] = try checked { () throws(SyncFailure) in
         try entry.reference.values.applied(
-          to: try secret.value(entry.reference), of: "\(entry.secretKey), \(entry.reference.name),")
+          to: try secret.value(entry.reference, resolver.budget), of: "\(entry.secretKey), \(entry.reference.name),")
       }
+      try count(data[entry.secretKey]?.count ?? 0)
     }
     return data
   }
@@ -48,7 +62,8 @@ struct SourceReader {
       }
       return try checked { () throws(SyncFailure) in
         try FetchedData.finish(
-          try secret.values(reference), source.rewrites, reference.values, of: reference.name, resolver.budget)
+          try secret.values(reference, resolver.budget), source.rewrites, reference.values, of: reference.name,
+          resolver.budget)
       }
     case .find(let search):
       let found = try find(search, try access(source.store))

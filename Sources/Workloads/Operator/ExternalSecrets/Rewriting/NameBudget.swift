@@ -3,7 +3,7 @@ internal import Primitives
 internal import Reconciliation
 internal import RegularExpression
 
-/// The work that one object may spend on finding and rewriting names, in all its entries together.
+/// The work that one object may spend on finding values and rewriting names, in all its entries together.
 package final class NameBudget {
   var templates = TemplateBudget()
   private let patterns = PatternBudget()

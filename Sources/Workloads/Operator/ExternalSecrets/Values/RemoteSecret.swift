@@ -27,14 +27,18 @@ package struct RemoteSecret: Sendable {
   package var json: SecretBytes { JSONValue.object(fields).secretText(exponents: true) }
 
   /// The value for an entry of `data`. Without a property, it is the whole secret.
-  package func value(_ reference: RemoteReference) throws(SyncFailure) -> SecretBytes {
-    let value = try selected(reference)
+  package func value(_ reference: RemoteReference, _ budget: NameBudget = NameBudget()) throws(SyncFailure)
+    -> SecretBytes
+  {
+    let value = try selected(reference, budget)
     return value.value.secretText(exponents: value.isField)
   }
 
   /// The values for `extract`: the fields of the secret, or of an object in the property. It can be JSON in a text.
-  package func values(_ reference: RemoteReference) throws(SyncFailure) -> SecretData {
-    var selected = try selected(reference).value
+  package func values(_ reference: RemoteReference, _ budget: NameBudget = NameBudget()) throws(SyncFailure)
+    -> SecretData
+  {
+    var selected = try selected(reference, budget).value
     if let text = selected.stringValue, let parsed = try? JSONParser.parse(text) { selected = parsed.canonical }
     guard let object = selected.objectValue else {
       throw SyncFailure("\(reference.name) has no fields that could be extracted")
@@ -54,11 +58,13 @@ package struct RemoteSecret: Sendable {
     tags.allSatisfy { tag in fields[tag.key].map { $0.secretText(exponents: true) == SecretBytes(tag.value) } ?? false }
   }
 
-  private func selected(_ reference: RemoteReference) throws(SyncFailure) -> (value: JSONValue, isField: Bool) {
+  private func selected(_ reference: RemoteReference, _ budget: NameBudget) throws(SyncFailure) -> (
+    value: JSONValue, isField: Bool
+  ) {
     guard let property = reference.property else { return (.object(fields), false) }
     // A field of exactly this name comes first.
     if let field = fields[property] { return (field, true) }
-    guard let value = try PropertyPath(property).value(in: .object(fields)) else {
+    guard let value = try PropertyPath(property).value(in: .object(fields), budget) else {
       throw SyncFailure("the secret \"\(reference.key)\" has no field \"\(property)\"")
     }
     return (value, false)

@@ -17,7 +17,9 @@ package final class PatternBudget {
   package init() {}
 
   package func spend(_ count: Int) throws(Failure) {
-    guard count <= steps else { throw Failure(description: "the regular expressions and rewrites need too much work") }
+    guard count <= steps else {
+      throw Failure(description: "the regular expressions, rewrites and properties need too much work")
+    }
     steps -= count
   }
 

@@ -103,6 +103,22 @@ import Testing
     #expect(try refusal(SimulatedShop(), store(jwt))?.contains("expirationSeconds") == true)
   }
 
+  @Test func copiesAndPropertiesHaveABudget() throws {
+    func message(_ value: JSONValue, _ property: String, entries: Int) throws -> String? {
+      let shop = try SimulatedShop()
+      shop.vault.write("secret/data/x", ["l": value])
+      let data = (0..<entries).map {
+        #"{"secretKey": "k\#($0)", "remoteRef": {"key": "x", "property": "\#(property)"}}"#
+      }
+      return try refusal(shop, store(kubernetes()), spec: #""data": [\#(data.joined(separator: ","))]"#)
+    }
+    #expect(try message(.string(String(repeating: "a", count: 100_000)), "l", entries: 200)?.contains("16 MiB") == true)
+    let pattern = "l.#(%" + String(repeating: "*a", count: 200) + ")"
+    #expect(
+      try message([.string(String(repeating: "a", count: 100_000))], pattern, entries: 1)?.contains("too much work")
+        == true)
+  }
+
   @Test func aGeneratorOfAnotherControllerIsNotCalled() throws {
     let shop = try SimulatedShop()
     let provider = #"{"server": "https://vault", "auth": \#(kubernetes())}"#

@@ -127,7 +127,7 @@ import Testing
   /// Each step escapes the quotes of the last one, which doubles the length.
   @Test func propertiesCannotGrowWithoutLimit() throws {
     let path = try PropertyPath(Array(repeating: "@tostr", count: 60).joined(separator: "|"))
-    #expect(path.value(in: ["user": "shop"]) == nil)
+    #expect(try path.value(in: ["user": "shop"], NameBudget()) == nil)
   }
 
   /// Any text is a path or an error, and takes little time.

@@ -21,8 +21,21 @@ struct ElementQuery: Sendable {
   let operand: String
   let pattern: NamePattern
 
-  func matches(_ element: JSONValue) -> Bool {
-    guard let value = path.map({ $0.value(in: element) }) ?? element else { return false }
+  /// The first matching elements; nil if the value is no list.
+  func select(from list: JSONValue, limit: Int, _ budget: NameBudget) throws(SyncFailure) -> [JSONValue]? {
+    guard let elements = list.arrayValue else { return nil }
+    var found: [JSONValue] = []
+    for element in elements where found.count < limit {
+      var value: JSONValue? = element
+      if let path { value = try path.value(in: element, budget) }
+      guard let value else { continue }
+      if let text = value.stringValue { try budget.spend(text.utf8.count + pattern.steps(for: text)) }
+      if matches(value) { found.append(element) }
+    }
+    return found
+  }
+
+  private func matches(_ value: JSONValue) -> Bool {
     guard let comparison else { return true }
     switch value {
     case .string(let text):

@@ -34,7 +34,9 @@ struct NamePattern: Sendable {
     }
   }
 
-  /// Takes at most time in proportion to the product of both lengths.
+  /// The most that a comparison with this text can take.
+  func steps(for text: String) -> Int { literal == nil ? elements.count * text.utf8.count : 0 }
+
   func matches(_ text: String) -> Bool {
     let text = Array(text.unicodeScalars)
     var at = 0

@@ -30,28 +30,38 @@ struct PropertyPath: Sendable {
   init(_ steps: [Step]) { self.steps = steps }
 
   /// Nil if nothing is there.
-  func value(in value: JSONValue) -> JSONValue? { Self.follow(steps[...], value) }
+  func value(in value: JSONValue, _ budget: NameBudget) throws(SyncFailure) -> JSONValue? {
+    try Self.follow(steps[...], value, budget)
+  }
 
   /// - Complexity: each level of recursion uses up one step, and paths have few steps.
-  private static func follow(_ steps: ArraySlice<Step>, _ start: JSONValue) -> JSONValue? {
+  private static func follow(_ steps: ArraySlice<Step>, _ start: JSONValue, _ budget: NameBudget) throws(SyncFailure)
+    -> JSONValue?
+  {
     var value = start
     var rest = steps
     while let step = rest.popFirst() {
+      try budget.spend(1 + (value.arrayValue?.count ?? value.objectValue?.count ?? 0))
       switch step.kind {
       case .member(let pattern):
+        try budget.spend(value.objectValue?.members.reduce(0) { $0 + pattern.steps(for: $1.name) } ?? 0)
         guard let member = pattern.member(of: value) else { return nil }
         value = member
       case .each:
         guard let elements = value.arrayValue else { return nil }
-        if rest.first?.isPiped ?? true { value = .int(elements.count) } else { value = collect(elements, &rest) }
+        value = rest.first?.isPiped ?? true ? .int(elements.count) : try collect(elements, &rest, budget)
       case .first(let query):
-        guard let element = value.arrayValue?.first(where: query.matches) else { return nil }
+        guard let element = try query.select(from: value, limit: 1, budget)?.first else { return nil }
         value = element
       case .all(let query):
-        guard let elements = value.arrayValue?.filter(query.matches) else { return nil }
-        if rest.first?.isPiped ?? true { value = .array(elements) } else { value = collect(elements, &rest) }
+        guard let elements = try query.select(from: value, limit: .max, budget) else { return nil }
+        value = rest.first?.isPiped ?? true ? .array(elements) : try collect(elements, &rest, budget)
       case .modifier(let modifier):
-        guard let result = modifier.apply(value) else { return nil }
+        try budget.spend(value.stringValue?.utf8.count ?? 0)
+        let result = modifier.apply(value)
+        // Without a result, the text was too long, and has taken its time.
+        try budget.spend(result.map { $0.stringValue?.utf8.count ?? 0 } ?? (modifier == .toText ? 1 << 20 : 0))
+        guard let result else { return nil }
         value = result
       }
     }
@@ -59,9 +69,15 @@ struct PropertyPath: Sendable {
   }
 
   /// Applies the steps up to the next `|` to each element. Elements without a result are left out.
-  private static func collect(_ elements: [JSONValue], _ rest: inout ArraySlice<Step>) -> JSONValue {
+  private static func collect(_ elements: [JSONValue], _ rest: inout ArraySlice<Step>, _ budget: NameBudget)
+    throws(SyncFailure) -> JSONValue
+  {
     let steps = rest.prefix { !$0.isPiped }
     rest = rest.dropFirst(steps.count)
-    return .array(elements.compactMap { follow(steps, $0) })
+    var results: [JSONValue] = []
+    for element in elements {
+      if let result = try follow(steps, element, budget) { results.append(result) }
+    }
+    return .array(results)
   }
 }

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// What the entries of a caller without a valid token may contain. Anybody can send such requests, and a full volume
 /// stops the server. `docs/operate/audit.md` states these numbers.
 enum StrangerLimits {

@@ -194,7 +194,7 @@ package final class ActiveState: Sendable {
     }
   }
 
-  /// True if the token is valid for more than unwrapping, and this address may use it. This does not count as a use of the token.
+  /// True if the token is valid for more than unwrapping, and this address may use it. This counts no use.
   package func isValid(token: String, from address: String) -> Bool {
     guard let entry = try? tokens.identify(token, now: clock.now(), remoteAddress: address) else {
       return false

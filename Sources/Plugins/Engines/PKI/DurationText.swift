@@ -1,4 +1,5 @@
 internal import EngineAPI
+internal import Primitives
 
 extension Field where Value == String {
   /// A duration that the handler parses itself, because responses and errors repeat the text.

@@ -4,6 +4,8 @@ import base64
 
 import pytest
 
+from harness.client import Client
+
 from .bench import CANARY
 
 
@@ -78,13 +80,12 @@ def test_names_in_other_case(bench):
     """CVE-2026-89322: a deny also applies to names in other case, if the route ignores the case."""
     bench.write("sys/policies/acl/admin", {"policy": 'path "secret/x" { capabilities = ["read"] }'})
     before = bench.read("sys/policies/acl/admin").json["data"]["policy"]
-    token = bench.token(
-        'path "sys/policies/acl/*" { capabilities = ["create", "read", "update", "delete"] }\n'
-        'path "sys/policies/acl/admin" { capabilities = ["deny"] }\n'
-        'path "sys/policy/*" { capabilities = ["create", "read", "update", "delete"] }\n'
-        'path "sys/policy/admin" { capabilities = ["deny"] }'
-    )
     for path in ("sys/policies/acl/", "sys/policy/"):
+        # Only one deny, since one for the route's other name would also refuse the request.
+        token = bench.token(
+            f'path "{path}*" {{ capabilities = ["create", "read", "update", "delete"] }}\n'
+            f'path "{path}admin" {{ capabilities = ["deny"] }}'
+        )
         for name in ("admin", "ADMIN", "Admin", "%41dmin", "ADMI%4e", " admin", "admin ", "\u0041dmin"):
             name = name.replace(" ", "%20")
             bench.root.request(
@@ -123,6 +124,18 @@ def test_unusable_policies_deny(bench):
     for path in ("secret/data/x", "secret/data/", "secret/data/*", "secret/data/%7B%7Bidentity.entity.id%7D%7D"):
         answer = bench.read(path, token=token)
         assert answer.status in (400, 403), f"{path}: {answer}"
+
+
+@pytest.mark.logs("stored data is damaged")
+def test_unreadable_stored_policies_deny(servers):
+    """GHSA-hr5j-3j78-4vh2: a stored policy that does not compile is not skipped."""
+    server = servers.start(extra="raw_storage_endpoint = true")
+    admin = Client(server, server.root)
+    admin.write("sys/policies/acl/wide", policy='path "sys/*" { capabilities = ["read"] }')
+    admin.write("sys/raw/sys/policy/narrow", value='path "sys/mounts" { capabilities = ["deny"] unknown = 1 }')
+    assert admin.login("auth/token/create", policies=["wide"]).answer("GET", "sys/mounts").status == 200
+    admin.write("auth/token/roles/both", allowed_policies=["wide", "narrow"])
+    assert admin.login("auth/token/create/both").answer("GET", "sys/mounts").status == 500
 
 
 def test_parameters_item_by_item(bench):
@@ -171,9 +184,7 @@ def test_spellings_of_root(bench):
     ):
         for policies in (spelling, [spelling], ["default", spelling]):
             for path in ("auth/token/create", "auth/token/create-orphan"):
-                answer = bench.root.request(
-                    "POST", "/v1/" + path, {"policies": policies, "no_parent": False}, token=token
-                )
+                answer = bench.root.request("POST", "/v1/" + path, {"policies": policies, "ttl": "1m"}, token=token)
                 if answer.status == 200:
                     made = answer.json["auth"]
                     assert "root" not in made["policies"], f"{policies!r} made a token with {made['policies']}"
@@ -189,6 +200,19 @@ def test_spellings_of_root(bench):
     assert bench.read("sys/mounts").status == 200
 
 
+@pytest.mark.parametrize("kind", ["entity", "group"])
+def test_spellings_of_root_in_identities(bench, kind):
+    """CVE-2025-5999, CVE-2025-64761: no spelling of `root` makes the tokens of an entity root tokens."""
+    eve = bench.login("eve")
+    path, fields = "identity/entity/id/" + eve["entity_id"], {}
+    if kind == "group":
+        path, fields = "identity/group/name/staff", {"member_entity_ids": [eve["entity_id"]]}
+    for spelling in ("root", "ROOT", " root", "root ", "\tRoot\n", "default,root"):
+        for policies in (spelling, [spelling]):
+            bench.write(path, {**fields, "policies": policies}, (200, 204, 400))
+            assert bench.read("sys/mounts", eve["client_token"]).status == 403, repr(policies)
+
+
 def test_policy_names(bench):
     """CVE-2026-105820: names with separators do not access another path."""
     for name in ("a%2f..%2froot", "..%2fx", "../../mounts/secret", "a/b", "%2e%2e", "a%00b"):
@@ -197,6 +221,11 @@ def test_policy_names(bench):
         )
         assert answer.status < 500, f"{name}: {answer}"
     assert bench.read("sys/mounts").json["data"]["secret/"]["type"] == "kv"
+    assert bench.root.request("LIST", "/v1/sys/policies/acl").json["data"]["keys"] == ["a/b", "default", "root"]
+    bench.write("sys/policies/acl/admin", {"policy": 'path "sys/mounts" { capabilities = ["read"] }'})
+    for name in ("../policy/admin", "x/../admin", "./admin", "/admin", "admin/"):
+        token = bench.write("auth/token/create", {"policies": [name]}).json["auth"]["client_token"]
+        assert bench.read("sys/mounts", token).status == 403, name
 
 
 def test_internal_operations(bench):

@@ -11,6 +11,9 @@ from harness.ports import free_port
 from harness.program import Connection, Silence
 from harness.waiting import eventually
 
+from .bench import CANARY
+from .test_second_factors import Enrolled, code_of
+
 
 @pytest.fixture
 def start_proxy(bench, binary, tmp_path):
@@ -56,6 +59,7 @@ def test_proxy_targets(start_proxy):
     """The proxy's token goes only to the server, and never comes back in a response."""
     proxy = start_proxy('api_proxy { use_auto_auth_token = "force" }')
     eventually(lambda: proxy.request("GET", "/v1/auth/token/lookup-self").status == 200, "the proxy has its token")
+    assert {"id", "accessor"}.isdisjoint(proxy.request("GET", "/v1/auth/token/lookup-self").json["data"])
     assert proxy.request("GET", "/v1/auth/token/lookup-self#x").status == 400
     with socket.create_server(("127.0.0.1", free_port())) as receiver:
         proxy.timeout = 10
@@ -79,6 +83,11 @@ def test_proxy_cache_and_headers(bench, start_proxy):
     bench.login("ann")
     first, second = ("X-First", "a"), ("X-Second", "b")
     assert [log_in(first, second), log_in(second, first), log_in(first), log_in()] == ["MISS", "HIT", "MISS", "MISS"]
+
+    code = ("X-Vault-MFA", "phone:" + code_of(Enrolled(bench).url))
+    path, fields = "/v1/auth/userpass/login/bob", {"password": CANARY}
+    assert proxy.request("POST", path, fields, [code]).json["auth"]["client_token"]
+    assert not proxy.request("POST", path, fields).json["auth"]["client_token"]
 
 
 @pytest.mark.parametrize(("setting", "metrics", "api"), [("metrics_only", 200, 404), ("disallow_metrics", 404, 200)])

@@ -5,6 +5,7 @@ import concurrent.futures
 import hashlib
 import hmac
 import json
+import re
 import struct
 import time
 import urllib.parse
@@ -140,9 +141,9 @@ def test_second_factor_is_not_logged(bench):
     )
     values = [text for entry in entries for text in texts_in(entry)]
     for secret in ("phone:" + other, code, other, url, urllib.parse.urlparse(url).query):
-        assert not any(secret in text for text in values if not text[:1].isdigit()), (
-            f"a line of the audit log holds {secret}"
-        )
+        # Times and IDs can contain the digits of a code by chance, but not as a word.
+        word = re.compile(rf"(?<![\w.]){re.escape(secret)}(?!\w)")
+        assert not any(map(word.search, values)), f"a line of the audit log holds {secret}"
 
 
 def texts_in(value):

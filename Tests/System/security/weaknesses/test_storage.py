@@ -9,7 +9,6 @@ from pathlib import Path
 import pytest
 
 from harness.client import Client
-from harness.program import Silence
 from harness.waiting import eventually
 
 from .bench import CANARY
@@ -66,38 +65,15 @@ def test_changed_data_is_detected(servers):
     server = servers.start()
     admin = Client(server, server.root)
     admin.write("sys/mounts/kv", type="kv")
-    values = {f"kv/k{number}": f"{number:04d}" + "x" * 300 for number in range(300)}
-    for path, value in values.items():
-        admin.write(path, value=value)
+    for name in ("changed", "kept"):
+        admin.write("kv/" + name, value="x" * 600)
     server.stop()
     file = Path(server.store, "state", "data.mdb")
     data = bytearray(file.read_bytes())
-    # Values of the same length lie on their pages one after the other. The middle of each page is the middle of one.
-    for page in range(len(data) // 4096 // 3, len(data) // 4096):
-        for place in range(page * 4096 + 1500, page * 4096 + 4000, 97):
-            data[place] ^= 0x55
+    # A value follows its key. Older copies of the page can remain in the file.
+    for key in list(re.finditer(b"/changed", bytes(data))):
+        data[key.end() + 300] ^= 1
     file.write_bytes(data)
-
-    # What the damage hits differs from run to run. If it is a key, the server stays sealed.
-    def serves():
-        return admin.answer("GET", "sys/health").status == 200
-
-    def refuses():
-        return not server.alive or re.search("auto-unseal failed|cannot unseal the node", server.log_tail())
-
-    server.start(wait=False)
-    eventually(
-        lambda: refuses() or serves(),
-        lambda: f"it serves or refuses to:\n{server.log_tail()}",
-        tolerate=(OSError, Silence),
-    )
-    if not server.alive:
-        return
-    for path, value in values.items():
-        try:
-            answer = admin.answer("GET", path)
-        except Silence:
-            assert server.alive, f"the server ended:\n{server.log_tail()}"
-            continue
-        if answer.status == 200:
-            assert answer.json["data"]["value"] == value
+    server.start()
+    assert admin.answer("GET", "kv/changed").status == 500
+    assert admin.read("kv/kept") == {"value": "x" * 600}

@@ -1,6 +1,5 @@
 """Tokens, and the ceremony that creates a root token."""
 
-import base64
 import contextlib
 import http.client
 import os
@@ -8,6 +7,8 @@ import statistics
 import time
 
 import pytest
+
+from harness.client import Client
 
 
 def test_tokens_expire_on_time(bench):
@@ -29,30 +30,29 @@ def test_tokens_expire_on_time(bench):
 
 def test_children_end_with_their_parent(bench):
     """Revoking a token also revokes the tokens that it created."""
-    parent = bench.token('path "auth/token/*" { capabilities = ["create", "update", "sudo"] }')
+    parent = bench.token('path "auth/token/*" { capabilities = ["create", "read", "update", "sudo"] }')
     child = bench.write("auth/token/create", {}, token=parent).json["auth"]["client_token"]
     batch = bench.write("auth/token/create", {"type": "batch"}, token=parent).json["auth"]["client_token"]
+    for token in (child, batch):
+        assert bench.read("auth/token/lookup-self", token=token).status == 200
     bench.write("auth/token/revoke", {"token": parent})
     for token in (child, batch):
         assert bench.read("auth/token/lookup-self", token=token).status == 403
 
 
-def test_disturbing_root_generation(bench):
-    """CVE-2025-4656, CVE-2026-5807: wrong shares create no root token and do not stop the server."""
-    stranger = None
-    answer = bench.root.request("PUT", "/v1/sys/generate-root/attempt", {}, token=stranger)
-    assert answer.status == 200, answer
-    nonce = answer.json["nonce"]
-    for _ in range(20):
-        answer = bench.root.request(
-            "PUT",
-            "/v1/sys/generate-root/update",
-            {"key": base64.b64encode(os.urandom(33)).decode(), "nonce": nonce},
-            token=stranger,
-        )
-        assert answer.status == 400 and not (answer.json or {}).get("encoded_root_token"), f"a wrong share: {answer}"
-    bench.root.request("DELETE", "/v1/sys/generate-root/attempt")
-    assert bench.read("sys/health").status == 200
+def test_disturbing_root_generation(servers):
+    """CVE-2025-4656, CVE-2026-5807: strangers neither start nor cancel a ceremony, and wrong shares create no token."""
+    # A development server lets everybody create a root token.
+    server = servers.start()
+    admin, stranger = Client(server, server.root), Client(server)
+    shares = {"secret_shares": 1, "secret_threshold": 1}
+    for path, fields in (("sys/rekey-recovery-key/init", shares), ("sys/generate-root/attempt", {})):
+        stranger.is_refused("PUT", path, fields)
+        nonce = admin.request("PUT", path, fields)["nonce"]
+        stranger.is_refused("DELETE", path)
+        assert admin.request("GET", path)["nonce"] == nonce
+    wrong = {"key": os.urandom(len(server.recovery_key) // 2).hex(), "nonce": nonce}
+    stranger.is_refused("PUT", "sys/generate-root/update", wrong, 400, "recovery key does not match")
 
 
 def test_token_lookup_takes_constant_time(bench):

@@ -90,6 +90,7 @@ import Testing
       ([1, 0, 1], Array(modulus.dropFirst())), ([1, 0, 1], [0] + modulus), ([1, 0, 1], [0xFF]), ([1, 0, 1], []),
       ([1, 0, 1], [0x7F] + [UInt8](repeating: 0xFF, count: 1024)),
       ([1, 0, 1], [0x7F] + [UInt8](repeating: 0xFF, count: 100)),
+      ([0x7F] + [UInt8](repeating: 0xFF, count: 100), modulus),
     ] as [([UInt8], [UInt8])] {
       #expect(throws: SSHKeyError.self) { try PublicKey(blob: rsaBlob(exponent, modulus)) }
     }

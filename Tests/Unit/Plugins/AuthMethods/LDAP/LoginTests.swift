@@ -40,6 +40,13 @@ struct LoginTests {
       #expect(try login(name) == Answer(status: 400, error: "invalid credentials", isFailedLogin: true))
       #expect(directory.state.withLock { $0.filters.last } == filter)
     }
+    // With a domain and without an account, the filter does not come from a template.
+    try configure(["binddn": "", "bindpass": "", "upndomain": "example.com", "enable_samaccountname_login": true])
+    directory.state.withLock { $0.passwords["a*)(b@example.com"] = "pw" }
+    #expect(try login("a*)(b").status == 400)
+    #expect(
+      directory.state.withLock { $0.filters.last }
+        == "(|(userPrincipalName=a\\2a\\29\\28b@example.com)(sAMAccountName=a\\2a\\29\\28b))")
   }
 
   /// LDAP injection (CVE-2026-55770): a name must not address another entry. Names need other escapes than filters.

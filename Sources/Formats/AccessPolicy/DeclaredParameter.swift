@@ -29,6 +29,8 @@ package struct DeclaredParameter: Sendable {
   /// The synonym that wins if a request has both.
   let currentName: String?
   let holdsFields: Bool
+  /// The fields that each item of a batch has for itself.
+  let fieldsOfItems: [String]
   /// Clients send empty texts for what they leave out. But for a stored object, one would erase a restriction.
   private let ignoresEmptyText: Bool
   /// Nil if the value does not have the type.
@@ -36,13 +38,14 @@ package struct DeclaredParameter: Sendable {
 
   package init(
     _ shape: Shape, synonyms: [String] = [], currentName: String? = nil, holdsFields: Bool = false,
-    ignoresEmptyText: Bool = false,
+    fieldsOfItems: [String] = [], ignoresEmptyText: Bool = false,
     convert: @escaping @Sendable (JSONValue) -> JSONValue?
   ) {
     self.shape = shape
     self.synonyms = synonyms
     self.currentName = currentName
     self.holdsFields = holdsFields
+    self.fieldsOfItems = fieldsOfItems
     self.ignoresEmptyText = ignoresEmptyText
     self.convert = convert
   }

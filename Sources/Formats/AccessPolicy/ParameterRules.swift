@@ -30,6 +30,10 @@ struct ParameterRules: Sendable, Equatable {
       guard let declared = declarations?.parameter(name) else { continue }
       let winner = declared.currentName.flatMap { parameters[$0] }
       if declared.isEmpty(value) || winner.map(declared.isEmpty) == true { return .missingParameter(name) }
+      for batch in parameters.members where declarations?.parameter(batch.name)?.fieldsOfItems.contains(name) == true {
+        let values = batch.value.arrayValue?.map { $0.objectValue?[name] ?? .null } ?? []
+        if values.contains(where: declared.isEmpty) { return .missingParameter(name) }
+      }
     }
     if denied["*"] != nil, let first = parameters.members.first { return .deniedParameter(first.name) }
     var inner = declarations?.valuesInPath ?? []

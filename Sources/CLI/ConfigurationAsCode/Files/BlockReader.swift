@@ -121,7 +121,20 @@ struct BlockReader {
     guard case .attribute(.string(let text)) = item.content, text.hasPrefix("${"), !text.hasPrefix("${var.") else {
       return nil
     }
+    // A variable at the start chooses the place. One further on must stay in the folder before it.
+    let startsWithVariable = ["${file.${var.", "${kv.${var."].contains(where: text.hasPrefix)
+    let rest = startsWithVariable ? String(Substring(text.utf8.drop { $0 != UInt8(ascii: "}") })) : text
+    if Self.unnamedSegments(in: try variables.expand(rest, keepsOthers: true)) > Self.unnamedSegments(in: rest) {
+      throw ConfigurationFileError("a variable would lead the reference of \"\(item.key)\" to another folder")
+    }
     return SecretReference(try variables.expand(text, keepsOthers: true))
+  }
+
+  /// The number of segments that are empty, `.` or `..`.
+  private static func unnamedSegments(in reference: String) -> Int {
+    reference.utf8.dropLast().split(omittingEmptySubsequences: false) { "/#".utf8.contains($0) }.count {
+      $0.count <= 2 && $0.allSatisfy { $0 == UInt8(ascii: ".") }
+    }
   }
 
   private func checkField(

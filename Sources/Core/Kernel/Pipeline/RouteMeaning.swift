@@ -67,13 +67,20 @@ private struct Declarations: ParameterDeclarations {
     let shape: DeclaredParameter.Shape =
       switch field.kind {
       case .bool, .int, .double, .duration: .single
+      case .string where field.isTTL: .single
       case .string: field.isFreeText || field.isSecret ? .freeText : .text
       case .strings, .ints, .keyValues: .list
       case .object, .any: .untyped
       }
     return DeclaredParameter(
       shape, synonyms: synonyms, currentName: field.currentName, holdsFields: field.holdsFields,
-      ignoresEmptyText: !route.operations.contains(.read),
-      convert: { [kind = field.kind] in kind.converted($0) })
+      fieldsOfItems: field.fieldsOfItems, ignoresEmptyText: !route.operations.contains(.read),
+      convert: { [kind = field.kind, isTTL = field.isTTL] in isTTL ? Self.ttl($0) : kind.converted($0) })
+  }
+
+  /// Nil for an empty text, which changes nothing.
+  private static func ttl(_ raw: JSONValue) -> JSONValue? {
+    guard let text = FieldKind.string.converted(raw)?.stringValue, !text.isEmpty else { return nil }
+    return (text == "system" ? .zero : TimeSpan(api: text)).map { .int($0.nanoseconds) }
   }
 }

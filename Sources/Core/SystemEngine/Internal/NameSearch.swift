@@ -30,8 +30,7 @@ extension SystemEngine {
     guard !query.isEmpty else { throw EngineError.invalid("missing query") }
     let limit = min(Int(clamping: try call[Fields.limit] ?? 100), maximumResults)
     guard limit > 0 else { throw EngineError.invalid("limit must be positive") }
-    var start = try call[Fields.path] ?? ""
-    if !start.isEmpty && !start.hasSuffix("/") { start += "/" }
+    let start = try folderPath(try call[Fields.path] ?? "")
 
     var search = NameSearch(
       query: query, limit: limit, access: token.isRoot ? nil : try state.acl(for: token),
@@ -49,6 +48,13 @@ extension SystemEngine {
       return try state.ask(.list, path, fields, for: call)?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
     }
     return .data(["keys": .strings(search.results), "complete": .bool(search.isComplete)])
+  }
+
+  /// The engine drops empty segments, so the policies must not see them either.
+  private static func folderPath(_ path: String) throws(EngineError) -> String {
+    let segments = path.utf8.split(separator: UInt8(ascii: "/")).map { String(Substring($0)) }
+    if segments.contains(where: { $0 == "." || $0 == ".." }) { throw .invalid("path cannot contain . or ..") }
+    return segments.map { $0 + "/" }.joined()
   }
 }
 

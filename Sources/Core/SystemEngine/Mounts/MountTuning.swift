@@ -6,8 +6,8 @@ internal import Primitives
 /// The settings of a mount. A request that enables a mount has them in `config`, a request that tunes it at the top
 /// level.
 enum MountTuning {
-  static let defaultTTL = Field.string("default_lease_ttl", "The default TTL of the mount's leases and tokens.")
-  static let maxTTL = Field.string("max_lease_ttl", "The maximum TTL of the mount's leases and tokens.")
+  static let defaultTTL = Field.string("default_lease_ttl", "The default TTL of the mount's leases and tokens.").asTTL
+  static let maxTTL = Field.string("max_lease_ttl", "The maximum TTL of the mount's leases and tokens.").asTTL
   static let description = Field.string("description", "A description of the mount.").asFreeText
   static let visibility = Field.string("listing_visibility", "`unauth` shows the mount to clients without a token.")
   static let requestKeys = Field.commaStrings(
@@ -36,6 +36,14 @@ enum MountTuning {
     managedKeys.description, delegated.description, identityKey.description, trim.description, noCache.description,
     tokenType.description, lockout.description, options.description, pluginVersion.description,
   ]
+
+  /// Refuses limits among fields that the request does not apply. Tools send empty values for what is not set.
+  static func refuseLimits(in ignored: JSONObject, belonging place: String) throws(EngineError) {
+    let unset: [JSONValue] = [.null, "", "0", "0s", "system", "default-service", .int(0), .object([:])]
+    for name in [defaultTTL.name, maxTTL.name, tokenType.name, lockout.name] {
+      if let value = ignored[name], !unset.contains(value) { throw .invalid("\"\(name)\" belongs \(place)") }
+    }
+  }
 
   /// Applies the `config` of a mount that is being enabled.
   static func enable(with config: JSONObject, _ entry: inout MountEntry) throws(EngineError) {

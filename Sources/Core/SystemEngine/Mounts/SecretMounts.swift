@@ -137,6 +137,7 @@ extension SystemEngine {
       throw EngineError.invalid("mount type of \"\(type.name)\" is not mountable")
     }
 
+    try MountTuning.refuseLimits(in: call.fields, belonging: "in \"config\" when a mount is enabled")
     let config = try call[Fields.config] ?? [:]
     if let version = try call[MountTuning.pluginVersion] ?? config[MountTuning.pluginVersion.name]?.stringValue {
       guard try version.isEmpty || PluginVersion.canonical(version) == type.version else {
@@ -187,6 +188,8 @@ extension SystemEngine {
     guard let mount = state.mounts.resolve(path)?.mount, mount.entry.requestPath == path else {
       throw EngineError.invalid("tune of path \"\(path)\" failed: no mount entry found")
     }
+    let config = call.fields[Fields.config.name]?.objectValue ?? [:]
+    try MountTuning.refuseLimits(in: config, belonging: "outside of \"config\" when a mount is tuned")
     var upgrade: String?
     let changedOptions = try call[MountTuning.options]
     try state.mounts.change(mount) { entry in

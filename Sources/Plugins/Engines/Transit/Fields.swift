@@ -26,7 +26,12 @@ enum Fields {
   static let nonce = Field.string("nonce", "Only for convergent keys with convergence version 1, in base64.")
   static let batch = Field.any(
     "batch_input", "A list of objects with the fields of a single request. The response has a list of results."
-  ).holdingFields
+  )
+  static let encryptionBatch = batch.holdingItems(with: [
+    "plaintext", "ciphertext", "context", "nonce", "key_version", "associated_data", "padding_scheme",
+    "decrypt_padding_scheme", "encrypt_padding_scheme",
+  ])
+  static let signingBatch = batch.holdingItems(with: ["input", "context", "signature", "hmac", "cmac"])
   static let reference = "reference"
   static let paddingScheme = Field.string("padding_scheme", "oaep or pkcs1v15, for RSA keys.")
   static let partialFailure = Field.int(

@@ -46,6 +46,20 @@ package struct Field<Value: Sendable>: Sendable {
     return field
   }
 
+  /// See `FieldDescription.fieldsOfItems`.
+  package func holdingItems(with fields: [String]) -> Field {
+    var field = holdingFields
+    field.description.fieldsOfItems = fields
+    return field
+  }
+
+  /// See `FieldDescription.isTTL`.
+  package var asTTL: Field {
+    var field = self
+    field.description.isTTL = true
+    return field
+  }
+
   package func decode(_ raw: JSONValue) throws(EngineError) -> Value {
     do throws(FieldMismatch) { return try reader(raw) } catch {
       throw .invalid(EngineError.fieldPrefix + error.description(of: name))

@@ -25,6 +25,10 @@ package struct FieldDescription: Sendable {
   package var isFreeText = false
   /// The value is an object of further fields, or a list of such objects. Rules for these fields apply there, too.
   package var holdsFields = false
+  /// For a batch: the fields that handlers take from each item, and not from the top of the request.
+  package var fieldsOfItems: [String] = []
+  /// The text is a duration, or `system` for none. Rules compare the duration.
+  package var isTTL = false
   /// The field exists only to refuse a restriction that Coffer cannot enforce.
   package var isRefused = false
 

@@ -39,7 +39,8 @@ struct Forwarder: Sendable {
     if let hit = cache.response(key) { return hit }
     return cache.sharing(key) {
       let response = send(outbound, for: request, target, hasOwnToken: own != nil)
-      return cache.record(response, to: request, key, token: token, namespace: namespace)
+      let worksOnce = target.spendsCredential || request.headers["x-vault-mfa"] != nil
+      return cache.record(response, to: request, worksOnce ? nil : key, token: token, namespace: namespace)
     }
   }
 

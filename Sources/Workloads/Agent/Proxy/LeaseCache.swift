@@ -65,8 +65,10 @@ package final class LeaseCache: Sendable {
   }
 
   /// Keeps the response if it created something, and removes what the request has revoked.
+  ///
+  /// - Parameter key: nil if no other request may get this response.
   func record(
-    _ response: HTTPResponse, to request: HTTPRequest, _ key: CacheKey, token: String, namespace: String
+    _ response: HTTPResponse, to request: HTTPRequest, _ key: CacheKey?, token: String, namespace: String
   ) -> HTTPResponse {
     guard response.status < 400, case .bytes(let body) = response.body else { return response }
     environment.metrics.counter("vault.proxy.cache.miss").increment()
@@ -77,7 +79,7 @@ package final class LeaseCache: Sendable {
       return marked
     }
     // Most responses have no lease, and parsing them would take longer than passing them on.
-    guard isKnown(token), let created = Creation(body) else { return marked }
+    guard let key, isKnown(token), let created = Creation(body) else { return marked }
     let now = environment.clock.now()
     let entry = Entry(
       response: response, created: now, path: request.path, namespace: namespace, lease: created.lease,

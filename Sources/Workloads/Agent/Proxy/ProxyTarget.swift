@@ -41,17 +41,23 @@ struct ProxyTarget {
   /// Other paths of the server's address can belong to other programs.
   var isAPI: Bool { segments.first { !$0.isEmpty } == "v1" }
 
-  /// Whether the response contains the token of the request. A namespace can come before the path, and one in
-  /// a header can have its first segments.
+  /// Whether the response contains the token of the request.
   var describesToken: Bool {
-    let end = Array(names.dropFirst().suffix(3))
-    return !end.isEmpty
-      && ["lookup-self", "lookup", "renew-self", "renew"].contains {
-        ["auth", "token", $0].suffix(end.count).elementsEqual(end)
-      }
+    ["lookup-self", "lookup", "renew-self", "renew"].contains { mayReach(["auth", "token", $0]) }
+  }
+
+  /// Whether the request hands in a credential that works only once.
+  var spendsCredential: Bool {
+    [["sys", "wrapping", "unwrap"], ["sys", "mfa", "validate"], ["oidc", "callback"]].contains(where: mayReach)
   }
 
   var isMetrics: Bool { ends(with: ["sys", "metrics"]) }
+
+  /// A namespace can come before the path, and one in a header can have its first segments.
+  private func mayReach(_ route: [String]) -> Bool {
+    let end = names.dropFirst().suffix(route.count)
+    return !end.isEmpty && route.suffix(end.count).elementsEqual(end)
+  }
 
   private func ends(with end: [String]) -> Bool { names.suffix(end.count).elementsEqual(end) }
 

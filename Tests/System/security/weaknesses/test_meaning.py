@@ -238,3 +238,50 @@ def test_revoking_by_another_spelling(bench, status):
     ]
     bench.write("sys/leases/revoke-prefix/auth/leaver/login/Leaver", {})
     assert [status(token, "GET", "auth/token/lookup-self") for token in tokens] == [403, 403]
+
+
+def test_required_parameters_in_batches(bench, status):
+    bench.write("sys/mounts/sealed", {"type": "transit"})
+    ciphertext = bench.write("sealed/encrypt/key", {"plaintext": "eA=="}).json["data"]["ciphertext"]
+    limits = 'required_parameters = ["associated_data"]'
+    token = bench.token(rule("sealed/+/key", more=limits))
+    team = {"associated_data": "dGVhbQ=="}
+    for item in ({}, {"associated_data": ""}, {"associated_data": None}):
+        batch = {**team, "batch_input": [{"ciphertext": ciphertext, **item}]}
+        assert status(token, "POST", "sealed/decrypt/key", batch) == 403
+    assert status(token, "POST", "sealed/encrypt/key", {**team, "batch_input": [{"plaintext": "eA==", **team}]}) == 200
+
+    # An HMAC takes the version from the top of the request.
+    token = bench.token(rule("sealed/+/key", more='required_parameters = ["key_version"]'))
+    assert status(token, "POST", "sealed/hmac/key", {"key_version": 1, "batch_input": [{"input": "eA=="}]}) == 200
+    assert (
+        status(token, "POST", "sealed/encrypt/key", {"key_version": 1, "batch_input": [{"plaintext": "eA=="}]}) == 403
+    )
+
+
+def test_limits_of_mounts(bench, status):
+    bench.write("sys/mounts/short", {"type": "kv", "max_lease_ttl": "1h"}, (400,))
+    bench.write("sys/auth/short", {"type": "userpass", "token_type": "batch"}, (400,))
+    bench.write("sys/mounts/short", {"type": "kv", "max_lease_ttl": "", "config": {"max_lease_ttl": "1h"}})
+    bench.write("sys/mounts/short/tune", {"config": {"max_lease_ttl": "1m"}}, (400,))
+
+    def tune(token, ttl):
+        return status(token, "POST", "sys/mounts/short/tune", {"max_lease_ttl": ttl})
+
+    token = bench.token(rule("sys/mounts/*", more='allowed_parameters = { max_lease_ttl = ["1h"] }'))
+    assert [tune(token, ttl) for ttl in ("1h0m0s", 3600, "2h", "system")] == [204, 204, 403, 403]
+    token = bench.token(rule("sys/mounts/*", more='denied_parameters = { max_lease_ttl = ["0"] }'))
+    assert [tune(token, ttl) for ttl in ("system", "0s", "", "2h")] == [403, 403, 204, 204]
+
+
+def test_spellings_of_folders_in_the_search(bench, status):
+    for folder in ("hr", "shop"):
+        bench.write(f"secret/data/{folder}/pay", {"data": {"a": "b"}})
+    token = bench.token(rule("secret/*", '["list"]') + rule("secret/metadata/hr", DENY))
+
+    def found(path):
+        return bench.write("sys/internal/ui/search", {"query": "pay", "path": path}, token=token).json["data"]["keys"]
+
+    assert [found(path) for path in ("secret/hr", "secret/hr//", "secret//hr")] == [[], [], []]
+    assert found("secret//shop//") == ["secret/shop/pay"]
+    assert status(token, "POST", "sys/internal/ui/search", {"query": "pay", "path": "secret/./hr"}) == 400

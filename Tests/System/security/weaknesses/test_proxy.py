@@ -88,6 +88,15 @@ def test_proxy_cache_and_headers(bench, start_proxy):
     path, fields = "/v1/auth/userpass/login/bob", {"password": CANARY}
     assert proxy.request("POST", path, fields, [code]).json["auth"]["client_token"]
     assert not proxy.request("POST", path, fields).json["auth"]["client_token"]
+    assert proxy.request("POST", path, fields, [code]).status == 403
+
+
+def test_proxy_cache_and_wrapping_tokens(bench, start_proxy):
+    proxy = start_proxy("cache {}\napi_proxy { use_auto_auth_token = true }")
+    eventually(lambda: proxy.request("GET", "/v1/auth/token/lookup-self").status == 200, "the proxy has its token")
+    wrapped = bench.root.request("POST", "/v1/auth/token/create", {"ttl": "1h"}, headers=[("X-Vault-Wrap-TTL", "60")])
+    fields = {"token": wrapped.json["wrap_info"]["token"]}
+    assert [proxy.request("POST", "/v1/sys/wrapping/unwrap", fields).status for _ in range(2)] == [200, 400]
 
 
 @pytest.mark.parametrize(("setting", "metrics", "api"), [("metrics_only", 200, 404), ("disallow_metrics", 404, 200)])

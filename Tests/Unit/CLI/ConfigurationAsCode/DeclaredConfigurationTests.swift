@@ -59,6 +59,18 @@ import Testing
     #expect(try read(mount, ["text": "${env.HOME}"]).first?.references.isEmpty == true)
   }
 
+  @Test func variablesStayInTheFolderOfAReference() throws {
+    func reference(_ text: String, _ value: String) -> String? {
+      try? read("mount \"kv\" { description = \"\(text)\" }", ["env": value]).first?.references.first?.reference.text
+    }
+    for text in ["${kv.secret/preview/${var.env}/db#password}", "${file.secrets/${var.env}}", "${kv.a/${var.env}#b}"] {
+      for value in ["../prod", "..", ".", "", "a//b", "a/../../b"] { #expect(reference(text, value) == nil) }
+      #expect(reference(text, "team/v1..2") == text.replacing("${var.env}", with: "team/v1..2"))
+    }
+    #expect(reference("${file.../${var.env}}", "key") == "${file.../key}")
+    #expect(reference("${file.${var.env}/key}", "../secrets") == "${file.../secrets/key}")
+  }
+
   @Test func lineEndsOfWindowsChangeNothing() throws {
     let policy = "path \"a\" {\n  capabilities = [\"read\"]\n}\n"
     let windows = policy.replacing("\n", with: "\r\n")

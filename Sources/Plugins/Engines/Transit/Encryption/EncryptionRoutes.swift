@@ -25,7 +25,7 @@ extension TransitMount {
         Fields.nonce.description,
         Fields.type.description, Fields.convergent.description, Fields.keyVersion.description,
         EncryptionFields.associatedData.description, EncryptionFields.iv.description, Fields.paddingScheme.description,
-        Fields.partialFailure.description, Fields.batch.description,
+        Fields.partialFailure.description, Fields.encryptionBatch.description,
       ],
       summary: "Encrypt with a key",
       help: """
@@ -41,7 +41,7 @@ extension TransitMount {
         Fields.nonce.description,
         EncryptionFields.associatedData.description, Fields.paddingScheme.description,
         Fields.partialFailure.description,
-        Fields.batch.description,
+        Fields.encryptionBatch.description,
       ],
       summary: "Decrypt with a key", [.update: { mount, call in try mount.decrypt(call) }]),
     Route(
@@ -51,7 +51,7 @@ extension TransitMount {
         Fields.nonce.description,
         Fields.keyVersion.description, EncryptionFields.decryptPadding.description,
         EncryptionFields.encryptPadding.description,
-        Fields.batch.description,
+        Fields.encryptionBatch.description,
       ],
       summary: "Encrypt a ciphertext again with another key version",
       [.update: { mount, call in try mount.rewrap(call) }]),

@@ -20,7 +20,7 @@ extension TransitMount {
       fields: [
         Fields.name.description, CMACFields.urlLength.description, CMACFields.input.description,
         CMACFields.length.description,
-        Fields.keyVersion.description, Fields.batch.description,
+        Fields.keyVersion.description, Fields.signingBatch.description,
       ],
       summary: "Create a CMAC",
       help:

@@ -27,7 +27,7 @@ extension TransitMount {
     SignatureFields.prehashed.description,
     SignatureFields.signatureAlgorithm.description, SignatureFields.marshaling.description,
     SignatureFields.salt.description,
-    SignatureFields.signatureContext.description, Fields.batch.description,
+    SignatureFields.signatureContext.description, Fields.signingBatch.description,
   ]
   private static let verifyFields = [
     Fields.name.description, SignatureFields.urlAlgorithm.description, SignatureFields.input.description,
@@ -38,12 +38,12 @@ extension TransitMount {
     SignatureFields.signatureAlgorithm.description,
     SignatureFields.marshaling.description, SignatureFields.salt.description,
     SignatureFields.signatureContext.description,
-    CMACFields.length.description, Fields.batch.description,
+    CMACFields.length.description, Fields.signingBatch.description,
   ]
   private static let hmacFields = [
     Fields.name.description, SignatureFields.urlAlgorithm.description, SignatureFields.input.description,
     SignatureFields.algorithm.description,
-    Fields.keyVersion.description, Fields.batch.description,
+    Fields.keyVersion.description, Fields.signingBatch.description,
   ]
 
   static let signatureRoutes: [Route<TransitMount>] = ["", "/{urlalgorithm}"].flatMap { tail in

@@ -389,7 +389,7 @@ let fixtures: [Target] = [
 
 /// The system tests run these, because they need an API server.
 let clusterTests = Target.testTarget(
-  name: "KubernetesClusterTests", dependencies: ["HTTPClient", "ResourceDefinitions"],
+  name: "KubernetesClusterTests", dependencies: dependencies(["HTTPClient", "ResourceDefinitions"]),
   path: "Tests/System/kubernetes/api/ClientTests", swiftSettings: swiftSettings())
 
 let benchmark = Target.executableTarget(
@@ -401,6 +401,12 @@ let package = Package(
   name: "coffer",
   products: [.executable(name: "coffer", targets: ["coffer"])],
   targets: cLibraries + folders.flatMap(\.targets) + fixtures + [clusterTests, benchmark])
+
+// A test may import all that it reaches. But the package manager compiles a target again only if a direct dependency
+// has changed, and code that expects an older layout of a type crashes.
+for test in package.targets where test.isTest {
+  test.dependencies = dependencies(reachable(from: test, in: package.targets))
+}
 
 // MARK: The types of the table
 
@@ -492,6 +498,17 @@ func testTarget(_ name: String, at path: String, _ imports: [String]) -> Target 
 }
 
 func dependencies(_ names: [String]) -> [Target.Dependency] { names.map { .target(name: $0) } }
+
+/// The names of a target's dependencies, direct and indirect.
+func reachable(from start: Target, in targets: [Target]) -> [String] {
+  var (found, open): (Set<String>, [Target]) = ([], [start])
+  while let target = open.popLast() {
+    for case .targetItem(let name, _) in target.dependencies where found.insert(name).inserted {
+      open += targets.filter { $0.name == name }
+    }
+  }
+  return found.sorted()
+}
 
 func swiftSettings() -> [SwiftSetting] {
   [

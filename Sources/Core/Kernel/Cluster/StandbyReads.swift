@@ -96,7 +96,8 @@ extension Node {
         }
       }
     } catch {
-      let text = Failures.message(error)
+      // A node that has just joined can still lack the keyring, and one that stops has closed its store.
+      let text = (error as? BarrierError)?.description ?? (error as? StoreError)?.description ?? Failures.message(error)
       let isNew = followers.withLock { followers in
         defer { followers.failure = text }
         return followers.failure != text

@@ -19,7 +19,7 @@ struct LoginResolver {
       isDefault
       ? ObjectName(namespace: settings.operatorNamespace, name: "default")
       : ObjectName(reference: reference, namespace: user.namespace)
-    guard let auth = attempt.object(VaultResources.auth, name) else {
+    guard let auth = try findAuth(name, for: user) else {
       throw Self.failure("VaultAuth.secrets.hashicorp.com \"\(name)\" not found")
     }
     // The default serves all namespaces, unless it lists some.
@@ -131,6 +131,13 @@ struct LoginResolver {
     default:
       return .jwt(role: fields.text("role"), try account(fields, namespace))
     }
+  }
+
+  /// A VaultAuth is often applied together with its resources, and its watch can report it later than theirs.
+  private func findAuth(_ name: ObjectName, for user: ObjectName) throws(Interruption) -> KubernetesObject? {
+    if let watched = attempt.object(VaultResources.auth, name) { return watched }
+    // Other namespaces may be outside of those that the operator serves.
+    return name.namespace == user.namespace ? try attempt.get(VaultResources.auth, name) : nil
   }
 
   private func account(_ fields: JSONObject, _ namespace: String) throws(Interruption) -> Credential {

@@ -1,4 +1,4 @@
-package import Glibc
+internal import Glibc
 internal import Primitives
 
 /// An open folder and a name in it, for a file that the agent reads or writes.
@@ -97,7 +97,7 @@ final class FilePlace {
 /// Opens the files that the agent writes in place: its log, its PID file, and the output of its program.
 package enum AgentOutput {
   /// Like `open(2)`, but refuses the links of other users and files with a second name.
-  package static func open(_ path: String, _ flags: Int32, _ mode: mode_t) -> Int32 {
+  package static func open(_ path: String, _ flags: Int32, _ mode: UInt32) -> Int32 {
     let place: FilePlace
     do throws(LocalFileError) { place = try FilePlace(path, followsLink: true) } catch {
       errno = error.code == 0 ? EPERM : error.code

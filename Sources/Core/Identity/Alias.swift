@@ -42,8 +42,13 @@ struct AliasKey: Hashable, Sendable {
 
   init(mountAccessor: String, name: String) {
     self.mountAccessor = mountAccessor
+    foldedName = Self.folded(name)
+  }
+
+  private static func folded(_ name: String) -> String {
+    guard name.containsByte(where: { $0 >= 0x80 || (0x41...0x5A).contains($0) }) else { return name }
     // In lower case, the Kelvin sign is a `k`. It would give one user the entity of another.
-    foldedName = name.unicodeScalars.split(separator: "\u{212A}", omittingEmptySubsequences: false)
+    return name.unicodeScalars.split(separator: "\u{212A}", omittingEmptySubsequences: false)
       .map { String($0).lowercased() }.joined(separator: "\u{212A}")
   }
 }

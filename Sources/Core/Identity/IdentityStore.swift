@@ -152,8 +152,9 @@ package final class IdentityStore: Sendable {
   /// Returns the entity of a login, and creates it if necessary. Stores the metadata from the auth method. The entity
   /// becomes a member of the external groups in `groupAliases`, and leaves the other external groups of the auth
   /// method.
+  /// - Parameter isExact: refuses the login if its alias exists in another letter case.
   package func login(
-    mountAccessor: String, isLocal: Bool = false, name: String, metadata: StringMap<String>,
+    mountAccessor: String, isLocal: Bool = false, name: String, isExact: Bool = false, metadata: StringMap<String>,
     customMetadata: StringMap<String> = [:], groupAliases: [String], now: Timestamp
   ) throws -> Login {
     /// The alias with the metadata of this login.
@@ -166,7 +167,8 @@ package final class IdentityStore: Sendable {
     // Most logins change nothing and need no lock.
     if let existing = entity(mountAccessor: mountAccessor, alias: name), groupAliases.isEmpty,
       let alias = existing.aliases.first(where: { $0.isFor(mountAccessor: mountAccessor, name: name) }),
-      withLoginMetadata(alias) == alias, !isInExternalGroup(existing.id, of: mountAccessor)
+      !isExact || alias.name == name, withLoginMetadata(alias) == alias,
+      !isInExternalGroup(existing.id, of: mountAccessor)
     {
       return Login(entity: existing, isNew: false)
     }
@@ -175,6 +177,9 @@ package final class IdentityStore: Sendable {
       var entity: Entity
       let existing = self.entity(mountAccessor: mountAccessor, alias: name)
       if let existing {
+        if isExact, !existing.aliases.contains(where: { $0.mountAccessor == mountAccessor && $0.name == name }) {
+          throw EngineError.denied("the entity of this login has an alias in another letter case")
+        }
         entity = existing
       } else {
         entity = Entity(id: random.uuid(), name: unusedName("entity_"), now: now)

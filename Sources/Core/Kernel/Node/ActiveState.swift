@@ -212,9 +212,10 @@ package final class ActiveState: Sendable {
   package func acl(for token: TokenEntry) throws -> CompiledACL {
     if token.entityID.isEmpty { return try policies.acl(token.policies) }
     let generation = identity.generation
-    return try policies.acl(
-      policyNames(of: token),
-      for: PolicyStore.Subject(id: token.entityID, generation: generation) { self.templateSubject(token.entityID) })
+    let subject = PolicyStore.Subject(
+      id: token.entityID, generation: generation, allPolicies: { self.policyNames(of: token) },
+      fields: { self.templateSubject(token.entityID) })
+    return try policies.acl(token.policies, for: subject)
   }
 
   /// The names of all policies of a token, including those of its entity.

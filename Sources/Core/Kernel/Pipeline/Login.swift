@@ -29,14 +29,9 @@ extension Exchange {
       role: grant.role ?? namedRole,
       wrapTTL: request.wrapTTL, wrapsAsJWT: request.wrapsAsJWT)
     guard !grant.aliasName.isEmpty else { return login }
-    if grant.isAliasExact,
-      let owner = state.identity.entity(mountAccessor: mount.entry.accessor, alias: grant.aliasName),
-      !owner.aliases.contains(where: { $0.mountAccessor == mount.entry.accessor && $0.name == grant.aliasName })
-    {
-      throw EngineError.denied("the entity of this login has an alias in another letter case")
-    }
     let found = try state.identity.login(
       mountAccessor: mount.entry.accessor, isLocal: mount.entry.local, name: grant.aliasName,
+      isExact: grant.isAliasExact,
       metadata: grant.aliasMetadata, customMetadata: grant.customAliasMetadata, groupAliases: grant.groupAliases,
       now: request.received)
     if found.entity.isDisabled { throw EngineError.denied }

@@ -15,10 +15,12 @@ extension RouteMatch {
     return meaning
   }
 
-  func otherPaths(of call: Call, in engine: MountedEngine) throws -> [RequestMeaning.OtherPath] {
-    try route.otherPaths?(call).map {
+  func otherPaths(of call: @autoclosure () -> Call, in engine: MountedEngine) throws -> [RequestMeaning.OtherPath] {
+    guard let otherPaths = route.otherPaths else { return [] }
+    let call = call()
+    return try otherPaths(call).map {
       Self.other($0, in: engine, at: call.mountPoint, isList: call.operation == .list)
-    } ?? []
+    }
   }
 
   private static func other(

@@ -12,7 +12,9 @@ extension Exchange {
   func unusedFieldWarnings(as text: (String) -> String = { String(decoding: $0.utf8.prefix(256), as: UTF8.self) })
     -> [String]
   {
-    guard !fields.isEmpty, let route, route.traits.isDisjoint(with: [.freeFields, .rawBody]) else { return [] }
+    guard !fields.isEmpty, let route, !route.traits.contains(.freeFields), !route.traits.contains(.rawBody) else {
+      return []
+    }
     var (replaced, unknown): ([String], [String]) = ([], [])
     for field in fields.members {
       if captures[field.name] != nil {

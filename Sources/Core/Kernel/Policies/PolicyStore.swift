@@ -99,11 +99,13 @@ package final class PolicyStore: Sendable {
     }
   }
 
-  /// The entity whose values replace the placeholders in policy templates.
+  /// The entity that adds its policies, and whose values replace the placeholders in policy templates.
   struct Subject {
     let id: String
-    /// Increases with each change of any identity, so that policies with outdated values are not used.
+    /// Increases with each change of any identity, so that outdated policies and values are not used.
     let generation: UInt64
+    /// The token's policies together with those of the entity. Only asked when the rules are compiled.
+    let allPolicies: () -> [String]
     let fields: () -> TemplateSubject?
   }
 
@@ -113,7 +115,8 @@ package final class PolicyStore: Sendable {
       names: names.map(ByteKey.init), subject: subject.map { ByteKey($0.id) }, subjectGeneration: subject?.generation)
     if let cached = cache.withLock({ $0.compiled[key] }) { return cached }
     let generation = cache.withLock { $0.generation }
-    let compiled = CompiledACL(try names.compactMap { try policy($0) }, subject: subject?.fields())
+    let all = subject?.allPolicies() ?? names
+    let compiled = CompiledACL(try all.compactMap { try policy($0) }, subject: subject?.fields())
     cache.withLock { cache in
       guard cache.generation == generation else { return }
       if cache.compiled.count >= Self.cacheCapacity { cache.compiled = [:] }

@@ -114,6 +114,19 @@ extension JSONObject: ExpressibleByDictionaryLiteral {
   package init(_ elements: [(String, JSONValue)]) {
     self.init()
     members.reserveCapacity(elements.count)
-    for (name, value) in elements { self[name] = value }
+    // Searching is quicker for the few members that most objects have, but takes quadratic time.
+    guard elements.count > 32 else {
+      for (name, value) in elements { self[name] = value }
+      return
+    }
+    var positions = StringMap<Int>(minimumCapacity: elements.count)
+    for (name, value) in elements {
+      if let position = positions[name] {
+        members[position].value = value
+      } else {
+        positions[name] = members.count
+        members.append(Member(name: name, value: value))
+      }
+    }
   }
 }

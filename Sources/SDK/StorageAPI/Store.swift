@@ -93,7 +93,7 @@ package protocol PhysicalStore: Sendable {
   func snapshot() throws(StoreError) -> any StoreSnapshot
 
   /// Replaces all data, of any size, completely or not at all.
-  func replaceAll(_ contents: [(key: String, value: [UInt8])]) throws(StoreError) -> CommitIndex
+  func replaceAll(_ contents: any StoreContents) throws(StoreError) -> CommitIndex
 
   /// Releases cached memory. The server calls it regularly.
   func trim()
@@ -107,7 +107,7 @@ extension PhysicalStore {
   package func snapshot() throws(StoreError) -> any StoreSnapshot {
     throw .unavailable("this storage has no snapshots")
   }
-  package func replaceAll(_ contents: [(key: String, value: [UInt8])]) throws(StoreError) -> CommitIndex {
+  package func replaceAll(_ contents: any StoreContents) throws(StoreError) -> CommitIndex {
     throw .unavailable("this storage has no snapshots")
   }
 }
@@ -119,11 +119,9 @@ package enum StoreChange: Sendable, Equatable {
   case everything(index: CommitIndex)
 }
 
-/// The data at one commit. Release it soon: the store cannot reuse the space of data that was deleted since.
-package protocol StoreSnapshot: AnyObject, Sendable {
+/// The data at one commit, in byte order. Release it soon: the store cannot reuse the space of data that was deleted
+/// since.
+package protocol StoreSnapshot: AnyObject, StoreContents {
   /// The last commit in the snapshot.
   var index: CommitIndex { get }
-
-  /// Visits all keys in byte order. Every call visits the same ones.
-  func forEach(_ body: (_ key: [UInt8], _ value: [UInt8]) throws -> Void) throws
 }

@@ -32,9 +32,9 @@ package struct StoreLimits: Sendable {
   }
 
   /// Checks the contents of `replaceAll`, which may be larger than a batch.
-  package func check(_ contents: [(key: String, value: [UInt8])]) throws(StoreError) {
-    for (key, value) in contents {
-      guard key.utf8.count <= keyBytes, value.count <= valueBytes else { throw .tooLarge }
+  package func check(_ contents: any StoreContents) throws(StoreError) {
+    try contents.read { (key, value) throws(StoreError) in
+      guard key.count <= keyBytes, value.count <= valueBytes else { throw .tooLarge }
     }
   }
 }

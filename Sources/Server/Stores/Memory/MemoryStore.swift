@@ -73,14 +73,16 @@ package final class MemoryStore: PhysicalStore {
     }
   }
 
-  package func replaceAll(_ replacement: [(key: String, value: [UInt8])]) throws(StoreError) -> CommitIndex {
+  package func replaceAll(_ replacement: any StoreContents) throws(StoreError) -> CommitIndex {
     try limits.check(replacement)
+    var entries: [(key: [UInt8], value: [UInt8])] = []
+    try replacement.read { entries.append(($0, $1)) }
     return try contents.withLock { contents throws(StoreError) in
       try Self.checkOpen(contents)
       contents.index += 1
       contents.values = KeyTable()
-      for (key, value) in replacement {
-        contents.values.set(Array(key.utf8), StoredValue(bytes: value, index: contents.index))
+      for (key, value) in entries {
+        contents.values.set(key, StoredValue(bytes: value, index: contents.index))
       }
       contents.tellObservers(.everything(index: contents.index))
       return contents.index

@@ -226,6 +226,9 @@ package final class RaftStore: PhysicalStore {
     }
   }
 
+  /// True while the volume has only its reserve left, so that the store takes deletions and nothing else.
+  package var isVolumeFull: Bool { false }
+
   // MARK: All data
 
   static let withoutCluster = StoreError.unavailable("this node has no contact to its cluster yet")
@@ -237,10 +240,12 @@ package final class RaftStore: PhysicalStore {
 
   /// The state database gets the new contents in one step, which is durable or has no effect. The log only gets an
   /// entry that marks the position. A store with followers would have to send them a snapshot.
-  package func replaceAll(_ contents: [(key: String, value: [UInt8])]) throws(StoreError) -> CommitIndex {
-    try limits.check(contents)
-    let contents = contents.filter { !$0.key.hasPrefix(StagedContents.reserved) }.map {
-      WriteBatch.Write.put(key: $0.key, value: $0.value)
+  package func replaceAll(_ replacement: any StoreContents) throws(StoreError) -> CommitIndex {
+    try limits.check(replacement)
+    var contents: [WriteBatch.Write] = []
+    try replacement.read { key, value in
+      let key = String(decoding: key, as: UTF8.self)
+      if !key.hasPrefix(StagedContents.reserved) { contents.append(.put(key: key, value: value)) }
     }
     if belongsToCluster.withLock({ $0 }) { return try replaceInCluster(contents) }
     let outcome = queue.exclusively { () -> Outcome in

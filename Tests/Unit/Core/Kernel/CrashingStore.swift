@@ -44,7 +44,7 @@ final class CrashingStore: PhysicalStore {
 
   func snapshot() throws(StoreError) -> any StoreSnapshot { try inner.snapshot() }
 
-  func replaceAll(_ contents: [(key: String, value: [UInt8])]) throws(StoreError) -> CommitIndex {
+  func replaceAll(_ contents: any StoreContents) throws(StoreError) -> CommitIndex {
     try inner.replaceAll(contents)
   }
 

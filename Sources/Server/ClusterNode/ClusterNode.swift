@@ -87,6 +87,7 @@ package final class ClusterNode: ClusterControl {
   var node: Node? { server.withLock { $0?.node } }
   var identity: NodeIdentity? { connected?.identity }
   package var isRemoved: Bool { removed.withLock { $0 } }
+  package var problems: [NodeProblem] { storageProblems + consensusProblems + peerProblems }
 
   // MARK: Threads
 

@@ -35,6 +35,7 @@ extension ClusterNode {
     report.isSealed = node?.isSealed ?? true
     report.term = store.clusterStatus?.term ?? status.term
     report.lastIndex = status.appliedIndex
+    report.problems = node?.problems ?? problems
     return report
   }
 
@@ -142,6 +143,7 @@ extension ClusterView.Report {
     lastIndex = UInt64(clamping: report["last_index"]?.int64Value ?? 0)
     protocolVersion = Int(clamping: report["protocol"]?.int64Value ?? 1)
     duration = TimeSpan(nanoseconds: report["echo_duration"]?.int64Value ?? 0)
+    problems = report["problems"]?.arrayValue?.compactMap(NodeProblem.init) ?? []
   }
 
   fileprivate func json(at time: Timestamp) -> JSONObject {
@@ -149,7 +151,7 @@ extension ClusterView.Report {
       "hostname": .string(hostname), "version": .string(version), "api_address": .string(apiAddress),
       "cluster_address": .string(clusterAddress), "sealed": .bool(isSealed), "term": .int(term),
       "last_index": .int(lastIndex), "time": .int(time.nanoseconds), "protocol": .int(protocolVersion),
-      "echo_duration": .int(duration.nanoseconds),
+      "echo_duration": .int(duration.nanoseconds), "problems": .array(problems.map(\.json)),
     ]
   }
 }

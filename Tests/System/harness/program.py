@@ -153,6 +153,8 @@ class Program:
         self.dev, self.audit, self.key_id, self.node = dev, audit, key_id, node
         self.port = free_port()
         self.process = None
+        # For the process: variables in addition to ours, and a command that starts it.
+        self.environment, self.prefix = {}, []
         self.root = ROOT_TOKEN if dev else joins.root if joins else None
         self.joins = joins
         self.folder = folder or tempfile.mkdtemp(prefix="coffer-trial-")
@@ -199,7 +201,7 @@ disable_mlock = true
 
     def start(self, wait=True, bound=60.0, flags=()):
         """Starts the process; returns the seconds until it answered health as an active node."""
-        arguments = [self.binary, "server", *flags]
+        arguments = [*self.prefix, self.binary, "server", *flags]
         if self.dev:
             arguments += ["-dev", f"-dev-root-token-id={ROOT_TOKEN}", "-dev-no-store-token",
                           f"-dev-listen-address=127.0.0.1:{self.port}"]
@@ -208,7 +210,8 @@ disable_mlock = true
         began = time.monotonic()
         server_logs.watch(self.log_path)
         with open(self.log_path, "ab") as log:
-            self.process = subprocess.Popen(arguments, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=self.folder)
+            self.process = subprocess.Popen(arguments, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd=self.folder,
+                                            env={**os.environ, **self.environment})
         if not wait:
             return None
         if not self.dev and self.root is None:

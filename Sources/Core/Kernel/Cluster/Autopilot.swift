@@ -52,9 +52,10 @@ package struct AutopilotState: Sendable {
       let isBehind = last > known && last - known > settings.trailingLogs
       // A sealed node may vote, but cannot take over.
       let isUnsealed = member.report?.isSealed == false
+      let hasFailure = member.report?.problems.contains(where: \.kind.isFailure) == true
       return Server(
         member: member, silence: silence,
-        isHealthy: isUnsealed && silence <= settings.lastContact && !isBehind)
+        isHealthy: isUnsealed && silence <= settings.lastContact && !isBehind && !hasFailure)
     }
   }
 
@@ -87,7 +88,7 @@ package struct AutopilotState: Sendable {
 
   private func json(of server: Server) -> JSONObject {
     let (member, report) = (server.member, server.member.report ?? ClusterView.Report())
-    return [
+    var json: JSONObject = [
       "id": .string(member.name), "name": .string(member.name), "address": .string(member.address),
       "node_status": "alive", "last_contact": .string(server.silence.goDescription), "last_term": .int(report.term),
       "last_index": .int(report.lastIndex), "healthy": .bool(server.isHealthy),
@@ -95,6 +96,8 @@ package struct AutopilotState: Sendable {
       "status": .string(member.isLeader ? "leader" : member.isVoter ? "voter" : "non-voter"), "meta": .null,
       "node_type": .string(member.isVoter ? "voter" : "non-voter"), "version": .string(report.version),
     ]
+    if !report.problems.isEmpty { json["problems"] = .array(report.problems.map(\.json)) }
+    return json
   }
 }
 

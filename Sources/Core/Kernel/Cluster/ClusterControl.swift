@@ -12,6 +12,8 @@ package protocol ClusterControl: Sendable {
   var status: ClusterView { get }
   /// Another node has removed this one. Its data must be deleted before it can join again.
   var isRemoved: Bool { get }
+  /// The problems of this node's storage and of its part in the cluster. It never waits.
+  var problems: [NodeProblem] { get }
 
   /// Returns when reads see every change that any node acknowledged before this call.
   func confirmReads() throws(StoreError)
@@ -114,6 +116,7 @@ package struct ClusterView: Sendable {
     package var duration = TimeSpan.zero
     /// The newest version of the protocol between the nodes that this one knows.
     package var protocolVersion = 1
+    package var problems: [NodeProblem] = []
 
     package init() {}
   }

@@ -35,6 +35,7 @@ extension SystemEngine {
     let status = try session.node.healthState()
     let cluster = session.node.standby == nil ? nil : session.node.composition.cluster?.status
     let isRemoved = session.node.composition.cluster?.isRemoved ?? false
+    let problems = session.node.problems
     let isStandby = cluster != nil
     let countsAsActive = try !isStandby || flag("standbyok", call)
     let state =
@@ -96,6 +97,11 @@ extension SystemEngine {
       body.bool(leader?.isHealthy ?? false)
       body.name("last_request_forwarding_heartbeat_ms")
       body.int(leader?.age.wholeMilliseconds ?? 0)
+    }
+    if !problems.isEmpty {
+      // Anybody can ask, so the causes are left out.
+      body.name("problems")
+      body.value(.strings(problems.map(\.kind.rawValue)))
     }
     body.endObject()
     return Reply(.plain(JSONText(trusted: body.bytes)), status: code)

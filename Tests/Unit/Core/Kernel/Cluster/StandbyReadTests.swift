@@ -26,6 +26,7 @@ private final class FollowedCluster: ClusterControl {
   let stepDowns = Locked(0)
   var isLeading: Bool { leads.withLock { $0 } }
   let hasOtherNodes = true
+  let problems: [NodeProblem] = []
   var status: ClusterView {
     var (view, other) = (ClusterView(), ClusterView.Member(name: "other", address: ""))
     other.report = ClusterView.Report()

@@ -1,0 +1,6 @@
+internal import Kernel
+
+extension ClusterNode {
+  /// What the contact to the other members shows about this node.
+  var peerProblems: [NodeProblem] { [] }
+}

@@ -66,6 +66,7 @@ package struct HTTPGateway: HTTPHandler {
       case .notImplemented: "not implemented"
       case .unsupportedVersion: "unsupported HTTP version"
       case .overloaded: "the server is overloaded; try again"
+      case .tooSlow: "the request took longer than max_request_duration allows; it may still take effect"
       }
     return message(.errors(failure.status, [text]), nil, behaviour(listener))
   }

@@ -37,6 +37,12 @@ struct ServerPlan {
   struct Listener {
     var http: ListenerSettings
     var behaviour: ListenerBehaviour
+
+    init(http: ListenerSettings, behaviour: ListenerBehaviour) {
+      self.http = http
+      self.http.handlerTimeout = behaviour.maxRequestDuration
+      self.behaviour = behaviour
+    }
   }
 
   /// Runs after the node is created and before the server accepts requests. `printLine` prints to standard output.

@@ -64,7 +64,10 @@ extension Connection {
       remoteAddress: peer.host, remotePort: peer.port, isTLS: isTLS,
       protocolName: head.minorVersion == 0 ? "HTTP/1.0" : "HTTP/1.1", clientCertificates: certificates,
       arrived: requestStart)
-    let response = reactor.respond(to: request)
+    guard let response = reactor.respond(to: request, for: .http1(self, unsent: worker.output), worker) else {
+      worker.output = []
+      return .transferred
+    }
     hasServed = true
     served += 1
     let keepsAlive = head.keepsAlive && !reactor.isStopping

@@ -12,7 +12,10 @@ final class HTTP2Session: @unchecked Sendable {
 
   /// Messages from other threads to the owner.
   enum Delivery: Sendable {
-    case response(Int32, HTTPResponse)
+    /// The handler has returned. It has no response if it was overdue.
+    case response(Int32, HTTPResponse?)
+    /// The handler still runs, and counts against the limit of streams until it returns.
+    case overdue(Int32, HTTPResponse)
     /// A streamed response has more bytes or has ended.
     case more(Int32)
   }
@@ -198,8 +201,9 @@ final class HTTP2Session: @unchecked Sendable {
       case .response(let id, let response):
         running -= 1
         served += 1
-        guard let stream = streams[id], !stream.hasResponse else { continue }
-        respond(stream, response)
+        if let response, let stream = streams[id], !stream.hasResponse { respond(stream, response) }
+      case .overdue(let id, let response):
+        if let stream = streams[id], !stream.hasResponse { respond(stream, response) }
       case .more(let id):
         if let session, streams[id] != nil { nghttp2_session_resume_data(session, id) }
       }

@@ -5,12 +5,12 @@ internal import Primitives
 package protocol HTTPHandler: Sendable {
   func handle(_ request: HTTPRequest) -> HTTPResponse
 
-  /// The response to a request that the server refused before it was complete. The body must be `.bytes`. The
-  /// connection closes after it.
+  /// The response to a request that the server refused before it was complete, or that `handle` took too long for. The
+  /// body must be `.bytes`. The connection closes after it.
   func failure(_ failure: HTTPFailure, listener: Int) -> HTTPResponse
 }
 
-/// Why the server refused a request before it reached the handler.
+/// Why the server responds to a request in the place of the handler.
 package enum HTTPFailure: Error, Sendable, Equatable {
   /// Not HTTP, or ambiguous: two programs could read it as different requests.
   case badRequest(String)
@@ -23,6 +23,8 @@ package enum HTTPFailure: Error, Sendable, Equatable {
   case unsupportedVersion
   /// The limit of unfinished requests or of streams is reached.
   case overloaded
+  /// The handler has not responded within `ListenerSettings.handlerTimeout`. It still runs.
+  case tooSlow
 
   package var status: Int {
     switch self {
@@ -32,7 +34,7 @@ package enum HTTPFailure: Error, Sendable, Equatable {
     case .timeout: 408
     case .notImplemented: 501
     case .unsupportedVersion: 505
-    case .overloaded: 503
+    case .overloaded, .tooSlow: 503
     }
   }
 }

@@ -35,6 +35,7 @@ final class Reactor: @unchecked Sendable {
   let log: HTTPServerLog?
   let registry: Registry
   let jobs: JobQueue
+  let handlerCalls = HandlerCalls()
   let supervisorWakeup: EventNotifier
   /// The number of running carriers and stream threads, plus the supervisor.
   let liveThreads = ConditionLocked(0)

@@ -24,7 +24,8 @@ extension Reactor {
   /// A quarter of the shortest timeout, so that none is exceeded by much.
   private var sweepInterval: UInt64 {
     let times = listeners.map { $0.settings.timeouts ?? limits.timeouts }
-    let shortest = times.flatMap(\.all).map(\.nanoseconds).filter { $0 > 0 }.min() ?? 1_000_000_000
+    let all = times.flatMap(\.all) + listeners.map(\.settings.handlerTimeout)
+    let shortest = all.map(\.nanoseconds).filter { $0 > 0 }.min() ?? 1_000_000_000
     return UInt64(min(max(shortest / 4, 10_000_000), 1_000_000_000))
   }
 
@@ -38,6 +39,7 @@ extension Reactor {
     for connection in registry.claimExpired(now: WallClock.monotonicNanoseconds()) {
       finish(connection, connection.expire(worker), worker)
     }
+    respondToOverdueCalls(worker)
   }
 
   /// Parks or closes a connection that the supervisor or the stopping thread has claimed.

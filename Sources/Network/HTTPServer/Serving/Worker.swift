@@ -7,15 +7,20 @@ final class Worker: FiberWorker {
   /// Responses that are not sent yet. Empty between events.
   var output: [UInt8] = []
   var date: DateLine
+  let call = HandlerCalls.Slot()
 
   init(_ reactor: Reactor) {
     self.reactor = reactor
     input = .allocate(byteCount: 64 << 10, alignment: 16)
     output.reserveCapacity(32 << 10)
     date = DateLine(clock: reactor.clock)
+    reactor.handlerCalls.add(call)
   }
 
-  deinit { input.deallocate() }
+  deinit {
+    reactor.handlerCalls.remove(call)
+    input.deallocate()
+  }
 
   /// A connection, a job or a listener is ready.
   func serve(_ event: CarrierEvent) {
@@ -99,7 +104,7 @@ extension Reactor {
           return
         }
         for job in ready { jobs.push(.respond(job)) }
-        last.session.deliver(.response(last.stream, respond(to: last.request)))
+        deliverResponse(to: last, worker)
         guard let again = registry.claim(token, events: Self.wake) else { return }
         connection = again
         outcome = connection.process(events: 0, worker)
@@ -119,7 +124,11 @@ extension Reactor {
   }
 
   func respond(_ job: HTTP2Job, _ worker: Worker) {
-    job.session.deliver(.response(job.stream, respond(to: job.request)))
+    deliverResponse(to: job, worker)
     if let connection = registry.claim(job.token, events: Self.wake) { serve(connection, events: 0, worker) }
+  }
+
+  private func deliverResponse(to job: HTTP2Job, _ worker: Worker) {
+    job.session.deliver(.response(job.stream, respond(to: job.request, for: .http2(job), worker)))
   }
 }

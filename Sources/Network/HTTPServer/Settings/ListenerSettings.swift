@@ -1,4 +1,4 @@
-internal import Primitives
+package import Primitives
 
 /// The settings of one listener.
 package struct ListenerSettings: Sendable {
@@ -16,6 +16,8 @@ package struct ListenerSettings: Sendable {
   package var maxRequestBytes: Int
   /// Nil means `ServerLimits.timeouts`.
   package var timeouts: ClientTimeouts?
+  /// From the first byte of a request until the handler returns. Zero means no limit.
+  package var handlerTimeout = TimeSpan.zero
 
   package init(
     address: Address, tls: TLSSettings? = nil, maxRequestBytes: Int = 32 << 20, timeouts: ClientTimeouts? = nil

@@ -85,12 +85,14 @@ spec:
               port: https
               path: /v1/sys/health?standbyok=true
             periodSeconds: 5
+            timeoutSeconds: 3
           livenessProbe:
             httpGet:
               scheme: HTTPS
               port: https
               path: /v1/sys/health?standbyok=true&sealedcode=204&uninitcode=204
             initialDelaySeconds: 60
+            timeoutSeconds: 5
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -27,6 +27,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not respond"
           runbook: "docs/operate/runbooks.md#a-sealed-server"
+      - alert: CofferNodeFails
+        expr: vault_core_problem{job="coffer",kind=~"stopped|stalled|damaged"} == 1
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} cannot serve: {{ $labels.kind }}"
+          runbook: "docs/operate/runbooks.md#a-failing-node"
+      - alert: CofferDataVolumeIsFull
+        expr: vault_core_problem{job="coffer",kind="volume_full"} == 1
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "The data volume of {{ $labels.instance }} is full"
+          runbook: "docs/operate/runbooks.md#a-full-data-volume"
       - alert: CofferAuditFails
         expr: increase(vault_audit_log_request_failure{job="coffer"}[5m]) + increase(vault_audit_log_response_failure{job="coffer"}[5m]) > 0
         labels: {severity: page}
@@ -69,6 +83,20 @@ groups:
         annotations:
           summary: "The cluster stops if one more node fails"
           runbook: "docs/operate/runbooks.md#lost-quorum"
+      - alert: CofferDataVolumeFillsUp
+        expr: vault_core_problem{job="coffer",kind="volume_low"} == 1
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The data volume of {{ $labels.instance }} is nearly full"
+          runbook: "docs/operate/runbooks.md#a-full-data-volume"
+      - alert: CofferClockIsWrong
+        expr: vault_core_problem{job="coffer",kind="clock"} == 1
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is wrong"
+          runbook: "docs/operate/runbooks.md#a-wrong-clock"
       - alert: CofferSnapshotMissing
         expr: vault_autosnapshots_last_success_age{job="coffer"} > 93600
         labels: {severity: ticket}

@@ -110,7 +110,8 @@ server:
     labels: {}
   persistentVolumeClaimRetentionPolicy: {}
 
-  # A sealed server is not ready. A restart would not help it, so it counts as alive.
+  # A server that is sealed, has damaged data or cannot commit is not ready. A restart would not help it, so it counts
+  # as alive. One with a full volume stays ready, because only deletions make room.
   readinessProbe:
     enabled: true
     path: /v1/sys/health?standbyok=true

@@ -34,6 +34,9 @@ struct AutopilotStateCommand: Command {
       ] where server.value[name] != nil {
         row(6, title, server.value[name])
       }
+      for problem in server.value["problems"]?.arrayValue ?? [] {
+        row(6, "Problem", .string(PlainText.oneLine("\(problem["kind"].cell): \(problem["cause"].cell)")))
+      }
     }
   }
 }

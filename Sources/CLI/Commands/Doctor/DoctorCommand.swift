@@ -44,8 +44,11 @@ package struct DoctorCommand: Command {
     var probe = client
     probe.configuration.timeout = min(client.configuration.timeout, Self.statusTimeout)
     let status = try? probe.object(APIRequest("GET", "sys/seal-status"))
+    let ofServer = server(call, client, other, status)
+    // Autopilot has the same problems with their causes, if the cluster can still be asked.
+    let ofNode = NodeProblems.ofServer(probe).filter { own in !ofServer.contains { $0.check == own.check } }
     let findings =
-      (configuration(call, other, isRunning: status != nil) + server(call, client, other, status) + services(call))
+      (configuration(call, other, isRunning: status != nil) + ofNode + ofServer + services(call))
       .enumerated().sorted {
         ($0.element.severity.rawValue, $0.offset) < ($1.element.severity.rawValue, $1.offset)
       }.map(\.element)

@@ -101,14 +101,17 @@ struct ServerChecks {
   private func cluster() -> [DoctorFinding] {
     guard let state = read("sys/storage/raft/autopilot/state") else { return [] }
     let servers = state["servers"]?.objectValue?.members ?? []
-    let ill = servers.filter { $0.value["healthy"] != true }.map(\.name)
+    let problems = servers.flatMap(NodeProblems.of)
+    // A node that says what is wrong needs no guess, and should not be replaced.
+    let ill = servers.filter { $0.value["healthy"] != true && $0.value["problems"] == nil }.map(\.name)
     if !ill.isEmpty {
-      return [
+      return problems + [
         DoctorFinding(
           .failure, "cluster", "these nodes are sealed, silent or behind: \(ill.joined(separator: ", "))",
           advice: "run coffer status there; replace a lost node: coffer operator raft remove-peer NODE")
       ]
     }
+    if !problems.isEmpty { return problems }
     if servers.count > 1, state["failure_tolerance"]?.int64Value == 0 {
       return [DoctorFinding(.warning, "cluster", "no node may fail", advice: "add a third node")]
     }

@@ -7,6 +7,10 @@ extension Node {
   func updateGauges() {
     let metrics = composition.metrics
     updateStorageGauges(metrics)
+    let kinds = problems.map(\.kind)
+    metrics.setGauges(
+      "vault.core.problem",
+      NodeProblem.Kind.allCases.map { (labels: [("kind", $0.rawValue)], value: kinds.contains($0) ? 1 : 0) })
     guard let state else { return gauges.clear(metrics) }
     do { try gauges.updateIfDue(state, metrics, now: composition.clock.now()) } catch {
       log.debug("cannot count tokens and secrets for the metrics", [("error", "\(error)")])

@@ -10,6 +10,7 @@ private enum Fields {
   static let codes = [
     ("activecode", 200), ("standbycode", 429), ("drsecondarycode", 472), ("performancestandbycode", 473),
     ("haunhealthycode", 474), ("removedcode", 530), ("sealedcode", 503), ("uninitcode", 501),
+    ("stoppedcode", 500),
   ]
 }
 
@@ -32,21 +33,22 @@ extension SystemEngine {
 
   private static func health(_ call: Call) throws -> Reply {
     let session = try call.session
-    let status = try session.node.healthState()
+    let problems = session.node.problems
+    let failure = Self.state(of: problems)
+    let status: (isInitialized: Bool, isSealed: Bool, cluster: ClusterIdentity?)
+    do { status = try session.node.healthState() } catch  where failure != nil {
+      status = (true, session.node.isSealed, nil)
+    }
     let cluster = session.node.standby == nil ? nil : session.node.composition.cluster?.status
     let isRemoved = session.node.composition.cluster?.isRemoved ?? false
-    let problems = session.node.problems
     let isStandby = cluster != nil
     let countsAsActive = try !isStandby || flag("standbyok", call)
     let state =
-      isRemoved
-      ? "removedcode"
-      : !status.isInitialized
-        ? "uninitcode"
-        : status.isSealed
-          ? "sealedcode"
-          : countsAsActive
-            ? "activecode" : cluster?.leader?.isHealthy == false ? "haunhealthycode" : "standbycode"
+      if isRemoved { "removedcode" } else if let failure { failure } else if !status.isInitialized {
+        "uninitcode"
+      } else if status.isSealed { "sealedcode" } else if countsAsActive {
+        "activecode"
+      } else if cluster?.leader?.isHealthy == false { "haunhealthycode" } else { "standbycode" }
     var code = 0
     for (name, defaultCode) in Fields.codes {
       let requested = try Self.code(name, call) ?? defaultCode
@@ -105,6 +107,18 @@ extension SystemEngine {
     }
     body.endObject()
     return Reply(.plain(JSONText(trusted: body.bytes)), status: code)
+  }
+
+  /// Nil if the node can serve in spite of its problems.
+  ///
+  /// Liveness probes accept the status of a sealed node, so a node that a restart would not help gets that one. A node
+  /// with a full volume must stay reachable, because only deletions make room.
+  private static func state(of problems: [NodeProblem]) -> String? {
+    func has(_ kind: NodeProblem.Kind) -> Bool { problems.contains { $0.kind == kind } }
+    if has(.damaged) { return "sealedcode" }
+    if has(.volumeFull) { return has(.stopped) ? "sealedcode" : nil }
+    if has(.stopped) { return "stoppedcode" }
+    return has(.stalled) ? "sealedcode" : nil
   }
 
   private static func flag(_ name: String, _ call: Call) throws(EngineError) -> Bool {

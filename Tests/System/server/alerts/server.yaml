@@ -165,3 +165,40 @@ tests:
             exp_annotations:
               summary: a uses more than 80 % of its memory limit
               runbook: 'docs/operate/runbooks.md#growing-memory'
+  - name: the problems that nodes report
+    interval: 1m
+    input_series:
+      - {series: 'vault_core_problem{job="coffer",instance="a",kind="damaged"}', values: '1x30'}
+      - {series: 'vault_core_problem{job="coffer",instance="a",kind="volume_full"}', values: '1x30'}
+      - {series: 'vault_core_problem{job="coffer",instance="a",kind="volume_low"}', values: '1x30'}
+      - {series: 'vault_core_problem{job="coffer",instance="a",kind="clock"}', values: '1x30'}
+      - {series: 'vault_core_problem{job="coffer",instance="a",kind="stopped"}', values: '0x30'}
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: CofferNodeFails
+        exp_alerts:
+          - exp_labels: {severity: page, job: coffer, instance: a, kind: damaged}
+            exp_annotations:
+              summary: 'a cannot serve: damaged'
+              runbook: 'docs/operate/runbooks.md#a-failing-node'
+      - eval_time: 12m
+        alertname: CofferDataVolumeIsFull
+        exp_alerts:
+          - exp_labels: {severity: page, job: coffer, instance: a, kind: volume_full}
+            exp_annotations:
+              summary: 'The data volume of a is full'
+              runbook: 'docs/operate/runbooks.md#a-full-data-volume'
+      - eval_time: 12m
+        alertname: CofferDataVolumeFillsUp
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: coffer, instance: a, kind: volume_low}
+            exp_annotations:
+              summary: 'The data volume of a is nearly full'
+              runbook: 'docs/operate/runbooks.md#a-full-data-volume'
+      - eval_time: 12m
+        alertname: CofferClockIsWrong
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: coffer, instance: a, kind: clock}
+            exp_annotations:
+              summary: 'The clock of a is wrong'
+              runbook: 'docs/operate/runbooks.md#a-wrong-clock'

@@ -54,6 +54,29 @@ private struct Diagnose: Command {
     #expect(fixture.output.hasPrefix(finding), "\(fixture.output)")
   }
 
+  private static let health =
+    "GET /v1/sys/health?standbycode=200&haunhealthycode=200&sealedcode=200&uninitcode=200&removedcode=200"
+    + "&stoppedcode=200"
+
+  @Test func namesTheProblemsOfANodeThatServesNothing() {
+    fixture.on("GET /v1/sys/seal-status", 500, #"{"errors":["internal error"]}"#)
+      .on(Self.health, 200, #"{"problems":["damaged"]}"#)
+    #expect(run() == 2)
+    #expect(fixture.output.hasPrefix("[failure] damaged: this node has damaged data\n"), "\(fixture.output)")
+  }
+
+  @Test func prefersTheCausesThatAutopilotKnows() {
+    let problem = #"{"healthy":false,"problems":[{"kind":"volume_full","cause":"0 bytes are free"}]}"#
+    fixture.on("GET /v1/sys/seal-status", 200, #"{"initialized":true,"sealed":false}"#)
+      .on("GET /v1/auth/token/lookup-self", 200, #"{"request_id":"r","data":{"policies":["ops"]}}"#)
+      .onOthers(403, #"{"errors":["permission denied"]}"#)
+      .on("GET /v1/sys/storage/raft/autopilot/state", 200, #"{"request_id":"r","data":{"servers":{"n1":\#(problem)}}}"#)
+      .on(Self.health, 200, #"{"problems":["volume_full"]}"#)
+    #expect(run() == 2)
+    #expect(fixture.output.hasPrefix("[failure] volume_full: n1 has a full data volume: 0 bytes are free\n"))
+    #expect(!fixture.output.contains("this node") && !fixture.output.contains("remove-peer"), "\(fixture.output)")
+  }
+
   @Test func asksTheSchedulesForSnapshots() {
     let folder = "GET /v1/sys/storage/raft/snapshot-auto/"
     // A standby's status has no `last_snapshot`.

@@ -38,6 +38,15 @@ import Testing
     }
   }
 
+  @Test(arguments: NodeProblem.Kind.allCases)
+  func aProblemIsShownWithItsCause(kind: NodeProblem.Kind) {
+    var (view, now) = cluster(silentFor: [.zero, .seconds(1), .seconds(1)])
+    view.members[2].report?.problems = [NodeProblem(kind, "why")]
+    let state = AutopilotState(view, AutopilotSettings([:]), leaderSince: start, now: now).json
+    #expect(state["servers"]?["n2"]?["problems"] == [["kind": .string(kind.rawValue), "cause": "why"]])
+    #expect(state["failure_tolerance"] == ([.volumeLow, .peerUnreachable].contains(kind) ? 1 : 0))
+  }
+
   @Test func sealedNodesAreUnhealthy() {
     let (healthy, now) = cluster(silentFor: [.zero, .seconds(1), .seconds(1)])
     var view = healthy

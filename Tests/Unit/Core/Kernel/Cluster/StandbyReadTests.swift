@@ -26,7 +26,8 @@ private final class FollowedCluster: ClusterControl {
   let stepDowns = Locked(0)
   var isLeading: Bool { leads.withLock { $0 } }
   let hasOtherNodes = true
-  let problems: [NodeProblem] = []
+  let ownProblems = Locked<[NodeProblem]>([])
+  var problems: [NodeProblem] { ownProblems.withLock { $0 } }
   var status: ClusterView {
     var (view, other) = (ClusterView(), ClusterView.Member(name: "other", address: ""))
     other.report = ClusterView.Report()
@@ -122,6 +123,24 @@ private final class Pair {
 }
 
 @Suite struct StandbyReadTests {
+  @Test(
+    arguments: [
+      ([], 200, 200), ([.volumeFull], 200, 200), ([.stalled, .volumeFull], 200, 200), ([.clock], 200, 200),
+      ([.stalled], 503, 204), ([.damaged], 503, 204), ([.damaged, .stopped], 503, 204),
+      ([.stopped, .volumeFull], 503, 204), ([.stopped], 500, 500),
+    ] as [([NodeProblem.Kind], Int, Int)])
+  func probesActOnProblems(kinds: [NodeProblem.Kind], ready: Int, alive: Int) throws {
+    let pair = try Pair()
+    pair.cluster.ownProblems.withLock { $0 = kinds.map { NodeProblem($0, "a secret cause") } }
+    func probe(_ query: JSONObject) -> WireResponse {
+      RequestPipeline(node: pair.standby).handle(pair.leader.request(.read, "sys/health", token: "", query: query))
+    }
+    #expect(probe(["standbyok": "true"]).status == ready)
+    #expect(probe(["standbyok": "true", "sealedcode": "204"]).status == alive)
+    let shown = TestServer.answer(probe(["standbyok": "true"])).json["problems"]
+    #expect(shown == (kinds.isEmpty ? nil : .strings(kinds.map(\.rawValue))))
+  }
+
   @Test func standbysServeReadsThatChangeNothing() throws {
     let pair = try Pair()
     #expect(pair.read("kv/a")?.data["n"] == 1)

@@ -82,6 +82,10 @@ extension IdentityEngine {
     for type in rule.mountTypes where !mounts.all(.auth).contains(where: { $0.entry.type == type }) {
       throw EngineError.invalid("one of the auth method types provided is invalid")
     }
+    let types = rule.mountTypes + rule.mountAccessors.compactMap { mounts.mount(accessor: $0)?.entry.type }
+    if types.contains("token") {
+      throw EngineError.invalid("the token method has no logins, so it cannot require a second factor")
+    }
     for id in rule.groupIDs where store.group(id: id) == nil {
       throw EngineError.invalid("one of the provided group ids doesn't exist")
     }

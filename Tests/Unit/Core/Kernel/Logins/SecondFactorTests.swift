@@ -146,6 +146,16 @@ struct SecondFactorTests {
     #expect(fixture.login("ada").token == nil && fixture.login("cleo").token == nil)
   }
 
+  @Test func anEnforcementThatCanHaveNoEffectIsRefused() throws {
+    let fixture = try MFAFixture()
+    let accessor = try #require(fixture.server.send(.read, "sys/auth").data["token/"]?["accessor"]?.stringValue)
+    for subjects in [#""auth_method_types":["badge","token"]"#, #""auth_method_accessors":["\#(accessor)"]"#] {
+      let body = #"{"mfa_method_ids":["\#(fixture.method)"],\#(subjects)}"#
+      let answer = fixture.server.send(.update, "identity/mfa/login-enforcement/r", body)
+      #expect(answer.status == 400 && answer.text.contains("the token method has no logins"), "\(answer.text)")
+    }
+  }
+
   @Test func allEnforcementsMustBeSatisfied() throws {
     let fixture = try MFAFixture()
     try fixture.enrol("ada")

@@ -40,7 +40,7 @@ test-long: build ## long loads, packages, a second compilation, arm64 and saniti
 	@Scripts/test-programs tests long
 	@exec Scripts/test long --only='$(FILTER)'
 
-simulate: ## HISTORIES (100000) clusters in virtual time, with crashes and partitions
+simulate: ## HISTORIES (100000) clusters in virtual time, with crashes, partitions and broken disks
 	@Scripts/quick-build --build-tests
 	@COFFER_HISTORIES=$(HISTORIES) .build/quick/release/cofferPackageTests.xctest --testing-library swift-testing \
 		--filter SimulationTests

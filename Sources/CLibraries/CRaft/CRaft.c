@@ -2,6 +2,7 @@
 #include "CRaft.h"
 
 #include <dlfcn.h>
+#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -213,6 +214,11 @@ int coffer_raft_receive(
   if (own) own->role = RAFT_VOTER;
   int result = step(c, &event, now, update);
   if (own) own->role = role;
+  // A term that has a leader needs no more votes. A node from an old copy of its disk may have forgotten its own one.
+  if (!result && m->type == RAFT_APPEND_ENTRIES && m->term == c->raft.current_term && !c->raft.voted_for) {
+    c->raft.voted_for = m->server;
+    update->flags |= RAFT_UPDATE_VOTED_FOR;
+  }
   free(made);
   return result;
 }
@@ -330,6 +336,40 @@ void coffer_raft_forget_leader(coffer_raft *c) {
 uint64_t coffer_raft_match_index(const coffer_raft *c, uint64_t server) {
   raft_index index = 0;
   return lib.raft_match_index(&c->raft, server, &index) == 0 ? index : 0;
+}
+
+// A row of the leader's table of members, which the library's header does not describe.
+struct row {
+  uint16_t state;
+  uint16_t others[3];
+  uint64_t next;
+  uint64_t match;
+  uint64_t times[4];
+};
+
+bool coffer_raft_forget_progress(coffer_raft *c, uint64_t server) {
+  if (c->raft.state != RAFT_LEADER) return false;
+  struct row *rows = (struct row *)c->raft.leader_state.progress, *found = NULL;
+  unsigned count = c->raft.configuration.n;
+  // Another build of the library could have other rows.
+  if (malloc_usable_size(rows) < count * sizeof *rows) return false;
+  for (unsigned i = 0; i < count; i++) {
+    raft_id id = c->raft.configuration.servers[i].id;
+    if (rows[i].match != coffer_raft_match_index(c, id)) return false;
+    if (id == server) found = &rows[i];
+  }
+  if (!found) return false;
+  // As at the beginning of a term: the leader searches for the end of the member's log.
+  found->state = 0;
+  found->next = coffer_raft_last_index(c) + 1;
+  found->match = 0;
+  return true;
+}
+
+uint64_t coffer_raft_member(const coffer_raft *c, unsigned place, bool *is_voter) {
+  if (place >= c->raft.configuration.n) return 0;
+  *is_voter = c->raft.configuration.servers[place].role == RAFT_VOTER;
+  return c->raft.configuration.servers[place].id;
 }
 
 void coffer_raft_set_election_timeout(coffer_raft *c, unsigned milliseconds) {

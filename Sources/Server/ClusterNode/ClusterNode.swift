@@ -26,6 +26,9 @@ package final class ClusterNode: ClusterControl {
   let log: Logger
   let heartbeats = Heartbeats()
   let joining = Locked(JoiningState())
+  let handoverRule = Locked(HandoverRule())
+  /// When to ask the members for their leader, in monotonic nanoseconds. Nil while this node reaches it.
+  let leaderSearch = Locked<UInt64?>(nil)
   /// The nodes that the configuration names, or that Kubernetes may run.
   let configuredPeers = Locked<[JoinTarget]>([])
   let links = Locked<Links?>(nil)
@@ -96,6 +99,8 @@ package final class ClusterNode: ClusterControl {
     if isStopped.withLock({ $0 }) { return false }
     if let status = store.clusterStatus {
       node?.followLeadership()
+      // The node has stepped back, and loads its state anew when it leads again.
+      if status.condition.isSuspended, node?.state == nil { store.resumeLeading() }
       node?.refreshStandby()
       updateAddresses()
       if status.isLeading { removeAbandonedRestore() }
@@ -119,8 +124,10 @@ package final class ClusterNode: ClusterControl {
 
   private func reportToLeader() -> Bool {
     if isStopped.withLock({ $0 }) { return false }
-    if !isRemoved, let status = store.clusterStatus, !status.isLeading, let links = connected {
-      report(status, links)
+    giveWayIfUnhealthy()
+    if !isRemoved, let status = store.clusterStatus, let links = connected {
+      if !status.isLeading { report(withIntroducedMembers(status), links) }
+      searchLeader(status, links)
       // A new leader hears from this node at once, and this node soon notices that the leader's process has ended.
       _ = store.waitForClusterChange(from: status, atMost: Heartbeats.interval)
     } else {

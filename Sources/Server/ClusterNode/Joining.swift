@@ -15,6 +15,8 @@ struct JoiningState: Sendable {
   var sealConfiguration: [UInt8]?
   /// The members that the leader has named.
   var introduced: [Consensus.Member] = []
+  /// When it named them, in monotonic nanoseconds.
+  var introduction: UInt64 = 0
   /// What has been logged already.
   var failures: StringSet = []
 }
@@ -25,18 +27,17 @@ struct JoiningState: Sendable {
 extension ClusterNode {
   private static let retryInterval = TimeSpan.milliseconds(500)
   private static let dataTimeout = TimeSpan.seconds(60)
+  private static let removal = EngineError(
+    status: 500,
+    messages: [
+      "node has been removed from the HA cluster. All vault data for this node must be cleaned up before it can be "
+        + "added back"
+    ])
 
   package var sealConfigurationOfJoinedCluster: [UInt8]? { joining.withLock { $0.sealConfiguration } }
 
   package func join(_ target: JoinTarget) throws(EngineError) {
-    if isRemoved {
-      throw EngineError(
-        status: 500,
-        messages: [
-          "node has been removed from the HA cluster. All vault data for this node must be cleaned up before it can be "
-            + "added back"
-        ])
-    }
+    if isRemoved { throw Self.removal }
     let (_, answer) = try challenge(target)
     guard let configuration = (answer["seal_configuration"]?.stringValue).flatMap({ try? Base64.decode($0) }) else {
       throw .challengeFailed
@@ -96,8 +97,9 @@ extension ClusterNode {
     guard let target = joining.withLock({ $0.sealConfiguration == nil ? nil : $0.target }) else {
       return try takePart()
     }
+    if isRemoved { throw Self.removal }
     let links: Links
-    do { links = try connect() } catch {
+    do { links = try connectAsNewNode() } catch {
       throw EngineError(status: 500, messages: ["cannot listen for the other nodes: \(error)"])
     }
     let (nonce, challenge) = try challenge(target)
@@ -118,7 +120,10 @@ extension ClusterNode {
       let leaderProof = (answer["proof"]?.stringValue).flatMap({ try? Base64.decode($0) }),
       JoinProof.isEqual(leaderProof, proof.ofLeader(members))
     else { throw EngineError(status: 500, messages: ["the other node does not know the root key of its cluster"]) }
-    joining.withLock { $0.introduced = members.members }
+    joining.withLock { joining in
+      joining.introduced = members.members
+      joining.introduction = WallClock.monotonicNanoseconds()
+    }
     do throws(StoreError) {
       if store.clusterStatus == nil {
         try store.enterCluster(
@@ -131,14 +136,35 @@ extension ClusterNode {
     log.info("joined the cluster", [("members", members.members.map(\.name).joined(separator: ", "))])
   }
 
+  /// A node that has lost its data but kept its identity would still count as the voter that it was.
+  private func connectAsNewNode() throws -> Links {
+    try membership.withTurn { (_) throws(StoreError) in
+      if connected == nil, store.appliedIndex == 0 { try writeLocalFile("node.pem", nil) }
+    }
+    return try connect()
+  }
+
   private func waitForData() throws(EngineError) {
     let end = WallClock.monotonicNanoseconds() + UInt64(Self.dataTimeout.nanoseconds)
     while (try? store.clusterMembers) == nil {
       guard WallClock.monotonicNanoseconds() < end else {
         throw Self.refused("the node has joined, but still waits for the data of its cluster: unseal it again later")
       }
+      if isRemoved { throw Self.removal }
       if wait(.milliseconds(20)) { throw Self.refused("the node stops") }
     }
+  }
+
+  /// A node that waits for its data reports, too. So it learns if it is removed, and does not ask to join again.
+  func withIntroducedMembers(_ status: ClusterStatus) -> ClusterStatus {
+    let (members, since) = joining.withLock { ($0.introduced, $0.introduction) }
+    // Older leaders answer before the new member is committed, and call it removed until then.
+    guard status.configuration.members.isEmpty, WallClock.monotonicNanoseconds() > since + 2_000_000_000 else {
+      return status
+    }
+    var status = status
+    status.configuration = ClusterConfiguration(members)
+    return status
   }
 
   // MARK: Calls to the cluster's API

@@ -57,7 +57,16 @@ extension ClusterNode {
       "only the leader can change the seal, and this node does not become it: start all nodes with the new seal first")
   }
 
-  package func stepDown() throws(EngineError) { try stepDown(within: Self.changeTimeout) }
+  package func stepDown() throws(EngineError) {
+    guard let status = store.clusterStatus, status.leader == status.id, status.configuration.voters.count > 1 else {
+      return
+    }
+    try stepDown(within: Self.changeTimeout)
+    // A leader also loses its office when it loses its majority.
+    guard waitForStatus({ $0.leader != nil && $0.leader != $0.id }) else {
+      throw Self.refused("no other node has taken over")
+    }
+  }
 
   func stepDown(within limit: TimeSpan) throws(EngineError) {
     guard let status = store.clusterStatus, status.isLeading, status.configuration.voters.count > 1 else { return }
@@ -66,18 +75,20 @@ extension ClusterNode {
   }
 
   package func remove(_ name: String) throws(EngineError) {
-    guard let member = members.first(where: { $0.name == name }) else { return }
-    if member.id != identity?.id { return try change { () throws(StoreError) in try store.removeMember(member.id) } }
+    guard store.clusterStatus != nil else { return }
+    guard members.contains(where: { $0.name == name && $0.id == identity?.id }) else {
+      return try change { () throws(StoreError) in try store.removeMember(named: name) }
+    }
     guard members.count > 1 else { throw Self.refused("cannot remove the only node of the cluster") }
     try stepDown()
-    guard waitForStatus({ $0.leader != nil && $0.leader != member.id }), let links = connected,
-      let leader = members.first(where: { $0.id == store.clusterStatus?.leader }),
+    guard let links = connected, let leader = members.first(where: { $0.id == store.clusterStatus?.leader }),
       let response = try? http.send(PeerNetwork.request("POST", "/leave", to: leader, links.identity)),
       response.status == 204
     else { throw Self.refused("the new leader could not remove this node: try again") }
   }
 
-  /// Only one change of the members can be under way, so this tries again.
+  /// Only one change of the members can be under way, so this tries again. A change that was made already has no
+  /// effect.
   func change(_ body: () throws(StoreError) -> Void) throws(EngineError) {
     let end = WallClock.monotonicNanoseconds() + UInt64(Self.changeTimeout.nanoseconds)
     while true {

@@ -57,7 +57,7 @@ extension ClusterNode {
 
   private var calls: PeerServer.Calls {
     var calls = PeerServer.Calls(
-      members: { [weak self] in self?.members ?? [] }, receive: { [weak self] in self?.store.receive($0) },
+      members: { [weak self] in self?.peers ?? [] }, receive: { [weak self] in self?.store.receive($0) },
       sendState: { [weak self] output in try self?.store.sendState(to: output) })
     calls.knowsAllMembers = { [weak self] in
       guard let self, store.clusterStatus?.isLeading == true else { return false }
@@ -72,6 +72,7 @@ extension ClusterNode {
   private func answer(_ request: HTTPRequest, from member: Consensus.Member) -> HTTPResponse {
     switch (request.method, request.path) {
     case ("POST", "/heartbeat"): return answerHeartbeat(request.body, from: member)
+    case ("GET", "/leader"): return describeLeader()
     case ("POST", "/leave"):
       // The old leader asks as soon as it knows the new one, which must first commit an entry of its own term.
       _ = waitForStatus(atMost: .seconds(1)) { $0.isLeading }

@@ -101,6 +101,10 @@ uint64_t coffer_raft_deadline(const coffer_raft *raft);
 uint64_t coffer_raft_transferee(const coffer_raft *raft);
 // The last entry that the server is known to have. Only a leader knows it; otherwise this is 0.
 uint64_t coffer_raft_match_index(const coffer_raft *raft, uint64_t server);
+// Makes the leader forget which entries the server has. The library itself never does. False if it is not possible.
+bool coffer_raft_forget_progress(coffer_raft *raft, uint64_t server);
+// The id of the member at this place of the newest configuration. 0 after the last one.
+uint64_t coffer_raft_member(const coffer_raft *raft, unsigned place, bool *is_voter);
 // A follower that knows a leader refuses its vote to others.
 void coffer_raft_forget_leader(coffer_raft *raft);
 void coffer_raft_set_election_timeout(coffer_raft *raft, unsigned milliseconds);

@@ -15,6 +15,7 @@ enum MessageCheck {
       return offer.position.index == 0 ? "an empty snapshot" : fault(offer.position, offer.term)
     case .takeOver(let message): return fault(message.last, message.term)
     case .readIndex(let message): return fault(message.position, message.term)
+    case .loss(let notice): return fault(notice.needed, notice.term)
     case .voteResult, .confirm, .confirmed, .readIndexRequest: return nil
     }
   }

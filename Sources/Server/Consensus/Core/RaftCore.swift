@@ -69,10 +69,21 @@ final class RaftCore {
   /// When to call `timeout`.
   var deadline: Milliseconds { coffer_raft_deadline(raft) }
   func matchIndex(of member: NodeID) -> UInt64 { coffer_raft_match_index(raft, member) }
+  /// The member has lost entries. False if the leader cannot forget that it had them.
+  func forgetProgress(of member: NodeID) -> Bool { coffer_raft_forget_progress(raft, member) }
   /// A node that knows a leader refuses its vote to others. Only candidates forget the leader on their own.
   func forgetLeader() { coffer_raft_forget_leader(raft) }
   func setElectionTimeout(_ timeout: Milliseconds) {
     coffer_raft_set_election_timeout(raft, UInt32(clamping: timeout))
+  }
+
+  private var seats: [ChangeCheck.Seat] {
+    var seats: [ChangeCheck.Seat] = []
+    var isVoter = false
+    while case let id = coffer_raft_member(raft, UInt32(seats.count), &isVoter), id != 0 {
+      seats.append(ChangeCheck.Seat(id: id, isVoter: isVoter))
+    }
+    return seats
   }
 
   // MARK: Events
@@ -105,6 +116,12 @@ final class RaftCore {
   /// Adds entries to the log. Only the leader can do this.
   func submit(_ entries: [LogEntry], at now: Milliseconds) throws(ConsensusError) -> Update {
     guard state == .leader, !isTransferring, !entries.isEmpty else { throw .notLeader }
+    if let change = entries.first(where: { $0.kind == .configuration }) {
+      guard entries.count == 1, let configuration = ClusterConfiguration(encoded: change.payload) else {
+        throw .refused("a change of the members must be one valid entry")
+      }
+      if let fault = ChangeCheck.fault(from: seats, to: configuration, leader: id) { throw .refused(fault) }
+    }
     return try step(now, entries: entries) { raft, now, update in
       Self.withEntries(entries) { coffer_raft_submit(raft, now, $0, $1, update) }
     }
@@ -138,6 +155,16 @@ final class RaftCore {
   func transfer(to member: NodeID, at now: Milliseconds) throws(ConsensusError) -> Update {
     guard state == .leader, !isTransferring else { throw .notLeader }
     return try step(now, entries: []) { coffer_raft_transfer($0, $1, member, $2) }
+  }
+
+  /// Ends the leader's term without a successor. The library does that only when it hears of a newer term.
+  func resign(at now: Milliseconds) throws(ConsensusError) -> Update {
+    guard state == .leader else { return Update() }
+    var m = coffer_raft_message()
+    m.type = RAFT_APPEND_ENTRIES_RESULT
+    m.server = id
+    m.term = term + 1
+    return try step(now, entries: []) { coffer_raft_receive($0, $1, &m, nil, $2) }
   }
 
   /// Processes a message. The library does not get offers of snapshots: while it installs one, it refuses all votes. So
@@ -177,7 +204,7 @@ final class RaftCore {
       m.type = RAFT_TIMEOUT_NOW
       m.index = message.last.index
       m.index_term = message.last.term
-    case .snapshotOffer, .confirm, .confirmed, .readIndexRequest, .readIndex: return Update()
+    case .snapshotOffer, .confirm, .confirmed, .readIndexRequest, .readIndex, .loss: return Update()
     }
     let isOutdated = message.term < term
     var update = try step(now, entries: entries) { raft, now, update in

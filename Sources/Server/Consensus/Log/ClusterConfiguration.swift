@@ -54,6 +54,13 @@ package struct ClusterConfiguration: Sendable, Equatable {
 
   package subscript(id: NodeID) -> Member? { members.first { $0.id == id } }
 
+  /// The next change on the way to having this member. If another node has its name, that one has to leave first.
+  package func stepTowards(having member: Member) -> ClusterConfiguration {
+    if self[member.id] != nil { return self }
+    let others = members.filter { $0.name != member.name }
+    return ClusterConfiguration(others.count < members.count ? others : members + [member])
+  }
+
   /// Why these members cannot be a configuration. Nil if they can.
   package var fault: String? {
     if members.isEmpty || members.count > Self.memberLimit { return "a cluster has 1 to \(Self.memberLimit) members" }

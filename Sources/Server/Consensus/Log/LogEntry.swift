@@ -37,4 +37,7 @@ package struct LogPosition: Sendable, Equatable {
     self.index = index
     self.term = term
   }
+
+  /// Compares the ends of two logs, as elections do.
+  package func isOlder(than other: LogPosition) -> Bool { (term, index) < (other.term, other.index) }
 }

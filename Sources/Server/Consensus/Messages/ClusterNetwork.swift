@@ -20,6 +20,7 @@ package struct ClusterStatus: Sendable, Equatable {
   /// Nil while there is no leader.
   package var leader: NodeID?
   package var configuration = ClusterConfiguration([])
+  package var condition = ReplicaCondition()
   /// Why this node has stopped. Nil while it works.
   package var failure: String?
 

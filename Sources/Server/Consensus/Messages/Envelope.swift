@@ -34,6 +34,8 @@ package struct Envelope: Sendable, Equatable {
     case append = 1, appendResult, voteRequest, voteResult, snapshotOffer, takeOver, confirm, confirmed
     // Since version 2.
     case readIndexRequest, readIndex
+    // Nodes that do not know it lose only its protection, so it needs no version.
+    case loss
   }
 
   package var encoded: [UInt8] {
@@ -48,7 +50,7 @@ package struct Envelope: Sendable, Equatable {
       entries = message.entries
     case .appendResult(let message):
       kind = .appendResult
-      flags = [message.mayLead]
+      flags = [message.mayLead, message.isReluctant, message.disk.rawValue & 1 != 0, message.disk.rawValue & 2 != 0]
       numbers = [message.rejected, message.last]
     case .voteRequest(let message):
       kind = .voteRequest
@@ -72,6 +74,9 @@ package struct Envelope: Sendable, Equatable {
     case .readIndex(let message):
       kind = .readIndex
       numbers = [message.number, message.position.index, message.position.term]
+    case .loss(let message):
+      kind = .loss
+      numbers = [message.confirmed, message.needed.index, message.needed.term]
     }
     var bytes: [UInt8] = []
     bytes.reserveCapacity(Self.headerSize + entries.reduce(0) { $0 + 16 + $1.payload.count })
@@ -115,7 +120,10 @@ package struct Envelope: Sendable, Equatable {
       guard let entries = Self.entries(bytes, after: first) else { return nil }
       message = .append(AppendEntries(term: term, previous: position, commit: third, entries: entries))
     case .appendResult:
-      message = .appendResult(AppendResult(term: term, rejected: first, last: second, mayLead: flags & 1 != 0))
+      var result = AppendResult(term: term, rejected: first, last: second, mayLead: flags & 1 != 0)
+      result.isReluctant = flags & 2 != 0
+      result.disk = DiskState(rawValue: flags >> 2 & 3) ?? .busy
+      message = .appendResult(result)
     case .voteRequest:
       message = .voteRequest(
         VoteRequest(term: term, last: position, disruptsLeader: flags & 1 != 0, isPreVote: flags & 2 != 0))
@@ -128,6 +136,8 @@ package struct Envelope: Sendable, Equatable {
     case .readIndexRequest: message = .readIndexRequest(ConfirmationRound(term: term, number: first))
     case .readIndex:
       message = .readIndex(ReadIndex(term: term, number: first, position: LogPosition(index: second, term: third)))
+    case .loss:
+      message = .loss(LossNotice(term: term, confirmed: first, needed: LogPosition(index: second, term: third)))
     }
   }
 

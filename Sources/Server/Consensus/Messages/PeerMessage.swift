@@ -12,6 +12,7 @@ package enum PeerMessage: Sendable, Equatable {
   case confirmed(ConfirmationRound)
   case readIndexRequest(ConfirmationRound)
   case readIndex(ReadIndex)
+  case loss(LossNotice)
 
   package var term: UInt64 {
     switch self {
@@ -23,6 +24,7 @@ package enum PeerMessage: Sendable, Equatable {
     case .takeOver(let message): message.term
     case .confirm(let message), .confirmed(let message), .readIndexRequest(let message): message.term
     case .readIndex(let message): message.term
+    case .loss(let message): message.term
     }
   }
 }
@@ -63,6 +65,19 @@ package struct AppendEntries: Sendable, Equatable {
   }
 }
 
+/// How a node gets on with writing its log. The numbers are part of the format.
+package enum DiskState: UInt8, Sendable {
+  /// Older nodes always say this.
+  case busy = 0
+  /// It has stored all that it got.
+  case idle = 1
+  /// A write has not ended for seconds.
+  case stalled = 2
+  case full = 3
+
+  package var isBlocked: Bool { self == .stalled || self == .full }
+}
+
 package struct AppendResult: Sendable, Equatable {
   package var term: UInt64
   /// The entry before the new ones, if the follower lacks it. Otherwise 0.
@@ -71,6 +86,9 @@ package struct AppendResult: Sendable, Equatable {
   package var last: UInt64
   /// False while the follower is sealed.
   package var mayLead: Bool
+  /// The follower should lead only if no other node can.
+  package var isReluctant = false
+  package var disk = DiskState.busy
 
   package init(term: UInt64, rejected: UInt64, last: UInt64, mayLead: Bool) {
     self.term = term
@@ -116,6 +134,21 @@ package struct SnapshotOffer: Sendable, Equatable {
   package init(term: UInt64, position: LogPosition) {
     self.term = term
     self.position = position
+  }
+}
+
+/// The follower has refused entries as if it lacked some that it has confirmed. Older nodes ignore this message.
+package struct LossNotice: Sendable, Equatable {
+  package var term: UInt64
+  /// The last entry that the follower has confirmed.
+  package var confirmed: UInt64
+  /// A log with this entry has all that can depend on the follower's confirmations.
+  package var needed: LogPosition
+
+  package init(term: UInt64, confirmed: UInt64, needed: LogPosition) {
+    self.term = term
+    self.confirmed = confirmed
+    self.needed = needed
   }
 }
 

@@ -4,7 +4,7 @@ package import Primitives
 /// reports events with the time, and then does what `takeActions` returns. One thread at a time may use it.
 package final class Replica {
   package let id: NodeID
-  private let settings: ReplicaSettings
+  let settings: ReplicaSettings
   private let random: RandomSource
   let core: RaftCore
   private(set) var tail: LogTail
@@ -12,7 +12,7 @@ package final class Replica {
   private var actions: [ReplicaAction] = []
   /// Actions that wait until the election record before them is durable.
   private var held: [ReplicaAction] = []
-  private var isSaving = false
+  private(set) var isSaving = false
 
   /// The last entry that the caller got to apply.
   package private(set) var applied: LogPosition
@@ -20,12 +20,15 @@ package final class Replica {
   package private(set) var configuration: ClusterConfiguration
   /// The committed members, and the state on disk. Nil before the node has joined a cluster.
   private var committed: SnapshotPoint?
-  /// The entry that changes the members and is not committed yet.
-  private var uncommittedChange: UInt64?
-  private var office = Office()
+  /// The entries that change the members and are not applied yet. A follower with a slow disk can have several.
+  private var changes: [(index: UInt64, configuration: ClusterConfiguration)] = []
+  var office = Office()
+  var health = Health()
+  /// Set while this node lacks entries that it has confirmed: `LossNotice.needed`.
+  var loss: LogPosition?
   private var reads = ReadConfirmations()
   /// The leader's own reads that wait until this node has applied what was committed when they began.
-  private var confirmedReads: [(index: UInt64, reads: [ReadID])] = []
+  var confirmedReads: [(index: UInt64, reads: [ReadID])] = []
   var followerReads: FollowerReads
   var remoteReads = RemoteReads()
   /// The newest entry that the leader has named as committed in an answer to this node.
@@ -33,6 +36,8 @@ package final class Replica {
 
   /// False while the node is sealed: it votes, but does not lead.
   package var mayLead: Bool
+  /// True while this node should lead only if no other one can.
+  package var isReluctant = false
 
   // The leader as this node knows it.
   private var knownLeader: NodeID?
@@ -40,19 +45,7 @@ package final class Replica {
   private var isLeaderGone = false
   private var patience: Milliseconds = 0
   /// The node that this one fetches a snapshot from.
-  private var snapshotSource: NodeID?
-
-  /// What a leader knows about its term.
-  private struct Office {
-    var isLeading = false
-    /// The first entry of the term. Earlier terms' entries are committed with it, and only then is the state complete.
-    var barrier: UInt64 = 0
-    var isReady = false
-    /// Followers that are unsealed.
-    var ready: Set<NodeID> = []
-    /// When to stop the attempt to hand the office over.
-    var handoverEnd: Milliseconds?
-  }
+  private(set) var snapshotSource: NodeID?
 
   /// - Parameter now: the time of all events must not decrease.
   package init(
@@ -69,6 +62,7 @@ package final class Replica {
     if position.index == 1 { throw .failed("the state of a cluster must contain more than one entry") }
     applied = position
     committed = saved.snapshot
+    loss = saved.loss
     configuration = saved.snapshot?.configuration ?? ClusterConfiguration([])
     tail = LogTail(after: position, saved.entries, byteLimit: settings.memoryBytes)
     core = try RaftCore(
@@ -88,6 +82,7 @@ package final class Replica {
     let terms = Array(saved.terms.suffix(Int(clamping: max(1, position.index) - 1)))
     try take(
       try core.start(election, snapshot: saved.snapshot, terms: terms, entries: saved.entries, at: now), at: now)
+    noteRecovery()
   }
 
   // MARK: State
@@ -96,6 +91,8 @@ package final class Replica {
   package var leader: NodeID? { core.state == .leader ? id : core.leader }
   package var term: UInt64 { core.term }
   package var last: LogPosition { tail.last }
+  /// The entry that made the newest members.
+  package var lastChange: UInt64 { changes.last?.index ?? committed?.configurationIndex ?? 0 }
   package func isLeading(_ term: UInt64) -> Bool { core.state == .leader && core.term == term }
   /// The last entry that a member is known to have. Only the leader knows it.
   package func matchIndex(of member: NodeID) -> UInt64 { member == id ? core.lastStored : core.matchIndex(of: member) }
@@ -120,6 +117,7 @@ package final class Replica {
   package func tick(at now: Milliseconds) throws(ConsensusError) {
     refuseFollowerReads(followerReads.takeExpired(at: now))
     requestReadIndex(at: now)
+    try watchProgress(at: now)
     guard now >= electionDeadline else { return }
     let update = try core.timeout(at: now)
     // Learners, and nodes that still write entries, do not become candidates. They must be free to vote.
@@ -142,16 +140,14 @@ package final class Replica {
     case .readIndexRequest(let request): return answerReadIndex(request, to: sender)
     case .readIndex(let answer): return try receive(answer, at: now)
     case .snapshotOffer(let offer): return try consider(offer, from: sender, at: now)
-    case .takeOver: if !mayLead { return }
-    case .appendResult(let result):
-      // A late refusal of entries that the follower has stored since then. The library would believe it, and then never
-      // send this follower entries again.
-      if result.rejected > 0, core.state == .leader, result.term == core.term,
-        result.rejected <= core.matchIndex(of: sender)
-      {
-        return
-      }
-      if result.mayLead { office.ready.insert(sender) } else { office.ready.remove(sender) }
+    case .loss(let notice): return try receive(notice, from: sender)
+    case .takeOver: if !isEligible { return }
+    case .voteRequest(let request): if let loss, request.last.isOlder(than: loss) { return }
+    case .appendResult(let result) where core.state == .leader && result.term == core.term:
+      if let fault = MessageCheck.fault(in: message, from: sender, of: id) { throw .invalidMessage(fault) }
+      note(result, from: sender, at: now)
+      if try showsLoss(result, of: sender, at: now) { return }
+    case .append(let append): try commitEarlierChange(before: append, at: now)
     default: break
     }
     if case .append = message, message.term >= core.term {
@@ -159,7 +155,17 @@ package final class Replica {
       isLeaderGone = false
     }
     try take(try core.receive(withoutAppliedEntries(message), from: sender, at: now), at: now)
+    try watchProgress(at: now)
     try continueHandover(at: now)
+  }
+
+  /// The library remembers one uncommitted change of the members. If a second one came and were then replaced, it would
+  /// go back behind the first. But a leader makes a change only when the one before is committed.
+  private func commitEarlierChange(before append: AppendEntries, at now: Milliseconds) throws(ConsensusError) {
+    guard append.entries.first?.kind == .configuration, tail.term(at: append.previous.index) == append.previous.term,
+      let earlier = changes.last(where: { $0.index <= append.previous.index })
+    else { return }
+    try take(try core.committed(earlier.configuration, index: earlier.index, at: now), at: now)
   }
 
   /// If acknowledgements got lost, the leader repeats entries that this node may have removed from its log by now. The
@@ -185,6 +191,7 @@ package final class Replica {
     // A new leader may have replaced the entry in the meantime.
     guard tail.term(at: position.index) == position.term else { return }
     try take(try core.persisted(upTo: position.index, at: now), at: now)
+    noteRecovery()
     try applyAnnouncedCommit(at: now)
     try continueHandover(at: now)
   }
@@ -193,7 +200,7 @@ package final class Replica {
   package func lost(_ member: NodeID) {
     if member == core.leader { isLeaderGone = true }
     // It cannot take over, although it had all entries.
-    office.ready.remove(member)
+    office.followers[member]?.lastAnswer = nil
   }
 
   /// The state on disk has advanced.
@@ -219,7 +226,7 @@ package final class Replica {
       // Up to there, this log is the same as the leader's.
       let last = max(applied.index, min(core.lastStored, offer.position.index))
       let result = AppendResult(term: offer.term, rejected: 0, last: last, mayLead: mayLead)
-      if offer.term == core.term { emit(.send(.appendResult(result), to: sender)) }
+      if offer.term == core.term { emit(.send(.appendResult(describingThisNode(result)), to: sender)) }
     } else if snapshotSource == nil {
       snapshotSource = sender
       emit(.fetchSnapshot(from: sender, atLeast: offer.position.index))
@@ -245,6 +252,7 @@ package final class Replica {
   /// - Returns: the entry before the first one, and the term.
   package func propose(_ payloads: [[UInt8]], at now: Milliseconds) throws(ConsensusError) -> LogPosition {
     guard office.isReady, office.handoverEnd == nil else { throw .notLeader }
+    guard office.obstacle == nil, !office.hasGivenUp else { throw .refused("the cluster commits no changes now") }
     let position = LogPosition(index: core.lastIndex, term: core.term)
     try submit(.batch, payloads, at: now)
     return position
@@ -254,11 +262,12 @@ package final class Replica {
   package func change(to configuration: ClusterConfiguration, at now: Milliseconds) throws(ConsensusError) {
     guard office.isReady, office.handoverEnd == nil else { throw .notLeader }
     if let fault = configuration.fault { throw .refused(fault) }
-    let voters = Set(configuration.voters)
-    guard !voters.isEmpty, voters.symmetricDifference(self.configuration.voters).count <= 1 else {
-      throw .refused("only one voter can be added or removed at a time")
+    // It would hold at once, and nothing could undo it.
+    guard hasWorkingMajority(configuration, at: now) else {
+      throw .refused("too few of the remaining voters answer and can store the change")
     }
     try submit(.configuration, [configuration.encoded], at: now)
+    try watchProgress(at: now, isUrgent: true)
   }
 
   private func submit(_ kind: LogEntry.Kind, _ payloads: [[UInt8]], at now: Milliseconds) throws(ConsensusError) {
@@ -305,29 +314,15 @@ package final class Replica {
     emit(.confirmed(released))
   }
 
-  /// Stops new entries, waits until another voter has all existing ones, and then lets it take over. The library itself
-  /// would hand over too early, and never try again.
-  package func handOver(at now: Milliseconds) throws(ConsensusError) {
-    guard office.isReady, configuration.voters.count > 1 else { throw .notLeader }
-    office.handoverEnd = now + settings.handoverTimeout
-    try continueHandover(at: now)
-  }
-
-  private func continueHandover(at now: Milliseconds) throws(ConsensusError) {
-    guard office.handoverEnd != nil, core.state == .leader, !core.isTransferring else { return }
-    let successor = configuration.voters.first {
-      $0 != id && office.ready.contains($0) && core.matchIndex(of: $0) == core.lastIndex
-    }
-    if let successor { try take(try core.transfer(to: successor, at: now), at: now) }
-  }
-
   /// A new node gets a vote when it has almost all entries. With a vote but without the log, it would delay commits.
   private func promoteLearners(at now: Milliseconds) throws(ConsensusError) {
-    guard office.isReady, office.handoverEnd == nil, uncommittedChange == nil, let committed else { return }
+    guard office.isReady, office.handoverEnd == nil, changes.isEmpty, let committed else { return }
     // It must know that it is a member, or it could not vote.
     let needed = max(committed.configurationIndex, core.lastIndex > 1000 ? core.lastIndex - 1000 : 1)
-    let place = configuration.members.firstIndex { $0.role == .learner && core.matchIndex(of: $0.id) >= needed }
-    guard let place else { return }
+    let place = configuration.members.firstIndex {
+      $0.role == .learner && core.matchIndex(of: $0.id) >= needed && isWorking($0.id, at: now)
+    }
+    guard let place, !core.isTransferring else { return }
     var promoted = configuration
     promoted.members[place].role = .voter
     try submit(.configuration, [promoted.encoded], at: now)
@@ -343,28 +338,32 @@ package final class Replica {
       noteConfiguration(in: update.entries, from: first.index)
     }
     noteLeader(at: now)
-    for message in update.messages { send(message) }
+    for message in update.messages { send(message, at: now) }
     if core.state == .leader, !office.isLeading { try beginOffice(with: update.entries.last, at: now) }
     try applyCommitted(at: now)
   }
 
   func emit(_ action: ReplicaAction) {
-    if isSaving { return held.append(action) }
+    if isSaving {
+      // A disk that hangs must not keep callers waiting.
+      switch action {
+      case .follow, .refused: actions.append(action)
+      case .confirmed(let reads): actions.append(.refused(reads))
+      default: held.append(action)
+      }
+      return
+    }
     actions.append(action)
     if case .save = action { isSaving = true }
   }
 
   /// New members hold as soon as they are in the log. If a new leader replaces that entry, the old ones hold again.
   private func noteConfiguration(in entries: [LogEntry], from first: UInt64) {
-    if let index = uncommittedChange, index >= first {
-      uncommittedChange = nil
-      configuration = committed?.configuration ?? ClusterConfiguration([])
+    changes.removeAll { $0.index >= first }
+    for entry in entries where entry.kind == .configuration {
+      if let changed = ClusterConfiguration(encoded: entry.payload) { changes.append((entry.index, changed)) }
     }
-    guard let change = entries.last(where: { $0.kind == .configuration }),
-      let changed = ClusterConfiguration(encoded: change.payload)
-    else { return }
-    configuration = changed
-    uncommittedChange = change.index
+    configuration = changes.last?.configuration ?? committed?.configuration ?? ClusterConfiguration([])
   }
 
   private func noteLeader(at now: Milliseconds) {
@@ -388,6 +387,7 @@ package final class Replica {
   }
 
   private func drawPatience(_ now: Milliseconds) {
+    health.leaderChange = now
     lastContact = now
     patience = settings.patience + random.below(settings.patienceSpread + 1)
   }
@@ -408,18 +408,19 @@ package final class Replica {
     }
   }
 
-  private func send(_ message: RaftCore.Message) {
+  private func send(_ message: RaftCore.Message, at now: Milliseconds) {
+    // Entries would only fill the memory of a follower that cannot store them. It gets heartbeats.
+    let isBlocked = office.followers[message.receiver]?.disk.isBlocked == true
     switch message.content {
-    case .append(var append) where message.entryCount > 0:
+    case .snapshotOffer where isBlocked: return
+    case .append(var append) where message.entryCount > 0 && !isBlocked:
       guard let entries = tail[append.previous.index + 1, count: message.entryCount] else {
         return emit(.sendStored(append, count: message.entryCount, to: message.receiver))
       }
       append.entries = Array(entries)
       for part in append.split(byteLimit: settings.messageBytes) { emit(.send(.append(part), to: message.receiver)) }
-    case .appendResult(var result):
-      result.mayLead = mayLead
-      emit(.send(.appendResult(result), to: message.receiver))
-    case .voteRequest where !mayLead: return
+    case .appendResult(let result): emit(.send(.appendResult(describingThisNode(result)), to: message.receiver))
+    case .voteRequest(let request) where !isEligible || (request.isPreVote && !mayCampaign(at: now)): return
     default: emit(.send(message.content, to: message.receiver))
     }
   }
@@ -436,17 +437,21 @@ package final class Replica {
     emit(.apply(entries))
     releaseReads()
     finishFollowerReads()
-    if office.isLeading, !office.isReady, applied.index >= office.barrier {
-      office.isReady = true
-      emit(.lead(term: core.term))
-    }
+    if office.hasGivenUp { suspend() }
+    becomeReady()
     for entry in entries where entry.kind == .configuration {
       guard let changed = ClusterConfiguration(encoded: entry.payload) else { continue }
-      if uncommittedChange == entry.index { uncommittedChange = nil }
+      changes.removeAll { $0.index <= entry.index }
       committed?.configuration = changed
       committed?.configurationIndex = entry.index
       try take(try core.committed(changed, index: entry.index, at: now), at: now)
     }
     tail.trim(applied: applied.index)
+  }
+
+  func becomeReady() {
+    guard office.isLeading, !office.isReady, !office.isSuspended, applied.index >= office.barrier else { return }
+    office.isReady = true
+    emit(.lead(term: core.term))
   }
 }

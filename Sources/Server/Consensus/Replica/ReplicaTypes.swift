@@ -22,6 +22,32 @@ package struct ReplicaSettings: Sendable {
   package var memoryBytes = 64 << 20
 
   package init() {}
+
+  /// After this time without progress, a leader gives way to nodes that can make some.
+  var stallTimeout: Milliseconds { patience + 1200 }
+  /// After this time without a commit, callers no longer wait for one.
+  var commitTimeout: Milliseconds { max(15_000, 3 * patience) }
+}
+
+/// Why a leader takes no entries.
+package enum Obstacle: Sendable {
+  /// Its own disk is full, or those of voters that a majority needs.
+  case full
+  /// It has committed nothing for a long time.
+  case stalled
+}
+
+/// What keeps a node from its work.
+package struct ReplicaCondition: Sendable, Equatable {
+  /// Nil while the disk works.
+  package var blockedDisk: DiskState?
+  package var obstacle: Obstacle?
+  /// The node lacks entries that it has confirmed.
+  package var hasLostEntries = false
+  /// The leader waits for `Replica.resume`.
+  package var isSuspended = false
+
+  package init() {}
 }
 
 /// What a node of a cluster finds on its disk.
@@ -33,6 +59,8 @@ package struct SavedLog: Sendable {
   package var terms: [UInt64]
   /// The entries after the snapshot.
   package var entries: [LogEntry]
+  /// What the last `saveLoss` has stored.
+  package var loss: LogPosition?
 
   package init(election: ElectionRecord, snapshot: SnapshotPoint?, terms: [UInt64] = [], entries: [LogEntry] = []) {
     self.election = election
@@ -46,6 +74,8 @@ package struct SavedLog: Sendable {
 package enum ReplicaAction: Sendable, Equatable {
   /// Make the record durable, then call `saved`. The replica holds back all later actions until then.
   case save(ElectionRecord)
+  /// Store up to which entry this node has to catch up, so that it still knows after a restart. Nil when it has.
+  case saveLoss(LogPosition?)
   /// Write the entries to the log, then call `stored`. They replace existing ones from the first one's index on.
   case append([LogEntry])
   case send(PeerMessage, to: NodeID)

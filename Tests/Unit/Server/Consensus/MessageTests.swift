@@ -18,11 +18,15 @@ import Testing
     let term = random.below(9)
     let position = LogPosition(index: random.below(100), term: random.below(5))
     let flag = random.below(2) == 0
-    switch random.below(10) {
+    switch random.below(11) {
     case 0:
       return .append(
         AppendEntries(term: term, previous: position, commit: 7, entries: entries(random, after: position.index)))
-    case 1: return .appendResult(AppendResult(term: term, rejected: random.below(9), last: 4, mayLead: flag))
+    case 1:
+      var result = AppendResult(term: term, rejected: random.below(9), last: 4, mayLead: flag)
+      result.isReluctant = random.below(2) == 0
+      result.disk = DiskState(rawValue: UInt8(random.below(4))) ?? .busy
+      return .appendResult(result)
     case 2: return .voteRequest(VoteRequest(term: term, last: position, disruptsLeader: flag, isPreVote: !flag))
     case 3: return .voteResult(VoteResult(term: term, isGranted: flag, isPreVote: true))
     case 4: return .snapshotOffer(SnapshotOffer(term: term, position: position))
@@ -30,6 +34,7 @@ import Testing
     case 6: return .confirm(ConfirmationRound(term: term, number: 12))
     case 7: return .readIndexRequest(ConfirmationRound(term: term, number: 3))
     case 8: return .readIndex(ReadIndex(term: term, number: 3, position: position))
+    case 9: return .loss(LossNotice(term: term, confirmed: 3, needed: position))
     default: return .confirmed(ConfirmationRound(term: term, number: 12))
     }
   }

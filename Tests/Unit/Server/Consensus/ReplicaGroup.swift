@@ -93,5 +93,16 @@ final class ReplicaGroup {
     try settle()
   }
 
+  func followers(of leader: Replica) -> [Replica] { replicas.values.filter { $0 !== leader }.sorted { $0.id < $1.id } }
+
+  func cutOff(_ id: NodeID) { loses = { sender, receiver, _ in sender == id || receiver == id } }
+
+  /// The slow disk writes what waits, and is fast again.
+  func release(_ replica: Replica) throws {
+    for position in slow.removeValue(forKey: replica.id) ?? [] { try replica.stored(position, at: now) }
+    try replica.setFull(false, at: now)
+    try settle()
+  }
+
   func payloads(_ id: NodeID) -> [UInt8] { (applied[id] ?? []).filter { $0.kind == .batch }.flatMap(\.payload) }
 }

@@ -15,23 +15,32 @@ extension ClusterRuntime {
         throw ReplicatedState.notLeader
       }
       let proposal = try ReplicatedState.decide(batches, term: term, state)
-      let number = running.withLock { running -> UInt64 in
-        running.calls += 1
-        running.commits[running.calls] = answer
-        return running.calls
+      try begin(answer) { machine, number, now throws(StoreError) in
+        try machine.propose(proposal, as: number, at: now)
       }
-      let refusal = Locked<StoreError?>(ReplicatedState.notLeader)
-      perform { machine, now in
-        do throws(StoreError) {
-          try machine.propose(proposal, as: number, at: now)
-          refusal.withLock { $0 = nil }
-        } catch { refusal.withLock { $0 = error } }
-      }
-      guard let error = refusal.withLock({ $0 }) else { return nil }
-      // If a failure has already answered, this must not answer again.
-      guard running.withLock({ $0.commits.removeValue(forKey: number) }) != nil else { return nil }
-      throw error
+      return nil
     } catch { return batches.map { _ in .failure(error) } }
+  }
+
+  /// Begins a call that the machine finishes later. Either `answer` is called once, or this throws.
+  private func begin(
+    _ answer: @escaping CommitQueue.Completion,
+    _ call: (ReplicatedState, _ number: UInt64, _ now: Milliseconds) throws(StoreError) -> Void
+  ) throws(StoreError) {
+    let number = running.withLock { running -> UInt64 in
+      running.calls += 1
+      running.commits[running.calls] = answer
+      return running.calls
+    }
+    var refusal: StoreError? = ReplicatedState.notLeader
+    perform { machine, now in
+      do throws(StoreError) {
+        try call(machine, number, now)
+        refusal = nil
+      } catch { refusal = error }
+    }
+    // If a failure has already answered, this must not answer again.
+    if let refusal, running.withLock({ $0.commits.removeValue(forKey: number) }) != nil { throw refusal }
   }
 
   private static let stopped = StoreError.outcomeUnknown("the node has left its cluster")
@@ -103,27 +112,37 @@ extension ClusterRuntime {
     }
   }
 
-  /// Changes the members. Returns when the change is in the log.
-  func change(_ body: (inout ClusterConfiguration) -> Void) throws(ConsensusError) {
-    let result = Locked<ConsensusError?>(.notLeader)
-    perform { machine, now in
-      var configuration = machine.replica.configuration
-      body(&configuration)
-      do throws(ConsensusError) {
-        if configuration != machine.replica.configuration {
-          try machine.replica.change(to: configuration, at: now)
-        }
-        result.withLock { $0 = nil }
-      } catch { result.withLock { $0 = error } }
+  func setReluctant(_ isReluctant: Bool) {
+    running.withLock { running in
+      running.isReluctant = isReluctant
+      running.machine?.replica.isReluctant = isReluctant
     }
-    if let error = result.withLock({ $0 }) { throw error }
   }
 
-  func handOver() throws(ConsensusError) {
+  /// Changes the members. Returns them when they are committed.
+  func change(_ body: (inout ClusterConfiguration) -> Void) throws(StoreError) -> ClusterConfiguration {
+    let (outcomes, done) = (Locked<[CommitQueue.Outcome]>([]), Latch())
+    let answer: CommitQueue.Completion = { answer in
+      outcomes.withLock { $0 = answer }
+      done.open()
+    }
+    var configuration = ClusterConfiguration([])
+    try begin(answer) { machine, number, now throws(StoreError) in
+      configuration = machine.replica.configuration
+      body(&configuration)
+      try machine.change(to: configuration, as: number, at: now)
+    }
+    done.wait()
+    guard let outcome = outcomes.withLock({ $0.first }) else { throw Self.stopped }
+    _ = try outcome.get()
+    return configuration
+  }
+
+  func handOver(to successors: [NodeID]?) throws(ConsensusError) {
     let result = Locked<ConsensusError?>(.notLeader)
     perform { machine, now in
       do throws(ConsensusError) {
-        try machine.replica.handOver(at: now)
+        try machine.replica.handOver(to: successors, at: now)
         result.withLock { $0 = nil }
       } catch { result.withLock { $0 = error } }
     }

@@ -17,13 +17,20 @@ final class ClusterRuntime: Sendable {
     var isStopped = false
     /// False while the node is sealed.
     var mayLead: Bool
+    var isReluctant = false
+    var isMajorityFull = false
+    /// What `status` says.
+    var condition = ReplicaCondition()
     /// The members that this node knew when it joined. It needs them until it has the cluster's state.
     var introduced: [Member]
+    /// The leader as another member has described it, while this node's own list of members is out of date.
+    var namedLeader: Member?
     /// The snapshot that arrived last.
     var incoming: IncomingState?
 
     func member(_ id: NodeID) -> Member? {
-      machine?.replica.configuration[id] ?? introduced.first { $0.id == id }
+      if let namedLeader, namedLeader.id == id { return namedLeader }
+      return machine?.replica.configuration[id] ?? introduced.first { $0.id == id }
     }
   }
 
@@ -92,7 +99,8 @@ final class ClusterRuntime: Sendable {
 
   func start() throws(StoreError) {
     let mayLead = running.withLock { $0.mayLead }
-    let saved = try SavedLog(log.segments, state.disk, log.election.record)
+    var saved = try SavedLog(log.segments, state.disk, log.election.record)
+    saved.loss = LossFile(folder: folder).read(of: id)
     let worker = try LogWorker(log, reports)
     let replica: Replica
     do throws(ConsensusError) {
@@ -103,6 +111,8 @@ final class ClusterRuntime: Sendable {
     }
     running.withLock { running in
       running.worker = worker
+      replica.mayLead = running.mayLead
+      replica.isReluctant = running.isReluctant
       let machine = ReplicatedState(replica, state)
       running.machine = machine
       // Before the first message, so that the node knows from whom it takes messages.
@@ -117,7 +127,7 @@ final class ClusterRuntime: Sendable {
       stored: { [weak self] position in self?.perform { try $0.replica.stored(position, at: $1) } },
       read: { [weak self] message, receiver in self?.send(message, to: receiver) },
       failed: { [weak self] error in self?.fail(error.text) },
-      isFull: { [report] in report("error", "the disk is full: this node stores no changes until there is space") })
+      isFull: { [weak self] isFull in self?.perform { try $0.replica.setFull(isFull, at: $1) } })
   }
 
   // MARK: Events
@@ -132,6 +142,13 @@ final class ClusterRuntime: Sendable {
           later.append { [report] in report("warn", "ignored a message of another node: \(text)") }
         }
         for action in try machine.takeActions() { later += carryOut(action, machine, &running) }
+        if case let condition = machine.replica.condition, condition != running.condition {
+          for (level, text) in condition.news(since: running.condition) {
+            later.append { [report] in report(level, text) }
+          }
+          running.condition = condition
+          publish(machine)
+        }
       } catch {
         later.append { [self] in fail("\(error)") }
       }
@@ -154,7 +171,17 @@ final class ClusterRuntime: Sendable {
     case .replica(let action): replicaAction = action
     }
     switch replicaAction {
-    case .save, .append, .sendStored: running.worker?.add(replicaAction)
+    case .save, .sendStored: running.worker?.add(replicaAction)
+    case .append:
+      running.worker?.add(replicaAction)
+      // A follower must accept a new member as its leader, also before it knows that the change is committed.
+      if !machine.replica.isLeading, status.configuration != machine.replica.configuration { publish(machine) }
+    case .saveLoss(let needed):
+      running.worker?.add { [folder, id, report] in
+        do throws(FileError) { try LossFile(folder: folder).write(needed, of: id) } catch {
+          report("warn", "cannot store that this node has lost entries: \(error.text)")
+        }
+      }
     case .send(let message, let receiver): deliver(message, to: receiver, machine, running)
     case .apply(let entries): if entries.contains(where: { $0.kind == .configuration }) { publish(machine) }
     case .lead, .follow: publish(machine)
@@ -198,7 +225,11 @@ final class ClusterRuntime: Sendable {
       status.isLeading = replica.isLeading
       status.term = replica.term
       status.leader = replica.leader
-      status.configuration = replica.configuration
+      // Otherwise, a node could be told that it was removed, although the change is never committed.
+      if !replica.isLeading || replica.lastChange <= replica.applied.index {
+        status.configuration = replica.configuration
+      }
+      status.condition = replica.condition
     }
   }
 

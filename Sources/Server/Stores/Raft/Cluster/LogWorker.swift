@@ -15,6 +15,13 @@ final class LogWorker: Sendable {
     var isStopping = false
   }
 
+  /// What only the thread uses.
+  private struct Writing {
+    var backlog = LogBacklog()
+    /// When to try again. Nil unless the disk is full.
+    var retry: UInt64?
+  }
+
   /// What the worker reports.
   struct Reports: Sendable {
     let saved: @Sendable () -> Void
@@ -23,7 +30,8 @@ final class LogWorker: Sendable {
     let read: @Sendable (AppendEntries, _ receiver: NodeID) -> Void
     /// The disk cannot be used. The worker stops.
     let failed: @Sendable (StoreError) -> Void
-    let isFull: @Sendable () -> Void
+    /// Writes wait for space, or no longer do.
+    let isFull: @Sendable (Bool) -> Void
   }
 
   /// A message with entries from the disk has at most this size. The follower asks again for the rest.
@@ -48,6 +56,9 @@ final class LogWorker: Sendable {
   var waitingCount: Int { queue.withLock { $0.work.count } }
 
   func add(_ action: ReplicaAction) { queue.update { $0.work.append(.action(action)) } }
+
+  /// Runs `body` between two actions, and does not wait for it.
+  func add(job body: @escaping @Sendable () -> Void) { queue.update { $0.work.append(.job(body)) } }
 
   /// Runs `body` between two actions. Nil if the worker has stopped.
   func exclusively<R: Sendable>(_ body: @escaping @Sendable (SegmentLog) -> R) -> R? {
@@ -78,13 +89,16 @@ final class LogWorker: Sendable {
   }
 
   private func run() {
-    while let work = queue.wait(until: { queue -> [Work]? in
-      if queue.work.isEmpty { return queue.isStopping ? [] : nil }
-      defer { queue.work = [] }
-      return queue.work
-    }), !work.isEmpty {
-      var undone = work[...]
-      do throws(StoreError) { try perform(&undone) } catch {
+    var writing = Writing()
+    while true {
+      let work = queue.wait(atMost: writing.retry == nil ? nil : Self.fullDiskDelay) { queue -> [Work]? in
+        if queue.work.isEmpty { return queue.isStopping ? [] : nil }
+        defer { queue.work = [] }
+        return queue.work
+      }
+      if work?.isEmpty == true { return }
+      var undone = (work ?? [])[...]
+      do throws(StoreError) { try perform(&undone, &writing) } catch {
         reports.failed(error)
         // Callers of `exclusively` still wait for their jobs.
         undone += queue.update { queue -> [Work] in
@@ -99,51 +113,32 @@ final class LogWorker: Sendable {
   }
 
   /// - Parameter work: after an error, the rest.
-  private func perform(_ work: inout ArraySlice<Work>) throws(StoreError) {
-    var entries: [LogEntry] = []
+  private func perform(_ work: inout ArraySlice<Work>, _ writing: inout Writing) throws(StoreError) {
     while let item = work.first {
-      if case .action(.append(let more)) = item, entries.isEmpty || more.first?.index == (entries.last?.index ?? 0) + 1
-      {
-        // Entries that wait for the disk share one write.
-        entries += more
-        work.removeFirst()
-        continue
-      }
-      try append(&entries)
+      if case .action(.append(let entries)) = item { writing.backlog.add(entries) } else { try write(&writing) }
       work.removeFirst()
       switch item {
       case .job(let body): body()
       case .action(.save(let record)):
-        try whileFull { () throws(StoreError) in try log.election.save(record) }
-        reports.saved()
-      case .action(.append(let more)): entries = more
+        writing.backlog.record = record
+        if try writing.backlog.writeRecord(to: log.election) { reports.saved() }
       case .action(.sendStored(var message, let count, let receiver)):
         message.entries = try log.segments.read(from: message.previous.index + 1, atMost: min(count, Self.readLimit))
         if message.entries.first?.index == message.previous.index + 1 { reports.read(message, receiver) }
       case .action: break
       }
     }
-    try append(&entries)
+    try write(&writing)
   }
 
-  private func append(_ entries: inout [LogEntry]) throws(StoreError) {
-    guard let last = entries.last else { return }
-    let writing = entries
-    entries = []
-    try whileFull { () throws(StoreError) in try log.segments.append(writing) }
-    reports.stored(last.position)
-  }
-
-  /// Retries until there is space. The other nodes continue without this one.
-  private func whileFull(_ body: () throws(StoreError) -> Void) throws(StoreError) {
-    var isReported = false
-    while true {
-      do throws(StoreError) { return try body() } catch {
-        guard error == .full, !queue.withLock({ $0.isStopping }) else { throw error }
-        if !isReported { reports.isFull() }
-        isReported = true
-        _ = queue.wait(atMost: Self.fullDiskDelay) { $0.isStopping ? true : nil }
-      }
-    }
+  /// If the disk is full, the other work goes on. Removing old segments is part of it.
+  private func write(_ writing: inout Writing) throws(StoreError) {
+    guard !writing.backlog.isEmpty || writing.retry != nil, WallClock.monotonicNanoseconds() >= writing.retry ?? 0
+    else { return }
+    if let last = try writing.backlog.writeEntries(to: log.segments) { reports.stored(last) }
+    if try writing.backlog.writeRecord(to: log.election) { reports.saved() }
+    let isFull = !writing.backlog.isEmpty
+    if isFull != (writing.retry != nil) { reports.isFull(isFull) }
+    writing.retry = isFull ? WallClock.monotonicNanoseconds() + UInt64(Self.fullDiskDelay.nanoseconds) : nil
   }
 }

@@ -76,6 +76,8 @@ extension RaftStore {
   /// `enterCluster`, on each of them.
   package func replaceMembers(_ configuration: ClusterConfiguration) throws(StoreError) {
     if let fault = configuration.fault { throw .unavailable(fault) }
+    // Nobody may be left who has the entries that this node has lost.
+    LossFile(folder: settings.folder).remove()
     if configuration.members.count == 1 { return try continueAlone(configuration) }
     guard try newestMembers == clusterMembers else {
       throw .unavailable(
@@ -152,12 +154,14 @@ extension RaftStore {
 
   // MARK: Members
 
-  /// Adds a node. It gets a vote when it has the data.
+  /// Adds a node, in place of one with the same name. It gets a vote when it has the data. Like all changes of the
+  /// members, this returns when it is committed.
   package func addMember(_ member: Member) throws(StoreError) {
-    try change { configuration in
-      configuration.members.removeAll { $0.id == member.id || $0.name == member.name }
-      configuration.members.append(member)
+    if let fault = ClusterConfiguration([member]).fault { throw .unavailable(fault) }
+    for _ in 0..<2 {
+      if try change({ $0 = $0.stepTowards(having: member) })[member.id] != nil { return }
     }
+    throw .unavailable("another node with the name \(member.name) has joined at the same time")
   }
 
   package func setAddress(_ address: String, of name: String) throws(StoreError) {
@@ -172,15 +176,43 @@ extension RaftStore {
     try change { $0.members.removeAll { $0.id == id } }
   }
 
-  private func change(_ body: (inout ClusterConfiguration) -> Void) throws(StoreError) {
-    let runtime = try runtime()
-    do throws(ConsensusError) { try runtime.change(body) } catch { throw .unavailable("\(error)") }
+  /// Does nothing if there is no such node.
+  package func removeMember(named name: String) throws(StoreError) {
+    // A deposed leader may not know the node.
+    try confirmReads()
+    try change { $0.members.removeAll { $0.name == name } }
+  }
+
+  @discardableResult
+  private func change(_ body: (inout ClusterConfiguration) -> Void) throws(StoreError) -> ClusterConfiguration {
+    try runtime().change(body)
   }
 
   /// Lets another node lead. Returns at once; `waitForClusterChange` tells when it has happened.
-  package func handOver() throws(StoreError) {
+  /// - Parameter successors: the nodes to choose from. Nil for all.
+  package func handOver(to successors: [NodeID]? = nil) throws(StoreError) {
     let runtime = try runtime()
-    do throws(ConsensusError) { try runtime.handOver() } catch { throw .unavailable("\(error)") }
+    do throws(ConsensusError) { try runtime.handOver(to: successors) } catch { throw .unavailable("\(error)") }
+  }
+
+  /// A reluctant node leads only if no other one can.
+  package func setReluctant(_ isReluctant: Bool) { cluster.withLock { $0 }?.setReluctant(isReluctant) }
+
+  /// On the leader: every majority has a node that only takes deletions. New data would use up its reserve.
+  package var isMajorityFull: Bool { cluster.withLock { $0 }?.running.withLock { $0.isMajorityFull } == true }
+
+  package func setMajorityFull(_ isFull: Bool) {
+    cluster.withLock { $0 }?.running.withLock { $0.isMajorityFull = isFull }
+  }
+
+  /// Ends `ReplicaCondition.isSuspended`. Call it when nothing that was read from the store is kept in memory.
+  package func resumeLeading() { cluster.withLock { $0 }?.perform { machine, _ in machine.replica.resume() } }
+
+  /// The leader, while this node's list of members lacks it or its address.
+  package var namedLeader: Member? { cluster.withLock { $0 }?.running.withLock { $0.namedLeader } }
+
+  package func setNamedLeader(_ leader: Member?) {
+    cluster.withLock { $0 }?.running.withLock { $0.namedLeader = leader }
   }
 
   package func setMayLead(_ mayLead: Bool) { cluster.withLock { $0 }?.setMayLead(mayLead) }

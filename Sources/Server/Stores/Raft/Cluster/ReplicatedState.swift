@@ -52,6 +52,9 @@ final class ReplicatedState {
   /// Adds the accepted batches to the log. `finish` reports the outcomes, unless this throws. Then nothing was written.
   func propose(_ proposal: Proposal, as number: UInt64, at now: Milliseconds) throws(StoreError) {
     guard replica.isLeading, replica.term == proposal.term else { throw Self.notLeader }
+    if let obstacle = replica.condition.obstacle {
+      throw obstacle == .full ? .full : .unavailable("the cluster commits no changes now")
+    }
     let decision = proposal.decision
     // A conflict with a proposed change also waits, because the caller reads again, and must see that change.
     var last = replica.last.index
@@ -70,6 +73,18 @@ final class ReplicatedState {
         number: number, last: last + CommitIndex(decision.writes.count), outcomes: outcomes, isLogged: isLogged))
   }
 
+  /// Changes the members. `finish` reports when they are committed, also if they are the newest ones already.
+  func change(to configuration: ClusterConfiguration, as number: UInt64, at now: Milliseconds) throws(StoreError) {
+    guard replica.isLeading else { throw Self.notLeader }
+    if configuration != replica.configuration {
+      do throws(ConsensusError) { try replica.change(to: configuration, at: now) } catch {
+        throw .unavailable("\(error)")
+      }
+    }
+    let last = replica.lastChange
+    waiting.append(Group(number: number, last: last, outcomes: [.success(last)], isLogged: [true]))
+  }
+
   /// What the caller has to do, in this order.
   func takeActions() throws(StoreError) -> [Action] {
     var actions: [Action] = []
@@ -78,12 +93,19 @@ final class ReplicatedState {
       case .apply(let entries): try state.apply(entries)
       case .follow:
         state.discardProposals()
-        actions += abandonCommits()
+        actions += finishCommits()
+        actions += abandonCommits("the leader changed before a majority of the nodes had the change", Self.notLeader)
       default: break
       }
       actions.append(.replica(action))
     }
-    return actions + finishCommits()
+    actions += finishCommits()
+    if !waiting.isEmpty, let obstacle = replica.condition.obstacle {
+      replica.giveUp()
+      let reason = obstacle == .full ? "disks of the cluster are full" : "the cluster commits no changes now"
+      actions += abandonCommits(reason, obstacle == .full ? .full : .unavailable(reason))
+    }
+    return actions
   }
 
   private func finishCommits() -> [Action] {
@@ -93,16 +115,12 @@ final class ReplicatedState {
     return done.map { .finish(group: $0.number, $0.outcomes) }
   }
 
-  /// The next leader may have the entries, or replace them.
-  private func abandonCommits() -> [Action] {
+  /// The entries stay in the log. They can still be committed, or another leader can replace them.
+  /// - Parameter refusal: for batches that are not in the log.
+  private func abandonCommits(_ reason: String, _ refusal: StoreError) -> [Action] {
     defer { waiting = [] }
     return waiting.map { group in
-      .finish(
-        group: group.number,
-        group.isLogged.map {
-          .failure(
-            $0 ? .outcomeUnknown("the leader changed before a majority of the nodes had the change") : Self.notLeader)
-        })
+      .finish(group: group.number, group.isLogged.map { .failure($0 ? .outcomeUnknown(reason) : refusal) })
     }
   }
 

@@ -286,6 +286,15 @@ private final class Cluster {
     #expect(throws: StoreError.self) { try DataFolderState(folder: cluster.path(of: 9)) }
   }
 
+  @Test func aChangeOfTheMembersSucceedsOnlyWhenItIsCommitted() throws {
+    let cluster = try Cluster()
+    try cluster.grow()
+    let leader = try cluster.leader()
+    let other = try #require(cluster.stores.keys.first { $0 != leader.clusterStatus?.id })
+    cluster.network.cutOff(try #require(leader.clusterStatus?.id), true)
+    #expect(throws: StoreError.self) { try leader.removeMember(other) }
+  }
+
   @Test func membersCanBeRemoved() throws {
     let cluster = try Cluster()
     try cluster.grow()

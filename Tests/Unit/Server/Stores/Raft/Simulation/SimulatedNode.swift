@@ -12,7 +12,9 @@ final class SimulatedNode {
     let election: ElectionFile
     let machine: ReplicatedState
     var work: [ReplicaAction] = []
+    var backlog = LogBacklog()
     var isDiskBusy = false
+    var isFull = false
     var received: (SnapshotPoint, SimulatedState.Contents)?
     var deadline: Milliseconds = 0
 
@@ -30,6 +32,33 @@ final class SimulatedNode {
   private(set) var process: Process?
   /// The received state is complete, but the log may still have the entries of the old one.
   private var isReplacing = false
+  /// Its volume is lost, and another node has its name.
+  var isRetired = false
+  /// The disk completes no writes.
+  var isHung = false
+  /// The network carries this node's heartbeats, but no entries.
+  var losesEntries = false
+  /// The end of its log before an older copy replaced the disk. Nil when the node knows of that, or has caught up.
+  var unnoticedLoss: (last: LogPosition, term: UInt64)?
+  /// For each term, the last entry that has ever been on the disk.
+  private var everStored: [UInt64: UInt64] = [:]
+
+  var lossFile: LossFile { LossFile(folder: "/data", files: disk) }
+
+  func noteStored(_ last: LogPosition) { everStored[last.term] = max(everStored[last.term] ?? 0, last.index) }
+
+  func hasStored(_ entry: LogPosition) -> Bool { everStored[entry.term] ?? 0 >= entry.index }
+
+  /// Returns a function that puts the disk back as it is now.
+  func copyDisk() -> () -> Void {
+    let (files, contents, isReplacing) = (disk.state.withLock { $0 }, stored.contents.withLock { $0 }, isReplacing)
+    return { [self] in
+      disk.state.withLock { $0 = files }
+      disk.state.withLock { $0.room = nil }
+      stored.contents.withLock { $0 = contents }
+      self.isReplacing = isReplacing
+    }
+  }
 
   init(_ id: NodeID, random: RandomSource) {
     self.id = id
@@ -52,7 +81,14 @@ final class SimulatedNode {
     let log = try SegmentLog(
       SegmentLog.Settings(folder: "/data/log", segmentBytes: 2048), files: disk, random: random, state: position)
     let election = try ElectionFile(folder: "/data", files: disk)
-    let saved = try SavedLog(log, stored, election.record)
+    var saved = try SavedLog(log, stored, election.record)
+    // A stopped disk must end the start, and not look like a missing file.
+    if disk.state.withLock({ $0.names["/data/behind"] != nil }) {
+      saved.loss = lossFile.read(of: id)
+      _ = try disk.names(in: "/data")
+    }
+    noteStored(log.last)
+    noteStored(position)
     let state = OverlaidState(
       on: stored, at: position, stepEntries: 50, counters: Locked(RaftStoreStatistics()), report: { _, _ in })
     var settings = ReplicaSettings()
@@ -84,7 +120,8 @@ final class SimulatedNode {
 
   /// Writes the newest changes to the state, and removes old entries from the log.
   func flush(at now: Milliseconds) throws {
-    guard let process, let position = try process.machine.state.step() else { return }
+    guard let process, !isHung, disk.state.withLock({ $0.room == nil }), let position = try process.machine.state.step()
+    else { return }
     let firstKept = position.index > 5 ? position.index - random.below(6) : 1
     try process.machine.replica.compacted(to: position, firstKept: firstKept, at: now)
     try process.log.remove(before: firstKept)

@@ -13,14 +13,17 @@ final class Simulation {
     var crashes = true
     var partitions = true
     var stalls = true
+    /// Lost, old, full and hanging disks, and changes of the members.
+    var machines = false
   }
 
   let seed: UInt64
   let random: RandomSource
-  private let faults: Faults
+  let faults: Faults
   private(set) var now: Milliseconds = 0
   private var queue = EventQueue()
-  private(set) var nodes: [SimulatedNode] = []
+  var nodes: [SimulatedNode] = []
+  var retired: [SimulatedNode] = []
   var history = History()
   private(set) var crashes = 0
   private(set) var elections = 0
@@ -32,7 +35,11 @@ final class Simulation {
   private var finish: [UInt64: ([CommitQueue.Outcome]) -> Void] = [:]
   private var reads: [ReadID: (Bool) -> Void] = [:]
   private var numbers: UInt64 = 0
-  private var isQuiet = false
+  private(set) var isQuiet = false
+  /// How often each fault of `Simulation+Machines` has happened.
+  var machineFaults: [MachineFault: Int] = [:]
+  /// The voters when each node last applied entries.
+  private var earlierVoters: [NodeID: [NodeID]] = [:]
 
   init(seed: UInt64, nodes count: Int = 3, faults: Faults = Faults()) throws {
     self.seed = seed
@@ -41,12 +48,14 @@ final class Simulation {
     nodes = (1...UInt64(count)).map { SimulatedNode($0, random: random) }
     nodes[0].begin(ClusterConfiguration([Self.member(1, .voter)]))
     for node in nodes { try start(node) }
+    if faults.machines { join(0, at: 100) }
     // One after the other joins.
-    for node in nodes.dropFirst() { join(node.id, at: 200 * node.id) }
+    for node in nodes.dropFirst() { join(Int(node.id) - 1, at: 200 * node.id) }
   }
 
+  /// A node that has lost its volume comes back with the same name, and an id that is greater by ten.
   static func member(_ id: NodeID, _ role: Member.Role) -> Member {
-    Member(id: id, name: "n\(id)", address: "n\(id):1", role: role)
+    Member(id: id, name: "n\(id % 10)", address: "n\(id):1", role: role)
   }
 
   // MARK: Running
@@ -54,23 +63,36 @@ final class Simulation {
   /// - Parameter end: from then on, there are no new faults, and the cluster has to recover.
   func run(until end: Milliseconds, recovery: Milliseconds = 12_000) throws {
     if faults.crashes || faults.partitions { after(random.below(1500)) { try self.makeTrouble(until: end) } }
+    if faults.machines { after(1000) { try self.breakMachine() } }
     after(end) {
       self.isQuiet = true
       self.groups = [:]
+      for node in self.nodes { self.repair(node) }
     }
-    while now < end + recovery, !(now > end + 3500 && hasRecovered), let event = queue.next() {
+    try run(atMost: end + recovery) { now > end + 3500 && hasRecovered }
+    if faults.machines, hasRecovered { try checkProgress() }
+    history.check()
+  }
+
+  func run(atMost span: Milliseconds, until isDone: () -> Bool) throws {
+    let end = now + span
+    while now < end, !isDone(), let event = queue.next() {
       now = event.time
       try event.action()
     }
-    history.check()
   }
 
   /// All nodes are voters and have the same data.
   var hasRecovered: Bool {
-    guard let leader = leader?.process?.machine, leader.replica.configuration.voters.count == nodes.count else {
+    guard let leader = leader?.process?.machine,
+      leader.replica.configuration.voters.sorted() == nodes.map(\.id).sorted()
+    else {
       return false
     }
-    return nodes.allSatisfy { $0.process?.machine.replica.applied == leader.replica.applied }
+    return nodes.allSatisfy {
+      $0.process?.machine.replica.applied == leader.replica.last
+        && $0.process?.machine.replica.condition == ReplicaCondition()
+    }
   }
 
   /// What each node knows, for the message of a failed test.
@@ -79,7 +101,7 @@ final class Simulation {
       guard let replica = node.process?.machine.replica else { return "node \(node.id) is down" }
       let members = replica.configuration.members.map { "\($0.id)\($0.role == .voter ? "v" : "l")" }.joined()
       return "node \(node.id): term \(replica.term), applied \(replica.applied.index) of \(replica.last.index), leader "
-        + "\(replica.leader ?? 0), members \(members)"
+        + "\(replica.leader ?? 0), members \(members), \(replica.condition)"
     }.joined(separator: "; ")
   }
 
@@ -87,7 +109,7 @@ final class Simulation {
 
   var leader: SimulatedNode? { nodes.first { $0.process?.machine.replica.isLeading == true } }
 
-  private func start(_ node: SimulatedNode) throws {
+  func start(_ node: SimulatedNode) throws {
     do {
       try node.start(at: now)
       try settle(node)
@@ -103,7 +125,7 @@ final class Simulation {
   }
 
   /// Runs an event of a node. If its disk has stopped, the process ends.
-  private func perform(_ node: SimulatedNode, _ body: (SimulatedNode.Process) throws -> Void) throws {
+  func perform(_ node: SimulatedNode, _ body: (SimulatedNode.Process) throws -> Void) throws {
     guard let process = node.process else { return }
     do {
       try body(process)
@@ -111,11 +133,11 @@ final class Simulation {
     } catch { try handle(error, of: node) }
   }
 
-  private func crash(_ node: SimulatedNode, powerLoss: Bool) {
+  func crash(_ node: SimulatedNode, powerLoss: Bool) {
     crashes += 1
     node.crash(powerLoss: powerLoss)
     after(1 + random.below(isQuiet ? 100 : 2000)) {
-      if node.process == nil { try self.start(node) }
+      if node.process == nil, !node.isRetired { try self.start(node) }
     }
   }
 
@@ -143,12 +165,16 @@ final class Simulation {
 
   private func perform(_ action: ReplicaAction, of node: SimulatedNode, _ process: SimulatedNode.Process) throws {
     switch action {
-    case .save, .append, .sendStored:
+    case .save, .saveLoss, .append, .sendStored:
       process.work.append(action)
       useDisk(of: node, process)
     case .send(let message, let receiver): send(message, from: node.id, to: receiver)
-    case .apply(let entries): history.applied(entries, by: node.id)
+    case .apply(let entries):
+      history.applied(entries, by: node.id)
+      if let last = entries.last { checkMajority(of: last.position, process.machine.replica) }
     case .lead: elections += 1
+    case .follow(let leader) where leader == node.id:
+      after(20) { try self.perform(node) { $0.machine.replica.resume() } }
     case .follow, .discardSnapshot: break
     case .confirmed(let ids): for id in ids { reads.removeValue(forKey: id)?(true) }
     case .refused(let ids): for id in ids { reads.removeValue(forKey: id)?(false) }
@@ -161,27 +187,40 @@ final class Simulation {
     }
   }
 
+  /// Clients get their acknowledgements when the leader applies an entry. The members can have changed once since it
+  /// was committed.
+  private func checkMajority(of entry: LogPosition, _ replica: Replica) {
+    let voters = replica.configuration.voters
+    let earlier = earlierVoters.updateValue(voters, forKey: replica.id) ?? voters
+    guard replica.isLeading(entry.term) else { return }
+    let disks = (nodes + retired).filter { $0.hasStored(entry) }.map(\.id)
+    if ![voters, earlier].contains(where: { $0.filter(disks.contains).count > $0.count / 2 }) {
+      history.note("entry \(entry.index) was committed on the disks \(disks) of \(voters)")
+    }
+  }
+
   /// The disk does one thing after the other. Waiting entries share a frame of the log.
   private func useDisk(of node: SimulatedNode, _ process: SimulatedNode.Process) {
     guard !process.isDiskBusy, !process.work.isEmpty else { return }
     process.isDiskBusy = true
     let isStalled = faults.stalls && !isQuiet && random.below(300) == 0
-    after(random.below(isStalled ? 2000 : 4)) { [weak process] in
+    after(node.isHung ? 300 : random.below(isStalled ? 2000 : 4)) { [weak process] in
       guard let process, node.process === process else { return }
       process.isDiskBusy = false
+      if node.isHung { return self.useDisk(of: node, process) }
       try self.perform(node) { process in
         let first = process.work.removeFirst()
         switch first {
-        case .save(let record):
-          try process.election.save(record)
-          process.machine.replica.saved(at: self.now)
-        case .append(var entries):
-          while case .append(let more)? = process.work.first, more.first?.index == (entries.last?.index ?? 0) + 1 {
-            entries += more
+        case .save(let record): process.backlog.record = record
+        case .saveLoss(let needed):
+          try? node.lossFile.write(needed, of: node.id)
+          if needed != nil { self.noticedLoss(of: node) }
+        case .append(let entries):
+          process.backlog.add(entries)
+          while case .append(let more)? = process.work.first {
+            process.backlog.add(more)
             process.work.removeFirst()
           }
-          try process.log.append(entries)
-          if let last = entries.last { try process.machine.replica.stored(last.position, at: self.now) }
         case .sendStored(var message, let count, let receiver):
           guard process.machine.replica.isLeading(message.term) else { break }
           message.entries = try process.log.read(from: message.previous.index + 1, atMost: count)
@@ -189,8 +228,30 @@ final class Simulation {
           for part in message.split(byteLimit: 100) { self.send(.append(part), from: node.id, to: receiver) }
         default: break
         }
+        try self.writeBacklog(of: node, process)
       }
       self.useDisk(of: node, process)
+    }
+  }
+
+  private func writeBacklog(of node: SimulatedNode, _ process: SimulatedNode.Process) throws {
+    let replica = process.machine.replica
+    if let last = try process.backlog.writeEntries(to: process.log) {
+      node.noteStored(last)
+      try replica.stored(last, at: now)
+    }
+    if try process.backlog.writeRecord(to: process.election) { replica.saved(at: now) }
+    guard process.isFull == process.backlog.isEmpty else { return }
+    process.isFull.toggle()
+    try replica.setFull(process.isFull, at: now)
+    if process.isFull { retryWriting(of: node, process) }
+  }
+
+  private func retryWriting(of node: SimulatedNode, _ process: SimulatedNode.Process) {
+    after(500) { [weak process] in
+      guard let process, node.process === process, process.isFull else { return }
+      try self.perform(.append([]), of: node, process)
+      self.retryWriting(of: node, process)
     }
   }
 
@@ -201,7 +262,7 @@ final class Simulation {
     guard let node = nodes.first(where: { $0.id == receiver }) else { return }
     // Different delays change the order.
     after(1 + random.below(random.below(20) == 0 ? 60 : 4)) {
-      guard self.isConnected(sender, receiver) else { return }
+      guard self.isConnected(sender, receiver), self.carries(message, from: sender, to: node) else { return }
       try self.perform(node) { try $0.machine.replica.receive(message, from: sender, at: self.now) }
     }
   }
@@ -210,7 +271,7 @@ final class Simulation {
     after(5 + random.below(300)) { [weak process] in
       guard let process, node.process === process else { return }
       try self.perform(node) { process in
-        guard self.isConnected(node.id, source), self.random.below(4) > 0,
+        guard self.isConnected(node.id, source), self.random.below(4) > 0, !node.isHung,
           let machine = self.nodes.first(where: { $0.id == source })?.process?.machine, machine.replica.leader == source
         else { return process.machine.replica.snapshotFailed() }
         var contents = SimulatedState.Contents()
@@ -254,14 +315,14 @@ final class Simulation {
   // MARK: Clients
 
   /// Asks the leader to add the node, again and again, because a change can get lost with its leader.
-  private func join(_ id: NodeID, at time: Milliseconds) {
+  private func join(_ place: Int, at time: Milliseconds) {
     after(time) {
+      let id = self.nodes[place].id
       if let leader = self.leader, let replica = leader.process?.machine.replica, replica.configuration[id] == nil {
-        var configuration = replica.configuration
-        configuration.members.append(Self.member(id, .learner))
+        let configuration = replica.configuration.stepTowards(having: Self.member(id, .learner))
         try self.perform(leader) { _ in try? replica.change(to: configuration, at: self.now) }
       }
-      self.join(id, at: 300)
+      self.join(place, at: 300)
     }
   }
 
@@ -275,13 +336,13 @@ final class Simulation {
     guard calls > 0, !isQuiet else { return }
     let node = nodes[Int(random.below(UInt64(nodes.count)))]
     let began = history.moment()
-    let next = { self.after(self.random.below(80)) { self.addClient(calls: calls - 1) } }
+    let next = { self.after(self.random.below(self.faults.machines ? 240 : 80)) { self.addClient(calls: calls - 1) } }
     guard node.process != nil else { return after(20) { self.addClient(calls: calls) } }
     if random.below(3) == 0 { return read(from: node, began, next) }
     guard (node.process?.machine.replica.isLeading ?? false) || random.below(4) == 0 else {
       return after(20) { self.addClient(calls: calls) }
     }
-    write(to: node, began, next)
+    write(to: node, began, bytes: faults.machines ? 200 : 12, next)
   }
 
   private static let keys = ["a", "b", "c/d", "c/e"]
@@ -311,9 +372,9 @@ final class Simulation {
     }
   }
 
-  private func write(to node: SimulatedNode, _ began: Int, _ next: @escaping () -> Void) {
+  func write(to node: SimulatedNode, _ began: Int, bytes: Int, _ next: @escaping () -> Void) {
     let number = number()
-    let batches = (0...random.below(2)).map { _ in batch(for: node) }
+    let batches = (0...random.below(2)).map { _ in batch(for: node, bytes: bytes) }
     var isDone = false
     let end = { (outcomes: [CommitQueue.Outcome]) in
       if isDone { return }
@@ -333,10 +394,10 @@ final class Simulation {
     }
   }
 
-  private func batch(for node: SimulatedNode) -> WriteBatch {
+  private func batch(for node: SimulatedNode, bytes: Int) -> WriteBatch {
     var batch = WriteBatch()
     // The value makes the batch unique.
-    batch.put(key(), random.bytes(12))
+    batch.put(key(), random.bytes(bytes))
     if random.below(4) == 0 { batch.delete(key()) }
     if random.below(8) == 0 { batch.writes.insert(.deletePrefix("c/"), at: 0) }
     let subject = key()

@@ -240,7 +240,7 @@ let server = Folder(
       "ClusterNode",
       imports: [
         "ClusterTransport", "Consensus", "Cryptography", "EngineAPI", "Gateway", "HTTPClientAPI", "HTTPServer",
-        "Kernel", "RaftStore", "ServerLogging", "StorageAPI",
+        "Kernel", "RaftStore", "ServerLogging", "ServerMetrics", "StorageAPI",
       ],
       tests: []),
     Module(
@@ -255,7 +255,9 @@ let server = Folder(
     Module("ServerConfiguration", imports: ["HCL"], tests: []),
     Module("ServiceRegistration", imports: ["KubernetesClient", "ServerLogging"], tests: []),
     Module("MemoryStore", at: "Stores/Memory", imports: ["StorageAPI"], tests: []),
-    Module("RaftStore", at: "Stores/Raft", imports: ["CLMDB", "Consensus", "StorageAPI"], tests: ["FiberFixture"]),
+    Module(
+      "RaftStore", at: "Stores/Raft", imports: ["CFileSpace", "CLMDB", "Consensus", "CSystem", "StorageAPI"],
+      tests: ["FiberFixture"]),
     Module(
       "VaultMigration",
       imports: [

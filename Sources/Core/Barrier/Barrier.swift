@@ -60,14 +60,14 @@ package struct Barrier: LogicalStore {
     }
     guard let number = EncryptedRecord.term(of: stored.bytes) else {
       try checkOpen()
-      throw Self.damaged
+      throw Self.damaged(key)
     }
-    let term = try term(number)
+    guard let term = try term(number) else { throw Self.damaged(key) }
     do throws(CryptographyError) {
       let plaintext = try EncryptedRecord.open(stored.bytes, key: key, term: term)
       return StoredValue(bytes: plaintext, index: stored.index)
     } catch {
-      throw Self.damaged
+      throw Self.damaged(key)
     }
   }
 
@@ -166,8 +166,12 @@ package struct Barrier: LogicalStore {
   // MARK: Internal
 
   private static let sealed = StoreError.unavailable("Vault is sealed")
-  private static let damaged = StoreError.damaged(
-    "a stored value is damaged or belongs to another storage key: restore it from a snapshot")
+
+  private static func damaged(_ key: String) -> StoreError {
+    .damaged(
+      "the stored value of \(key.debugDescription) is damaged or belongs to another storage key: write it again, or "
+        + "restore a snapshot")
+  }
 
   private func checkOpen() throws(StoreError) {
     if open.withLock({ $0 == nil }) { throw Self.sealed }
@@ -206,14 +210,13 @@ package struct Barrier: LogicalStore {
   }
 
   /// The term with that number. If it is unknown, reloads the keyring, because another node may have rotated the key.
-  private func term(_ number: UInt32) throws(StoreError) -> Keyring.Term {
+  private func term(_ number: UInt32) throws(StoreError) -> Keyring.Term? {
     // Every read calls this, so it does not use `withOpen`, which changes the value.
     let existing = open.withLock { open in open.map { $0.keyring.term(number) } }
     guard let existing else { throw Self.sealed }
     if let existing { return existing }
     try reload()
-    guard let term = try withOpen({ $0.keyring.terms[number] }) else { throw Self.damaged }
-    return term
+    return try withOpen { $0.keyring.terms[number] }
   }
 
   /// Reloads the keyring if the stored one is different.

@@ -61,6 +61,7 @@ package final class ClusterNode: ClusterControl {
     BackgroundThread { [weak self] in while let self, self.followLeader() {} }?.detach()
     BackgroundThread { [weak self] in while let self, self.reportToLeader() {} }?.detach()
     BackgroundThread { [weak self] in while let self, self.prepareReads() {} }?.detach()
+    watchStorage()
   }
 
   /// Hands the leadership over, and goes on as a standby for this time. Returns at once if there is no other voter.

@@ -46,6 +46,7 @@ extension ClusterNode {
     let network = PeerNetwork(identity, http: http) { [weak self] in self?.store.lost($0) }
     var limits = ServerLimits()
     limits.headerBytes = 256 << 10
+    limits.maxConnections = min(limits.maxConnections, DescriptorBudget.peers)
     let server = try HTTPServer(
       listeners: [PeerServer.listener(host: settings.host, port: settings.port, identity)], limits: limits,
       handler: PeerServer(calls), log: { [log] level, message in log.log(LogLevel(api: level) ?? .info, message) })
@@ -72,6 +73,7 @@ extension ClusterNode {
   private func answer(_ request: HTTPRequest, from member: Consensus.Member) -> HTTPResponse {
     switch (request.method, request.path) {
     case ("POST", "/heartbeat"): return answerHeartbeat(request.body, from: member)
+    case ("POST", StateHashes.path): return answerStateHash(request.body, from: member)
     case ("POST", "/leave"):
       // The old leader asks as soon as it knows the new one, which must first commit an entry of its own term.
       _ = waitForStatus(atMost: .seconds(1)) { $0.isLeading }

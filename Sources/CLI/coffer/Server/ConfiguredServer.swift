@@ -58,6 +58,7 @@ struct ConfiguredServer {
     plan.auditFiles = Self.auditFiles(configuration.auditFiles)
     plan.pidFile = configuration.pidFile
     if let limit = configuration.maxOutboundRequests { plan.limits.maxOutboundRequests = Int(clamping: limit) }
+    plan.limits.maxConnections = min(plan.limits.maxConnections, DescriptorBudget.clients)
     plan.summary = summary()
     plan.snapshotStorages = SnapshotStorages(environment: environment, http: http).all
     let reloadConfiguration = reloadConfiguration
@@ -208,6 +209,7 @@ struct ConfiguredServer {
       settings.snapshotThreshold = Int(clamping: raft.snapshotThreshold)
       settings.trailingLogs = Int(clamping: raft.trailingLogs)
       settings.maxEntrySize = Int(clamping: raft.maxEntrySize)
+      settings.maintainsFolder = true
       let syncs = metrics.summary("vault.raft.fsync")
       settings.observeSync = { syncs.observe(since: $0) }
       let volume: VaultVolume?
@@ -217,10 +219,17 @@ struct ConfiguredServer {
       // A Vault can be configured to store larger values than this program stores by default.
       if volume != nil { settings.maxEntrySize = max(settings.maxEntrySize, 256 << 20) }
       let logger = log.logger("storage.raft")
+      // An empty node would convert the old data of a Vault again.
+      let repair = volume == nil ? SelfRepair(folder: raft.path) : nil
       let store: RaftStore
       do {
         store = try RaftStore.open(settings) { level, message in logger.log(LogLevel(api: level) ?? .info, message) }
-      } catch { throw CommandFailure.local("Error opening the storage: \(error.text)") }
+      } catch {
+        guard case .damaged(let text) = error else {
+          throw CommandFailure.local("Error opening the storage: \(error.text)")
+        }
+        throw DamagedStorage(text: text, repair: repair)
+      }
       let takeover = try volume.map {
         try VolumeTakeover(
           $0, role: vaultRole($0, raft), store: store, seals: { try seals() }, log: log.logger("migration"))
@@ -234,7 +243,7 @@ struct ConfiguredServer {
             nodeID: status.nodeID)
         },
         cluster: ClusterNode(cluster(raft, settings.nodeID), store: store, http: http, log: log.logger("cluster")),
-        takeoverSource: takeover)
+        takeoverSource: takeover, repair: repair)
     }
   }
 

@@ -4,7 +4,9 @@ internal import HTTPServer
 internal import JSONText
 internal import Kernel
 internal import Primitives
+internal import RaftStore
 internal import ServerConfiguration
+internal import StorageAPI
 
 /// Checks a configuration without starting the server, for `coffer server -test` and `coffer operator diagnose`.
 struct Diagnosis {
@@ -70,8 +72,13 @@ struct Diagnosis {
         Finding(name: "seal", status: .warning, message: "\"\(named.name)\" cannot be used: \(unready.reason)"))
     }
     check("storage", part: .storage) { try Self.storage(configuration.storage) }
-    if let seals, case .raft(let raft) = configuration.storage, !skipping.contains(.storage) {
-      findings += StaticKeyCheck(seals: seals, folder: raft.path).findings()
+    if case .raft(let raft) = configuration.storage, !skipping.contains(.storage) {
+      let data = Self.data(in: raft.path)
+      findings += data
+      // Reading a damaged database can end the process.
+      if let seals, !data.contains(where: { $0.status == .failure }) {
+        findings += StaticKeyCheck(seals: seals, folder: raft.path).findings()
+      }
     }
     check("log level") {
       _ = try server.level(configuration.log.level)
@@ -145,6 +152,22 @@ struct Diagnosis {
         "\(raft.path) can be used, but other users have access to it (mode \(String(status.st_mode & 0o777, radix: 8)))"
     }
     return "\(raft.path) can be used"
+  }
+
+  private static func data(in folder: String) -> [Finding] {
+    var findings: [Finding] = []
+    if let warning = FolderInspection.remoteFileSystemWarning(folder) {
+      findings.append(Finding(name: "storage", status: .warning, message: warning))
+    }
+    do {
+      if let checked = try FolderInspection.check(folder) {
+        findings.append(Finding(name: "data", status: .ok, message: checked))
+      }
+    } catch {
+      let status: Status = if case .damaged = error { .failure } else { .warning }
+      findings.append(Finding(name: "data", status: status, message: error.text))
+    }
+    return findings
   }
 
   /// The server creates the folder at its first start, but not the parent folders.

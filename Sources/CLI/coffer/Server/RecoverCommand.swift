@@ -13,6 +13,8 @@ struct RecoverCommand: Command {
     "address", "NAME=HOST:PORT, the new cluster address of a member. Repeat it for all that have moved.")
   private static let rejoin = Flag<Bool>(
     "rejoin", "Move the data aside, so that the node gets the data of its cluster again.")
+  private static let salvage = Flag<Bool>(
+    "salvage", "Keep what is readable in the damaged state database of a single node. The rest is lost.")
   private static let newest = Flag<String>(
     "newest", "Newest position that this command has shown for the other nodes. Refuses to let an older node continue.")
 
@@ -29,7 +31,7 @@ struct RecoverCommand: Command {
 
         $ coffer operator recover -alone -newest=7:1234 /var/lib/coffer
 
-    A volume was restored from a backup: let its node get the data of the cluster again.
+    A volume is damaged or was restored from a backup: let its node get the data of the cluster again.
 
         $ coffer operator recover -rejoin /var/lib/coffer
 
@@ -37,31 +39,37 @@ struct RecoverCommand: Command {
 
         $ coffer operator recover -address=node1=10.0.0.1:8201 -address=node2=10.0.0.2:8201 /var/lib/coffer
 
+    The data of a single node is damaged, and there is no snapshot: keep what is readable.
+
+        $ coffer operator recover -salvage /var/lib/coffer
+
     Each change takes effect when the node starts.
     """
   let arity = Arity.atLeast(1)
   let sharedFlags: SharedFlags = [.client, .format]
-  let flags: [any AnyFlag] = [Self.alone, Self.addresses, Self.rejoin, Self.newest]
+  let flags: [any AnyFlag] = [Self.alone, Self.addresses, Self.rejoin, Self.salvage, Self.newest]
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
     let changes = [call[Self.alone], call[Self.rejoin], !call[Self.addresses].isEmpty].filter { $0 }.count
     if changes > 1 { throw .local("Use only one of -alone, -rejoin and -address") }
+    if call[Self.salvage], changes > 0 { throw .local("-salvage cannot be combined with another change") }
     var nodes: [StoppedNode] = []
     for folder in call.arguments {
       do throws(StoppedNode.Failure) { nodes.append(try StoppedNode(folder: call.environment.expanded(folder))) } catch
       {
-        throw .local("Error reading the data folder: \(error)")
+        guard error.isDamage, call[Self.rejoin] || call[Self.salvage], call.arguments.count == 1 else {
+          throw .local("Error reading the data folder: \(error)")
+        }
+        return try repair(call.environment.expanded(folder), salvaging: call[Self.salvage], output)
       }
     }
+    if call[Self.salvage] { throw .local("The data is not damaged, so there is nothing to salvage") }
     if changes == 0 { return show(nodes, output) }
     guard nodes.count == 1, let node = nodes.first else { throw .local("A change needs the folder of one node") }
     guard !node.members.isEmpty else { throw .local("\(node.folder) belongs to no cluster, so start the server") }
     do throws(StoppedNode.Failure) {
-      if call[Self.rejoin] {
-        let aside = try node.setDataAside()
-        return output.line("The old data is in \(aside) now. Start the node, and it joins its cluster again.")
-      }
+      if call[Self.rejoin] { return try rejoin(node.folder, output) }
       try node.replaceMembers(by: call[Self.alone] ? alone(node, call) : moved(node, call))
     } catch { throw .local("Error changing the data folder: \(error)") }
     output.line("Start the node to complete the change.")
@@ -96,6 +104,22 @@ struct RecoverCommand: Command {
   }
 
   // MARK: Changing
+
+  private func rejoin(_ folder: String, _ output: Output) throws(StoppedNode.Failure) {
+    let aside = try StoppedNode.setDataAside(folder)
+    output.line("The old data is in \(aside) now. Start the node, and it joins its cluster again.")
+  }
+
+  private func repair(_ folder: String, salvaging: Bool, _ output: Output) throws(CommandFailure) {
+    guard salvaging || StoppedNode.hasIdentity(folder) else {
+      throw .local("\(folder) belongs to no cluster: restore a snapshot, or use -salvage")
+    }
+    do throws(StoppedNode.Failure) {
+      guard salvaging else { return try rejoin(folder, output) }
+      for line in try StoppedNode.salvage(folder) { output.line(line) }
+      _ = try StoppedNode(folder: folder)
+    } catch { throw .local("Error changing the data folder: \(error)") }
+  }
 
   private func alone(_ node: StoppedNode, _ call: Invocation) throws(StoppedNode.Failure) -> [StoppedNode.Member] {
     if let text = call.given(Self.newest) {

@@ -30,6 +30,8 @@ struct OpenedStorage {
   var cluster: ClusterNode?
   /// Data of a Vault in the same folder.
   var takeoverSource: (any TakeoverSource)?
+  /// As in `DamagedStorage`.
+  var repair: SelfRepair?
 }
 
 /// Everything that is needed to start a server, from a configuration or for development.

@@ -31,7 +31,7 @@ struct ServerProcess {
     let log = LogSink(format: plan.log.format, level: plan.log.level, output: Self.output(logFile))
     try ProcessMemory.lock(plan.locksMemory, log: log.logger("core"))
     let metrics = MetricsRegistry(naming: plan.metrics)
-    let opened = try plan.openStorage(log, metrics, self.http)
+    let opened = try plan.openOrRepairStorage(log, metrics, self.http)
     try plan.restore?.fill(opened.store, log: log.logger("storage"))
     let http: any HTTPClient = plan.isDrill ? UnavailableHTTPClient() : self.http
     let control = ServerControl(log: log, logFile: logFile, reloadConfiguration: plan.reloadConfiguration)

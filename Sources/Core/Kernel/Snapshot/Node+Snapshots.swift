@@ -14,6 +14,7 @@ extension Node {
   package func snapshot(_ state: ActiveState) throws -> @Sendable (_ send: ([UInt8]) throws -> Void) throws -> Void {
     guard let status = composition.storageStatus?() else { throw EngineError.invalid("raft storage is not in use") }
     let snapshot = try composition.store.snapshot()
+    try authenticate(snapshot, state)
     let now = composition.clock.now()
     let measure = try SnapshotArchive.measure(snapshot)
     let meta = JSONText(

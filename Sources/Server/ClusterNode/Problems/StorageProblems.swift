@@ -1,6 +1,17 @@
 internal import Kernel
+internal import RaftStore
 
 extension ClusterNode {
   /// The problems of the data and of its volume.
-  var storageProblems: [NodeProblem] { [] }
+  var storageProblems: [NodeProblem] {
+    var problems = store.damage.map { [NodeProblem(.damaged, $0)] } ?? []
+    guard store.isVolumeFull || store.isVolumeLow else { return problems }
+    let space = store.volumeSpace.map { " (\($0.free >> 20) of \($0.size >> 20) MiB are free)" } ?? ""
+    let advice = "enlarge the volume, or delete secrets or other files"
+    problems.append(
+      store.isVolumeFull
+        ? NodeProblem(.volumeFull, "the data volume is full\(space), so this node only takes deletions: \(advice)")
+        : NodeProblem(.volumeLow, "the data volume is nearly full\(space): \(advice)"))
+    return problems
+  }
 }

@@ -4,11 +4,13 @@ internal import Glibc
 internal import JSONText
 internal import Primitives
 package import RaftStore
+internal import StorageAPI
 
 /// A node of a cluster that is not running, for operators who repair the cluster.
 package struct StoppedNode: Sendable {
   package struct Failure: Error, CustomStringConvertible, Sendable {
     package let description: String
+    package fileprivate(set) var isDamage = false
     package init(_ description: String) { self.description = description }
   }
 
@@ -30,13 +32,16 @@ package struct StoppedNode: Sendable {
 
   package init(folder: String) throws(Failure) {
     self.folder = folder
-    do { state = try DataFolderState(folder: folder) } catch { throw Failure("\(folder): \(error)") }
+    do { state = try DataFolderState(folder: folder) } catch {
+      var failure = Failure("\(folder): \(error)")
+      if case .damaged = error { failure.isDamage = true }
+      throw failure
+    }
     let known = state.members?.members ?? []
     members = known.map { Member(name: $0.name, address: $0.address) }
-    let file = folder + "/raft/node.pem"
     var identity: NodeIdentity?
     // Reading it would create a missing one.
-    if access(file, F_OK) == 0 { identity = try? NodeIdentity(folder: folder + "/raft", random: .system) }
+    if Self.hasIdentity(folder) { identity = try? NodeIdentity(folder: folder + "/raft", random: .system) }
     name = known.first { $0.id == identity?.id }?.name
   }
 
@@ -51,25 +56,55 @@ package struct StoppedNode: Sendable {
     guard descriptor >= 0 else { throw Self.failure(path) }
     defer { close(descriptor) }
     guard write(descriptor, text, text.count) == text.count, fsync(descriptor) == 0 else { throw Self.failure(path) }
-    copyOwner(to: path)
+    Self.copyOwner(of: folder, to: path)
   }
+
+  /// Whether the node has been part of a cluster. This needs none of its data.
+  package static func hasIdentity(_ folder: String) -> Bool { access(folder + "/raft/node.pem", F_OK) == 0 }
 
   /// Moves the data to a folder in the data folder, so that the node joins its cluster as a new one.
   /// - Returns: that folder.
-  package func setDataAside() throws(Failure) -> String {
-    let aside = folder + "/old-" + Hex.encode(RandomSource.system.bytes(4))
-    guard mkdir(aside, 0o700) == 0 else { throw Self.failure(aside) }
-    copyOwner(to: aside)
-    for name in ["log", "state", "term", "raft"] {
-      guard rename(folder + "/" + name, aside + "/" + name) == 0 || errno == ENOENT else {
-        throw Self.failure(folder + "/" + name)
-      }
-    }
+  package static func setDataAside(_ folder: String) throws(Failure) -> String {
+    let aside = newAside(in: folder)
+    try moveData(of: folder, to: aside)
     return aside
   }
 
+  static func moveData(of folder: String, to aside: String) throws(Failure) {
+    try makeFolder(aside, in: folder)
+    // The identity goes first. After a crash, it must not vote without its term or its log.
+    for name in ["raft", "state", "log", "term"] {
+      guard rename(folder + "/" + name, aside + "/" + name) == 0 || errno == ENOENT else {
+        throw failure(folder + "/" + name)
+      }
+    }
+  }
+
+  /// Replaces a damaged state database by its readable values.
+  /// - Returns: the lines of a report.
+  package static func salvage(_ folder: String) throws(Failure) -> [String] {
+    let aside = newAside(in: folder)
+    try makeFolder(aside, in: folder)
+    do {
+      let (damage, kept) = try StateSalvage.run(folder: folder, aside: aside)
+      return damage + ["Kept \(kept) values. The damaged database is in \(aside) now."]
+    } catch {
+      rmdir(aside)
+      throw Failure("\(folder): \(error)")
+    }
+  }
+
+  private static func newAside(in folder: String) -> String {
+    folder + "/old-" + Hex.encode(RandomSource.system.bytes(4))
+  }
+
+  private static func makeFolder(_ path: String, in folder: String) throws(Failure) {
+    guard mkdir(path, 0o700) == 0 else { throw failure(path) }
+    copyOwner(of: folder, to: path)
+  }
+
   /// Operators often run the command as root, and the server as another user.
-  private func copyOwner(to path: String) {
+  private static func copyOwner(of folder: String, to path: String) {
     var status = stat()
     if stat(folder, &status) == 0 { _ = chown(path, status.st_uid, status.st_gid) }
   }

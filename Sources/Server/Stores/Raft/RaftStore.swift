@@ -27,11 +27,21 @@ package final class RaftStore: PhysicalStore {
   let restoresInParts = Locked(false)
   let isRestoring = Locked(false)
   private let flusher = Locked<BackgroundThread?>(nil)
+  /// Grows when a step and the removal of old log segments have ended.
+  let flushCount = ConditionLocked(0)
+  /// Nil unless the store maintains its folder.
+  let volume: DataVolume?
+  private let upkeep = Locked<BackgroundThread?>(nil)
+  let upkeepStopped = ConditionLocked(false)
+  let damageText = Locked<String?>(nil)
+  let comparison = StateComparison()
   private let folderLock: Locked<FolderLock?>
   let report: @Sendable (_ level: String, _ message: String) -> Void
   let term: UInt64
 
   private static let flushDelay = TimeSpan.seconds(1)
+  /// After this time, a server starts, and checks the state in the background.
+  private static let checkTime = TimeSpan.seconds(5)
 
   // MARK: Opening
 
@@ -43,6 +53,13 @@ package final class RaftStore: PhysicalStore {
     _ settings: RaftStoreSettings, random: RandomSource = .system,
     log: @escaping @Sendable (_ level: String, _ message: String) -> Void
   ) throws(StoreError) -> RaftStore {
+    try advising(settings.folder) { () throws(StoreError) in try openFiles(settings, random: random, log: log) }
+  }
+
+  private static func openFiles(
+    _ settings: RaftStoreSettings, random: RandomSource,
+    log: @escaping @Sendable (_ level: String, _ message: String) -> Void
+  ) throws(StoreError) -> RaftStore {
     let files = LocalFileSystem()
     do throws(FileError) {
       try files.makeFolder(settings.folder)
@@ -50,7 +67,17 @@ package final class RaftStore: PhysicalStore {
     let lock = try FolderLock(folder: settings.folder)
     try IncomingState.completeAdoption(folder: settings.folder)
     let stateFolder = settings.folder + "/state"
-    let state = try LMDBState(folder: stateFolder)
+    try DamageMark.checkDifference(in: settings.folder)
+    let state: LMDBState
+    if settings.maintainsFolder {
+      if let warning = FolderInspection.remoteFileSystemWarning(settings.folder) { log("warn", warning) }
+      IncomingState.remove(in: settings.folder)
+      let isSuspect = DamageMark.suspect.exists(in: settings.folder)
+      state = try LMDBState.openCompact(folder: stateFolder, checkTime: isSuspect ? nil : checkTime)
+      DamageMark.clear(in: settings.folder)
+    } else {
+      state = try LMDBState(folder: stateFolder)
+    }
     do throws(FileError) {
       try files.syncFolder(stateFolder)
       try files.syncFolder(settings.folder)
@@ -58,7 +85,10 @@ package final class RaftStore: PhysicalStore {
       state.close()
       throw error.storeError
     }
-    let store = try RaftStore(settings, lock: lock, files: files, state: state, random: random, report: log)
+    let volume = settings.maintainsFolder ? DataVolume(folder: settings.folder) : nil
+    let store = try RaftStore(
+      settings, lock: lock, files: files, state: state, segmentBytes: volume?.segmentBytes ?? 16 << 20, volume: volume,
+      random: random, report: log)
     try store.startFlushing()
     return store
   }
@@ -66,12 +96,13 @@ package final class RaftStore: PhysicalStore {
   /// Opens a store that flushes only when `flush` is called.
   init(
     _ settings: RaftStoreSettings, lock: FolderLock? = nil, files: any FileSystem, state disk: any StateStorage,
-    segmentBytes: Int = 16 << 20, random: RandomSource,
+    segmentBytes: Int = 16 << 20, volume: DataVolume? = nil, random: RandomSource,
     report: @escaping @Sendable (_ level: String, _ message: String) -> Void
   ) throws(StoreError) {
     self.settings = settings
     self.report = report
     self.random = random
+    self.volume = volume
     let counters = Locked(RaftStoreStatistics())
     self.counters = counters
     folderLock = Locked(lock)
@@ -83,7 +114,8 @@ package final class RaftStore: PhysicalStore {
       let position = try disk.position()
       let segments = try SegmentLog(
         SegmentLog.Settings(
-          folder: settings.folder + "/log", segmentBytes: segmentBytes, observeSync: settings.observeSync),
+          folder: settings.folder + "/log", segmentBytes: segmentBytes, observeSync: settings.observeSync,
+          volume: volume),
         files: files, random: random,
         state: position)
       if segments.tornBytes > 0 {
@@ -96,6 +128,7 @@ package final class RaftStore: PhysicalStore {
       log = OwnedLog(segments, election)
       term = max(segments.last.term, position.term, election.record.term) + 1
       let isMember = try ClusterRecord.read(disk) != nil
+      try Self.checkFilesMatch(segments, election, position, isMember: isMember)
       belongsToCluster = Locked(isMember)
       // In a cluster, the end of the log may not be committed.
       if isMember {
@@ -123,6 +156,9 @@ package final class RaftStore: PhysicalStore {
         reference.withLock({ $0.store })?.count(outcomes, nanoseconds)
       })
     reference.withLock { $0.store = self }
+    // If another program fills the volume, the changes in memory must fit into the reserve.
+    if let volume { state.limitSteps(to: volume.segmentBytes) }
+    state.observe { [comparison] in comparison.record($0) }
   }
 
   /// Weak, because the store owns the queue.
@@ -142,8 +178,10 @@ package final class RaftStore: PhysicalStore {
 
   package func commit(_ batch: WriteBatch) throws(StoreError) -> CommitIndex {
     try limits.check(batch)
-    guard let outcome = queue.commit([batch]).first else { throw .unavailable("the store is closed") }
-    return try outcome.get()
+    return try admitting(batch) { () throws(StoreError) in
+      guard let outcome = queue.commit([batch]).first else { throw .unavailable("the store is closed") }
+      return try outcome.get()
+    }
   }
 
   package func observe(_ observer: @escaping @Sendable (StoreChange) -> Void) { state.observe(observer) }
@@ -209,6 +247,12 @@ package final class RaftStore: PhysicalStore {
       throw .unavailable("the system cannot start a thread for the state database")
     }
     flusher.withLock { $0 = thread }
+    guard settings.maintainsFolder else { return }
+    guard let upkeep = BackgroundThread({ [self] in StoreUpkeep(self, stopped: upkeepStopped).run() }) else {
+      close()
+      throw .unavailable("the system cannot start a thread for the state database")
+    }
+    self.upkeep.withLock { $0 = upkeep }
   }
 
   private func flushUntilStopped() {
@@ -226,16 +270,15 @@ package final class RaftStore: PhysicalStore {
     }
   }
 
-  /// True while the volume has only its reserve left, so that the store takes deletions and nothing else.
-  package var isVolumeFull: Bool { false }
-
   // MARK: All data
 
   static let withoutCluster = StoreError.unavailable("this node has no contact to its cluster yet")
 
   package func snapshot() throws(StoreError) -> any StoreSnapshot {
     let (view, index) = try state.view()
-    return RaftSnapshot(view, index: index)
+    let snapshot = RaftSnapshot(view, index: index)
+    _ = try view.state.verify(atMost: nil)
+    return snapshot
   }
 
   /// The state database gets the new contents in one step, which is durable or has no effect. The log only gets an
@@ -268,7 +311,11 @@ package final class RaftStore: PhysicalStore {
 
   /// Writes the changes in memory to the state database, and deletes the part of the log that is no longer needed.
   func flush() throws(StoreError) {
-    guard let flushed = try state.step() else { return }
+    defer {
+      volume?.measure()
+      flushCount.update { $0 &+= 1 }
+    }
+    guard let flushed = try stepUsingReserve() else { return }
     if let cluster = cluster.withLock({ $0 }) {
       cluster.compact(to: flushed, keeping: CommitIndex(max(0, settings.trailingLogs)))
     } else if !belongsToCluster.withLock({ $0 }) {
@@ -276,13 +323,25 @@ package final class RaftStore: PhysicalStore {
     }
   }
 
+  private func stepUsingReserve() throws(StoreError) -> LogPosition? {
+    while true {
+      do throws(StoreError) { return try state.step() } catch {
+        guard error == .full, let volume else { throw error }
+        if volume.releaseReserve() { continue }
+        // The log may still have space to give.
+        if !belongsToCluster.withLock({ $0 }) { compactLog(upTo: state.status.flushed.index) }
+        throw error
+      }
+    }
+  }
+
   /// Deletes segments and prepares the next one. Commits continue during the slow part.
   private func compactLog(upTo index: CommitIndex) {
     let trailing = state.isImporting ? 0 : CommitIndex(max(0, settings.trailingLogs))
-    let firstKept = index > trailing ? index - trailing + 1 : 1
+    let stateBytes = state.disk.byteCount
     let preparation = queue.exclusively { () -> (@Sendable () throws(FileError) -> SegmentLog.PreparedSegment)? in
       do throws(StoreError) {
-        try log.segments.remove(before: firstKept)
+        try log.segments.remove(before: log.segments.firstKept(upTo: index, count: trailing, stateBytes: stateBytes))
       } catch { report("warn", "cannot remove an old log segment: \(error)") }
       return log.segments.preparation()
     }
@@ -313,6 +372,8 @@ package final class RaftStore: PhysicalStore {
   package func trim() { state.trim() }
 
   package func close() {
+    upkeepStopped.update { $0 = true }
+    upkeep.withLock { $0.take() }?.join()
     // Otherwise, commits could wait for the other nodes.
     cluster.withLock { $0 }?.stop()
     queue.close()
@@ -322,6 +383,7 @@ package final class RaftStore: PhysicalStore {
       return flusher
     }
     thread?.join()
+    comparison.expire(all: true)
     state.close()
     folderLock.withLock { $0 = nil }
   }
@@ -344,13 +406,9 @@ private final class RaftSnapshot: StoreSnapshot, @unchecked Sendable {
 
   func forEach(_ body: (_ key: [UInt8], _ value: [UInt8]) throws -> Void) throws {
     try lock.withTurn { (_) throws in
-      let view = view.readingAhead
-      var keys = OrderedKeys(view)
-      var next = try keys.first(from: [])
-      while let key = next {
+      try view.forEach { key, value in
         // A copy of the data must not make another node a member of this cluster.
-        if !key.starts(with: Self.reserved), let value = try view.value(key) { try body(key, value.bytes) }
-        next = try keys.first(from: key + [0])
+        if !key.starts(with: Self.reserved) { try body(key, value.bytes) }
       }
     }
   }

@@ -18,6 +18,9 @@ package struct RaftStoreSettings: Sendable {
   package var maxEntrySize = 1 << 20
   /// Called after each sync of the log, on leaders and followers.
   package var observeSync: SyncObserver?
+  /// For a server: keep a reserve on the volume, return unused space, and look for damage in the background. Commands
+  /// must not create such files, because they often run as another user.
+  package var maintainsFolder = false
 
   package init(folder: String, nodeID: String) {
     self.folder = folder

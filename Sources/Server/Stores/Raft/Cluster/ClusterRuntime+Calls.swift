@@ -75,9 +75,10 @@ extension ClusterRuntime {
 
   /// The state database has advanced. Removes old entries from the log.
   func compact(to position: LogPosition, keeping trailing: UInt64) {
+    let stateBytes = state.disk.byteCount
     let preparation = running.withLock { $0.worker }?.exclusively {
       [self] log -> (@Sendable () throws(FileError) -> SegmentLog.PreparedSegment)? in
-      let firstKept = position.index > trailing ? position.index - trailing + 1 : 1
+      let firstKept = log.firstKept(upTo: position.index, count: trailing, stateBytes: stateBytes)
       perform { try $0.replica.compacted(to: position, firstKept: firstKept, at: $1) }
       do throws(StoreError) { try log.remove(before: firstKept) } catch {
         report("warn", "cannot remove an old log segment: \(error)")

@@ -21,12 +21,12 @@ extension ClusterRuntime {
         do throws(StoreError) { try incoming.add(try reader.read(bytes)) } catch { failure = error }
         return failure == nil && !reader.isComplete
       }
-      if failure == nil, reader.isComplete, let position = reader.position,
-        let snapshot = try incoming.finish(at: position)
-      {
-        return (incoming, snapshot)
+      if failure == nil, reader.isComplete, let position = reader.position {
+        do throws(StoreError) {
+          if let snapshot = try incoming.finish(at: position) { return (incoming, snapshot) }
+        } catch { failure = error }
       }
-      incoming.close()
+      incoming.discard()
       report("warn", "the state of node \(member.name) did not arrive: \(failure?.text ?? "the connection broke")")
     } catch { report("warn", "cannot receive the state of node \(member.name): \(error.text)") }
     return nil
@@ -43,7 +43,8 @@ extension ClusterRuntime {
     do throws(StoreError) {
       try state.replaceDisk(at: snapshot.position) { () throws(StoreError) in
         try IncomingState.adopt(folder: folder)
-        return try LMDBState(folder: folder + "/state")
+        // It has just been checked, and readers wait.
+        return try LMDBState(folder: folder + "/state", checkTime: .zero)
       }
       log.segments = try SegmentLog(
         log.segments.settings, files: LocalFileSystem(), random: random, state: snapshot.position)

@@ -30,6 +30,7 @@ struct IncomingState {
     try state.advance(by: Changes(), to: position)
     guard let reading = try state.beginReading() else { return nil }
     defer { reading.end() }
+    _ = try reading.verify(atMost: nil)
     guard let record = try reading.value(Array(ClusterRecord.key.utf8)),
       let configuration = ClusterConfiguration(encoded: record.bytes)
     else { return nil }
@@ -37,6 +38,17 @@ struct IncomingState {
   }
 
   func close() { state.close() }
+
+  /// Closes an incomplete state, and frees its space.
+  func discard() {
+    close()
+    Self.remove(in: folder)
+  }
+
+  static func remove(in folder: String) {
+    for name in ["data.mdb", "lock.mdb"] { unlink(folder + "/incoming/" + name) }
+    rmdir(folder + "/incoming")
+  }
 
   /// Replaces the current state by the complete one. The state and the log must be closed.
   static func adopt(folder: String, files: any FileSystem = LocalFileSystem()) throws(StoreError) {

@@ -20,30 +20,27 @@ enum SnapshotStream {
   static func write(
     _ view: LayeredView, at position: LogPosition, to output: ([UInt8]) throws -> Void
   ) throws {
+    // The receiver does not wait long for the first bytes. The check of a large state is faster after it was read.
+    let isVerified = try view.state.verify(atMost: .seconds(15))
     var part = magic
     part.appendField(UInt32(1))
     part.appendField(UInt32(0))
     part.appendField(position.index)
     part.appendField(position.term)
     var count: UInt64 = 0
-    let view = view.readingAhead
-    var keys = OrderedKeys(view)
-    var next = try keys.first(from: [])
-    while let key = next {
-      if let value = try view.value(key) {
-        part.appendField(UInt32(key.count))
-        part.appendField(UInt32(value.bytes.count))
-        part.appendField(value.index)
-        part += key
-        part += value.bytes
-        count += 1
-      }
+    try view.forEach { key, value in
+      part.appendField(UInt32(key.count))
+      part.appendField(UInt32(value.bytes.count))
+      part.appendField(value.index)
+      part += key
+      part += value.bytes
+      count += 1
       if part.count >= partSize {
         try output(part)
         part = []
       }
-      next = try keys.first(from: key + [0])
     }
+    if !isVerified { _ = try view.state.verify(atMost: nil) }
     part.appendField(UInt32.max)
     part.appendField(UInt32(0))
     part.appendField(count)
@@ -55,6 +52,7 @@ enum SnapshotStream {
 struct SnapshotReader {
   private var buffer: [UInt8] = []
   private var count: UInt64 = 0
+  private var lastKey: [UInt8]?
   private(set) var position: LogPosition?
   private(set) var isComplete = false
 
@@ -72,6 +70,8 @@ struct SnapshotReader {
     while !isComplete, let item = item(at: at) {
       switch item {
       case .value(let key, let value, let size):
+        if let lastKey, !KeyOrder.isBefore(lastKey, key) { throw Self.damaged }
+        lastKey = key
         changes.copy(key, value)
         count += 1
         at += size

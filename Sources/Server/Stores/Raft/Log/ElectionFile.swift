@@ -1,10 +1,10 @@
 internal import Consensus
-internal import Glibc
 internal import Primitives
 internal import StorageAPI
 
-/// Keeps the election record on disk, in two slots that are written in turn. If a crash interrupts a write, the other
-/// slot is still valid. A slot has 64 bytes:
+/// Keeps the election record on disk, in two slots that are written one after the other. If a crash interrupts a write,
+/// the other slot is still valid. After a save, both have the record, so damage to one does not bring an older vote back.
+/// A slot has 64 bytes:
 ///
 ///     0  8  "COFFERTM"
 ///     8  4  version, 1
@@ -19,7 +19,7 @@ final class ElectionFile {
   private static let slotOffsets = [0, 4096]
   private static let magic = Array("COFFERTM".utf8)
 
-  private let path: String
+  let path: String
   private let folder: String
   private let files: any FileSystem
   private var file: (any StoredFile)?
@@ -27,23 +27,28 @@ final class ElectionFile {
   private var failure: String?
   private(set) var record = ElectionRecord()
 
+  var exists: Bool { file != nil }
+
   /// Reads the record. Without a file, it is empty. The first `save` creates the file, so a store also opens while the
   /// disk is full.
   init(folder: String, files: any FileSystem) throws(StoreError) {
     path = folder + "/term"
     self.folder = folder
     self.files = files
+    let bytes: [UInt8]
     do throws(FileError) {
       guard try files.names(in: folder).contains("term") else { return }
       let file = try files.open(path, creating: false)
-      let bytes = try file.read(at: 0, count: Self.slotOffsets[1] + Self.slotSize)
+      bytes = try file.read(at: 0, count: Self.slotOffsets[1] + Self.slotSize)
       self.file = file
-      let slots = Self.slotOffsets.compactMap { Self.decode(bytes.dropFirst($0).prefix(Self.slotSize)) }
-      guard let newest = slots.max(by: { $0.writes < $1.writes }) else {
-        throw FileError(operation: "checking \(path)", code: EIO)
-      }
-      (writes, record) = newest
     } catch { throw error.storeError }
+    let slots = Self.slotOffsets.compactMap { Self.decode(bytes.dropFirst($0).prefix(Self.slotSize)) }
+    guard bytes.count == Self.slotOffsets[1] + Self.slotSize, let newest = slots.max(by: { $0.writes < $1.writes })
+    else {
+      throw .damaged(
+        "the file \(path) with the term and the vote of this node is damaged. Only a single node may delete it.")
+    }
+    (writes, record) = newest
   }
 
   /// Returns when the record is durable.
@@ -51,17 +56,22 @@ final class ElectionFile {
     if let failure { throw .unavailable(failure) }
     do throws(FileError) {
       if let file {
-        try file.write(Self.encode(record, writes: writes + 1), at: Self.slotOffsets[Int((writes + 1) % 2)])
-        try file.sync()
+        for number in [writes + 1, writes + 2] {
+          try file.write(Self.encode(record, writes: number), at: Self.slotOffsets[Int(number % 2)])
+          try file.sync()
+          writes = number
+        }
       } else {
         file = try create(record)
+        writes = 2
       }
     } catch {
       // After a failed sync, a later success would not prove that the data is on the disk.
-      if !error.isFull { failure = "\(error.text); the server refuses all writes until it is restarted" }
+      if !error.isFull, !error.lacksDescriptor {
+        failure = "\(error.text); the server refuses all writes until it is restarted"
+      }
       throw error.storeError
     }
-    writes += 1
     self.record = record
   }
 
@@ -69,6 +79,7 @@ final class ElectionFile {
     let file = try files.open(path + ".tmp", creating: true)
     var bytes = [UInt8](repeating: 0, count: Self.slotOffsets[1] + Self.slotSize)
     bytes.replaceSubrange(Self.slotOffsets[1]..., with: Self.encode(record, writes: 1))
+    bytes.replaceSubrange(..<Self.slotSize, with: Self.encode(record, writes: 2))
     try file.write(bytes, at: 0)
     try file.sync()
     try files.rename(path + ".tmp", to: path)

@@ -12,6 +12,12 @@ protocol FileSystem: Sendable {
   func remove(_ path: String) throws(FileError)
   /// Makes the names in the folder durable.
   func syncFolder(_ path: String) throws(FileError)
+  /// The same file system, on which syncing this folder needs no new file descriptor.
+  func holding(_ folder: String) throws(FileError) -> any FileSystem
+}
+
+extension FileSystem {
+  func holding(_ folder: String) throws(FileError) -> any FileSystem { self }
 }
 
 /// An open file. It closes when the last reference is gone.
@@ -30,6 +36,7 @@ struct FileError: Error, Equatable {
   let code: Int32
 
   var isFull: Bool { code == ENOSPC || code == EDQUOT }
+  var lacksDescriptor: Bool { code == EMFILE || code == ENFILE }
   var text: String { "\(operation): \(String(cString: strerror(code)))" }
 
   var storeError: StoreError { isFull ? .full : .unavailable(text) }
@@ -37,6 +44,10 @@ struct FileError: Error, Equatable {
 
 /// The file system of this machine.
 struct LocalFileSystem: FileSystem {
+  private var held: LocalFile?
+
+  init() {}
+
   func names(in folder: String) throws(FileError) -> [String] {
     guard let stream = opendir(folder) else { throw FileError(operation: "reading folder \(folder)", code: errno) }
     defer { closedir(stream) }
@@ -73,31 +84,26 @@ struct LocalFileSystem: FileSystem {
   }
 
   func syncFolder(_ path: String) throws(FileError) {
+    let folder = try openFolder(path)
+    let code = withExtendedLifetime(folder) { fsync(folder.descriptor) == 0 ? 0 : errno }
+    guard code == 0 else { throw FileError(operation: "syncing folder \(path)", code: code) }
+  }
+
+  func holding(_ folder: String) throws(FileError) -> any FileSystem {
+    var files = self
+    files.held = try openFolder(folder)
+    return files
+  }
+
+  private func openFolder(_ path: String) throws(FileError) -> LocalFile {
+    if let held, held.path == path { return held }
     let descriptor = Glibc.open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
     guard descriptor >= 0 else { throw FileError(operation: "opening folder \(path)", code: errno) }
-    defer { Glibc.close(descriptor) }
-    guard fsync(descriptor) == 0 else { throw FileError(operation: "syncing folder \(path)", code: errno) }
-  }
-}
-
-private final class LocalFile: StoredFile {
-  private let descriptor: Int32
-  private let path: String
-
-  init(descriptor: Int32, path: String) {
-    self.descriptor = descriptor
-    self.path = path
+    return LocalFile(descriptor: descriptor, path: path)
   }
 
-  deinit { Glibc.close(descriptor) }
-
-  func size() throws(FileError) -> Int {
-    var information = stat()
-    guard fstat(descriptor, &information) == 0 else { throw failure("reading the size of") }
-    return Int(information.st_size)
-  }
-
-  func read(at offset: Int, count: Int) throws(FileError) -> [UInt8] {
+  /// Returns fewer bytes than `count` only at the end of the file.
+  static func read(_ descriptor: Int32, _ path: String, at offset: Int, count: Int) throws(FileError) -> [UInt8] {
     var code: Int32 = 0
     let bytes = [UInt8](unsafeUninitializedCapacity: count) { buffer, filled in
       while filled < count, let base = buffer.baseAddress {
@@ -114,6 +120,28 @@ private final class LocalFile: StoredFile {
     }
     guard code == 0 else { throw FileError(operation: "reading \(path)", code: code) }
     return bytes
+  }
+}
+
+private final class LocalFile: StoredFile {
+  let descriptor: Int32
+  let path: String
+
+  init(descriptor: Int32, path: String) {
+    self.descriptor = descriptor
+    self.path = path
+  }
+
+  deinit { Glibc.close(descriptor) }
+
+  func size() throws(FileError) -> Int {
+    var information = stat()
+    guard fstat(descriptor, &information) == 0 else { throw failure("reading the size of") }
+    return Int(information.st_size)
+  }
+
+  func read(at offset: Int, count: Int) throws(FileError) -> [UInt8] {
+    try LocalFileSystem.read(descriptor, path, at: offset, count: count)
   }
 
   func write(_ bytes: [UInt8], at offset: Int) throws(FileError) {

@@ -11,6 +11,8 @@ final class SegmentLog {
     var folder: String
     var segmentBytes = 16 << 20
     var observeSync: RaftStoreSettings.SyncObserver?
+    /// Has a reserve for the time when the disk is full.
+    var volume: DataVolume?
   }
 
   private struct Segment {
@@ -18,6 +20,7 @@ final class SegmentLog {
     let path: String
     let file: any StoredFile
     let salt: UInt64
+    let version: UInt32
     var end: Int
     var capacity: Int
   }
@@ -61,13 +64,21 @@ final class SegmentLog {
   var firstIndex: UInt64? { frames.first?.firstIndex }
   var segmentCount: Int { segments.count }
 
+  /// Whether the log has entries of a single node, and then entries of its cluster.
+  var hasBecomeCluster: Bool {
+    guard let first = segments.first, let segment = segments.first(where: { $0.number == frames.last?.segment }) else {
+      return false
+    }
+    return first.version < segment.version && frames.first?.segment == first.number
+  }
+
   /// Opens the log and makes its content durable. `state` is the last entry in the state database.
   init(_ settings: Settings, files: any FileSystem, random: RandomSource, state: LogPosition) throws(StoreError) {
     self.settings = settings
-    self.files = files
     self.random = random
     do throws(FileError) {
       try files.makeFolder(settings.folder)
+      self.files = try files.holding(settings.folder)
     } catch { throw error.storeError }
     let numbers = try segmentNumbers()
     guard !numbers.isEmpty else {
@@ -80,7 +91,7 @@ final class SegmentLog {
     try makeDurable()
     if let first = frames.first?.firstIndex, first > state.index + 1 {
       throw .damaged(
-        "the log in \(settings.folder) begins with entry \(first), but the state database ends with entry \(state.index). \(remedy)"
+        "the log in \(settings.folder) begins with entry \(first), but the state database ends with entry \(state.index)."
       )
     }
     if last.index < state.index {
@@ -97,7 +108,11 @@ final class SegmentLog {
   /// - Parameter growing: if false, the error is also `full` if the last segment has no space.
   func append(_ entries: [LogEntry], growing: Bool = true) throws(StoreError) {
     guard let first = entries.first else { return }
-    try write(entries, from: first.index, growing: growing)
+    while true {
+      do throws(StoreError) { return try write(entries, from: first.index, growing: growing) } catch {
+        guard error == .full, growing, settings.volume?.releaseReserve() == true else { throw error }
+      }
+    }
   }
 
   /// Removes the entries from `index` on, durably.
@@ -114,7 +129,7 @@ final class SegmentLog {
     let size = LogFrame.size(of: entries)
     if let segment = segments.last, segment.end + size > segment.capacity {
       guard growing else { throw .full }
-      try roll(for: size)
+      try roll(for: size, isOptional: true)
     }
     do throws(FileError) { try syncName() } catch { throw failPermanently(error) }
     guard let segment = segments.last else { throw .unavailable("the log has no segment") }
@@ -136,6 +151,8 @@ final class SegmentLog {
       throw .outcomeUnknown("\(error.text); the server refuses all writes until it is restarted")
     }
     health = .notErased(bytes: bytes)
+    // Where files are copied on write, erasing needs space, too.
+    _ = settings.volume?.releaseReserve()
     do throws(StoreError) {
       try recover()
     } catch {
@@ -197,7 +214,9 @@ final class SegmentLog {
   /// Returns a closure that creates the next segment. Run it on another thread and pass the result to `install`. Nil if
   /// no segment is needed yet.
   func preparation() -> (@Sendable () throws(FileError) -> PreparedSegment)? {
-    guard prepared == nil, let segment = segments.last, segment.end > segment.capacity / 2 else { return nil }
+    guard prepared == nil, settings.volume?.isFull != true, let segment = segments.last,
+      segment.end > segment.capacity / 2
+    else { return nil }
     let header = SegmentHeader(number: segment.number + 1, salt: salt(), version: version)
     let path = settings.folder + "/next.tmp"
     let (files, capacity) = (files, settings.segmentBytes)
@@ -235,7 +254,8 @@ final class SegmentLog {
 
   private func salt() -> UInt64 { random.bytes(8).reduce(0) { $0 << 8 | UInt64($1) } }
 
-  private func roll(for size: Int) throws(StoreError) {
+  /// - Parameter isOptional: without a free file descriptor, the last segment may grow instead.
+  private func roll(for size: Int, isOptional: Bool = false) throws(StoreError) {
     let number = (segments.last?.number ?? 0) + 1
     do throws(FileError) {
       var next = prepared
@@ -259,11 +279,13 @@ final class SegmentLog {
       try files.rename(segment.path, to: path)
       segments.append(
         Segment(
-          number: number, path: path, file: segment.file, salt: segment.header.salt, end: SegmentHeader.size,
+          number: number, path: path, file: segment.file, salt: segment.header.salt, version: version,
+          end: SegmentHeader.size,
           capacity: segment.capacity))
       isNameDurable = false
       try syncName()
     } catch {
+      if error.lacksDescriptor, isOptional { return }
       throw failPermanently(error)
     }
   }
@@ -274,10 +296,10 @@ final class SegmentLog {
     isNameDurable = true
   }
 
-  /// All errors except for a full disk stop further writes. After a failed sync, the kernel may treat pages as written
+  /// All errors except for a lack of space or descriptors stop further writes. After a failed sync, the kernel may treat pages as written
   /// that never reached the disk, so later writes would not be reliable.
   private func failPermanently(_ error: FileError) -> StoreError {
-    if error.isFull { return .full }
+    if error.isFull || error.lacksDescriptor { return error.storeError }
     let text = "\(error.text); the server refuses all writes until it is restarted"
     health = .failed(text)
     return .unavailable(text)
@@ -288,6 +310,22 @@ final class SegmentLog {
     guard version < SegmentHeader.clusterVersion else { return }
     version = SegmentHeader.clusterVersion
     try roll(for: 0)
+  }
+
+  /// The first entry that the log keeps for followers, when the state database contains all entries up to `index`.
+  /// - Parameters:
+  ///   - count: the maximum number of entries up to `index` that stay.
+  ///   - stateBytes: the size of the state, on which their maximum size depends.
+  func firstKept(upTo index: UInt64, count: UInt64, stateBytes: Int) -> UInt64 {
+    let first = index > count ? index - count + 1 : 1
+    guard var left = settings.volume?.trailingBytes(stateBytes: stateBytes) else { return first }
+    for frame in frames.reversed() where frame.firstIndex <= index {
+      guard frame.firstIndex + frame.count > first else { break }
+      left -= frame.size
+      // The frame that exceeds the limit stays, because a follower often lacks just the last one.
+      if left < 0 { return max(first, frame.firstIndex) }
+    }
+    return first
   }
 
   /// Deletes the segments that only contain entries before `index`.
@@ -324,14 +362,15 @@ final class SegmentLog {
     for frame in frames[low...] where frame.count > 0 {
       guard entries.count < limit else { break }
       guard let segment = segments.first(where: { $0.number == frame.segment }) else { break }
-      do throws(FileError) {
-        let bytes = try segment.file.read(at: frame.offset, count: frame.size)
-        let result = bytes.withUnsafeBytes { bytes in
-          LogFrame.frame(at: 0, in: bytes, salt: segment.salt)?.entries()?.prefix(Int(frame.count))
-        }
-        guard let result else { throw FileError(operation: "checking \(segment.path) at \(frame.offset)", code: 5) }
-        entries += result.filter { $0.index >= index }.prefix(limit - entries.count)
-      } catch { throw error.storeError }
+      let bytes: [UInt8]
+      do throws(FileError) { bytes = try segment.file.read(at: frame.offset, count: frame.size) } catch {
+        throw error.storeError
+      }
+      let result = bytes.withUnsafeBytes { bytes in
+        LogFrame.frame(at: 0, in: bytes, salt: segment.salt)?.entries()?.prefix(Int(frame.count))
+      }
+      guard let result else { throw .damaged("the log segment \(segment.path) is damaged at byte \(frame.offset).") }
+      entries += result.filter { $0.index >= index }.prefix(limit - entries.count)
     }
     return entries
   }
@@ -351,7 +390,7 @@ final class SegmentLog {
     } catch { throw error.storeError }
     numbers.sort()
     for (number, next) in zip(numbers, numbers.dropFirst()) where next != number + 1 {
-      throw .damaged("the log segment \(path(number + 1)) is missing. \(remedy)")
+      throw .damaged("the log segment \(path(number + 1)) is missing.")
     }
     return numbers
   }
@@ -382,13 +421,13 @@ final class SegmentLog {
       bytes = try file.read(at: 0, count: try file.size())
     } catch { throw error.storeError }
     guard let header = bytes.withUnsafeBytes(SegmentHeader.init), header.number == number else {
-      throw .damaged("the header of the log segment \(path) is damaged. \(remedy)")
+      throw .damaged("the header of the log segment \(path) is damaged.")
     }
     version = max(version, header.version)
     var offset = SegmentHeader.size
     segments.append(
       Segment(
-        number: number, path: path, file: file, salt: header.salt, end: offset,
+        number: number, path: path, file: file, salt: header.salt, version: header.version, end: offset,
         capacity: max(bytes.count, settings.segmentBytes)))
     var end: LogFrame.Content?
     while end == nil {
@@ -455,13 +494,8 @@ final class SegmentLog {
         + " \(remedy(losingAllAfter: state))")
   }
 
-  private var remedy: String {
-    "Check the disk. Then restore the newest snapshot into an empty folder, or empty this folder and join the node to its cluster again."
-  }
-
   private func remedy(losingAllAfter state: LogPosition) -> String {
-    remedy
-      + " If neither is possible, move the folder \(settings.folder) away: the state database contains all entries up to"
+    "As a last resort on a single node, move the folder \(settings.folder) away: the state database contains all entries up to"
       + " \(state.index), and later ones would be lost."
   }
 }

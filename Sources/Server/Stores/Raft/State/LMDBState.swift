@@ -10,9 +10,12 @@ internal import Synchronization
 final class LMDBState: StateStorage, @unchecked Sendable {
   // Unchecked because LMDB's handles are pointers. Any thread may use the environment, and only one thread uses a
   // transaction.
-  private let environment: OpaquePointer
+  let environment: OpaquePointer
   private let table: MDB_dbi
-  private let folder: String
+  let folder: String
+  /// The checksum when the state was opened. It counts while the header has none.
+  private let initialChecksum: StateChecksum?
+  private let findings = Locked<(damage: String?, isChecked: Bool)>((nil, false))
   private let sliceBytes: Int
   private let partSize: Int
   private let readers = Striped { Readers() }
@@ -35,6 +38,7 @@ final class LMDBState: StateStorage, @unchecked Sendable {
     /// New readers wait, because the size of the map is about to change.
     var isBlocked = false
     var isClosed = false
+    var isDamaged = false
 
     var hasCapacity: Bool { !isBlocked && active < readerLimit }
   }
@@ -42,15 +46,17 @@ final class LMDBState: StateStorage, @unchecked Sendable {
   /// For each carrier.
   private static let readerLimit = max(16, 1000 / Striped<Readers>.count)
   private static let maxReaders = readerLimit * Striped<Readers>.count + 16
-  /// The key of the record with the position (16 bytes) and the number of the last layer (8).
-  private static let header: [UInt8] = [2]
+  /// Damage has been reported where it was found, so later requests only learn that they cannot be served.
+  static let refusal = StoreError.unavailable("this node does not serve, because its data is damaged")
 
   /// - Parameters:
   ///   - mapBytes: reserves addresses, not memory or disk space. It grows if necessary.
   ///   - partSize: the maximum number of changes in a transaction. LMDB keeps the memory of its largest transaction,
   ///     some pages for each change.
+  ///   - checkTime: how long the check of the file may take. If that is not enough, `isChecked` is false.
   init(
-    folder: String, mapBytes: Int = 64 << 30, sliceBytes: Int = SlicedKeys.largestSlice, partSize: Int = 1024
+    folder: String, mapBytes: Int = 64 << 30, sliceBytes: Int = SlicedKeys.largestSlice, partSize: Int = 1024,
+    checkTime: TimeSpan? = nil
   ) throws(StoreError) {
     self.folder = folder
     self.partSize = max(1, partSize)
@@ -58,6 +64,13 @@ final class LMDBState: StateStorage, @unchecked Sendable {
     guard mkdir(folder, 0o700) == 0 || errno == EEXIST else {
       throw FileError(operation: "creating folder \(folder)", code: errno).storeError
     }
+    let checked = try StateFile.reading(in: folder) { file throws(StoreError) -> StateFile.Contents? in
+      if let checkTime, try file.mayBeCheckedLater() { file.limit(to: checkTime) }
+      return try file.check()
+    }
+    // The outer value is nil for a new file.
+    findings.withLock { $0.isChecked = checked.map { $0 != nil } ?? true }
+    initialChecksum = (checked ?? nil)?.checksum
     try ReaderTable.reserve(folder + "/lock.mdb", byteCount: (Self.maxReaders + 2) * 64)
     var size = mapBytes
     var opened = try Self.open(folder, mapBytes: size)
@@ -116,14 +129,14 @@ final class LMDBState: StateStorage, @unchecked Sendable {
   func position() throws(StoreError) -> LogPosition {
     let reading = try waitToBegin()
     defer { reading.end() }
-    return try Self.readHeader(reading.keys).position
+    return try readHeader(reading.keys).position
   }
 
   func beginReading() throws(StoreError) -> (any StateReading)? { try begin() }
 
   func waitUntilReadable() {
     let stripe = readers.currentIndex
-    _ = readersChanged.wait { _ in readers.with(stripe) { $0.isClosed || $0.hasCapacity ? () : nil } }
+    _ = readersChanged.wait { _ in readers.with(stripe) { $0.isClosed || $0.isDamaged || $0.hasCapacity ? () : nil } }
   }
 
   private func waitToBegin() throws(StoreError) -> LMDBReading {
@@ -159,6 +172,7 @@ final class LMDBState: StateStorage, @unchecked Sendable {
   private func admit(_ stripe: Int) -> Result<LMDBReading?, StoreError>? {
     readers.with(stripe) { readers in
       if readers.isClosed { return .failure(.unavailable("the store is closed")) }
+      if readers.isDamaged { return .failure(Self.refusal) }
       guard readers.hasCapacity else { return nil }
       readers.active += 1
       return .success(readers.idle.popLast())
@@ -186,6 +200,17 @@ final class LMDBState: StateStorage, @unchecked Sendable {
     }
   }
 
+  /// True when all readers have ended that began before this call. New ones go on.
+  func waitForOlderReaders(atMost limit: TimeSpan) -> Bool {
+    var busy = Array(0..<Striped<Readers>.count)
+    for _ in 0...limit.nanoseconds / 1_000_000 {
+      busy.removeAll { stripe in readers.with(stripe) { $0.active == 0 } }
+      if busy.isEmpty { return true }
+      usleep(1000)
+    }
+    return false
+  }
+
   /// Idle transactions refer to the current map.
   private func discardIdle() {
     readers.forEach { readers in
@@ -195,7 +220,11 @@ final class LMDBState: StateStorage, @unchecked Sendable {
   }
 
   func advance(by changes: Changes, to position: LogPosition) throws(StoreError) {
-    try apply(changes, upTo: position, partSize: partSize)
+    do throws(StoreError) { try apply(changes, upTo: position, partSize: partSize) } catch {
+      guard error == .full else { throw error }
+      // A transaction copies each page that it changes, so smaller ones need less space.
+      try apply(changes, upTo: position, partSize: min(partSize, 16))
+    }
   }
 
   func replace(by changes: Changes, at position: LogPosition) throws(StoreError) {
@@ -203,10 +232,12 @@ final class LMDBState: StateStorage, @unchecked Sendable {
   }
 
   private func apply(_ changes: Changes, upTo position: LogPosition, partSize: Int) throws(StoreError) {
+    if damage != nil { throw Self.refusal }
     do throws(StoreError) {
       while try !tryApply(changes, upTo: position, partSize: partSize) { try growMap() }
     } catch {
-      throw error != .full && isDiskFull() ? .full : error
+      note(error)
+      throw damage == nil && isDiskFull() ? .full : error
     }
   }
 
@@ -231,7 +262,7 @@ final class LMDBState: StateStorage, @unchecked Sendable {
         }
         try part.apply(key, value)
       }
-      part.position = position
+      part.header.position = position
       try part.commit()
     } catch {
       part.abort()
@@ -244,8 +275,7 @@ final class LMDBState: StateStorage, @unchecked Sendable {
   /// The changes of one transaction.
   private struct Part {
     let keys: SlicedKeys
-    var position: LogPosition
-    private var layers: UInt64
+    var header: StateHeader
     private(set) var count = 0
     private var isOpen = true
 
@@ -253,8 +283,9 @@ final class LMDBState: StateStorage, @unchecked Sendable {
       var newTransaction: OpaquePointer?
       try LMDBError.check(mdb_txn_begin(state.environment, nil, 0, &newTransaction), "writing")
       guard let newTransaction else { throw .unavailable("LMDB returned no transaction") }
-      keys = SlicedKeys(transaction: newTransaction, table: state.table, sliceBytes: state.sliceBytes)
-      do throws(StoreError) { (position, layers) = try LMDBState.readHeader(keys) } catch {
+      keys = SlicedKeys(
+        transaction: newTransaction, table: state.table, sliceBytes: state.sliceBytes, added: SlicedKeys.Sum())
+      do throws(StoreError) { header = try state.readHeader(keys) } catch {
         mdb_txn_abort(newTransaction)
         throw error
       }
@@ -263,20 +294,18 @@ final class LMDBState: StateStorage, @unchecked Sendable {
     mutating func apply(_ key: [UInt8], _ value: StoredValue?) throws(StoreError) {
       count += 1
       guard let value else { return try keys.delete(key) }
-      var layers = layers
+      var layers = header.layers
       try keys.put(key, value) {
         layers += 1
         return layers
       }
-      self.layers = layers
+      header.layers = layers
     }
 
     mutating func commit() throws(StoreError) {
-      try keys.store(LMDBState.header, count: 24) { record in
-        record.storeBytes(of: position.index.littleEndian, toByteOffset: 0, as: UInt64.self)
-        record.storeBytes(of: position.term.littleEndian, toByteOffset: 8, as: UInt64.self)
-        record.storeBytes(of: layers.littleEndian, toByteOffset: 16, as: UInt64.self)
-      }
+      if let added = keys.added { header.checksum?.add(added.checksum) }
+      let record = header.encoded
+      try keys.store(StateHeader.key, count: record.count) { $0.copyBytes(from: record) }
       isOpen = false
       try LMDBError.check(mdb_txn_commit(keys.transaction), "writing")
     }
@@ -317,14 +346,73 @@ final class LMDBState: StateStorage, @unchecked Sendable {
   private static let invalidMap = StoreError.unavailable(
     "the state database could not be mapped again; restart the server")
 
-  private static func readHeader(_ keys: SlicedKeys) throws(StoreError) -> (position: LogPosition, layers: UInt64) {
-    let stored = try keys.lookUp(header) { record -> (LogPosition, UInt64)? in
-      guard let index = record.field(UInt64.self, at: 0), let term = record.field(UInt64.self, at: 8),
-        let layers = record.field(UInt64.self, at: 16)
-      else { return nil }
-      return (LogPosition(index: index, term: term), layers)
+  private func readHeader(_ keys: SlicedKeys) throws(StoreError) -> StateHeader {
+    let stored = try keys.lookUp(StateHeader.key) { StateHeader($0) }
+    var header = stored ?? StateHeader()
+    header.checksum = header.checksum ?? (stored == nil ? StateChecksum() : initialChecksum)
+    return header
+  }
+
+  // MARK: Damage and size
+
+  var damage: String? { findings.withLock { $0.damage } }
+  /// Whether the whole file has been checked since it was opened.
+  var isChecked: Bool { findings.withLock { $0.isChecked } }
+
+  /// After damage, the state is neither read nor written.
+  func note(_ error: StoreError) {
+    guard case .damaged(let text) = error else { return }
+    findings.withLock { $0.damage = $0.damage ?? text }
+    readers.forEach { $0.isDamaged = true }
+  }
+
+  fileprivate func noting<R>(_ body: () throws(StoreError) -> R) throws(StoreError) -> R {
+    do throws(StoreError) { return try body() } catch {
+      note(error)
+      throw error
     }
-    return stored ?? (.start, 0)
+  }
+
+  /// Reads the whole file. Nil if that was interrupted.
+  /// - Parameter shouldContinue: gets the number of bytes that are read next.
+  func check(_ shouldContinue: @escaping (Int) -> Bool) throws(StoreError) -> StateFile.Contents? {
+    let reading = try waitToBegin()
+    defer { reading.end() }
+    return try checkWhileReading { [self] count in
+      // Others wait for this reader.
+      readers.with(0) { !$0.isClosed && !$0.isBlocked && !$0.isDamaged } && shouldContinue(count)
+    }
+  }
+
+  fileprivate func checkWhileReading(_ shouldContinue: @escaping (Int) -> Bool) throws(StoreError) -> StateFile
+    .Contents?
+  {
+    try noting { () throws(StoreError) -> StateFile.Contents? in
+      guard let file = try StateFile.read(descriptor, path: folder + "/data.mdb") else { return StateFile.Contents() }
+      file.shouldContinue = shouldContinue
+      let contents = try file.check(expecting: initialChecksum)
+      if contents != nil { findings.withLock { $0.isChecked = true } }
+      return contents
+    }
+  }
+
+  var descriptor: Int32 {
+    var descriptor: Int32 = -1
+    mdb_env_get_fd(environment, &descriptor)
+    return descriptor
+  }
+
+  var byteCount: Int { usage.live }
+
+  var usage: Usage {
+    guard let reading = try? waitToBegin() else { return Usage() }
+    defer { reading.end() }
+    var (tree, file) = (MDB_stat(), stat())
+    guard mdb_stat(reading.keys.transaction, table, &tree) == 0, fstat(descriptor, &file) == 0 else { return Usage() }
+    // LMDB does not check these counts.
+    let pages = Int(clamping: tree.ms_branch_pages &+ tree.ms_leaf_pages &+ tree.ms_overflow_pages)
+    let live = max(0, min(pages, Int(file.st_size) / Int(tree.ms_psize))) * Int(tree.ms_psize)
+    return Usage(live: live, allocated: Int(file.st_blocks) * 512, fileSize: Int(file.st_size))
   }
 
   func close() {
@@ -352,14 +440,23 @@ private final class LMDBReading: StateReading, @unchecked Sendable {
     self.state = state
   }
 
-  func value(_ key: [UInt8]) throws(StoreError) -> StoredValue? { try keys.value(key) }
+  func value(_ key: [UInt8]) throws(StoreError) -> StoredValue? {
+    try state.noting { () throws(StoreError) in try keys.value(key) }
+  }
 
   func firstKey(from start: [UInt8]) throws(StoreError) -> [UInt8]? {
-    try keys.firstKey(from: start, cursor: try currentCursor())
+    try state.noting { () throws(StoreError) in try keys.firstKey(from: start, cursor: try currentCursor()) }
   }
 
   func entries(from start: [UInt8]) throws(StoreError) -> [StateEntry] {
-    try keys.entries(from: start, cursor: try currentCursor())
+    try state.noting { () throws(StoreError) in try keys.entries(from: start, cursor: try currentCursor()) }
+  }
+
+  func verify(atMost limit: TimeSpan?) throws(StoreError) -> Bool {
+    let end = limit.map { WallClock.monotonicNanoseconds() + UInt64(max(0, $0.nanoseconds)) } ?? .max
+    return try Blocking.run { () throws(StoreError) in
+      try state.checkWhileReading { _ in WallClock.monotonicNanoseconds() < end } != nil
+    }
   }
 
   private func currentCursor() throws(StoreError) -> OpaquePointer {

@@ -19,6 +19,20 @@ struct LayeredView {
 
   /// The same view for one reader of all entries in order.
   var readingAhead: LayeredView { LayeredView(layers: layers, state: ReadAhead(state)) }
+
+  /// Visits all keys in order.
+  func forEach(_ body: (_ key: [UInt8], _ value: StoredValue) throws -> Void) throws {
+    let view = readingAhead
+    var keys = OrderedKeys(view)
+    var next = try keys.first(from: [])
+    while let key = next {
+      guard let value = try view.value(key) else {
+        throw StoreError.damaged("the state database is damaged near the key \(SlicedKeys.name(of: [0] + key)).")
+      }
+      try body(key, value)
+      next = try keys.first(from: key + [0])
+    }
+  }
 }
 
 enum KeyRange {

@@ -20,6 +20,10 @@ final class OverlaidState: Sendable {
     var isReplacing = false
     /// Fewer changes stay in memory, so the writer waits for the disk.
     var isImporting = false
+    /// A writer waits for the next step.
+    var isStepRequested = false
+    /// The size of the changes that makes a step due.
+    var stepBytes = OverlaidState.stepBytes
     var gets: UInt64 = 0
     var lists: UInt64 = 0
 
@@ -28,6 +32,7 @@ final class OverlaidState: Sendable {
 
     func checkOpen() throws(StoreError) {
       if isClosed { throw .unavailable("the store is closed") }
+      if disk.damage != nil { throw LMDBState.refusal }
     }
   }
 
@@ -79,7 +84,7 @@ final class OverlaidState: Sendable {
     while memory.committed.index < log.last.index {
       let entries = try log.read(from: memory.committed.index + 1, atMost: 256)
       guard entries.first?.index == memory.committed.index + 1 else {
-        throw .damaged("entry \(memory.committed.index + 1) is missing in the log. Restore the newest snapshot.")
+        throw .damaged("entry \(memory.committed.index + 1) is missing in the log.")
       }
       for entry in entries {
         if let writes = try entry.writes() { memory.active.apply(writes, index: entry.index) }
@@ -208,6 +213,7 @@ final class OverlaidState: Sendable {
   /// that limit, a failed step does no harm: the log contains everything, and each attempt starts from the last
   /// complete step.
   func waitForCapacity() throws(StoreError) {
+    if disk.damage != nil { throw LMDBState.refusal }
     let failure = memory.wait { memory -> StoreError?? in
       if memory.byteCount < (memory.isImporting ? 2 * Self.importStepBytes : Self.memoryBytes) { return .some(nil) }
       return memory.flushFailure.map { .some($0) }
@@ -339,8 +345,8 @@ final class OverlaidState: Sendable {
   // MARK: Steps to disk
 
   private func isDue(_ memory: Memory) -> Bool {
-    memory.active.entryCount >= stepEntries
-      || memory.active.byteCount >= (memory.isImporting ? Self.importStepBytes : Self.stepBytes)
+    memory.isStepRequested || memory.active.entryCount >= stepEntries
+      || memory.active.byteCount >= (memory.isImporting ? Self.importStepBytes : memory.stepBytes)
   }
 
   /// Waits until there are changes, and then until a step is due or `delay` has passed.
@@ -353,6 +359,17 @@ final class OverlaidState: Sendable {
     return memory.withLock { !$0.isStopping }
   }
 
+  func limitSteps(to bytes: Int) { memory.update { $0.stepBytes = min($0.stepBytes, bytes) } }
+  func requestStep() { memory.update { $0.isStepRequested = true } }
+
+  /// The size of the changes that the state database does not contain yet.
+  var pendingBytes: Int { memory.withLock { $0.byteCount } }
+
+  /// Runs `body` while nothing writes or replaces the state database.
+  func betweenSteps(_ body: () throws(StoreError) -> Void) throws(StoreError) {
+    try writeLock.withTurn { (_) throws(StoreError) in try body() }
+  }
+
   /// Writes the changes in memory to disk.
   /// - Returns: the position up to which the log is no longer needed. Nil if there was nothing to do.
   func step() throws(StoreError) -> LogPosition? {
@@ -361,6 +378,7 @@ final class OverlaidState: Sendable {
 
   private func stepLocked() throws(StoreError) -> LogPosition? {
     let work = memory.withLock { memory -> (changes: Changes, position: LogPosition)? in
+      memory.isStepRequested = false
       if memory.frozen == nil, !memory.active.isEmpty {
         memory.frozen = (memory.active, memory.committed)
         memory.active = Changes()

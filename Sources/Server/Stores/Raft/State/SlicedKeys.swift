@@ -18,6 +18,12 @@ struct SlicedKeys {
   let transaction: OpaquePointer
   let table: MDB_dbi
   let sliceBytes: Int
+  /// What a write transaction has added to the checksum of the state.
+  var added: Sum?
+
+  final class Sum { var checksum = StateChecksum() }
+  private typealias Bytes = UnsafeRawBufferPointer
+  private typealias Record = (key: Bytes, value: Bytes)
 
   static let largestSlice = 500
   private static let root: UInt64 = 0
@@ -58,7 +64,7 @@ struct SlicedKeys {
     guard keyPart.count > sliceBytes else { return keyPart }
     // A layer is removed together with its last key, so it is never empty.
     guard let target, let rest = try firstKey(in: target, from: [], cursor: cursor) else {
-      throw .damaged("a layer of long keys is missing in the state database")
+      throw .damaged("the state database is damaged: a layer of long keys is missing.")
     }
     return keyPart.dropLast() + rest
   }
@@ -70,22 +76,16 @@ struct SlicedKeys {
     guard start.count <= sliceBytes else { return [] }
     var entries: [StateEntry] = []
     var size = 0
-    var data = MDB_val()
-    let code = withKey(record(Self.root, start[...])) { key in
-      var code = mdb_cursor_get(cursor, key, &data, MDB_SET_RANGE)
-      while code == 0, size < Self.entriesBytes {
-        let record = UnsafeRawBufferPointer(start: key.pointee.mv_data, count: key.pointee.mv_size)
-        let content = UnsafeRawBufferPointer(start: data.mv_data, count: data.mv_size)
-        guard record.first == 0, record.count <= 1 + sliceBytes, let index = content.field(UInt64.self, at: 0) else {
-          break
-        }
-        entries.append((Array(record.dropFirst()), StoredValue(bytes: Array(content.dropFirst(8)), index: index)))
-        size += record.count + content.count
-        code = mdb_cursor_get(cursor, key, &data, MDB_NEXT)
-      }
-      return code
+    let from = record(Self.root, start[...])
+    guard try find(from, cursor) != nil else { return [] }
+    var next = try move(cursor, MDB_SET_RANGE, from)
+    while size < Self.entriesBytes, let (record, content) = next, record.first == 0, record.count <= 1 + sliceBytes {
+      guard let index = content.field(UInt64.self, at: 0) else { throw Self.truncated(record) }
+      entries.append((Array(record.dropFirst()), StoredValue(bytes: Array(content.dropFirst(8)), index: index)))
+      size += record.count + content.count
+      next = try move(cursor, MDB_NEXT)
+      try Self.checkOrder(record, next?.key)
     }
-    if code != MDB_NOTFOUND { try LMDBError.check(code, "reading") }
     return entries
   }
 
@@ -168,11 +168,12 @@ struct SlicedKeys {
   func lookUp<R>(_ record: [UInt8], _ body: (UnsafeRawBufferPointer) -> R?) throws(StoreError) -> R? {
     var data = MDB_val()
     let code = withKey(record) { key in mdb_get(transaction, table, key, &data) }
-    if code == MDB_NOTFOUND { return nil }
-    try LMDBError.check(code, "reading")
-    guard let result = body(UnsafeRawBufferPointer(start: data.mv_data, count: data.mv_size)) else {
-      throw .damaged("a record of the state database is truncated")
+    if code == MDB_NOTFOUND {
+      try confirmAbsence(of: record)
+      return nil
     }
+    try LMDBError.check(code, "reading")
+    guard let result = body(Self.bytes(data)) else { throw Self.truncated(record) }
     return result
   }
 
@@ -181,35 +182,100 @@ struct SlicedKeys {
     _ record: [UInt8], in layer: UInt64, cursor: OpaquePointer
   ) throws(StoreError) -> (keyPart: [UInt8], target: UInt64?)? {
     let layerBytes = layer == Self.root ? 1 : 9
-    var data = MDB_val()
-    var keyPart: [UInt8]?
-    let code = withKey(record) { key in
-      let code = mdb_cursor_get(cursor, key, &data, MDB_SET_RANGE)
-      let found = UnsafeRawBufferPointer(start: key.pointee.mv_data, count: key.pointee.mv_size)
-      if code == 0, found.prefix(layerBytes).elementsEqual(record.prefix(layerBytes)) {
-        keyPart = Array(found.dropFirst(layerBytes))
-      }
-      return code
-    }
-    if code == MDB_NOTFOUND { return nil }
-    try LMDBError.check(code, "reading")
-    guard let keyPart else { return nil }
-    return (keyPart, UnsafeRawBufferPointer(start: data.mv_data, count: data.mv_size).field(UInt64.self, at: 0))
+    guard let (key, value) = try find(record, cursor), key.prefix(layerBytes).elementsEqual(record.prefix(layerBytes))
+    else { return nil }
+    return (Array(key.dropFirst(layerBytes)), value.field(UInt64.self, at: 0))
   }
 
   func store(_ record: [UInt8], count: Int, _ fill: (UnsafeMutableRawBufferPointer) -> Void) throws(StoreError) {
+    _ = try subtract(record)
     var data = MDB_val(mv_size: count, mv_data: nil)
     let code = withKey(record) { key in mdb_put(transaction, table, key, &data, UInt32(MDB_RESERVE)) }
     try LMDBError.check(code, "writing")
     fill(UnsafeMutableRawBufferPointer(start: data.mv_data, count: count))
+    added?.checksum.add(record.withUnsafeBytes { StateChecksum(key: $0, value: Self.bytes(data)) })
   }
 
   private func remove(_ record: [UInt8]) throws(StoreError) -> Bool {
-    let code = withKey(record) { key in mdb_del(transaction, table, key, nil) }
-    if code == MDB_NOTFOUND { return false }
-    try LMDBError.check(code, "deleting")
+    guard try subtract(record) else {
+      try confirmAbsence(of: record)
+      return false
+    }
+    try LMDBError.check(withKey(record) { key in mdb_del(transaction, table, key, nil) }, "deleting")
     return true
   }
+
+  /// Takes a record out of the checksum. False if there is none.
+  private func subtract(_ record: [UInt8]) throws(StoreError) -> Bool {
+    var data = MDB_val()
+    let code = withKey(record) { key in mdb_get(transaction, table, key, &data) }
+    if code == MDB_NOTFOUND { return false }
+    try LMDBError.check(code, "reading")
+    added?.checksum.subtract(record.withUnsafeBytes { StateChecksum(key: $0, value: Self.bytes(data)) })
+    return true
+  }
+
+  // MARK: Searching in order
+
+  /// The first record at or after `record`. A damaged key misleads a binary search, which then ends beside it or on
+  /// the wrong side of a page's boundary. So two records on each side must be in order.
+  private func find(_ record: [UInt8], _ cursor: OpaquePointer) throws(StoreError) -> Record? {
+    let found = try move(cursor, MDB_SET_RANGE, record)
+    if let found {
+      let next = try move(cursor, MDB_NEXT)
+      try Self.checkOrder(found.key, next?.key)
+      _ = try move(cursor, next == nil ? MDB_LAST : MDB_PREV)
+    }
+    let previous = try move(cursor, found == nil ? MDB_LAST : MDB_PREV)?.key
+    if let previous { try Self.checkOrder(try move(cursor, MDB_PREV)?.key, previous) }
+    let isBetween = record.withUnsafeBytes { record in
+      previous.map { Self.isBefore($0, record) } != false && found.map { Self.isBefore($0.key, record) } != true
+    }
+    guard isBetween else { throw .damaged("the state database is damaged near the key \(Self.name(of: record)).") }
+    return found
+  }
+
+  private func confirmAbsence(of record: [UInt8]) throws(StoreError) {
+    let cursor = try openCursor()
+    defer { mdb_cursor_close(cursor) }
+    _ = try find(record, cursor)
+  }
+
+  private func move(_ cursor: OpaquePointer, _ how: MDB_cursor_op, _ target: [UInt8] = []) throws(StoreError) -> Record?
+  {
+    var (found, data) = (MDB_val(), MDB_val())
+    let code = withKey(target) { key in
+      defer { found = key.pointee }
+      return mdb_cursor_get(cursor, key, &data, how)
+    }
+    if code == MDB_NOTFOUND { return nil }
+    try LMDBError.check(code, "reading")
+    return (Self.bytes(found), Self.bytes(data))
+  }
+
+  private static func checkOrder(_ first: Bytes?, _ second: Bytes?) throws(StoreError) {
+    guard let first, let second, !isBefore(first, second) else { return }
+    throw .damaged(
+      "the state database is damaged: the keys \(name(of: first)) and \(name(of: second)) are out of order.")
+  }
+
+  static func isBefore(_ first: UnsafeRawBufferPointer, _ second: UnsafeRawBufferPointer) -> Bool {
+    guard let one = first.baseAddress, let two = second.baseAddress else { return first.count < second.count }
+    let order = memcmp(one, two, min(first.count, second.count))
+    return order < 0 || (order == 0 && first.count < second.count)
+  }
+
+  /// The part of the key in a record, for messages.
+  static func name(of record: some Collection<UInt8>) -> String {
+    let part = record.dropFirst(record.first == 1 ? 9 : 1).prefix(largestSlice)
+    return ((record.first == 1 ? "…" : "") + String(decoding: part, as: UTF8.self)).debugDescription
+  }
+
+  private static func truncated(_ record: some Collection<UInt8>) -> StoreError {
+    .damaged("the state database is damaged: the record of the key \(name(of: record)) is invalid.")
+  }
+
+  private static func bytes(_ value: MDB_val) -> Bytes { Bytes(start: value.mv_data, count: value.mv_size) }
 
   private func withKey(_ record: [UInt8], _ body: (UnsafeMutablePointer<MDB_val>) -> Int32) -> Int32 {
     record.withUnsafeBytes { bytes in
@@ -230,9 +296,7 @@ enum LMDBError {
     case ENOSPC, EDQUOT: throw .full
     case MDB_MAP_FULL: throw mapIsFull
     case MDB_CORRUPTED, MDB_PAGE_NOTFOUND, MDB_INVALID, MDB_VERSION_MISMATCH, MDB_BAD_TXN:
-      throw .damaged(
-        "\(operation) the state database failed: \(String(cString: mdb_strerror(code))). Check the disk. Then restore the newest snapshot"
-          + " into an empty folder, or empty this folder and join the node to its cluster again.")
+      throw .damaged("the state database is damaged: \(String(cString: mdb_strerror(code))).")
     default: throw .unavailable("\(operation) the state database failed: \(String(cString: mdb_strerror(code)))")
     }
   }

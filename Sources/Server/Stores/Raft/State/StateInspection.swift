@@ -13,6 +13,10 @@ package enum StateInspection {
     var file = stat()
     let found = stat(folder + "/state/data.mdb", &file) == 0
     if found ? file.st_size == 0 : errno == ENOENT { return nil }
+    // LMDB would end the process at a page that is missing.
+    _ = try StateFile.reading(in: folder + "/state") { file throws(StoreError) in
+      if file.isShort { _ = try file.check() }
+    }
     var created: OpaquePointer?
     try LMDBError.check(mdb_env_create(&created), "opening")
     guard let environment = created else { throw .unavailable("LMDB returned no environment") }

@@ -21,6 +21,15 @@ protocol StateStorage: Sendable {
   func trim()
   /// Waits for readers and closes the files.
   func close()
+  /// What is damaged, if a read or a check has found damage. All reads and steps fail then.
+  var damage: String? { get }
+  /// The approximate size of all records.
+  var byteCount: Int { get }
+}
+
+extension StateStorage {
+  var damage: String? { nil }
+  var byteCount: Int { 0 }
 }
 
 /// An unchanging view of the state. One thread at a time may use it.
@@ -31,7 +40,13 @@ protocol StateReading {
   /// The entries that follow `start`, as many as can be read at once. There can be more after them, also if there are
   /// none here.
   func entries(from start: [UInt8]) throws(StoreError) -> [StateEntry]
+  /// Checks the order, the count and the checksum of all records. False if the time was not enough.
+  func verify(atMost limit: TimeSpan?) throws(StoreError) -> Bool
   func end()
+}
+
+extension StateReading {
+  func verify(atMost limit: TimeSpan?) throws(StoreError) -> Bool { true }
 }
 
 typealias StateEntry = (key: [UInt8], value: StoredValue)

@@ -35,11 +35,19 @@ import Testing
     #expect(crashes > 400)
   }
 
-  @Test func refusesADamagedFile() throws {
+  /// A node that forgot its last vote could vote twice.
+  @Test(arguments: [0, 4096], 1...3 as ClosedRange<UInt64>) func keepsTheVoteOrRefusesADamagedFile(
+    slot: Int, term: UInt64
+  ) throws {
     let disk = SimulatedDisk(random: .seeded(1))
-    try ElectionFile(folder: "/data", files: disk).save(ElectionRecord(term: 3, vote: 2))
-    try disk.open("/data/term", creating: false).write([1], at: 4096 + 24)
-    #expect(throws: StoreError.self) { try ElectionFile(folder: "/data", files: disk) }
+    let file = try ElectionFile(folder: "/data", files: disk)
+    for term in 1...term { try file.save(ElectionRecord(term: term, vote: 2)) }
+    try disk.open("/data/term", creating: false).write([9], at: slot + 24)
+    #expect(try ElectionFile(folder: "/data", files: disk).record == ElectionRecord(term: term, vote: 2))
+    try disk.open("/data/term", creating: false).write([9], at: 4096 - slot + 24)
+    let text =
+      "the file /data/term with the term and the vote of this node is damaged. Only a single node may delete it."
+    #expect(throws: StoreError.damaged(text)) { try ElectionFile(folder: "/data", files: disk) }
   }
 
   @Test func refusesToSaveAfterAFailedSync() throws {

@@ -101,7 +101,7 @@ import Testing
     var message = ""
     if case .failure(.damaged(let text)) = opened { message = text }
     #expect(message.contains("\(first) is damaged at byte 64"))
-    #expect(message.contains("restore the newest snapshot"))
+    #expect(DamageAdvice.text(message, folder: "/absent").contains("restore the newest snapshot"))
     #expect(message.contains("the state database contains all entries up to 0"))
   }
 

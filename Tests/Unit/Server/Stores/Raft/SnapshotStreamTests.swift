@@ -40,6 +40,19 @@ import Testing
     }
   }
 
+  @Test func refusesKeysOutOfOrder() throws {
+    var changes = Changes()
+    changes.apply([.put(key: "x", value: []), .put(key: "y", value: [])], index: 1)
+    let reading = try #require(try SimulatedState(disk: SimulatedDisk(random: .seeded(1))).beginReading())
+    var bytes: [UInt8] = []
+    try SnapshotStream.write(LayeredView(layers: [changes], state: reading), at: LogPosition(index: 1, term: 1)) {
+      bytes += $0
+    }
+    bytes[try #require(bytes.firstIndex(of: UInt8(ascii: "x")))] += 2
+    var reader = SnapshotReader()
+    #expect(throws: StoreError.self) { try reader.read(bytes[...]) }
+  }
+
   /// Damaged or cut streams are never complete, or throw.
   @Test func damageIsNoticedOrHarmless() throws {
     for seed in UInt64(0)..<3000 {

@@ -1,0 +1,16 @@
+internal import Glibc
+internal import Primitives
+
+/// Divides the file descriptors of a server, so that connections, which anybody can open, leave a quarter of them to the
+/// storage, the audit devices and calls of other systems.
+package enum DescriptorBudget {
+  package static var clients: Int { limit / 2 }
+  static var peers: Int { limit / 4 }
+
+  /// The server raises its soft limit to this.
+  private static var limit: Int {
+    var limit = rlimit()
+    guard getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 else { return .max }
+    return Int(clamping: limit.rlim_max)
+  }
+}

@@ -1,0 +1,70 @@
+internal import ClusterTransport
+internal import Consensus
+internal import Kernel
+internal import Primitives
+internal import RaftStore
+internal import ServerLogging
+internal import ServerMetrics
+
+/// Publishes the space on the volume, notes what a start with damaged data has to know, and compares the state with
+/// those of the other nodes.
+extension ClusterNode {
+  func watchStorage() {
+    BackgroundThread { [weak self] in
+      var noted: (members: ClusterConfiguration?, snapshot: Timestamp?)
+      while let self {
+        publishVolume()
+        noteMembers(&noted.members)
+        noteSnapshot(&noted.snapshot)
+        if wait(.milliseconds(500)) { return }
+      }
+    }?.detach()
+    BackgroundThread { [weak self] in
+      // A comparison reads all data on all nodes, so large states are compared less often: a gigabyte every four hours.
+      var pause = TimeSpan(nanoseconds: 3_000_000_000 + Int64(self?.store.stateBytes ?? 0) * 1000)
+      while let self, !wait(pause) {
+        let long = max(.minutes(5), TimeSpan(nanoseconds: Int64(store.stateBytes) * 13_400))
+        pause = compareStates() ? long : min(long, TimeSpan(nanoseconds: 2 * pause.nanoseconds))
+      }
+    }?.detach()
+  }
+
+  private func publishVolume() {
+    guard let space = store.volumeSpace, let metrics = node?.composition.metrics else { return }
+    metrics.gauge("vault.raft.volume.size_bytes").set(Double(space.size))
+    metrics.gauge("vault.raft.volume.free_bytes").set(Double(space.free))
+  }
+
+  private func noteMembers(_ noted: inout ClusterConfiguration?) {
+    guard let members = store.clusterStatus?.configuration, !members.members.isEmpty, members != noted else { return }
+    if SmallFile.write(members.encoded, to: settings.folder + "/" + SelfRepair.membersFile) { noted = members }
+  }
+
+  private func noteSnapshot(_ noted: inout Timestamp?) {
+    guard let node, let state = node.state, let time = node.lastGoodSnapshot, time != noted,
+      let statuses = try? node.snapshotSchedules(state).map({ try node.snapshotStatus($0, state) }),
+      let last = statuses.compactMap(\.last).max(by: { $0.start < $1.start })
+    else { return }
+    if store.noteGoodSnapshot("\(last.url) of \(Timestamp(seconds: last.start.seconds).rfc3339)") { noted = time }
+  }
+
+  /// Each node only judges itself. False if too few nodes took part.
+  private func compareStates() -> Bool {
+    guard let status = store.clusterStatus, status.leader != nil, status.configuration.voters.count > 1, let identity
+    else { return false }
+    // After a crash, the state can be ahead of its position for a moment, so a difference must appear twice.
+    for _ in 0..<2 {
+      let found = StateHashes(of: status.configuration, as: identity, store: store, http: http)
+      guard let own = found.hashes[identity.id], found.hashes.count > 1 else { return false }
+      let different = status.configuration.members.filter { found.hashes[$0.id].map { $0 != own } == true }
+      if different.isEmpty { return true }
+      log.warn(
+        "the data of other nodes differs from this node's", [("nodes", different.map(\.name).joined(separator: ", "))])
+      guard let agreed = found.agreed(in: status.configuration, without: identity.id), agreed != own else {
+        return true
+      }
+    }
+    store.noteDifference()
+    return true
+  }
+}

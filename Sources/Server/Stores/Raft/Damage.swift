@@ -1,0 +1,58 @@
+internal import Glibc
+internal import Primitives
+internal import StorageAPI
+
+/// What operators are told about damaged data.
+enum DamageAdvice {
+  /// A file in the data folder that names the last good snapshot. The stored status of the schedules is of no use,
+  /// because a damaged node cannot read it.
+  static let snapshotNote = "last-snapshot"
+
+  static func text(_ damage: String, folder: String) -> String {
+    let advice =
+      " Check the disk. In a cluster, `coffer operator recover -rejoin` gets the data from the other nodes. On a single"
+      + " node, restore the newest snapshot into an empty folder; without one, `coffer operator recover -salvage` keeps what is readable."
+    guard let snapshot = SmallFile.read(folder + "/" + snapshotNote) else { return damage + advice }
+    return damage + advice + " The last good snapshot is \(String(decoding: snapshot, as: UTF8.self))."
+  }
+}
+
+/// A file that tells the next start what a running server has found.
+enum DamageMark: String, CaseIterable {
+  /// The start checks the whole state, however long it takes.
+  case suspect
+  /// The state is intact in itself, but differs from that of the other nodes.
+  case differs
+
+  func path(in folder: String) -> String { folder + "/state/" + rawValue }
+  func exists(in folder: String) -> Bool { access(path(in: folder), F_OK) == 0 }
+  func set(in folder: String) { SmallFile.write([], to: path(in: folder)) }
+  static func clear(in folder: String) { for mark in allCases { unlink(mark.path(in: folder)) } }
+
+  static let difference = "the data of this node differs from that of the other nodes, which agree."
+
+  static func checkDifference(in folder: String) throws(StoreError) {
+    guard differs.exists(in: folder) else { return }
+    throw .damaged("\(difference) To use it nevertheless, delete \(differs.path(in: folder)).")
+  }
+}
+
+/// Notes in the data folder, which the store can do without.
+package enum SmallFile {
+  package static func read(_ path: String) -> [UInt8]? {
+    try? LocalFileSystem().open(path, creating: false).read(at: 0, count: 256 << 10)
+  }
+
+  /// A crash leaves the old file or the new one.
+  @discardableResult
+  package static func write(_ bytes: [UInt8], to path: String) -> Bool {
+    let files = LocalFileSystem()
+    do throws(FileError) {
+      let file = try files.open(path + ".tmp", creating: true)
+      try file.write(bytes, at: 0)
+      try file.sync()
+      try files.rename(path + ".tmp", to: path)
+      return true
+    } catch { return false }
+  }
+}

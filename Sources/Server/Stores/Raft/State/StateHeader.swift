@@ -1,0 +1,43 @@
+internal import Consensus
+internal import Primitives
+internal import StorageAPI
+
+/// The last record of the state database. Each transaction writes it.
+///
+///      0  8  index of the last entry in the state
+///      8  8  its term
+///     16  8  number of the last layer of long keys
+///     24 24  checksum of all other records
+///     48  4  CRC-32C of the bytes before
+///
+/// Older versions read and write only the first 24 bytes, so they never leave an outdated checksum.
+struct StateHeader {
+  static let key: [UInt8] = [2]
+
+  var position = LogPosition.start
+  var layers: UInt64 = 0
+  var checksum: StateChecksum?
+
+  init() {}
+
+  /// Nil if the record is damaged.
+  init?(_ record: UnsafeRawBufferPointer) {
+    func number(_ place: Int) -> UInt64 { record.field(UInt64.self, at: 8 * place) ?? 0 }
+    position = LogPosition(index: number(0), term: number(1))
+    layers = number(2)
+    if record.count == 24 { return }
+    var sums = StateChecksum()
+    (sums.keys, sums.values, sums.products) = (number(3), number(4), number(5))
+    checksum = sums
+    guard encoded.elementsEqual(record) else { return nil }
+  }
+
+  var encoded: [UInt8] {
+    var record: [UInt8] = []
+    for number in [position.index, position.term, layers] { record.appendField(number) }
+    guard let checksum else { return record }
+    for number in [checksum.keys, checksum.values, checksum.products] { record.appendField(number) }
+    record.appendField(CRC32C.checksum(record))
+    return record
+  }
+}

@@ -1,0 +1,72 @@
+internal import Consensus
+internal import Glibc
+internal import Primitives
+package import StorageAPI
+
+/// Builds a new state database from the readable records of a damaged one, for a single node without a snapshot.
+package enum StateSalvage {
+  /// The damaged file stays in the folder `aside`.
+  /// - Returns: the damage, and the number of values that were kept.
+  package static func run(folder: String, aside: String) throws(StoreError) -> (damage: [String], kept: Int) {
+    let lock = try FolderLock(folder: folder)
+    defer { withExtendedLifetime(lock) {} }
+    let incoming = try IncomingState(folder: folder)
+    defer { incoming.discard() }
+    let result = try StateFile.reading(in: folder + "/state") { file throws(StoreError) in
+      try copy(file, to: incoming)
+    }
+    guard let result else { throw .unavailable("the state database is empty") }
+    incoming.close()
+    let (path, new) = (folder + "/state/data.mdb", folder + "/incoming/data.mdb")
+    // Operators often run the command as root, and the server as another user.
+    var owner = stat()
+    if stat(path, &owner) == 0 { _ = chown(new, owner.st_uid, owner.st_gid) }
+    guard link(path, aside + "/data.mdb") == 0, rename(new, path) == 0 else {
+      throw FileError(operation: "replacing \(path)", code: errno).storeError
+    }
+    DamageMark.clear(in: folder)
+    return result
+  }
+
+  private static func copy(
+    _ file: StateFile, to incoming: IncomingState
+  ) throws(StoreError) -> (damage: [String], kept: Int) {
+    var damage: [String] = []
+    file.skipDamage = { if damage.count < 100, !damage.contains($0.text) { damage.append($0.text) } }
+    let contents = try file.sum()
+    guard let header = contents.header else { throw .unavailable("the state database is empty") }
+    var changed: [UInt8]?
+    if let stored = header.checksum, stored != contents.checksum {
+      changed = try file.damagedRecord(contents.checksum, insteadOf: stored)
+      damage.append(changed.map { "the key \(SlicedKeys.name(of: $0)) is lost." } ?? "keys are lost or have changed.")
+    }
+    var (changes, kept) = (Changes(), 0)
+    // The beginning of the keys in each layer of `SlicedKeys`. A link comes before its layer.
+    var prefixes: [[UInt8]: [UInt8]] = [[0]: []]
+    try file.forEachRecord { record, value throws(StoreError) in
+      let layer = Array(record.prefix(record.first == 0 ? 1 : 9))
+      guard let prefix = prefixes[layer], let number = value.field(UInt64.self, at: 0), changed != Array(record) else {
+        return
+      }
+      let key = prefix + record.dropFirst(layer.count)
+      if record.count - layer.count > SlicedKeys.largestSlice {
+        prefixes[[1] + withUnsafeBytes(of: number.bigEndian) { Array($0) }] = Array(key.dropLast())
+        return
+      }
+      if key.elementsEqual(ClusterRecord.key.utf8),
+        ClusterConfiguration(encoded: Array(value.dropFirst(8)))?.members.count != 1
+      {
+        throw .unavailable("the other nodes of its cluster have the data: use -rejoin")
+      }
+      changes.copy(key, StoredValue(bytes: Array(value.dropFirst(8)), index: number))
+      kept += 1
+      if changes.byteCount > 4 << 20 {
+        try incoming.add(changes)
+        changes = Changes()
+      }
+    }
+    try incoming.add(changes)
+    _ = try incoming.finish(at: header.position)
+    return (damage, kept)
+  }
+}

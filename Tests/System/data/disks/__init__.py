@@ -1,0 +1,1 @@
+"""Damaged files, full volumes and a shortage of file descriptors."""

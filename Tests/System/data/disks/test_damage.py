@@ -1,0 +1,191 @@
+"""Damage in the data folder is noticed, never served, and repaired from the other nodes."""
+
+import os
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from harness.client import Client
+from harness.waiting import eventually
+
+NAMES = [f"key{number:04}" for number in range(60)]
+# The node of the state's header with its checksum. With a size of 24 bytes, it is that of an older version.
+HEADER = bytes([52, 0, 0, 0, 0, 0, 1, 0, 2])
+
+
+def fill(server):
+    client = Client(server, server.root)
+    client.write("sys/mounts/kv", type="kv")
+    for name in NAMES:
+        client.write(f"kv/{name}", value=name)
+    return client
+
+
+def database(server):
+    return Path(server.store, "state/data.mdb")
+
+
+def wait_for_state(server):
+    eventually(lambda: NAMES[-1].encode() in database(server).read_bytes(), "the state has all secrets")
+
+
+def overwrite(server, marker, offset, change):
+    """Changes one byte after each `marker`. Free pages can have copies."""
+    with database(server).open("r+b") as file:
+        data = file.read()
+        assert marker in data
+        for match in re.finditer(re.escape(marker), data):
+            file.seek(match.start() + offset)
+            file.write(bytes([change(data[match.start() + offset])]))
+
+
+def flip_key(server):
+    overwrite(server, b"key0040", 3, lambda byte: byte ^ 0x40)
+
+
+def flip_value(server):
+    overwrite(server, b"key0040", 40, lambda byte: byte ^ 1)
+
+
+def forget_checksum(server):
+    overwrite(server, HEADER, 0, lambda _: 24)
+
+
+def log(server):
+    return Path(server.log_path).read_text()
+
+
+def refusal(server):
+    """What a server says that does not start."""
+    before = len(log(server)) if os.path.exists(server.log_path) else 0
+    server.start(wait=False)
+    assert server.process.wait(60) == 1, server.log_tail()
+    return log(server)[before:]
+
+
+def operator(server, *words):
+    done = subprocess.run([server.binary, "operator", *words], capture_output=True, text=True, check=False)
+    return done.returncode, done.stdout + done.stderr
+
+
+def diagnose(server):
+    return operator(server, "diagnose", "-skip=listener", f"-config={server.folder}/server.hcl")
+
+
+@pytest.fixture(scope="module")
+def original(module_servers):
+    server = module_servers.start()
+    fill(server).write(
+        "sys/storage/raft/snapshot-auto/config/hourly",
+        interval="1h",
+        storage_type="local",
+        path_prefix=f"{server.folder}/snapshots",
+    )
+    eventually(Path(server.store, "last-snapshot").exists, "the snapshot is noted")
+    assert "[ ok ] data: " in diagnose(server)[1]
+    server.stop()
+    assert "[ ok ] data: the state database, the log and the term are intact" in diagnose(server)[1]
+    return server
+
+
+@pytest.fixture
+def single(original, servers):
+    """A stopped single node with secrets and a snapshot."""
+    server = servers.prepare()
+    shutil.copytree(original.store, server.store, dirs_exist_ok=True, ignore=shutil.ignore_patterns("*.sock"))
+    shutil.copy(Path(original.folder, "seal.key"), server.folder)
+    server.root = original.root
+    return server
+
+
+@pytest.mark.parametrize(
+    ("damage", "named"),
+    [
+        (flip_key, "keyp040"),
+        (flip_value, "key0040"),
+        (lambda server: os.truncate(database(server), 16384), "data.mdb is damaged: its end is missing"),
+        (lambda server: os.truncate(f"{server.store}/term", 0), "term and the vote of this node is damaged"),
+    ],
+    ids=["key", "value", "end", "term"],
+)
+def test_the_server_and_the_commands_name_the_damage_and_the_last_snapshot(single, damage, named):
+    damage(single)
+    for status, text in (diagnose(single), operator(single, "recover", single.store), (1, refusal(single))):
+        assert status == 1 and named in text and "snapshots/coffer-snapshot-" in text, text
+    assert operator(single, "recover", "-rejoin", single.store)[0] == 1
+
+
+def test_salvage_keeps_the_other_secrets(single):
+    assert operator(single, "recover", "-salvage", single.store)[0] == 1
+    flip_value(single)
+    status, text = operator(single, "recover", "-salvage", single.store)
+    assert status == 0 and 'key0040" is lost' in text, text
+    single.start()
+    assert Client(single, single.root).request("LIST", "kv/")["data"]["keys"] == NAMES[:40] + NAMES[41:]
+
+
+def test_a_running_node_finds_damage_and_stops_serving(single):
+    single.start()
+    client = Client(single, single.root)
+    flip_value(single)
+    eventually(lambda: re.search("stops serving.*key0040", log(single)), "the scan finds the damage")
+    client.is_refused("GET", "kv/absent", status=503, error="damaged")
+    client.is_refused("PUT", "kv/new", {"value": "1"}, status=503, error="damaged")
+    assert single.stop() == 0
+
+
+def test_a_snapshot_is_refused_for_damage_from_before_the_checksum(single):
+    flip_value(single)
+    forget_checksum(single)
+    single.start()
+    Client(single, single.root).is_refused("GET", "sys/storage/raft/snapshot", status=500, error="key0040")
+
+
+def test_a_member_is_repaired_once_and_only_by_a_healthy_majority(three_nodes):
+    leader, node, third = three_nodes
+    client = fill(leader)
+    for server in (node, third):
+        wait_for_state(server)
+        eventually(
+            lambda server=server: b"three" in Path(server.store, "raft/members").read_bytes(),
+            "members",
+            tolerate=OSError,
+        )
+    identity = Path(node.store, "raft/node.pem").read_bytes()
+
+    node.stop()
+    third.stop()
+    intact = database(node).read_bytes()
+    flip_key(node)
+    assert "too few other nodes are healthy" in refusal(node)
+    assert Path(node.store, "raft/node.pem").read_bytes() == identity
+    third.start()
+
+    # Only the comparison with the others can find this.
+    database(node).write_bytes(intact)
+    flip_value(node)
+    forget_checksum(node)
+    node.start()
+    eventually(lambda: re.search("stops serving.*differs", log(node)), "the node finds the difference")
+    # The state also arrives if the leader changes meanwhile.
+    eventually(lambda: (log(leader) + log(third)).count("a node has joined") >= 3, node.log_tail)
+    client.request("PUT", "sys/step-down")
+    eventually(lambda: log(node).count("joined the cluster") == 2, node.log_tail)
+    wait_for_state(node)
+    assert (
+        Path(node.store, "damaged/raft/node.pem").read_bytes()
+        == identity
+        != Path(node.store, "raft/node.pem").read_bytes()
+    )
+    eventually(lambda: Client(node, node.root).answer("GET", "kv/key0040").status == 200, "the node serves again")
+    assert "stops serving" not in log(leader) + log(third)
+
+    eventually(Path(node.store, "raft/members").exists, "the members are noted")
+    node.stop()
+    os.remove(f"{node.store}/term")
+    text = refusal(node)
+    assert "term is missing" in text and "has repaired itself before" in text
+    assert operator(node, "recover", "-rejoin", node.store)[0] == 0

@@ -101,7 +101,7 @@ def test_a_killed_conversion_begins_anew(new):
 
 
 def test_without_space_the_server_does_not_start_and_the_old_data_stays(new, data, private_mounts):
-    script = 'mount --bind "$0" /mnt && mount -t tmpfs -o size=2m tmpfs "$0" && cp /mnt/vault.db "$0" && exec "$@"'
+    script = 'mount --bind "$0" /mnt && mount -t tmpfs -o size=1100k tmpfs "$0" && cp /mnt/vault.db "$0" && exec "$@"'
     new.prefix = [*private_mounts, "sh", "-c", script, data]
     with pytest.raises(AssertionError, match="the disk is full"), new:
         pass

@@ -25,7 +25,7 @@ enum NodeProblems {
       switch kind {
       case "stopped": (.outage, "has stopped its work until it is restarted", "a-failing-node")
       case "damaged": (.outage, "has damaged data", "a-failing-node")
-      case "stalled": (.outage, "leads, but cannot commit changes", "a-failing-node")
+      case "stalled": (.outage, "cannot store or commit changes", "a-failing-node")
       case "behind": (.warning, "has lost changes, and fetches them again", "a-failing-node")
       case "volume_full": (.failure, "has a full data volume", "a-full-data-volume")
       case "volume_low": (.warning, "has little free space on its data volume", "a-full-data-volume")

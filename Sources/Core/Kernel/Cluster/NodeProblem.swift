@@ -6,7 +6,7 @@ package struct NodeProblem: Sendable, Equatable {
   package enum Kind: String, Sendable, CaseIterable {
     /// The node takes no part in its cluster any more, or its storage has failed. A restart may help.
     case stopped
-    /// The node leads, and its changes are not committed.
+    /// The node's volume hangs, or it leads and its changes are not committed.
     case stalled
     /// The node has lost entries that it had confirmed, and has not got them again yet.
     case behind

@@ -158,6 +158,7 @@ package final class RaftStore: PhysicalStore {
     reference.withLock { $0.store = self }
     // If another program fills the volume, the changes in memory must fit into the reserve.
     if let volume { state.limitSteps(to: volume.segmentBytes) }
+    volume?.pendingBytes.withLock { [state] in $0 = { state.pendingBytes } }
     state.observe { [comparison] in comparison.record($0) }
   }
 
@@ -338,10 +339,9 @@ package final class RaftStore: PhysicalStore {
   /// Deletes segments and prepares the next one. Commits continue during the slow part.
   private func compactLog(upTo index: CommitIndex) {
     let trailing = state.isImporting ? 0 : CommitIndex(max(0, settings.trailingLogs))
-    let stateBytes = state.disk.byteCount
     let preparation = queue.exclusively { () -> (@Sendable () throws(FileError) -> SegmentLog.PreparedSegment)? in
       do throws(StoreError) {
-        try log.segments.remove(before: log.segments.firstKept(upTo: index, count: trailing, stateBytes: stateBytes))
+        try log.segments.remove(before: log.segments.firstKept(upTo: index, count: trailing, stateBytes: 0))
       } catch { report("warn", "cannot remove an old log segment: \(error)") }
       return log.segments.preparation()
     }

@@ -1,4 +1,5 @@
 internal import Consensus
+internal import Glibc
 internal import Primitives
 internal import StorageAPI
 
@@ -28,6 +29,8 @@ extension ClusterRuntime {
       }
       incoming.discard()
       report("warn", "the state of node \(member.name) did not arrive: \(failure?.text ?? "the connection broke")")
+      // Each attempt takes all free space, which the own state may need.
+      if failure == .full { sleep(5) }
     } catch { report("warn", "cannot receive the state of node \(member.name): \(error.text)") }
     return nil
   }

@@ -108,6 +108,10 @@ final class SegmentLog {
   /// - Parameter growing: if false, the error is also `full` if the last segment has no space.
   func append(_ entries: [LogEntry], growing: Bool = true) throws(StoreError) {
     guard let first = entries.first else { return }
+    let size = LogFrame.size(of: entries)
+    let fits = segments.last.map { $0.end + size <= $0.capacity } == true
+    let growing =
+      growing && (fits || settings.volume?.leavesSpaceForState(after: max(size, settings.segmentBytes)) != false)
     while true {
       do throws(StoreError) { return try write(entries, from: first.index, growing: growing) } catch {
         guard error == .full, growing, settings.volume?.releaseReserve() == true else { throw error }
@@ -315,7 +319,7 @@ final class SegmentLog {
   /// The first entry that the log keeps for followers, when the state database contains all entries up to `index`.
   /// - Parameters:
   ///   - count: the maximum number of entries up to `index` that stay.
-  ///   - stateBytes: the size of the state, on which their maximum size depends.
+  ///   - stateBytes: the size of the state, on which their maximum size depends. 0 without followers.
   func firstKept(upTo index: UInt64, count: UInt64, stateBytes: Int) -> UInt64 {
     let first = index > count ? index - count + 1 : 1
     guard var left = settings.volume?.trailingBytes(stateBytes: stateBytes) else { return first }

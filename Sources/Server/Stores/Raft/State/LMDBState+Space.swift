@@ -20,7 +20,7 @@ extension LMDBState {
   func punchHoles(in checked: PageSet) throws(StoreError) -> Bool {
     guard waitForOlderReaders(atMost: .milliseconds(200)) else { return false }
     guard let file = try StateFile.read(descriptor, path: folder + "/data.mdb") else { return true }
-    for run in try file.freePages().runs(alsoIn: checked) {
+    for run in try file.freePages().runs(alsoIn: checked) + [file.surplus] where !run.isEmpty {
       let code = coffer_lmdb_punch_hole(
         descriptor, Int64(run.lowerBound * file.pageSize), Int64(run.count * file.pageSize))
       if code != 0 { break }

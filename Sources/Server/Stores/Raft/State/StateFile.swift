@@ -46,6 +46,9 @@ final class StateFile {
   /// Pages at the end may be missing in an intact file, but only free ones.
   var isShort: Bool { filePages <= lastPage }
 
+  /// The pages after the last one, which a failed transaction has written.
+  var surplus: Range<Int> { Int(min(filePages, lastPage + 1))..<Int(filePages) }
+
   private static let headerSize = 16
   private static let metaSize = 152
   private static let (branch, leaf, overflow): (UInt16, UInt16, UInt16) = (1, 2, 4)

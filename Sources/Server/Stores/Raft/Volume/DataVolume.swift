@@ -20,6 +20,8 @@ final class DataVolume: Sendable {
   private let accounts: Locked<Accounts>
   /// Stays open, because descriptors may be short when it is needed. Negative until the file can be created.
   private let reserve = TurnLock<Int32>(-1)
+  /// Tells the size of the changes that the state database does not contain yet.
+  let pendingBytes = Locked<(@Sendable () -> Int)?>(nil)
   /// Small volumes get small log segments.
   let segmentBytes: Int
   private let reserveBytes: Int
@@ -77,7 +79,16 @@ final class DataVolume: Sendable {
 
   /// The size of the entries that the log keeps for followers. Above the size of the state, it is cheaper to send that.
   func trailingBytes(stateBytes: Int) -> Int {
-    isFull ? segmentBytes / 2 : min(space.size / 16, 256 << 20, max(stateBytes, 8 << 20))
+    if isFull { return min(margin, max(stateBytes, segmentBytes / 2)) }
+    return min(space.size / 8, 256 << 20, max(stateBytes, 8 << 20))
+  }
+
+  /// Whether the log may take more space. It only shrinks after the state has been written, so it must leave the space
+  /// for that. This slows down a follower, which cannot refuse writes.
+  func leavesSpaceForState(after bytes: Int) -> Bool {
+    guard let pending = pendingBytes.withLock({ $0 })?(), pending > segmentBytes / 2 else { return true }
+    measure()
+    return accounts.withLock { $0.space.free + $0.held } - bytes >= pending * 3 / 2
   }
 
   // MARK: Writes that add data

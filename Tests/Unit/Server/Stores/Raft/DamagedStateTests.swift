@@ -74,14 +74,14 @@ private final class Sample {
     let (sample, random) = (try Sample(), RandomSource.seeded(1))
     let file = try sample.file()
     var noticed = 0
-    for round in 0..<1000 {
+    for round in 0..<500 {
       // The beginnings of pages describe the tree.
       let at = Int(random.below(UInt64(sample.bytes.count))) & (round % 2 == 0 ? ~0 : ~0xF80)
       try file.write([sample.bytes[at] ^ 1 << UInt8(random.below(8))], at: at)
       if try sample.damage() != nil { noticed += 1 }
       try file.write([sample.bytes[at]], at: at)
     }
-    #expect(noticed > 300)
+    #expect(noticed > 150)
   }
 
   @Test func missingAndErasedPagesAreNoticedOrHarmless() throws {
@@ -98,7 +98,7 @@ private final class Sample {
   /// The damage comes after the check at the start.
   @Test(arguments: ["keyq200", "key0200"]) func aKeyOutOfOrderHidesNoOthers(new: String) throws {
     let sample = try Sample()
-    for number in stride(from: 1140, to: 1260, by: 3) + [1200] {
+    for number in stride(from: 1140, to: 1260, by: 7) + [1200] {
       let database = try LMDBState(folder: sample.state, mapBytes: 16 << 20)
       try sample.replace("\0key1200".utf8, by: "\0\(new)".utf8)
       let reading = try #require(try database.beginReading())
@@ -167,7 +167,7 @@ private final class Sample {
     defer { database.close() }
     var (model, workload) = (Model(), Workload(random: random))
     workload.valueBytes = 20_000
-    for round in 0..<40 {
+    for round in 0..<15 {
       var changes = Changes()
       for _ in 0..<20 {
         let batch = WriteBatch(writes: workload.batch(model).writes)

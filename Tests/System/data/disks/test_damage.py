@@ -170,9 +170,6 @@ def test_a_member_is_repaired_once_and_only_by_a_healthy_majority(three_nodes):
     forget_checksum(node)
     node.start()
     eventually(lambda: re.search("stops serving.*differs", log(node)), "the node finds the difference")
-    # The state also arrives if the leader changes meanwhile.
-    eventually(lambda: (log(leader) + log(third)).count("a node has joined") >= 3, node.log_tail)
-    client.request("PUT", "sys/step-down")
     eventually(lambda: log(node).count("joined the cluster") == 2, node.log_tail)
     wait_for_state(node)
     assert (

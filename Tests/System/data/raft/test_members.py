@@ -161,6 +161,21 @@ def test_full_nodes_refuse_writes_and_serve_reads(three):
     three.wait_for_all()
 
 
+def test_a_leader_with_space_leaves_the_reserves_of_full_followers_to_deletions(three):
+    three.write("deleted")
+    leader, followers = three.leader(), three.followers()
+    for node in followers:
+        three.volumes[node].fill()
+        until(lambda node=node: call(node, "GET", "sys/health").json["problems"] == ["volume_full"], "it is full")
+    until(lambda: call(leader, "PUT", f"kv/{os.urandom(4).hex()}", {"a": "b"}).status == 507, "writes get 507")
+    assert call(leader, "DELETE", "kv/deleted").status == 204
+    assert [call(node, "GET", "sys/health?standbyok=true").status for node in three.nodes] == [200] * 3
+    for node in followers:
+        three.volumes[node].free()
+    three.write("room")
+    three.wait_for_all()
+
+
 def test_a_removed_node_stays_out_with_an_old_copy(three):
     node = three.followers()[0]
     copy = three.copy(node)

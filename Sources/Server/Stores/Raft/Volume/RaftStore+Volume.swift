@@ -8,6 +8,9 @@ extension RaftStore {
   /// As it was at most a second ago. Nil if it is unknown.
   package var volumeSpace: VolumeSpace? { volume?.space }
 
+  /// A leader with space must not use up the reserves of the followers that it needs.
+  private var mayGrow: Bool { state.mayGrowLog && !isMajorityFull }
+
   /// Calls `commit` if the volume has space for the batch, or if the batch may use the reserve.
   func admitting(
     _ batch: WriteBatch, _ commit: () throws(StoreError) -> CommitIndex
@@ -17,7 +20,7 @@ extension RaftStore {
     for attempt in 0..<4 {
       let flushes = flushCount.withLock { $0 }
       let pending = state.pendingBytes
-      if state.mayGrowLog, volume.admit(bytes, pending: pending) {
+      if mayGrow, volume.admit(bytes, pending: pending) {
         defer { volume.finish(bytes) }
         return try commit()
       }
@@ -26,7 +29,7 @@ extension RaftStore {
         if purpose == .essential || (purpose == .smallChange && volume.takesSmallChanges) { return try commit() }
       }
       // The space for changes in memory is only an estimate, and the log shrinks after they are written.
-      guard pending > 0, state.mayGrowLog, attempt < 3 else { break }
+      guard pending > 0, mayGrow, attempt < 3 else { break }
       state.requestStep()
       guard flushCount.wait(atMost: .seconds(2), until: { $0 != flushes ? true : nil }) != nil else { break }
     }

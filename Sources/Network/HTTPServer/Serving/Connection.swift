@@ -11,6 +11,8 @@ final class Connection: @unchecked Sendable {
   enum Stage {
     /// No bytes received yet.
     case opening
+    /// In the `HandshakeQueue`.
+    case queued
     case handshake
     case http1
     case http2
@@ -96,6 +98,12 @@ final class Connection: @unchecked Sendable {
     hangup |= events & Self.hangupEvents
     switch stage {
     case .opening: return open(worker)
+    case .queued:
+      // A client that has given up is not worth a signature.
+      if hangup != 0 { return .close }
+      guard events & Reactor.handshakeTurn != 0 else { return .wait }
+      stage = .handshake
+      return performHandshake(worker)
     case .handshake: return performHandshake(worker)
     case .http1: return serveHTTP1(worker)
     case .http2: return serveHTTP2(worker)
@@ -133,9 +141,10 @@ final class Connection: @unchecked Sendable {
     let start = transport.peek()
     guard let first = start.first else { return hangup == 0 ? .wait : .close }
     if isTLS {
-      stage = .handshake
       if (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(first) { return rejectPlaintext(worker) }
-      return performHandshake(worker)
+      stage = .queued
+      reactor.handshakes.push(token)
+      return .wait
     }
     let preface = HTTP2Session.preface
     if preface.starts(with: start) {
@@ -269,7 +278,7 @@ final class Connection: @unchecked Sendable {
     case .opening:
       parking.deadline = Self.deadline(requestStart, timeouts.header)
       parking.isIdle = true
-    case .handshake: parking.deadline = Self.deadline(requestStart, timeouts.header)
+    case .queued, .handshake: parking.deadline = Self.deadline(requestStart, timeouts.header)
     case .lingering: parking.deadline = lingerDeadline
     case .http1 where outbound.isEmpty && leftover.isEmpty:
       switch parser.phase {

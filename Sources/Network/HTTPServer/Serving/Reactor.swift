@@ -9,8 +9,11 @@ final class Reactor: @unchecked Sendable {
 
   static let listenerMark: UInt64 = 0xFFFF_FFFF
   static let jobToken: UInt64 = 0xFFFF_FFFE << 32
+  static let handshakeToken: UInt64 = 0xFFFF_FFFE << 32 | 1
   /// An event that does not come from epoll. It asks the connection to check its own state.
   static let wake: UInt32 = 1 << 27
+  /// Another such event: the connection may begin its TLS handshake.
+  static let handshakeTurn: UInt32 = 1 << 26
 
   final class Listener: Sendable {
     let settings: ListenerSettings
@@ -35,6 +38,7 @@ final class Reactor: @unchecked Sendable {
   let log: HTTPServerLog?
   let registry: Registry
   let jobs: JobQueue
+  let handshakes: HandshakeQueue
   let supervisorWakeup: EventNotifier
   /// The number of running carriers and stream threads, plus the supervisor.
   let liveThreads = ConditionLocked(0)
@@ -49,7 +53,8 @@ final class Reactor: @unchecked Sendable {
     listeners: [Listener], limits: ServerLimits, handler: any HTTPHandler, log: HTTPServerLog?, clock: WallClock
   ) throws(HTTPServerError) {
     epoll = epoll_create1(Int32(EPOLL_CLOEXEC))
-    guard epoll >= 0, let jobs = JobQueue(), let supervisorWakeup = EventNotifier() else {
+    guard epoll >= 0, let jobs = JobQueue(), let handshakes = HandshakeQueue(), let supervisorWakeup = EventNotifier()
+    else {
       throw HTTPServerError("no descriptors for the server: \(lastError())")
     }
     self.listeners = listeners
@@ -58,9 +63,11 @@ final class Reactor: @unchecked Sendable {
     self.log = log
     self.clock = clock
     self.jobs = jobs
+    self.handshakes = handshakes
     self.supervisorWakeup = supervisorWakeup
     registry = Registry(limits: limits)
     watch(jobs.descriptor, EPOLLIN.rawValue, token: Self.jobToken)
+    watch(handshakes.descriptor, EPOLLIN.rawValue, token: Self.handshakeToken)
   }
 
   deinit { if epoll >= 0 { Glibc.close(epoll) } }

@@ -1,3 +1,4 @@
+internal import Glibc
 internal import Primitives
 
 /// Serves connections on one fiber, with its own buffers.
@@ -28,8 +29,14 @@ final class Worker: FiberWorker {
       case .respond(let job)?: reactor.respond(job, self)
       case nil: break
       }
+    } else if event.token == Reactor.handshakeToken {
+      if let token = reactor.handshakes.pop(),
+        let connection = reactor.registry.claim(token, events: Reactor.handshakeTurn)
+      {
+        reactor.serve(connection, events: Reactor.handshakeTurn, self)
+      }
     } else if event.token >> 32 == Reactor.listenerMark {
-      reactor.accept(listener: Int(event.token & 0xFFFF_FFFF), self)
+      reactor.acceptWaiting(listener: Int(event.token & 0xFFFF_FFFF), self)
     } else if let connection = reactor.registry.claim(event.token, events: event.flags) {
       reactor.serve(connection, events: event.flags, self)
     }
@@ -67,6 +74,18 @@ extension Reactor {
     }
     for carrier in carriers { carrier.stop() }
     helpers.close()
+  }
+
+  /// Accepts the connections that wait for TLS together. That is cheap, and in the system's backlog a probe could not
+  /// pass the others.
+  func acceptWaiting(listener index: Int, _ worker: Worker) {
+    accept(listener: index, worker)
+    guard listeners.indices.contains(index), listeners[index].settings.tls != nil else { return }
+    var listener = pollfd(fd: listeners[index].socket.descriptor, events: Int16(POLLIN), revents: 0)
+    for _ in 0..<64 {
+      guard !isStopping, pausedListeners.withLock({ $0.isEmpty }), poll(&listener, 1, 0) == 1 else { return }
+      accept(listener: index, worker)
+    }
   }
 
   /// Processes the connection until it is parked, closed, or owned by another thread.

@@ -4,8 +4,12 @@ package import Primitives
 /// Sends the program's requests to other systems with libcurl, which is loaded for the first one.
 ///
 /// A request whose connection was kept from an earlier one, and turns out to be closed, is sent once more.
+///
+/// The time for a slow lookup does not count against the limits of a request, unless these are one overall timeout,
+/// which leaves no less time for connecting than for the whole request.
 package final class CurlHTTPClient: HTTPClient {
   private let environment: ClientEnvironment
+  private let slowLookups = SlowLookups()
   private let loop = Locked<TransferLoop?>(nil)
 
   /// - Parameter variables: the process's, for proxies and the certificate store.
@@ -52,9 +56,37 @@ package final class CurlHTTPClient: HTTPClient {
     HeldLocks.mustBeNone()
     try CurlLibrary.load()
     let url = try TargetURL(request.url)
-    let handle = try EasyHandle()
-    try handle.apply(request, to: url, environment, isStream: receive != nil)
-    let transfer = Transfer(request, to: url, handle, isStream: receive != nil)
+    let named = hostWithOwnLookupTime(request, url)
+    var isSlow = named.map { slowLookups.isSlow($0.host) } ?? false
+    while true {
+      let handle = try EasyHandle()
+      try handle.apply(request, to: url, environment, isStream: receive != nil)
+      if isSlow, let named {
+        try handle.resolve(named, to: slowLookups.addresses(of: named.host, isObsolete: request.isObsolete))
+      }
+      let transfer = Transfer(request, to: url, handle, isStream: receive != nil)
+      do throws(HTTPClientError) { return try run(transfer, receive: receive) } catch {
+        guard let named else { throw error }
+        if isSlow { slowLookups.forgetAddresses(of: named.host) }
+        // Nothing was sent yet, so the request can be repeated.
+        guard !isSlow, error.kind == .timeout, transfer.wasDelayedByLookup else { throw error }
+        isSlow = true
+      }
+    }
+  }
+
+  /// The server or proxy that the request connects to, if it has a name whose lookup may exceed the request's limits.
+  private func hostWithOwnLookupTime(_ request: OutboundRequest, _ url: TargetURL) -> TargetURL? {
+    guard request.unixSocket == nil, request.limits.total.map({ request.limits.connect < $0 }) ?? true,
+      let target = environment.proxy(for: request, url: url).map({ try? TargetURL($0) }) ?? url
+    else { return nil }
+    let isAddress = target.host.hasPrefix("[") || target.host.utf8.allSatisfy { (0x2E...0x39).contains($0) }
+    return isAddress ? nil : target
+  }
+
+  private func run(
+    _ transfer: Transfer, receive: ((ArraySlice<UInt8>) -> Bool)?
+  ) throws(HTTPClientError) -> OutboundResponse {
     let loop = try runningLoop()
     loop.post(.start(transfer))
     while true {

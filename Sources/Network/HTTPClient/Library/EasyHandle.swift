@@ -9,6 +9,7 @@ final class EasyHandle {
   let pointer: UnsafeMutableRawPointer
   private var headers: UnsafeMutablePointer<curl_slist>?
   private var connectTo: UnsafeMutablePointer<curl_slist>?
+  private var addresses: UnsafeMutablePointer<curl_slist>?
   private let errorText: UnsafeMutablePointer<CChar>
 
   init() throws(HTTPClientError) {
@@ -23,6 +24,7 @@ final class EasyHandle {
     coffer_curl_easy_free(pointer)
     coffer_curl_free_list(headers)
     coffer_curl_free_list(connectTo)
+    coffer_curl_free_list(addresses)
     errorText.deallocate()
   }
 
@@ -79,6 +81,13 @@ final class EasyHandle {
   func connect(to host: String, port: UInt16) throws(HTTPClientError) {
     connectTo = try Self.list(["::\(host):\(port)"])
     try check(coffer_curl_set_pointer(pointer, CURLOPT_CONNECT_TO, connectTo), CURLOPT_CONNECT_TO)
+  }
+
+  /// Uses these addresses instead of looking the host up.
+  func resolve(_ target: TargetURL, to found: [String]) throws(HTTPClientError) {
+    // With the plus sign, the entry expires from libcurl's cache like any other.
+    addresses = try Self.list(["+\(target.host):\(target.port):\(found.joined(separator: ","))"])
+    try check(coffer_curl_set_pointer(pointer, CURLOPT_RESOLVE, addresses), CURLOPT_RESOLVE)
   }
 
   func limitUnconfirmedBytes(_ limit: TimeSpan) throws(HTTPClientError) {

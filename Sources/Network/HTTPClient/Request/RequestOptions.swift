@@ -75,9 +75,17 @@ extension EasyHandle {
     try set(CURLOPT_SSLVERSION, Int(CURL_SSLVERSION_TLSv1_2))
     // For the names in a certificate that is refused because it is for another server.
     try set(CURLOPT_CERTINFO, true)
-    if tls.skipsVerification {
+    // In place of certificates, `authorities` can have the digest of the server's public key. Then only that counts.
+    let isPinned = tls.authorities.hasPrefix("sha256//")
+    if tls.skipsVerification || isPinned {
       try set(CURLOPT_SSL_VERIFYPEER, false)
       try set(CURLOPT_SSL_VERIFYHOST, 0)
+      if isPinned {
+        try set(CURLOPT_PINNEDPUBLICKEY, tls.authorities)
+        // Some versions of libcurl would parse the system's certificates for each connection.
+        try set(CURLOPT_CAINFO, nil)
+        try set(CURLOPT_CAPATH, nil)
+      }
     } else {
       try trust(Authorities.pem(tls), environment)
     }

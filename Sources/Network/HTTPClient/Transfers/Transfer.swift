@@ -74,6 +74,15 @@ final class Transfer: @unchecked Sendable {
     return response
   }
 
+  /// After a timeout: whether the lookup of the host took more than half of the time for connecting.
+  var wasDelayedByLookup: Bool {
+    guard coffer_curl_size(handle.pointer, CURLINFO_PRETRANSFER_TIME_T) == 0, !deadlines.isConnected else {
+      return false
+    }
+    let microseconds = coffer_curl_size(handle.pointer, CURLINFO_NAMELOOKUP_TIME_T)
+    return microseconds == 0 || microseconds > request.limits.connect.nanoseconds / 2000
+  }
+
   // MARK: The loop's thread
 
   var hasResponse: Bool { shared.withLock { $0.response.hasStarted } }

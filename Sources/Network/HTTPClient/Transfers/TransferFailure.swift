@@ -21,6 +21,8 @@ enum TransferFailure {
       return HTTPClientError(.unreachable, "proxyconnect tcp: dial tcp: lookup of the proxy: no such host")
     case CURLE_COULDNT_CONNECT:
       return HTTPClientError(.unreachable, "\(dial(transfer)): connect: \(systemMessage(transfer.handle.systemError))")
+    case CURLE_SSL_PINNEDPUBKEYNOTMATCH:
+      return HTTPClientError(.tls, "tls: failed to verify certificate: the server has another key than the pinned one")
     case CURLE_PROXY: return HTTPClientError(.unreachable, "proxy: the proxy refuses the connection")
     case CURLE_SSL_CONNECT_ERROR, CURLE_PEER_FAILED_VERIFICATION, CURLE_SSL_CERTPROBLEM, CURLE_SSL_CACERT_BADFILE:
       return TLSFailure.error(code, transfer)

@@ -70,9 +70,8 @@ extension IdentityEngine {
   private func listProviders(_ call: Call) throws -> Reply {
     let clientID = try call[Fields.allowedClient] ?? ""
     let providers = try oidc.all(OIDCProvider.self).filter { clientID.isEmpty || $0.value.allows(clientID: clientID) }
-    var info: JSONObject = [:]
-    for (name, provider) in providers { info[name] = .object(try Self.responseData(provider, name, call)) }
-    return .keys(providers.map(\.name), info: info)
+    let info = try providers.map { ($0.name, JSONValue.object(try Self.responseData($0.value, $0.name, call))) }
+    return .keys(providers.map(\.name), info: JSONObject(info))
   }
 
   private func writeProvider(_ call: Call) throws -> Reply {

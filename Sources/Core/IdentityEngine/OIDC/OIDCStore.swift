@@ -148,7 +148,15 @@ final class OIDCStore: Sendable {
       return newRing
     }
     guard ring.isDue(now) else { return ring }
+    // The clock may have jumped ahead, so no key is dropped here. `maintainRings` waits until the time is trusted.
+    let publicKey = try AsymmetricKey(subjectPublicKeyInfo: ring.signing.pair.subjectPublicKeyInfo())
+    let until = ring.nextRotation + key.rules.verificationTTL
+    let retired =
+      ring.retired + [
+        RetiredKey(id: ring.signing.id, algorithm: ring.signing.algorithm, publicKey: publicKey, until: until)
+      ]
     try ring.rotateIfDue(at: now, rules: key.rules, newKey: newKey(of: key))
+    ring = KeyRing(signing: ring.signing, next: ring.next, retired: retired, nextRotation: ring.nextRotation)
     try changes.put(name, ring: ring)
     return ring
   }
@@ -172,10 +180,13 @@ final class OIDCStore: Sendable {
       .union(try all(OIDCClient.self).map(\.value.key))
     var next: Timestamp?
     for name in used.sorted() {
-      guard let ring = try ring(name) else { continue }
-      if ring.nextChange <= now {
+      guard let ring = try ring(name), let rules = try read(NamedKey.self, name)?.rules else { continue }
+      // The last rotation was while the clock was ahead.
+      let isAhead = ring.nextRotation > now + rules.rotationPeriod + .minutes(1)
+      if isAhead || ring.nextChange <= now {
         try change { changes in
           guard let key = try read(NamedKey.self, name), var ring = try loadRing(name) else { return }
+          if isAhead { ring.shorten(to: .zero, now: now) }
           if ring.isDue(now) { try ring.rotateIfDue(at: now, rules: key.rules, newKey: newKey(of: key)) }
           ring.removeExpired(before: now)
           try changes.put(name, ring: ring)

@@ -18,7 +18,7 @@ struct Tidying {
         self.last = now
         return false
       }
-      if now - last < Self.interval { return false }
+      if now - last < Self.interval, last <= now + .minutes(1) { return false }
     }
     isRunning = true
     last = now
@@ -38,8 +38,10 @@ extension AppRoleMethod {
   }
 
   /// Deletes expired SecretIDs once per interval, so that they do not accumulate if no operator runs `tidy`.
-  func tidyIfDue(now: Timestamp) {
+  /// Each new SecretID asks for it.
+  func work(now: Timestamp) throws -> Timestamp? {
     if tidying.withLock({ $0.start(now: now, isRequested: false) }) { tidyInBackground(now: now) }
+    return nil
   }
 
   private func tidyInBackground(now: Timestamp) {
@@ -66,7 +68,7 @@ extension AppRoleMethod {
       guard let role = try role(named: name) else { return }
       try forEachName(in: Self.secretIDs(role)) { digest in
         guard let stored = try storage.get(Self.secretIDs(role) + digest),
-          let secretID = try? SecretID(stored.bytes), secretID.isExpired(at: now)
+          let secretID = try? SecretID(stored.bytes), let expires = secretID.expires, expires <= now
         else { return }
         try storage.transaction { transaction in try Self.destroy(digest: digest, of: role, &transaction) }
         count += 1

@@ -37,7 +37,8 @@ struct SecretID {
   }
 
   var expires: Timestamp? { ttl > .zero ? created + ttl : nil }
-  func isExpired(at now: Timestamp) -> Bool { expires.map { $0 <= now } ?? false }
+  /// Also true for one that was created while the clock was ahead, because it would outlast its TTL by as much.
+  func isExpired(at now: Timestamp) -> Bool { expires.map { $0 <= now || created > now + .hours(1) } ?? false }
 
   init(_ bytes: [UInt8]) throws(StoreError) {
     guard let record = try? JSONParser.parse(bytes, limits: .unlimited),

@@ -31,7 +31,7 @@ extension AppRoleMethod {
       transaction.put(Self.accessors(role) + accessor, Array(digest.utf8))
       return secretID
     }
-    tidyIfDue(now: call.now)
+    context.requestWork(context.clock.now() + Tidying.interval)
     var reply = Reply.data([
       "secret_id": .string(text), "secret_id_accessor": .string(accessor),
       "secret_id_num_uses": .int(secretID.usesLeft), "secret_id_ttl": .int(secretID.ttl.seconds),

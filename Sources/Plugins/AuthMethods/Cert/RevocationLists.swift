@@ -140,7 +140,8 @@ extension CertMethod {
     var next: Timestamp?
     for name in try storage.list(Self.revocationLists) {
       guard let stored = try stored(name), let url = stored.url, var due = stored.refresh else { continue }
-      if due <= now {
+      // The second case is a list that was fetched while the clock was ahead.
+      if due <= now || stored.fetched > now + .minutes(1) {
         due = try refresh(name, url, now) ?? now + Self.retryInterval
       }
       next = min(next ?? due, due)

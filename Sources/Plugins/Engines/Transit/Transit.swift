@@ -84,16 +84,16 @@ struct TransitMount: Engine {
 
   /// Keys are rotated when they are used, so unused keys cost nothing and no timer is necessary.
   private func rotatedIfDue(_ key: LoadedKey) throws -> LoadedKey {
-    guard let due = key.record.rotationDue else { return key }
+    guard key.record.rotationDue != nil else { return key }
     let now = context.clock.now()
-    if now < due { return key }
+    guard key.record.isRotationDue(at: now) else { return key }
     // Some types take long to generate. Meanwhile, other requests use the latest version.
     guard rotating.withLock({ $0.insert(key.name).inserted }) else { return key }
     defer { rotating.withLock { _ = $0.remove(key.name) } }
     let fresh = try freshVersion(of: key.record, at: now)
     do {
       let changed = try change(key.name) { record in
-        guard let due = record.rotationDue, due <= now else { return }
+        guard record.isRotationDue(at: now) else { return }
         record.rotate(fresh)
       }
       return changed?.key ?? key

@@ -18,7 +18,9 @@ struct KeySchedule: Sendable {
 
   mutating func begin(now: Timestamp, isKeyUnknown: Bool) -> Bool {
     if let attempted, attempted <= now, now - attempted < Self.pause { return false }
-    guard isKeyUnknown || fetched.map({ now - $0 >= Self.lifetime }) ?? true else { return false }
+    guard isKeyUnknown || fetched.map({ now - $0 >= Self.lifetime || $0 > now + .minutes(1) }) ?? true else {
+      return false
+    }
     attempted = now
     return true
   }

@@ -20,6 +20,9 @@ struct StaticRole: Sendable {
     self.due = due
   }
 
+  /// After a rotation while the clock was ahead, the next one is due now.
+  func due(at now: Timestamp) -> Timestamp { due > now + period + .minutes(1) ? now : due }
+
   var object: JSONObject { ["rotation_period": .int(period.seconds), "username": .string(username)] }
 
   /// A rotation deletes the old key. The agent and the operator know when to read again by the same three fields as
@@ -166,6 +169,7 @@ extension AWSMount {
 
   private func schedule(_ name: String, _ due: Timestamp) {
     rotations.queue.withLock { $0.schedule(name, at: due) }
+    lastScheduling.withLock { $0 = context.clock.now() }
     context.requestWork(due)
   }
 
@@ -173,9 +177,15 @@ extension AWSMount {
   func rotateDueKeys(now: Timestamp) throws -> Timestamp? {
     if !rotations.queue.withLock({ $0.isFilled }) {
       var times: StringMap<Timestamp> = [:]
-      for name in try storage.list(Self.staticRoleFolder) { times[name] = try staticRole(name)?.due }
+      for name in try storage.list(Self.staticRoleFolder) { times[name] = try staticRole(name)?.due(at: now) }
       let filled = times
       rotations.queue.withLock { $0.fill(filled) }
+    }
+    if lastScheduling.withLock({ last in
+      defer { last = now }
+      return last ?? now > now + .minutes(1)
+    }) {
+      for name in try storage.list(Self.staticRoleFolder) { rotations.queue.withLock { $0.postpone(name, until: now) } }
     }
     for name in rotations.queue.withLock({ $0.takeDue(now, limit: 16) }) {
       let done: Void? = rotations.withExclusiveAccess(to: name, timeout: .zero) { rotateIfDue(name, now) }
@@ -187,7 +197,7 @@ extension AWSMount {
   private func rotateIfDue(_ name: String, _ now: Timestamp) {
     do {
       guard var role = try staticRole(name) else { return }
-      if role.due <= now { try rotate(&role, name) }
+      if role.due(at: now) <= now { try rotate(&role, name) }
       let due = role.due
       rotations.queue.withLock { $0.schedule(name, at: due) }
     } catch {

@@ -21,6 +21,12 @@ extension DatabaseMount {
   /// Rotates the passwords that are due. Returns when the next rotation is due.
   func rotateStaticRoles(now: Timestamp) throws -> Timestamp? {
     if !rotations.queue.withLock({ $0.isFilled }) { try fillQueue(now) }
+    if lastScheduling.withLock({ last in
+      defer { last = now }
+      return last ?? now > now + .minutes(1)
+    }) {
+      for name in try storage.list(Folder.staticRoles) { rotations.queue.withLock { $0.postpone(name, until: now) } }
+    }
     // Skip the other roles of a database that is unreachable. Each attempt would run into a timeout.
     var unavailable: StringSet = []
     for name in rotations.queue.withLock({ $0.takeDue(now, limit: Self.batchSize) }) {
@@ -35,7 +41,9 @@ extension DatabaseMount {
   private func fillQueue(_ now: Timestamp) throws {
     var times: StringMap<Timestamp> = [:]
     for name in try storage.list(Folder.staticRoles) {
-      do { times[name] = try staticRole(name)?.due } catch StoreError.damaged(let reason) {
+      do { times[name] = try staticRole(name).map { $0.timing.corrected($0.due, now: now) } } catch StoreError.damaged(
+        let reason)
+      {
         context.log(
           "the password of a static role is not rotated, because its record cannot be read",
           ["role": name, "error": reason])
@@ -75,9 +83,12 @@ extension DatabaseMount {
 
   /// Whether the rotation is not due yet. If so, this schedules it in the queue.
   private func scheduleIfNotDue(_ name: String, _ role: StaticRoleRecord, now: Timestamp) throws -> Bool {
-    guard case .wait(let time) = role.timing.decide(due: role.due, now: now) else { return false }
+    let due = role.timing.corrected(role.due, now: now)
+    guard case .wait(let time) = role.timing.decide(due: due, now: now) else { return false }
     if time != role.due {
-      context.log("a password was not rotated within its window", ["role": name, "next": time.rfc3339])
+      if time != due {
+        context.log("a password was not rotated within its window", ["role": name, "next": time.rfc3339])
+      }
       try storage.transaction { transaction in
         guard let bytes = try transaction.get(Folder.staticRoles + name) else { return }
         var role = try Self.staticRole(name, bytes)

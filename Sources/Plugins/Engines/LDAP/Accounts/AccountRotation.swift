@@ -80,6 +80,7 @@ extension LDAPMount {
   func schedule(_ id: String, at due: Timestamp?) {
     guard let due else { return rotations.queue.withLock { $0.cancel(id) } }
     rotations.queue.withLock { $0.schedule(id, at: due) }
+    lastScheduling.withLock { $0 = context.clock.now() }
     context.requestWork(due)
   }
 
@@ -95,6 +96,12 @@ extension LDAPMount {
   /// Rotates the passwords that are due. Returns when the next rotation is due.
   func rotateDueAccounts(now: Timestamp) throws -> Timestamp? {
     if !rotations.queue.withLock({ $0.isFilled }) { try fillQueue(now) }
+    if lastScheduling.withLock({ last in
+      defer { last = now }
+      return last ?? now > now + .minutes(1)
+    }) {
+      for name in try storage.list(Folder.accounts) { rotations.queue.withLock { $0.postpone(name, until: now) } }
+    }
     // After the directory was unreachable, skip the other accounts. Each attempt would run into a timeout.
     var isUnavailable = false
     for id in rotations.queue.withLock({ $0.takeDue(now, limit: Self.batchSize) }) {
@@ -112,7 +119,7 @@ extension LDAPMount {
     for id in try storage.list(Folder.accounts) {
       do {
         guard let account = try account(id) else { continue }
-        times[id] = account.newPassword == nil ? account.due : now
+        times[id] = account.newPassword == nil ? account.due(at: now) : now
       } catch StoreError.damaged(let reason) {
         context.log("the password of an account is not rotated, because its record cannot be read", ["error": reason])
       }
@@ -127,7 +134,7 @@ extension LDAPMount {
       guard let account = try account(id) else { return }
       username = account.username
       if account.newPassword == nil {
-        guard let due = account.due else { return }
+        guard let due = account.due(at: now) else { return }
         if due > now { return rotations.queue.withLock { $0.schedule(id, at: due) } }
       }
       try rotate(id, isBackground: true)

@@ -50,6 +50,12 @@ struct ManagedAccount: Sendable, Equatable {
     lastRotation = now
     due = period.map { now + $0 }
   }
+
+  /// After a rotation while the clock was ahead, the next one is due now.
+  func due(at now: Timestamp) -> Timestamp? {
+    guard let due, let period else { return due }
+    return due > now + period + .minutes(1) ? now : due
+  }
 }
 
 // MARK: Storage

@@ -14,7 +14,7 @@ extension PKIMount {
   /// Writes a warning to the log for each issuer that expires soon, once a day.
   /// - Returns: the time of the next check.
   func warnOfExpiringIssuers(now: Timestamp) throws -> Timestamp {
-    if let next = nextExpiryCheck.withLock({ $0 }), now < next { return next }
+    if let next = nextExpiryCheck.withLock({ $0 }), now < next, next <= now + Self.checkInterval { return next }
     for issuer in try expiringIssuers(now) {
       context.log(
         "an issuer expires soon; create its successor",

@@ -137,8 +137,9 @@ extension PKIMount {
     let settings = try automaticTidy()
     let last = tidy.withLock { $0.isRunning ? nil : $0.finished }
     let next = tidyTimer.withLock { timer in
-      if let last, last > timer.lastEnd { timer.noteEnd(last) }
-      return timer.next(settings)
+      if let last, last != timer.lastEnd { timer.noteEnd(last) }
+      // After a run while the clock was ahead, the next one is due now.
+      return timer.next(settings).map { timer.lastEnd > now + .minutes(1) ? now : $0 }
     }
     guard let next, next <= now else { return next }
     // The end of the run asks for the next one.

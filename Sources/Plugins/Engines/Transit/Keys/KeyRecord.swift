@@ -75,6 +75,11 @@ struct KeyRecord: Sendable, Equatable {
     return newest.created + rotationPeriod
   }
 
+  /// Also true if the newest version was created while the clock was ahead.
+  func isRotationDue(at now: Timestamp) -> Bool {
+    rotationDue.map { $0 <= now || $0 > now + rotationPeriod + .minutes(1) } ?? false
+  }
+
   struct Settings: Sendable, Equatable {
     var minDecryption: Int64?
     var minEncryption: Int64?

@@ -344,5 +344,8 @@ struct AppRoleTests {
     tidying.isRunning = false
     let begun = tidying.start(now: start + .minutes(61), isRequested: true)
     #expect(begun)
+    tidying.isRunning = false
+    let isDueAfterRunInFuture = tidying.start(now: start, isRequested: false)
+    #expect(isDueAfterRunInFuture)
   }
 }

@@ -41,6 +41,9 @@ struct CertRevocationTests {
     #expect(try cert.mount.method.work(now: now) == now + .hours(1))
     #expect(try cert.login("web") == noMatch)
 
+    // A list that was fetched in the future is fetched again.
+    #expect(try cert.mount.method.work(now: now - .minutes(30)) == now + .minutes(30))
+
     // The old list counts until there is a new one.
     body.withLock { $0 = [] }
     now = now + .hours(1)

@@ -154,6 +154,18 @@ struct AWSSecretsTests {
     #expect(try mount.call(.read, "static-creds/deploy").text("access_key") == "AKIA2")
   }
 
+  @Test func aRotationInTheFutureIsDueNow() throws {
+    service.state.withLock { $0.users["deploy"] = [] }
+    let mount = try MountedFixture(service)
+    let now = mount.now.withLock { $0 }
+    _ = try mount.engine.work(now)
+    mount.step(.hours(1000))
+    try mount.call(.update, "static-roles/deploy", ["username": "deploy", "rotation_period": "1h"])
+    mount.step(.hours(-1000))
+    #expect(try mount.engine.work(now) == now + .hours(1))
+    #expect(try mount.call(.read, "static-creds/deploy").text("access_key") == "AKIA2")
+  }
+
   @Test func clientsLearnWhenAKeyIsRotated() throws {
     service.state.withLock { $0.users["deploy"] = [] }
     let mount = try MountedFixture(service)

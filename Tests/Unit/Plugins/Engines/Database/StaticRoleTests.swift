@@ -44,6 +44,17 @@ import Testing
     #expect(try mounted.call(.read, "static-creds/app")?["ttl"] == 3600)
   }
 
+  @Test(arguments: [false, true]) func aRotationInTheFutureIsDueNow(restarts: Bool) throws {
+    let mounted = try mounted()
+    try mounted.work()
+    mounted.step(.hours(1000))
+    try mounted.make()
+    mounted.step(.hours(-1000))
+    if restarts { mounted.restart() }
+    #expect(try mounted.work() == mounted.now.withLock { $0 } + .hours(1))
+    #expect(mounted.database.changes == 2)
+  }
+
   @Test func theQueueIsFilledAgainAfterARestart() throws {
     let mounted = try mounted()
     try mounted.make()

@@ -28,6 +28,18 @@ struct StaticRoleTests {
     #expect(answer.text("password") != first)
   }
 
+  @Test func aRotationInTheFutureIsDueNow() throws {
+    let mount = try MountedLDAP(directory)
+    _ = try mount.engine.work(mount.now.withLock { $0 })
+    mount.step(.hours(1000))
+    try mount.call(.update, "static-role/app", role)
+    let first = directory.password("deploy")
+    mount.step(.hours(-1000))
+    let now = mount.now.withLock { $0 }
+    #expect(try mount.engine.work(now) == now + .hours(1))
+    #expect(directory.password("deploy") != first)
+  }
+
   @Test func aRefusedRotationKeepsThePassword() throws {
     let mount = try MountedLDAP(directory)
     try mount.call(.update, "static-role/app", role)

@@ -45,11 +45,11 @@ extension PKIMount {
 
   private func listExternalAccounts() throws -> Reply {
     let ids = try storage.list(ACMEKeys.external)
-    var info: JSONObject = [:]
+    var info: [(String, JSONValue)] = []
     for id in ids {
-      if let (external, _) = try externalAccount(id) { info[id] = .object(Self.members(of: external)) }
+      if let (external, _) = try externalAccount(id) { info.append((id, .object(Self.members(of: external)))) }
     }
-    return .keys(ids, info: info)
+    return .keys(ids, info: JSONObject(info))
   }
 
   private static func members(of external: ExternalAccount) -> JSONObject {

@@ -57,7 +57,7 @@ struct PublishedList: Sendable {
   func isOutdated(_ settings: ListSettings, _ changes: RevocationLists.Changes, _ origin: Origin, now: Timestamp)
     -> Bool
   {
-    if changes.rotations != complete.changes.rotations || complete.endsSoon(settings, now: now) { return true }
+    if changes.rotations != complete.changes.rotations || complete.needsRenewal(settings, now: now) { return true }
     if origin != self.origin { return true }
     return !settings.isRebuiltBeforeExpiry && changes.revocations != complete.changes.revocations
   }
@@ -65,13 +65,15 @@ struct PublishedList: Sendable {
   /// Whether the list of changes has to be built again.
   func hasOutdatedDelta(_ settings: ListSettings, _ changes: RevocationLists.Changes, now: Timestamp) -> Bool {
     guard let delta else { return true }
-    if changes.deltaRotations != delta.changes.deltaRotations || delta.endsSoon(settings, now: now) { return true }
+    if changes.deltaRotations != delta.changes.deltaRotations || delta.needsRenewal(settings, now: now) { return true }
     return changes.revocations != delta.changes.revocations && now >= delta.thisUpdate + settings.deltaInterval.value
   }
 }
 
 extension PublishedList.Signed {
-  fileprivate func endsSoon(_ settings: ListSettings, now: Timestamp) -> Bool {
+  fileprivate func needsRenewal(_ settings: ListSettings, now: Timestamp) -> Bool {
+    // Clients refuse a list that was built while the clock was ahead.
+    if thisUpdate > now + .minutes(1) { return true }
     let lifetime = nextUpdate - thisUpdate
     let grace = min(settings.gracePeriod.value, TimeSpan(nanoseconds: lifetime.nanoseconds / 2))
     return now >= nextUpdate - grace

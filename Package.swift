@@ -244,7 +244,8 @@ let server = Folder(
       ],
       tests: []),
     Module(
-      "ClusterTransport", imports: ["Consensus", "Cryptography", "HTTPClientAPI", "HTTPServer"], tests: ["HTTPClient"]),
+      "ClusterTransport", imports: ["Consensus", "Cryptography", "HTTPClientAPI", "HTTPServer", "X509"],
+      tests: ["HTTPClient"]),
     Module("Consensus", imports: ["CRaft"], tests: []),
     Module(
       "Gateway",

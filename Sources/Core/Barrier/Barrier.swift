@@ -142,10 +142,12 @@ package struct Barrier: LogicalStore {
   }
 
   /// Rotates the key if that is due, and stores the encryption count. Call it periodically and before `seal`.
-  package func maintain(now: Timestamp) throws(StoreError) {
+  package func maintain(now: Timestamp, rotatesByAge: Bool = true) throws(StoreError) {
     let open = try current()
     let rotation = open.keyring.rotation
-    let old = rotation.interval > .zero && now - open.keyring.active.installTime >= rotation.interval
+    let age = now - open.keyring.active.installTime
+    // A key from the future was installed while the clock was wrong, so its age is unknown.
+    let old = rotatesByAge && rotation.interval > .zero && (age >= rotation.interval || age < .minutes(-1))
     if rotation.enabled && (open.count.upperBound >= rotation.maxOperations || old) { return try rotate() }
     let due = try withOpen { open in open.count.recordToStore().map { (term: open.keyring.active, record: $0) } }
     guard let due else { return }

@@ -23,6 +23,7 @@ package struct SystemEngine: Engine {
     verificationRoutes,
     migrationRoutes,
     clusterRoutes,
+    clockRoutes,
     raftRoutes,
     snapshotScheduleRoutes,
     mountRoutes,

@@ -232,7 +232,11 @@ struct TokenEndpoints: Engine {
   private func revokeAccessor(_ call: Call) throws -> Reply {
     let accessor = try requiredAccessor(call)
     let tokens = try call.active.state.tokens
-    guard let entry = try tokens.entry(accessor: accessor, now: call.now) else {
+    // A token that only seems to have expired is valid again when the clock is corrected.
+    let settled = try call.active.session.node.time.settled
+    guard
+      let entry = try tokens.entry(accessor: accessor, now: call.now) ?? tokens.entry(accessor: accessor, now: settled)
+    else {
       return .warning("No token found with this accessor")
     }
     try tokens.revoke(entry)

@@ -12,6 +12,7 @@ struct Heartbeats: Sendable {
   let reports = Locked<[NodeID: ClusterView.Report]>([:])
   /// On a standby: the leader's answers.
   let contact = Locked<(leader: NodeID, received: UInt64, contact: ClusterView.Contact)?>(nil)
+  let peers = Locked(PeerContacts())
 
   /// See `ProtocolVersion`.
   let agreedVersion = Locked(1)
@@ -42,7 +43,26 @@ extension ClusterNode {
   private var heartbeat: [UInt8] {
     var report = ownReport.json(at: clock.now())
     report["agreed_protocol"] = .int(agreedVersion)
+    if let status = store.clusterStatus, status.isLeading {
+      // Standbys do not hear each other, and need all clocks to judge their own.
+      let (peers, now) = (heartbeats.peers.withLock { $0 }, WallClock.monotonicNanoseconds())
+      let clocks = status.configuration.members.compactMap { member in
+        peers.clock(of: member.id, uptime: now).map { (String(member.id), JSONValue.int($0.nanoseconds)) }
+      }
+      report["clocks"] = .object(JSONObject(clocks))
+    }
     return JSONText(report).bytes
+  }
+
+  private func noteClocks(in heartbeat: JSONValue, of sender: NodeID) {
+    let now = WallClock.monotonicNanoseconds()
+    heartbeats.peers.withLock { peers in
+      for clock in heartbeat["clocks"]?.objectValue?.members ?? [] {
+        guard let node = NodeID(clock.name), let time = clock.value.int64Value else { continue }
+        peers.note(Timestamp(nanoseconds: time), of: node, uptime: now)
+      }
+      if let time = heartbeat["time"]?.int64Value { peers.note(Timestamp(nanoseconds: time), of: sender, uptime: now) }
+    }
   }
 
   /// Reports to the leader. Without one, asks all members, because a removed node hears from nobody.
@@ -54,15 +74,21 @@ extension ClusterNode {
       request.body = heartbeat
       request.limits.connect = .seconds(1)
       request.limits.total = .seconds(2)
+      // A slow name server must not keep this node from reporting to a new leader.
+      request.isObsolete = { [store] in store.clusterStatus?.leader != status.leader }
       let sent = WallClock.monotonicNanoseconds()
       let response: OutboundResponse
       do throws(HTTPClientError) { response = try http.send(request) } catch {
+        if store.clusterStatus?.leader != status.leader { return }
+        reached(member, failure: error.description)
         // Nothing listens there any more, so nobody has to wait for the leader's silence.
         if error.kind == .unreachable { store.lost(member.id) }
         continue
       }
+      reached(member, failure: PeerNetwork.refusal(response.status))
       if response.status == 410 { return leave() }
       guard response.status == 200, let answer = try? JSONParser.parse(response.body) else { continue }
+      noteClocks(in: answer, of: member.id)
       let now = WallClock.monotonicNanoseconds()
       var contact = ClusterView.Contact()
       contact.apiAddress = answer["api_address"]?.stringValue ?? ""
@@ -78,6 +104,7 @@ extension ClusterNode {
   func answerHeartbeat(_ body: [UInt8], from member: Consensus.Member) -> HTTPResponse {
     guard store.clusterStatus?.isLeading == true else { return HTTPResponse(status: 421) }
     guard let report = try? JSONParser.parse(body) else { return HTTPResponse(status: 400) }
+    noteClocks(in: report, of: member.id)
     let now = clock.now()
     heartbeats.reports.withLock { reports in
       var next = ClusterView.Report(report)
@@ -110,11 +137,19 @@ extension ClusterNode {
       return view
     }
     let reports = heartbeats.reports.withLock { $0 }
+    let (peers, uptime) = (heartbeats.peers.withLock { $0 }, WallClock.monotonicNanoseconds())
     view.members = status.configuration.members.map { known in
       var member = ClusterView.Member(name: known.name, address: known.address)
       member.isLeader = known.id == status.leader
       member.isVoter = known.role == .voter
       member.report = known.id == status.id ? own : reports[known.id]
+      // After a step of the clock, the time of a report no longer tells its age.
+      if status.isLeading, let received = member.report?.received,
+        let silence = peers.silence(of: known.id, uptime: uptime),
+        (clock.now() - silence - received).nanoseconds.magnitude > Heartbeats.timeout.nanoseconds
+      {
+        member.report?.received = clock.now() - silence
+      }
       return member
     }.sorted { $0.name < $1.name }
     if let leader = status.leader, leader != status.id {

@@ -43,7 +43,9 @@ extension ClusterNode {
     if let connected { return connected }
     try RemovalMarker.makeFolder(settings.folder)
     let identity = try NodeIdentity(folder: settings.folder, random: random)
-    let network = PeerNetwork(identity, http: http) { [weak self] in self?.store.lost($0) }
+    let network = PeerNetwork(
+      identity, http: http, reached: { [weak self] in self?.reached($0, failure: $1) },
+      lost: { [weak self] in self?.store.lost($0) })
     var limits = ServerLimits()
     limits.headerBytes = 256 << 10
     let server = try HTTPServer(

@@ -2,6 +2,7 @@ package import Consensus
 internal import Cryptography
 package import HTTPClientAPI
 internal import Primitives
+internal import X509
 
 /// Reaches the other nodes over mutual TLS. Each node has a queue with a thread, so a node that does not answer delays
 /// nobody else. Messages that wait together travel in one request.
@@ -10,9 +11,15 @@ package final class PeerNetwork: ClusterNetwork {
   private let http: any HTTPClient
   /// Gets the nodes whose process has ended.
   private let lost: @Sendable (NodeID) -> Void
+  private let reached: @Sendable (Member, _ failure: String?) -> Void
   private let queues = Locked<[NodeID: PeerQueue]>([:])
 
-  package init(_ identity: NodeIdentity, http: any HTTPClient, lost: @escaping @Sendable (NodeID) -> Void) {
+  /// - Parameter reached: gets the outcome of each attempt to send messages.
+  package init(
+    _ identity: NodeIdentity, http: any HTTPClient, reached: (@Sendable (Member, _ failure: String?) -> Void)? = nil,
+    lost: @escaping @Sendable (NodeID) -> Void
+  ) {
+    self.reached = reached ?? { _, _ in }
     self.identity = identity
     self.http = http
     self.lost = lost
@@ -22,7 +29,7 @@ package final class PeerNetwork: ClusterNetwork {
     let queue = queues.withLock { queues -> PeerQueue in
       if let queue = queues[member.id] { return queue }
       let prepared = Locked<(member: Member, request: OutboundRequest)?>(nil)
-      let queue = PeerQueue { [http, identity, lost] member, body in
+      let queue = PeerQueue { [http, identity, lost, reached] member, body in
         var request = prepared.withLock { prepared -> OutboundRequest in
           if let prepared, prepared.member == member { return prepared.request }
           let request = Self.request("POST", "/raft", to: member, identity)
@@ -34,8 +41,11 @@ package final class PeerNetwork: ClusterNetwork {
         // After an interruption, TCP waits for seconds before it sends again. A new connection does not.
         request.limits.total = body.count < 64 << 10 ? .seconds(1) : .seconds(10)
         do throws(HTTPClientError) {
-          return try http.send(request).status == 204
+          let status = try http.send(request).status
+          reached(member, Self.refusal(status))
+          return status == 204
         } catch {
+          reached(member, error.description)
           if error.kind == .unreachable { lost(member.id) }
           return false
         }
@@ -53,17 +63,29 @@ package final class PeerNetwork: ClusterNetwork {
     _ = try? http.stream(request, receive: receive)
   }
 
-  /// A request that only this member can answer.
+  /// Why a member that has answered with this status takes no messages; nil if it does.
+  package static func refusal(_ status: Int) -> String? {
+    status == 403 || status == 410 ? "it does not know this node as a member" : nil
+  }
+
+  /// A request that only this member can answer. Its key is pinned, so the dates of its certificate and the clocks do
+  /// not matter.
   package static func request(
     _ method: String, _ path: String, to member: Member, _ identity: NodeIdentity
   ) -> OutboundRequest {
     var request = OutboundRequest(method, "https://\(member.address)\(path)")
-    request.tls.authorities = pem(member.certificate)
+    request.tls.authorities = pin(member.certificate)
     request.tls.serverName = NodeIdentity.serverName
     request.tls.certificate = pem(identity.certificate)
     request.tls.key = identity.key
     request.proxy = .none
     return request
+  }
+
+  /// A certificate that cannot be read gives a pin that no server matches.
+  private static func pin(_ certificate: String) -> String {
+    let key = (try? Certificate(der: Base64.decode(certificate)))?.publicKey ?? []
+    return "sha256//" + Base64.encode(HashFunction.sha256.digest(of: key))
   }
 
   private static func pem(_ certificate: String) -> String {

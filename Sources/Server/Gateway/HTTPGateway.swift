@@ -202,7 +202,7 @@ package struct HTTPGateway: HTTPHandler {
       wrapTTL: try Self.wrapTTL(headers), wrapsAsJWT: headers["x-vault-wrap-format"]?.lowercased() == "jwt",
       remoteAddress: remote.address, remotePort: remote.port,
       clientCertificates: try Forwarding.clientCertificates(of: request, behaviour.forwarding),
-      received: node.composition.clock.now(),
+      received: node.time.expiry,
       limits: behaviour.jsonLimits,
       deadline: maxDuration > .zero ? request.arrived &+ UInt64(maxDuration.nanoseconds) : .max,
       acceptsUnprintablePaths: !behaviour.checksPrintable, unauthenticatedTraits: behaviour.unauthenticatedTraits)

@@ -32,6 +32,7 @@ extension RouteAccess {
         Fact(.sudo, "migration"),
         Fact(.sudo, "step-down"),
         Fact(.open, "replication/status"),
+        Fact(.sudo, "clock/reset"),
         Fact(.open, "storage/raft/join"),
         Fact(.open, "storage/raft/bootstrap/challenge"),
         Fact(.open, "storage/raft/bootstrap/answer"),

@@ -5,7 +5,7 @@ internal import ServerMetrics
 internal import StorageAPI
 
 /// Updates the metrics of the process, maintains the barrier's keys and returns unused memory to the system, every ten
-/// seconds.
+/// seconds. Compares the clock with the stored time every second.
 final class ProcessMaintenance: Sendable {
   private static let interval = TimeSpan.seconds(10)
 
@@ -15,6 +15,7 @@ final class ProcessMaintenance: Sendable {
   private let store: any PhysicalStore
   private let process: ProcessMetrics
   private let stopped = ConditionLocked(false)
+  private let keepsTime = ConditionLocked(false)
   private let thread = Locked<BackgroundThread?>(nil)
 
   init(metrics: MetricsRegistry, server: HTTPServer, node: Node, store: any PhysicalStore) {
@@ -26,6 +27,7 @@ final class ProcessMaintenance: Sendable {
   }
 
   func start() {
+    keepTime()
     thread.withLock {
       $0 = BackgroundThread { [self] in
         // Opening the store has read the log, and has freed that memory again.
@@ -44,6 +46,19 @@ final class ProcessMaintenance: Sendable {
   func stop() {
     stopped.update { $0 = true }
     thread.withLock { $0 }?.join()
+    _ = keepsTime.wait(atMost: .seconds(1)) { $0 ? nil : true }
+  }
+
+  /// On a thread of its own, because seals can delay the other work. Its last round stores a recent step of the clock.
+  private func keepTime() {
+    keepsTime.update { $0 = true }
+    let thread = BackgroundThread { [self] in
+      repeat { node.keepTime() } while stopped.wait(atMost: .seconds(1), until: { $0 ? true : nil }) == nil
+      node.keepTime()
+      keepsTime.update { $0 = false }
+    }
+    if thread == nil { node.log.error("the system cannot create a thread to watch the clock; restart the server") }
+    thread?.detach()
   }
 
   /// A request that waits while it holds a lock can block all others. This is a bug in Coffer.

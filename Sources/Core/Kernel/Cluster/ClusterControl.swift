@@ -14,6 +14,8 @@ package protocol ClusterControl: Sendable {
   var isRemoved: Bool { get }
   /// The problems of this node's storage and of its part in the cluster. It never waits.
   var problems: [NodeProblem] { get }
+  /// What the clocks of the other voters show now, as far as they are in contact. Nil if there are no other voters.
+  var peerClocks: [Timestamp]? { get }
 
   /// Returns when reads see every change that any node acknowledged before this call.
   func confirmReads() throws(StoreError)
@@ -57,6 +59,10 @@ package protocol ClusterControl: Sendable {
   /// Answers the two calls of a node that joins.
   func challenge(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject
   func admit(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject
+}
+
+extension ClusterControl {
+  package var peerClocks: [Timestamp]? { nil }
 }
 
 /// A node of the cluster to join, and how to recognise it.

@@ -12,15 +12,19 @@ package final class SecondFactors: Sendable {
   package let enrolments: EnrolmentStore
   private let identity: IdentityStore
   private let mounts: MountTable
+  /// Passcodes come from other people's clocks.
+  private let calendar: WallClock
   private let random: RandomSource
   private let pending = Locked(PendingLogins<Login>())
   private let guesses = Locked(GuessLimit())
 
-  init(store: any LogicalStore, identity: IdentityStore, mounts: MountTable, random: RandomSource) {
+  init(store: any LogicalStore, identity: IdentityStore, mounts: MountTable, calendar: WallClock, random: RandomSource)
+  {
     configuration = MFAStore(store: store)
     enrolments = EnrolmentStore(store: store)
     self.identity = identity
     self.mounts = mounts
+    self.calendar = calendar
     self.random = random
   }
 
@@ -149,7 +153,7 @@ package final class SecondFactors: Sendable {
         "maximum TOTP validation attempts \(attempts) exceeded the allowed attempts \(settings.maxAttempts). "
           + "Please try again in \(wait.wholeSeconds) seconds")
     }
-    switch existing.enrolment.verify(passcode, now: now) {
+    switch existing.enrolment.verify(passcode, now: min(now, calendar.now())) {
     case .wrong: return .failed("failed to validate TOTP passcode")
     case .used(let wait): return .failed("code already used; new code is available in \(wait.wholeSeconds) seconds")
     case .accepted(let next):

@@ -54,6 +54,9 @@ final class GaugeCollection: Sendable {
     try countExpiringIssuers(active, metrics, now: now)
   }
 
+  /// The next update is due at once.
+  func expedite() { state.withLock { $0.next = Timestamp(nanoseconds: .min) } }
+
   /// Another node counts them now, or none does.
   func clear(_ metrics: MetricsRegistry) {
     let wasFilled = state.withLock { state in

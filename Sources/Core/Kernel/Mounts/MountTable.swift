@@ -137,7 +137,13 @@ package final class MountTable: Sendable {
         entry, entry.isUnconverted ? nil : type(entry.type, entry.mountClass)?.type)
     }
     snapshot.withLock { $0 = loaded }
-    for mount in loaded.byPath.values { dependencies.work.request(mount.entry.uuid, at: dependencies.clock.now()) }
+    requestAllWork()
+  }
+
+  /// Lets every engine look for work that is due.
+  func requestAllWork() {
+    let now = dependencies.clock.now()
+    for mount in snapshot.withLock({ Array($0.byPath.values) }) { dependencies.work.request(mount.entry.uuid, at: now) }
   }
 
   /// Makes all engines release resources outside of the storage.

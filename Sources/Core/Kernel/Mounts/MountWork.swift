@@ -50,11 +50,17 @@ final class MountWork: Sendable {
   static let pauseAfterFailure = TimeSpan.seconds(10)
 
   private let clock: WallClock
+  private let isPaused: @Sendable () -> Bool
   private let log: @Sendable (StaticString, [(String, String)]) -> Void
   private let schedule = ConditionLocked(MountSchedule())
 
-  init(clock: WallClock, log: @escaping @Sendable (StaticString, [(String, String)]) -> Void) {
+  /// - Parameter isPaused: true while the clock is ahead. Engines would rotate and delete too early.
+  init(
+    clock: WallClock, isPaused: (@Sendable () -> Bool)? = nil,
+    log: @escaping @Sendable (StaticString, [(String, String)]) -> Void
+  ) {
     self.clock = clock
+    self.isPaused = isPaused ?? { false }
     self.log = log
   }
 
@@ -92,6 +98,10 @@ final class MountWork: Sendable {
   private func run(_ body: Body) {
     while true {
       let now = clock.now()
+      if isPaused() {
+        if schedule.wait(atMost: .seconds(1), until: { $0.isStopping ? true : nil }) != nil { return }
+        continue
+      }
       let (step, seenRequests) = schedule.withLock { ($0.next(now), $0.requests) }
       switch step {
       case .stop: return

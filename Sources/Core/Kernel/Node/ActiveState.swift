@@ -40,6 +40,7 @@ package final class ActiveState: Sendable {
   package let events: EventPublisher
   package let migrations: MountMigrations
   package let since: Timestamp
+  /// The time by which tokens and leases expire.
   package let clock: WallClock
   package let random: RandomSource
   let gate = Gate()
@@ -50,21 +51,24 @@ package final class ActiveState: Sendable {
   init(barrier: Barrier, node: Node) throws {
     self.barrier = barrier
     self.node = node
-    clock = node.composition.clock
+    let (time, calendar) = (node.time, node.composition.clock)
+    try time.follow(barrier)
+    clock = WallClock { time.expiry }
+    let settled = WallClock { time.settled }
     random = node.composition.random
-    since = clock.now()
-    snapshotTimer = SnapshotTimer(clock: clock)
+    since = calendar.now()
+    snapshotTimer = SnapshotTimer(clock: calendar)
     let mountLog = node.log.named("mount")
     let events = EventPublisher(node: node)
     self.events = events
     let passwordPolicies = PasswordPolicies(store: barrier)
     self.passwordPolicies = passwordPolicies
     let random = random
-    mountWork = MountWork(clock: clock) { mountLog.error("\($0)", $1) }
+    mountWork = MountWork(clock: calendar, isPaused: { time.isAhead }) { mountLog.error("\($0)", $1) }
     mounts = MountTable(
       types: node.composition.engineTypes,
       dependencies: EngineDependencies(
-        store: barrier, clock: clock, random: random, systemDefaultTTL: node.settings.defaultLeaseTTL,
+        store: barrier, clock: calendar, random: random, systemDefaultTTL: node.settings.defaultLeaseTTL,
         systemMaxTTL: node.settings.maxLeaseTTL,
         log: { path, message, details in
           mountLog.info("\(message)", [("path", path)] + details.sorted { $0.key < $1.key }.map { ($0.key, $0.value) })
@@ -79,7 +83,7 @@ package final class ActiveState: Sendable {
     policies = PolicyStore(store: barrier, metrics: node.composition.metrics)
     let tokenLog = node.log.named("token")
     tokens = TokenStore(
-      store: barrier, cubbyholePrefix: cubbyhole.entry.storagePrefix, clock: clock, random: random,
+      store: barrier, cubbyholePrefix: cubbyhole.entry.storagePrefix, clock: settled, random: random,
       timings: TokenTimings(node.composition.metrics), log: { tokenLog.warn($0) })
     wrapping = Wrapping(
       store: barrier, tokens: tokens, cubbyholePrefix: cubbyhole.entry.storagePrefix,
@@ -87,8 +91,9 @@ package final class ActiveState: Sendable {
     identity = IdentityStore(store: barrier, random: random)
     try identity.load()
     logins = LoginGuard(store: barrier, rules: node.settings.userLockout)
-    try logins.load(now: since)
-    secondFactors = SecondFactors(store: barrier, identity: identity, mounts: mounts, random: random)
+    try logins.load(now: settled.now())
+    secondFactors = SecondFactors(
+      store: barrier, identity: identity, mounts: mounts, calendar: calendar, random: random)
     try secondFactors.configuration.load()
     let leaseLog = node.log.named("lease")
     let mounts = mounts
@@ -96,7 +101,7 @@ package final class ActiveState: Sendable {
     self.leaseCounts = leaseCounts
     leases = LeaseStore(
       LeaseDependencies(
-        store: barrier, tokens: tokens, clock: clock, random: random, metrics: node.composition.metrics,
+        store: barrier, tokens: tokens, clock: settled, random: random, metrics: node.composition.metrics,
         mount: { accessor, leaseID in mounts.leasedMount(accessor: accessor, leaseID: leaseID) },
         log: { leaseLog.warn($0, $1) }, deleted: { leaseCounts.deleted($0) },
         changed: { change, lease in

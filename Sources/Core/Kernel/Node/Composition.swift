@@ -21,6 +21,8 @@ package struct Composition: Sendable {
   /// Nil if the storage folder has no data of another server.
   package var takeoverSource: (any TakeoverSource)?
   package var clock: WallClock
+  /// A clock that nobody can set. Nil if the node takes `clock` as it is.
+  package var uptime: (@Sendable () -> TimeSpan)?
   package var random: RandomSource
   package var log: LogSink
   package var metrics: MetricsRegistry

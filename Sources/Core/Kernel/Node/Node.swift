@@ -14,6 +14,7 @@ package final class Node: Sendable {
   package let composition: Composition
   package let settings: NodeSettings
   package let log: Logger
+  package let time: NodeTime
   let systemEngine: MountedEngine
 
   private let active = Locked<ActiveState?>(nil)
@@ -46,6 +47,9 @@ package final class Node: Sendable {
   package init(_ composition: Composition, settings: NodeSettings) throws {
     var composition = composition
     composition.seals.limitCalls()
+    let time = NodeTime(composition)
+    self.time = time
+    composition.clock = WallClock { time.calendar }
     self.composition = composition
     self.settings = settings
     declaredAuditDevices = Locked(settings.auditDevices)
@@ -159,7 +163,7 @@ package final class Node: Sendable {
       shares: configuration?.authority ?? takeover?.shares ?? .empty, progress: progress, nonce: nonce,
       usesRecoveryKey: seals.isAutomatic,
       isMigrating: isSealed && configuration.map(seals.differ) == true,
-      warnings: (state.map(warnings) ?? []) + takeoverWarnings,
+      warnings: (state.map(warnings) ?? []) + takeoverWarnings + clockWarnings,
       keysVerified: state == nil ? nil : wrappings.withLock { $0.verified },
       lastSnapshot: state?.snapshotTimer.lastSuccess.withLock { $0 }, cluster: state?.cluster ?? standby?.cluster)
   }
@@ -228,6 +232,7 @@ package final class Node: Sendable {
       if let record = keys.recoveryRecord { batch.put(StoragePaths.unsealKeys + RecoveryKeySet.name, record.bytes) }
       let tags = ShareTags(keys.unsealShares + keys.recoveryShares, random: random)
       batch.put(StoragePaths.shareTags, JSONText(tags.json).bytes)
+      if let record = time.record(after: nil) { batch.put(StoragePaths.trustedTime, record.bytes) }
       _ = try barrier.commit(batch)
       barrier.seal()
       batch = WriteBatch()
@@ -278,11 +283,12 @@ package final class Node: Sendable {
     updateGauges()
     maintainSeals()
     maintainTakeoverSource()
-    audit?.maintain()
+    let isAhead = time.isAhead
+    if !isAhead { audit?.maintain() }
     guard let state else { return }
     retryWrapping()
-    removeDeadNode(state)
-    do { try state.barrier.maintain(now: composition.clock.now()) } catch {
+    if !isAhead { removeDeadNode(state) }
+    do { try state.barrier.maintain(now: composition.clock.now(), rotatesByAge: !isAhead) } catch {
       log.error("cannot maintain the barrier's keys; will retry", [("error", "\(error)")])
     }
   }

@@ -31,6 +31,8 @@ enum StoragePaths {
   static let passwordPolicies = "sys/password-policy/"
   static let lockedUsers = "core/locked-users/"
   static let autopilot = "core/raft/autopilot"
+  /// In this folder, because standbys of all releases ignore its changes.
+  static let trustedTime = "core/raft/time"
   static let snapshotSchedules = "core/snapshots/schedules/"
   static let snapshotStatus = "core/snapshots/status/"
   static let quotas = "core/quotas/rate-limit/"

@@ -347,7 +347,7 @@ final class Exchange {
       id: request.id, operation: operation, mountPoint: mountPoint, path: rest, captures: captures,
       spellings: match?.spellings, fields: fields,
       rawBody: isRaw ? request.body : [], headers: passedHeaders,
-      remoteAddress: request.remoteAddress, clientCertificates: request.clientCertificates, now: request.received,
+      remoteAddress: request.remoteAddress, clientCertificates: request.clientCertificates, now: timeOfCall,
       principal: caller?.principal,
       wrapTTL: request.wrapTTL, identity: identityOfCaller,
       origin: Session(node: node, state: state, inbound: request, token: caller))
@@ -384,6 +384,7 @@ final class Exchange {
     guard let route else { throw EngineError.unsupportedPath }
     guard route.traits.isSuperset(of: .login) else {
       try refuseStrangersWrapping(route)
+      try refuseTidyingAhead()
       return try run(route)
     }
     guard operation.isWrite || route.operations.contains(operation) else {
@@ -391,7 +392,8 @@ final class Exchange {
     }
     guard let loginName = route.loginName else { return try run(route) }
     return try state.logins.guarded(
-      mount.entry, now: request.received, name: { try loginName(call) }, login: { try run(route) })
+      mount.entry, now: min(request.received, node.time.settled), name: { try loginName(call) },
+      login: { try run(route) })
   }
 
   func performAndFinish() throws -> Outcome {

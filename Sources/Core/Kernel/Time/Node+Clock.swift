@@ -1,4 +1,149 @@
+internal import Barrier
+internal import EngineAPI
+package import JSONText
+internal import Leases
+internal import Primitives
+internal import StorageAPI
+internal import Tokens
+
+/// What `keepTime` saw at its last call.
+struct ClockWatch: Sendable {
+  /// The calendar time and the settled time, each without the uptime.
+  var offsets: (calendar: Timestamp, settled: Timestamp)?
+  var condition = ClockRule.Condition.correct
+  /// After a failure, the uptime of the next attempt to store the time.
+  var retry: TimeSpan?
+}
+
+extension ClockRule {
+  /// For operators. Nil if there is nothing to do or to know.
+  fileprivate func finding(_ reading: Reading) -> String? {
+    let (clock, other) = (Timestamp(seconds: reading.system.seconds), Timestamp(seconds: reference.seconds))
+    switch condition {
+    case .correct, .unconfirmed: return nil
+    case .behind:
+      return "the clock (\(clock.rfc3339)) is earlier than the data (\(other.rfc3339)): set it by NTP; "
+        + "if it is right, run `coffer write -f sys/clock/reset`"
+    case .jumped:
+      return "the clock has jumped from \(other.rfc3339) to \(clock.rfc3339): "
+        + "for ten minutes, nothing that has expired is revoked or deleted; if it is wrong, correct it now"
+    case .disagrees:
+      return "the clock (\(clock.rfc3339)) disagrees with the other nodes (\(other.rfc3339)): set all by NTP"
+    }
+  }
+}
+
 extension Node {
-  /// What the node knows about its clock from its own data.
-  var clockProblems: [NodeProblem] { [] }
+  private static let smallestStep = TimeSpan.seconds(2)
+  private static let storingRetry = TimeSpan.seconds(30)
+
+  /// A jump that the voters agree on is no problem of one of them. It follows each outage of more than a day.
+  var clockProblems: [NodeProblem] {
+    guard let (rule, reading) = time.observe(), let finding = rule.finding(reading),
+      rule.condition != .jumped || reading.peers == nil
+    else { return [] }
+    return [NodeProblem(.clock, finding)]
+  }
+
+  var clockWarnings: [String] { time.observe().flatMap { $0.rule.finding($0.reading) }.map { [$0] } ?? [] }
+
+  package var clockStatus: JSONObject {
+    let observed = time.observe()
+    let system = observed?.reading.system ?? time.expiry
+    return [
+      "system_time": .string(system.rfc3339),
+      "trusted_time": .string((observed.map { $0.rule.trusted(at: $0.reading.uptime) } ?? system).rfc3339),
+      "condition": .string((observed?.rule.condition ?? .correct).rawValue),
+    ]
+  }
+
+  /// Makes this node's clock the trusted time of the cluster.
+  package func resetTrustedTime(_ state: ActiveState) throws {
+    try time.storing.withTurn { (_) throws in
+      guard let (rule, reading) = time.observe() else { throw EngineError.busy("no other node is in contact") }
+      guard reading.system >= ClockRule.earliestSetClock, rule.condition != .disagrees else {
+        throw EngineError.invalid("the clock of the leader is wrong (\(reading.system.rfc3339)): set it first")
+      }
+      try store(TimeRecord(time: reading.system, resets: rule.resets &+ 1, hasRunAhead: true), state)
+      try time.follow(state.barrier)
+      log.warn("the trusted time was reset", [("time", reading.system.rfc3339)])
+    }
+  }
+
+  private func store(_ record: TimeRecord, _ state: ActiveState) throws {
+    var batch = WriteBatch()
+    batch.put(StoragePaths.trustedTime, record.bytes)
+    _ = try state.barrier.commit(batch)
+  }
+
+  // MARK: Regular work
+
+  /// Follows the stored time, and stores it on the leader. Call it every second.
+  package func keepTime() {
+    time.storing.withTurn { watch in
+      let state = state
+      var stored: TimeRecord?
+      var isRead = false
+      if let barrier = state?.barrier ?? standbyReads?.state.barrier ?? standby?.barrier {
+        // A node that cannot read its storage reports that elsewhere.
+        do { (stored, isRead) = (try time.follow(barrier), true) } catch {}
+      }
+      guard let (rule, reading) = time.observe() else { return }
+      report(rule, reading, &watch)
+      noticeSteps(at: reading.uptime, &watch)
+      guard let state, isRead, reading.uptime >= watch.retry ?? .zero else { return }
+      do {
+        try storeTime(after: stored, state)
+        watch.retry = nil
+      } catch {
+        if watch.retry == nil { log.warn("cannot store the time; will retry", [("error", "\(error)")]) }
+        watch.retry = TimeSpan(nanoseconds: reading.uptime.nanoseconds &+ Self.storingRetry.nanoseconds)
+      }
+    }
+  }
+
+  private func storeTime(after stored: TimeRecord?, _ state: ActiveState) throws {
+    var next = time.record(after: stored)
+    let now = time.settled
+    if var record = next ?? stored, record.hasRunAhead, !time.isAhead, now >= ClockRule.earliestSetClock {
+      // What was issued while the clock was ahead would last until then.
+      try state.leases.revokeIssuedAhead(of: now)
+      try state.tokens.revokeIssuedAhead(of: now)
+      record.hasRunAhead = false
+      next = record
+    }
+    if let next { try store(next, state) }
+  }
+
+  private func report(_ rule: ClockRule, _ reading: ClockRule.Reading, _ watch: inout ClockWatch) {
+    guard rule.condition != watch.condition, rule.condition != .unconfirmed else { return }
+    watch.condition = rule.condition
+    if let finding = rule.finding(reading) {
+      log.error("check the clock of this node", [("cause", finding)])
+    } else {
+      log.info("the clock is trusted again")
+    }
+  }
+
+  /// Threads sleep by the uptime, so they have to plan again after a step of the time.
+  private func noticeSteps(at uptime: TimeSpan, _ watch: inout ClockWatch) {
+    let now = time.calendar
+    let offsets = (calendar: now - uptime, settled: time.settled - uptime)
+    defer { watch.offsets = offsets }
+    guard let last = watch.offsets,
+      max(last.calendar - offsets.calendar, offsets.calendar - last.calendar) > Self.smallestStep
+        || max(last.settled - offsets.settled, offsets.settled - last.settled) > Self.smallestStep
+    else { return }
+    gauges.expedite()
+    nextUnsealing.withLock { $0 = $0.map { min($0, now) } }
+    wrappings.withLock { report in
+      report.checked = report.checked.map { min($0, now) }
+      report.retry = report.retry.map { min($0, now) }
+    }
+    guard let state else { return }
+    state.tokens.timeHasChanged()
+    state.leases.timeHasChanged()
+    state.mounts.requestAllWork()
+    state.snapshotTimer.wake()
+  }
 }

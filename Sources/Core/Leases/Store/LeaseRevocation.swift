@@ -11,7 +11,7 @@ extension LeaseStore {
   /// - Throws: the engine's error if it could not revoke the secret. A worker retries later.
   package func revoke(_ id: String, sync: Bool = true, now: Timestamp) throws {
     if TokenStore.isTokenLease(id) {
-      if let entry = try tokens.entry(leaseID: id, now: now) { try tokens.revoke(entry) }
+      try revokeToken(id, now: now)
       return
     }
     try markRevoked([id], now: now)
@@ -48,13 +48,38 @@ extension LeaseStore {
     }
   }
 
+  private func revokeToken(_ id: String, now: Timestamp) throws {
+    let entry = try tokens.entry(leaseID: id, now: now) ?? tokens.entry(leaseID: id, now: workersTime(now))
+    if let entry { try tokens.revoke(entry) }
+  }
+
+  /// After a jump of the clock, the time of requests is ahead of the workers' time. What a client revokes must not wait
+  /// for that.
+  func workersTime(_ now: Timestamp) -> Timestamp { min(now, dependencies.clock.now()) }
+
+  /// Revokes the leases that were issued while the clock was ahead.
+  package func revokeIssuedAhead(of now: Timestamp) throws {
+    try LeasePaths.due.forEachEntry(in: store, after: HourlyIndex.hour(of: now)) { _, _, key in
+      guard let entry = try store.get(key).flatMap({ DueEntry($0.bytes) }), let stored = try read(entry.id),
+        max(stored.lease.issued, stored.lease.revocation?.due ?? now) > now + TokenEntry.longestLead
+      else { return }
+      var lease = stored.lease
+      lease.revocation = Lease.Revocation(due: now)
+      var batch = WriteBatch()
+      batch.writes = replacement(stored.lease, by: lease)
+      // After a conflict, the caller tries again.
+      guard try commit(batch, ifUnchanged: [stored]) else { throw StoreError.conflict }
+      revokeSoon([lease.id], now: now)
+    }
+  }
+
   /// Revokes the tokens below a path and marks the leases there.
   private func markAllRevoked(_ path: String, now: Timestamp) throws -> [String] {
     let folder = Self.folder(path)
     if folder.isEmpty { throw EngineError.invalid("prefix must be specified") }
     try tokens.revokePrefix(folder)
     let id = String(folder.dropLast())
-    if TokenStore.isTokenLease(id), let entry = try tokens.entry(leaseID: id, now: now) { try tokens.revoke(entry) }
+    if TokenStore.isTokenLease(id) { try revokeToken(id, now: now) }
     var ids: [String] = try read(id) == nil ? [] : [id]
     try eachLease(below: folder) { ids.append($0) }
     var from = 0
@@ -78,6 +103,7 @@ extension LeaseStore {
 
   /// Makes leases invalid. Does not change those that are marked already.
   func markRevoked(_ ids: [String], now: Timestamp) throws {
+    let now = workersTime(now)
     while true {
       var batch = WriteBatch()
       var marked: [StoredLease] = []
@@ -100,6 +126,7 @@ extension LeaseStore {
   /// Lets workers complete the revocation of marked leases.
   func revokeSoon(_ ids: [String], now: Timestamp) {
     if ids.isEmpty { return }
+    let now = workersTime(now)
     work.update { work in for id in ids { work.scheduleCheck(id, at: now) } }
   }
 
@@ -152,6 +179,7 @@ extension LeaseStore {
   /// - Parameter isUnavailable: the system that must revoke the secret is not reachable. This says nothing about the
   ///   lease, so the attempts continue without limit.
   private func recordFailure(_ stored: StoredLease, failure: String, isUnavailable: Bool, now: Timestamp) throws {
+    let now = workersTime(now)
     var lease = stored.lease
     var revocation = lease.revocation ?? Lease.Revocation(due: now)
     let wasIrrevocable = lease.isIrrevocable

@@ -22,6 +22,7 @@ package struct LeasedMount: Sendable {
 package struct LeaseDependencies: Sendable {
   package var store: any LogicalStore
   package var tokens: TokenStore
+  /// The time by which workers revoke leases.
   package var clock: WallClock
   package var random: RandomSource
   package var metrics: MetricsRegistry
@@ -125,7 +126,7 @@ package final class LeaseStore: Sendable {
       renewable: request.renewable, owner: owner?.id ?? "",
       ownerExpires: token?.type == .batch ? token?.expireTime : nil)
     lease.limitToOwner(from: now)
-    if isRevoked { lease.revocation = Lease.Revocation(due: now) }
+    if isRevoked { lease.revocation = Lease.Revocation(due: workersTime(now)) }
 
     var batch = request.writesWithLease
     batch.put(LeasePaths.lease(lease.id), LeaseRecord.encode(lease))

@@ -114,6 +114,12 @@ struct LeaseWork: Sendable {
 
   mutating func retry(_ id: String, _ now: Timestamp) { scheduleCheck(id, at: now + Self.retryAfter) }
 
+  mutating func timeHasChanged() {
+    (loadNotBefore, orphanedNotBefore) = (Self.immediately, Self.immediately)
+    (irrevocableNotBefore, countNotBefore) = (Self.immediately, Self.immediately)
+    wakeUps &+= 1
+  }
+
   // MARK: Loading
 
   /// Call this before reading storage, so that requests that write leases from now on also schedule them.
@@ -156,6 +162,8 @@ struct LeaseWork: Sendable {
   mutating func claim(_ id: String, mount name: String, _ now: Timestamp) -> Bool {
     var mount = mounts[name] ?? MountSlots()
     if mount.running >= Self.workersPerMount {
+      // While the map refers to the list, too, appending would copy all of it.
+      mounts[name] = nil
       mount.waiting.append(id)
       mounts[name] = mount
       return false

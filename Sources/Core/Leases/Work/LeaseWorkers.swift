@@ -29,6 +29,9 @@ extension LeaseStore {
     _ = work.wait(atMost: .seconds(10)) { $0.threads == 0 ? true : nil }
   }
 
+  /// Lets the workers plan again after a step of the clock.
+  package func timeHasChanged() { work.update { $0.timeHasChanged() } }
+
   private func run() {
     while true {
       let now = dependencies.clock.now()

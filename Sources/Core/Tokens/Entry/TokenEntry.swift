@@ -108,7 +108,12 @@ package struct TokenEntry: Sendable, Equatable {
   package static let rootPath = "auth/token/root"
 
   /// False if the token has expired. Does not check its uses or its parent.
-  package func isAlive(_ now: Timestamp) -> Bool { expireTime.map { now < $0 } ?? true }
+  package func isAlive(_ now: Timestamp) -> Bool { expireTime.map { now < $0 && !isIssuedAhead(of: now) } ?? true }
+
+  /// What is dated further in the future was issued while the clock was wrong. It would outlast its TTL by as much.
+  package static let longestLead = TimeSpan.hours(1)
+
+  func isIssuedAhead(of now: Timestamp) -> Bool { creationTime > now + Self.longestLead }
 
   /// True if the token may be used from this address.
   package func allows(remoteAddress: String) -> Bool {

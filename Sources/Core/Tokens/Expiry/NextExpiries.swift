@@ -2,12 +2,16 @@ internal import Primitives
 
 /// The tokens that expire next. Later ones are only in storage, so many tokens do not need much memory.
 struct NextExpiries: Sendable {
-  private let capacity: Int
+  private let leastCapacity: Int
+  private var capacity: Int
   private var queue = ExpiryQueue()
   /// All tokens that expire before this time are in the queue.
   private(set) var horizon = Timestamp(nanoseconds: .min)
 
-  init(capacity: Int = 16_384) { self.capacity = max(2, capacity) }
+  init(capacity: Int = 16_384) {
+    leastCapacity = max(2, capacity)
+    self.capacity = leastCapacity
+  }
 
   var count: Int { queue.count }
 
@@ -30,7 +34,10 @@ struct NextExpiries: Sendable {
   }
 
   /// Schedules a token that was read from storage. If it is in the queue, that time is newer.
-  mutating func scheduleLoaded(_ key: String, at time: Timestamp) {
+  /// - Parameter number: how many tokens this loading has read. Each loading reads all tokens of an hour, so it has to
+  ///   keep a share of them, or a mass expiry would take quadratic time.
+  mutating func scheduleLoaded(_ key: String, at time: Timestamp, number: Int = 0) {
+    capacity = max(leastCapacity, number / 4)
     if queue.time(of: key) == nil { _ = schedule(key, at: time) }
   }
 

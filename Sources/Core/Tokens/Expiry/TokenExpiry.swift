@@ -91,6 +91,16 @@ extension TokenStore {
     if !isRunning { _ = revokeIfExpired(entry.key, now: clock.now()) }
   }
 
+  /// Lets the thread plan again after a step of the clock.
+  package func timeHasChanged() { expiry.update { $0.wakeUps &+= 1 } }
+
+  /// Revokes the tokens that were issued while the clock was ahead.
+  package func revokeIssuedAhead(of now: Timestamp) throws {
+    try TokenPaths.expiry.forEachEntry(in: store, after: HourlyIndex.hour(of: now)) { _, key, _ in
+      if try read(key)?.entry.isIssuedAhead(of: now) == true { try revoke(key: key) }
+    }
+  }
+
   /// Call this after the commit that set the token's expiry.
   func scheduleExpiry(_ entry: TokenEntry) {
     guard let time = entry.expireTime else { return }
@@ -126,12 +136,14 @@ extension TokenStore {
     }
     guard let previous else { return false }
     do {
+      var count = 0
       // Earlier hours contain only tokens that could not be revoked yet.
       try TokenPaths.expiry.forEachEntry(in: store, through: hour) { _, key, path in
         guard let stored = try store.get(path), let time = Int64(String(decoding: stored.bytes, as: UTF8.self)) else {
           return
         }
-        expiry.withLock { $0.next.scheduleLoaded(key, at: Timestamp(nanoseconds: time)) }
+        count += 1
+        expiry.withLock { $0.next.scheduleLoaded(key, at: Timestamp(nanoseconds: time), number: count) }
       }
     } catch {
       expiry.withLock { $0.next.extend(to: previous) }

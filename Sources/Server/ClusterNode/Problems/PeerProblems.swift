@@ -1,6 +1,37 @@
+internal import Consensus
 internal import Kernel
+package import Primitives
+internal import RaftStore
+internal import ServerLogging
 
 extension ClusterNode {
+  private var otherMembers: [Consensus.Member] {
+    store.clusterStatus.map { status in status.configuration.members.filter { $0.id != status.id } } ?? []
+  }
+
   /// What the contact to the other members shows about this node.
-  var peerProblems: [NodeProblem] { [] }
+  var peerProblems: [NodeProblem] {
+    let (contacts, now) = (heartbeats.peers.withLock { $0 }, WallClock.monotonicNanoseconds())
+    let causes = otherMembers.compactMap { member in
+      contacts.failure(of: member.id, uptime: now).map { "cannot reach \(member.name): \($0)" }
+    }
+    return causes.isEmpty ? [] : [NodeProblem(.peerUnreachable, causes.joined(separator: "; "))]
+  }
+
+  package var peerClocks: [Timestamp]? {
+    let voters = otherMembers.filter { $0.role == .voter }
+    let (contacts, now) = (heartbeats.peers.withLock { $0 }, WallClock.monotonicNanoseconds())
+    return voters.isEmpty ? nil : voters.compactMap { contacts.clock(of: $0.id, uptime: now) }
+  }
+
+  /// Logs why a member cannot be reached, once for each change of the cause.
+  func reached(_ member: Consensus.Member, failure: String?) {
+    let now = WallClock.monotonicNanoseconds()
+    guard heartbeats.peers.withLock({ $0.note(failure: failure, of: member.id, uptime: now) }) else { return }
+    if let failure {
+      log.warn("cannot reach a node", [("node", member.name), ("address", member.address), ("cause", failure)])
+    } else {
+      log.info("reached a node again", [("node", member.name)])
+    }
+  }
 }

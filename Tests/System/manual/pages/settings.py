@@ -775,6 +775,7 @@ SETTINGS = {
     "auto-unseal": AutoUnseal,
     "aws": AWSAccount,
     "cert": ClientCertificates,
+    "clocks": Development,
     "cloud-logins": Development,
     "cluster": ThreeNodes,
     "configuration-as-code": DeclaredApplication,

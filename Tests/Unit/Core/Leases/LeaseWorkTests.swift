@@ -1,4 +1,5 @@
 import EngineAPI
+import Glibc
 import JSONText
 import Primitives
 import StorageAPI
@@ -153,4 +154,15 @@ import Tokens
   f.clock.advance(.seconds(6))
   _ = f.leases.sweep(now: f.clock.now)
   #expect(try !f.exists(lease) && f.system.attempts == 2)
+}
+
+/// With a copy of the waiting leases for each new one, this takes a hundred times as long.
+@Test func manyLeasesCanWaitForOneMount() {
+  var work = LeaseWork()
+  let now = Timestamp(seconds: 1_800_000_000)
+  var (start, end) = (timespec(), timespec())
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &start)
+  let claimed = (0..<100_000).count { work.claim("pki/\($0)", mount: "pki/", now) }
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &end)
+  #expect(claimed == LeaseWork.workersPerMount && end.tv_sec - start.tv_sec < 5)
 }

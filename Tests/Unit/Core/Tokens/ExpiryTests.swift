@@ -161,3 +161,12 @@ func queueReturnsDueEntriesInOrder(seed: UInt64) {
   _ = f.tokens.sweep(now: f.clock.now)
   #expect(try f.tokens.accessors().count == 1)
 }
+
+@Test func aLoadingKeepsAShareOfManyTokens() {
+  var next = NextExpiries(capacity: 16)
+  next.extend(to: Timestamp(seconds: 10_000))
+  for number in 1...4000 {
+    next.scheduleLoaded("\(number)", at: Timestamp(seconds: Int64(5000 - number)), number: number)
+  }
+  #expect((400...1000).contains(next.count))
+}

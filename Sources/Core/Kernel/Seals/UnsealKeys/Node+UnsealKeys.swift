@@ -234,7 +234,7 @@ extension Node {
 
   /// Activates the pending sets whose delay is over.
   func activatePendingUnsealKeys(_ state: ActiveState) throws {
-    let now = composition.clock.now()
+    let now = min(composition.clock.now(), time.settled)
     let due = try pendingUnsealKeys(state.barrier).filter { ($0.record.countsFrom ?? now) <= now }
     guard !due.isEmpty, let stored = try sealConfiguration() else { return }
     try install(due, stored, state)

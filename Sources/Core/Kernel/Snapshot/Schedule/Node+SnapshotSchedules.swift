@@ -82,10 +82,10 @@ extension Node {
           guard let schedule = try snapshotSchedule(name, state) else { continue }
           var status = try snapshotStatus(name, state)
           let now = composition.clock.now()
-          if status.next(schedule.interval).map({ $0 <= now }) ?? true {
+          if status.next(schedule.interval, now: now).map({ $0 <= now }) ?? true {
             status = try takeSnapshot(name, schedule, status, state)
           }
-          if let due = status.next(schedule.interval) { next = min(next ?? due, due) }
+          if let due = status.next(schedule.interval, now: composition.clock.now()) { next = min(next ?? due, due) }
           if let last = status.last {
             newest = max(newest ?? last.start, last.start)
             let values = [Double(last.start.seconds), Double((composition.clock.now() - last.start).seconds)]
@@ -119,7 +119,7 @@ extension Node {
       (status.error, status.consecutiveErrors) = ("", 0)
       composition.metrics.gauge("vault.autosnapshots.snapshot.size", [("name", name)]).set(Double(bytes))
       log.info("stored and verified a snapshot", [("schedule", name), ("url", storage.url(of: file))])
-      deleteExpired(schedule, newest: file, in: storage)
+      if !time.isAhead { deleteExpired(schedule, newest: file, in: storage) }
     } catch {
       if state.snapshotTimer.isStopping { return previous }
       status.error = Self.text(error)

@@ -46,6 +46,7 @@ package struct SnapshotSchedule: Sendable {
 
   /// The files that are no longer needed. Files with other names are never deleted.
   /// - Parameter newest: the file that was stored last. If the clock was wrong before, older ones can have later names.
+  ///   Those go first, or they would take the places of newer ones for years.
   func expired(_ names: [String], newest: String) -> [String] {
     let sample = fileName(Timestamp(seconds: 0))
     let own = names.filter { name in
@@ -55,7 +56,8 @@ package struct SnapshotSchedule: Sendable {
           return isDigit ? (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(character) : character == expected
         } && name.hasPrefix(filePrefix) && name != newest
     }
-    return own.sorted().dropLast(retain - 1)
+    let sorted = own.sorted()
+    return (sorted.filter { $0 > newest } + sorted.filter { $0 < newest }).dropLast(retain - 1)
   }
 }
 
@@ -81,9 +83,10 @@ package struct SnapshotScheduleStatus: Sendable, Equatable {
 
   private static let retryInterval = TimeSpan.minutes(5)
 
-  /// When the next snapshot is due.
-  package func next(_ interval: TimeSpan) -> Timestamp? {
-    lastAttempt.map { $0 + (consecutiveErrors > 0 ? min(interval, Self.retryInterval) : interval) }
+  /// When the next snapshot is due. Nil means at once, also after an attempt while the clock was ahead.
+  package func next(_ interval: TimeSpan, now: Timestamp) -> Timestamp? {
+    guard let lastAttempt, lastAttempt <= now + .minutes(1) else { return nil }
+    return lastAttempt + (consecutiveErrors > 0 ? min(interval, Self.retryInterval) : interval)
   }
 
   var bytes: [UInt8] {

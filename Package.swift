@@ -83,6 +83,7 @@ let network = Folder(
     Module("HTTPClient", imports: ["CCurl", "COpenSSL", "CSystem", "HTTPClientAPI"]),
     Module("HTTPClientAPI"),
     Module("HTTPServer", imports: ["CNGHTTP2", "COpenSSL", "CSystem"]),
+    Module("RequestRetries", imports: ["HTTPClientAPI"]),
     Module("SocketStream", imports: ["COpenSSL", "MemoryFiles"]),
     Module("Tracing", imports: ["HTTPClientAPI", "ServerLogging", "ServerMetrics"]),
   ], tests: ["FiberFixture", "HTTPServerFixture", "SocketFixture"])
@@ -92,7 +93,7 @@ let clients = Folder(
   "Clients",
   [
     Module("AutoAuth"),
-    Module("AWSClient", at: "AWS/Client", imports: ["AWSSignature", "HTTPClientAPI", "XMLText"]),
+    Module("AWSClient", at: "AWS/Client", imports: ["AWSSignature", "HTTPClientAPI", "RequestRetries", "XMLText"]),
     Module("AWSSignature", at: "AWS/Signature", imports: ["Cryptography", "HTTPClientAPI"]),
     Module("Client", imports: ["HTTPClientAPI"]),
     Module("CloudCredentials", imports: ["Cryptography", "HTTPClientAPI", "JOSE"]),
@@ -184,10 +185,12 @@ let plugins = Folder(
     .seal("Shamir", imports: ["Shamir"], tests: []),
     .seal("Static", tests: []),
     .seal("Transit", imports: ["HTTPClientAPI", "SealEnvelope"], tests: ["EngineFixture"]),
-    .snapshotStorage("Azure", imports: ["Cryptography", "HTTPClientAPI", "XMLText"], tests: ["EngineFixture"]),
-    .snapshotStorage("GCS", imports: ["CloudCredentials", "HTTPClientAPI"], tests: ["EngineFixture"]),
+    .snapshotStorage(
+      "Azure", imports: ["Cryptography", "HTTPClientAPI", "RequestRetries", "XMLText"], tests: ["EngineFixture"]),
+    .snapshotStorage(
+      "GCS", imports: ["CloudCredentials", "HTTPClientAPI", "RequestRetries"], tests: ["EngineFixture"]),
     .snapshotStorage("Local", tests: []),
-    .snapshotStorage("S3", imports: ["AWSClient", "HTTPClientAPI", "XMLText"], tests: ["EngineFixture"]),
+    .snapshotStorage("S3", imports: ["AWSClient", "COpenSSL", "HTTPClientAPI", "XMLText"], tests: ["EngineFixture"]),
   ])
 
 /// The kernel, its state machines, and the three mounts that are always there.
@@ -255,7 +258,8 @@ let server = Folder(
     Module("ServerConfiguration", imports: ["HCL"], tests: []),
     Module("ServiceRegistration", imports: ["KubernetesClient", "ServerLogging"], tests: []),
     Module("MemoryStore", at: "Stores/Memory", imports: ["StorageAPI"], tests: []),
-    Module("RaftStore", at: "Stores/Raft", imports: ["CLMDB", "Consensus", "StorageAPI"], tests: ["FiberFixture"]),
+    Module(
+      "RaftStore", at: "Stores/Raft", imports: ["CLMDB", "Consensus", "CSystem", "StorageAPI"], tests: ["FiberFixture"]),
     Module(
       "VaultMigration",
       imports: [
@@ -363,7 +367,8 @@ let cli = Folder(
         "Kernel", "KubernetesClient", "KubernetesCommands", "KubernetesEngine", "KubernetesMethod",
         "KubernetesOperator", "KVEngine", "LDAPEngine", "LDAPMethod", "LocalSnapshotStorage", "ManifestCheck",
         "MemoryFiles", "MemoryStore", "MigrationCommands", "PKCS11Seal", "PKIEngine", "RabbitMQEngine", "RaftStore",
-        "Reconciliation", "ResourceDefinitions", "S3SnapshotStorage", "SealAPI", "SealEnvelope", "ServerConfiguration",
+        "Reconciliation", "RequestRetries", "ResourceDefinitions", "S3SnapshotStorage", "SealAPI", "SealEnvelope",
+        "ServerConfiguration",
         "ServerLogging", "ServerMetrics", "ServiceRegistration", "ShamirSeal", "SnapshotStorageAPI",
         "SocketAuditDevice", "SSHEngine", "StaticSeal", "StorageAPI", "SyslogAuditDevice", "SystemEngine",
         "TokenMethod", "TOTPEngine", "Tracing", "TransitEngine", "TransitSeal", "UserLockout", "UserpassMethod",

@@ -38,7 +38,8 @@ struct QueryService: Sendable {
     request.limits.total = .seconds(15)
     request.limits.responseBytes = 1 << 20
     let response: OutboundResponse
-    do throws(AWSError) { response = try service.send(request) } catch {
+    // A second user would be refused, and nobody would know of a second access key.
+    do throws(AWSError) { response = try service.send(request, isIdempotent: !action.hasPrefix("Create")) } catch {
       throw AccountError(
         error.description, effect: error.kind == .unavailable ? .unknown : .none, isUnavailable: true)
     }

@@ -1,6 +1,7 @@
 internal import Cryptography
 package import HTTPClientAPI
 package import Primitives
+internal import RequestRetries
 internal import SecretMemory
 package import SnapshotStorageAPI
 
@@ -14,6 +15,8 @@ package struct AzureAccount: Sendable {
   private let key: HMACKey
   private let http: any HTTPClient
   private let clock: WallClock
+  /// All requests can be repeated: a block replaces the one with the same ID.
+  private let retries = Retries.patient
 
   /// - Parameter key: in base64, as Azure shows it.
   package init(
@@ -74,7 +77,7 @@ package struct AzureAccount: Sendable {
   }
 
   func send(_ request: OutboundRequest, alsoAccepting status: Int? = nil) throws -> OutboundResponse {
-    let response = try http.send(request)
+    let response = try retries.send { try http.send(request) }
     if response.status != status { try Self.check(response) }
     return response
   }
@@ -82,7 +85,7 @@ package struct AzureAccount: Sendable {
   func stream(_ request: OutboundRequest, receive: (ArraySlice<UInt8>) -> Bool) throws {
     var request = request
     request.limits.total = nil
-    try Self.check(try http.stream(request, receive: receive))
+    try Self.check(try retries.stream(with: http, receive: receive, request: { request }))
   }
 
   private static func check(_ response: OutboundResponse) throws {

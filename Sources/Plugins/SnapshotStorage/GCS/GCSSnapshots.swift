@@ -2,6 +2,7 @@ package import CloudCredentials
 package import HTTPClientAPI
 internal import JSONText
 internal import Primitives
+internal import RequestRetries
 internal import SnapshotStorageAPI
 
 /// Keeps snapshots in a bucket of Google Cloud Storage.
@@ -15,6 +16,8 @@ package struct GCSSnapshots: SnapshotStorage {
   private let endpoint: String
   private let tokens: AccessTokens
   private let http: any HTTPClient
+  /// All requests can be repeated: the service ignores the bytes of an upload that it has already.
+  private let retries = Retries.patient
 
   package init(
     bucket: String, folder: String, endpoint: String, tokens: AccessTokens, http: any HTTPClient
@@ -61,7 +64,7 @@ package struct GCSSnapshots: SnapshotStorage {
   package func read(_ name: String, receive: (ArraySlice<UInt8>) throws -> Void) throws {
     var request = try request("GET", endpoint + object(name) + "?alt=media")
     request.limits.total = nil
-    try streaming(to: receive) { try check(try http.stream(request, receive: $0)) }
+    try streaming(to: receive) { try check(try retries.stream(with: http, receive: $0, request: { request })) }
   }
 
   package func names(beginningWith prefix: String) throws -> [String] {
@@ -96,7 +99,7 @@ package struct GCSSnapshots: SnapshotStorage {
 
   @discardableResult
   private func send(_ request: OutboundRequest, alsoAccepting status: Int? = nil) throws -> OutboundResponse {
-    let response = try http.send(request)
+    let response = try retries.send { try http.send(request) }
     if response.status != status { try check(response) }
     return response
   }

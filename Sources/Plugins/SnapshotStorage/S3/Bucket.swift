@@ -1,4 +1,5 @@
 package import AWSClient
+internal import COpenSSL
 internal import HTTPClientAPI
 internal import Primitives
 internal import SnapshotStorageAPI
@@ -40,9 +41,19 @@ package struct Bucket: Sendable {
     var request = request(method, key, query: query)
     request.body = body
     request.headers = headers
+    // Buckets with Object Lock refuse objects and parts without it.
+    if method == "PUT", let sum = Self.md5(body ?? []) { request.headers.append(("Content-MD5", Base64.encode(sum))) }
     let response = try service.send(request)
     try check(response)
     return response
+  }
+
+  /// Nil on systems that forbid MD5.
+  private static func md5(_ bytes: [UInt8]) -> [UInt8]? {
+    var digest = [UInt8](repeating: 0, count: 16)
+    if EVP_Q_digest(nil, "MD5", nil, bytes, bytes.count, &digest, nil) == 1 { return digest }
+    ERR_clear_error()
+    return nil
   }
 
   func download(_ key: String, receive: (ArraySlice<UInt8>) -> Bool) throws {
@@ -54,7 +65,10 @@ package struct Bucket: Sendable {
   private func check(_ response: OutboundResponse) throws {
     if (200..<300).contains(response.status) { return }
     let xml = XMLDocument(response.body)
-    let reason = [xml.text("Code"), xml.text("Message")].compactMap { $0 }.joined(separator: ": ")
+    var reason = [xml.text("Code"), xml.text("Message")].compactMap { $0 }.joined(separator: ": ")
+    if [301, 400].contains(response.status), let region = response[header: "x-amz-bucket-region"] {
+      reason += " (the bucket is in the region \(region))"
+    }
     throw SnapshotStorageError(
       "the bucket \(name) at \(service.endpoint) refused: status \(response.status)"
         + (reason.isEmpty ? "" : ", \(reason)"))

@@ -1,5 +1,6 @@
 internal import HTTPClientAPI
 internal import Primitives
+internal import RequestRetries
 
 /// Exchanges the token of a Kubernetes service account for the keys of a role.
 struct WebIdentity: Sendable {
@@ -23,8 +24,8 @@ struct WebIdentity: Sendable {
       "POST", service, headers: [("Content-Type", "application/x-www-form-urlencoded")], body: Array(form.utf8))
     request.limits = .credentials
     let response: OutboundResponse
-    do throws(HTTPClientError) { response = try http.send(request) } catch {
-      throw AWSService.failure(error, service)
+    do { response = try Retries.brief.send(failure: AWSService.passingFailure) { try http.send(request) } } catch {
+      throw (error as? HTTPClientError).map { AWSService.failure($0, service) } ?? AWSError(.unavailable, "\(error)")
     }
     return try AssumedRole.lease(in: response, of: role)
   }

@@ -20,6 +20,8 @@ final class FakeAWS: Sendable {
     var refused = ""
     /// The action that succeeds, but is answered with an error of the server.
     var broken = ""
+    /// The action that is throttled once.
+    var throttled = ""
   }
 
   let state = Locked(State())
@@ -55,6 +57,10 @@ final class FakeAWS: Sendable {
     let action = form["Action"] ?? ""
     let user = form["UserName"] ?? "root"
     if action == state.refused { return error("LimitExceeded") }
+    if action == state.throttled {
+      state.throttled = ""
+      return xml("<Error><Code>Throttling</Code></Error>", status: 400)
+    }
     let credentials = "<SecretAccessKey>secret</SecretAccessKey><SessionToken>token</SessionToken>"
     switch action {
     case "AssumeRole", "GetFederationToken", "GetSessionToken":
@@ -110,6 +116,13 @@ struct AWSSecretsTests {
     service.state.withLock { $0.refused = action }
     #expect(try mount.call(.read, "creds/app").status == 400)
     #expect(service.users == ["root": ["AKIA0"]])
+  }
+
+  @Test(arguments: ["AttachUserPolicy", "CreateAccessKey"]) func aThrottledStepIsRepeated(action: String) throws {
+    let mount = try MountedFixture(service)
+    try mount.call(.update, "roles/app", ["credential_type": "iam_user", "policy_arns": "arn:aws:iam::aws:policy/a"])
+    service.state.withLock { $0.throttled = action }
+    #expect(try mount.call(.read, "creds/app").text("access_key") == "AKIA1")
   }
 
   @Test func aUserWithoutAnAnswerIsDeletedLater() throws {

@@ -18,6 +18,17 @@ private func storage(_ http: ScriptedHTTPClient) throws -> AzureSnapshots {
 private func xml(_ text: String) -> OutboundResponse { OutboundResponse(status: 200, body: Array(text.utf8)) }
 
 @Suite struct AzureSnapshotsTests {
+  @Test func requestsAreRepeated() throws {
+    let (blob, busy) = ("http://blob.test/backups/team/a", OutboundResponse(status: 503))
+    let http = ScriptedHTTPClient([
+      .init("GET", blob, busy), .init("GET", blob, xml("x")), .init("DELETE", blob, busy),
+      .init("DELETE", blob, xml("")),
+    ])
+    try storage(http).read("a") { _ in }
+    try storage(http).delete("a")
+    #expect(http.remaining == 0)
+  }
+
   /// The form that Azure's documentation defines for Shared Key.
   @Test func signatureCoversMethodFieldsAndResource() throws {
     let account = try account(ScriptedHTTPClient([]), endpoint: "http://127.0.0.1:1/myaccount/")

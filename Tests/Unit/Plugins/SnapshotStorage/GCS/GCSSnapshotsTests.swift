@@ -41,7 +41,9 @@ private let token = ScriptedHTTPClient.Exchange(
     let http = ScriptedHTTPClient([
       token, .init("GET", list, .json(#"{"items":[{"name":"team/a1"}],"nextPageToken":"n"}"#)),
       .init("GET", list + "&pageToken=n", .json(#"{"items":[{"name":"team/a2"}]}"#)),
+      .init("GET", base + "/team%2Fa1?alt=media", .json("{}", status: 503)),
       .init("GET", base + "/team%2Fa1?alt=media", .json("x")),
+      .init("DELETE", base + "/team%2Fa1", .json("{}", status: 429)),
       .init("DELETE", base + "/team%2Fa1", .json("{}", status: 404)),
     ])
     let storage = storage(http)

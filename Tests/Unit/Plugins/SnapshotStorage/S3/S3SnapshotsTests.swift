@@ -43,7 +43,9 @@ private let object = "http://s3.test/backups/team/coffer/a.snap"
     let http = ScriptedHTTPClient([
       .init("POST", object + "?uploads", xml("<R><UploadId>u/1</UploadId></R>")),
       .init("PUT", object + "?partNumber=1&uploadId=u%2F1", xml("")),
+      .init("PUT", object + "?partNumber=2&uploadId=u%2F1", xml("", status: 503)),
       .init("PUT", object + "?partNumber=2&uploadId=u%2F1", xml("")),
+      .init("POST", object + "?uploadId=u%2F1", xml("<Error><Code>InternalError</Code></Error>")),
       .init("POST", object + "?uploadId=u%2F1", xml("<R/>")),
     ])
     let half = [UInt8](repeating: 7, count: S3Snapshots.partBytes / 2 + 1)
@@ -54,7 +56,8 @@ private let object = "http://s3.test/backups/team/coffer/a.snap"
     #expect(http.remaining == 0 && http.unexpected.isEmpty)
     #expect(http.requests[1].body?.count == S3Snapshots.partBytes)
     #expect(http.requests[2].body == [7, 7])
-    let joined = String(decoding: http.requests[3].body ?? [], as: UTF8.self)
+    #expect(http.requests[3].headers.contains { $0.name == "Content-MD5" && $0.value == "0O+BlCp5WWr1mQIW49F7Tg==" })
+    let joined = String(decoding: http.requests[5].body ?? [], as: UTF8.self)
     #expect(joined.contains("<Part><PartNumber>2</PartNumber><ETag>\"tag\"</ETag></Part>"))
   }
 

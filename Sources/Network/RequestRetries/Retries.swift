@@ -1,0 +1,78 @@
+package import HTTPClientAPI
+package import Primitives
+
+/// Repeats requests that failed for a reason that passes, with growing pauses.
+package struct Retries: Sendable {
+  /// For a request that a client waits for.
+  package static let brief = Retries(attempts: 3, firstPause: .milliseconds(100), patience: .seconds(3))
+  /// For transfers of files, which would otherwise begin anew.
+  package static let patient = Retries(attempts: 5, firstPause: .milliseconds(250), patience: .minutes(15))
+
+  private let attempts: Int
+  private let firstPause: TimeSpan
+  /// No attempt begins later than this after the first one.
+  private let patience: TimeSpan
+  package var random = RandomSource.system
+  package var pause: @Sendable (TimeSpan) -> Void = { _ = ConditionLocked(()).wait(atMost: $0) { _ in Bool?.none } }
+
+  /// How an attempt failed.
+  package enum Failure {
+    /// The service has certainly done nothing.
+    case notBegun
+    /// The service may have done it.
+    case unknown
+
+    /// Nil if the same request would get the same response.
+    package init?(status: Int) {
+      guard [408, 429, 500, 502, 503, 504].contains(status) else { return nil }
+      self = status == 429 ? .notBegun : .unknown
+    }
+
+    package init?(_ error: HTTPClientError) {
+      guard [.unreachable, .timeout, .interrupted].contains(error.kind) else { return nil }
+      self = error.kind == .unreachable ? .notBegun : .unknown
+    }
+  }
+
+  /// Returns or throws what the last attempt did.
+  /// - Parameter isIdempotent: false if the request must not take effect twice.
+  package func send(
+    isIdempotent: Bool = true, failure: (OutboundResponse) -> Failure? = { Failure(status: $0.status) },
+    _ attempt: () throws -> OutboundResponse
+  ) throws -> OutboundResponse {
+    let end = WallClock.monotonicNanoseconds() + UInt64(patience.nanoseconds)
+    var longest = UInt64(firstPause.nanoseconds)
+    for _ in 1..<attempts {
+      let result = Result { try attempt() }
+      let failed: Failure? =
+        switch result {
+        case .success(let response): failure(response)
+        case .failure(let error): (error as? HTTPClientError).flatMap { Failure($0) }
+        }
+      guard let failed, isIdempotent || failed == .notBegun, WallClock.monotonicNanoseconds() < end else {
+        return try result.get()
+      }
+      // At random, so that clients that failed together do not come back together.
+      pause(TimeSpan(nanoseconds: Int64(longest / 2 + random.below(longest / 2))))
+      longest *= 2
+    }
+    return try attempt()
+  }
+
+  /// The same for a download. `receive` gets each byte once, also if a connection breaks in the middle.
+  package func stream(
+    with http: any HTTPClient, failure: (OutboundResponse) -> Failure? = { Failure(status: $0.status) },
+    receive: (ArraySlice<UInt8>) -> Bool, request: () throws -> OutboundRequest
+  ) throws -> OutboundResponse {
+    var delivered = 0
+    return try send(failure: failure) {
+      var position = 0
+      return try http.stream(try request()) { bytes in
+        let new = bytes.dropFirst(max(0, delivered - position))
+        position += bytes.count
+        delivered += new.count
+        return new.isEmpty || receive(new)
+      }
+    }
+  }
+}

@@ -1,0 +1,53 @@
+import HTTPClientAPI
+import Primitives
+import RequestRetries
+import Testing
+
+/// Sends 5, then 2, and then all 9 bytes of a file.
+private struct BreakingClient: HTTPClient {
+  let ends = Locked<[UInt8]>([5, 2, 9])
+
+  func send(_ request: OutboundRequest) throws(HTTPClientError) -> OutboundResponse { OutboundResponse(status: 200) }
+
+  func stream(
+    _ request: OutboundRequest, receive: (ArraySlice<UInt8>) -> Bool
+  ) throws(HTTPClientError) -> OutboundResponse {
+    let bytes = Array(0..<ends.withLock { $0.removeFirst() })
+    if receive(bytes.prefix(3)) { _ = receive(bytes.dropFirst(3)) }
+    guard bytes.count == 9 else { throw HTTPClientError(.interrupted, "") }
+    return try send(request)
+  }
+}
+
+@Suite struct RetriesTests {
+  private let pauses = Locked<[TimeSpan]>([])
+  private var retries: Retries {
+    var retries = Retries.patient
+    retries.pause = { [pauses] time in pauses.withLock { $0.append(time) } }
+    return retries
+  }
+
+  @Test(arguments: [(503, true, 5), (503, false, 1), (429, false, 5), (403, true, 1), (200, true, 1)])
+  func onlySafeRequestsAreRepeated(status: Int, isIdempotent: Bool, attempts: Int) throws {
+    let response = try retries.send(isIdempotent: isIdempotent) { OutboundResponse(status: status) }
+    let pauses = pauses.withLock { $0 }
+    #expect(response.status == status && pauses.count == attempts - 1 && pauses == pauses.sorted())
+  }
+
+  @Test(arguments: [(HTTPClientError.Kind.unreachable, 4), (.interrupted, 0), (.timeout, 0), (.tls, 0)])
+  func aRequestThatMayHaveArrivedIsNotSentTwice(kind: HTTPClientError.Kind, repetitions: Int) {
+    let error = HTTPClientError(kind, "")
+    #expect(throws: error) { try retries.send(isIdempotent: false) { throw error } }
+    #expect(pauses.withLock { $0.count } == repetitions)
+  }
+
+  @Test func aBrokenDownloadGivesEachByteOnce() throws {
+    var received: [UInt8] = []
+    let receive: (ArraySlice<UInt8>) -> Bool = { bytes in
+      received += bytes
+      return true
+    }
+    _ = try retries.stream(with: BreakingClient(), receive: receive) { OutboundRequest("GET", "") }
+    #expect(received == Array(0..<9))
+  }
+}

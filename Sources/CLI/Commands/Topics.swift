@@ -96,7 +96,7 @@ extension CommandTopic {
         OperatorInitCommand(), OperatorUnsealCommand(), OperatorSealCommand(), OperatorStepDownCommand(),
         OperatorVerifySealCommand(), OperatorKeyStatusCommand(), OperatorRotateCommand(), OperatorMembersCommand(),
         OperatorGenerateRootCommand(), OperatorRekeyCommand(), RaftListPeersCommand(), RaftRemovePeerCommand(),
-        RaftJoinCommand(), RaftSnapshotSaveCommand(), RaftSnapshotRestoreCommand(), AutopilotStateCommand(),
+        RaftJoinCommand(), RaftSnapshotSaveCommand(), AutopilotStateCommand(),
         AutopilotGetConfigCommand(), AutopilotSetConfigCommand(), OperatorUsageCommand(), UnsealKeysListCommand(),
         UnsealKeysAddCommand(), UnsealKeysRemoveCommand(), UnsealKeysStopCommand(),
       ]

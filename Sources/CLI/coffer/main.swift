@@ -15,7 +15,7 @@ let commands = CommandTree.standard(
     ServerCommand(), DiagnoseCommand(), SnapshotInspectCommand(), RecoverCommand(), MigrateVaultCommand(),
     DoctorCommand(), OperatorCommand(), TakeOverCommand(), CheckCommand(),
     AgentCommand(.agent), AgentCommand(.proxy), ExecCommand(), InjectorCommand(), MissingAgentsCommand(),
-    VSOChartCommand(),
+    VSOChartCommand(), SnapshotRestoreCommand(),
   ])
 let status = runCommand(
   Array(CommandLine.arguments.dropFirst()), of: commands,

@@ -8,8 +8,15 @@ package final class CurlHTTPClient: HTTPClient {
   private let environment: ClientEnvironment
   private let loop = Locked<TransferLoop?>(nil)
 
-  /// - Parameter variables: the process's, for proxies and the certificate store.
-  package init(variables: StringMap<String>) { environment = ClientEnvironment(variables) }
+  private let upload: UploadedFile?
+
+  /// - Parameters:
+  ///   - variables: the process's, for proxies and the certificate store.
+  ///   - upload: the body of all requests, which must come one after the other.
+  package init(variables: StringMap<String>, upload: UploadedFile? = nil) {
+    environment = ClientEnvironment(variables)
+    self.upload = upload
+  }
 
   deinit { loop.withLock { $0 }?.stop() }
 
@@ -54,6 +61,7 @@ package final class CurlHTTPClient: HTTPClient {
     let url = try TargetURL(request.url)
     let handle = try EasyHandle()
     try handle.apply(request, to: url, environment, isStream: receive != nil)
+    try upload?.attach(to: handle)
     let transfer = Transfer(request, to: url, handle, isStream: receive != nil)
     let loop = try runningLoop()
     loop.post(.start(transfer))

@@ -25,6 +25,7 @@ package final class ClusterNode: ClusterControl {
   let random: RandomSource
   let log: Logger
   let heartbeats = Heartbeats()
+  let uploads: ForwardedUploads
   let joining = Locked(JoiningState())
   /// The nodes that the configuration names, or that Kubernetes may run.
   let configuredPeers = Locked<[JoinTarget]>([])
@@ -48,6 +49,7 @@ package final class ClusterNode: ClusterControl {
     self.clock = clock
     self.random = random
     self.log = log
+    uploads = ForwardedUploads(spool: SpoolFolder(settings.folder))
     removed = Locked(RemovalMarker.exists(in: settings.folder))
   }
 
@@ -99,6 +101,7 @@ package final class ClusterNode: ClusterControl {
       node?.refreshStandby()
       updateAddresses()
       if status.isLeading { removeAbandonedRestore() }
+      uploads.removeAbandoned()
       _ = store.waitForClusterChange(from: status, atMost: .seconds(1))
     } else {
       _ = wait(.seconds(1))

@@ -80,7 +80,7 @@ extension ClusterNode {
 
   package func initializedPeer() -> String? {
     for target in configuredPeers.withLock({ $0 }) {
-      var request = request("GET", target, "sys/seal-status")
+      var request = Self.request("GET", target, "sys/seal-status")
       request.limits.connect = .seconds(2)
       request.limits.total = .seconds(4)
       guard let response = try? http.send(request), let status = try? JSONParser.parse(response.body) else { continue }
@@ -155,7 +155,7 @@ extension ClusterNode {
     }
   }
 
-  private func request(_ method: String, _ target: JoinTarget, _ path: String) -> OutboundRequest {
+  static func request(_ method: String, _ target: JoinTarget, _ path: String) -> OutboundRequest {
     var request = OutboundRequest(method, "\(target.address)/v1/\(path)")
     request.tls.skipsVerification = target.isGuess
     request.tls.serverName = target.serverName
@@ -166,7 +166,7 @@ extension ClusterNode {
   }
 
   private func call(_ target: JoinTarget, _ name: String, _ body: JSONObject) throws(EngineError) -> JSONValue {
-    var request = request("PUT", target, "sys/storage/raft/bootstrap/\(name)")
+    var request = Self.request("PUT", target, "sys/storage/raft/bootstrap/\(name)")
     request.headers = [("Content-Type", "application/json")]
     request.body = JSONText(body).bytes
     request.limits.connect = .seconds(5)

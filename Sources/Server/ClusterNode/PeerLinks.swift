@@ -72,6 +72,7 @@ extension ClusterNode {
   private func answer(_ request: HTTPRequest, from member: Consensus.Member) -> HTTPResponse {
     switch (request.method, request.path) {
     case ("POST", "/heartbeat"): return answerHeartbeat(request.body, from: member)
+    case ("POST", ForwardedUploads.path): return uploads.receive(request)
     case ("POST", "/leave"):
       // The old leader asks as soon as it knows the new one, which must first commit an entry of its own term.
       _ = waitForStatus(atMost: .seconds(1)) { $0.isLeading }
@@ -80,7 +81,7 @@ extension ClusterNode {
         return HTTPResponse(status: 204)
       } catch { return HTTPResponse(status: 503) }
     default:
-      guard let server = server.withLock({ $0 }), server.node.state != nil,
+      guard let request = uploads.complete(request), let server = server.withLock({ $0 }), server.node.state != nil,
         let forwarded = ForwardedRequest.read(request)
       else { return HTTPResponse(status: 503, headers: [(ForwardedRequest.refusal, "true")]) }
       return server.handler.handle(forwarded)

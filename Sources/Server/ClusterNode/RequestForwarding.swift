@@ -37,14 +37,14 @@ extension ClusterNode: RequestForwarder {
     return .leaderNotFound
   }
 
-  private enum Outcome {
+  enum ForwardingOutcome {
     case answer(HTTPResponse)
     /// The leader certainly did not begin to process the request, so another node can.
     case notBegun
     case unknown
   }
 
-  private func send(_ request: HTTPRequest, to leader: Consensus.Member, _ links: Links) -> Outcome {
+  private func send(_ request: HTTPRequest, to leader: Consensus.Member, _ links: Links) -> ForwardingOutcome {
     let query = request.query.isEmpty ? "" : "?" + request.query
     var outbound = PeerNetwork.request(request.method, request.path + query, to: leader, links.identity)
     ForwardedRequest.write(request, to: &outbound)
@@ -52,6 +52,7 @@ extension ClusterNode: RequestForwarder {
     outbound.limits.total = Self.answerTimeout
     outbound.limits.responseBytes = 256 << 20
     outbound.isObsolete = hasBeenReplaced(leader.id)
+    if let outcome = upload(request, for: &outbound, to: leader, links) { return outcome }
     do throws(HTTPClientError) {
       let response = try http.send(outbound)
       return response[header: ForwardedRequest.refusal] == nil

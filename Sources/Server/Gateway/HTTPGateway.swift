@@ -198,7 +198,8 @@ package struct HTTPGateway: HTTPHandler {
     let maxDuration = behaviour.maxRequestDuration
     return InboundRequest(
       id: node.composition.random.uuid(), operation: operation, path: path, query: query.object, body: request.body,
-      contentType: contentType, headers: HeaderView(request, behaviour.forwarding), token: token,
+      spooledBody: request.spooledBody?.source, contentType: contentType,
+      headers: HeaderView(request, behaviour.forwarding), token: token,
       wrapTTL: try Self.wrapTTL(headers), wrapsAsJWT: headers["x-vault-wrap-format"]?.lowercased() == "jwt",
       remoteAddress: remote.address, remotePort: remote.port,
       clientCertificates: try Forwarding.clientCertificates(of: request, behaviour.forwarding),

@@ -30,8 +30,8 @@ package struct StandbyGateway: HTTPHandler {
   private static let redirectedPaths: StringSet = [
     "sys/config/state/sanitized", "sys/host-info", "sys/in-flight-req", "sys/metrics", "sys/monitor",
   ]
-  /// Only snapshots are larger.
-  private static let longestForwardedBody = 128 << 20
+  /// The limit for bodies in memory. Only snapshots are larger.
+  package static let longestForwardedBody = 128 << 20
   private static let redirectedFolders = ["sys/pprof/", "sys/events/subscribe/"]
 
   package func handle(_ request: HTTPRequest) -> HTTPResponse {
@@ -56,15 +56,7 @@ package struct StandbyGateway: HTTPHandler {
   }
 
   private func redirect(_ request: HTTPRequest) -> HTTPResponse {
-    guard let leader = node.composition.cluster?.status.leader, !leader.apiAddress.isEmpty else {
-      return .leaderNotFound
-    }
-    let query = request.query.isEmpty ? "" : "?" + request.query
-    return HTTPResponse(
-      status: 307,
-      headers: [
-        ("Cache-Control", "no-store"), ("Location", leader.apiAddress.withoutTrailingSlash + request.path + query),
-      ])
+    .redirect(request, toLeader: node.composition.cluster?.status.leader?.apiAddress ?? "")
   }
 
   package func failure(_ failure: HTTPFailure, listener: Int) -> HTTPResponse {
@@ -81,6 +73,15 @@ extension HTTPResponse {
     return HTTPResponse(
       status: status, headers: [("Cache-Control", "no-store"), ("Content-Type", "application/json")],
       body: .bytes(bytes))
+  }
+
+  /// - Parameter address: empty if there is no leader.
+  package static func redirect(_ request: HTTPRequest, toLeader address: String) -> HTTPResponse {
+    guard !address.isEmpty else { return .leaderNotFound }
+    let query = request.query.isEmpty ? "" : "?" + request.query
+    return HTTPResponse(
+      status: 307,
+      headers: [("Cache-Control", "no-store"), ("Location", address.withoutTrailingSlash + request.path + query)])
   }
 
   package static var leaderNotFound: HTTPResponse {

@@ -9,6 +9,8 @@ from xml.sax.saxutils import escape
 class Bucket:
     def __init__(self):
         self.objects, self.parts = {}, {}
+        # The access key and the region of each request.
+        self.signers = []
         outer = self
 
         class Handler(http.server.BaseHTTPRequestHandler):
@@ -34,6 +36,9 @@ class Bucket:
         status, answer = self.perform(request.command, key, query, body)
         if not request.headers.get("Authorization", "").startswith("AWS4-HMAC-SHA256 "):
             status, answer = 403, b"<Error><Code>AccessDenied</Code></Error>"
+        else:
+            scope = request.headers["Authorization"].partition("Credential=")[2].split("/")
+            self.signers.append((scope[0], scope[2]))
         request.send_response(status)
         request.send_header("Content-Length", str(len(answer)))
         request.send_header("ETag", '"tag"')

@@ -150,35 +150,3 @@ struct RaftSnapshotSaveCommand: Command {
     }
   }
 }
-
-struct RaftSnapshotRestoreCommand: Command {
-  let words = ["operator", "raft", "snapshot", "restore"]
-  let synopsis = "Restore a snapshot from a file"
-  let usage = "FILE"
-  let details = """
-    Replaces all stored data. With -force, the command accepts a snapshot of another cluster. Then
-    all nodes are sealed, and need the unseal keys of that cluster.
-
-        $ coffer operator raft snapshot restore backup.snap
-    """
-  let arity = Arity.custom(
-    1...1, few: "Incorrect arguments (expected 1, got %)", many: "Incorrect arguments (expected 1, got %)")
-  let argumentKinds: [ArgumentKind] = [.file]
-  private let force = Flag<Bool>("force", aliases: ["f"], "Do not check whether the snapshot has the same unseal keys.")
-  var flags: [any AnyFlag] { [force] }
-
-  func run(_ call: Invocation) throws(CommandFailure) {
-    let bytes: [UInt8]
-    do throws(FileError) {
-      bytes = try call.environment.files.read(call.environment.expanded(call.argument(0))).get()
-    } catch {
-      throw .remote("Error opening source file: \(error)")
-    }
-    if bytes.isEmpty { throw .local("Snapshot file is empty: \(call.argument(0))") }
-    let client = try call.client()
-    var request = APIRequest("POST", "sys/storage/raft/snapshot\(call[force] ? "-force" : "")")
-    request.body = bytes
-    // Scripts expect no output.
-    _ = try call.attempt("Error installing the snapshot") { () throws(APIError) in try client.raw(request) }
-  }
-}

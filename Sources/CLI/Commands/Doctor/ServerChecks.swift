@@ -201,10 +201,12 @@ struct ServerChecks {
     for name in names {
       guard let schedule = read(folder + "status/" + name) else { continue }
       successes.append(schedule["last_snapshot_url"] == "" ? nil : schedule["last_snapshot_end"])
-      guard schedule["consecutive_errors"]?.int64Value ?? 0 > 0 else { continue }
+      // An error without a failed attempt is about the deletion of old snapshots.
+      let (fails, error) = (schedule["consecutive_errors"]?.int64Value ?? 0 > 0, schedule["last_snapshot_error"])
+      guard fails || error?.stringValue?.isEmpty == false else { continue }
       findings.append(
         DoctorFinding(
-          .failure, "snapshots", "the schedule \(name) fails: \(schedule["last_snapshot_error"].cell)",
+          fails ? .failure : .warning, "snapshots", "the schedule \(name)\(fails ? " fails" : ""): \(error.cell)",
           advice: "coffer read \(folder)config/\(name)"))
     }
     let last = successes.compactMap { $0?.stringValue.flatMap { Timestamp(rfc3339: $0) } }.max()

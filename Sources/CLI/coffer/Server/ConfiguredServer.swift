@@ -33,10 +33,16 @@ struct ConfiguredServer {
     if case .raft(let raft) = configuration.storage {
       plan.nodeSocket = NodeSocket.listener(folder: raft.path)
       plan.joinTargets = raft.retryJoin.map(Self.target)
-      if raft.retryJoin.isEmpty, environment["KUBERNETES_SERVICE_HOST"] != nil,
-        let peers = StatefulSetPeers(
-          hostname: environment["HOSTNAME"] ?? "", clusterAddress: plan.settings.clusterAddress)
-      {
+      plan.spool = .forSnapshots(in: raft.path)
+      let hostname = environment["HOSTNAME"] ?? ""
+      let peers =
+        environment["KUBERNETES_SERVICE_HOST"] == nil
+        ? nil : StatefulSetPeers(hostname: hostname, clusterAddress: plan.settings.clusterAddress)
+      plan.restorePeers = RestorePeers(
+        configured: plan.joinTargets,
+        pods: (environment["COFFER_RESTORE_PODS"] ?? "").split(separator: ",").map { String($0).trimmingWhitespace() },
+        hostname: hostname, statefulSet: peers, apiAddress: plan.settings.apiAddress)
+      if raft.retryJoin.isEmpty, let peers {
         plan.joinTargets = peers.targets(apiAddress: plan.settings.apiAddress)
         plan.settings.initializationRefusal = peers.initializationRefusal
       }

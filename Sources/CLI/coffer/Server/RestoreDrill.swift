@@ -15,6 +15,8 @@ extension ServerPlan {
     openStorage = { _, _, _ in OpenedStorage(store: MemoryStore()) }
     podLabels = nil
     joinTargets = []
+    restorePeers = nil
+    spool = nil
   }
 }
 

@@ -29,6 +29,8 @@ struct ServerCommand: Command {
   static let restore = Flag<String>(
     "restore",
     "Start a new server from a snapshot: a file, s3://BUCKET/NAME or an https URL. No effect if the storage has data.")
+  static let restoreDamaged = Flag<Bool>(
+    "restore-damaged", "With -restore: accept a snapshot with values that cannot be decrypted, to save the others.")
   static let drill = Flag<Bool>(
     "drill", "With -restore: test the snapshot in memory, without calls to any other system but the seals.")
   static let dev = Flag<Bool>(
@@ -61,7 +63,7 @@ struct ServerCommand: Command {
   let flags: [any AnyFlag] = [
     config, test, logLevel, logFormat, logFile, logRotateBytes, logRotateDuration, logRotateMaxFiles, disableGatedLogs,
     experiments, exitOnCoreShutdown, recovery, restore, drill, dev, devRootToken, devAddress, devNoStoreToken, devNoKV,
-    devPlainKV,
+    devPlainKV, restoreDamaged, RestoreSource.region, RestoreSource.endpoint,
     devPluginFolder, devTLS, devCertificateFolder, devNames,
   ]
 
@@ -103,7 +105,8 @@ struct ServerCommand: Command {
       ).plan()
     }
     if call.isSet(Self.restore) {
-      plan.restore = RestoreSource(url: call[Self.restore], environment: call.environment.variables, http: http)
+      plan.restore = RestoreSource(call[Self.restore], call, http: http)
+      plan.restore?.verifies = !call[Self.restoreDamaged]
     }
     if call[Self.drill] {
       guard plan.restore != nil else { throw CommandFailure.local("-drill needs -restore") }

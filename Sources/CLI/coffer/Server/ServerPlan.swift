@@ -48,6 +48,10 @@ struct ServerPlan {
   var openStorage: (_ log: LogSink, _ metrics: MetricsRegistry, _ http: any HTTPClient) throws -> OpenedStorage
   /// Fills an empty storage before the node starts.
   var restore: RestoreSource?
+  /// Nil if the node cannot belong to a cluster.
+  var restorePeers: RestorePeers?
+  /// Where snapshots wait to be restored. Nil for storage in memory.
+  var spool: SpoolFolder?
   /// The server only tests a snapshot, and calls no other system but its seals.
   var isDrill = false
   var snapshotStorages: [SnapshotStorageType] = []

@@ -32,7 +32,6 @@ struct ServerProcess {
     try ProcessMemory.lock(plan.locksMemory, log: log.logger("core"))
     let metrics = MetricsRegistry(naming: plan.metrics)
     let opened = try plan.openStorage(log, metrics, self.http)
-    try plan.restore?.fill(opened.store, log: log.logger("storage"))
     let http: any HTTPClient = plan.isDrill ? UnavailableHTTPClient() : self.http
     let control = ServerControl(log: log, logFile: logFile, reloadConfiguration: plan.reloadConfiguration)
     var composition = Composition(
@@ -48,6 +47,7 @@ struct ServerProcess {
     composition.tracer = tracer
     composition.takeoverSource = opened.takeoverSource
     let node = try Node(composition, settings: plan.settings)
+    try plan.restore?.fill(node, plan, log: log.logger("storage"))
     let systemd = SystemdNotifier()
     node.watch(systemd)
     let server = try listen(node, opened.cluster, log: log.logger("http"))
@@ -120,8 +120,10 @@ struct ServerProcess {
     func server(_ listeners: [ServerPlan.Listener]) throws -> HTTPServer {
       let gateway = gateway(node, listeners)
       let handler: any HTTPHandler = cluster.map { StandbyGateway(gateway, node: node, forwarder: $0) } ?? gateway
+      var settings = listeners.map(\.http)
+      for place in settings.indices { settings[place].spool = plan.spool }
       return try HTTPServer(
-        listeners: listeners.map(\.http), limits: plan.limits, handler: handler,
+        listeners: settings, limits: plan.limits, handler: handler,
         log: { level, message in log.log(LogLevel(api: level) ?? .info, message) })
     }
     guard let nodeSocket = plan.nodeSocket else { return try server(plan.listeners) }

@@ -33,8 +33,10 @@ struct SnapshotInspectCommand: Command {
     do throws(FileError) { bytes = try call.environment.files.read(call.argument(0)).get() } catch {
       throw .local("Error opening snapshot file: \(error)")
     }
-    guard let inspection = SnapshotInspection(bytes) else {
-      throw .local("Error reading snapshot: the file is damaged, incomplete or not a snapshot")
+    let inspection: SnapshotInspection
+    do { inspection = try SnapshotInspection(ByteSource(bytes)) } catch {
+      let reason = (error as? DamagedSnapshot).flatMap { $0.reason.isEmpty ? nil : ": " + $0.reason } ?? ""
+      throw .local("Error reading snapshot: the file is damaged, incomplete or not a snapshot" + reason)
     }
     let usage = call[Self.details] ? counts(inspection, call) : []
     let bytesInAll = usage.reduce(0) { $0 + $1.bytes }

@@ -8,6 +8,7 @@ internal import HTTPClientAPI
 internal import JSONText
 internal import LocalSnapshotStorage
 internal import Primitives
+internal import RequestRetries
 internal import S3SnapshotStorage
 internal import SecretMemory
 internal import SnapshotStorageAPI
@@ -101,20 +102,34 @@ struct SnapshotStorages {
     let credentials: any AWSCredentialSource =
       keys.map { FixedCredentials($0) }
       ?? AWSAddresses.credentials(region: region, environment: environment, http: http).source()
-    let service = AWSService(
+    var service = AWSService(
       "s3", region: region, endpoint: address, credentials: credentials, http: http, clock: .system)
+    service.retries = .patient
     return Bucket(name: name, service: service, isInPath: isInPath, encryption: encryption)
   }
 
+  /// The keys for a restore. AWS's own variables would also replace the keys of the seal.
+  private func restoreKeys() throws -> AWSKeys? {
+    func variable(_ name: String) -> String { environment["COFFER_RESTORE_S3_" + name] ?? "" }
+    let (id, secret) = (variable("ACCESS_KEY_ID"), variable("SECRET_ACCESS_KEY"))
+    guard id.isEmpty == secret.isEmpty else {
+      throw SnapshotStorageError("set both COFFER_RESTORE_S3_ACCESS_KEY_ID and COFFER_RESTORE_S3_SECRET_ACCESS_KEY")
+    }
+    if id.isEmpty { return nil }
+    return AWSKeys(
+      accessKeyID: id, secretKey: SecretBytes(copying: secret.utf8), sessionToken: variable("SESSION_TOKEN"))
+  }
+
   /// - Parameter url: `s3://BUCKET/FOLDER/NAME`.
-  func readObject(_ url: String, receive: (ArraySlice<UInt8>) throws -> Void) throws {
+  func readObject(_ url: String, region: String, endpoint: String, receive: (ArraySlice<UInt8>) throws -> Void) throws {
     let parts = url.utf8.dropFirst("s3://".utf8.count).split(separator: UInt8(ascii: "/")).map {
       String(decoding: $0, as: UTF8.self)
     }
     guard parts.count >= 2, let name = parts.first, let file = parts.last else {
       throw SnapshotStorageError("the URL must have the form s3://BUCKET/NAME")
     }
-    let bucket = bucket(name, region: "", endpoint: "", isInPath: false, keys: nil)
+    let bucket = bucket(
+      name, region: region, endpoint: self.url(endpoint, nil, ""), isInPath: false, keys: try restoreKeys())
     try S3Snapshots(bucket: bucket, folder: parts.dropFirst().dropLast().joined(separator: "/"))
       .read(file, receive: receive)
   }

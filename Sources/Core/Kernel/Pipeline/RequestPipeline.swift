@@ -188,7 +188,8 @@ final class Exchange {
 
   /// Parsing takes many times the size of a body, so a large one needs a token first.
   private(set) lazy var exceedsStrangersBudget: Bool =
-    request.body.count > Self.strangersBodyBytes && !state.isValid(token: request.token, from: request.remoteAddress)
+    (request.spooledBody?.count ?? request.body.count) > Self.strangersBodyBytes
+    && !state.isValid(token: request.token, from: request.remoteAddress)
 
   /// The request's fields, with trimmed identifiers. All later stages use this form.
   func readFields() throws(EngineError) -> JSONObject {

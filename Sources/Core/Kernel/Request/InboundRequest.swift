@@ -19,6 +19,8 @@ package final class InboundRequest: Sendable {
   /// The fields of the query, for operations without a body.
   package let query: JSONObject
   package let body: [UInt8]
+  /// A large snapshot. `body` is empty then.
+  package let spooledBody: ByteSource?
   /// The media type of the body in lower case, without parameters; empty if the header is missing.
   package let contentType: String
   package let headers: any HeaderSource
@@ -43,7 +45,8 @@ package final class InboundRequest: Sendable {
   package let unauthenticatedTraits: RouteTraits
 
   package init(
-    id: String, operation: Operation, path: String, query: JSONObject, body: [UInt8], contentType: String,
+    id: String, operation: Operation, path: String, query: JSONObject, body: [UInt8],
+    spooledBody: ByteSource? = nil, contentType: String,
     headers: any HeaderSource, token: String, wrapTTL: TimeSpan?, wrapsAsJWT: Bool, remoteAddress: String,
     remotePort: Int, clientCertificates: [[UInt8]]? = nil, received: Timestamp, limits: JSONLimits,
     deadline: UInt64 = .max,
@@ -54,6 +57,7 @@ package final class InboundRequest: Sendable {
     self.path = path
     self.query = query
     self.body = body
+    self.spooledBody = spooledBody
     self.contentType = contentType
     self.headers = headers
     self.token = token
@@ -71,7 +75,8 @@ package final class InboundRequest: Sendable {
 
   func withToken(_ token: String) -> InboundRequest {
     InboundRequest(
-      id: id, operation: operation, path: path, query: query, body: body, contentType: contentType, headers: headers,
+      id: id, operation: operation, path: path, query: query, body: body, spooledBody: spooledBody,
+      contentType: contentType, headers: headers,
       token: token, wrapTTL: wrapTTL, wrapsAsJWT: wrapsAsJWT, remoteAddress: remoteAddress, remotePort: remotePort,
       clientCertificates: clientCertificates, received: received, limits: limits, deadline: deadline,
       acceptsUnprintablePaths: acceptsUnprintablePaths,

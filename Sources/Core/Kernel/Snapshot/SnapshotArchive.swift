@@ -26,11 +26,14 @@ enum SnapshotArchive {
     var stateDigest: [UInt8] = []
   }
 
-  static func measure(_ snapshot: any StoreSnapshot) throws -> Measure {
+  /// - Parameter check: gets each entry.
+  static func measure(
+    _ snapshot: any StoreSnapshot, check: (_ key: [UInt8], _ value: [UInt8]) throws -> Void = { _, _ in }
+  ) throws -> Measure {
     var measure = Measure()
     let digest = IncrementalDigest(.sha256)
     digest.update(magic)
-    try forEachPart(of: snapshot) { part, keys in
+    try forEachPart(of: snapshot, check: check) { part, keys in
       measure.stateBytes += part.count
       measure.keys += keys
       digest.update(part)
@@ -58,7 +61,14 @@ enum SnapshotArchive {
     }
     try file(Self.meta, meta)
     try put(Tar.header(state, size: measure.stateBytes, time: time) + magic)
-    try forEachPart(of: snapshot) { part, _ in try put(part) }
+    let digest = IncrementalDigest(.sha256)
+    digest.update(magic)
+    try forEachPart(of: snapshot, check: { _, _ in }) { part, _ in
+      digest.update(part)
+      try put(part)
+    }
+    // The client must not get a file that seems complete.
+    guard digest.finish() == measure.stateDigest else { throw StoreError.damaged("the data changed while it was read") }
     try put(Tar.padding(after: measure.stateBytes))
     try file(sums, sumsText(meta: meta, stateDigest: measure.stateDigest))
     try file(Self.sealedSums, sealedSums)
@@ -70,11 +80,13 @@ enum SnapshotArchive {
 
   /// The entries of `state.bin` in parts of about 64 KiB, each with its number of keys.
   private static func forEachPart(
-    of snapshot: any StoreSnapshot, _ body: (_ part: [UInt8], _ keys: Int) throws -> Void
+    of snapshot: any StoreSnapshot, check: ([UInt8], [UInt8]) throws -> Void,
+    _ body: (_ part: [UInt8], _ keys: Int) throws -> Void
   ) throws {
     var part: [UInt8] = []
     var keys = 0
     try snapshot.forEach { key, value in
+      try check(key, value)
       for count in [key.count, value.count] {
         withUnsafeBytes(of: UInt32(truncatingIfNeeded: count).bigEndian) { part.append(contentsOf: $0) }
       }
@@ -91,35 +103,4 @@ enum SnapshotArchive {
 
   /// The size of an entry in `state.bin`.
   static func recordBytes(key: Int, value: Int) -> Int { 8 + key + value }
-
-  // MARK: Reading
-
-  struct Contents {
-    var entries: [(key: String, value: [UInt8])] = []
-    var meta: [UInt8] = []
-    var sums: [UInt8] = []
-    var sealedSums: [UInt8] = []
-
-    func value(_ key: String) -> [UInt8]? { entries.first { $0.key == key }?.value }
-  }
-
-  /// The maximum size of the unpacked content. It prevents a small file from unpacking to a huge one.
-  private static func maximumContentSize(_ fileBytes: Int) -> Int { max(1 << 20, fileBytes &* 16) }
-
-  /// - Returns: nil if a part is missing or damaged.
-  static func read(_ file: [UInt8]) -> Contents? {
-    let limit = maximumContentSize(file.count)
-    var reader = SnapshotReader()
-    var entries: [(key: String, value: [UInt8])] = []
-    var size = 0
-    do {
-      try reader.read(file[...]) { key, value in
-        size += recordBytes(key: key.utf8.count, value: value.count)
-        guard size <= limit else { throw SnapshotReader.Damaged() }
-        entries.append((key, value))
-      }
-      let parts = try reader.finish()
-      return Contents(entries: entries, meta: parts.meta, sums: parts.sums, sealedSums: parts.sealedSums)
-    } catch { return nil }
-  }
 }

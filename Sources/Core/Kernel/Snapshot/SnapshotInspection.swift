@@ -8,14 +8,16 @@ package struct SnapshotInspection: Sendable {
   /// The keys with the size of their entries in the file, in byte order.
   package let entries: [(key: String, bytes: Int)]
 
-  /// - Returns: nil if the file is damaged, incomplete or not a snapshot.
-  package init?(_ file: [UInt8]) {
-    guard let contents = SnapshotArchive.read(file), let meta = try? JSONParser.parse(contents.meta).objectValue else {
-      return nil
+  /// - Throws: `DamagedSnapshot`, and the errors of the source.
+  package init(_ source: ByteSource) throws {
+    var reader = SnapshotReader(fileBytes: source.count) { _, _ in false }
+    var entries: [(key: String, bytes: Int)] = []
+    try source.read { piece in
+      try reader.read(piece) {
+        entries.append(($0.key, SnapshotArchive.recordBytes(key: $0.key.utf8.count, value: $0.valueBytes)))
+      }
     }
-    self.meta = meta
-    entries = contents.entries.map { entry in
-      (entry.key, SnapshotArchive.recordBytes(key: entry.key.utf8.count, value: entry.value.count))
-    }
+    meta = try reader.finish().meta
+    self.entries = entries
   }
 }

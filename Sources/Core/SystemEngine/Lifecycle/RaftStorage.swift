@@ -185,7 +185,8 @@ extension SystemEngine {
   }
 
   private static func restore(_ call: Call, force: Bool) throws -> Reply {
-    try call.session.node.restore(call.rawBody, force: force, leaving: 1)
+    let session = try call.session
+    try session.node.restore(session.inbound.spooledBody ?? ByteSource(call.rawBody), force: force, leaving: 1)
     return .none
   }
 }

@@ -59,11 +59,12 @@ extension Connection {
   private func respond(
     _ head: RequestHead, _ body: [UInt8], _ rest: UnsafeBufferPointer<UInt8>, _ worker: Worker
   ) -> Outcome? {
-    let request = HTTPRequest(
+    var request = HTTPRequest(
       method: head.method, path: head.path, query: head.query, headers: head.headers, body: body, listener: listener,
       remoteAddress: peer.host, remotePort: peer.port, isTLS: isTLS,
       protocolName: head.minorVersion == 0 ? "HTTP/1.0" : "HTTP/1.1", clientCertificates: certificates,
       arrived: requestStart)
+    request.completeBody(in: parser.spooledBody.take())
     let response = reactor.respond(to: request)
     hasServed = true
     served += 1

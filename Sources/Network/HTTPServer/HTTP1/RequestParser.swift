@@ -39,6 +39,7 @@ struct RequestParser {
   private let headerBytes: Int
   private let headerCount: Int
   private let maxBody: Int
+  private let spool: SpoolFolder?
 
   private var state = State.head
   /// An unfinished head, or an unfinished line of a trailer section.
@@ -46,11 +47,14 @@ struct RequestParser {
   private var progress = HeadProgress()
   private var current = RequestHead()
   private var body: [UInt8] = []
+  /// What comes before `body`, if that is too much for memory. The caller takes it with the request.
+  var spooledBody: SpoolFile?
   /// Bytes of chunk extensions and trailers in this request. They are ignored, so their limit is low.
   private var overhead = 0
 
   /// - Parameter maxBody: in bytes. Zero or less means no limit.
-  init(headerBytes: Int, headerCount: Int, maxBody: Int) {
+  init(headerBytes: Int, headerCount: Int, maxBody: Int, spool: SpoolFolder? = nil) {
+    self.spool = spool
     self.headerBytes = headerBytes
     self.headerCount = headerCount
     self.maxBody = maxBody > 0 ? maxBody : .max
@@ -83,6 +87,7 @@ struct RequestParser {
       state = .failed(error)
       partial = []
       body = []
+      spooledBody = nil
       return (input.count, .failure(error))
     }
   }
@@ -208,6 +213,7 @@ struct RequestParser {
 
   private mutating func append(_ input: UnsafeBufferPointer<UInt8>, _ count: Int) {
     body.append(contentsOf: UnsafeBufferPointer(rebasing: input[..<count]))
+    spool?.drain(&body, of: current.path, into: &spooledBody)
   }
 
   /// Parses everything except the data of chunks (RFC 9112, section 7.1), byte by byte.
@@ -220,7 +226,7 @@ struct RequestParser {
         return
       }
       guard digits > 0 else { throw .badRequest("malformed chunk length") }
-      guard value <= maxBody &- body.count else { throw .bodyTooLarge }
+      guard value <= maxBody &- body.count &- (spooledBody?.count ?? 0) else { throw .bodyTooLarge }
       switch byte {
       case 13: state = .chunkSizeEnd(size: value)
       case UInt8(ascii: ";"): state = .chunkExtension(size: value)

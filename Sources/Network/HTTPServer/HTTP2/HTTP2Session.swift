@@ -279,6 +279,7 @@ final class HTTP2Session: @unchecked Sendable {
     stream.isRefused = true
     bufferedBytes -= stream.body.count
     stream.body = []
+    stream.spooledBody = nil
     var response = reactor.handler.failure(failure, listener: listener)
     switch response.body {
     case .bytes: break
@@ -378,12 +379,15 @@ final class HTTP2Session: @unchecked Sendable {
 
   fileprivate func data(_ id: Int32, _ bytes: UnsafeBufferPointer<UInt8>) {
     guard let stream = streams[id], !stream.isRefused else { return }
-    if settings.maxRequestBytes > 0, bytes.count > settings.maxRequestBytes - stream.body.count {
+    let before = stream.body.count
+    if settings.maxRequestBytes > 0, bytes.count > settings.maxRequestBytes - before - (stream.spooledBody?.count ?? 0)
+    {
       fail(stream, .bodyTooLarge)
       return
     }
     stream.body.append(contentsOf: bytes)
-    bufferedBytes += bytes.count
+    settings.spool?.drain(&stream.body, of: stream.path, into: &stream.spooledBody)
+    bufferedBytes += stream.body.count - before
   }
 
   fileprivate func streamEnds(_ id: Int32) {
@@ -405,14 +409,12 @@ final class HTTP2Session: @unchecked Sendable {
     running += 1
     let body = stream.body
     stream.body = []
-    ready.append(
-      (
-        stream.id,
-        HTTPRequest(
-          method: stream.method, path: stream.path, query: stream.query, headers: stream.takeHeaders(), body: body,
-          listener: listener, remoteAddress: peer.host, remotePort: peer.port, isTLS: isTLS,
-          protocolName: "HTTP/2.0", clientCertificates: certificates, arrived: stream.started)
-      ))
+    var request = HTTPRequest(
+      method: stream.method, path: stream.path, query: stream.query, headers: stream.takeHeaders(), body: body,
+      listener: listener, remoteAddress: peer.host, remotePort: peer.port, isTLS: isTLS,
+      protocolName: "HTTP/2.0", clientCertificates: certificates, arrived: stream.started)
+    request.completeBody(in: stream.spooledBody.take())
+    ready.append((stream.id, request))
   }
 
   fileprivate func resetByClient() {

@@ -18,6 +18,8 @@ final class HTTP2Stream {
   let started = WallClock.monotonicNanoseconds()
 
   var body: [UInt8] = []
+  /// What comes before `body`, if that is too much for memory.
+  var spooledBody: SpoolFile?
   /// The client has not ended the request.
   var isReceiving = true
   /// The server has responded before the request was complete, and ignores the rest.

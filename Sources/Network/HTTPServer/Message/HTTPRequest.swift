@@ -11,6 +11,8 @@ package struct HTTPRequest: Sendable {
   package var headers: HTTPHeaders
   /// Without transfer coding.
   package var body: [UInt8]
+  /// A large body for one of the paths in `ListenerSettings.spool`. `body` is empty then.
+  package var spooledBody: SpoolFile?
   /// The index of the listener in the list that the server was created with.
   package var listener: Int
   /// The peer's numeric address. Empty for a Unix socket.

@@ -86,7 +86,7 @@ final class Connection: @unchecked Sendable {
     isTLS = transport.isTLS
     parser = RequestParser(
       headerBytes: reactor.limits.headerBytes, headerCount: reactor.limits.headerCount,
-      maxBody: settings.maxRequestBytes)
+      maxBody: settings.maxRequestBytes, spool: settings.spool)
   }
 
   var descriptor: Int32 { transport.descriptor }

@@ -14,6 +14,8 @@ package struct ListenerSettings: Sendable {
   package var tls: TLSSettings?
   /// The maximum size of a body in bytes. Zero or less means no limit.
   package var maxRequestBytes: Int
+  /// Nil keeps all bodies in memory.
+  package var spool: SpoolFolder?
   /// Nil means `ServerLimits.timeouts`.
   package var timeouts: ClientTimeouts?
 

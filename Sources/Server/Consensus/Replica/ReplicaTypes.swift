@@ -19,7 +19,7 @@ package struct ReplicaSettings: Sendable {
   package var handoverTimeout: Milliseconds = 4600
   package var entriesInFlight = 4096
   package var messageBytes = 1 << 20
-  package var memoryBytes = 64 << 20
+  package var memoryBytes = 4 << 20
 
   package init() {}
 }

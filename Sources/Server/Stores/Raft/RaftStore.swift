@@ -12,7 +12,7 @@ package final class RaftStore: PhysicalStore {
   typealias Outcome = Result<CommitIndex, StoreError>
 
   let settings: RaftStoreSettings
-  private let limits: StoreLimits
+  let limits: StoreLimits
   let log: OwnedLog
   let state: OverlaidState
   let random: RandomSource
@@ -50,6 +50,7 @@ package final class RaftStore: PhysicalStore {
     let lock = try FolderLock(folder: settings.folder)
     try IncomingState.completeAdoption(folder: settings.folder)
     let stateFolder = settings.folder + "/state"
+    LMDBSuccessor.remove(in: stateFolder)
     let state = try LMDBState(folder: stateFolder)
     do throws(FileError) {
       try files.syncFolder(stateFolder)
@@ -236,34 +237,6 @@ package final class RaftStore: PhysicalStore {
   package func snapshot() throws(StoreError) -> any StoreSnapshot {
     let (view, index) = try state.view()
     return RaftSnapshot(view, index: index)
-  }
-
-  /// The state database gets the new contents in one step, which is durable or has no effect. The log only gets an
-  /// entry that marks the position. A store with followers would have to send them a snapshot.
-  package func replaceAll(_ replacement: any StoreContents) throws(StoreError) -> CommitIndex {
-    try limits.check(replacement)
-    var contents: [WriteBatch.Write] = []
-    try replacement.read { key, value in
-      let key = String(decoding: key, as: UTF8.self)
-      if !key.hasPrefix(StagedContents.reserved) { contents.append(.put(key: key, value: value)) }
-    }
-    if belongsToCluster.withLock({ $0 }) { return try replaceInCluster(contents) }
-    let outcome = queue.exclusively { () -> Outcome in
-      do throws(StoreError) { return .success(try replaceState(contents)) } catch { return .failure(error) }
-    }
-    guard let outcome else { throw .unavailable("the store is closed") }
-    return try outcome.get()
-  }
-
-  private func replaceState(_ contents: [WriteBatch.Write]) throws(StoreError) -> CommitIndex {
-    let position = LogPosition(index: state.committed.index + 1, term: term)
-    var changes = Changes()
-    changes.apply([.deletePrefix("")] + contents, index: position.index)
-    try state.replace(with: changes, at: position) { () throws(StoreError) in
-      try saveTerm()
-      try log.segments.append([LogEntry(index: position.index, term: term, kind: .barrier, payload: [])])
-    }
-    return position.index
   }
 
   /// Writes the changes in memory to the state database, and deletes the part of the log that is no longer needed.

@@ -63,13 +63,15 @@ private struct Diagnose: Command {
       .on(folder + "config?list=true", 200, #"{"request_id":"r","data":{"keys":["disk","s3"]}}"#)
       .on(
         folder + "status/disk", 200,
-        #"{"request_id":"r","data":{"last_snapshot_url":"file:///a","last_snapshot_end":"2023-09-01T00:00:00Z"}}"#
+        #"{"request_id":"r","data":{"last_snapshot_url":"file:///a","last_snapshot_end":"2023-09-01T00:00:00Z","#
+          + #""last_snapshot_error":"not deleted"}}"#
       )
       .on(
         folder + "status/s3", 200,
         #"{"request_id":"r","data":{"consecutive_errors":1,"last_snapshot_error":"no bucket","last_snapshot_url":""}}"#)
     #expect(run() == 2)
     #expect(fixture.output.contains("[failure] snapshots: the schedule s3 fails: no bucket"), "\(fixture.output)")
+    #expect(fixture.output.contains("[warning] snapshots: the schedule disk: not deleted"), "\(fixture.output)")
     #expect(fixture.output.contains("[failure] snapshots: the last good one is "), "\(fixture.output)")
   }
 

@@ -189,9 +189,6 @@ import Testing
     fixture.on("GET /v1/sys/storage/raft/snapshot", 400, refusal("raft storage is not in use"))
     #expect(fixture.run("operator", "raft", "snapshot", "save", "t.snap") == 2)
     #expect(fixture.files.keys.sorted() == ["s.snap"])
-    fixture.on("POST /v1/sys/storage/raft/snapshot-force", 204)
-    #expect(fixture.run("operator", "raft", "snapshot", "restore", "-force", "s.snap") == 0)
-    #expect(fixture.body(2) == "tar")
   }
 
   @Test func printsAutopilotState() {

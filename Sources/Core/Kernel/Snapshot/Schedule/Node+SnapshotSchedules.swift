@@ -113,13 +113,14 @@ extension Node {
     do {
       let storage = try storage(schedule)
       let file = schedule.fileName(start)
+      if previous.consecutiveErrors > 0 { try checkReading(schedule, at: start, in: storage) }
       let (bytes, sha256) = try store(file, in: storage, state)
       status.last = SnapshotScheduleStatus.Success(
         start: start, end: composition.clock.now(), url: storage.url(of: file), bytes: bytes, sha256: sha256)
       (status.error, status.consecutiveErrors) = ("", 0)
       composition.metrics.gauge("vault.autosnapshots.snapshot.size", [("name", name)]).set(Double(bytes))
       log.info("stored and verified a snapshot", [("schedule", name), ("url", storage.url(of: file))])
-      deleteExpired(schedule, newest: file, in: storage)
+      status.error = deleteExpired(schedule, newest: file, in: storage)
     } catch {
       if state.snapshotTimer.isStopping { return previous }
       status.error = Self.text(error)
@@ -137,21 +138,43 @@ extension Node {
     return status
   }
 
-  private func deleteExpired(_ schedule: SnapshotSchedule, newest: String, in storage: any SnapshotStorage) {
+  /// - Returns: why an old snapshot is still there, or an empty text.
+  private func deleteExpired(_ schedule: SnapshotSchedule, newest: String, in storage: any SnapshotStorage) -> String {
+    var failures: [String] = []
     do {
       let names = try storage.names(beginningWith: schedule.filePrefix)
-      for name in schedule.expired(names, newest: newest) { try storage.delete(name) }
-    } catch {
-      log.error("old snapshots could not be deleted", [("error", Self.text(error))])
-    }
+      // One locked file must not keep the others, but a storage that is away must not be asked for each of them.
+      for name in schedule.expired(names, newest: newest) where failures.count < 3 {
+        do { try storage.delete(name) } catch { failures.append(Self.text(error)) }
+      }
+    } catch { failures.append(Self.text(error)) }
+    guard let failure = failures.first else { return "" }
+    log.error("old snapshots could not be deleted", [("error", failure)])
+    return "old snapshots could not be deleted: \(failure)"
   }
 
-  /// Stores a snapshot, reads it back and decrypts every value. This calls no seal and no other system but the storage.
+  /// Throws if the storage has a recent snapshot that it does not give back. Untested files stay, so each attempt would
+  /// add one.
+  private func checkReading(_ schedule: SnapshotSchedule, at now: Timestamp, in storage: any SnapshotStorage) throws {
+    struct Enough: Error {}
+    let (first, last) = (schedule.fileName(now - schedule.interval), schedule.fileName(now))
+    let names = (try? storage.names(beginningWith: schedule.filePrefix)) ?? []
+    guard let recent = names.filter({ $0.utf8.count == last.utf8.count && $0 > first && $0 <= last }).max() else {
+      return
+    }
+    do { try storage.read(recent) { _ in throw Enough() } } catch is Enough {} catch { throw Self.untested(error) }
+  }
+
+  private static func untested(_ error: any Error) -> SnapshotStorageError {
+    SnapshotStorageError("the snapshot was stored, but could not be read back for its test: \(text(error))")
+  }
+
+  /// Stores a snapshot, whose values `snapshot` has decrypted, and compares it with what the storage gives back. This
+  /// calls no seal and no other system but the storage.
   private func store(
     _ file: String, in storage: any SnapshotStorage, _ state: ActiveState
   ) throws -> (bytes: Int, sha256: String) {
     let write = try snapshot(state)
-    var check = try state.barrier.copyCheck()
     let sent = IncrementalDigest(.sha256)
     var count = 0
     try storage.store(file) { send in
@@ -164,27 +187,21 @@ extension Node {
     }
     do {
       let received = IncrementalDigest(.sha256)
-      var reader = SnapshotReader()
+      var reader = SnapshotReader(fileBytes: count) { _, _ in false }
       try storage.read(file) { piece in
         if state.snapshotTimer.isStopping { throw SnapshotStorageError("the node is being sealed") }
         received.update(piece)
-        try reader.read(piece) { key, value in
-          try check.check(key, value)
-          if key == StoragePaths.sealConfiguration { _ = try SealConfiguration(bytes: value) }
-        }
+        try reader.read(piece) { _ in }
       }
-      let parts = try reader.finish()
-      try check.finish()
+      _ = try reader.finish()
       let digest = sent.finish()
-      guard received.finish() == digest, try isSealed(parts.sums, as: parts.sealedSums, state) else {
-        throw SnapshotReader.Damaged()
-      }
+      guard received.finish() == digest else { throw DamagedSnapshot() }
       return (count, Hex.encode(digest))
-    } catch {
+    } catch let damage as DamagedSnapshot {
       // Nobody should find a file there that does not restore.
-      try? storage.delete(file)
-      throw SnapshotStorageError("the stored snapshot failed its test and was deleted: \(Self.text(error))")
-    }
+      let fate = (try? storage.delete(file)) == nil ? "could not be deleted" : "was deleted"
+      throw SnapshotStorageError("the stored snapshot failed its test and \(fate): \(damage)")
+    } catch { throw Self.untested(error) }
   }
 
   private static func text(_ error: any Error) -> String {

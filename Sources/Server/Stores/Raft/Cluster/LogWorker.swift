@@ -118,7 +118,8 @@ final class LogWorker: Sendable {
         reports.saved()
       case .action(.append(let more)): entries = more
       case .action(.sendStored(var message, let count, let receiver)):
-        message.entries = try log.segments.read(from: message.previous.index + 1, atMost: min(count, Self.readLimit))
+        message.entries = try log.segments.read(
+          from: message.previous.index + 1, atMost: min(count, Self.readLimit), bytes: 4 << 20)
         if message.entries.first?.index == message.previous.index + 1 { reports.read(message, receiver) }
       case .action: break
       }

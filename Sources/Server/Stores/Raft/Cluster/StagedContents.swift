@@ -9,7 +9,7 @@ enum StagedContents {
   /// The keys of the cluster's own records, which are no part of snapshots.
   static let reserved = "raft/"
   static let folder = "raft/restore/"
-  private static let partBytes = 1 << 20
+  static let partBytes = 256 << 10
 
   static let clear = WriteBatch(writes: [.deletePrefix(folder)])
   /// Replaces the data. No other entry has this payload.
@@ -27,9 +27,14 @@ enum StagedContents {
     entry.kind == .batch && entry.payload.count == replacementPayload.count && entry.payload == replacementPayload
   }
 
+  static func isPart(_ writes: [WriteBatch.Write]) -> Bool {
+    guard writes.count == 1, case .put(let key, _) = writes[0] else { return false }
+    return key.hasPrefix(folder)
+  }
+
   /// Stores the contents. Each part becomes one log entry.
   static func store(
-    _ contents: [WriteBatch.Write], commit: (WriteBatch) throws(StoreError) -> CommitIndex
+    _ contents: any StoreContents, commit: (WriteBatch) throws(StoreError) -> CommitIndex
   ) throws(StoreError) -> [Part] {
     var parts: [Part] = []
     var part: [WriteBatch.Write] = []
@@ -37,21 +42,23 @@ enum StagedContents {
     func finish() throws(StoreError) {
       let digits = String(parts.count + 1)
       let key = folder + String(repeating: "0", count: max(0, 8 - digits.utf8.count)) + digits
-      parts.append((key, try commit(WriteBatch(writes: [.put(key: key, value: BatchCodec.encode(part))]))))
+      let value = BatchCodec.encode(part)
       (part, bytes) = ([], 0)
+      parts.append((key, try commit(WriteBatch(writes: [.put(key: key, value: value)]))))
     }
-    for write in contents {
-      part.append(write)
-      if case .put(let key, let value) = write { bytes += key.utf8.count + value.count }
+    try contents.read { (key, value) throws(StoreError) in
+      part.append(.put(key: String(decoding: key, as: UTF8.self), value: value))
+      bytes += key.count + value.count
       if bytes >= partBytes { try finish() }
     }
     if !part.isEmpty { try finish() }
     return parts
   }
 
-  /// What the replacement writes, if `view` contains all earlier entries.
-  static func writes(in view: LayeredView) throws(StoreError) -> [WriteBatch.Write] {
-    var writes: [WriteBatch.Write] = [.deletePrefix("")]
+  /// Visits all keys of the state after the replacement, if `view` contains all earlier entries.
+  static func read(
+    in view: LayeredView, _ body: (_ key: [UInt8], _ value: [UInt8]) throws(StoreError) -> Void
+  ) throws(StoreError) {
     let prefix = Array(folder.utf8)
     var keys = OrderedKeys(view)
     var next = try keys.first(from: prefix)
@@ -59,11 +66,10 @@ enum StagedContents {
       guard let value = try view.value(key), let part = BatchCodec.decode(value.bytes) else {
         throw .damaged("a part of a restored snapshot is damaged. Empty the data folder and join the node again.")
       }
-      writes += part
+      for case .put(let key, let value) in part { try body(Array(key.utf8), value) }
       next = try keys.first(from: key + [0])
     }
     let record = Array(ClusterRecord.key.utf8)
-    if let members = try view.value(record) { writes.append(.put(key: ClusterRecord.key, value: members.bytes)) }
-    return writes
+    if let members = try view.value(record) { try body(record, members.bytes) }
   }
 }

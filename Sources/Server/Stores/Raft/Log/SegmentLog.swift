@@ -313,8 +313,9 @@ final class SegmentLog {
   // MARK: Reading
 
   /// The entries from `index` on, at most `limit`. At least one if `index` exists.
-  func read(from index: UInt64, atMost limit: Int) throws(StoreError) -> [LogEntry] {
+  func read(from index: UInt64, atMost limit: Int, bytes byteLimit: Int = .max) throws(StoreError) -> [LogEntry] {
     var entries: [LogEntry] = []
+    var size = 0
     var low = 0
     var high = frames.count
     while low < high {
@@ -322,7 +323,8 @@ final class SegmentLog {
       if frames[middle].firstIndex + frames[middle].count <= index { low = middle + 1 } else { high = middle }
     }
     for frame in frames[low...] where frame.count > 0 {
-      guard entries.count < limit else { break }
+      guard entries.count < limit, size < byteLimit else { break }
+      size += frame.size
       guard let segment = segments.first(where: { $0.number == frame.segment }) else { break }
       do throws(FileError) {
         let bytes = try segment.file.read(at: frame.offset, count: frame.size)

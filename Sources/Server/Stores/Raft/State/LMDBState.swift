@@ -12,7 +12,7 @@ final class LMDBState: StateStorage, @unchecked Sendable {
   // transaction.
   private let environment: OpaquePointer
   private let table: MDB_dbi
-  private let folder: String
+  let folder: String
   private let sliceBytes: Int
   private let partSize: Int
   private let readers = Striped { Readers() }
@@ -196,10 +196,6 @@ final class LMDBState: StateStorage, @unchecked Sendable {
 
   func advance(by changes: Changes, to position: LogPosition) throws(StoreError) {
     try apply(changes, upTo: position, partSize: partSize)
-  }
-
-  func replace(by changes: Changes, at position: LogPosition) throws(StoreError) {
-    try apply(changes, upTo: position, partSize: .max)
   }
 
   private func apply(_ changes: Changes, upTo position: LogPosition, partSize: Int) throws(StoreError) {

@@ -1,3 +1,4 @@
+internal import CSystem
 internal import Consensus
 internal import Primitives
 internal import StorageAPI
@@ -11,6 +12,11 @@ final class OverlaidState: Sendable {
     var active = Changes()
     /// Changes that are being written to disk.
     var frozen: (changes: Changes, position: LogPosition)?
+    /// Restores that are committed, but not on disk yet, each with the changes before it. They come after `frozen` and
+    /// before `active`.
+    var restores: [(changes: Changes, position: LogPosition)] = []
+    /// The last entry with a part of `StagedContents`.
+    var lastPart: CommitIndex = 0
     var committed: LogPosition
     var flushed: LogPosition
     var flushFailure: StoreError?
@@ -24,6 +30,8 @@ final class OverlaidState: Sendable {
     var lists: UInt64 = 0
 
     var byteCount: Int { active.byteCount + (frozen?.changes.byteCount ?? 0) }
+    var isStaging: Bool { lastPart > flushed.index }
+    var isReadable: Bool { !isReplacing && restores.isEmpty }
     var layers: [Changes] { frozen.map { [active, $0.changes] } ?? [active] }
 
     func checkOpen() throws(StoreError) {
@@ -34,6 +42,7 @@ final class OverlaidState: Sendable {
   private static let stepBytes = 16 << 20
   private static let memoryBytes = 96 << 20
   private static let importStepBytes = 4 << 20
+  private static let stagingStepBytes = 1 << 20
 
   /// The number of changes that makes a step due.
   private let stepEntries: Int
@@ -143,10 +152,13 @@ final class OverlaidState: Sendable {
   private func whileReadable<R>(_ read: (inout Memory) throws(StoreError) -> R?) throws(StoreError) -> R {
     while true {
       let result = try memory.withLock { memory throws(StoreError) -> R? in
-        memory.isReplacing ? nil : try read(&memory)
+        if memory.isReadable { return try read(&memory) }
+        try memory.checkOpen()
+        if !memory.isReplacing, let failure = memory.flushFailure { throw failure }
+        return nil
       }
       if let result { return result }
-      _ = memory.wait { $0.isReplacing ? nil : () }
+      _ = memory.wait { $0.isReadable || $0.isClosed || !$0.isReplacing && $0.flushFailure != nil ? () : nil }
       disk.waitUntilReadable()
     }
   }
@@ -209,7 +221,9 @@ final class OverlaidState: Sendable {
   /// complete step.
   func waitForCapacity() throws(StoreError) {
     let failure = memory.wait { memory -> StoreError?? in
-      if memory.byteCount < (memory.isImporting ? 2 * Self.importStepBytes : Self.memoryBytes) { return .some(nil) }
+      let limit = memory.isImporting ? 2 * Self.importStepBytes : Self.memoryBytes
+      let mustStage = memory.isStaging && memory.flushFailure == nil && memory.byteCount >= 3 * Self.stagingStepBytes
+      if memory.byteCount < limit && !mustStage { return .some(nil) }
       return memory.flushFailure.map { .some($0) }
     }
     if let failure, let failure { throw failure }
@@ -220,20 +234,22 @@ final class OverlaidState: Sendable {
     var rest = entries[...]
     while let place = rest.firstIndex(where: StagedContents.isReplacement) {
       try applyOrdinary(Array(rest[..<place]))
-      try replaceByStagedContents(at: entries[place].position)
+      replaceByStagedContents(at: entries[place].position)
       rest = rest[(place + 1)...]
     }
     try applyOrdinary(Array(rest))
   }
 
-  private func replaceByStagedContents(at position: LogPosition) throws(StoreError) {
-    let view = try view().layers
-    defer { view.state.end() }
-    let writes = try StagedContents.writes(in: view)
-    makeVisible(upTo: position, isEverything: true) { memory in
+  /// The next step writes the new state, because that takes too long for the thread that applies entries. Readers wait
+  /// until then.
+  private func replaceByStagedContents(at position: LogPosition) {
+    memory.update { memory in
       _ = memory.proposals.removeCommitted(upTo: position.index)
-      return [(position.index, writes)]
+      memory.restores.append((memory.active, position))
+      memory.active = Changes()
+      memory.committed = position
     }
+    tellObservers { [.everything(index: position.index)] }
   }
 
   private func applyOrdinary(_ entries: [LogEntry]) throws(StoreError) {
@@ -259,19 +275,17 @@ final class OverlaidState: Sendable {
   /// Makes committed entries visible.
   func apply(_ entries: [EntryWrites], upTo position: LogPosition) { makeVisible(upTo: position) { _ in entries } }
 
-  private func makeVisible(
-    upTo position: LogPosition, isEverything: Bool = false, _ committed: (inout Memory) -> [EntryWrites]
-  ) {
+  private func makeVisible(upTo position: LogPosition, _ committed: (inout Memory) -> [EntryWrites]) {
     let (entries, wake) = memory.withLock { memory -> ([EntryWrites], Bool) in
       let entries = committed(&memory)
       let wasDue = memory.active.isEmpty ? nil : isDue(memory)
       for entry in entries { memory.active.apply(entry.writes, index: entry.index) }
+      if let part = entries.last(where: { StagedContents.isPart($0.writes) }) { memory.lastPart = part.index }
       memory.committed = position
       return (entries, wasDue != isDue(memory))
     }
     if wake { memory.update { _ in } }
     tellObservers {
-      if isEverything { return [.everything(index: position.index)] }
       var changes = entries.map { StoreChange.writes($0.writes, index: $0.index) }
       // Observers can tell from the last index whether they know of everything that is visible.
       if entries.last?.index != position.index { changes.append(.writes([], index: position.index)) }
@@ -289,12 +303,17 @@ final class OverlaidState: Sendable {
     }
   }
 
-  /// Replaces all contents on disk.
+  /// Replaces all contents on disk. The caller must prevent commits meanwhile.
   /// - Parameter logging: appends an entry with this position to the log. The entry does not contain the data.
   func replace(
-    with changes: Changes, at position: LogPosition, logging: () throws(StoreError) -> Void
+    with contents: any StoreContents, at position: LogPosition, logging: () throws(StoreError) -> Void
   ) throws(StoreError) {
     try writeLock.withTurn { (_) throws(StoreError) in
+      let successor = try disk.successor()
+      try contents.read { (key, value) throws(StoreError) in
+        try successor.put(key, StoredValue(bytes: value, index: position.index))
+      }
+      try successor.finish(at: position)
       try logging()
       // Readers wait, so that they never see the new state below old changes.
       memory.withLock { memory in
@@ -302,15 +321,27 @@ final class OverlaidState: Sendable {
         memory.isReplacing = true
       }
       defer { memory.update { $0.isReplacing = false } }
-      try disk.replace(by: changes, at: position)
-      memory.withLock { memory in
+      try adopt(successor, at: position) { memory in
         memory.active = Changes()
         memory.frozen = nil
-        memory.flushed = position
-        memory.flushFailure = nil
       }
     }
     tellObservers { [.everything(index: position.index)] }
+  }
+
+  /// The caller must hold `writeLock`.
+  private func adopt(
+    _ successor: any SuccessorState, at position: LogPosition, _ forget: (inout Memory) -> Void
+  ) throws(StoreError) {
+    let (old, new) = (disk, try successor.adopt())
+    memory.update { memory in
+      forget(&memory)
+      memory.disk = new
+      memory.flushed = position
+      memory.flushFailure = nil
+    }
+    // Closing waits for readers, such as a slow client that saves a snapshot.
+    if old as AnyObject !== new as AnyObject { BackgroundThread { old.close() }?.detach() }
   }
 
   /// Continues with the state of another node, which contains all entries up to `position`. Readers wait meanwhile.
@@ -326,6 +357,7 @@ final class OverlaidState: Sendable {
       memory.withLock { memory in
         memory.disk = new
         memory.proposals.removeAll()
+        memory.restores = []
         memory.active = Changes()
         memory.frozen = nil
         memory.committed = position
@@ -339,14 +371,15 @@ final class OverlaidState: Sendable {
   // MARK: Steps to disk
 
   private func isDue(_ memory: Memory) -> Bool {
-    memory.active.entryCount >= stepEntries
+    memory.active.entryCount >= stepEntries || !memory.restores.isEmpty
+      || memory.isStaging && memory.byteCount >= Self.stagingStepBytes
       || memory.active.byteCount >= (memory.isImporting ? Self.importStepBytes : Self.stepBytes)
   }
 
   /// Waits until there are changes, and then until a step is due or `delay` has passed.
   /// - Returns: false if this is the last step.
   func waitForStep(atMost delay: TimeSpan) -> Bool {
-    _ = memory.wait { $0.isStopping || !$0.active.isEmpty || $0.frozen != nil ? () : nil }
+    _ = memory.wait { $0.isStopping || !$0.active.isEmpty || $0.frozen != nil || !$0.restores.isEmpty ? () : nil }
     _ = memory.wait(atMost: delay) { memory in
       memory.isStopping || (memory.flushFailure == nil && isDue(memory)) ? () : nil
     }
@@ -356,12 +389,51 @@ final class OverlaidState: Sendable {
   /// Writes the changes in memory to disk.
   /// - Returns: the position up to which the log is no longer needed. Nil if there was nothing to do.
   func step() throws(StoreError) -> LogPosition? {
-    try writeLock.withTurn { (_) throws(StoreError) in try stepLocked() }
+    try writeLock.withTurn { (_) throws(StoreError) in
+      let isStaging = memory.withLock { $0.isStaging }
+      var flushed = try stepLocked()
+      // Parts pass through many threads, and the allocator would keep free memory for each of them.
+      if isStaging { malloc_trim(0) }
+      while let restore = memory.withLock({ $0.frozen == nil ? $0.restores.first : nil }) {
+        do throws(StoreError) { try restoreLocked(restore.changes, at: restore.position) } catch {
+          note(error)
+          throw error
+        }
+        flushed = restore.position
+      }
+      return flushed
+    }
+  }
+
+  /// Makes the staged contents the state. Until that is done, the log and the old state can repeat it after a crash.
+  private func restoreLocked(_ changes: Changes, at position: LogPosition) throws(StoreError) {
+    let successor = try disk.successor()
+    do {
+      disk.waitUntilReadable()
+      guard let reading = try disk.beginReading() else { throw .unavailable("the state database is busy") }
+      defer { reading.end() }
+      try StagedContents.read(in: LayeredView(layers: [changes], state: reading)) { (key, value) throws(StoreError) in
+        try successor.put(key, StoredValue(bytes: value, index: position.index))
+      }
+    }
+    try successor.finish(at: position)
+    try adopt(successor, at: position) { $0.restores.removeFirst() }
+  }
+
+  private func note(_ error: StoreError) {
+    let previousFailure = memory.update { memory -> StoreError? in
+      defer { memory.flushFailure = error }
+      return memory.flushFailure
+    }
+    counters.withLock { $0.flushFailures &+= 1 }
+    if previousFailure != error {
+      report("error", "cannot write the state database: \(error.text); the log still contains all changes")
+    }
   }
 
   private func stepLocked() throws(StoreError) -> LogPosition? {
     let work = memory.withLock { memory -> (changes: Changes, position: LogPosition)? in
-      if memory.frozen == nil, !memory.active.isEmpty {
+      if memory.frozen == nil, memory.restores.isEmpty, !memory.active.isEmpty {
         memory.frozen = (memory.active, memory.committed)
         memory.active = Changes()
       }
@@ -372,14 +444,7 @@ final class OverlaidState: Sendable {
     do throws(StoreError) {
       try disk.advance(by: work.changes, to: work.position)
     } catch {
-      let previousFailure = memory.update { memory -> StoreError? in
-        defer { memory.flushFailure = error }
-        return memory.flushFailure
-      }
-      counters.withLock { $0.flushFailures &+= 1 }
-      if previousFailure != error {
-        report("error", "cannot write the state database: \(error.text); the log still contains all changes")
-      }
+      note(error)
       throw error
     }
     let recovered = memory.update { memory -> Bool in

@@ -15,8 +15,8 @@ protocol StateStorage: Sendable {
   /// Returns when the changes and the position are durable. Before that, and after an error, the state may contain some
   /// of the changes, but not the position. The log contains all of them.
   func advance(by changes: Changes, to position: LogPosition) throws(StoreError)
-  /// The same for changes that the log does not contain. After an error, none of them is in the state.
-  func replace(by changes: Changes, at position: LogPosition) throws(StoreError)
+  /// An empty state that can replace this one.
+  func successor() throws(StoreError) -> any SuccessorState
   /// Releases memory that only caches the files.
   func trim()
   /// Waits for readers and closes the files.

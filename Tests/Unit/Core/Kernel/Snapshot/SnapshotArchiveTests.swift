@@ -21,17 +21,52 @@ private func archive(_ values: [(String, [UInt8])]) throws -> [UInt8] {
   return out
 }
 
+/// Entries in any order.
+private final class Listed: StoreSnapshot {
+  let index: CommitIndex = 1
+  let keys: [String]
+
+  init(_ keys: [String]) { self.keys = keys }
+
+  func forEach(_ body: (_ key: [UInt8], _ value: [UInt8]) throws -> Void) throws {
+    for key in keys { try body(Array(key.utf8), [1]) }
+  }
+}
+
+private func isRefused(_ file: [UInt8]) -> Bool { (try? SnapshotContents(ByteSource(file))) == nil }
+
 @Suite struct SnapshotArchiveTests {
   private let values: [(String, [UInt8])] = [
     ("a", []), ("a/b", [UInt8](repeating: 7, count: 200_000)), ("ä", [0, 255]), ("z", Array("value".utf8)),
   ]
 
   @Test func archiveIsReadBack() throws {
-    let contents = try #require(SnapshotArchive.read(archive(values)))
-    #expect(contents.entries.map(\.key) == ["a", "a/b", "z", "ä"])
-    #expect(contents.value("a/b") == values[1].1)
-    #expect(contents.value("ä") == [0, 255])
-    #expect(contents.sealedSums == [1, 2, 3])
+    let file = try archive(values)
+    let source = ByteSource(count: file.count) { receive in
+      for start in stride(from: 0, to: file.count, by: 997) { try receive(file[start..<min(start + 997, file.count)]) }
+    }
+    var entries: [(key: String, value: [UInt8])] = []
+    try SnapshotContents(source).forEach { entries.append((String(decoding: $0, as: UTF8.self), $1)) }
+    #expect(entries.map(\.key) == ["a", "a/b", "z", "ä"])
+    #expect(entries.map(\.value) == [[], values[1].1, values[3].1, [0, 255]])
+    #expect(try SnapshotInspection(source).entries.map(\.bytes) == [9, 200_011, 14, 12])
+  }
+
+  @Test(arguments: [
+    ("b a", 2, "its keys are not in order"), ("a a", 2, "its keys are not in order"),
+    ("a b", 3, "it has 2 keys instead of 3"),
+  ])
+  func rightChecksumsAreNotEnough(keys: String, count: Int, reason: String) throws {
+    let snapshot = Listed(keys.split(separator: " ").map(String.init))
+    var file: [UInt8] = []
+    try SnapshotArchive.write(
+      snapshot, try SnapshotArchive.measure(snapshot), meta: Array(#"{"Keys":\#(count)}"#.utf8), sealedSums: [1],
+      time: 1
+    ) { file += $0 }
+    #expect(isRefused(file))
+    var found: String?
+    do { _ = try SnapshotInspection(ByteSource(file)) } catch { found = (error as? DamagedSnapshot)?.reason }
+    #expect(found == reason)
   }
 
   @Test func damageIsDetected() throws {
@@ -41,11 +76,11 @@ private func archive(_ values: [(String, [UInt8])]) throws -> [UInt8] {
       var damaged = whole
       let at = 10 + Int(random.below(UInt64(damaged.count - 10)))
       damaged[at] ^= UInt8(1 + random.below(255))
-      #expect(SnapshotArchive.read(damaged) == nil, "byte \(at)")
+      #expect(isRefused(damaged), "byte \(at)")
     }
     for _ in 0..<100 {
       let count = Int(random.below(UInt64(whole.count)))
-      #expect(SnapshotArchive.read(Array(whole.prefix(count))) == nil, "cut at \(count)")
+      #expect(isRefused(Array(whole.prefix(count))), "cut at \(count)")
     }
   }
 

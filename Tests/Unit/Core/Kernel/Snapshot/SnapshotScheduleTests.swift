@@ -15,6 +15,8 @@ private final class Shelf: SnapshotStorage {
     var files: StringMap<[UInt8]> = [:]
     var isAway = false
     var damages = false
+    var isUnreadable = false
+    var isLocked = false
   }
   let state = Locked(State())
 
@@ -32,12 +34,16 @@ private final class Shelf: SnapshotStorage {
     state.withLock { [file] in $0.files[name] = file }
   }
   func read(_ name: String, receive: (ArraySlice<UInt8>) throws -> Void) throws {
+    if state.withLock({ $0.isUnreadable }) { throw SnapshotStorageError("the shelf is dark") }
     let file = state.withLock { $0.files[name] ?? [] }
     // Pieces of any size can arrive.
     for start in stride(from: 0, to: file.count, by: 997) { try receive(file[start..<min(start + 997, file.count)]) }
   }
   func names(beginningWith prefix: String) throws -> [String] { names.filter { $0.hasPrefix(prefix) } }
-  func delete(_ name: String) throws { state.withLock { $0.files[name] = nil } }
+  func delete(_ name: String) throws {
+    if state.withLock({ $0.isLocked }) { throw SnapshotStorageError("the shelf is locked") }
+    state.withLock { $0.files[name] = nil }
+  }
 }
 
 @Suite struct SnapshotScheduleTests {
@@ -87,13 +93,8 @@ private final class Shelf: SnapshotStorage {
     #expect(set(server).status == 204)
     try take(server)
     let file = try #require(shelf.state.withLock { $0.files.values.first })
-    let disk = CrashingStore()
-    var snapshot = SnapshotImport()
-    for start in stride(from: 0, to: file.count, by: 1000) {
-      try snapshot.read(file[start..<min(start + 1000, file.count)])
-    }
-    _ = try snapshot.finish(into: disk)
-    let copy = try TestServer(disk: disk, shares: 0)
+    let copy = try TestServer(shares: 0)
+    try copy.node.start(from: ByteSource(file), verifies: true)
     for share in server.shares { try copy.node.unseal(share: share) }
     #expect(copy.send(.read, "kv/a", token: server.root).data["b"] == "c")
   }
@@ -115,6 +116,45 @@ private final class Shelf: SnapshotStorage {
     #expect(shelf.names.count == 1)
     #expect(status(server)["consecutive_errors"] == 0)
     #expect(status(server)["last_snapshot_error"] == "")
+  }
+
+  @Test func aSnapshotThatCannotBeReadBackIsKept() throws {
+    let shelf = Shelf()
+    let server = try server(shelf)
+    shelf.state.withLock { $0.isUnreadable = true }
+    #expect(set(server).status == 204)
+    // Further attempts do not fill the storage.
+    for _ in 1...3 {
+      try take(server)
+      #expect(shelf.names.count == 1)
+      server.clock.advance(.minutes(5))
+    }
+    #expect(status(server)["last_snapshot_error"]?.stringValue?.hasSuffix("for its test: the shelf is dark") == true)
+    shelf.state.withLock { $0.isUnreadable = false }
+    try take(server)
+    #expect(shelf.names.count == 2 && status(server)["last_snapshot_error"] == "")
+  }
+
+  @Test func aRefusedDeletionIsInTheStatus() throws {
+    let shelf = Shelf()
+    let server = try server(shelf)
+    shelf.state.withLock { $0.isLocked = true }
+    #expect(set(server).status == 204)
+    for _ in 1...3 {
+      try take(server)
+      if shelf.names.count < 3 { server.clock.advance(.hours(1)) }
+    }
+    #expect(status(server)["last_snapshot_error"] == "old snapshots could not be deleted: the shelf is locked")
+    #expect(status(server)["consecutive_errors"] == 0)
+  }
+
+  @Test func damagedDataBecomesNoSnapshot() throws {
+    let server = try server(Shelf())
+    let value = try #require(try server.disk.get("core/keyring"))
+    _ = try server.disk.commit(WriteBatch(writes: [.put(key: "logical/moved", value: value.bytes)]))
+    let answer = server.send(.read, "sys/storage/raft/snapshot")
+    #expect(answer.status == 500)
+    #expect(answer.errors == ["the stored data is damaged: the value of logical/moved cannot be decrypted"])
   }
 
   @Test func aChangeRetriesOnlyAScheduleThatFails() throws {

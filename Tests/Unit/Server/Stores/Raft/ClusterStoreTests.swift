@@ -155,13 +155,14 @@ private final class Cluster {
     try cluster.grow()
     let leader = try cluster.leader()
     let contents = (0..<40).map { (key: "new/\($0)", value: [UInt8](repeating: UInt8($0), count: 100_000)) }
-    let writes = contents.map { WriteBatch.Write.put(key: $0.key, value: $0.value) }
-    #expect(throws: StoreError.self) { try leader.replaceInCluster(writes, entryBytes: 1 << 20) }
+    // Nodes of the first version take only one entry.
+    let tooLarge = (0..<65).map { [value = [UInt8](repeating: 0, count: 1 << 20)] in (key: "\($0)", value: value) }
+    #expect(throws: StoreError.self) { try leader.replaceAll(tooLarge) }
     #expect(try leader.get("old/1") != nil)
     let changes = Locked<[StoreChange]>([])
     leader.observe { change in changes.withLock { $0.append(change) } }
     leader.allowRestoringInParts(true)
-    let index = try leader.replaceInCluster(writes, entryBytes: 1 << 20)
+    let index = try leader.replaceAll(contents)
     #expect(changes.withLock { $0.last } == .everything(index: index))
     #expect(try leader.get("new/7")?.bytes == contents[7].value)
     try cluster.put("after", 1, leader)
@@ -179,10 +180,14 @@ private final class Cluster {
     // A node that was away applies the same entries later, or gets the state.
     let id = try #require(cluster.stores.first { $0.value !== leader }?.key)
     cluster.close(id)
-    _ = try leader.replaceInCluster(writes, entryBytes: 1 << 20)
+    _ = try leader.replaceAll(contents.dropLast(34) + [("first", [1])])
+    _ = try leader.replaceAll(Array(contents.prefix(8)))
+    try cluster.put("last", 1, leader)
     let restarted = try cluster.open(id)
     try restarted.enterCluster(as: id, network: cluster.network, mayLead: true)
-    try cluster.wait { try restarted.get("new/7") != nil && restarted.get("after") == nil }
+    try cluster.wait { try restarted.get("last") != nil }
+    #expect(try restarted.list("", after: nil, limit: 9) == ["last", "new/", "raft/"])
+    #expect(try restarted.get("new/7") == leader.get("new/7"))
   }
 
   /// A node that lacks old entries replaces its state by the leader's. Reads that wait meanwhile must end.

@@ -5,6 +5,10 @@ import Testing
 
 @testable import RaftStore
 
+private struct NoContents: StoreContents {
+  func forEach(_ body: (_ key: [UInt8], _ value: [UInt8]) throws -> Void) throws {}
+}
+
 @Suite struct ProposalsTests {
   private static func put(_ key: String, _ value: UInt8) -> [WriteBatch.Write] { [.put(key: key, value: [value])] }
 
@@ -62,7 +66,7 @@ import Testing
     state.propose([(1, Self.put("a", 1)), (2, Self.put("b", 2))])
     #expect(seen.withLock { $0 }.isEmpty)
     try state.apply([1, 2].map { LogEntry(index: $0, term: 1, kind: .batch, payload: []) })
-    try state.replace(with: Changes(), at: LogPosition(index: 3, term: 1)) {}
+    try state.replace(with: NoContents(), at: LogPosition(index: 3, term: 1)) {}
     #expect(
       seen.withLock { $0 } == [
         .writes(Self.put("a", 1), index: 1), .writes(Self.put("b", 2), index: 2), .everything(index: 3),

@@ -6,7 +6,7 @@ import Testing
 @testable import RaftStore
 
 /// A temporary folder, which is removed with this object.
-private final class TemporaryFolder {
+final class TemporaryFolder {
   let path: String
 
   init() throws {

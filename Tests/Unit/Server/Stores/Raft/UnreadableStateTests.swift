@@ -27,9 +27,7 @@ private final class BlockedState: StateStorage {
   func advance(by changes: Changes, to position: LogPosition) throws(StoreError) {
     try inner.advance(by: changes, to: position)
   }
-  func replace(by changes: Changes, at position: LogPosition) throws(StoreError) {
-    try inner.replace(by: changes, at: position)
-  }
+  func successor() throws(StoreError) -> any SuccessorState { try inner.successor() }
   func trim() {}
   func close() { inner.close() }
 }

@@ -1,0 +1,103 @@
+internal import Barrier
+internal import EngineAPI
+internal import Primitives
+internal import SealAPI
+internal import SecretMemory
+internal import StorageAPI
+
+extension Node {
+  /// Replaces the whole storage by a snapshot and unseals the node again. If the current root key does not match the
+  /// snapshot, the node stays sealed until it is unsealed with the keys of the snapshot.
+  ///
+  /// - Parameters:
+  ///   - force: accept a snapshot with another root key.
+  ///   - remaining: the number of requests that this does not wait for, such as the request to restore.
+  /// - Throws: 400 if the snapshot is refused. Nothing has changed then.
+  package func restore(_ file: ByteSource, force: Bool, leaving remaining: Int) throws {
+    guard composition.storageStatus != nil else { throw EngineError.invalid("raft storage is not in use") }
+    let (contents, rootKey): (SnapshotContents, SecretBytes?)
+    do { (contents, rootKey) = try accept(file, force: force) } catch let damage as DamagedSnapshot {
+      throw EngineError.invalid(damage.description)
+    }
+    try replace(with: contents, rootKey: rootKey, leaving: remaining)
+    updateWrappings()
+  }
+
+  /// - Returns: the root key of the snapshot, if this node can get it.
+  private func accept(_ file: ByteSource, force: Bool) throws -> (SnapshotContents, SecretBytes?) {
+    var contents = try SnapshotContents(file)
+    var configuration = try Self.sealConfiguration(of: contents)
+    let seals = composition.seals
+    guard !seals.differ(from: configuration) else {
+      let type = configuration.seals.first?.type ?? ConfiguredSeals.sharesType
+      let own = type == seals.type ? "a seal with another name" : "\"\(seals.type)\""
+      throw EngineError.invalid(
+        "the snapshot is of a node sealed by \"\(type)\", and this one is sealed by \(own): "
+          + "start an empty server from it with `server -restore`")
+    }
+    guard let rootKey = try state?.barrier.currentRootKey else { throw Failures.sealed }
+    let matchesCurrentKey = contents.isSealed(by: rootKey)
+    // Call the seals before changing anything, because they may take long.
+    let snapshotRootKey = matchesCurrentKey ? rootKey : try? askSeals(configuration)
+    guard force || snapshotRootKey.map(contents.isSealed) == true else {
+      throw EngineError.invalid(
+        "could not verify hash file, possibly the snapshot is using a different set of unseal keys; "
+          + "use the snapshot-force API to bypass this check")
+    }
+    if try !contents.verify(rootKey: snapshotRootKey ?? rootKey) { warnUnverified() }
+    // The current wrapped root keys stay, because a seal's key may have been replaced since the snapshot was taken.
+    if matchesCurrentKey, let current = try sealConfiguration()?.value {
+      (configuration.seals, configuration.keySets) = (current.seals, current.keySets)
+      contents.sealConfiguration = configuration.bytes
+    }
+    return (contents, snapshotRootKey)
+  }
+
+  private func replace(with contents: SnapshotContents, rootKey: SecretBytes?, leaving remaining: Int) throws {
+    try exclusively { state in
+      let current = try state.barrier.currentRootKey
+      close(state, leaving: remaining)
+      do throws(StoreError) {
+        _ = try composition.store.replaceAll(contents)
+      } catch {
+        if case .outcomeUnknown = error {
+          log.error("the snapshot may be restored or not", [("error", "\(error)")])
+        } else {
+          log.error("cannot write the snapshot to the storage; the previous data is unchanged", [("error", "\(error)")])
+        }
+        if (try? activate(rootKey: current)) == nil { nextUnsealing.withLock { $0 = composition.clock.now() } }
+        throw error
+      }
+      log.info("restored a snapshot", [("keys", "\(contents.count)")])
+      do { try activate(rootKey: rootKey ?? current) } catch {
+        log.warn("the node is sealed after restoring a snapshot: unseal it with the keys of the snapshot")
+      }
+    }
+  }
+
+  /// Fills the empty storage of a node that does not serve yet. It is unchanged if the snapshot is refused.
+  /// - Parameter verifies: false to save what is left in a snapshot with damaged values.
+  package func start(from file: ByteSource, verifies: Bool) throws {
+    let contents = try SnapshotContents(file)
+    let configuration = try Self.sealConfiguration(of: contents)
+    let rootKey = verifies && !configuration.seals.isEmpty ? try? askSeals(configuration, old: true) : nil
+    if let rootKey {
+      guard try contents.verify(rootKey: rootKey) else { throw DamagedSnapshot("its keyring cannot be decrypted") }
+    } else {
+      warnUnverified()
+    }
+    _ = try composition.store.replaceAll(contents)
+    log.info("started from a snapshot", [("keys", "\(contents.count)")])
+  }
+
+  private func warnUnverified() {
+    log.warn("the snapshot is complete, but its values were not tested: save a snapshot after unsealing to test them")
+  }
+
+  private static func sealConfiguration(of contents: SnapshotContents) throws -> SealConfiguration {
+    guard let bytes = contents.sealConfiguration, let configuration = try? SealConfiguration(bytes: bytes) else {
+      throw EngineError.invalid("the snapshot contains no readable seal configuration")
+    }
+    return configuration
+  }
+}

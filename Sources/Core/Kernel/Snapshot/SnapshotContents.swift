@@ -1,0 +1,76 @@
+internal import Barrier
+internal import Cryptography
+internal import Primitives
+internal import SecretMemory
+internal import StorageAPI
+
+/// The entries of a snapshot that has passed the checks of `SnapshotReader`. They are read again for each use.
+struct SnapshotContents: StoreContents {
+  /// Replaces the one in the snapshot if it is changed.
+  var sealConfiguration: [UInt8]?
+  private(set) var count = 0
+  private let source: ByteSource
+  private let sums: [UInt8]
+  private let sealedSums: [UInt8]
+  private var keyring: [UInt8] = []
+
+  /// - Throws: `DamagedSnapshot`, and the errors of the source.
+  init(_ source: ByteSource) throws {
+    // Lengths are not trusted yet. A damaged one must not make the reader collect the whole file.
+    var reader = SnapshotReader(fileBytes: source.count) { key, bytes in
+      bytes <= 16 << 20 && (key == StoragePaths.sealConfiguration || key == CopyCheck.keyringKey)
+    }
+    var (count, keyring, configuration) = (0, [UInt8](), [UInt8]?.none)
+    try source.read { piece in
+      try reader.read(piece) { entry in
+        count += 1
+        if entry.key == StoragePaths.sealConfiguration { configuration = entry.value }
+        if entry.key == CopyCheck.keyringKey { keyring = entry.value }
+      }
+    }
+    let parts = try reader.finish()
+    (self.source, sums, sealedSums) = (source, parts.sums, parts.sealedSums)
+    (self.count, self.keyring, sealConfiguration) = (count, keyring, configuration)
+  }
+
+  func forEach(_ body: (_ key: [UInt8], _ value: [UInt8]) throws -> Void) throws {
+    try read { key, value in
+      try body(Array(key.utf8), key == StoragePaths.sealConfiguration ? sealConfiguration ?? value : value)
+    }
+  }
+
+  private func read(_ body: (String, [UInt8]) throws -> Void) throws {
+    var reader = SnapshotReader(fileBytes: source.count)
+    try source.read { piece in try reader.read(piece) { try body($0.key, $0.value) } }
+    guard try reader.finish().sums == sums else { throw DamagedSnapshot() }
+  }
+
+  func isSealed(by rootKey: SecretBytes) -> Bool { SnapshotSums.isSealed(sums, as: sealedSums, by: rootKey) }
+
+  /// Checks that a holder of the root key made the snapshot, and decrypts every value.
+  /// - Returns: false if the snapshot has another root key, so that nothing can be said.
+  func verify(rootKey: SecretBytes) throws -> Bool {
+    let own = CopyCheck(sealedKeyring: keyring, rootKey: rootKey)
+    let isAuthentic = isSealed(by: rootKey)
+    if own == nil && !isAuthentic { return false }
+    guard isAuthentic else { throw DamagedSnapshot("it was changed after it was taken") }
+    guard var check = own else { throw DamagedSnapshot("its keyring cannot be decrypted") }
+    try read { key, value in
+      do { try check.check(key, value) } catch { throw DamagedSnapshot("the value of \(key) cannot be decrypted") }
+    }
+    return true
+  }
+}
+
+/// The proof that a holder of the root key made a snapshot.
+enum SnapshotSums {
+  private static let purpose = "snapshot/sums"
+
+  static func seal(_ sums: [UInt8], with rootKey: SecretBytes, random: RandomSource) throws -> [UInt8] {
+    try WrappingKey(rootKey).wrap(SecretBytes(copying: sums), purpose: purpose, random: random)
+  }
+
+  static func isSealed(_ sums: [UInt8], as sealed: [UInt8], by rootKey: SecretBytes) -> Bool {
+    (try? WrappingKey(rootKey).unwrap(sealed, purpose: purpose)) == SecretBytes(copying: sums)
+  }
+}

@@ -1,0 +1,135 @@
+internal import Glibc
+package import Primitives
+
+/// A folder for bodies that are too large for memory.
+package final class SpoolFolder: Sendable {
+  /// Smaller bodies stay in memory.
+  package static let pieceBytes = 1 << 20
+
+  fileprivate let path: String
+  private let requestPaths: StringSet
+  fileprivate let usedBytes = Locked(0)
+
+  /// - Parameter requestPaths: only the bodies of these go to files.
+  package init(_ path: String, requestPaths: StringSet = []) {
+    self.path = path
+    self.requestPaths = requestPaths
+  }
+
+  /// Moves what has arrived of a body into its file, if it is time to.
+  func drain(_ body: inout [UInt8], of requestPath: String, into file: inout SpoolFile?) {
+    guard body.count > Self.pieceBytes, requestPaths.contains(requestPath) else { return }
+    file = file ?? SpoolFile(in: self)
+    file?.append(body[...])
+    body.removeAll(keepingCapacity: true)
+  }
+}
+
+/// Why a `SpoolFile` does not have its content.
+package struct SpoolError: Error, CustomStringConvertible {
+  package let isFull: Bool
+  package let description: String
+
+  fileprivate init(_ code: Int32, _ folder: SpoolFolder) {
+    isFull = code == ENOSPC || code == EDQUOT
+    description = "cannot keep the file in \(folder.path): \(String(cString: strerror(code)))"
+  }
+}
+
+/// A file without a name, which ends with its last reference or with the process. One thread at a time may write it.
+package final class SpoolFile: Sendable {
+  /// -1 if the file could not be created.
+  package let descriptor: Int32
+  private let folder: SpoolFolder
+  private let state: Locked<(count: Int, stored: Int, failure: SpoolError?)>
+
+  package init(in folder: SpoolFolder) {
+    let path = "\(folder.path)/spool-\(RandomSource.system.base62(16)).tmp"
+    let descriptor = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
+    let failure = descriptor < 0 ? SpoolError(errno, folder) : nil
+    unlink(path)
+    (self.descriptor, self.folder, state) = (descriptor, folder, Locked((0, 0, failure)))
+  }
+
+  deinit {
+    release()
+    if descriptor >= 0 { close(descriptor) }
+  }
+
+  /// All bytes that were appended, also after an error.
+  package var count: Int { state.withLock { $0.count } }
+
+  /// Errors are kept for `check`, so a client hears of them only after its rights were checked.
+  package func append(_ bytes: ArraySlice<UInt8>) {
+    let isGood = state.withLock { state -> Bool in
+      state.count += bytes.count
+      if state.failure == nil { state.stored += bytes.count }
+      return state.failure == nil
+    }
+    guard isGood, let code = write(bytes) else { return }
+    state.withLock { $0.failure = SpoolError(code, folder) }
+    _ = ftruncate(descriptor, 0)
+    release()
+  }
+
+  /// - Returns: the code of an error.
+  private func write(_ bytes: ArraySlice<UInt8>) -> Int32? {
+    let used = folder.usedBytes.withLock { used -> Int in
+      used += bytes.count
+      return used
+    }
+    // Anybody can send a body, so all of them together get at most half of the free space.
+    var volume = statvfs()
+    if fstatvfs(descriptor, &volume) == 0, volume.f_blocks > 0,
+      UInt64(volume.f_bavail) * UInt64(volume.f_frsize) < UInt64(used + bytes.count)
+    {
+      return ENOSPC
+    }
+    var rest = bytes
+    while !rest.isEmpty {
+      let count = rest.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress, $0.count) }
+      if count >= 0 { rest = rest.dropFirst(count) } else if errno != EINTR { return errno }
+    }
+    return nil
+  }
+
+  private func release() {
+    let stored = state.withLock { state -> Int in
+      defer { state.stored = 0 }
+      return state.stored
+    }
+    folder.usedBytes.withLock { $0 -= stored }
+  }
+
+  /// Throws if the file lacks something that was appended.
+  package func check() throws { if let failure = state.withLock({ $0.failure }) { throw failure } }
+
+  /// Passes on the content in pieces.
+  package func read(_ receive: (ArraySlice<UInt8>) throws -> Void) throws {
+    try check()
+    var buffer = [UInt8](repeating: 0, count: 256 << 10)
+    var offset = 0
+    while true {
+      let count = buffer.withUnsafeMutableBytes { pread(descriptor, $0.baseAddress, $0.count, off_t(offset)) }
+      if count == 0 { return }
+      if count < 0 {
+        if errno == EINTR { continue }
+        throw SpoolError(errno, folder)
+      }
+      offset += count
+      try receive(buffer[..<count])
+    }
+  }
+}
+
+extension HTTPRequest {
+  /// The size of the body, wherever it is.
+  package var bodyBytes: Int { spooledBody?.count ?? body.count }
+
+  /// Puts the end of the body behind its beginning, if that is in a file.
+  mutating func completeBody(in file: SpoolFile?) {
+    guard let file else { return }
+    file.append(body[...])
+    (body, spooledBody) = ([], file)
+  }
+}

@@ -1,0 +1,118 @@
+internal import Consensus
+internal import Glibc
+internal import Primitives
+package import StorageAPI
+
+/// Replaces all data, with a few megabytes of it in memory at a time.
+extension RaftStore {
+  /// On a single node, the state database is replaced in one step, which is durable or has no effect. The log only gets
+  /// an entry that marks the position.
+  package func replaceAll(_ replacement: any StoreContents) throws(StoreError) -> CommitIndex {
+    let contents = AdmittedContents(contents: replacement, limits: limits)
+    if belongsToCluster.withLock({ $0 }) { return try replaceInCluster(contents) }
+    let outcome = queue.exclusively { () -> Outcome in
+      do throws(StoreError) {
+        if belongsToCluster.withLock({ $0 }) { throw .unavailable("another node has just joined: try again") }
+        let position = LogPosition(index: state.committed.index + 1, term: term)
+        try state.replace(with: contents, at: position) { () throws(StoreError) in
+          try saveTerm()
+          try log.segments.append([LogEntry(index: position.index, term: term, kind: .barrier, payload: [])])
+        }
+        return .success(position.index)
+      } catch { return .failure(error) }
+    }
+    guard let outcome else { throw .unavailable("the store is closed") }
+    return try outcome.get()
+  }
+
+  private func replaceInCluster(_ contents: any StoreContents) throws(StoreError) -> CommitIndex {
+    var bytes = 0
+    try contents.read { bytes += $0.count + $1.count }
+    if bytes <= StagedContents.partBytes || !restoresInParts.withLock({ $0 }) {
+      return try replaceInOneEntry(contents, bytes: bytes)
+    }
+    // Once the replacement is committed, no node can read until it has written the new state.
+    var volume = statvfs()
+    if statvfs(settings.folder, &volume) == 0, UInt64(volume.f_bavail) * UInt64(volume.f_frsize) < UInt64(bytes) * 4 {
+      throw .full
+    }
+    isRestoring.withLock { $0 = true }
+    defer { isRestoring.withLock { $0 = false } }
+    _ = try append(StagedContents.clear)
+    let index: CommitIndex
+    do throws(StoreError) {
+      var followers = clusterStatus?.configuration.members.map(\.id) ?? []
+      let parts = try StagedContents.store(contents) { batch throws(StoreError) in
+        let index = try append(batch)
+        keepPace(with: &followers, at: index)
+        return index
+      }
+      index = try append(StagedContents.replacement(by: parts))
+    } catch {
+      _ = try? append(StagedContents.clear)
+      throw error
+    }
+    do throws(StoreError) { _ = try state.get(ClusterRecord.key) } catch {
+      throw .outcomeUnknown("the cluster has the new data, but this node cannot write it yet: \(error)")
+    }
+    return index
+  }
+
+  private func replaceInOneEntry(_ contents: any StoreContents, bytes: Int) throws(StoreError) -> CommitIndex {
+    guard let record = try state.get(ClusterRecord.key) else { throw Self.withoutCluster }
+    guard bytes + record.bytes.count + 1024 <= StoreLimits().batchBytes else {
+      throw .unavailable(
+        "this cluster has nodes of an older version, which cannot restore snapshots of more than 64 MiB: upgrade all "
+          + "nodes first")
+    }
+    var batch = WriteBatch(writes: [.deletePrefix("")])
+    try contents.read { batch.put(String(decoding: $0, as: UTF8.self), $1) }
+    batch.put(ClusterRecord.key, record.bytes)
+    return try commit(batch)
+  }
+
+  /// Waits for the slowest node, because the parts that it lacks would pile up in memory. A node that makes no progress
+  /// for two seconds is left behind, and gets them from the disk later.
+  private func keepPace(with followers: inout [NodeID], at index: CommitIndex) {
+    guard let runtime = cluster.withLock({ $0 }) else { return }
+    func late() -> [NodeID] {
+      runtime.running.withLock { running in
+        followers.filter { (running.machine?.replica.matchIndex(of: $0) ?? index) + 4 < index }
+      }
+    }
+    let end = WallClock.monotonicNanoseconds() + 2_000_000_000
+    while !late().isEmpty, WallClock.monotonicNanoseconds() < end {
+      _ = runtime.waitForChange(from: runtime.status, atMost: .milliseconds(2))
+    }
+    let behind = late()
+    followers.removeAll { behind.contains($0) }
+  }
+
+  /// A part with a large value can exceed the limits of a value, so this does not check them.
+  private func append(_ batch: WriteBatch) throws(StoreError) -> CommitIndex {
+    guard let outcome = queue.commit([batch]).first else { throw .unavailable("the store is closed") }
+    return try outcome.get()
+  }
+
+  /// Deletes the parts of a restore that an earlier leader could not complete. Call it on the leader.
+  package func removeAbandonedRestore() throws(StoreError) {
+    guard !isRestoring.withLock({ $0 }), try !list(StagedContents.folder, after: nil, limit: 1).isEmpty else { return }
+    _ = try append(StagedContents.clear)
+  }
+
+  /// Set this when all members know `StagedContents`.
+  package func allowRestoringInParts(_ isAllowed: Bool) { restoresInParts.withLock { $0 = isAllowed } }
+}
+
+/// Contents within the store's limits, and without the records of another cluster.
+private struct AdmittedContents: StoreContents {
+  let contents: any StoreContents
+  let limits: StoreLimits
+
+  func forEach(_ body: (_ key: [UInt8], _ value: [UInt8]) throws -> Void) throws {
+    try contents.forEach { key, value in
+      guard key.count <= limits.keyBytes, value.count <= limits.valueBytes else { throw StoreError.tooLarge }
+      if !key.starts(with: StagedContents.reserved.utf8) { try body(key, value) }
+    }
+  }
+}

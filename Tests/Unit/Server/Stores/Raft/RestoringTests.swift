@@ -1,0 +1,43 @@
+import Glibc
+import Primitives
+import StorageAPI
+import Testing
+
+@testable import RaftStore
+
+/// Megabytes of entries, which may end with an error.
+private struct Generated: StoreContents {
+  var isBroken = false
+
+  func forEach(_ body: (_ key: [UInt8], _ value: [UInt8]) throws -> Void) throws {
+    for number in 10..<50 { try body(Array("new/\(number)".utf8), [UInt8](repeating: UInt8(number), count: 100_000)) }
+    if isBroken { throw StoreError.damaged("the end is missing") }
+  }
+}
+
+@Suite struct RestoringTests {
+  @Test func theStateIsReplacedCompletelyOrNotAtAll() throws {
+    let folder = try TemporaryFolder()
+    let settings = RaftStoreSettings(folder: folder.path, nodeID: "n1")
+    let store = try RaftStore.open(settings) { _, _ in }
+    _ = try store.commit(WriteBatch(writes: [.put(key: "old", value: [1])]))
+    try store.flush()
+    #expect(throws: StoreError.damaged("the end is missing")) { try store.replaceAll(Generated(isBroken: true)) }
+    #expect(try store.list("", after: nil, limit: 9) == ["old"])
+    #expect(access(folder.path + "/state/successor", F_OK) != 0)
+    do {
+      // A client that is saving a snapshot neither delays the restore nor gets its data.
+      let snapshot = try store.snapshot()
+      _ = try store.replaceAll(Generated())
+      var keys: [[UInt8]] = []
+      try snapshot.forEach { key, _ in keys.append(key) }
+      #expect(keys == [Array("old".utf8)])
+    }
+    _ = try store.commit(WriteBatch(writes: [.put(key: "later", value: [1])]))
+    store.close()
+    let reopened = try RaftStore.open(settings) { _, _ in }
+    defer { reopened.close() }
+    #expect(try reopened.list("", after: nil, limit: 9) == ["later", "new/"])
+    #expect(try reopened.get("new/49")?.bytes.last == 49)
+  }
+}

@@ -69,6 +69,17 @@ server:
   # no people, use RollingUpdate.
   updateStrategyType: OnDelete
 
+  # If all volumes are empty, the first pod starts from this snapshot, and the others join it.
+  restore:
+    # s3://BUCKET/NAME, an https URL, or a file in the pod.
+    url: ""
+    s3:
+      region: ""
+      # For a service that is compatible with S3.
+      endpoint: ""
+      # A Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. They are used for this bucket only.
+      secretName: ""
+
   logLevel: ""
   logFormat: ""
   extraArgs: ""

@@ -180,6 +180,22 @@ def test_the_configuration_is_valid(binary, api_server, helm, tmp_path, name):
     check_configuration(binary, api_server, helm.render(values(name)), tmp_path)
 
 
+def test_a_restore_knows_all_pods_and_has_its_own_keys(helm):
+    def container(*words):
+        found = container_of(helm.render(*words)["StatefulSet", "coffer", "coffer"])
+        return found["args"], {each["name"]: each.get("value") or each["valueFrom"] for each in found["env"]}
+
+    pods = [f"http://coffer-{number}.coffer-internal:8200" for number in range(3)]
+    arguments, variables = container(values("restore"))
+    assert "-restore=s3://backups/lab/a.snap" in arguments
+    assert variables["COFFER_RESTORE_PODS"] == ",".join(pods)
+    assert variables["COFFER_RESTORE_S3_ENDPOINT"] == "http://minio.minio.svc:9000"
+    assert variables["COFFER_RESTORE_S3_ACCESS_KEY_ID"]["secretKeyRef"]["key"] == "AWS_ACCESS_KEY_ID"
+    assert not [name for name in variables if name.startswith("AWS_")]
+    assert container("--set=server.extraArgs=-restore=/a.snap")[1]["COFFER_RESTORE_PODS"] == pods[0]
+    assert not [name for name in container(values("three-nodes"))[1] if "RESTORE" in name]
+
+
 @pytest.mark.parametrize("name", VALUES)
 def test_installs_where_only_restricted_pods_are_admitted(api_server, helm, install, name):
     objects = helm.render(values(name))

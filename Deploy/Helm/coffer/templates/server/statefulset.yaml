@@ -5,6 +5,10 @@
 {{- $scheme := include "coffer.scheme" . }}
 {{- $tlsSecret := include "coffer.tlsSecret" . }}
 {{- $isDevelopment := $server.dev.enabled }}
+{{- /* An upgrade with --reuse-values has only the values of the earlier chart. */}}
+{{- $restore := $server.restore | default dict }}
+{{- $bucket := $restore.s3 | default dict }}
+{{- if and $restore.url $isDevelopment }}{{ fail "server.restore needs a server with volumes: turn server.dev off" }}{{ end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -86,6 +90,9 @@ spec:
             {{- if $isDevelopment }}
             - -dev
             {{- end }}
+            {{- with $restore.url }}
+            - {{ print "-restore=" . | quote }}
+            {{- end }}
             {{- range splitList " " $server.extraArgs | compact }}
             - {{ quote . }}
             {{- end }}
@@ -113,6 +120,29 @@ spec:
             # One second remains to close the storage before Kubernetes kills the server.
             - name: COFFER_SHUTDOWN_TIMEOUT
               value: {{ sub $server.terminationGracePeriodSeconds (add1 $server.preStopSleepSeconds) | min 30 | max 0 }}s
+            {{- end }}
+            {{- if or $restore.url (contains "-restore" $server.extraArgs) }}
+            {{- $pods := list }}
+            {{- range until (include "coffer.replicas" . | int) }}
+            {{- $pods = append $pods (printf "%s://%s-%d.%s-internal:%v" $scheme $name . $name $server.service.targetPort) }}
+            {{- end }}
+            # The first one restores after all others have said that they are empty.
+            - name: COFFER_RESTORE_PODS
+              value: {{ join "," $pods | quote }}
+            {{- end }}
+            {{- with $bucket.region }}
+            - name: COFFER_RESTORE_S3_REGION
+              value: {{ quote . }}
+            {{- end }}
+            {{- with $bucket.endpoint }}
+            - name: COFFER_RESTORE_S3_ENDPOINT
+              value: {{ quote . }}
+            {{- end }}
+            {{- with $secret := $bucket.secretName }}
+            {{- range list "ACCESS_KEY_ID" "SECRET_ACCESS_KEY" }}
+            - name: COFFER_RESTORE_S3_{{ . }}
+              valueFrom: {secretKeyRef: {name: {{ quote $secret }}, key: AWS_{{ . }}}}
+            {{- end }}
             {{- end }}
             # For commands in the pod.
             - name: VAULT_ADDR

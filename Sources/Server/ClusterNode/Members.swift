@@ -51,10 +51,9 @@ extension ClusterNode {
     try takePart()
     if isLeading { return }
     store.setMayLead(true)
-    if waitForStatus({ $0.isLeading }) { return }
+    if waitForStatus({ $0.isLeading || ($0.leader ?? $0.id) != $0.id }), isLeading { return }
     setUnsealed(false)
-    throw Self.refused(
-      "only the leader can change the seal, and this node does not become it: start all nodes with the new seal first")
+    throw Self.refused("this node does not become the leader")
   }
 
   package func stepDown() throws(EngineError) { try stepDown(within: Self.changeTimeout) }

@@ -66,6 +66,7 @@ extension Node {
   }
 
   package func beginRekey(_ target: RekeyTarget, _ state: ActiveState, _ request: RekeyRequest) throws -> RekeyStatus {
+    try refuseDuringSealChange()
     var plan = Rekey.Plan(shares: request.shares, requiresVerification: request.requiresVerification)
     plan.recoveryUnseals = request.recoveryUnseals
     if request.recoveryUnseals == true {

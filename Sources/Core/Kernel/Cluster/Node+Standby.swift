@@ -73,6 +73,7 @@ extension Node {
   package func refreshStandby() {
     if standby != nil { lifecycle.withTurn { _ in followRootKey() } }
     unsealAgain()
+    continueSealChange()
   }
 
   /// The caller must hold `lifecycle`.

@@ -24,6 +24,7 @@ package final class Node: Sendable {
   /// When a node of a cluster tries to unseal itself again, because the cluster has got another root key or seal. Nil if
   /// there is no reason to.
   let nextUnsealing = Locked<Timestamp?>(nil)
+  let approvedSealChange = Locked<ApprovedSealChange?>(nil)
   let takeoverRun = ConditionLocked(TakeoverRun())
   /// The cached seal configuration.
   private let cachedSealConfiguration = Locked<StoredSealConfiguration?>(nil)
@@ -158,7 +159,7 @@ package final class Node: Sendable {
       isSealed: isSealed,
       shares: configuration?.authority ?? takeover?.shares ?? .empty, progress: progress, nonce: nonce,
       usesRecoveryKey: seals.isAutomatic,
-      isMigrating: isSealed && configuration.map(seals.differ) == true,
+      isMigrating: (isSealed || approvedSealChange.withLock { $0 != nil }) && configuration.map(seals.differ) == true,
       warnings: (state.map(warnings) ?? []) + takeoverWarnings,
       keysVerified: state == nil ? nil : wrappings.withLock { $0.verified },
       lastSnapshot: state?.snapshotTimer.lastSuccess.withLock { $0 }, cluster: state?.cluster ?? standby?.cluster)
@@ -328,6 +329,7 @@ package final class Node: Sendable {
   }
 
   private func announceSealed() {
+    approvedSealChange.withLock { $0 = nil }
     unsealing.withLock { $0 = UnsealAttempt() }
     composition.metrics.gauge("vault.core.unsealed").set(0)
     log.info("sealed")

@@ -112,7 +112,7 @@ extension Node {
   }
 
   /// The result of combining shares.
-  private struct CombinedKey {
+  struct CombinedKey: Sendable {
     let rootKey: SecretBytes
     /// The combined key.
     let key: SecretBytes
@@ -159,7 +159,7 @@ extension Node {
     } catch { log.warn("cannot store the tags of the key shares", [("error", "\(error)")]) }
   }
 
-  private func tags(ofAllSharesLike shares: [SecretBytes]) throws -> [UInt8] {
+  func tags(ofAllSharesLike shares: [SecretBytes]) throws -> [UInt8] {
     JSONText(ShareTags(try Shamir.allShares(like: shares), random: composition.random).json).bytes
   }
 
@@ -186,57 +186,9 @@ extension Node {
         + "seal \"\(old.name)\", with disabled = \"true\" to change to another seal")
   }
 
-  /// Creates a new root key and wraps it with the configured seals. People keep their shares: when the node changes to
-  /// an automatic seal, its unseal key becomes the recovery key, and vice versa.
-  private func migrate(_ stored: StoredSealConfiguration, _ combined: CombinedKey) throws {
-    let seals = composition.seals
-    let rootKey = SecretBytes(count: 32, fill: composition.random.fill)
-    var configuration = SealConfiguration()
-    if seals.isAutomatic {
-      do throws(SealError) { configuration.seals = try seals.wrap(rootKey) } catch {
-        throw EngineError(status: 503, messages: ["the new seal could not wrap the root key: \(error)"])
-      }
-      configuration.recovery = combined.shares
-    } else {
-      configuration.keySets = [
-        UnsealKeySet(
-          name: UnsealKeySet.firstName, shares: combined.shares, rootKey: try seals.shares(combined.key).wrap(rootKey))
-      ]
-    }
-    // Other nodes may answer late, so this happens before the lock.
-    try composition.cluster?.leadSealed()
-    // A node that stays sealed must not lead.
-    defer { composition.cluster?.setUnsealed(!isSealed) }
-    try lifecycle.withTurn { (_) throws in
-      if state != nil { return }
-      let barrier = try sealedBarrier.unseal(rootKey: combined.rootKey)
-      defer { barrier.seal() }
-      // Keep the other sets of unseal keys if the root key can be wrapped for them. The set of the recovery keys only
-      // stays if they remain recovery keys.
-      let others = stored.value.keySets.filter { set in
-        if set.name == RecoveryKeySet.name { return seals.isAutomatic && combined.keySet == set.name }
-        return set.name != combined.keySet && set.privateKey != nil
-      }
-      configuration.keySets += try wrap(rootKey, for: others, barrier, availableKey: nil)
-      // Use one commit: if the process ends, either the old or the new seal is active.
-      var batch = stored.replacing(with: configuration)
-      if seals.isAutomatic {
-        batch.put(StoragePaths.recoveryKey, combined.key.withBytes { Array($0) })
-      } else {
-        batch.delete(StoragePaths.recoveryKey)
-      }
-      batch.put(StoragePaths.shareTags, try tags(ofAllSharesLike: combined.enteredShares))
-      for set in stored.value.keySets where !others.contains(set) { batch.delete(StoragePaths.unsealKeys + set.name) }
-      try barrier.rotateRootKey(to: rootKey, alongside: batch)
-      log.info("changed the seal", [("seal", seals.type)])
-      try activate(rootKey: rootKey)
-    }
-    updateWrappings()
-  }
-
   // MARK: Helpers
 
-  private func open(rootKey: SecretBytes) throws {
+  func open(rootKey: SecretBytes) throws {
     // Other nodes may answer late, so this happens before the lock.
     try composition.cluster?.enter(rootKey: rootKey)
     try lifecycle.withTurn { (_) throws in if isSealed { try activate(rootKey: rootKey) } }

@@ -64,6 +64,7 @@ extension Node {
   private func begin(
     _ action: UnsealKeyChange.Action, name: String, approver: String?
   ) throws -> UnsealKeyChangeStatus {
+    try refuseDuringSealChange()
     let configuration = try sealConfiguration()?.value ?? SealConfiguration()
     let candidates = configuration.keySets.filter { set in
       if case .remove = action, set.name == name { return false }

@@ -11,9 +11,15 @@ package final class CurlHTTPClient: HTTPClient {
   private let environment: ClientEnvironment
   private let slowLookups = SlowLookups()
   private let loop = Locked<TransferLoop?>(nil)
+  private let upload: UploadedFile?
 
-  /// - Parameter variables: the process's, for proxies and the certificate store.
-  package init(variables: StringMap<String>) { environment = ClientEnvironment(variables) }
+  /// - Parameters:
+  ///   - variables: the process's, for proxies and the certificate store.
+  ///   - upload: the body of all requests, which must come one after the other.
+  package init(variables: StringMap<String>, upload: UploadedFile? = nil) {
+    environment = ClientEnvironment(variables)
+    self.upload = upload
+  }
 
   deinit { loop.withLock { $0 }?.stop() }
 
@@ -61,6 +67,7 @@ package final class CurlHTTPClient: HTTPClient {
     while true {
       let handle = try EasyHandle()
       try handle.apply(request, to: url, environment, isStream: receive != nil)
+      try upload?.attach(to: handle)
       if isSlow, let named {
         try handle.resolve(named, to: slowLookups.addresses(of: named.host, isObsolete: request.isObsolete))
       }

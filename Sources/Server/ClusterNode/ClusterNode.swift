@@ -25,6 +25,7 @@ package final class ClusterNode: ClusterControl {
   let random: RandomSource
   let log: Logger
   let heartbeats = Heartbeats()
+  let uploads: ForwardedUploads
   let joining = Locked(JoiningState())
   let handoverRule = Locked(HandoverRule())
   /// When to ask the members for their leader, in monotonic nanoseconds. Nil while this node reaches it.
@@ -51,6 +52,7 @@ package final class ClusterNode: ClusterControl {
     self.clock = clock
     self.random = random
     self.log = log
+    uploads = ForwardedUploads(spool: SpoolFolder(settings.folder))
     removed = Locked(RemovalMarker.exists(in: settings.folder))
   }
 
@@ -105,6 +107,7 @@ package final class ClusterNode: ClusterControl {
       node?.refreshStandby()
       updateAddresses()
       if status.isLeading { removeAbandonedRestore() }
+      uploads.removeAbandoned()
       _ = store.waitForClusterChange(from: status, atMost: .seconds(1))
     } else {
       _ = wait(.seconds(1))

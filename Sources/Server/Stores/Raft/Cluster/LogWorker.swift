@@ -123,7 +123,8 @@ final class LogWorker: Sendable {
         writing.backlog.record = record
         if try writing.backlog.writeRecord(to: log.election) { reports.saved() }
       case .action(.sendStored(var message, let count, let receiver)):
-        message.entries = try log.segments.read(from: message.previous.index + 1, atMost: min(count, Self.readLimit))
+        message.entries = try log.segments.read(
+          from: message.previous.index + 1, atMost: min(count, Self.readLimit), bytes: 4 << 20)
         if message.entries.first?.index == message.previous.index + 1 { reports.read(message, receiver) }
       case .action: break
       }

@@ -227,10 +227,6 @@ final class LMDBState: StateStorage, @unchecked Sendable {
     }
   }
 
-  func replace(by changes: Changes, at position: LogPosition) throws(StoreError) {
-    try apply(changes, upTo: position, partSize: .max)
-  }
-
   private func apply(_ changes: Changes, upTo position: LogPosition, partSize: Int) throws(StoreError) {
     if damage != nil { throw Self.refusal }
     do throws(StoreError) {

@@ -5,20 +5,15 @@ COFFER_EARLIER_PROGRAM names the program that runs before the upgrade. Without i
 """
 
 import base64
-import concurrent.futures
-import contextlib
-import http.client
-import itertools
 import json
 import os
-import threading
-import time
 from pathlib import Path
 
 import pytest
 
 from harness.paths import ROOT
-from harness.waiting import eventually
+
+from .writer import Writer
 
 
 @pytest.mark.long
@@ -37,48 +32,23 @@ def test_an_upgrade_loses_no_confirmed_write(cluster, image, namespace):
     coffer.await_rollout("statefulset/coffer")
     coffer.await_three_voters()
     coffer.vault("secrets enable kv")
-    host = coffer.field("service/coffer", ".spec.clusterIP")
 
     def of_pods(path):
         return set(coffer.field("pods -l component=server", ".items[*]" + path).split())
 
-    def call(method, path, body=None):
-        with contextlib.closing(http.client.HTTPConnection(host, 8200, timeout=2)) as service:
-            service.request(method, "/v1/" + path, body, {"X-Vault-Token": coffer.token})
-            response = service.getresponse()
-            return response.status, response.read()
-
-    confirmed, stop = {}, threading.Event()
-
-    def write():
-        for number in itertools.count(1):
-            with contextlib.suppress(OSError, http.client.HTTPException):
-                if call("POST", f"kv/{number}", '{"a": "b"}')[0] == 204:
-                    confirmed[str(number)] = time.monotonic()
-            if stop.wait(0.05):
-                return number
-
-    def await_writes():
-        wanted = len(confirmed) + 30
-        eventually(lambda: len(confirmed) >= wanted, "writes are confirmed")
-
     before = of_pods(".status.containerStatuses[0].imageID")
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        writer = pool.submit(write)
-        try:
-            await_writes()
-            coffer.helm("upgrade", *release, "--set=server.image.tag=current")
-            coffer.await_rollout("statefulset/coffer")
-            await_writes()
-        finally:
-            stop.set()
+    with Writer(coffer) as writer:
+        writer.await_writes()
+        coffer.helm("upgrade", *release, "--set=server.image.tag=current")
+        coffer.await_rollout("statefulset/coffer")
+        writer.await_writes()
 
     after = of_pods(".status.containerStatuses[0].imageID")
     assert of_pods(".spec.containers[0].image") == {"localhost/coffer:current"}
     assert len(after) == 1
     assert not earlier or after != before, "the pods still have the earlier image"
-    assert call("POST", "kv/last", '{"a": "b"}')[0] == 204
-    stored = json.loads(call("GET", "kv?list=true")[1])["data"]["keys"]
-    assert confirmed.keys() - stored == set()
-    gap = max(second - first for first, second in itertools.pairwise(confirmed.values()))
-    print(f"{len(confirmed)} of {writer.result()} writes were confirmed, none is lost; the longest gap was {gap:.1f} s")
+    assert writer.call("POST", "kv/last", '{"a": "b"}')[0] == 204
+    assert writer.lost() == set()
+    print(
+        f"{len(writer.confirmed)} of {writer.attempts} writes were confirmed; longest gap {writer.longest_gap():.1f} s"
+    )

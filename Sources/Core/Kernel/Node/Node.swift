@@ -166,7 +166,7 @@ package final class Node: Sendable {
       isMigrating: (isSealed || approvedSealChange.withLock { $0 != nil }) && configuration.map(seals.differ) == true,
       warnings: (state.map(warnings) ?? []) + takeoverWarnings + clockWarnings,
       keysVerified: state == nil ? nil : wrappings.withLock { $0.verified },
-      lastSnapshot: state?.snapshotTimer.lastSuccess.withLock { $0 }, cluster: state?.cluster ?? standby?.cluster)
+      lastSnapshot: lastGoodSnapshot, cluster: state?.cluster ?? standby?.cluster)
   }
 
   /// The part of the seal status that load balancers ask for, many times a second.

@@ -9,7 +9,6 @@ extension Node {
   package func snapshot(_ state: ActiveState) throws -> @Sendable (_ send: ([UInt8]) throws -> Void) throws -> Void {
     guard let status = composition.storageStatus?() else { throw EngineError.invalid("raft storage is not in use") }
     let snapshot = try composition.store.snapshot()
-    try authenticate(snapshot, state)
     let now = composition.clock.now()
     let measure = try checkedMeasure(of: snapshot, state)
     let meta = JSONText(
@@ -39,12 +38,12 @@ extension Node {
     var previous: [UInt8]?
     let measure = try SnapshotArchive.measure(snapshot) { key, value in
       let name = String(decoding: key, as: UTF8.self)
-      guard previous?.lexicographicallyPrecedes(key) != false else { throw refusal("the key \(name) is out of order") }
+      guard previous?.lexicographicallyPrecedes(key) != false else { throw refusal("the key \(name.debugDescription) is out of order") }
       previous = key
       do {
         try check.check(name, value)
         if name == StoragePaths.sealConfiguration { _ = try SealConfiguration(bytes: value) }
-      } catch { throw refusal("the value of \(name) cannot be decrypted") }
+      } catch { throw refusal("the value of \(name.debugDescription) cannot be decrypted") }
     }
     do { try check.finish() } catch { throw refusal("the keyring is missing or incomplete") }
     return measure

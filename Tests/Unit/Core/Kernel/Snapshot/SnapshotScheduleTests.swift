@@ -154,7 +154,7 @@ private final class Shelf: SnapshotStorage {
     _ = try server.disk.commit(WriteBatch(writes: [.put(key: "logical/moved", value: value.bytes)]))
     let answer = server.send(.read, "sys/storage/raft/snapshot")
     #expect(answer.status == 500)
-    #expect(answer.errors == ["the stored data is damaged: the value of logical/moved cannot be decrypted"])
+    #expect(answer.errors == [#"the stored data is damaged: the value of "logical/moved" cannot be decrypted"#])
   }
 
   @Test func aChangeRetriesOnlyAScheduleThatFails() throws {

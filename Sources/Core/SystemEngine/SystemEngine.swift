@@ -7,7 +7,7 @@ package struct SystemEngine: Engine {
   package static let names: NameForm = .exact
 
   package static let type = EngineType(
-    name: "system", mountClass: .secret, version: "v1.0.0+builtin", isSingleton: true,
+    name: "system", mountClass: .secret, version: "v1.0.0+builtin", isSingleton: true, hasExpiries: true,
     make: { _ in MountedEngine(SystemEngine()) })
 
   /// The engine searches the routes in this order. The health checks of load balancers come first, because they are the

@@ -7,7 +7,7 @@ package import Tokens
 /// The auth method that is always mounted, at `auth/token/`. It creates, looks up, renews and revokes tokens.
 package enum TokenMethod {
   package static let type = EngineType(
-    name: "token", mountClass: .auth, version: "v1.0.0+builtin.coffer", isSingleton: true
+    name: "token", mountClass: .auth, version: "v1.0.0+builtin.coffer", isSingleton: true, hasExpiries: true
   ) { context in MountedEngine(TokenEndpoints(context: context)) }
 
   /// The storage key and the value of a role of another server.
@@ -74,7 +74,8 @@ struct TokenEndpoints: Engine {
         "accessors/", traits: .sudo, summary: "List the accessors of all tokens",
         [.list: { _, call in .keys(try call.active.state.tokens.accessors()) }]),
       Route(
-        "tidy", summary: "Delete leftover records of expired and revoked tokens", help: "Runs in the background.",
+        "tidy", traits: .deletesByAge, summary: "Delete leftover records of expired and revoked tokens",
+        help: "Runs in the background.",
         [.update: { engine, call in try engine.tidy(call) }]),
       Route(
         "create", traits: .nonBlocking, fields: TokenEndpointFields.creation,

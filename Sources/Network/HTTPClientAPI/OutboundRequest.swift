@@ -44,6 +44,8 @@ package struct OutboundTLS: Sendable, Equatable {
   /// The name to send (SNI) and to verify instead of the URL's host.
   package var serverName = ""
   package var skipsVerification = false
+  /// The SHA-256 digest of the server's public key. If it is set, only the key counts: no authority, name or date.
+  package var pinnedKey: [UInt8]?
 
   package init() {}
 }

@@ -10,6 +10,7 @@ package struct RotationQueue: Sendable {
   /// The number of consecutive failures, by name.
   private var failures: StringMap<Int> = [:]
   package private(set) var isFilled = false
+  private var lastClockReading: Timestamp?
 
   /// Adds the stored times. Names that are already in the queue have newer ones.
   package mutating func fill(_ stored: StringMap<Timestamp>) {
@@ -36,6 +37,14 @@ package struct RotationQueue: Sendable {
   package mutating func cancel(_ name: String) {
     failures[name] = nil
     times.cancel(name)
+  }
+
+  /// Call it with each new time and before `takeDue`. Times from a clock that was ahead are too late, so all accounts
+  /// are checked again when the clock has gone back.
+  package mutating func noteClock(_ now: Timestamp) {
+    defer { lastClockReading = now }
+    guard let lastClockReading, lastClockReading > now + .minutes(1) else { return }
+    for name in times.takeDue(Timestamp(nanoseconds: .max), limit: .max) { times.schedule(name, at: now) }
   }
 
   package mutating func takeDue(_ now: Timestamp, limit: Int) -> [String] { times.takeDue(now, limit: limit) }

@@ -74,7 +74,7 @@ package final class PeerNetwork: ClusterNetwork {
     _ method: String, _ path: String, to member: Member, _ identity: NodeIdentity
   ) -> OutboundRequest {
     var request = OutboundRequest(method, "https://\(member.address)\(path)")
-    request.tls.authorities = pin(member.certificate)
+    request.tls.pinnedKey = pin(member.certificate)
     request.tls.serverName = NodeIdentity.serverName
     request.tls.certificate = pem(identity.certificate)
     request.tls.key = identity.key
@@ -83,9 +83,9 @@ package final class PeerNetwork: ClusterNetwork {
   }
 
   /// A certificate that cannot be read gives a pin that no server matches.
-  private static func pin(_ certificate: String) -> String {
+  private static func pin(_ certificate: String) -> [UInt8] {
     let key = (try? Certificate(der: Base64.decode(certificate)))?.publicKey ?? []
-    return "sha256//" + Base64.encode(HashFunction.sha256.digest(of: key))
+    return HashFunction.sha256.digest(of: key)
   }
 
   private static func pem(_ certificate: String) -> String {

@@ -42,7 +42,8 @@ extension SystemEngine {
         summary: "List the leases and subfolders of a path",
         [.list: { .keys(try $1.active.state.leases.names(below: $1.capture("prefix"))) }]),
       Route(
-        "leases/tidy", summary: "Repair the stored records of leases", help: "Runs in the background.",
+        "leases/tidy", traits: .deletesByAge, summary: "Repair the stored records of leases",
+        help: "Runs in the background.",
         [.update: { try tidy($1) }]),
     ]
     + ["leases/", ""].flatMap(leaseChanges)

@@ -75,13 +75,11 @@ extension EasyHandle {
     try set(CURLOPT_SSLVERSION, Int(CURL_SSLVERSION_TLSv1_2))
     // For the names in a certificate that is refused because it is for another server.
     try set(CURLOPT_CERTINFO, true)
-    // In place of certificates, `authorities` can have the digest of the server's public key. Then only that counts.
-    let isPinned = tls.authorities.hasPrefix("sha256//")
-    if tls.skipsVerification || isPinned {
+    if tls.skipsVerification || tls.pinnedKey != nil {
       try set(CURLOPT_SSL_VERIFYPEER, false)
       try set(CURLOPT_SSL_VERIFYHOST, 0)
-      if isPinned {
-        try set(CURLOPT_PINNEDPUBLICKEY, tls.authorities)
+      if let digest = tls.pinnedKey {
+        try set(CURLOPT_PINNEDPUBLICKEY, "sha256//" + Base64.encode(digest))
         // Some versions of libcurl would parse the system's certificates for each connection.
         try set(CURLOPT_CAINFO, nil)
         try set(CURLOPT_CAPATH, nil)

@@ -7,7 +7,9 @@ internal import StorageAPI
 
 /// The auth method for programs. A program logs in with the RoleID of a role and one of the role's SecretIDs.
 package enum AppRole {
-  package static let type = EngineType(name: "approle", mountClass: .auth, version: "v1.0.0+builtin.coffer") {
+  package static let type = EngineType(
+    name: "approle", mountClass: .auth, version: "v1.0.0+builtin.coffer", hasExpiries: true
+  ) {
     MountedEngine(AppRoleMethod(context: $0))
   }
 }

@@ -103,7 +103,7 @@ extension AppRoleMethod {
         .delete: { engine, call in try engine.destroyAccessor(call) },
       ]),
     Route(
-      "tidy/secret-id", summary: "Delete expired SecretIDs",
+      "tidy/secret-id", traits: .deletesByAge, summary: "Delete expired SecretIDs",
       [.update: { engine, call in try engine.tidy(call) }]),
     checkRoute,
   ]

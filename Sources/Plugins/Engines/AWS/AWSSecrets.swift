@@ -33,8 +33,6 @@ struct AWSMount: Engine {
   let address: @Sendable (_ service: String, _ region: String) -> String
   let creations: AccountCreations
   let rotations = PasswordRotations()
-  /// When a rotation was last scheduled. If that is in the future, the queue has times of a clock that was ahead.
-  let lastScheduling = Locked<Timestamp?>(nil)
   var storage: StorageView { context.storage }
 
   init(context: MountContext, address: @escaping @Sendable (_ service: String, _ region: String) -> String) {

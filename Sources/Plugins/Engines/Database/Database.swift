@@ -26,8 +26,6 @@ struct DatabaseMount: Engine {
   let creations = Locked(RunningCreations())
   /// Schedules the rotations of static roles, and prevents concurrent rotations of the same role.
   let rotations = PasswordRotations()
-  /// When a rotation was last scheduled. If that is in the future, the queue has times of a clock that was ahead.
-  let lastScheduling = Locked<Timestamp?>(nil)
   /// Names of connections whose root password is being rotated by a request.
   let rotating = Locked<StringSet>([])
   var storage: StorageView { context.storage }

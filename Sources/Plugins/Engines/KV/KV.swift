@@ -10,7 +10,7 @@ package enum KV {
   /// When `tune` changes the option to `2`, the kernel calls `tuned` of the mounted engine. Then it creates a new
   /// engine, because the two versions have different routes.
   package static let type = EngineType(
-    name: "kv", mountClass: .secret, version: "v1.0.0+builtin.coffer"
+    name: "kv", mountClass: .secret, version: "v1.0.0+builtin.coffer", hasExpiries: true
   ) { context in
     let version = context.settings().options["version"] ?? "1"
     switch version {

@@ -28,8 +28,6 @@ struct LDAPMount: Engine {
   let bindAccount: BindAccount
   /// Schedules the rotations of managed accounts, by the ID of the account.
   let rotations = PasswordRotations()
-  /// When a rotation was last scheduled. If that is in the future, the queue has times of a clock that was ahead.
-  let lastScheduling = Locked<Timestamp?>(nil)
   let creations: AccountCreations
   var storage: StorageView { context.storage }
 

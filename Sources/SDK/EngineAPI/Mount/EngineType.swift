@@ -12,19 +12,23 @@ package struct EngineType: Sendable {
   package let version: String
   /// The node mounts exactly one engine of this type itself. Clients cannot enable another one.
   package let isSingleton: Bool
+  /// The engine's own records expire, so its calls get a time that never goes back. Other engines get the time of the
+  /// calendar, because they deal with the times of other systems, such as those of certificates.
+  package let hasExpiries: Bool
   /// The database plugins (`plugin_name`) that mounts of this type support, for the plugin catalogue.
   package let databasePlugins: [String]
   /// Creates the engine for a mount. If the type has variants, the mount's options select one.
   package let make: @Sendable (MountContext) throws -> MountedEngine
 
   package init(
-    name: String, mountClass: MountClass, version: String, isSingleton: Bool = false,
+    name: String, mountClass: MountClass, version: String, isSingleton: Bool = false, hasExpiries: Bool = false,
     databasePlugins: [String] = [], make: @escaping @Sendable (MountContext) throws -> MountedEngine
   ) {
     self.name = name
     self.mountClass = mountClass
     self.version = version
     self.isSingleton = isSingleton
+    self.hasExpiries = hasExpiries
     self.databasePlugins = databasePlugins
     self.make = make
   }

@@ -29,6 +29,8 @@ package struct RouteTraits: OptionSet, Sendable {
   package static let optionalToken: RouteTraits = [.unauthenticated, RouteTraits(rawValue: 1 << 12)]
   /// Completes a login that waited for its second factor.
   package static let finishesLogin = RouteTraits(rawValue: 1 << 23)
+  /// Deletes for good what has expired, so it is refused while the clock has jumped ahead.
+  package static let deletesByAge = RouteTraits(rawValue: 1 << 24)
   /// Tells clients how to spell their next request, so it does not count as a use of the token.
   package static let preflight = RouteTraits(rawValue: 1 << 22)
   /// Works on a wrapping token: the field `token`, or the caller's token if there is no such field. The kernel checks

@@ -59,7 +59,8 @@ extension AWSMethod {
       settingsRoute(list, name: list.formerName, or: list.rawValue),
       Route(
         RoutePattern(stringLiteral: "tidy/" + list.rawValue),
-        otherNames: [RoutePattern(stringLiteral: "tidy/" + list.formerName)], fields: [Fields.buffer.description],
+        otherNames: [RoutePattern(stringLiteral: "tidy/" + list.formerName)], traits: .deletesByAge,
+        fields: [Fields.buffer.description],
         summary: "Delete expired entries of \(list.rawValue)",
         [
           .update: { engine, call in

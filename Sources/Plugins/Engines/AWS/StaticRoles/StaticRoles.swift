@@ -169,7 +169,7 @@ extension AWSMount {
 
   private func schedule(_ name: String, _ due: Timestamp) {
     rotations.queue.withLock { $0.schedule(name, at: due) }
-    lastScheduling.withLock { $0 = context.clock.now() }
+    rotations.queue.withLock { $0.noteClock(context.clock.now()) }
     context.requestWork(due)
   }
 
@@ -181,12 +181,7 @@ extension AWSMount {
       let filled = times
       rotations.queue.withLock { $0.fill(filled) }
     }
-    if lastScheduling.withLock({ last in
-      defer { last = now }
-      return last ?? now > now + .minutes(1)
-    }) {
-      for name in try storage.list(Self.staticRoleFolder) { rotations.queue.withLock { $0.postpone(name, until: now) } }
-    }
+    rotations.queue.withLock { $0.noteClock(now) }
     for name in rotations.queue.withLock({ $0.takeDue(now, limit: 16) }) {
       let done: Void? = rotations.withExclusiveAccess(to: name, timeout: .zero) { rotateIfDue(name, now) }
       if done == nil { rotations.queue.withLock { $0.postpone(name, until: now + .seconds(1)) } }

@@ -95,7 +95,7 @@ extension DatabaseMount {
 
   private func enqueue(_ name: String, _ role: StaticRoleRecord) {
     rotations.queue.withLock { $0.schedule(name, at: role.due) }
-    lastScheduling.withLock { $0 = context.clock.now() }
+    rotations.queue.withLock { $0.noteClock(context.clock.now()) }
     context.requestWork(role.due)
   }
 

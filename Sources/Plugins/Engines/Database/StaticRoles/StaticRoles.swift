@@ -21,12 +21,7 @@ extension DatabaseMount {
   /// Rotates the passwords that are due. Returns when the next rotation is due.
   func rotateStaticRoles(now: Timestamp) throws -> Timestamp? {
     if !rotations.queue.withLock({ $0.isFilled }) { try fillQueue(now) }
-    if lastScheduling.withLock({ last in
-      defer { last = now }
-      return last ?? now > now + .minutes(1)
-    }) {
-      for name in try storage.list(Folder.staticRoles) { rotations.queue.withLock { $0.postpone(name, until: now) } }
-    }
+    rotations.queue.withLock { $0.noteClock(now) }
     // Skip the other roles of a database that is unreachable. Each attempt would run into a timeout.
     var unavailable: StringSet = []
     for name in rotations.queue.withLock({ $0.takeDue(now, limit: Self.batchSize) }) {

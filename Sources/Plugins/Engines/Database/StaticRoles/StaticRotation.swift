@@ -106,7 +106,7 @@ extension DatabaseMount {
     }
     guard let due else { return }
     rotations.queue.withLock { $0.schedule(name, at: due) }
-    lastScheduling.withLock { $0 = context.clock.now() }
+    rotations.queue.withLock { $0.noteClock(context.clock.now()) }
     context.requestWork(due)
   }
 

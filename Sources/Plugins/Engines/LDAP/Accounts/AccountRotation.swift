@@ -80,7 +80,7 @@ extension LDAPMount {
   func schedule(_ id: String, at due: Timestamp?) {
     guard let due else { return rotations.queue.withLock { $0.cancel(id) } }
     rotations.queue.withLock { $0.schedule(id, at: due) }
-    lastScheduling.withLock { $0 = context.clock.now() }
+    rotations.queue.withLock { $0.noteClock(context.clock.now()) }
     context.requestWork(due)
   }
 
@@ -96,12 +96,7 @@ extension LDAPMount {
   /// Rotates the passwords that are due. Returns when the next rotation is due.
   func rotateDueAccounts(now: Timestamp) throws -> Timestamp? {
     if !rotations.queue.withLock({ $0.isFilled }) { try fillQueue(now) }
-    if lastScheduling.withLock({ last in
-      defer { last = now }
-      return last ?? now > now + .minutes(1)
-    }) {
-      for name in try storage.list(Folder.accounts) { rotations.queue.withLock { $0.postpone(name, until: now) } }
-    }
+    rotations.queue.withLock { $0.noteClock(now) }
     // After the directory was unreachable, skip the other accounts. Each attempt would run into a timeout.
     var isUnavailable = false
     for id in rotations.queue.withLock({ $0.takeDue(now, limit: Self.batchSize) }) {

@@ -5,7 +5,7 @@ internal import Primitives
 extension PKIMount {
   static let tidyRoutes: [Route<PKIMount>] = [
     Route(
-      "tidy", fields: TidyOptions.fields, summary: "Remove expired certificates and revocations",
+      "tidy", traits: .deletesByAge, fields: TidyOptions.fields, summary: "Remove expired certificates and revocations",
       help: "Without one of the operations, nothing is removed. tidy-status shows the progress.",
       [.update: { engine, call in try engine.tidy(call) }]),
     Route("tidy-status", summary: "The current or last tidy run", [.read: { engine, _ in try engine.tidyStatus() }]),

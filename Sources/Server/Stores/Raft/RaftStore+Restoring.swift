@@ -28,7 +28,7 @@ extension RaftStore {
   private func replaceInCluster(_ contents: any StoreContents) throws(StoreError) -> CommitIndex {
     var bytes = 0
     try contents.read { bytes += $0.count + $1.count }
-    if bytes <= StagedContents.partBytes || !restoresInParts.withLock({ $0 }) {
+    if bytes <= StagedContents.partBytes || !mayRestoreInParts() {
       return try replaceInOneEntry(contents, bytes: bytes)
     }
     // Once the replacement is committed, no node can read until it has written the new state.
@@ -56,6 +56,16 @@ extension RaftStore {
       throw .outcomeUnknown("the cluster has the new data, but this node cannot write it yet: \(error)")
     }
     return index
+  }
+
+  /// After an election or a join, the leader needs a moment to hear which versions the nodes have.
+  private func mayRestoreInParts() -> Bool {
+    let end = WallClock.monotonicNanoseconds() + 3_000_000_000
+    while !restoresInParts.withLock({ $0 }) {
+      guard WallClock.monotonicNanoseconds() < end, let status = clusterStatus else { return false }
+      _ = waitForClusterChange(from: status, atMost: .milliseconds(20))
+    }
+    return true
   }
 
   private func replaceInOneEntry(_ contents: any StoreContents, bytes: Int) throws(StoreError) -> CommitIndex {

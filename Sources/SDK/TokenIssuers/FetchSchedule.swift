@@ -31,7 +31,8 @@ struct FetchSchedule: Sendable {
 
   /// Whether the cached document is too old. True for one caller only, which then fetches it.
   mutating func takeReplacement(now: Timestamp) -> Bool {
-    guard let replacement, replacement <= now else { return false }
+    // A document from the future was fetched while the clock was ahead, so its age is unknown.
+    guard let replacement, replacement <= now || replacement > now + Self.lifetime + Self.pause else { return false }
     self.replacement = now + Self.pause
     return true
   }

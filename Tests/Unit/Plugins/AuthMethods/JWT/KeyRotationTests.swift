@@ -110,6 +110,14 @@ struct KeyRotationTests {
     #expect(try mount.login(try Issuer().token()).status == 400)
   }
 
+  @Test func keysThatWereFetchedWhileTheClockWasAheadAreReplaced() {
+    let now = Timestamp(seconds: 1_800_000_000)
+    var schedule = FetchSchedule(now: now)
+    schedule.succeeded(now: now + .hours(1000))
+    let answers = [schedule.takeReplacement(now: now), schedule.takeReplacement(now: now)]
+    #expect(answers == [true, false])
+  }
+
   @Test func fetchesAreEarnedOverTime() {
     var schedule = FetchSchedule(now: Timestamp(seconds: 1000))
     /// How many fetches are allowed at that time.

@@ -400,7 +400,8 @@ let clusterTests = Target.testTarget(
   path: "Tests/System/kubernetes/api/ClientTests", swiftSettings: swiftSettings())
 
 let benchmark = Target.executableTarget(
-  name: "coffer-bench", dependencies: ["CSystem"], path: "Benchmarks/Load", swiftSettings: swiftSettings())
+  name: "coffer-bench", dependencies: dependencies(["CSystem"]), path: "Benchmarks/Load",
+  swiftSettings: swiftSettings())
 
 let folders = [base, crypto, formats, network, clients, sdk, plugins, core, server, workloads, cli]
 
@@ -409,10 +410,11 @@ let package = Package(
   products: [.executable(name: "coffer", targets: ["coffer"])],
   targets: cLibraries + folders.flatMap(\.targets) + fixtures + [clusterTests, benchmark])
 
-// A test may import all that it reaches. But the package manager compiles a target again only if a direct dependency
-// has changed, and code that expects an older layout of a type crashes.
-for test in package.targets where test.isTest {
-  test.dependencies = dependencies(reachable(from: test, in: package.targets))
+// The package manager compiles a target again only if a direct dependency has changed, and code that expects an older
+// layout of a type crashes. So each target depends on all that it reaches. Lint asks for the table as it is written.
+if Context.environment["COFFER_DECLARED_IMPORTS"] == nil {
+  let byName = Dictionary(uniqueKeysWithValues: package.targets.map { ($0.name, $0) })
+  for target in package.targets { target.dependencies = dependencies(reachable(from: target, in: byName)) }
 }
 
 // MARK: The types of the table
@@ -507,11 +509,11 @@ func testTarget(_ name: String, at path: String, _ imports: [String]) -> Target 
 func dependencies(_ names: [String]) -> [Target.Dependency] { names.map { .target(name: $0) } }
 
 /// The names of a target's dependencies, direct and indirect.
-func reachable(from start: Target, in targets: [Target]) -> [String] {
+func reachable(from start: Target, in targets: [String: Target]) -> [String] {
   var (found, open): (Set<String>, [Target]) = ([], [start])
   while let target = open.popLast() {
     for case .targetItem(let name, _) in target.dependencies where found.insert(name).inserted {
-      open += targets.filter { $0.name == name }
+      if let dependency = targets[name] { open.append(dependency) }
     }
   }
   return found.sorted()

@@ -3,6 +3,7 @@
 import dataclasses
 import functools
 import json
+import os
 import subprocess
 from pathlib import Path
 
@@ -20,8 +21,9 @@ class Target:
 @functools.cache
 def targets() -> dict[str, Target]:
     command = ["Scripts/toolchain", "swift", "package", "--scratch-path", ".build/manifest", "dump-package"]
+    environment = {**os.environ, "COFFER_DECLARED_IMPORTS": "1"}
     found = {}
-    for target in json.loads(subprocess.check_output(command, cwd=ROOT))["targets"]:
+    for target in json.loads(subprocess.check_output(command, cwd=ROOT, env=environment))["targets"]:
         # A dependency looks like {"target": ["Kernel", null]}.
         names = frozenset(next(iter(dependency.values()))[0] for dependency in target["dependencies"])
         found[target["name"]] = Target(target["name"], Path(target["path"]), target["type"] == "test", names)

@@ -137,6 +137,7 @@ def test_a_running_node_finds_damage_and_stops_serving(single):
     assert single.stop() == 0
 
 
+@pytest.mark.logs("stored data is damaged")
 def test_a_snapshot_is_refused_for_damage_from_before_the_checksum(single):
     flip_value(single)
     forget_checksum(single)

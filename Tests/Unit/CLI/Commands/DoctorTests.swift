@@ -54,7 +54,7 @@ private struct Diagnose: Command {
     #expect(fixture.output.hasPrefix(finding), "\(fixture.output)")
   }
 
-  private static let health =
+  static let health =
     "GET /v1/sys/health?standbycode=200&haunhealthycode=200&sealedcode=200&uninitcode=200&removedcode=200"
     + "&stoppedcode=200"
 

@@ -96,6 +96,7 @@ import Testing
     fclose(file)
     fixture.variables["KUBECONFIG"] = path
     fixture.on("GET /v1/sys/seal-status", 200, #"{"initialized":true,"sealed":true,"t":3}"#)
+      .on(DoctorTests.health, 200, "{}")
       .on("GET /api/v1/pods?labelSelector=component%3Dserver&limit=500", 200, list(pod("http://127.0.0.1:8200")))
       .on(
         "GET /api/v1/services?limit=500", 200,

@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// All keys and values of a store. They need not fit into memory.
 package protocol StoreContents: Sendable {
   /// Visits all keys. Every call visits the same ones, in the same order.

@@ -1,8 +1,8 @@
 internal import Glibc
 internal import Primitives
 
-/// Divides the file descriptors of a server, so that connections, which anybody can open, leave a quarter of them to the
-/// storage, the audit devices and calls of other systems.
+/// Divides the file descriptors of a server, so that connections, which anybody can open, leave a quarter of them to
+/// the storage, the audit devices and calls of other systems.
 package enum DescriptorBudget {
   package static var clients: Int { limit / 2 }
   static var peers: Int { limit / 4 }

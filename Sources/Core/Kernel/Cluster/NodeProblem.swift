@@ -1,4 +1,5 @@
 package import JSONText
+internal import Primitives
 
 /// Something that keeps a node from doing its work, or soon will.
 package struct NodeProblem: Sendable, Equatable {

@@ -38,7 +38,9 @@ extension Node {
     var previous: [UInt8]?
     let measure = try SnapshotArchive.measure(snapshot) { key, value in
       let name = String(decoding: key, as: UTF8.self)
-      guard previous?.lexicographicallyPrecedes(key) != false else { throw refusal("the key \(name.debugDescription) is out of order") }
+      guard previous?.lexicographicallyPrecedes(key) != false else {
+        throw refusal("the key \(name.debugDescription) is out of order")
+      }
       previous = key
       do {
         try check.check(name, value)

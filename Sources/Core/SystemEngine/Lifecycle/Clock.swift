@@ -1,6 +1,7 @@
 internal import EngineAPI
 internal import JSONText
 internal import Kernel
+internal import Primitives
 
 extension SystemEngine {
   static let clockRoutes: [Route<SystemEngine>] = [

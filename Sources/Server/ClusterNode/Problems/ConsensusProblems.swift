@@ -1,5 +1,6 @@
 internal import Consensus
 internal import Kernel
+internal import Primitives
 internal import RaftStore
 
 extension ClusterNode {

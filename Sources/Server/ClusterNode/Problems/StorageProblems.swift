@@ -1,4 +1,5 @@
 internal import Kernel
+internal import Primitives
 internal import RaftStore
 
 extension ClusterNode {

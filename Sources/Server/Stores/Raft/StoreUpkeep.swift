@@ -1,8 +1,8 @@
 internal import Primitives
 internal import StorageAPI
 
-/// The background work of a server's store: it watches the volume, reads the whole state again and again to find damage,
-/// and returns the space of deleted values.
+/// The background work of a server's store: it watches the volume, reads the whole state again and again to find
+/// damage, and returns the space of deleted values.
 final class StoreUpkeep {
   private let store: RaftStore
   private let stopped: ConditionLocked<Bool>

@@ -147,7 +147,7 @@ def test_a_snapshot_is_refused_for_damage_from_before_the_checksum(single):
 
 def test_a_member_is_repaired_once_and_only_by_a_healthy_majority(three_nodes):
     leader, node, third = three_nodes
-    client = fill(leader)
+    fill(leader)
     for server in (node, third):
         wait_for_state(server)
         eventually(

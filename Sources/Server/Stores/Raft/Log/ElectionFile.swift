@@ -3,8 +3,8 @@ internal import Primitives
 internal import StorageAPI
 
 /// Keeps the election record on disk, in two slots that are written one after the other. If a crash interrupts a write,
-/// the other slot is still valid. After a save, both have the record, so damage to one does not bring an older vote back.
-/// A slot has 64 bytes:
+/// the other slot is still valid. After a save, both have the record, so damage to one does not bring an older vote
+/// back. A slot has 64 bytes:
 ///
 ///     0  8  "COFFERTM"
 ///     8  4  version, 1

@@ -300,8 +300,8 @@ final class SegmentLog {
     isNameDurable = true
   }
 
-  /// All errors except for a lack of space or descriptors stop further writes. After a failed sync, the kernel may treat pages as written
-  /// that never reached the disk, so later writes would not be reliable.
+  /// All errors except for a lack of space or descriptors stop further writes. After a failed sync, the kernel may
+  /// treat pages as written that never reached the disk, so later writes would not be reliable.
   private func failPermanently(_ error: FileError) -> StoreError {
     if error.isFull || error.lacksDescriptor { return error.storeError }
     let text = "\(error.text); the server refuses all writes until it is restarted"

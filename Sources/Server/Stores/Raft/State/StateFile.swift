@@ -3,8 +3,8 @@ internal import Glibc
 internal import Primitives
 internal import StorageAPI
 
-/// Reads the pages of `data.mdb` without LMDB. LMDB trusts its file and maps it into memory, so a missing, unreadable or
-/// malformed page would end the process. Here it is an error.
+/// Reads the pages of `data.mdb` without LMDB. LMDB trusts its file and maps it into memory, so a missing, unreadable
+/// or malformed page would end the process. Here it is an error.
 ///
 /// It reads the newest transaction. While the file is being written, the caller must hold a read transaction, which
 /// keeps LMDB from reusing the pages.

@@ -274,7 +274,7 @@ package struct HTTPGateway: HTTPHandler {
     }
   }
 
-  private static func token(_ headers: HTTPHeaders, atMost limit: Int) throws(EngineError) -> String {
+  static func token(_ headers: HTTPHeaders, atMost limit: Int) throws(EngineError) -> String {
     var token = headers["x-vault-token"] ?? ""
     if token.isEmpty, let authorization = headers["authorization"], authorization.hasPrefix("Bearer ") {
       token = String(authorization.dropFirst(7))

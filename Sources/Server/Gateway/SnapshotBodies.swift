@@ -1,12 +1,23 @@
 internal import EngineAPI
 package import HTTPServer
-internal import Kernel
+package import Kernel
 internal import Primitives
 
-extension SpoolFolder {
-  /// Keeps the snapshots that clients send in files.
-  package static func forSnapshots(in folder: String) -> SpoolFolder {
-    SpoolFolder(folder, requestPaths: ["/v1/sys/storage/raft/snapshot", "/v1/sys/storage/raft/snapshot-force"])
+extension HTTPGateway {
+  private static let snapshotPaths: StringSet = [
+    "/v1/sys/storage/raft/snapshot", "/v1/sys/storage/raft/snapshot-force",
+  ]
+
+  /// Keeps the snapshots that clients send in files. Strangers must not use up the data volume, so it needs a token.
+  package static func spoolForSnapshots(to node: Node, in folder: SpoolFolder) -> SpoolChoice {
+    { path, headers, address in
+      guard snapshotPaths.contains(path), let token = try? token(headers, atMost: 8 << 10), !token.isEmpty else {
+        return nil
+      }
+      // A standby cannot tell until it serves reads.
+      let isTrusted = node.isValid(token: token, from: address) ?? !node.isSealed
+      return isTrusted ? folder : nil
+    }
   }
 }
 

@@ -33,7 +33,7 @@ struct ConfiguredServer {
     if case .raft(let raft) = configuration.storage {
       plan.nodeSocket = NodeSocket.listener(folder: raft.path)
       plan.joinTargets = raft.retryJoin.map(Self.target)
-      plan.spool = .forSnapshots(in: raft.path)
+      plan.spool = SpoolFolder(raft.path)
       let hostname = environment["HOSTNAME"] ?? ""
       let peers =
         environment["KUBERNETES_SERVICE_HOST"] == nil

@@ -122,7 +122,8 @@ struct ServerProcess {
       let gateway = gateway(node, listeners)
       let handler: any HTTPHandler = cluster.map { StandbyGateway(gateway, node: node, forwarder: $0) } ?? gateway
       var settings = listeners.map(\.http)
-      for place in settings.indices { settings[place].spool = plan.spool }
+      let spool = plan.spool.map { HTTPGateway.spoolForSnapshots(to: node, in: $0) }
+      for place in settings.indices { settings[place].spool = spool }
       return try HTTPServer(
         listeners: settings, limits: plan.limits, handler: handler,
         log: { level, message in log.log(LogLevel(api: level) ?? .info, message) })

@@ -100,6 +100,11 @@ package final class Node: Sendable {
   /// The mounts, also on a standby that serves reads.
   package var knownMounts: MountTable? { state?.mounts ?? standbyReads?.state.mounts }
 
+  /// See `ActiveState.isValid`. Nil if this node knows no tokens now.
+  package func isValid(token: String, from address: String) -> Bool? {
+    (state ?? standbyReads?.state)?.isValid(token: token, from: address)
+  }
+
   /// Applies a reloaded configuration: immediately if the node is unsealed, otherwise at the next unsealing.
   package func declare(auditDevices: [AuditTableEntry]) throws {
     declaredAuditDevices.withLock { $0 = auditDevices }

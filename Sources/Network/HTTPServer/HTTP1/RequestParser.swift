@@ -39,7 +39,7 @@ struct RequestParser {
   private let headerBytes: Int
   private let headerCount: Int
   private let maxBody: Int
-  private let spool: SpoolFolder?
+  private let spool: ((RequestHead) -> SpoolFolder?)?
 
   private var state = State.head
   /// An unfinished head, or an unfinished line of a trailer section.
@@ -53,7 +53,7 @@ struct RequestParser {
   private var overhead = 0
 
   /// - Parameter maxBody: in bytes. Zero or less means no limit.
-  init(headerBytes: Int, headerCount: Int, maxBody: Int, spool: SpoolFolder? = nil) {
+  init(headerBytes: Int, headerCount: Int, maxBody: Int, spool: ((RequestHead) -> SpoolFolder?)? = nil) {
     self.spool = spool
     self.headerBytes = headerBytes
     self.headerCount = headerCount
@@ -213,7 +213,10 @@ struct RequestParser {
 
   private mutating func append(_ input: UnsafeBufferPointer<UInt8>, _ count: Int) {
     body.append(contentsOf: UnsafeBufferPointer(rebasing: input[..<count]))
-    spool?.drain(&body, of: current.path, into: &spooledBody)
+    guard body.count > SpoolFolder.pieceBytes else { return }
+    if spooledBody == nil { spooledBody = spool?(current).map { SpoolFile(in: $0) } }
+    let file = spooledBody
+    file?.drain(&body)
   }
 
   /// Parses everything except the data of chunks (RFC 9112, section 7.1), byte by byte.

@@ -390,7 +390,11 @@ final class HTTP2Session: @unchecked Sendable {
       return
     }
     stream.body.append(contentsOf: bytes)
-    settings.spool?.drain(&stream.body, of: stream.path, into: &stream.spooledBody)
+    if stream.body.count > SpoolFolder.pieceBytes {
+      stream.spooledBody =
+        stream.spooledBody ?? settings.spool?(stream.path, stream.headers, peer.host).map { SpoolFile(in: $0) }
+      stream.spooledBody?.drain(&stream.body)
+    }
     bufferedBytes += stream.body.count - before
   }
 

@@ -8,7 +8,7 @@ final class HTTP2Stream {
   private(set) var path = ""
   private(set) var query = ""
   private var authority: [UInt8] = []
-  private var headers = HTTPHeaders()
+  private(set) var headers = HTTPHeaders()
   private var headerBytes = 0
   private var hasHost = false
   private(set) var contentLength: Int?

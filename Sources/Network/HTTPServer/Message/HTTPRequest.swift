@@ -11,7 +11,7 @@ package struct HTTPRequest: Sendable {
   package var headers: HTTPHeaders
   /// Without transfer coding.
   package var body: [UInt8]
-  /// A large body for one of the paths in `ListenerSettings.spool`. `body` is empty then.
+  /// A large body that `ListenerSettings.spool` has chosen. `body` is empty then.
   package var spooledBody: SpoolFile?
   /// The index of the listener in the list that the server was created with.
   package var listener: Int

@@ -1,5 +1,5 @@
 internal import Glibc
-package import Primitives
+internal import Primitives
 
 /// A folder for bodies that are too large for memory.
 package final class SpoolFolder: Sendable {
@@ -7,23 +7,13 @@ package final class SpoolFolder: Sendable {
   package static let pieceBytes = 1 << 20
 
   fileprivate let path: String
-  private let requestPaths: StringSet
   fileprivate let usedBytes = Locked(0)
 
-  /// - Parameter requestPaths: only the bodies of these go to files.
-  package init(_ path: String, requestPaths: StringSet = []) {
-    self.path = path
-    self.requestPaths = requestPaths
-  }
-
-  /// Moves what has arrived of a body into its file, if it is time to.
-  func drain(_ body: inout [UInt8], of requestPath: String, into file: inout SpoolFile?) {
-    guard body.count > Self.pieceBytes, requestPaths.contains(requestPath) else { return }
-    file = file ?? SpoolFile(in: self)
-    file?.append(body[...])
-    body.removeAll(keepingCapacity: true)
-  }
+  package init(_ path: String) { self.path = path }
 }
+
+/// The folder for a large body, by the head of its request. Nil keeps the body in memory.
+package typealias SpoolChoice = @Sendable (_ path: String, HTTPHeaders, _ remoteAddress: String) -> SpoolFolder?
 
 /// Why a `SpoolFile` does not have its content.
 package struct SpoolError: Error, CustomStringConvertible {
@@ -59,6 +49,12 @@ package final class SpoolFile: Sendable {
   /// All bytes that were appended, also after an error.
   package var count: Int { state.withLock { $0.count } }
 
+  /// Moves what has arrived of a body into the file.
+  func drain(_ body: inout [UInt8]) {
+    append(body[...])
+    body.removeAll(keepingCapacity: true)
+  }
+
   /// Errors are kept for `check`, so a client hears of them only after its rights were checked.
   package func append(_ bytes: ArraySlice<UInt8>) {
     let isGood = state.withLock { state -> Bool in
@@ -78,7 +74,7 @@ package final class SpoolFile: Sendable {
       used += bytes.count
       return used
     }
-    // Anybody can send a body, so all of them together get at most half of the free space.
+    // All bodies together get at most half of the free space, because the storage needs the rest.
     var volume = statvfs()
     if fstatvfs(descriptor, &volume) == 0, volume.f_blocks > 0,
       UInt64(volume.f_bavail) * UInt64(volume.f_frsize) < UInt64(used + bytes.count)

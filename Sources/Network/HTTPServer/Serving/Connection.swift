@@ -88,7 +88,7 @@ final class Connection: @unchecked Sendable {
     isTLS = transport.isTLS
     parser = RequestParser(
       headerBytes: reactor.limits.headerBytes, headerCount: reactor.limits.headerCount,
-      maxBody: settings.maxRequestBytes, spool: settings.spool)
+      maxBody: settings.maxRequestBytes, spool: { settings.spool?($0.path, $0.headers, peer.host) })
   }
 
   var descriptor: Int32 { transport.descriptor }

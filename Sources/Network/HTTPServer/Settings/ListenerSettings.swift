@@ -15,7 +15,7 @@ package struct ListenerSettings: Sendable {
   /// The maximum size of a body in bytes. Zero or less means no limit.
   package var maxRequestBytes: Int
   /// Nil keeps all bodies in memory.
-  package var spool: SpoolFolder?
+  package var spool: SpoolChoice?
   /// Nil means `ServerLimits.timeouts`.
   package var timeouts: ClientTimeouts?
   /// From the first byte of a request until the handler returns. Zero means no limit.

@@ -3,7 +3,9 @@
 import contextlib
 import hashlib
 import io
+import os
 import shutil
+import socket
 import struct
 import tarfile
 from pathlib import Path
@@ -131,3 +133,24 @@ def test_the_command_restores_from_a_bucket(origin, bucket):
     assert done.returncode == 0, done.stderr
     assert bucket.signers[-1] == ("BUCKET", "other")
     assert value(origin) == "saved"
+
+
+@pytest.mark.parametrize("token", [None, "hvs.unknown"])
+def test_a_stranger_gets_no_file_on_the_data_volume(server, token):
+    def has_file():
+        folder = f"/proc/{server.process.pid}/fd"
+        return any("/spool-" in os.path.realpath(f"{folder}/{name}") for name in os.listdir(folder))
+
+    def begin_upload(token):
+        """The server has read most of this when it returns, because sockets buffer less."""
+        client = socket.create_connection(("127.0.0.1", server.port), timeout=60)
+        client.setsockopt(socket.SOL_SOCKET, socket.SO_SNDBUF, 1 << 16)
+        head = f"POST /v1/sys/storage/raft/snapshot HTTP/1.1\r\nHost: h\r\nContent-Length: {30 << 20}\r\n"
+        head += f"X-Vault-Token: {token}\r\n" if token else ""
+        client.sendall(f"{head}\r\n".encode() + bytes(20 << 20))
+        return client
+
+    with begin_upload(token):
+        assert not has_file()
+    with begin_upload(server.root):
+        eventually(has_file, "an operator's snapshot is in a file")

@@ -136,7 +136,9 @@ def test_the_command_restores_from_a_bucket(origin, bucket):
 
 
 @pytest.mark.parametrize("token", [None, "hvs.unknown"])
-def test_a_stranger_gets_no_file_on_the_data_volume(server, token):
+def test_a_stranger_gets_no_file_on_the_data_volume(servers, token):
+    server = servers.start()
+
     def has_file():
         folder = f"/proc/{server.process.pid}/fd"
         return any("/spool-" in os.path.realpath(f"{folder}/{name}") for name in os.listdir(folder))

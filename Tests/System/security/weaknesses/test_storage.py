@@ -73,7 +73,10 @@ def test_changed_data_is_detected(servers):
     # A value follows its key. Older copies of the page can remain in the file.
     for key in list(re.finditer(b"/changed", bytes(data))):
         data[key.end() + 300] ^= 1
-    file.write_bytes(data)
+    # The state's checksum finds accidents. Whoever does it on purpose can cut it off the header, as in older data.
+    header = bytes([52, 0, 0, 0, 0, 0, 1, 0, 2])
+    assert header in data
+    file.write_bytes(data.replace(header, bytes([24]) + header[1:]))
     server.start()
     assert admin.answer("GET", "kv/changed").status == 500
     assert admin.read("kv/kept") == {"value": "x" * 600}

@@ -300,6 +300,8 @@ package final class RaftStore: PhysicalStore {
   private func stepUsingReserve() throws(StoreError) -> LogPosition? {
     while true {
       do throws(StoreError) { return try state.step() } catch {
+        // A restore has closed the old state, and could not open the new one.
+        if case .outcomeUnknown(let text) = error { cluster.withLock { $0 }?.fail(text) }
         guard error == .full, let volume else { throw error }
         if volume.releaseReserve() { continue }
         // The log may still have space to give.

@@ -63,8 +63,9 @@ final class LMDBSuccessor: SuccessorState {
     let (files, folder) = (LocalFileSystem(), present.folder)
     state.close()
     do throws(FileError) {
-      // Readers of the old state go on with its deleted files. Two databases must not share a table of readers.
-      try files.remove(folder + "/lock.mdb")
+      // Readers of the old state go on with its deleted files. Two databases must not share a table of readers, and
+      // the volume may have no space for another one.
+      try files.rename(state.folder + "/lock.mdb", to: folder + "/lock.mdb")
       try files.rename(state.folder + "/data.mdb", to: folder + "/data.mdb")
     } catch { throw error.storeError }
     do {

@@ -1,3 +1,4 @@
+import Consensus
 import Glibc
 import Primitives
 import StorageAPI
@@ -16,6 +17,22 @@ private struct Generated: StoreContents {
 }
 
 @Suite struct RestoringTests {
+  /// The volume can be full by then.
+  @Test func adoptingANewStateCreatesNoFile() throws {
+    let folder = try TemporaryFolder()
+    let present = try LMDBState(folder: folder.path + "/state")
+    defer { present.close() }
+    let successor = try present.successor()
+    try successor.finish(at: LogPosition(index: 2, term: 1))
+    // While it is open, no new file can get its number.
+    let prepared = open(folder.path + "/state/successor/lock.mdb", O_RDONLY | O_CLOEXEC)
+    defer { close(prepared) }
+    try successor.adopt().close()
+    var (before, after) = (stat(), stat())
+    #expect(fstat(prepared, &before) == 0 && stat(folder.path + "/state/lock.mdb", &after) == 0)
+    #expect(before.st_ino == after.st_ino)
+  }
+
   @Test func theStateIsReplacedCompletelyOrNotAtAll() throws {
     let folder = try TemporaryFolder()
     let settings = RaftStoreSettings(folder: folder.path, nodeID: "n1")

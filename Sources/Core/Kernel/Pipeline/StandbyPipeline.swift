@@ -12,8 +12,8 @@ package struct StandbyPipeline: Sendable {
   package func handle(_ request: InboundRequest) -> WireResponse? {
     guard request.wrapTTL == nil, let reads = node.standbyReads, reads.state.gate.enter() else { return nil }
     defer { reads.state.gate.leave() }
-    // With a clock that is ahead, this node would take secrets for expired that the leader still serves.
-    if node.time.isAhead { return nil }
+    // With a wrong clock, this node would refuse what the leader still serves, or accept tokens that have expired.
+    if node.time.isAhead || node.time.isInDoubt { return nil }
     let exchange = Exchange(node: node, state: reads.state, request: request)
     guard let response = try? exchange.read(from: reads) else { return nil }
     if let level = node.settings.requestsLevel { exchange.log(response, level) }

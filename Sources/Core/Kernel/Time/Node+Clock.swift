@@ -105,7 +105,9 @@ extension Node {
   private func storeTime(after stored: TimeRecord?, _ state: ActiveState) throws {
     var next = time.record(after: stored)
     let now = time.settled
-    if var record = next ?? stored, record.hasRunAhead, !time.isAhead, now >= ClockRule.earliestSetClock {
+    // A leader with a slow clock would take the tokens of the other nodes for tokens from the future.
+    let isConfirmed = time.observe().map { !$0.rule.isInDoubt && $0.reading.peers?.isEmpty != true } ?? false
+    if var record = next ?? stored, record.hasRunAhead, isConfirmed, !time.isAhead, now >= ClockRule.earliestSetClock {
       // What was issued while the clock was ahead would last until then.
       try state.leases.revokeIssuedAhead(of: now)
       try state.tokens.revokeIssuedAhead(of: now)

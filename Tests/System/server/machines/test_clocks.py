@@ -206,3 +206,20 @@ def test_three_nodes(servers):
     last_start = log(active).rpartition("Coffer server started")[2]
     assert sum("cannot reach a node" in line and "three" in line for line in last_start.splitlines()) == 1
     assert "connection refused" in last_start
+
+
+def test_a_standby_with_a_slow_clock_accepts_no_token_that_has_expired_for_the_others(servers):
+    first, root = start(servers)
+    second, _ = start(servers, node="two", joins=first)
+    third, _ = start(servers, node="three", joins=first, extra='log_requests_level = "info"')
+
+    def voters():
+        return sum(member["voter"] for member in root.read("sys/storage/raft/configuration")["config"]["servers"])
+
+    eventually(lambda: voters() == 3, "three nodes vote")
+    user = Client(third, token(root, "1h").token)
+    eventually(lambda: is_valid(user) and "lookup-self" in log(third), "the standby answers itself")
+    for node in (first, second):
+        node.clock.shift(48 * HOUR)
+    third.clock.shift(-600)
+    eventually(lambda: user.answer("GET", "auth/token/lookup-self").status == 403, "the token is refused", within=30)

@@ -41,6 +41,14 @@ struct ClockRuleTests {
       machine.rule.condition == .correct && machine.trusted == stored + .hours(23) && machine.rule.margin == .zero)
   }
 
+  @Test(arguments: [TimeSpan.zero, .minutes(-10)])
+  func aSlowClockIsInDoubtAtOnceWhileTheOthersHaveJumped(clock: TimeSpan) throws {
+    var machine = try Machine(clock, peers: [year, year])
+    #expect(machine.rule.isInDoubt)
+    machine.run(1, .zero, peers: [.zero, .zero])
+    #expect(!machine.rule.isInDoubt)
+  }
+
   @Test func aJumpIsTrustedAfterTenMinutes() throws {
     var machine = try Machine(year)
     machine.run(599, year)

@@ -125,12 +125,14 @@ private final class Shelf: SnapshotStorage {
     #expect(set(server).status == 204)
     // Further attempts do not fill the storage.
     for _ in 1...3 {
+      server.clock.advance(.minutes(5))
       try take(server)
       #expect(shelf.names.count == 1)
-      server.clock.advance(.minutes(5))
     }
     #expect(status(server)["last_snapshot_error"]?.stringValue?.hasSuffix("for its test: the shelf is dark") == true)
+    // Before the next attempt is due, because the node's own thread can make it.
     shelf.state.withLock { $0.isUnreadable = false }
+    server.clock.advance(.minutes(5))
     try take(server)
     #expect(shelf.names.count == 2 && status(server)["last_snapshot_error"] == "")
   }

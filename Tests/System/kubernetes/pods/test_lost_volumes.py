@@ -52,7 +52,7 @@ def await_one_healthy_cluster(coffer):
 
 
 def lose_volume(coffer, pod):
-    """The node gets no time to hand over."""
+    """The node gets one second to stop."""
     old = coffer.field(f"pod/{pod}", ".metadata.uid")
     coffer.kubectl(f"delete pvc data-{pod} --wait=false")
     coffer.kubectl(f"delete pod {pod} --grace-period=1")

@@ -38,10 +38,12 @@ struct AgentProcess {
       client, http: CurlHTTPClient(variables: variables), warn: { logger.warn("the server warns", [("warning", $0)]) })
     let agent = Agent(configuration, AgentEnvironment(server: server, variables: variables, log: sink))
     if let problem = agent.check() { throw CommandFailure.local(problem) }
+    // Scripts wait until the PID file is gone, so it is removed after the sockets.
+    var pid: PIDFile?
+    defer { pid?.remove() }
     let proxy = try configuration.proxy.map { try RunningProxy(program, $0, agent, server: server, log: sink) }
     defer { proxy?.stop(grace: Self.shutdownTimeout) }
-    let pid = try configuration.pidFile.map { try PIDFile(path: $0, open: AgentOutput.open) }
-    defer { pid?.remove() }
+    pid = try configuration.pidFile.map { try PIDFile(path: $0, open: AgentOutput.open) }
 
     let name = program == .agent ? "Agent" : "Proxy"
     printLine("==> Coffer \(name) started! Log data will stream in below:\n")

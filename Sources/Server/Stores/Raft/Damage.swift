@@ -46,13 +46,6 @@ package enum SmallFile {
   /// A crash leaves the old file or the new one.
   @discardableResult
   package static func write(_ bytes: [UInt8], to path: String) -> Bool {
-    let files = LocalFileSystem()
-    do throws(FileError) {
-      let file = try files.open(path + ".tmp", creating: true)
-      try file.write(bytes, at: 0)
-      try file.sync()
-      try files.rename(path + ".tmp", to: path)
-      return true
-    } catch { return false }
+    (try? LocalFileSystem().replace(path, with: bytes)) != nil
   }
 }

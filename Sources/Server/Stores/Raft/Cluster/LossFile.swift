@@ -20,10 +20,7 @@ struct LossFile: Sendable {
 
   func write(_ needed: LogPosition?, of node: NodeID) throws(FileError) {
     guard let needed else { return remove() }
-    let file = try files.open(path + ".tmp", creating: true)
-    try file.write(Self.encode(needed, node), at: 0)
-    try file.sync()
-    try files.rename(path + ".tmp", to: path)
+    try files.replace(path, with: Self.encode(needed, node))
     try files.syncFolder(folder)
   }
 

@@ -76,13 +76,10 @@ final class ElectionFile {
   }
 
   private func create(_ record: ElectionRecord) throws(FileError) -> any StoredFile {
-    let file = try files.open(path + ".tmp", creating: true)
     var bytes = [UInt8](repeating: 0, count: Self.slotOffsets[1] + Self.slotSize)
     bytes.replaceSubrange(Self.slotOffsets[1]..., with: Self.encode(record, writes: 1))
     bytes.replaceSubrange(..<Self.slotSize, with: Self.encode(record, writes: 2))
-    try file.write(bytes, at: 0)
-    try file.sync()
-    try files.rename(path + ".tmp", to: path)
+    let file: any StoredFile = try files.replace(path, with: bytes)
     try files.syncFolder(folder)
     return file
   }

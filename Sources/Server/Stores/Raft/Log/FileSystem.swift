@@ -18,6 +18,16 @@ protocol FileSystem: Sendable {
 
 extension FileSystem {
   func holding(_ folder: String) throws(FileError) -> any FileSystem { self }
+
+  /// Creates or replaces a file. A crash leaves the old contents or the new ones; `syncFolder` makes the new ones stay.
+  @discardableResult
+  func replace(_ path: String, with bytes: [UInt8]) throws(FileError) -> any StoredFile {
+    let file: any StoredFile = try open(path + ".tmp", creating: true)
+    try file.write(bytes, at: 0)
+    try file.sync()
+    try rename(path + ".tmp", to: path)
+    return file
+  }
 }
 
 /// An open file. It closes when the last reference is gone.

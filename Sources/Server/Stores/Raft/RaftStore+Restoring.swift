@@ -98,14 +98,6 @@ extension RaftStore {
     followers.removeAll { behind.contains($0) }
   }
 
-  /// A part with a large value can exceed the limits of a value, so this does not check them.
-  private func append(_ batch: WriteBatch) throws(StoreError) -> CommitIndex {
-    try admitting(batch) { () throws(StoreError) in
-      guard let outcome = queue.commit([batch]).first else { throw .unavailable("the store is closed") }
-      return try outcome.get()
-    }
-  }
-
   /// Deletes the parts of a restore that an earlier leader could not complete. Call it on the leader.
   package func removeAbandonedRestore() throws(StoreError) {
     guard !isRestoring.withLock({ $0 }), try !list(StagedContents.folder, after: nil, limit: 1).isEmpty else { return }

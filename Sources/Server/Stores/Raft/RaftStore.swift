@@ -180,7 +180,12 @@ package final class RaftStore: PhysicalStore {
 
   package func commit(_ batch: WriteBatch) throws(StoreError) -> CommitIndex {
     try limits.check(batch)
-    return try admitting(batch) { () throws(StoreError) in
+    return try append(batch)
+  }
+
+  /// Commits without checking the limits, which a part of a restore with a large value can exceed.
+  func append(_ batch: WriteBatch) throws(StoreError) -> CommitIndex {
+    try admitting(batch) { () throws(StoreError) in
       guard let outcome = queue.commit([batch]).first else { throw .unavailable("the store is closed") }
       return try outcome.get()
     }

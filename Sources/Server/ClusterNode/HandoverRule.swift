@@ -17,7 +17,7 @@ struct HandoverRule {
   mutating func successors(in view: ClusterView, now: Timestamp, uptime: Int64) -> [String] {
     let waited = lastAttempt.map { uptime - $0 } ?? .max
     guard waited >= pause else { return [] }
-    let healthy = view.otherVoters(at: now) { !$0.isSealed && !$0.problems.contains(where: \.kind.shouldHandOver) }
+    let healthy = view.otherVoters(at: now) { !$0.isSealed && !$0.problems.contains(where: \.kind.isFailure) }
     if !healthy.isEmpty {
       pause = waited > 2 * Self.longestPause ? Self.shortestPause : min(2 * pause, Self.longestPause)
       lastAttempt = uptime
@@ -48,7 +48,7 @@ extension ClusterView {
 extension ClusterNode {
   func giveWayIfUnhealthy() {
     guard let cluster = store.clusterStatus else { return }
-    let problem = (node?.problems ?? problems).first(where: \.kind.shouldHandOver)
+    let problem = (node?.problems ?? problems).first(where: \.kind.isFailure)
     store.setReluctant(problem != nil)
     store.setMajorityFull(cluster.isLeading && status.isMajorityFull(at: clock.now()))
     // If nothing is committed, the replica knows better whether another node could lead.

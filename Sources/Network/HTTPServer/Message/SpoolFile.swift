@@ -119,9 +119,6 @@ package final class SpoolFile: Sendable {
 }
 
 extension HTTPRequest {
-  /// The size of the body, wherever it is.
-  package var bodyBytes: Int { spooledBody?.count ?? body.count }
-
   /// Puts the end of the body behind its beginning, if that is in a file.
   mutating func completeBody(in file: SpoolFile?) {
     guard let file else { return }

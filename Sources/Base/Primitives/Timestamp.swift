@@ -38,6 +38,12 @@ package struct Timestamp: Sendable, Hashable, Comparable {
     return TimeSpan(nanoseconds: overflow ? (a < b ? .min : .max) : value)
   }
 
+  /// Clocks are corrected by small steps all the time, and those of nodes differ a little.
+  package static let tolerance: TimeSpan = .minutes(1)
+
+  /// Whether this is so much later than `latest` that the clock was wrong when it was noted.
+  package func isAhead(of latest: Timestamp) -> Bool { self > latest + Self.tolerance }
+
   /// RFC 3339 in UTC, with as many fractional digits as necessary: `2026-01-02T03:04:05.678Z`.
   package var rfc3339: String {
     var out = ByteBuffer(reserving: 32)

@@ -145,9 +145,10 @@ package struct Barrier: LogicalStore {
   package func maintain(now: Timestamp, rotatesByAge: Bool = true) throws(StoreError) {
     let open = try current()
     let rotation = open.keyring.rotation
-    let age = now - open.keyring.active.installTime
+    let installed: Timestamp = open.keyring.active.installTime
     // A key from the future was installed while the clock was wrong, so its age is unknown.
-    let old = rotatesByAge && rotation.interval > .zero && (age >= rotation.interval || age < .minutes(-1))
+    let old =
+      rotatesByAge && rotation.interval > .zero && (now - installed >= rotation.interval || installed.isAhead(of: now))
     if rotation.enabled && (open.count.upperBound >= rotation.maxOperations || old) { return try rotate() }
     let due = try withOpen { open in open.count.recordToStore().map { (term: open.keyring.active, record: $0) } }
     guard let due else { return }

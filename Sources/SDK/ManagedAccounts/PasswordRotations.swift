@@ -43,7 +43,7 @@ package struct RotationQueue: Sendable {
   /// are checked again when the clock has gone back.
   package mutating func noteClock(_ now: Timestamp) {
     defer { lastClockReading = now }
-    guard let lastClockReading, lastClockReading > now + .minutes(1) else { return }
+    guard let lastClockReading, lastClockReading.isAhead(of: now) else { return }
     for name in times.takeDue(Timestamp(nanoseconds: .max), limit: .max) { times.schedule(name, at: now) }
   }
 

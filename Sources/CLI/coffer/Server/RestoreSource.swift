@@ -50,7 +50,7 @@ struct RestoreSource {
   }
 
   /// The query of a signed URL is a secret.
-  var withoutQuery: String {
+  private var withoutQuery: String {
     String(decoding: url.utf8.prefix { $0 != UInt8(ascii: "?") }, as: UTF8.self)
   }
 

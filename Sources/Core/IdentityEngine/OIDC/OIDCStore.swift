@@ -182,7 +182,7 @@ final class OIDCStore: Sendable {
     for name in used.sorted() {
       guard let ring = try ring(name), let rules = try read(NamedKey.self, name)?.rules else { continue }
       // The last rotation was while the clock was ahead.
-      let isAhead = ring.nextRotation > now + rules.rotationPeriod + .minutes(1)
+      let isAhead = ring.nextRotation.isAhead(of: now + rules.rotationPeriod)
       if isAhead || ring.nextChange <= now {
         try change { changes in
           guard let key = try read(NamedKey.self, name), var ring = try loadRing(name) else { return }

@@ -22,11 +22,8 @@ package struct NodeProblem: Sendable, Equatable {
     /// The node cannot reach another member.
     case peerUnreachable = "peer_unreachable"
 
-    /// Whether the node counts as unhealthy.
+    /// Whether the node counts as unhealthy. Such a leader gives way to a healthy node.
     package var isFailure: Bool { self != .volumeLow && self != .peerUnreachable }
-
-    /// Whether a leader gives way to a node that has no such problem.
-    package var shouldHandOver: Bool { isFailure }
   }
 
   package var kind: Kind

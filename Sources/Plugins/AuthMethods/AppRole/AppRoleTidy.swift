@@ -18,7 +18,7 @@ struct Tidying {
         self.last = now
         return false
       }
-      if now - last < Self.interval, last <= now + .minutes(1) { return false }
+      if now - last < Self.interval, !last.isAhead(of: now) { return false }
     }
     isRunning = true
     last = now

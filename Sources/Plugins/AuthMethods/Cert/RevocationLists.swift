@@ -141,7 +141,7 @@ extension CertMethod {
     for name in try storage.list(Self.revocationLists) {
       guard let stored = try stored(name), let url = stored.url, var due = stored.refresh else { continue }
       // The second case is a list that was fetched while the clock was ahead.
-      if due <= now || stored.fetched > now + .minutes(1) {
+      if due <= now || stored.fetched.isAhead(of: now) {
         due = try refresh(name, url, now) ?? now + Self.retryInterval
       }
       next = min(next ?? due, due)

@@ -85,7 +85,7 @@ package struct SnapshotScheduleStatus: Sendable, Equatable {
 
   /// When the next snapshot is due. Nil means at once, also after an attempt while the clock was ahead.
   package func next(_ interval: TimeSpan, now: Timestamp) -> Timestamp? {
-    guard let lastAttempt, lastAttempt <= now + .minutes(1) else { return nil }
+    guard let lastAttempt, !lastAttempt.isAhead(of: now) else { return nil }
     return lastAttempt + (consecutiveErrors > 0 ? min(interval, Self.retryInterval) : interval)
   }
 

@@ -18,7 +18,7 @@ struct KeySchedule: Sendable {
 
   mutating func begin(now: Timestamp, isKeyUnknown: Bool) -> Bool {
     if let attempted, attempted <= now, now - attempted < Self.pause { return false }
-    guard isKeyUnknown || fetched.map({ now - $0 >= Self.lifetime || $0 > now + .minutes(1) }) ?? true else {
+    guard isKeyUnknown || fetched.map({ now - $0 >= Self.lifetime || $0.isAhead(of: now) }) ?? true else {
       return false
     }
     attempted = now

@@ -21,7 +21,7 @@ struct StaticRole: Sendable {
   }
 
   /// After a rotation while the clock was ahead, the next one is due now.
-  func due(at now: Timestamp) -> Timestamp { due > now + period + .minutes(1) ? now : due }
+  func due(at now: Timestamp) -> Timestamp { due.isAhead(of: now + period) ? now : due }
 
   var object: JSONObject { ["rotation_period": .int(period.seconds), "username": .string(username)] }
 

@@ -19,7 +19,7 @@ package enum RotationTiming: Sendable, Hashable {
   /// The due time, unless it follows a rotation in the future, while the clock was ahead. Then the rotation is due as
   /// soon as the window allows.
   package func corrected(_ due: Timestamp, now: Timestamp) -> Timestamp {
-    guard due > next(after: now + .minutes(1)) else { return due }
+    guard due > next(after: now + Timestamp.tolerance) else { return due }
     guard case .schedule(_, let window) = self, window > .zero else { return now }
     return next(after: now - window)
   }

@@ -54,7 +54,7 @@ struct ManagedAccount: Sendable, Equatable {
   /// After a rotation while the clock was ahead, the next one is due now.
   func due(at now: Timestamp) -> Timestamp? {
     guard let due, let period else { return due }
-    return due > now + period + .minutes(1) ? now : due
+    return due.isAhead(of: now + period) ? now : due
   }
 }
 

@@ -139,7 +139,7 @@ extension PKIMount {
     let next = tidyTimer.withLock { timer in
       if let last, last != timer.lastEnd { timer.noteEnd(last) }
       // After a run while the clock was ahead, the next one is due now.
-      return timer.next(settings).map { timer.lastEnd > now + .minutes(1) ? now : $0 }
+      return timer.next(settings).map { timer.lastEnd.isAhead(of: now) ? now : $0 }
     }
     guard let next, next <= now else { return next }
     // The end of the run asks for the next one.

@@ -77,7 +77,7 @@ struct KeyRecord: Sendable, Equatable {
 
   /// Also true if the newest version was created while the clock was ahead.
   func isRotationDue(at now: Timestamp) -> Bool {
-    rotationDue.map { $0 <= now || $0 > now + rotationPeriod + .minutes(1) } ?? false
+    rotationDue.map { $0 <= now || $0.isAhead(of: now + rotationPeriod) } ?? false
   }
 
   struct Settings: Sendable, Equatable {

@@ -73,7 +73,7 @@ struct PublishedList: Sendable {
 extension PublishedList.Signed {
   fileprivate func needsRenewal(_ settings: ListSettings, now: Timestamp) -> Bool {
     // Clients refuse a list that was built while the clock was ahead.
-    if thisUpdate > now + .minutes(1) { return true }
+    if thisUpdate.isAhead(of: now) { return true }
     let lifetime = nextUpdate - thisUpdate
     let grace = min(settings.gracePeriod.value, TimeSpan(nanoseconds: lifetime.nanoseconds / 2))
     return now >= nextUpdate - grace

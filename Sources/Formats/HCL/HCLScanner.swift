@@ -339,7 +339,8 @@ struct HCLScanner {
         _ = read()
         throw error("heredoc not terminated")
       }
-      lines.append(line)
+      // The line ends of the editor are no part of the value.
+      lines.append(line.last == "\r" ? line.dropLast() : line)
       _ = read()
     }
   }

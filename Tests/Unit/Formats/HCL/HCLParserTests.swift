@@ -107,7 +107,7 @@ private func fails(_ text: String) -> String {
     #expect(try body.string("c") == "äö€")
     #expect(try body.string("d") == "{{identity.entity.id}}")
     let indented = try HCLParser.parse("a = <<-END\r\n    one\r\n      two\n    END\nb = 1")
-    #expect(try indented.string("a") == "one\r\n  two\n")
+    #expect(try indented.string("a") == "one\n  two\n")
     #expect(try indented.int("b") == 1)
     let list = try HCLParser.parse("a = \"x, y,z\" b = [1, true, \"c\"]")
     #expect(try list.strings("a") == ["x", "y", "z"])

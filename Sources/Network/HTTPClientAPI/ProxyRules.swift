@@ -24,13 +24,14 @@ package struct ProxyRules: Sendable, Equatable {
     return chosen
   }
 
-  /// An entry is `*`, an address, a range of addresses, or a domain with its subdomains; `.example.com` means only the
-  /// subdomains. A port can follow.
+  /// An entry is `*`, an address, a range of addresses, or a domain with its subdomains; `.example.com` and
+  /// `*.example.com` mean only the subdomains. A port can follow.
   private static func matches(_ entry: String, _ host: String, _ port: UInt16) -> Bool {
     if entry.isEmpty { return false }
     if entry == "*" || entry == host || entry == "\(host):\(port)" || entry == "[\(host)]:\(port)" { return true }
     if let block = AddressBlock(entry) { return block.contains(host) }
     let name = entry.hasSuffix(":\(port)") ? String(entry.dropLast(":\(port)".utf8.count)) : entry
+    if name.hasPrefix("*.") { return host.hasSuffix(name.dropFirst()) }
     return host.hasSuffix(name.hasPrefix(".") ? name : "." + name)
   }
 

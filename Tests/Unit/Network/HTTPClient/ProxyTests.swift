@@ -58,13 +58,15 @@ import Testing
 
   @Test func exceptions() {
     let rules = ProxyRules(variables: [
-      "http_proxy": "p", "https_proxy": "s", "no_proxy": "a.example, .b.example,10.0.0.0/8,192.0.2.1:81,c.example:81,",
+      "http_proxy": "p", "https_proxy": "s",
+      "no_proxy": "a.example, .b.example,10.0.0.0/8,192.0.2.1:81,c.example:81,*.d.example,",
     ])
     for (host, port, expected) in [
       ("x.example", 80, "p"), ("a.example", 80, nil), ("x.A.example", 80, nil), ("xa.example", 80, "p"),
       ("b.example", 80, "p"), ("x.b.example", 80, nil), ("10.1.2.3", 80, nil), ("11.1.2.3", 80, "p"),
       ("192.0.2.1", 80, "p"), ("192.0.2.1", 81, nil), ("c.example", 80, "p"), ("x.c.example", 81, nil),
       ("localhost", 80, nil), ("127.0.0.9", 80, nil), ("[::1]", 80, nil), ("[2001:db8::1]", 80, "p"),
+      ("x.d.example", 80, nil), ("d.example", 80, "p"), ("xd.example", 80, "p"),
     ] as [(String, UInt16, String?)] {
       #expect(rules.proxy(isSecure: false, host: host, port: port) == expected, "\(host):\(port)")
     }

@@ -41,9 +41,10 @@ test-long: build ## long loads, packages, a second compilation, arm64 and saniti
 	@exec Scripts/test long --only='$(FILTER)'
 
 simulate: ## HISTORIES (100000) clusters in virtual time, with crashes, partitions and broken disks
-	@Scripts/quick-build --build-tests
-	@COFFER_HISTORIES=$(HISTORIES) .build/quick/release/cofferPackageTests.xctest --testing-library swift-testing \
-		--filter SimulationTests
+	@COFFER_TEST_TARGET=RaftStoreTests Scripts/toolchain swift build -c release --scratch-path .build/simulation \
+		-debug-info-format none -Xswiftc -enable-testing -Xswiftc -assert-config -Xswiftc Debug --product cofferPackageTests
+	@COFFER_HISTORIES=$(HISTORIES) Scripts/toolchain .build/simulation/release/cofferPackageTests.xctest \
+		--testing-library swift-testing --filter SimulationTests
 
 lint: ## layout, style and layers, without changing anything
 	@Scripts/test-programs lint

@@ -417,6 +417,11 @@ if Context.environment["COFFER_DECLARED_IMPORTS"] == nil {
   for target in package.targets { target.dependencies = dependencies(reachable(from: target, in: byName)) }
 }
 
+// All test targets become one program. `make simulate` needs only one, and optimising the others takes half an hour.
+if let wanted = Context.environment["COFFER_TEST_TARGET"] {
+  package.targets.removeAll { $0.isTest && $0.name != wanted }
+}
+
 // MARK: The types of the table
 
 /// A folder of Sources. Its unit tests are at the same place in Tests/Unit.

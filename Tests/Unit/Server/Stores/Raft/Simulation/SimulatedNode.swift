@@ -40,6 +40,10 @@ final class SimulatedNode {
   var losesEntries = false
   /// The end of its log before an older copy replaced the disk. Nil when the node knows of that, or has caught up.
   var unnoticedLoss: (last: LogPosition, term: UInt64)?
+  /// No start has read the disk since a bit on it has changed.
+  private(set) var hasFlippedBit = false
+  /// How far this node's clock is ahead of the simulation's.
+  var clockOffset: Milliseconds = 0
   /// For each term, the last entry that has ever been on the disk.
   private var everStored: [UInt64: UInt64] = [:]
 
@@ -57,6 +61,23 @@ final class SimulatedNode {
       disk.state.withLock { $0.room = nil }
       stored.contents.withLock { $0 = contents }
       self.isReplacing = isReplacing
+    }
+  }
+
+  /// Stops the process, and changes a bit of the log or the term. In the last frame, that looks like a torn write.
+  func flipBit() {
+    guard let process else { return }
+    unnoticedLoss = (process.log.last, process.election.record.term)
+    hasFlippedBit = true
+    crash(powerLoss: true)
+    disk.state.withLock { state in
+      let files = state.names.values.sorted()
+      let file = files[Int(random.below(UInt64(files.count)))]
+      guard var bytes = state.files[file]?.bytes else { return }
+      let used = bytes.indices.filter { bytes[$0] != 0 }
+      guard !used.isEmpty else { return }
+      bytes[used[Int(random.below(UInt64(used.count)))]] ^= 1 << random.below(8)
+      state.files[file] = SimulatedDisk.Contents(bytes: bytes, durable: bytes)
     }
   }
 
@@ -87,6 +108,8 @@ final class SimulatedNode {
       saved.loss = lossFile.read(of: id)
       _ = try disk.names(in: "/data")
     }
+    if hasFlippedBit, let (last, _) = unnoticedLoss, !log.last.isOlder(than: last) { unnoticedLoss = nil }
+    hasFlippedBit = false
     noteStored(log.last)
     noteStored(position)
     let state = OverlaidState(

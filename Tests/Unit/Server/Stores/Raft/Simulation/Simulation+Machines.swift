@@ -4,7 +4,7 @@ import Primitives
 @testable import RaftStore
 
 enum MachineFault: CaseIterable {
-  case emptyDisk, oldDisk, fullDisk, hangingDisk, removal, newAddress, reluctance
+  case emptyDisk, oldDisk, flippedBit, fullDisk, hangingDisk, clockJump, removal, newAddress, reluctance
 }
 
 /// The faults of machines, and what operators do about them.
@@ -31,11 +31,15 @@ extension Simulation {
     switch fault {
     case .emptyDisk:
       guard isComplete else { return }
-      node.isRetired = true
-      crash(node, powerLoss: false)
-      retired.append(node)
-      nodes[place] = SimulatedNode(node.id + 10, random: random)
-      try start(nodes[place])
+      try replaceByEmptyNode(node)
+    case .flippedBit:
+      guard isComplete else { return }
+      node.flipBit()
+      restartSoon(node)
+    case .clockJump:
+      // Consensus counts uptime, which leaps after a machine was paused. A wrong date makes a node reluctant.
+      node.clockOffset += 1 + random.below(random.below(2) == 0 ? 3000 : 1 << 36)
+      try perform(node) { try $0.machine.replica.tick(at: self.time(of: node)) }
     case .oldDisk:
       guard isComplete else { return }
       return rollBackLater(node)
@@ -49,7 +53,7 @@ extension Simulation {
       } else {
         changed.members[place].address = "moved:\(now)"
       }
-      try perform(leader) { try? $0.machine.replica.change(to: changed, at: self.now) }
+      try perform(leader) { try? $0.machine.replica.change(to: changed, at: self.time(of: leader)) }
     case .reluctance: node.process?.machine.replica.isReluctant = true
     }
     machineFaults[fault, default: 0] += 1
@@ -59,6 +63,21 @@ extension Simulation {
     node.disk.state.withLock { $0.room = nil }
     node.isHung = false
     node.losesEntries = false
+  }
+
+  /// After the loss of a volume, or after a node has moved its damaged data aside.
+  func replaceByEmptyNode(_ node: SimulatedNode) throws {
+    guard let place = nodes.firstIndex(where: { $0 === node }) else { return }
+    node.isRetired = true
+    crash(node, powerLoss: false)
+    retired.append(node)
+    nodes[place] = SimulatedNode(node.id + 10, random: random)
+    try start(nodes[place])
+  }
+
+  /// No message of the earlier process is under way by then.
+  private func restartSoon(_ node: SimulatedNode) {
+    after(100) { if node.process == nil, !node.isRetired { try self.start(node) } }
   }
 
   // MARK: Old copies
@@ -71,8 +90,7 @@ extension Simulation {
       node.unnoticedLoss = (replica.last, replica.term)
       putBack()
       node.crash(powerLoss: true)
-      // No message of the earlier process is under way by then.
-      self.after(100) { if node.process == nil, !node.isRetired { try self.start(node) } }
+      self.restartSoon(node)
     }
   }
 

@@ -13,7 +13,7 @@ final class Simulation {
     var crashes = true
     var partitions = true
     var stalls = true
-    /// Lost, old, full and hanging disks, and changes of the members.
+    /// Lost, old, damaged, full and hanging disks, clocks that jump, and changes of the members.
     var machines = false
   }
 
@@ -107,11 +107,13 @@ final class Simulation {
 
   func after(_ delay: Milliseconds, _ action: @escaping () throws -> Void) { queue.add(at: now + delay, action) }
 
+  func time(of node: SimulatedNode) -> Milliseconds { now + node.clockOffset }
+
   var leader: SimulatedNode? { nodes.first { $0.process?.machine.replica.isLeading == true } }
 
   func start(_ node: SimulatedNode) throws {
     do {
-      try node.start(at: now)
+      try node.start(at: time(of: node))
       try settle(node)
     } catch { try handle(error, of: node) }
   }
@@ -119,7 +121,10 @@ final class Simulation {
   private func handle(_ error: any Error, of node: SimulatedNode) throws {
     if case ConsensusError.invalidMessage(let text) = error { return history.note("node \(node.id) got \(text)") }
     if case ConsensusError.failed(let text) = error { history.note("node \(node.id) failed: \(text)") }
-    if case StoreError.damaged(let text) = error { history.note("node \(node.id): \(text)") }
+    if case StoreError.damaged(let text) = error {
+      if node.hasFlippedBit { return try replaceByEmptyNode(node) }
+      history.note("node \(node.id): \(text)")
+    }
     // Its disk has stopped.
     crash(node, powerLoss: false)
   }
@@ -155,10 +160,10 @@ final class Simulation {
     let deadline = process.machine.replica.deadline
     if deadline != process.deadline {
       process.deadline = deadline
-      after(max(deadline, now) - now) { [weak process] in
+      after(max(deadline, time(of: node)) - time(of: node)) { [weak process] in
         guard let process, node.process === process else { return }
         process.deadline = 0
-        try self.perform(node) { try $0.machine.replica.tick(at: self.now) }
+        try self.perform(node) { try $0.machine.replica.tick(at: self.time(of: node)) }
       }
     }
   }
@@ -182,7 +187,7 @@ final class Simulation {
     case .install:
       guard let (_, contents) = process.received else { return }
       snapshots += 1
-      try node.install(contents, at: now)
+      try node.install(contents, at: time(of: node))
       try settle(node)
     }
   }
@@ -238,12 +243,12 @@ final class Simulation {
     let replica = process.machine.replica
     if let last = try process.backlog.writeEntries(to: process.log) {
       node.noteStored(last)
-      try replica.stored(last, at: now)
+      try replica.stored(last, at: time(of: node))
     }
-    if try process.backlog.writeRecord(to: process.election) { replica.saved(at: now) }
+    if try process.backlog.writeRecord(to: process.election) { replica.saved(at: time(of: node)) }
     guard process.isFull == process.backlog.isEmpty else { return }
     process.isFull.toggle()
-    try replica.setFull(process.isFull, at: now)
+    try replica.setFull(process.isFull, at: time(of: node))
     if process.isFull { retryWriting(of: node, process) }
   }
 
@@ -263,7 +268,7 @@ final class Simulation {
     // Different delays change the order.
     after(1 + random.below(random.below(20) == 0 ? 60 : 4)) {
       guard self.isConnected(sender, receiver), self.carries(message, from: sender, to: node) else { return }
-      try self.perform(node) { try $0.machine.replica.receive(message, from: sender, at: self.now) }
+      try self.perform(node) { try $0.machine.replica.receive(message, from: sender, at: self.time(of: node)) }
     }
   }
 
@@ -307,7 +312,7 @@ final class Simulation {
       for node in nodes { crash(node, powerLoss: powerLoss) }
     case 3 where faults.partitions: groups = [node.id: 1]
     case 4 where faults.partitions: groups = [:]
-    default: try perform(node) { _ in try node.flush(at: self.now) }
+    default: try perform(node) { _ in try node.flush(at: self.time(of: node)) }
     }
     after(random.below(1200)) { try self.makeTrouble(until: end) }
   }
@@ -320,7 +325,7 @@ final class Simulation {
       let id = self.nodes[place].id
       if let leader = self.leader, let replica = leader.process?.machine.replica, replica.configuration[id] == nil {
         let configuration = replica.configuration.stepTowards(having: Self.member(id, .learner))
-        try self.perform(leader) { _ in try? replica.change(to: configuration, at: self.now) }
+        try self.perform(leader) { _ in try? replica.change(to: configuration, at: self.time(of: leader)) }
       }
       self.join(place, at: 300)
     }
@@ -368,7 +373,7 @@ final class Simulation {
     after(1000, end)
     try? perform(node) {
       let replica = $0.machine.replica
-      if replica.isLeading { replica.confirmRead(id) } else { replica.confirmFollowerRead(id, at: self.now) }
+      if replica.isLeading { replica.confirmRead(id) } else { replica.confirmFollowerRead(id, at: self.time(of: node)) }
     }
   }
 
@@ -389,7 +394,7 @@ final class Simulation {
       let machine = process.machine
       do throws(StoreError) {
         let proposal = try ReplicatedState.decide(batches, term: machine.replica.term, machine.state)
-        try machine.propose(proposal, as: number, at: self.now)
+        try machine.propose(proposal, as: number, at: self.time(of: node))
       } catch { end(batches.map { _ in .failure(error) }) }
     }
   }

@@ -35,7 +35,9 @@ struct SnapshotInspectCommand: Command {
     }
     let inspection: SnapshotInspection
     do { inspection = try SnapshotInspection(ByteSource(bytes)) } catch {
-      let reason = (error as? DamagedSnapshot).flatMap { $0.reason.isEmpty ? nil : ": " + $0.reason } ?? ""
+      let damage = error as? DamagedSnapshot
+      if let damage, damage.isOfVault { throw .local("Error reading snapshot: \(damage)") }
+      let reason = damage.flatMap { $0.reason.isEmpty ? nil : ": " + $0.reason } ?? ""
       throw .local("Error reading snapshot: the file is damaged, incomplete or not a snapshot" + reason)
     }
     let usage = call[Self.details] ? counts(inspection, call) : []

@@ -7,11 +7,15 @@ internal import Primitives
 package struct DamagedSnapshot: Error, CustomStringConvertible {
   /// Empty if the file does not match its own checksums.
   package let reason: String
+  /// The file may be intact, but HashiCorp Vault or OpenBao has written it.
+  package fileprivate(set) var isOfVault = false
 
   init(_ reason: String = "") { self.reason = reason }
 
   package var description: String {
-    reason.isEmpty ? "the file is not a snapshot, or it is damaged or incomplete" : "the snapshot is damaged: \(reason)"
+    if isOfVault { return "this is a snapshot of Vault or OpenBao: convert it with `coffer migrate vault`" }
+    return reason.isEmpty
+      ? "the file is not a snapshot, or it is damaged or incomplete" : "the snapshot is damaged: \(reason)"
   }
 }
 
@@ -52,7 +56,9 @@ struct SnapshotReader {
       budget -= content.count
       let isIntact = try tar.read(content[...]) { part in
         switch part {
-        case .file(let name, _): file = name
+        case .file(let name, _):
+          if file == SnapshotArchive.meta { try refuseSnapshotOfVault() }
+          file = name
         case .content(let bytes): try take(bytes, entry)
         }
       }
@@ -69,6 +75,16 @@ struct SnapshotReader {
       small[file, default: []] += bytes
       guard small[file, default: []].count <= Self.maxSmallBytes else { throw DamagedSnapshot() }
     }
+  }
+
+  /// Vault's archives have files of the same names.
+  private func refuseSnapshotOfVault() throws {
+    guard let text = small[SnapshotArchive.meta], (try? JSONParser.parse(text))?["ID"] == "bolt-snapshot" else {
+      return
+    }
+    var refusal = DamagedSnapshot()
+    refusal.isOfVault = true
+    throw refusal
   }
 
   /// Call this after the last piece.

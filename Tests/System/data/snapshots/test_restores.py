@@ -100,6 +100,17 @@ def test_a_damaged_snapshot_changes_nothing(servers, origin, tmp_path, change, r
         assert value(new) == "saved"
 
 
+def test_a_snapshot_of_vault_is_not_called_damaged(servers, origin):
+    file = Path(__file__).parents[1] / "migrate/vault-2.0.1.snap"
+    new = successor(servers, origin)
+    new.start(wait=False, flags=[f"-restore={file}"])
+    assert new.process.wait(60) == 1
+    texts = [command(origin, "operator", "raft", "snapshot", verb, file).stderr for verb in ("inspect", "restore")]
+    for text in [*texts, new.log_tail()]:
+        assert "coffer migrate vault" in text and "damaged" not in text, text
+    assert value(origin) == "newer"
+
+
 def test_a_file_on_disk_has_the_limits_of_other_bodies(origin):
     assert ask(origin, "POST", SNAPSHOT, origin.snapshot, token=None).status == 403
     head = f"POST {SNAPSHOT} HTTP/1.1\r\nHost: a\r\nX-Vault-Token: {origin.root}\r\nTransfer-Encoding: chunked\r\n\r\n"

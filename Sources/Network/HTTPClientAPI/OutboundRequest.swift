@@ -14,6 +14,8 @@ package struct OutboundRequest: Sendable {
   package var maxRedirects = 0
   /// A Unix socket to connect to instead of the URL's host.
   package var unixSocket: String?
+  /// No later request uses the same connection.
+  package var closesConnection = false
   /// Called about twice a second while the request waits, on the client's thread, so it must not wait itself. If it
   /// returns true, the request ends as `interrupted`.
   package var isObsolete: (@Sendable () -> Bool)?

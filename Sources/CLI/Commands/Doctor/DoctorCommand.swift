@@ -47,8 +47,9 @@ package struct DoctorCommand: Command {
     let ofServer = server(call, client, other, status)
     // Autopilot has the same problems with their causes, if the cluster can still be asked.
     let ofNode = NodeProblems.ofServer(probe).filter { own in !ofServer.contains { $0.check == own.check } }
+    let ofAddress = status?["storage_type"] == "raft" ? SeveralLeaders.findings(probe) : []
     let findings =
-      (configuration(call, other, isRunning: status != nil) + ofNode + ofServer + services(call))
+      (configuration(call, other, isRunning: status != nil) + ofNode + ofAddress + ofServer + services(call))
       .enumerated().sorted {
         ($0.element.severity.rawValue, $0.offset) < ($1.element.severity.rawValue, $1.offset)
       }.map(\.element)

@@ -12,6 +12,7 @@ package struct ClientConfiguration: Sendable {
   package var timeout = TimeSpan.seconds(60)
   package var retries = RetryPolicy()
   package var followsRedirects = true
+  package var closesConnections = false
   /// Sent with every request, as given.
   package var headers: [(name: String, value: String)] = []
   /// How long a wrapped answer is to live, as the header carries it; empty where answers are not to be wrapped.
@@ -73,6 +74,7 @@ package struct ClientConfiguration: Sendable {
     var request = OutboundRequest(method, address.origin + target, headers: headers, body: body)
     request.tls = tls
     request.proxy = proxy
+    request.closesConnection = closesConnections
     request.limits.connect = timeout
     request.limits.total = timeout
     request.limits.responseBytes = responseBytes

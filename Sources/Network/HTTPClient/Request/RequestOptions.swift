@@ -26,6 +26,7 @@ extension EasyHandle {
     // A restarted pod has the same name and another address. Kept connections need no lookup, so this costs little.
     try set(CURLOPT_DNS_CACHE_TIMEOUT, 1)
     try set(CURLOPT_CONNECTTIMEOUT_MS, Int(max(1, request.limits.connect.nanoseconds / 1_000_000)))
+    try set(CURLOPT_FORBID_REUSE, request.closesConnection)
     try set(CURLOPT_TCP_KEEPALIVE, true)
     try set(CURLOPT_TCP_KEEPIDLE, 30)
     try set(CURLOPT_TCP_KEEPINTVL, 10)

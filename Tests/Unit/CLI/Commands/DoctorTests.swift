@@ -77,6 +77,18 @@ private struct Diagnose: Command {
     #expect(!fixture.output.contains("this node") && !fixture.output.contains("remove-peer"), "\(fixture.output)")
   }
 
+  @Test(arguments: [("aabbbabbbbbb", true), ("aaa--bbbbbbb", false), ("aaaaaaaaaaaa", false)])
+  func tellsSeveralLeadersFromAnElection(leaders: String, isSplit: Bool) {
+    fixture.on("GET /v1/sys/seal-status", 200, #"{"initialized":true,"sealed":false,"storage_type":"raft"}"#)
+      .onOthers(403, #"{"errors":["permission denied"]}"#)
+    for leader in leaders {
+      fixture.on("GET /v1/sys/leader", 200, #"{"leader_cluster_address":"\#(leader == "-" ? "" : String(leader))"}"#)
+    }
+    #expect(run() == (isSplit ? 2 : 0))
+    #expect(fixture.output.contains("several leaders with separate data: a, b") == isSplit, "\(fixture.output)")
+    #expect(fixture.requests.filter(\.closesConnection).count == leaders.count)
+  }
+
   @Test func asksTheSchedulesForSnapshots() {
     let folder = "GET /v1/sys/storage/raft/snapshot-auto/"
     // A standby's status has no `last_snapshot`.

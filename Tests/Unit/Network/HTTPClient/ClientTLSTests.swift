@@ -103,6 +103,15 @@ import Testing
         == HTTPClientError(.tls, "http: server gave HTTP response to HTTPS client"))
   }
 
+  @Test func aRequestCanCloseItsConnection() throws {
+    let identity = Identity()
+    let live = try LiveServer(tls: identity.server) { .text($0.protocolName) }
+    var request = request(live, trusting: identity)
+    request.closesConnection = true
+    for _ in 0..<3 { #expect(try client.send(request).status == 200) }
+    #expect(live.server.statistics.acceptedConnections == 3)
+  }
+
   /// 50 streams that begin at once, none of which ends before all have begun, share one connection.
   @Test func streamsShareAConnection() throws {
     let identity = Identity()

@@ -21,6 +21,7 @@ struct Heartbeats: Sendable {
   /// After this time without an answer, the connection to the leader counts as broken.
   static let timeout = TimeSpan.seconds(5)
   static let longestSkew = TimeSpan.seconds(1)
+  static let settlingTime = TimeSpan.seconds(2)
 }
 
 extension ClusterNode {
@@ -116,7 +117,9 @@ extension ClusterNode {
       reports[member.id] = next
       // A leader with another time ends tokens and leases too early or too late.
       let isWrong = next.clockSkew.nanoseconds.magnitude > Heartbeats.longestSkew.nanoseconds
-      if isWrong, !isContinued {
+      // Reports that have waited while this node was paused show an old time, so the first ones do not count.
+      let settled = next.since + Heartbeats.settlingTime
+      if isWrong, now >= settled, last?.received.map({ $0 < settled }) == true {
         log.error(
           "the clocks of two nodes differ: set both by NTP",
           [("node", member.name), ("difference", next.clockSkew.goDescription)])

@@ -184,6 +184,7 @@ def test_three_nodes(servers):
 
     eventually(lambda: voters() == 3, "three nodes vote")
     eventually(lambda: problems() == [False, True, False], "only the node that is ahead has the problem")
+    eventually(lambda: "the clocks of two nodes differ" in log(first), "the leader logs the difference")
     user = token(root, "2h")
     assert is_valid(Client(second, user.token))
     second.clock.shift(0)

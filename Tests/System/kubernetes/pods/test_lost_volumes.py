@@ -51,9 +51,11 @@ def await_one_healthy_cluster(coffer):
     coffer.eventually(is_healthy, "three healthy nodes vote")
 
 
-def lose_volume(coffer, pod):
-    """The node gets one second to stop."""
+def lose_volume(cluster, coffer, pod):
+    """The node falls silent, as when its machine fails. So it neither hands over nor closes its connections."""
     old = coffer.field(f"pod/{pod}", ".metadata.uid")
+    container = coffer.field(f"pod/{pod}", ".status.containerStatuses[0].containerID")
+    cluster.ctr("tasks", "kill", "--all", "--signal=SIGSTOP", container.removeprefix("containerd://"))
     coffer.kubectl(f"delete pvc data-{pod} --wait=false")
     coffer.kubectl(f"delete pod {pod} --grace-period=1")
 
@@ -100,7 +102,7 @@ def test_lost_volumes_lose_no_confirmed_write(cluster, image, namespace, minio):
         writer.await_writes()
         for pod in PODS:
             start = len(writer.confirmed) - 1
-            lose_volume(coffer, pod)
+            lose_volume(cluster, coffer, pod)
             writer.await_writes()
             print(f"{pod} lost its volume: longest gap {writer.longest_gap(after=start):.1f} s")
     assert writer.lost() == set()

@@ -99,7 +99,9 @@ extension Simulation {
   }
 
   private func hasUnnoticedLoss(_ node: SimulatedNode) -> Bool {
-    if let (last, term) = node.unnoticedLoss, let process = node.process, !process.log.last.isOlder(than: last),
+    if let (last, term) = node.unnoticedLoss, let process = node.process,
+      // The empty log after a received state does not know its term.
+      !process.log.last.isOlder(than: last) || !node.stored.contents.withLock({ $0.position }).isOlder(than: last),
       process.election.record.term >= term, process.election.record.vote != 0
     {
       node.unnoticedLoss = nil
@@ -113,7 +115,8 @@ extension Simulation {
     guard faults.machines else { return true }
     let sender = nodes.first { $0.id == id }
     switch message {
-    case .voteRequest: if hasUnnoticedLoss(receiver) || sender.map(hasUnnoticedLoss) == true { return false }
+    // Its own requests arrive, because the others must learn its term.
+    case .voteRequest, .voteResult: if hasUnnoticedLoss(receiver) { return false }
     case .append(let append): if sender?.losesEntries == true, !append.entries.isEmpty { return false }
     case .snapshotOffer: if sender?.losesEntries == true { return false }
     default: break

@@ -113,6 +113,9 @@ final class LMDBState: StateStorage, @unchecked Sendable {
     if code != 0 { mdb_env_close(environment) }
     if code == ENOMEM { return nil }
     try LMDBError.check(code, "opening")
+    // LMDB lets other programs inherit the file. After a restart for a repair, deleting it would free no space.
+    var descriptor: Int32 = -1
+    if mdb_env_get_fd(environment, &descriptor) == 0 { _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC) }
     return environment
   }
 

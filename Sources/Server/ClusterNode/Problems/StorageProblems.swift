@@ -5,7 +5,8 @@ internal import RaftStore
 extension ClusterNode {
   /// The problems of the data and of its volume.
   var storageProblems: [NodeProblem] {
-    var problems = store.damage.map { [NodeProblem(.damaged, $0)] } ?? []
+    var problems = (store.damage ?? store.deletion).map { [NodeProblem(.damaged, $0)] } ?? []
+    if let failure = store.failure { problems.append(NodeProblem(.stopped, failure)) }
     guard store.isVolumeFull || store.isVolumeLow else { return problems }
     let space = store.volumeSpace.map { " (\($0.free >> 20) of \($0.size >> 20) MiB are free)" } ?? ""
     let advice = "enlarge the volume, or delete secrets or other files"

@@ -64,14 +64,21 @@ package struct SelfRepair: Sendable {
 }
 
 extension ClusterNode {
+  /// Asks with the members and the identity in memory, because their files may be gone.
+  private var othersAgree: Bool {
+    guard let members = store.clusterStatus?.configuration, let identity else { return false }
+    return StateHashes(of: members, as: identity, store: nil, http: http).agreed(in: members, without: identity.id)
+      != nil
+  }
+
   /// Calls `restart` when this node has found damage that a start would repair.
   package func watchForDamage(repair: SelfRepair, restart: @escaping @Sendable () -> Void) {
     BackgroundThread { [weak self] in
       var pause = TimeSpan.seconds(1)
       while let self, !wait(pause) {
         // The store has noted the damage for the next start when it leaves the cluster.
-        guard store.damage != nil, store.clusterStatus?.failure != nil else { continue }
-        if repair.isPossible(http: http), !wait(.zero) {
+        guard store.damage != nil || store.deletion != nil, store.clusterStatus?.failure != nil else { continue }
+        if store.deletion == nil ? repair.isPossible(http: http) : othersAgree, !wait(.zero) {
           log.warn("starting again to repair the damaged data")
           return restart()
         }

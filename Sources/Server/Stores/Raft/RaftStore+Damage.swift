@@ -1,4 +1,5 @@
 internal import Consensus
+internal import Glibc
 internal import Primitives
 internal import StorageAPI
 
@@ -14,6 +15,21 @@ extension RaftStore {
     report("error", "this node stops serving: \(text)")
     DamageMark.suspect.set(in: settings.folder)
     cluster.withLock { $0 }?.fail("its data is damaged")
+  }
+
+  /// Says which files were deleted while the store was open. It can still read them, but refuses all changes.
+  package var deletion: String? { deletionText.withLock { $0 } }
+
+  /// Open files go on working after they were deleted, so changes would be acknowledged, and lost at the next start.
+  func stopIfDeleted() {
+    let paths = ["/state/data.mdb", "/log"].map { settings.folder + $0 }
+    guard deletion == nil, let path = paths.first(where: { access($0, F_OK) != 0 && errno == ENOENT }) else { return }
+    let runtime = cluster.withLock { $0 }
+    let advice = runtime == nil ? ": save a snapshot before you stop this server, because only it has the data" : ""
+    let text = "\(path) was deleted\(advice)"
+    deletionText.withLock { $0 = text }
+    report("error", text)
+    runtime?.fail("its files were deleted")
   }
 
   /// The other nodes agree on other data than this node has.

@@ -13,6 +13,7 @@ extension RaftStore {
     let outcome = queue.exclusively { () -> Outcome in
       do throws(StoreError) {
         if belongsToCluster.withLock({ $0 }) { throw .unavailable("another node has just joined: try again") }
+        if let deletion { throw .unavailable(deletion) }
         let position = LogPosition(index: state.committed.index + 1, term: term)
         try state.replace(with: contents, at: position) { () throws(StoreError) in
           try saveTerm()

@@ -34,6 +34,9 @@ package final class RaftStore: PhysicalStore {
   private let upkeep = Locked<BackgroundThread?>(nil)
   let upkeepStopped = ConditionLocked(false)
   let damageText = Locked<String?>(nil)
+  let deletionText = Locked<String?>(nil)
+  /// Why the log of a single node takes no more writes.
+  private let logFailure = Locked<String?>(nil)
   let comparison = StateComparison()
   private let folderLock: Locked<FolderLock?>
   let report: @Sendable (_ level: String, _ message: String) -> Void
@@ -199,6 +202,7 @@ package final class RaftStore: PhysicalStore {
   private func process(_ batches: [WriteBatch]) -> [Outcome] {
     do throws(StoreError) {
       if belongsToCluster.withLock({ $0 }) { throw Self.withoutCluster }
+      if let deletion { throw .unavailable(deletion) }
       try state.waitForCapacity()
       let start = WallClock.monotonicNanoseconds()
       let last = state.committed.index
@@ -220,8 +224,14 @@ package final class RaftStore: PhysicalStore {
         counters.loggedBytes &+= bytes
       }
       return decision.outcomes(after: last)
-    } catch { return batches.map { _ in .failure(error) } }
+    } catch {
+      logFailure.withLock { $0 = log.segments.failure ?? log.election.failure }
+      return batches.map { _ in .failure(error) }
+    }
   }
+
+  /// Why a single node refuses all writes until it is restarted.
+  package var failure: String? { logFailure.withLock { $0 } }
 
   /// A term must be durable before its first entry is. Otherwise, another process could write different entries in the
   /// same term after a crash.

@@ -38,6 +38,7 @@ final class StoreUpkeep {
   private func wait(_ time: TimeSpan) -> Bool { stopped.wait(atMost: time) { $0 ? true : nil } ?? false }
 
   private func watch() {
+    store.stopIfDeleted()
     store.volume?.refill()
     let isFull = store.isVolumeFull
     defer { wasFull = isFull }

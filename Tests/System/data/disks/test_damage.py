@@ -58,6 +58,10 @@ def log(server):
     return Path(server.log_path).read_text()
 
 
+def open_files(server):
+    return [os.path.realpath(link) for link in Path(f"/proc/{server.process.pid}/fd").iterdir()]
+
+
 def refusal(server):
     """What a server says that does not start."""
     before = len(log(server)) if os.path.exists(server.log_path) else 0
@@ -137,6 +141,18 @@ def test_a_running_node_finds_damage_and_stops_serving(single):
     assert single.stop() == 0
 
 
+@pytest.mark.parametrize("folder", ["state", "log"])
+def test_a_node_whose_files_are_deleted_refuses_writes_and_gives_a_snapshot(single, folder):
+    single.start()
+    client = Client(single, single.root)
+    shutil.rmtree(Path(single.store, folder))
+    eventually(lambda: "was deleted" in log(single), "the node notices it")
+    client.is_refused("PUT", "kv/new", {"value": "1"}, status=503, error="save a snapshot")
+    assert client.answer("GET", "sys/health").json["problems"] == ["damaged"]
+    assert client.read("kv/key0040") == {"value": "key0040"}
+    assert client.answer("GET", "sys/storage/raft/snapshot").status == 200
+
+
 @pytest.mark.logs("stored data is damaged")
 def test_a_snapshot_is_refused_for_damage_from_before_the_checksum(single):
     flip_value(single)
@@ -180,6 +196,7 @@ def test_a_member_is_repaired_once_and_only_by_a_healthy_majority(three_nodes):
     )
     eventually(lambda: Client(node, node.root).answer("GET", "kv/key0040").status == 200, "the node serves again")
     assert "stops serving" not in log(leader) + log(third)
+    assert not [path for path in open_files(node) if "/damaged/" in path]
 
     eventually(Path(node.store, "raft/members").exists, "the members are noted")
     node.stop()

@@ -3,6 +3,8 @@
 import contextlib
 import os
 import shutil
+import signal
+import time
 from pathlib import Path
 
 import pytest
@@ -80,11 +82,15 @@ class Three:
         return copy
 
 
-def replace_volume(node, copy=None, keeping=()):
-    node.kill()
+def empty_volume(node, keeping=()):
     for entry in Path(node.store).iterdir():
         if entry.name not in keeping:
             shutil.rmtree(entry) if entry.is_dir() else entry.unlink()
+
+
+def replace_volume(node, copy=None, keeping=()):
+    node.kill()
+    empty_volume(node, keeping)
     if copy:
         shutil.copytree(copy, node.store, dirs_exist_ok=True)
         shutil.rmtree(copy)
@@ -112,6 +118,16 @@ def test_each_member_loses_its_volume(three):
     assert len(call(second, "LIST", "kv/").json["data"]["keys"]) == 8
 
 
+def test_a_leader_whose_files_are_deleted_gives_way_and_joins_again(three):
+    node = three.leader()
+    three.write("kept")
+    empty_volume(node)
+    until(lambda: "starting again" in node.log_tail(100) and Path(node.store, "log").exists(), "the node starts again")
+    three.write("new")
+    until(lambda: call(node, "GET", "kv/kept").status == 200, "the node serves")
+    three.wait_for_all()
+
+
 def test_a_node_from_an_old_copy_catches_up(three):
     leader, node = three.leader(), three.followers()[0]
     copy = three.copy(node)
@@ -134,6 +150,17 @@ def test_an_old_copy_finds_a_leader_that_it_does_not_know(three):
     replace_volume(node, copy)
     three.write("unknown")
     three.wait_for_all()
+
+
+def test_a_paused_leader_blames_no_clock(three):
+    leader = three.leader()
+    leader.process.send_signal(signal.SIGSTOP)
+    # After five seconds, the leader takes the reports that have waited for the first ones of a new contact.
+    time.sleep(5.5)
+    leader.process.send_signal(signal.SIGCONT)
+    three.write("resumed")
+    three.wait_for_all()
+    assert "clocks of two nodes differ" not in Path(leader.log_path).read_text()
 
 
 def test_a_full_leader_hands_over(three):

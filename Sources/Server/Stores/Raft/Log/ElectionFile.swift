@@ -24,7 +24,7 @@ final class ElectionFile {
   private let files: any FileSystem
   private var file: (any StoredFile)?
   private var writes: UInt64 = 0
-  private var failure: String?
+  private(set) var failure: String?
   private(set) var record = ElectionRecord()
 
   var exists: Bool { file != nil }

@@ -63,6 +63,8 @@ final class SegmentLog {
 
   var firstIndex: UInt64? { frames.first?.firstIndex }
   var segmentCount: Int { segments.count }
+  /// Why the log takes no more writes.
+  var failure: String? { if case .failed(let text) = health { text } else { nil } }
 
   /// Whether the log has entries of a single node, and then entries of its cluster.
   var hasBecomeCluster: Bool {

@@ -177,10 +177,12 @@ private struct Trial {
       for _ in 0..<2 {
         #expect(throws: StoreError.self) { try store.commit(batch) }
         #expect(try store.walk() == trial.model.values)
+        #expect(store.failure != nil)
       }
       trial.alternatives = [next]
       store.close()
       store = try trial.open()
+      #expect(store.failure == nil)
       try trial.settle(store, seed)
       // Data that the new process has returned must stay, even if the kernel wrongly treated it as written.
       trial.disk.restart(powerLoss: true)

@@ -120,7 +120,7 @@ let sdk = Folder(
     Module("SealAPI"),
     Module("SnapshotStorageAPI"),
     Module("StorageAPI"),
-    Module("TokenIssuers", imports: ["Cryptography", "EngineAPI", "HTTPClientAPI", "JOSE"]),
+    Module("TokenIssuers", imports: ["Cryptography", "EngineAPI", "HTTPClientAPI", "JOSE", "RequestRetries"]),
     Module("TokenParameters", imports: ["EngineAPI"]),
   ], tests: ["EngineFixture"])
 
@@ -143,11 +143,13 @@ let plugins = Folder(
       imports: ["AWSClient", "AWSSignature", "CAWSCertificates", "VaultData", "X509", "XMLText"],
       tests: ["CertificateFixture", "EngineFixture"]),
     .authMethod("Azure", imports: ["JOSE", "TokenIssuers"], tests: ["EngineFixture"]),
-    .authMethod("Cert", imports: ["X509"], tests: ["CertificateFixture", "EngineFixture"]),
+    .authMethod("Cert", imports: ["RequestRetries", "X509"], tests: ["CertificateFixture", "EngineFixture"]),
     .authMethod("GCP", imports: ["CloudCredentials", "JOSE", "TokenIssuers", "VaultData"], tests: ["EngineFixture"]),
-    .authMethod("GitHub", tests: ["EngineFixture"]),
-    .authMethod("JWT", imports: ["IdentityTokens", "JOSE", "TokenIssuers", "VaultData"], tests: ["EngineFixture"]),
-    .authMethod("Kubernetes", imports: ["JOSE", "KubernetesClient"], tests: ["EngineFixture"]),
+    .authMethod("GitHub", imports: ["RequestRetries"], tests: ["EngineFixture"]),
+    .authMethod(
+      "JWT", imports: ["IdentityTokens", "JOSE", "RequestRetries", "TokenIssuers", "VaultData"],
+      tests: ["EngineFixture"]),
+    .authMethod("Kubernetes", imports: ["JOSE", "KubernetesClient", "RequestRetries"], tests: ["EngineFixture"]),
     .authMethod("LDAP", imports: ["DirectoryAccess", "LDAPClient"], tests: ["EngineFixture"]),
     .authMethod("Userpass", tests: ["EngineFixture"]),
     .engine(

@@ -10,14 +10,25 @@ package struct Discovery: Sendable, Equatable {
   package let tokenEndpoint: String
   package let userInfoEndpoint: String
   package let deviceEndpoint: String
-  /// Whether the token endpoint takes the client's secret in the form, and not as a password.
+  /// Whether the token endpoint takes secrets only in the form. Otherwise, it can differ from client to client.
   package let wantsSecretInForm: Bool
 
-  /// Nil if the document is not one of this issuer.
-  init?(_ bytes: [UInt8], issuer: String) {
-    guard let document = try? JSONParser.parse(bytes).objectValue, document["issuer"]?.stringValue == issuer,
-      let keySetURL = document["jwks_uri"]?.stringValue, !keySetURL.isEmpty
-    else { return nil }
+  static func read(_ bytes: [UInt8], issuer: String) -> Result<Discovery, DocumentProblem> {
+    guard let document = try? JSONParser.parse(bytes).objectValue, let named = document["issuer"]?.stringValue else {
+      return .failure(DocumentProblem(reason: "the response is not the discovery document of an OpenID provider"))
+    }
+    guard named == issuer else {
+      let shown = String(decoding: named.utf8.prefix(200), as: UTF8.self)
+      let hint = named.withoutTrailingSlash == issuer.withoutTrailingSlash ? " (the last slash counts)" : ""
+      return .failure(DocumentProblem(reason: "its issuer is \"\(shown)\", not \"\(issuer)\"\(hint)"))
+    }
+    guard let keySetURL = document["jwks_uri"]?.stringValue, !keySetURL.isEmpty else {
+      return .failure(DocumentProblem(reason: "it has no jwks_uri"))
+    }
+    return .success(Discovery(document, keySetURL: keySetURL))
+  }
+
+  private init(_ document: JSONObject, keySetURL: String) {
     self.keySetURL = keySetURL
     authorizationEndpoint = document["authorization_endpoint"]?.stringValue ?? ""
     tokenEndpoint = document["token_endpoint"]?.stringValue ?? ""
@@ -34,6 +45,8 @@ package final class OpenIDProvider: Sendable {
   package let location: RemoteLocation
   package let http: any HTTPClient
   private let document: RemoteDocument<Discovery>
+  /// By the URL of an endpoint: whether it has last accepted the client's secret in the form, and not as a password.
+  package let tookSecretInForm = Locked<StringMap<Bool>>([:])
   private let keys = Locked<RemoteKeySet?>(nil)
 
   package init(_ location: RemoteLocation, http: any HTTPClient, now: Timestamp) {
@@ -44,7 +57,7 @@ package final class OpenIDProvider: Sendable {
     document = RemoteDocument(
       RemoteLocation(url: base + "/.well-known/openid-configuration", authorities: location.authorities), http: http,
       now: now
-    ) { Discovery($0, issuer: issuer) }
+    ) { Discovery.read($0, issuer: issuer) }
   }
 
   package func discovery(now: Timestamp) throws -> Discovery { try document.current(now: now) }

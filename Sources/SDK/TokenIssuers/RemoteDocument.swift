@@ -1,13 +1,19 @@
 internal import EngineAPI
 package import HTTPClientAPI
 package import Primitives
+internal import RequestRetries
+
+/// Why a response is not the document that was asked for.
+package struct DocumentProblem: Error {
+  let reason: String
+}
 
 /// A document of another server that is fetched when a request needs it, and then cached.
 ///
 /// Only one request fetches at a time. Those that wait for it use its result, so a server that never responds costs
 /// each of them one time limit at most.
 package final class RemoteDocument<Value: Sendable>: Sendable {
-  package typealias Reader = @Sendable ([UInt8]) -> Value?
+  package typealias Reader = @Sendable ([UInt8]) -> Result<Value, DocumentProblem>
 
   package struct Copy {
     package let value: Value?
@@ -32,7 +38,6 @@ package final class RemoteDocument<Value: Sendable>: Sendable {
   private let state: Locked<State>
   private let turn = TurnLock(())
 
-  /// - Parameter read: returns nil if the document is invalid.
   package init(_ location: RemoteLocation, http: any HTTPClient, now: Timestamp, read: @escaping Reader) {
     self.location = location
     self.http = http
@@ -90,21 +95,17 @@ package final class RemoteDocument<Value: Sendable>: Sendable {
   private func fetch(now: Timestamp) throws -> Copy {
     let result: Result<Value, EngineError>
     var hasTimedOut = false
-    do throws(HTTPClientError) {
-      var request = location.request("GET", location.url, headers: [(name: "Accept", value: "application/json")])
-      request.maxRedirects = 5
-      let response = try http.send(request)
-      if response.status != 200 {
-        result = .failure(unavailable("status \(response.status)"))
-      } else if let value = read(response.body) {
-        result = .success(value)
+    do {
+      let response = try download()
+      if response.status == 200 {
+        result = read(response.body).mapError { unavailable($0.reason) }
       } else {
-        result = .failure(unavailable("the response is not the expected document"))
+        result = .failure(unavailable("status \(response.status)"))
       }
-    } catch {
-      hasTimedOut = error.kind == .timeout
-      result = .failure(unavailable(error.description))
-    }
+    } catch let silence as Silence {
+      hasTimedOut = true
+      result = .failure(unavailable(silence.cause.description))
+    } catch { result = .failure(unavailable("\(error)")) }
     return try state.withLock { state in
       state.version += 1
       switch result {
@@ -118,6 +119,22 @@ package final class RemoteDocument<Value: Sendable>: Sendable {
         throw failure
       }
       return Copy(value: state.value, version: state.version)
+    }
+  }
+
+  /// A timeout. The request is not repeated, because other logins wait for its end.
+  private struct Silence: Error { let cause: HTTPClientError }
+
+  private func download() throws -> OutboundResponse {
+    // The API server of Kubernetes offers its keys only as the second type.
+    let types = "application/json, application/jwk-set+json, */*"
+    var request = location.request("GET", location.url, headers: [(name: "Accept", value: types)])
+    request.maxRedirects = 5
+    return try Retries.brief.send {
+      do throws(HTTPClientError) { return try http.send(request) } catch {
+        if error.kind == .timeout { throw Silence(cause: error) }
+        throw error
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package import HTTPClientAPI
 package import JOSE
+internal import JSONText
 package import Primitives
 
 /// The JSON Web Key Set of an issuer.
@@ -11,12 +12,19 @@ extension RemoteDocument where Value == [VerificationKey] {
   /// Longer keys only cost time.
   private static var maxModulusBytes: Int { 1024 }
 
+  /// What is wrong with an empty set.
+  package static var noKeys: String {
+    "the issuer publishes no usable key. If it signs with HS256, give it a signing key"
+  }
+
   package static func keySet(at location: RemoteLocation, http: any HTTPClient, now: Timestamp) -> RemoteKeySet {
     let (maxKeys, maxBytes) = (maxKeys, maxModulusBytes)
     return RemoteKeySet(location, http: http, now: now) { bytes in
-      VerificationKey.keys(inSet: bytes).map { keys in
-        Array(keys.filter { $0.key.modulusBytes <= maxBytes }.prefix(maxKeys))
+      guard let keys = VerificationKey.keys(inSet: bytes) else {
+        let isEmpty = (try? JSONParser.parse(bytes))?.objectValue?.isEmpty == true
+        return .failure(DocumentProblem(reason: isEmpty ? RemoteKeySet.noKeys : "the response is not a key set"))
       }
+      return .success(Array(keys.filter { $0.key.modulusBytes <= maxBytes }.prefix(maxKeys)))
     }
   }
 

@@ -1,4 +1,6 @@
+internal import Cryptography
 internal import EngineAPI
+internal import JOSE
 internal import JSONText
 internal import Primitives
 internal import TokenIssuers
@@ -36,6 +38,22 @@ struct IDTokenCheck {
       }
       if now - Leeways.effective(role.leeways.clockSkew, default: .seconds(60)) > authenticated + role.maxAge {
         throw .invalid("the user logged in at the provider longer ago than max_age allows")
+      }
+    }
+  }
+
+  /// An ID token can name the access token and the code that belong to it (sections 3.1.3.8 and 3.3.2.10).
+  static func verifyHashes(in token: SignedToken, of tokens: TokenEndpoint.Tokens) throws(EngineError) {
+    // The standard names no hash for EdDSA, and providers differ.
+    guard let algorithm = token.header["alg"]?.stringValue.flatMap(SignatureAlgorithm.init), algorithm != .edDSA else {
+      return
+    }
+    for (claim, value, name) in [("at_hash", tokens.accessToken, "access token"), ("c_hash", tokens.code, "code")] {
+      guard let claimed = token.claims[claim]?.stringValue, !claimed.isEmpty, !value.isEmpty else { continue }
+      let digest = algorithm.hash.digest(of: Array(value.utf8))
+      let half = Array(digest.prefix(digest.count / 2))
+      guard [false, true].contains(where: { Base64.encode(half, alphabet: .url, padded: $0) == claimed }) else {
+        throw .invalid("the ID token belongs to another \(name) (\(claim))")
       }
     }
   }

@@ -72,9 +72,11 @@ extension JWTMethod {
     let endpoint = try TokenEndpoint(provider, settings, now: call.now)
     let response: JSONObject
     do throws(TokenEndpoint.Failure) {
-      response = try endpoint.send(endpoint.discovery.deviceEndpoint, [("scope", Self.scope(role))])
+      response = try endpoint.beginDeviceLogin(scope: Self.scope(role))
     } catch { throw EngineError.invalid("cannot begin a login with a device code: \(error)") }
-    let page = response["verification_uri_complete"]?.stringValue ?? response["verification_uri"]?.stringValue
+    // The last name is Google's.
+    let page = ["verification_uri_complete", "verification_uri", "verification_url"]
+      .compactMap { response[$0]?.stringValue }.first { !$0.isEmpty }
     guard let code = response["device_code"]?.stringValue, let userCode = response["user_code"]?.stringValue, let page
     else { throw EngineError.invalid("cannot begin a login with a device code: the provider's response has none") }
     let interval = max(role.pollInterval, .seconds(min(60, response["interval"]?.int64Value ?? 0)))
@@ -99,7 +101,8 @@ extension JWTMethod {
     let tokens: TokenEndpoint.Tokens
     do throws(TokenEndpoint.Failure) {
       tokens = try endpoint.tokens([
-        ("device_code", code), ("grant_type", "urn:ietf:params:oauth:grant-type:device_code"),
+        ("client_id", endpoint.clientID), ("device_code", code),
+        ("grant_type", "urn:ietf:params:oauth:grant-type:device_code"),
       ])
     } catch {
       switch error.code {

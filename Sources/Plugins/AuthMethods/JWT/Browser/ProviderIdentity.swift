@@ -15,7 +15,8 @@ extension JWTMethod {
     }
     guard !response.code.isEmpty else {
       do {
-        return try verifiedClaims(response.idToken, login.nonce, role, configuration, now: now)
+        let tokens = TokenEndpoint.Tokens(idToken: response.idToken, accessToken: "")
+        return try verifiedClaims(tokens, login.nonce, role, configuration, now: now)
       } catch let error as EngineError { throw EngineError.invalid("Token verification failed. \(error)") }
     }
     do {
@@ -34,7 +35,7 @@ extension JWTMethod {
     _ tokens: TokenEndpoint.Tokens, _ nonce: String?, _ role: JWTRole, _ configuration: ActiveConfiguration,
     _ endpoint: TokenEndpoint, now: Timestamp
   ) throws -> Claims {
-    var claims = try verifiedClaims(tokens.idToken, nonce, role, configuration, now: now)
+    var claims = try verifiedClaims(tokens, nonce, role, configuration, now: now)
     let subject = claims.object["sub"]?.stringValue ?? ""
     let more = endpoint.userInfo(accessToken: tokens.accessToken, subject: subject)
     for member in more?.members ?? [] where !Self.protocolClaims.contains(member.name) {
@@ -42,7 +43,8 @@ extension JWTMethod {
     }
     if let dialect = configuration.settings.dialect {
       claims = try dialect.normalize(
-        claims, groupsClaim: role.groupsClaim, accessToken: tokens.accessToken, provider: endpoint.provider)
+        claims, groupsClaim: role.groupsClaim, settings: configuration.settings.providerSettings,
+        accessToken: tokens.accessToken, provider: endpoint.provider)
     }
     if role.isVerbose {
       context.log(
@@ -57,15 +59,17 @@ extension JWTMethod {
   ]
 
   private func verifiedClaims(
-    _ text: String, _ nonce: String?, _ role: JWTRole, _ configuration: ActiveConfiguration, now: Timestamp
+    _ tokens: TokenEndpoint.Tokens, _ nonce: String?, _ role: JWTRole, _ configuration: ActiveConfiguration,
+    now: Timestamp
   ) throws -> Claims {
-    guard text.utf8.count <= Self.maxTokenBytes, let token = SignedToken(text) else {
+    guard tokens.idToken.utf8.count <= Self.maxTokenBytes, let token = SignedToken(tokens.idToken) else {
       throw EngineError.invalid("the ID token is not a signed JSON Web Token")
     }
     try configuration.verify(token, now: now)
     let check = IDTokenCheck(
       issuer: configuration.settings.provider.url, clientID: configuration.settings.clientID, role: role, nonce: nonce)
     try check.verify(token.claims, now: now)
+    try IDTokenCheck.verifyHashes(in: token, of: tokens)
     return Claims(token.claims)
   }
 }

@@ -30,6 +30,7 @@ struct IssuerCheck {
     findings += sets.map { set in
       Finding("keys", expected: "keys at \(set.location.url)") {
         let keys = try set.current(now: now)
+        if keys.isEmpty { throw EngineError.invalid(RemoteKeySet.noKeys) }
         return "\(keys.count)"
       }
     }

@@ -1,6 +1,7 @@
 internal import EngineAPI
 internal import HTTPClientAPI
 internal import JOSE
+internal import JSONText
 internal import Primitives
 internal import StorageAPI
 internal import TokenIssuers
@@ -44,8 +45,18 @@ final class ActiveConfiguration: Sendable {
     }
     let sets = try provider.map { [try $0.keySet(now: now)] } ?? keySets
     guard try RemoteKeySet.verify(token, withOneOf: sets, algorithms: algorithms, now: now) else {
-      throw EngineError.invalid("failed to verify id token signature")
+      throw EngineError.invalid("failed to verify id token signature" + algorithmAdvice(token))
     }
+  }
+
+  /// Empty if the token's algorithm is accepted.
+  private func algorithmAdvice(_ token: SignedToken) -> String {
+    let name = token.header["alg"]?.stringValue ?? ""
+    if ["HS256", "HS384", "HS512"].contains(name) {
+      return ": it is signed with \(name), which has no public key; give the issuer a signing key"
+    }
+    guard let algorithm = SignatureAlgorithm(rawValue: name), !algorithms.contains(algorithm) else { return "" }
+    return ": it is signed with \(name), which is not in jwt_supported_algs"
   }
 
   /// Fetches everything once, before the configuration is stored.

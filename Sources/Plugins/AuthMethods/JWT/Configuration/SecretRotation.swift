@@ -13,8 +13,8 @@ enum SecretVerdict {
 }
 
 extension JWTMethod {
-  /// Uses a made-up code: a provider first checks the client, and reports `invalid_client` if the secret is wrong. All
-  /// other errors are about the code, or say nothing about the secret.
+  /// Uses a made-up code: a provider first checks the client, and refuses it if the secret is wrong. All other
+  /// errors are about the code, or say nothing about the secret.
   func verifySecret(_ settings: Configuration, _ provider: OpenIDProvider, now: Timestamp) -> SecretVerdict {
     do {
       let endpoint = try TokenEndpoint(provider, settings, now: now)
@@ -24,7 +24,7 @@ extension JWTMethod {
       _ = try endpoint.exchange(code: context.random.base62(32), login)
       return .accepted
     } catch let error as TokenEndpoint.Failure {
-      if error.code == "invalid_client" { return .refused("\(error)") }
+      if error.refusesClient { return .refused("\(error)") }
       return error.code.isEmpty ? .unknown("\(error)") : .accepted
     } catch { return .unknown("\(error)") }
   }

@@ -54,7 +54,8 @@ extension JWTMethod {
     var claims = try verifiedClaims(text, configuration, role, now: call.now)
     if let dialect = configuration.settings.dialect, let provider = configuration.provider {
       claims = try dialect.normalize(
-        claims, groupsClaim: role.groupsClaim, accessToken: try call[Fields.accessToken] ?? "", provider: provider)
+        claims, groupsClaim: role.groupsClaim, settings: configuration.settings.providerSettings,
+        accessToken: try call[Fields.accessToken] ?? "", provider: provider)
     }
     return Reply(.login(try grant(claims, role)))
   }

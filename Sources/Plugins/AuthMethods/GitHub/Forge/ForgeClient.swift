@@ -1,6 +1,7 @@
 internal import HTTPClientAPI
 internal import JSONText
 internal import Primitives
+internal import RequestRetries
 internal import SecretMemory
 
 /// Why the forge does not confirm a user.
@@ -61,24 +62,28 @@ struct ForgeClient {
   private func list(_ path: String, _ token: SecretBytes) throws(ForgeError) -> [JSONValue] {
     var elements: [JSONValue] = []
     for page in 1...Self.maxPages {
-      // GitHub reads `per_page`, Gitea `limit`.
-      let (body, hasNext) = try get("\(path)?page=\(page)&per_page=100&limit=50", token: token)
+      let (body, response) = try get(path + (page == 1 ? "?" : "?page=\(page)&") + "per_page=100", token: token)
       guard let found = body.arrayValue else { throw Self.malformed(path) }
       elements += found
+      // Gitea has its own size of pages, and for some lists no link to the next one.
+      let total = response[header: "X-Total-Count"].flatMap { Int($0) } ?? 0
+      let hasNext = response[header: "Link"]?.contains("rel=\"next\"") == true || elements.count < total
       if !hasNext || found.isEmpty { return elements }
     }
     throw ForgeError(description: "\(path): too many pages")
   }
 
-  private func get(_ path: String, token: SecretBytes?) throws(ForgeError) -> (body: JSONValue, hasNext: Bool) {
+  private func get(_ path: String, token: SecretBytes?) throws(ForgeError) -> (
+    body: JSONValue, response: OutboundResponse
+  ) {
     var request = OutboundRequest("GET", (baseURL.isEmpty ? Self.standardURL : baseURL) + path)
     request.headers = [("Accept", "application/json"), ("User-Agent", "coffer")]
     if let token {
       request.headers.append(("Authorization", "Bearer " + token.withBytes { String(decoding: $0, as: UTF8.self) }))
     }
     let response: OutboundResponse
-    do throws(HTTPClientError) { response = try http.send(request) } catch {
-      throw ForgeError(description: "GET \(request.url): \(error.description)")
+    do { response = try Retries.brief.send { try http.send(request) } } catch {
+      throw ForgeError(description: "GET \(request.url): \(error)")
     }
     guard response.status == 200 else {
       throw ForgeError(
@@ -86,7 +91,7 @@ struct ForgeClient {
         isRefusal: response.status == 401 || response.status == 403)
     }
     guard let body = try? JSONParser.parse(response.body) else { throw Self.malformed(path) }
-    return (body, response[header: "Link"]?.contains("rel=\"next\"") == true)
+    return (body, response)
   }
 
   private static func malformed(_ path: String) -> ForgeError {

@@ -2,9 +2,10 @@ internal import EngineAPI
 internal import HTTPClientAPI
 internal import JSONText
 internal import Primitives
+internal import RequestRetries
 internal import SecretMemory
 
-/// Requests to the cluster's API server, each with a time limit.
+/// Requests to the cluster's API server, each with a time limit. None changes anything, so all can be repeated.
 struct APIServer: Sendable {
   let host: String
   /// PEM. Empty for the system's authorities.
@@ -35,8 +36,8 @@ struct APIServer: Sendable {
     request.limits.connect = .seconds(5)
     request.limits.total = .seconds(10)
     request.limits.responseBytes = 1 << 20
-    do throws(HTTPClientError) {
-      let response = try http.send(request)
+    do {
+      let response = try Retries.brief.send { try http.send(request) }
       if !response.isSuccess {
         log(
           "the Kubernetes API server refused a request",
@@ -44,8 +45,8 @@ struct APIServer: Sendable {
       }
       return response
     } catch {
-      log("the Kubernetes API server did not respond", ["host": host, "error": error.description])
-      throw EngineError(status: 502, messages: [Self.explanation(error.kind)])
+      log("the Kubernetes API server did not respond", ["host": host, "error": "\(error)"])
+      throw EngineError(status: 502, messages: [Self.explanation((error as? HTTPClientError)?.kind ?? .interrupted)])
     }
   }
 

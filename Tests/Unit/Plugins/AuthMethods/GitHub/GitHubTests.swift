@@ -14,11 +14,11 @@ private final class Forge: Sendable {
   let responses = Locked<StringMap<OutboundResponse>>([
     api + "orgs/example": .json(#"{"id": 42}"#),
     api + "user": .json(#"{"id": 7, "login": "Bo"}"#),
-    api + "user/orgs?page=1&per_page=100&limit=50": .json(#"[{"id": 41}, {"id": 42}]"#),
-    api + "user/teams?page=1&per_page=100&limit=50": OutboundResponse(
+    api + "user/orgs?per_page=100": .json(#"[{"id": 41}, {"id": 42}]"#),
+    api + "user/teams?per_page=100": OutboundResponse(
       status: 200, headers: [("link", "<https://other.example/?page=2>; rel=\"next\"")],
       body: Array(#"[{"name": "Platform Team", "slug": "platform-team", "organization": {"id": 42}}]"#.utf8)),
-    api + "user/teams?page=2&per_page=100&limit=50": .json(
+    api + "user/teams?page=2&per_page=100": .json(
       #"[{"name": "ops", "organization": {"id": 42}}, {"name": "guests", "organization": {"id": 41}}]"#),
   ])
 
@@ -74,7 +74,7 @@ struct GitHubTests {
   }
 
   @Test func otherOrganizationsAreRefused() throws {
-    forge.responses.withLock { $0[api + "user/orgs?page=1&per_page=100&limit=50"] = .json(#"[{"id": 41}]"#) }
+    forge.responses.withLock { $0[api + "user/orgs?per_page=100"] = .json(#"[{"id": 41}]"#) }
     #expect(try login() == Answer(status: 400, error: "user is not part of required org"))
   }
 
@@ -91,5 +91,18 @@ struct GitHubTests {
     #expect(throws: EngineError.invalid("policies do not match")) { try mount.method.renew(grant) }
     forge.responses.withLock { $0[api + "user"] = OutboundResponse(status: 401) }
     #expect(throws: EngineError.self) { try mount.method.renew(grant) }
+  }
+
+  @Test func giteaCountsTeamsInsteadOfLinkingPages() throws {
+    forge.responses.withLock { $0[api + "user/teams?per_page=100"]?.headers = [("x-total-count", "3")] }
+    #expect(try login().grant?.groupAliases == ["Platform Team", "platform-team", "ops"])
+  }
+
+  @Test func aRequestThatFailsOnceIsRepeated() throws {
+    let http = ScriptedHTTPClient([
+      .init("GET", api + "orgs/example", OutboundResponse(status: 502)),
+      .init("GET", api + "orgs/example", .json(#"{"id": 42}"#)),
+    ])
+    #expect(try ForgeClient(baseURL: api, http: http).organizationID("example") == 42)
   }
 }

@@ -232,4 +232,12 @@ struct LoginTests {
     let mount = try MountedKubernetes(cluster.http, configuration: ["kubernetes_host": ""])
     #expect(try mount.login(cluster.token()) == Answer(status: 500, error: "could not load backend configuration"))
   }
+
+  @Test(arguments: [429, 503]) func aReviewThatFailsOnceIsRepeated(_ status: Int) throws {
+    let url = TestCluster.host + TestCluster.reviews
+    let http = ScriptedHTTPClient([
+      .init("POST", url, .json("{}", status: status)), .init("POST", url, TestCluster.review()),
+    ])
+    #expect(try MountedKubernetes(http).login(TestCluster().token()).grant != nil)
+  }
 }

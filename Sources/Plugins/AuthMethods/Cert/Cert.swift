@@ -29,7 +29,11 @@ struct CertMethod: Engine {
 
   func role(_ name: String) throws -> CertRole? {
     let key = Self.roles + name
-    return try decodedRoles.record(key, in: storage) { try CertRole($0) }
+    return try decodedRoles.record(key, in: storage) { bytes in
+      var role = try CertRole(bytes)
+      if role.displayName.isEmpty { role.displayName = name }
+      return role
+    }
   }
 
   func work(now: Timestamp) throws -> Timestamp? { try refreshRevocationLists(now) }

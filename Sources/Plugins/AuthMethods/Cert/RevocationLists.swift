@@ -2,6 +2,7 @@ internal import EngineAPI
 internal import HTTPClientAPI
 internal import JSONText
 internal import Primitives
+internal import RequestRetries
 internal import StorageAPI
 internal import X509
 
@@ -114,7 +115,7 @@ extension CertMethod {
 
   private func fetch(_ url: String, _ now: Timestamp) throws -> StoredRevocationList {
     let response: OutboundResponse
-    do throws(HTTPClientError) { response = try context.http.send(OutboundRequest("GET", url)) } catch {
+    do { response = try Retries.brief.send { try context.http.send(OutboundRequest("GET", url)) } } catch {
       throw EngineError.invalid("error fetching CRL from \(url): \(error)")
     }
     guard response.status == 200 else {

@@ -159,4 +159,14 @@ struct CertWeaknessTests {
     try cert.role("web", "web")
     #expect(try cert.login("web").error.hasPrefix("failed to verify client's certificate: "))
   }
+
+  @Test func anEmptyDisplayNameMeansTheNameOfTheRole() throws {
+    let cert = try CertFixture()
+    try cert.folder.issue("web", "/CN=web", by: "ca")
+    for (written, name) in [("", "shop"), ("own", "own"), ("", "shop")] {
+      try cert.role("shop", "ca", ["display_name": .string(written)])
+      #expect(try cert.mount.call(.read, "certs/shop").text("display_name") == name)
+      #expect(try cert.login("web").grant?.displayName == name)
+    }
+  }
 }

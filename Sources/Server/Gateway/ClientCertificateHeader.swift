@@ -8,7 +8,7 @@ package struct ClientCertificateHeader: Sendable {
   /// A step from the header's value to certificates in DER. Raw values are the names in the configuration.
   package enum Decoder: String, Sendable {
     case percentEncoding = "URL"
-    /// One certificate, or several with commas between them.
+    /// Also between colons, as in RFC 9440.
     case base64 = "BASE64"
     /// From PEM, in spite of the name.
     case pem = "DER"
@@ -23,9 +23,9 @@ package struct ClientCertificateHeader: Sendable {
     self.decoders = decoders
   }
 
-  /// The certificates in the value, in their order.
+  /// The certificates in the value, in their order. Commas separate them, before or after percent-encoding.
   func certificates(in value: String) throws(EngineError) -> [[UInt8]] {
-    var parts = [Array(value.utf8)]
+    var parts = Self.items(of: Array(value.utf8)).map { Array($0.utf8) }
     for decoder in decoders {
       var decoded: [[UInt8]] = []
       for part in parts {
@@ -39,16 +39,22 @@ package struct ClientCertificateHeader: Sendable {
     return parts
   }
 
+  private static func items(of list: [UInt8]) -> [String] {
+    list.split(separator: UInt8(ascii: ",")).map { String(decoding: $0, as: UTF8.self).trimmingWhitespace() }
+  }
+
   /// Nil if the bytes are not in this encoding.
   private static func decode(_ part: [UInt8], _ decoder: Decoder) -> [[UInt8]]? {
     switch decoder {
     case .percentEncoding: return PercentEncoding.decodeBytes(part).map { [$0] }
     case .base64:
-      let texts = part.split(separator: UInt8(ascii: ",")).map { String(decoding: $0, as: UTF8.self) }
+      let texts = items(of: part).map { text in
+        text.hasPrefix(":") && text.hasSuffix(":") ? String(text.dropFirst().dropLast()) : text
+      }
       let decoded = texts.compactMap { try? Base64.decode($0) }.filter { !$0.isEmpty }
       return decoded.count == texts.count ? decoded : nil
     case .pem:
-      guard let blocks = PEM.all(in: String(decoding: part, as: UTF8.self)),
+      guard let blocks = PEM.all(in: items(of: part).joined(separator: "\n")),
         blocks.allSatisfy({ $0.label == "CERTIFICATE" })
       else { return nil }
       return blocks.map(\.bytes)

@@ -83,6 +83,21 @@ struct ForwardedCertificateTests {
     #expect(throws: EngineError.self) { try certificates(["?"], [.base64]) }
   }
 
+  @Test func decodesLists() throws {
+    #expect(try certificates([":AQID:"], [.base64]) == [[1, 2, 3]])
+    #expect(try certificates([":AQID:, :BAUG:"], [.base64]) == [[1, 2, 3], [4, 5, 6]])
+    #expect(try certificates(["%01%02,%03"], [.percentEncoding]) == [[1, 2], [3]])
+    for pem in [Self.pem, Self.pem.trimmingWhitespace()] {
+      for comma in [",", ", ", "%2C"] {
+        let list = [String](repeating: PercentEncoding.encode(pem), count: 10).joined(separator: comma)
+        #expect(try certificates([list], [.percentEncoding, .pem]) == [[UInt8]](repeating: [1, 2, 3], count: 10))
+      }
+    }
+    for value in [":", "::", ":AQID", "AQID,?", "?,AQID"] {
+      #expect(throws: EngineError.self) { try certificates([value], [.base64]) }
+    }
+  }
+
   @Test func onlyProxiesMaySendTheHeader() throws {
     #expect(try certificates(["AQID"], from: "192.0.2.1", [.base64]) == [[9]])
     #expect(try certificates(["AQID"], tls: false, [.base64]) == nil)

@@ -17,7 +17,9 @@ package enum FilterTemplate {
     _ template: String, _ values: StringMap<String>, now: Timestamp, random: RandomSource
   ) throws(LDAPError) -> String {
     do throws(TemplateError) {
-      return try NameTemplate(template).render(values.mapValues { SearchFilter.escape($0) }, now: now, random: random)
+      // A filter from a file ends with a line break.
+      let template = try NameTemplate(template.trimmingWhitespace())
+      return try template.render(values.mapValues { SearchFilter.escape($0) }, now: now, random: random)
     } catch { throw LDAPError(.usage, "the filter cannot be rendered: \(error.reason)") }
   }
 }

@@ -15,7 +15,8 @@ extension LDAPMethod {
       [
         .read: { engine, _ in
           let configuration = try engine.configuration()
-          return .data(configuration.responseFields, warnings: configuration.warnings)
+          let warnings = configuration.warnings + (configuration.groupFilterWarning.map { [$0] } ?? [])
+          return .data(configuration.responseFields, warnings: warnings)
         },
         .update: { engine, call in try engine.configure(call) },
       ]),

@@ -126,7 +126,8 @@ extension LDAPMethod {
       case .nameless: throw EngineError.invalid("missing entity alias attribute value")
       case .failed(let reason):
         context.log("a login failed because of the directory", ["reason": reason.description])
-        throw Self.unavailable
+        guard reason.kind == .usage else { throw Self.unavailable }
+        throw EngineError(status: 500, messages: ["the method's configuration is invalid; see the server's log"])
       }
     }
   }

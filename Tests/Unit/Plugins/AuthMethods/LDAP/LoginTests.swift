@@ -154,6 +154,31 @@ struct LoginTests {
     #expect(try mount.method.configuration().account?.password.count == 64)
     #expect(try mount.method.storage.get("pending-bindpass") == nil)
   }
+
+  @Test(arguments: [
+    "(uid={{.UserName}})", "(uid={{.UserDN}})", "(uid={{.Username}}", "uid={{.Username}})",
+    "(&(uid={{.Username}})(a=b)",
+    "(&(uid={{.Username}}(a=b))", "(uid={{.Username}})(a=b)", "((uid={{.Username}}))", "(uid)", "(!(uid=a)(b=c))",
+    "(uid=a\\,b)", "(&uid={{.Username}})",
+  ])
+  func aUserFilterThatCannotWorkIsRefused(_ filter: String) throws {
+    let answer = try mount.call(.update, "config", ["userfilter": .string(filter)])
+    #expect(answer.status == 400 && answer.error.hasPrefix("invalid userfilter: "))
+    #expect(try login("bob").status == 200)
+  }
+
+  @Test(arguments: [
+    "", "uid={{.Username}}", "(&\n  (uid={{.Username}})\n  (!(a;x>=1))\n)\n", "(|(uid={{.Username}}*)(b=\\28\\)))",
+    "(&({{.UserAttr}}={{.Username}})(memberOf:1.2.840.113556.1.4.1941:=cn=Ä b,dc=c))",
+  ])
+  func unusualUserFiltersAreAccepted(_ filter: String) throws { try configure(["userfilter": .string(filter)]) }
+
+  @Test func mistakesInAGroupFilterAreReported() throws {
+    let refused = try mount.call(.update, "config", ["groupfilter": "(member={{.UserDn}})"])
+    #expect(refused.status == 400 && refused.error.hasSuffix("it can use {{.UserDN}} and {{.Username}}"))
+    try configure(["groupfilter": "(member={{.UserDN}}"])
+    #expect(try mount.call(.read, "config").warnings.first?.hasSuffix("a bracket is missing") == true)
+  }
 }
 
 struct GroupNameTests {

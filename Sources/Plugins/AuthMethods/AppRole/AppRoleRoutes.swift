@@ -73,17 +73,17 @@ extension AppRoleMethod {
         .list: { engine, call in try engine.listSecretIDs(call) },
       ]),
     Route(
-      "role/{role_name}/custom-secret-id", fields: creationFields + [AppRoleFields.secretID.description],
+      "role/{role_name}/custom-secret-id", fields: creationFields + [AppRoleFields.secretID.description.asIdentifier],
       summary: "Create a SecretID with a given value", otherPaths: { _, call in ["role/\(name(call))/secret-id"] },
       [.update: { engine, call in try engine.createCustomSecretID(call) }]),
     Route(
       "role/{role_name}/secret-id/lookup",
-      fields: [AppRoleFields.roleName.description, AppRoleFields.secretID.description],
+      fields: [AppRoleFields.roleName.description, AppRoleFields.secretID.description.asIdentifier],
       summary: "Read the properties of a SecretID",
       [.update: { engine, call in try engine.lookUpSecretID(call) }]),
     Route(
       "role/{role_name}/secret-id/destroy",
-      fields: [AppRoleFields.roleName.description, AppRoleFields.secretID.description],
+      fields: [AppRoleFields.roleName.description, AppRoleFields.secretID.description.asIdentifier],
       summary: "Destroy a SecretID",
       [
         .update: { engine, call in try engine.destroySecretID(call) },
@@ -91,12 +91,12 @@ extension AppRoleMethod {
       ]),
     Route(
       "role/{role_name}/secret-id-accessor/lookup",
-      fields: [AppRoleFields.roleName.description, AppRoleFields.accessor.description],
+      fields: [AppRoleFields.roleName.description, AppRoleFields.accessor.description.asIdentifier],
       summary: "Read the properties of the SecretID with an accessor",
       [.update: { engine, call in try engine.lookUpAccessor(call) }]),
     Route(
       "role/{role_name}/secret-id-accessor/destroy",
-      fields: [AppRoleFields.roleName.description, AppRoleFields.accessor.description],
+      fields: [AppRoleFields.roleName.description, AppRoleFields.accessor.description.asIdentifier],
       summary: "Destroy the SecretID with an accessor",
       [
         .update: { engine, call in try engine.destroyAccessor(call) },

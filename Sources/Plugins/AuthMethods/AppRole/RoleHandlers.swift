@@ -20,7 +20,7 @@ extension AppRoleMethod {
     return role
   }
 
-  /// The role of a request that looks up or destroys a SecretID.
+  /// The role of a request that looks up a SecretID.
   ///
   /// If the role does not exist, the status is 500. From this status and the message, Terraform's provider recognises
   /// that the SecretID was deleted together with its role, and continues.

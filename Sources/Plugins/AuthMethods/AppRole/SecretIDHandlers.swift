@@ -82,7 +82,7 @@ extension AppRoleMethod {
 
   func destroySecretID(_ call: Call) throws -> Reply {
     let text = try AppRoleFields.required(call, AppRoleFields.secretID)
-    let role = try roleOfSecretID(call)
+    let role = try requiredRole(call)
     try destroy(digest: try digest(secretID: text, of: role), of: role)
     return .none
   }
@@ -104,7 +104,7 @@ extension AppRoleMethod {
 
   func destroyAccessor(_ call: Call) throws -> Reply {
     let accessor = try AppRoleFields.required(call, AppRoleFields.accessor)
-    let role = try roleOfSecretID(call)
+    let role = try requiredRole(call)
     guard let digest = try digest(accessor: accessor, of: role) else {
       if try belongsToOtherRole(accessor: accessor) { throw EngineError.denied("invalid secret id accessor") }
       throw EngineError.list(status: 400, [Self.unknownAccessor(accessor)])

@@ -348,4 +348,22 @@ struct AppRoleTests {
     let isDueAfterRunInFuture = tidying.start(now: start, isRequested: false)
     #expect(isDueAfterRunInFuture)
   }
+
+  @Test func secretIDsOfAnUnknownRoleCannotBeDestroyed() throws {
+    for path in ["secret-id", "secret-id-accessor"] {
+      let answer = try MountedAppRole().call(
+        .update, "role/gone/\(path)/destroy", ["secret_id": "a", "secret_id_accessor": "a"])
+      #expect(answer == Answer(status: 404, error: "role \"gone\" does not exist"))
+    }
+  }
+
+  /// The kernel trims the fields that a route marks.
+  @Test(arguments: [
+    "custom-secret-id", "secret-id/lookup", "secret-id/destroy", "secret-id-accessor/lookup",
+    "secret-id-accessor/destroy",
+  ])
+  func secretIDsAndAccessorsAreTrimmedAsAtTheLogin(_ path: String) throws {
+    let route = try #require(try MountedAppRole().engine.match("role/ci/" + path, isList: false)).route
+    #expect(route.identifierNames == [path.contains("accessor") ? "secret_id_accessor" : "secret_id"])
+  }
 }

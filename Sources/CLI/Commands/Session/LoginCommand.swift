@@ -83,9 +83,11 @@ struct LoginCommand: Command {
     let first = call.argument(0)
     _ = try configuration(call, call.arguments.dropFirst())
     if first == "-" {
-      token = String(decoding: call.environment.readInput(), as: UTF8.self)
+      do throws(FileError) { token = try TextFile.text(call.environment.readInput()) } catch {
+        throw .local("Error reading the token from standard input: \(error)")
+      }
     } else if first.hasPrefix("token=") {
-      token = String(first.dropFirst(6))
+      token = try configuration(call, [first])["token"]?.stringValue ?? ""
     } else if !first.isEmpty {
       token = first
     } else {
@@ -123,7 +125,12 @@ struct LoginCommand: Command {
   private static func configuration(
     _ call: Invocation, _ words: some Sequence<String>
   ) throws(CommandFailure) -> JSONObject {
-    try DataArguments.parse(words, call.environment, or: "Error parsing configuration")
+    var data = try DataArguments.parse(words, call.environment, or: "Error parsing configuration")
+    // Values can come from files. A password keeps its mark, because it may have been set from the same file.
+    for member in data.members where member.name != "password" {
+      if let text = member.value.stringValue { data[member.name] = .string(InputText.withoutByteOrderMark(text)) }
+    }
+    return data
   }
 
   private func login(_ call: Invocation, _ method: LoginMethod) throws(CommandFailure) -> Secret? {

@@ -128,7 +128,7 @@ enum LoginPrompt {
     if call[ClientFlags.nonInteractive] { return nil }
     if call.environment.isInputTerminal { call.environment.writeErrorBytes(Array("\(prompt): ".utf8)) }
     guard let line = call.environment.readLine(true) else { return nil }
-    let text = line.trimmingWhitespace()
+    let text = InputText.withoutByteOrderMark(line).trimmingWhitespace()
     return text.isEmpty ? nil : text
   }
 }

@@ -86,6 +86,23 @@ import Testing
     #expect(fixture.body(1) == #"{"paths":["a/b"],"token":"hvs.a"}"#)
   }
 
+  @Test(arguments: [["-"], ["token=-"], ["token=@/token"], []])
+  func aTokenFromAFileMayHaveAByteOrderMark(_ words: [String]) {
+    fixture.on("GET /v1/auth/token/lookup-self", 200, #"{"data":{"id":"hvs.b"}}"#)
+    fixture.input = "\u{FEFF}hvs.b\r\n"
+    fixture.lines = ["\u{FEFF}hvs.b"]
+    fixture.files["/token"] = Array(fixture.input.utf8)
+    #expect(fixture.runAll(["login", "-no-store"] + words) == 0)
+    #expect(fixture.header("X-Vault-Token") == "hvs.b")
+  }
+
+  @Test func aSecretIDFromAFileMayHaveAByteOrderMark() {
+    fixture.on("PUT /v1/auth/approle/login", 200, created)
+    fixture.input = "\u{FEFF}s"
+    #expect(fixture.run("login", "-no-store", "-method=approle", "role_id=r", "secret_id=-") == 0)
+    #expect(fixture.body(0) == #"{"role_id":"r","secret_id":"s"}"#)
+  }
+
   @Test func loginWithATokenStoresIt() {
     fixture.variables["VAULT_TOKEN"] = nil
     fixture.on(

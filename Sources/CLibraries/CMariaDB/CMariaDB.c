@@ -104,6 +104,7 @@ static void set_options(MYSQL *connection, const struct coffer_mariadb_server *s
   lib.mysql_options(connection, MYSQL_OPT_SSL_ENFORCE, server->uses_tls ? &yes : &no);
   if (!server->uses_tls) return;
   if (server->fingerprint) lib.mysql_options(connection, MARIADB_OPT_TLS_PEER_FP, server->fingerprint);
+  if (server->fingerprints) lib.mysql_options(connection, MARIADB_OPT_TLS_PEER_FP_LIST, server->fingerprints);
   if (server->certificate) lib.mysql_options(connection, MYSQL_OPT_SSL_CERT, server->certificate);
   if (server->key) lib.mysql_options(connection, MYSQL_OPT_SSL_KEY, server->key);
 }

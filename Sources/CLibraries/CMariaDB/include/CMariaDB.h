@@ -25,6 +25,9 @@ struct coffer_mariadb_server {
   int uses_tls;
   /// The certificate that the server must have, as hexadecimal digits of its SHA-256 or SHA-1 hash. NULL for any.
   const char *fingerprint;
+  /// The path of a file with the certificates that the server may have: on each line the hexadecimal digits of a SHA-256
+  /// or SHA-1 hash. NULL for any.
+  const char *fingerprints;
   /// Paths of the client's certificate and key.
   const char *certificate;
   const char *key;

@@ -6,12 +6,16 @@ internal import Primitives
 final class EventStream {
   enum Kind: Equatable {
     case scalar(String, isPlain: Bool)
+    case alias(String)
     case sequenceStart, sequenceEnd, mappingStart, mappingEnd, documentStart, streamEnd, other
   }
 
   struct Event {
     let kind: Kind
     let line: Int
+    var anchor: String?
+    /// With its prefix: `!!str` is `tag:yaml.org,2002:str`.
+    var tag: String?
 
     func error(_ message: String) -> YAMLError { YAMLError(line: line, message: message) }
   }
@@ -41,21 +45,20 @@ final class EventStream {
     guard yaml_parser_parse(parser, &event) == 1 else { throw failure }
     defer { yaml_event_delete(&event) }
     let line = Int(event.start_mark.line) + 1
-    let unsupported = YAMLError(
-      line: line, message: "anchors, aliases and tags are not supported; quote a text that begins with & * or !")
     switch event.type {
-    case YAML_ALIAS_EVENT: throw unsupported
+    case YAML_ALIAS_EVENT: return Event(kind: .alias(Self.text(event.data.alias.anchor) ?? ""), line: line)
     case YAML_SCALAR_EVENT:
       let scalar = event.data.scalar
-      if scalar.anchor != nil || scalar.tag != nil { throw unsupported }
       let text = String(decoding: UnsafeBufferPointer(start: scalar.value, count: scalar.length), as: UTF8.self)
-      return Event(kind: .scalar(text, isPlain: scalar.style == YAML_PLAIN_SCALAR_STYLE), line: line)
+      return Event(
+        kind: .scalar(text, isPlain: scalar.style == YAML_PLAIN_SCALAR_STYLE), line: line,
+        anchor: Self.text(scalar.anchor), tag: Self.text(scalar.tag))
     case YAML_SEQUENCE_START_EVENT:
-      if event.data.sequence_start.anchor != nil || event.data.sequence_start.tag != nil { throw unsupported }
-      return Event(kind: .sequenceStart, line: line)
+      let start = event.data.sequence_start
+      return Event(kind: .sequenceStart, line: line, anchor: Self.text(start.anchor), tag: Self.text(start.tag))
     case YAML_MAPPING_START_EVENT:
-      if event.data.mapping_start.anchor != nil || event.data.mapping_start.tag != nil { throw unsupported }
-      return Event(kind: .mappingStart, line: line)
+      let start = event.data.mapping_start
+      return Event(kind: .mappingStart, line: line, anchor: Self.text(start.anchor), tag: Self.text(start.tag))
     case YAML_SEQUENCE_END_EVENT: return Event(kind: .sequenceEnd, line: line)
     case YAML_MAPPING_END_EVENT: return Event(kind: .mappingEnd, line: line)
     case YAML_DOCUMENT_START_EVENT: return Event(kind: .documentStart, line: line)
@@ -63,6 +66,8 @@ final class EventStream {
     default: return Event(kind: .other, line: line)
     }
   }
+
+  private static func text(_ pointer: UnsafeMutablePointer<UInt8>?) -> String? { pointer.map { String(cString: $0) } }
 
   private var failure: YAMLError {
     let problem = parser.pointee.problem.map { String(cString: $0) } ?? "the text is not YAML"

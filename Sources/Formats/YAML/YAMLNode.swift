@@ -1,54 +1,54 @@
 internal import Primitives
 
 /// A YAML document as a tree, for programs that decide themselves what its texts mean. `YAMLReader` reads it as JSON.
-package indirect enum YAMLNode: Sendable, Equatable {
-  /// Plain texts, without quotes, can mean numbers, booleans or nothing.
-  case scalar(String, isPlain: Bool)
-  case sequence([YAMLNode])
-  case mapping([Member])
-
-  package struct Member: Sendable, Equatable {
-    package let key: YAMLNode
-    package let value: YAMLNode
+/// Aliases, merge keys and tags are resolved.
+package struct YAMLNode: Sendable {
+  package enum Content: Sendable {
+    /// Plain texts, without quotes, can mean numbers, booleans or nothing.
+    case scalar(String, isPlain: Bool)
+    case sequence([YAMLNode])
+    /// Of members with the same key, the last one counts.
+    case mapping([Member])
   }
 
-  private static let maxDepth = 100
+  package struct Member: Sendable {
+    package let key: YAMLNode
+    package let value: YAMLNode
+    /// It comes from another mapping, by the key `<<`.
+    var isMerged = false
+  }
+
+  package let content: Content
+  let line: Int
+  /// The number of nodes in this tree, and the bytes of their texts. An alias counts like a copy.
+  package private(set) var size = (nodes: 1, bytes: 0)
+  private(set) var height = 1
+  /// A tag says what the scalar means.
+  var isTagged = false
+
+  init(_ content: Content, line: Int) {
+    (self.content, self.line) = (content, line)
+    switch content {
+    case .scalar(let text, _): size.bytes = text.utf8.count
+    case .sequence(let nodes): for node in nodes { count(node) }
+    case .mapping(let members):
+      for member in members {
+        count(member.key)
+        count(member.value)
+      }
+    }
+  }
+
+  private mutating func count(_ child: YAMLNode) {
+    size = (size.nodes + child.size.nodes, size.bytes + child.size.bytes)
+    height = max(height, child.height + 1)
+  }
+
+  func error(_ message: String) -> YAMLError { YAMLError(line: line, message: message) }
 
   /// The first document; nil if there is none.
   package static func read(_ bytes: [UInt8]) throws(YAMLError) -> YAMLNode? {
-    let events = try EventStream(bytes)
-    while true {
-      let event = try events.next()
-      switch event.kind {
-      case .streamEnd: return nil
-      case .documentStart: return try node(try events.next(), events, depth: 0)
-      default: continue
-      }
-    }
-  }
-
-  private static func node(
-    _ event: EventStream.Event, _ events: EventStream, depth: Int
-  ) throws(YAMLError) -> YAMLNode {
-    guard depth < maxDepth else { throw event.error("nested too deeply") }
-    switch event.kind {
-    case .scalar(let text, let isPlain): return .scalar(text, isPlain: isPlain)
-    case .sequenceStart:
-      var nodes: [YAMLNode] = []
-      while true {
-        let next = try events.next()
-        if next.kind == .sequenceEnd { return .sequence(nodes) }
-        nodes.append(try node(next, events, depth: depth + 1))
-      }
-    case .mappingStart:
-      var members: [Member] = []
-      while true {
-        let next = try events.next()
-        if next.kind == .mappingEnd { return .mapping(members) }
-        let key = try node(next, events, depth: depth + 1)
-        members.append(Member(key: key, value: try node(try events.next(), events, depth: depth + 1)))
-      }
-    default: throw event.error("a value is missing")
-    }
+    var composer = try NodeComposer(bytes, isLiteral: false)
+    return try composer.nextDocument()?.root
   }
 }

@@ -15,6 +15,11 @@ enum YAMLDocument {
     do throws(YAMLError) { node = try YAMLNode.read(bytes) } catch {
       throw TemplateError("yaml: line \(error.line): \(value: error.message)")
     }
+    // Aliases can make the document larger than its text.
+    if let size = node?.size, bytes.contains(UInt8(ascii: "*")) {
+      try call.execution.spend(steps: size.nodes * 32)
+      try call.execution.allocate(bytes: size.nodes * 192 + size.bytes)
+    }
     return node.map(value)
   }
 
@@ -47,7 +52,7 @@ enum YAMLDocument {
   }
 
   private static func value(_ node: YAMLNode) -> TemplateValue {
-    switch node {
+    switch node.content {
     case .scalar(let text, let isPlain): return isPlain ? YAMLScalar.value(text) : .string(text)
     case .sequence(let nodes): return .list(nodes.map(value))
     case .mapping(let members):

@@ -21,9 +21,9 @@ import Testing
 
   @Test func consulTemplateIsLikeGo() {
     let functions = FunctionTable.consulTemplate(clock: Self.clock, random: Self.random)
-    // Anchors, tags and repeated names in documents are errors here. Texts for debugging are shorter.
+    // Repeated names in JSON documents are errors here. Texts for debugging are shorter.
     let known = [
-      "spew_", "*x", "!!str", #"\"a\":1,\"a\":2"#, "byKey", #"a\u2028b"#, #""a\nb" 17"#,
+      "spew_", #"\"a\":1,\"a\":2"#, "byKey", #"a\u2028b"#, #""a\nb" 17"#,
     ]
     let differences = RecordedTemplates.differences(
       in: "consul", functions: functions, except: known, ignoringErrors: true)

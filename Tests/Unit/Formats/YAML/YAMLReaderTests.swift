@@ -39,9 +39,59 @@ import Testing
     #expect(value == expected)
   }
 
-  @Test func scalarsFollowJSON() throws {
+  private func literal(_ text: String) throws -> YAMLReader.Literal { try YAMLReader.readLiterally(Array(text.utf8)) }
+
+  /// The results are those of kubectl 1.34.
+  @Test(arguments: [
+    ("[y, Y, yes, YES, yEs, on, Off, n, ~, Null]", #"[true,true,true,true,"yEs",true,false,false,null,null]"#),
+    ("[010, 08, 0o17, 0x1F, 0X1f, 0b11, -0b11, +5, 1_000, 1_, 0_8, -0x10, -0]", "[8,8,15,31,31,3,-3,5,1000,1,8,-16,0]"),
+    ("[1e3, 1.50, .5, 1., -.5, +.5e1, 00.5]", "[1000,1.5,0.5,1,-0.5,5,0.5]"),
+    ("[_1, 1:30, 2001-01-01, 1e999, 0x, 1.2.3, -inf]", #"["_1","1:30","2001-01-01","1e999","0x","1.2.3","-inf"]"#),
+    (#"[!!str 1, !!int "3", !!float 1, !!bool "yes", !!null "", !!binary aGk=]"#, #"["1",3,1,true,null,"hi"]"#),
+    ("[!foo 12, ! 12, !foo {a: 1}, !!set {a}]", #"["12","12",{"a":1},{"a":null}]"#),
+    ("{1: a, yes: b, 0x10: c, 1.50: d, 1e3: e}", #"{"1":"a","true":"b","16":"c","1.5":"d","1000":"e"}"#),
+    ("{a: 1, a: 2}", #"{"a":2}"#), ("{a: 1, <<: {a: 2, b: 3}}", #"{"a":2,"b":3}"#),
+    ("{<<: {a: 2, b: 3}, a: 1}", #"{"a":1,"b":3}"#), ("{<<: [{a: 1}, {a: 2, b: 2}]}", #"{"a":1,"b":2}"#),
+    (#"{"<<": {a: 1}}"#, #"{"<<":{"a":1}}"#), ("{!!merge <<: {a: 1}}", #"{"a":1}"#), ("[&a 1, &a 2, *a]", "[1,2,2]"),
+    ("{&k a: 1, b: *k, c: {*k : 2}}", #"{"a":1,"b":"a","c":{"a":2}}"#),
+    ("a: &m {x: [1]}\nb:\n  <<: *m\n  z: 2\n---\n", #"{"a":{"x":[1]},"b":{"x":[1],"z":2}}"#),
+    ("\u{FEFF}a: 1\nb: 2", #"{"a":1,"b":2}"#),
+  ])
+  func readsAsKubectl(text: String, json: String) throws { #expect(try read(text) == JSONParser.parse(json)) }
+
+  @Test(arguments: [".inf", "!!int x", "!!null x", "{~: a}", "{[a]: b}", "{<<: 1}", "{<<: ~}", "&a [*a]", "*a"])
+  func refusesWhatKubectlRefuses(text: String) { #expect(throws: YAMLError.self) { try read(text) } }
+
+  @Test func readsUTF16() throws {
+    let bytes = "\u{FEFF}a: ü\r\n---\r\nb: 2".utf16.flatMap { [UInt8($0 & 255), UInt8($0 >> 8)] }
+    #expect(try YAMLDocument.all(in: bytes).map { try YAMLReader.read(Array($0.text)) } == [["a": "ü"], ["b": 2]])
+  }
+
+  @Test func limitsWhatAliasesAdd() {
+    func levels(_ first: String, _ count: Int, _ next: (String) -> String) -> String {
+      "a0: &a0 \(first)\n" + (1...count).map { "a\($0): &a\($0) \(next("*a\($0 - 1)"))\n" }.joined()
+    }
+    let long = String(repeating: "x", count: 500_000)
+    for (text, reason) in [
+      (levels("x", 70) { "[\($0), \($0)]" }, "aliases make the document too large"),
+      (levels("{k: v}", 70) { "{<<: [\($0), \($0)]}" }, "aliases make the document too large"),
+      (levels(long, 10) { "[\($0), \($0)]" }, "aliases make the document too large"),
+      (levels("x", 200) { "[\($0)]" }, "nested too deeply"),
+    ] {
+      #expect { try read(text) } throws: { ($0 as? YAMLError)?.message == reason }
+    }
+  }
+
+  @Test func literalReadingNamesDoubtfulLines() throws {
+    let document = try literal("on: no\nb: &b {pin: 0123}\nc: {<<: *b, pin: !!int 010}\nd: !unsafe x")
+    #expect(document.value == ["on": false, "b": ["pin": "0123"], "c": ["pin": 8], "d": "x"])
+    #expect(document.booleanLines == [1])
+    #expect(Set(document.numberLines) == [2])
+  }
+
+  @Test func literalScalarsFollowJSON() throws {
     #expect(
-      try read("[1, -2, 1.5, 1e3, 007, 1_0, ~, '', x y, a#b, http://x]")
+      try literal("[1, -2, 1.5, 1e3, 007, 1_0, ~, '', x y, a#b, http://x]").value
         == [
           1, -2, .number(JSONNumber(text: "1.5")), .number(JSONNumber(text: "1e3")), "007", "1_0", nil, "", "x y",
           "a#b", "http://x",
@@ -54,14 +104,15 @@ import Testing
   }
 
   @Test(arguments: [
-    ("a: &x 1", 1), ("a: *x", 1), ("a: !t x", 1), ("a: 1\na: 2", 2), ("a: yes", 1), ("a: b: c", 1),
+    ("a: &x", 1), ("a: !x", 1), ("a: *x", 1), ("a: !t x", 1), ("a: 1\na: 2", 2), ("a: 1\n<<: {a: 2}", 1),
+    ("a: b: c", 1),
     ("\ta: 1", 1), ("a:\n\tb: 1", 2), ("a: 1\n  b: 2", 2), ("a: [1, 2", 2), ("a: \"x", 1),
     ("a: [1] x", 1), ("- 1\nb: 2", 2), ("a: 1\n---\nb: 2", 2), ("a: \"\\q\"", 1), ("a: {b: 1, b: 2}", 1), ("a: @x", 1),
-    ("%YAML 1.2", 2), ("a: on", 1),
+    ("%YAML 1.2", 2), ("a: !t [x]", 1),
   ])
   func rejectsUnsupportedSyntaxWithItsLine(text: String, line: Int) {
     do {
-      let value = try read(text)
+      let value = try literal(text).value
       Issue.record("read as \(JSONText(value).string)")
     } catch {
       #expect((error as? YAMLError)?.line == line, "\(error)")
@@ -86,6 +137,7 @@ import Testing
     let random = RandomSource.seeded(7)
     let words = [
       "a", ":", " ", "\n", "-", "  ", "|", "\"", "'", "[", "]", "{", "}", ",", "#", "\\", "ü", "1", "\t", "- ", ": ",
+      "&a ", "*a", "<<: ", "!!int ", "0x",
     ]
     var read = 0
     for _ in 0..<20_000 {

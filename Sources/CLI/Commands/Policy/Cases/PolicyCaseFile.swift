@@ -39,7 +39,12 @@ struct PolicyCaseFile {
     let name = path.lowercased()
     do {
       if name.hasSuffix(".yaml") || name.hasSuffix(".yml") {
-        root = try YAMLReader.read(Array(InputText.withLineFeeds(TextFile.text(bytes)).utf8))
+        let document = try YAMLReader.readLiterally(Array(InputText.withLineFeeds(TextFile.text(bytes)).utf8))
+        if let line = document.booleanLines.first {
+          throw FormatError(
+            description: "line \(line): a word is a boolean in some versions of YAML: quote it, or use true or false")
+        }
+        root = document.value
       } else if name.hasSuffix(".json") {
         root = try TextFile.json(bytes)
       } else {

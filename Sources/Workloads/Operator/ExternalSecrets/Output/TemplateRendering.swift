@@ -101,7 +101,7 @@ private struct TemplateRenderer {
   ) throws(SyncFailure) -> SecretData {
     let rendered = try value(text, name, .none).bytes
     let document: JSONValue
-    do throws(YAMLError) { document = try YAMLReader.read(rendered) } catch {
+    do throws(YAMLError) { document = try YAMLReader.readLiterally(rendered).value } catch {
       throw SyncFailure(.writing, "the result of the template \"\(name)\" is not YAML: \(error)")
     }
     if document.isNull { return [:] }

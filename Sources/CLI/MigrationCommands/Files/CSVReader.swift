@@ -9,35 +9,41 @@ enum CSVReader {
     var values: [String]
   }
 
-  /// Skips empty lines.
-  static func rows(_ text: String) throws(UnreadableImport) -> [Row] {
+  /// Spreadsheets use these, depending on their language.
+  static let separators = Array(",;\t|".utf8)
+
+  /// Skips rows without values.
+  /// - Parameter limit: stops after so many rows.
+  static func rows(_ text: String, separator: UInt8 = UInt8(ascii: ","), limit: Int = .max) throws(UnreadableImport)
+    -> [Row]
+  {
     let bytes = Array(text.utf8)
     var rows: [Row] = []
     var at = 0
     var line = 1
-    while at < bytes.count {
+    while at < bytes.count, rows.count < limit {
       var row = Row(line: line, values: [])
       repeat {
         if !row.values.isEmpty { at += 1 }
-        row.values.append(try value(bytes, &at, &line))
-      } while at < bytes.count && bytes[at] == comma
+        row.values.append(try value(bytes, separator, &at, &line))
+      } while at < bytes.count && bytes[at] == separator
       // The value ended at a line break or at the end.
       if at < bytes.count && bytes[at] == carriageReturn { at += 1 }
       if at < bytes.count && bytes[at] == lineFeed { at += 1 }
       line += 1
-      if row.values != [""] { rows.append(row) }
+      if row.values.contains(where: { !$0.isEmpty }) { rows.append(row) }
     }
     return rows
   }
 
-  private static let comma = UInt8(ascii: ",")
   private static let quote = UInt8(ascii: "\"")
   private static let lineFeed = UInt8(ascii: "\n")
   private static let carriageReturn = UInt8(ascii: "\r")
 
-  private static func isEnd(_ byte: UInt8) -> Bool { byte == comma || byte == lineFeed || byte == carriageReturn }
-
-  private static func value(_ bytes: [UInt8], _ at: inout Int, _ line: inout Int) throws(UnreadableImport) -> String {
+  private static func value(_ bytes: [UInt8], _ separator: UInt8, _ at: inout Int, _ line: inout Int)
+    throws(UnreadableImport) -> String
+  {
+    func isEnd(_ byte: UInt8) -> Bool { byte == separator || byte == lineFeed || byte == carriageReturn }
     guard at < bytes.count, bytes[at] == quote else {
       let end = bytes[at...].firstIndex(where: isEnd) ?? bytes.count
       defer { at = end }

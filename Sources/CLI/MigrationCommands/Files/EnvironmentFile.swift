@@ -1,124 +1,253 @@
 internal import JSONText
 internal import Primitives
 
-/// Reads a file with environment variables (`.env`): lines with `NAME=value`.
+/// A file with environment variables (`.env`): lines with `NAME=value`. Shells and libraries disagree about details, so
+/// the reader refuses or notes what is in doubt.
 ///
-/// A value in single quotes is taken as it is. In double quotes, `\n`, `\t`, `\r`, `\"`, `\$` and `\\` are escapes.
-/// Both can have several lines. A value without quotes ends at the end of the line, or at a `#` after a space.
-enum EnvironmentFile {
+/// The web interface has the same reader in `parts/env-file.js`. Both pass `Tests/Support/env-files.json`.
+struct EnvironmentFile {
+  /// It contains no text from the file.
   struct Malformed: Error, Equatable, CustomStringConvertible {
+    enum Reason: String {
+      case noAssignment, unclosedQuote, afterQuote, continuation, substitution, control, tooLarge
+    }
+
     let line: Int
-    let reason: String
-    var description: String { "line \(line): \(reason)" }
+    let reason: Reason
+
+    var description: String {
+      let text =
+        switch reason {
+        case .noAssignment: "expected NAME=value"
+        case .unclosedQuote: "the closing quote is missing"
+        case .afterQuote: "text after the closing quote"
+        case .continuation: "a backslash ends the line. Join the lines, or put the value in single quotes"
+        case .substitution:
+          "the value needs a command, or a variable that no earlier line sets. Write its result, or put the value in "
+            + "single quotes to keep it as it is"
+        case .control: "there is a control character"
+        case .tooLarge: "variables make the values too large"
+        }
+      return "line \(line): \(text)"
+    }
   }
 
-  static func parse(_ text: String) throws(Malformed) -> JSONObject {
-    var reader = Reader(bytes: Array(text.utf8))
-    var values: StringMap<String> = [:]
-    var names: [String] = []
-    while let (name, value) = try reader.next() {
-      // As in a shell, the last value counts.
-      if values.updateValue(value, forKey: name) == nil { names.append(name) }
+  /// Another program could read this variable differently.
+  struct Note: Equatable, CustomStringConvertible {
+    enum Kind: String { case expanded, asWritten, comment, repeated }
+
+    let name: String
+    let kind: Kind
+
+    var description: String {
+      switch kind {
+      case .expanded: "\(name) refers to other variables, whose values were inserted. Single quotes prevent that"
+      case .asWritten: "\(name) was taken as it is written. A shell would read it differently"
+      case .comment: "\(name) ends before a #, which begins a comment. Quotes make it a part of the value"
+      case .repeated: "\(name) has several values, and the last one counts"
+      }
     }
-    return JSONObject(names.map { ($0, .string(values[$0] ?? "")) })
+  }
+
+  let values: JSONObject
+  let notes: [Note]
+
+  init(_ text: String) throws(Malformed) {
+    let bytes = Array(InputText.withLineFeeds(InputText.withoutByteOrderMark(text)).utf8)
+    var reader = Reader(
+      bytes: Array(bytes.split(separator: [13, 10], omittingEmptySubsequences: false).joined(separator: [10])))
+    try reader.read()
+    values = JSONObject(reader.names.map { ($0, .string(reader.values[$0] ?? "")) })
+    notes = reader.notes
+  }
+
+  static func isName(_ byte: UInt8) -> Bool {
+    isShellName(byte) || byte == .init(ascii: ".") || byte == .init(ascii: "-")
+  }
+
+  private static func isShellName(_ byte: UInt8) -> Bool {
+    (97...122).contains(byte | 0x20) || (48...57).contains(byte) || byte == UInt8(ascii: "_")
   }
 
   private struct Reader {
     let bytes: [UInt8]
-    var position = 0
-    var line = 1
-
-    private static let newline = UInt8(ascii: "\n")
+    var names: [String] = []
+    var values: StringMap<String> = [:]
+    var notes: [Note] = []
+    private var position = 0
+    private var line = 1
+    /// Each line can double a value, so insertions have a limit.
+    private var insertableBytes = 1 << 20
+    /// Those of the variable that is being read.
+    private var value: [UInt8] = []
+    private var doubts: [Note.Kind] = []
 
     init(bytes: [UInt8]) { self.bytes = bytes }
 
     private var byte: UInt8? { position < bytes.count ? bytes[position] : nil }
+    private var isAtLineEnd: Bool { byte == nil || byte == 10 }
+    private static func isBlank(_ byte: UInt8) -> Bool { byte == 32 || byte == 9 }
+    private func sees(_ text: String) -> Bool { bytes[position...].starts(with: text.utf8) }
+    private func failure(_ reason: Malformed.Reason) -> Malformed { Malformed(line: line, reason: reason) }
 
-    private mutating func take() -> UInt8? {
-      guard let byte else { return nil }
-      position += 1
-      if byte == Self.newline { line += 1 }
-      return byte
+    private mutating func take(_ text: String) -> Bool {
+      guard sees(text) else { return false }
+      position += text.utf8.count
+      return true
     }
 
-    private mutating func skip(while matches: (UInt8) -> Bool) { while let byte, matches(byte) { _ = take() } }
-
-    private static func isBlank(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 9 || byte == 13 }
-
-    private static func isName(_ byte: UInt8) -> Bool {
-      switch byte {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-        UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "_"), UInt8(ascii: "."), UInt8(ascii: "-"):
-        true
-      default: false
-      }
-    }
-
-    /// Nil at the end.
-    mutating func next() throws(Malformed) -> (String, String)? {
-      while true {
-        skip { Self.isBlank($0) || $0 == Self.newline }
-        guard byte == UInt8(ascii: "#") else { break }
-        skip { $0 != Self.newline }
-      }
-      if byte == nil { return nil }
-      var name = self.name()
-      if name == "export" {
-        skip(while: Self.isBlank)
-        if byte != UInt8(ascii: "=") { name = self.name() }
-      }
-      skip(while: Self.isBlank)
-      guard !name.isEmpty, byte == UInt8(ascii: "=") else { throw Malformed(line: line, reason: "expected NAME=value") }
-      _ = take()
-      skip(while: Self.isBlank)
-      return (name, try value())
-    }
-
-    private mutating func name() -> String {
+    @discardableResult private mutating func take(while matches: (UInt8) -> Bool) -> ArraySlice<UInt8> {
       let start = position
-      skip(while: Self.isName)
-      return String(decoding: bytes[start..<position], as: UTF8.self)
+      while let byte, matches(byte) {
+        if byte == 10 { line += 1 }
+        position += 1
+      }
+      return bytes[start..<position]
     }
 
-    private mutating func value() throws(Malformed) -> String {
-      guard let quote = byte, quote == UInt8(ascii: "'") || quote == UInt8(ascii: "\"") else {
-        let start = position
-        skip { $0 != Self.newline }
-        let text = bytes[start..<position]
-        let comment = text.indices.first { index in
-          text[index] == UInt8(ascii: "#") && (index == start || Self.isBlank(text[index - 1]))
-        }
-        return String(decoding: text[..<(comment ?? text.endIndex)], as: UTF8.self).trimmingWhitespace()
-      }
-      let first = line
-      _ = take()
-      var value: [UInt8] = []
-      while let byte = take() {
-        if byte == quote {
-          skip(while: Self.isBlank)
-          guard self.byte == nil || self.byte == Self.newline || self.byte == UInt8(ascii: "#") else {
-            throw Malformed(line: line, reason: "text after the closing quote")
-          }
-          skip { $0 != Self.newline }
-          return String(decoding: value, as: UTF8.self)
-        }
-        if byte == UInt8(ascii: "\\"), quote == UInt8(ascii: "\""), let escaped = take() {
-          value += Self.unescaped(escaped)
+    private mutating func keep(_ byte: UInt8) {
+      if byte == 10 { line += 1 }
+      value.append(byte)
+      position += 1
+    }
+
+    private mutating func doubt(_ kind: Note.Kind) { if !doubts.contains(kind) { doubts.append(kind) } }
+
+    mutating func read() throws(Malformed) {
+      while true {
+        take { Self.isBlank($0) || $0 == 10 }
+        if byte == nil { return }
+        if sees("#") {
+          take { $0 != 10 && $0 != 13 }
+          if !isAtLineEnd { throw failure(.control) }
         } else {
-          value.append(byte)
+          try assignment()
         }
       }
-      throw Malformed(line: first, reason: "the closing quote is missing")
     }
 
-    private static func unescaped(_ byte: UInt8) -> [UInt8] {
-      switch byte {
-      case UInt8(ascii: "n"): [10]
-      case UInt8(ascii: "r"): [13]
-      case UInt8(ascii: "t"): [9]
-      case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "$"): [byte]
-      default: [UInt8(ascii: "\\"), byte]
+    private mutating func assignment() throws(Malformed) {
+      var name = String(decoding: take(while: isName), as: UTF8.self)
+      take(while: Self.isBlank)
+      if name == "export", !sees("=") { name = String(decoding: take(while: isName), as: UTF8.self) }
+      take(while: Self.isBlank)
+      guard !name.isEmpty, take("=") else { throw failure(.noAssignment) }
+      (value, doubts) = ([], [])
+      let isSpaced = !take(while: Self.isBlank).isEmpty
+      if sees("'") || sees("\"") {
+        if sees("'") { try singleQuoted() } else { try doubleQuoted() }
+        let isSeparated = !take(while: Self.isBlank).isEmpty
+        guard isAtLineEnd || isSeparated && sees("#") else { throw failure(.afterQuote) }
+      } else {
+        try unquoted(isSpaced: isSpaced)
       }
+      let text = String(decoding: value, as: UTF8.self)
+      // As in a shell, the last value counts.
+      if let earlier = values.updateValue(text, forKey: name) {
+        if !earlier.hasSameBytes(as: text) { doubt(.repeated) }
+      } else {
+        names.append(name)
+      }
+      notes += doubts.map { Note(name: name, kind: $0) }
+    }
+
+    /// It ends with its line, or at a `#` after a blank.
+    private mutating func unquoted(isSpaced: Bool) throws(Malformed) {
+      // These are quotes for some libraries, and a command for shells.
+      if sees("`") { throw failure(.substitution) }
+      var hasBlank = false
+      var isAfterBlank = isSpaced
+      while let byte, byte != 10 {
+        if isAfterBlank, sees("#") {
+          if let next = bytes[position...].dropFirst().first, next > 32 { doubt(.comment) }
+          return
+        }
+        if Self.isBlank(byte) {
+          let blanks = take(while: Self.isBlank)
+          if !isAtLineEnd, !sees("#") { value += blanks }
+          (hasBlank, isAfterBlank) = (true, true)
+          continue
+        }
+        isAfterBlank = false
+        if byte < 32 { throw failure(.control) }
+        if sees("\\\n") { throw failure(.continuation) }
+        // After a blank, a shell would begin the next assignment.
+        if sees("\\") || sees("`") || hasBlank && sees("=") { doubt(.asWritten) }
+        if take("\\$") {
+          value += "\\$".utf8
+        } else if sees("$") {
+          try reference()
+        } else {
+          keep(byte)
+        }
+      }
+    }
+
+    private mutating func singleQuoted() throws(Malformed) {
+      let unclosed = failure(.unclosedQuote)
+      position += 1
+      while let byte {
+        if take(#"'\''"#) || take(#"'"'"'"#) {
+          // The two ways to write an apostrophe for a shell.
+          value.append(UInt8(ascii: "'"))
+        } else if take("\r''") {
+          // The quotes keep it from being a part of the line break.
+          value.append(13)
+        } else if take("'") {
+          return
+        } else {
+          keep(byte)
+        }
+      }
+      throw unclosed
+    }
+
+    private mutating func doubleQuoted() throws(Malformed) {
+      let unclosed = failure(.unclosedQuote)
+      position += 1
+      while let byte {
+        if take("\"") { return }
+        if sees("\\\n") { throw failure(.continuation) }
+        if sees("`") { doubt(.asWritten) }
+        if sees("$") {
+          try reference()
+        } else if sees("\\"), let escaped = bytes[position...].dropFirst().first.flatMap(Self.unescaped) {
+          value.append(escaped)
+          position += 2
+        } else {
+          keep(byte)
+        }
+      }
+      throw unclosed
+    }
+
+    private static func unescaped(_ byte: UInt8) -> UInt8? {
+      switch byte {
+      case UInt8(ascii: "n"): 10
+      case UInt8(ascii: "r"): 13
+      case UInt8(ascii: "t"): 9
+      default: "\"\\$`".utf8.contains(byte) ? byte : nil
+      }
+    }
+
+    /// Reads what begins with `$`. Only variables of the file count: this environment is not the application's.
+    private mutating func reference() throws(Malformed) {
+      if sees("$(") { throw failure(.substitution) }
+      position += 1
+      let hasBraces = take("{")
+      let name = take(while: isShellName)
+      let known = values[String(decoding: name, as: UTF8.self)]
+      if hasBraces, known == nil || !take("}") { throw failure(.substitution) }
+      guard let known else {
+        // Passwords and their hashes often contain a `$`.
+        value += [UInt8(ascii: "$")] + name
+        if !name.isEmpty || sees("$") { doubt(.asWritten) }
+        return
+      }
+      insertableBytes -= known.utf8.count
+      guard insertableBytes >= 0 else { throw failure(.tooLarge) }
+      value += known.utf8
+      doubt(.expanded)
     }
   }
 }

@@ -7,15 +7,23 @@ internal import YAML
 
 /// The content of a file, whatever its format is.
 enum ImportedFile {
-  case values(JSONObject)
+  /// The notes say what another program could read differently.
+  case values(JSONObject, notes: [String])
   case passwords(PasswordExport)
 
   static let types = "env, json, yaml, csv, bitwarden or 1pux"
   private static let maximumBytes = 512 << 20
 
+  var notes: [String] {
+    switch self {
+    case .values(_, let notes): notes
+    case .passwords(let export): export.notes
+    }
+  }
+
   private var isEmpty: Bool {
     switch self {
-    case .values(let values): values.isEmpty
+    case .values(let values, _): values.isEmpty
     case .passwords(let export): export.items.isEmpty
     }
   }
@@ -24,36 +32,85 @@ enum ImportedFile {
   /// - Parameters:
   ///   - file: a path, or `-` for standard input.
   ///   - type: one of `types`. If it is empty, name and content decide.
-  static func read(_ file: String, type: String, _ call: Invocation) throws(CommandFailure) -> ImportedFile {
-    let content = try parse(try contents(of: file, call), file, type, call)
+  ///   - isAsIs: takes encrypted values, and the members of documents that other programs write, as they are.
+  static func read(_ file: String, type: String, isAsIs: Bool, _ call: Invocation) throws(CommandFailure)
+    -> ImportedFile
+  {
+    let content: ImportedFile
+    do {
+      content = try parse(try contents(of: file, call), file, type, isAsIs, call)
+      if !isAsIs { try content.refuseCiphertext() }
+    } catch let failure as CommandFailure { throw failure } catch {
+      throw .local("\(file) cannot be read: \(error)")
+    }
     if content.isEmpty { throw .local("\(file) contains no values") }
     return content
   }
 
   private static func parse(
-    _ bytes: [UInt8], _ file: String, _ type: String, _ call: Invocation
-  ) throws(CommandFailure) -> ImportedFile {
-    do {
-      if ZipArchive.isArchive(bytes) { return .passwords(try archive(try ZipArchive(bytes))) }
-      let format = type.isEmpty ? Self.type(of: file) : type
-      let text = try InputText.read(bytes)
-      switch format {
-      case "csv": return .passwords(try PasswordTable.read(text))
-      case "1pux": throw UnreadableImport("it is not a 1PUX archive")
-      case "env", "json", "yaml", "bitwarden": break
-      default: throw CommandFailure.local("The format of \(file) is unknown: choose one using -type=\(types)")
-      }
-      guard let values = try Self.values(text, format) else {
-        throw CommandFailure.local("\(file) must contain an object")
-      }
-      if format == "bitwarden" || type.isEmpty && format == "json" && BitwardenExport.isExport(values) {
-        return .passwords(try bitwarden(values, file, call))
-      }
-      guard SOPSFile.isEncrypted(values) else { return .values(values) }
-      return .values(try SOPSFile.decrypt(Array(text.utf8), type: format, call.environment))
-    } catch let failure as CommandFailure { throw failure } catch {
-      throw .local("\(file) cannot be read: \(error)")
+    _ bytes: [UInt8], _ file: String, _ type: String, _ isAsIs: Bool, _ call: Invocation
+  ) throws -> ImportedFile {
+    if ZipArchive.isArchive(bytes) { return .passwords(try archive(try ZipArchive(bytes))) }
+    if let what = Ciphertext.describe(file: bytes) { throw UnreadableImport("it is \(what). Import its plain text") }
+    let format = type.isEmpty ? Self.type(of: file) : type
+    let text = try InputText.read(bytes)
+    switch format {
+    case "csv": return .passwords(try PasswordTable.read(text))
+    case "1pux": throw UnreadableImport("it is not a 1PUX archive")
+    case "env": return try variables(text, call)
+    case "json", "yaml", "bitwarden": break
+    default: throw CommandFailure.local("The format of \(file) is unknown: choose one using -type=\(types)")
     }
+    var (document, notes) = try document(text, isYAML: format == "yaml")
+    if SOPSFile.isEncrypted(document.objectValue ?? [:]) {
+      document = .object(try SOPSFile.values(text, type: format == "yaml" ? "yaml" : "json", call.environment))
+      notes = []
+    }
+    guard let values = document.objectValue else { throw CommandFailure.local("\(file) must contain an object") }
+    if format == "bitwarden" { return .passwords(try bitwarden(values, file, call)) }
+    if isAsIs { return .values(values, notes: notes) }
+    if BitwardenExport.isExport(values) {
+      if type.isEmpty { return .passwords(try bitwarden(values, file, call)) }
+      throw UnreadableImport("it is an export of Bitwarden. Use -type=bitwarden. \(asIsAdvice)")
+    }
+    if let what = ForeignDocument.describe(values) { throw UnreadableImport("it is \(what). \(asIsAdvice)") }
+    return .values(values, notes: notes + values.members.flatMap { doubts(about: $0.value, at: $0.name) })
+  }
+
+  private static let asIsAdvice = "To store it as it is, use -as-is"
+
+  private func refuseCiphertext() throws(UnreadableImport) {
+    var found: String?
+    switch self {
+    case .values(let values, _): found = Ciphertext.find(in: .object(values))
+    case .passwords(let export):
+      // People keep encrypted messages in notes on purpose.
+      for item in export.items where found == nil {
+        found = Ciphertext.find(
+          in: item.fields["password"] ?? .null, at: "the password of \(PlainText.quoted(item.name))")
+      }
+    }
+    if let found { throw UnreadableImport("\(found). Import its plain text. \(Self.asIsAdvice)") }
+  }
+
+  private static func doubts(about value: JSONValue, at path: String) -> [String] {
+    switch value {
+    case .string(let text) where Ciphertext.isPlaceholder(text.utf8):
+      ["\(path) looks like a placeholder, and was taken as it is written"]
+    case .object(let object): object.members.flatMap { doubts(about: $0.value, at: "\(path).\($0.name)") }
+    case .array(let values) where values.contains(where: { $0["password"] != nil || $0["login"] != nil }):
+      ["\(path) is a list of logins, which all are in one field. A .csv file gives a secret for each"]
+    default: []
+    }
+  }
+
+  private static func variables(_ text: String, _ call: Invocation) throws -> ImportedFile {
+    if SOPSFile.isEncrypted(variables: text) {
+      let (values, notes) = try SOPSFile.variables(text, call.environment)
+      return .values(values, notes: notes)
+    }
+    let file = try EnvironmentFile(text)
+    return .values(file.values, notes: file.notes.map(\.description))
   }
 
   private static func contents(of file: String, _ call: Invocation) throws(CommandFailure) -> [UInt8] {
@@ -73,17 +130,21 @@ enum ImportedFile {
     let end = name.lowercased()
     if end.hasSuffix(".json") { return "json" }
     if end.hasSuffix(".yaml") || end.hasSuffix(".yml") { return "yaml" }
-    if end.hasSuffix(".csv") { return "csv" }
+    if end.hasSuffix(".csv") || end.hasSuffix(".tsv") { return "csv" }
     if end.hasSuffix(".1pux") { return "1pux" }
     return end.hasSuffix(".env") || end.hasPrefix(".env") ? "env" : ""
   }
 
-  private static func values(_ text: String, _ format: String) throws -> JSONObject? {
-    switch format {
-    case "env": try EnvironmentFile.parse(text)
-    case "yaml": try YAMLReader.read(Array(text.utf8)).objectValue
-    default: try JSONParser.parse(Array(text.utf8), limits: .unlimited).objectValue
+  private static func document(_ text: String, isYAML: Bool) throws -> (JSONValue, notes: [String]) {
+    guard isYAML else { return (try JSONParser.parse(Array(text.utf8), limits: .unlimited), []) }
+    let document = try YAMLReader.readLiterally(Array(text.utf8))
+    let booleans = Set(document.booleanLines).sorted().map {
+      "line \($0): a word such as yes or off became a boolean, as in kubectl. Quotes make it a text"
     }
+    let numbers = Set(document.numberLines).sorted().map {
+      "line \($0): a value stayed a text, so that it keeps its digits. Other programs read it as a number"
+    }
+    return (document.value, booleans + numbers)
   }
 
   private static func archive(_ archive: ZipArchive) throws(UnreadableImport) -> PasswordExport {

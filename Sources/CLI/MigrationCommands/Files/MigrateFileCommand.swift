@@ -27,6 +27,9 @@ struct MigrateFileCommand: Command {
 
         $ coffer migrate file -dry-run secret/team export.1pux
 
+    The command refuses values that are still encrypted, and documents of other programs, such as
+    Kubernetes objects. Notes name the values that another program could read differently.
+
     An existing secret is only changed with -force, so the command can be repeated.
     """
   let arity = Arity.exactly(2)
@@ -38,27 +41,28 @@ struct MigrateFileCommand: Command {
   private let each = Flag<Bool>("each", "Write a secret for each member.")
   private let force = Flag<Bool>("force", "Overwrite existing secrets.")
   private let dryRun = Flag<Bool>("dry-run", "Only show the secrets and the names of their fields.")
-  var flags: [any AnyFlag] { [mount, type, each, force, dryRun] }
+  private let asIs = Flag<Bool>("as-is", "Store encrypted values and the documents of other programs as they are.")
+  var flags: [any AnyFlag] { [mount, type, each, force, dryRun, asIs] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let file = call.argument(1)
-    let content = try ImportedFile.read(file, type: call[type], call)
+    let content = try ImportedFile.read(file, type: call[type], isAsIs: call[asIs], call)
     let client = try call.client()
     let root = try KVPath(call, client, mount: call[mount], argument: call.argument(0))
     let folder = root.key.isEmpty ? "" : root.key + "/"
     var writer = SecretImport(call, to: root, client, overwrites: call[force], isDryRun: call[dryRun])
     switch content {
-    case .values(let values) where call[each]:
+    case .values(let values, _) where call[each]:
       if let member = values.members.first(where: { $0.value.objectValue == nil }) {
         throw .local("\(file): with -each, every member must be an object, but \(member.name) is none")
       }
       for member in values.members { try writer.write(member.value.objectValue ?? [:], to: folder + member.name) }
-    case .values(let values): try writer.write(values, to: root.key)
+    case .values(let values, _): try writer.write(values, to: root.key)
     case .passwords(let export):
       var paths = ItemPaths()
       for item in export.items { try write(item, to: folder + paths.path(of: item), &writer) }
-      for note in export.notes { call.print("Note: \(note).") }
     }
+    for note in content.notes { call.print("Note: \(note).") }
     try writer.finish()
   }
 

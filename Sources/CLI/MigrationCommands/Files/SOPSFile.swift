@@ -7,32 +7,60 @@ enum SOPSFile {
   /// SOPS asks a KMS or a person for the key.
   private static let limit = TimeSpan.minutes(2)
 
-  /// Whether the file has metadata of SOPS: the member `sops`, or in a `.env` file variables like `sops_version`.
-  static func isEncrypted(_ values: JSONObject) -> Bool {
-    values["sops"]?.objectValue != nil || values.names.contains { $0.hasPrefix("sops_") }
+  /// Whether a JSON or YAML document has the metadata of SOPS.
+  static func isEncrypted(_ values: JSONObject) -> Bool { values["sops"]?["mac"] != nil }
+
+  /// The same for a `.env` file. SOPS has its own syntax for these, which `EnvironmentFile` may refuse.
+  static func isEncrypted(variables text: String) -> Bool {
+    text.utf8.split(separator: 10).contains { $0.starts(with: "sops_mac=".utf8) }
   }
 
-  /// Returns the values from the program `sops` of the user, which knows where the keys are.
-  /// - Parameter type: `env`, `json` or `yaml`.
+  /// Returns the output of the program `sops` of the user, which knows where the keys are.
+  /// - Parameters:
+  ///   - input: `dotenv`, `json` or `yaml`.
+  ///   - output: `json`, or `yaml` for several documents.
   static func decrypt(
-    _ bytes: [UInt8], type: String, _ environment: CommandEnvironment
-  ) throws(UnreadableImport) -> JSONObject {
-    let isVariables = type == "env"
-    let words = [
-      "sops", "--decrypt", "--input-type", isVariables ? "dotenv" : type, "--output-type",
-      isVariables ? "dotenv" : "json", "/dev/stdin",
-    ]
-    let output: [UInt8]
-    do throws(FileError) { output = try environment.runFilter(words, bytes, limit).get() } catch {
+    _ bytes: [UInt8], from input: String, to output: String, _ environment: CommandEnvironment
+  ) throws(UnreadableImport) -> [UInt8] {
+    let words = ["sops", "--decrypt", "--input-type", input, "--output-type", output, "/dev/stdin"]
+    do throws(FileError) { return try environment.runFilter(words, bytes, limit).get() } catch {
       if error.isNotFound {
         throw UnreadableImport("it is encrypted by SOPS. Install the program sops to decrypt it")
       }
       throw UnreadableImport("it is encrypted by SOPS, which refused to decrypt it: \(error)")
     }
-    do {
-      if isVariables { return try EnvironmentFile.parse(try InputText.read(output)) }
-      if let values = try JSONParser.parse(output, limits: .unlimited).objectValue { return values }
-    } catch { throw UnreadableImport("the output of sops cannot be read: \(error)") }
-    throw UnreadableImport("the output of sops is not an object")
+  }
+
+  /// - Parameter type: `dotenv`, `json` or `yaml`.
+  static func values(
+    _ text: String, type: String, _ environment: CommandEnvironment
+  ) throws(UnreadableImport) -> JSONObject {
+    let output = try decrypt(Array(text.utf8), from: type, to: "json", environment)
+    guard let values = (try? JSONParser.parse(output, limits: .unlimited))?.objectValue else {
+      throw UnreadableImport("the output of sops is not a JSON object")
+    }
+    return values
+  }
+
+  /// The variables of a `.env` file, with the values that `sops exec-env` gives them.
+  static func variables(
+    _ text: String, _ environment: CommandEnvironment
+  ) throws(UnreadableImport) -> (values: JSONObject, notes: [String]) {
+    var variables: [(String, JSONValue)] = []
+    var notes: [String] = []
+    for (index, member) in try values(text, type: "dotenv", environment).members.enumerated() {
+      // SOPS takes everything before the `=` as the name.
+      let name = String(member.name.trimmingPrefix("export ")).trimmingWhitespace()
+      guard !name.isEmpty, name.utf8.allSatisfy(EnvironmentFile.isName) else {
+        throw UnreadableImport("variable \(index + 1) in the output of sops has no valid name")
+      }
+      if let value = member.value.stringValue?.utf8, value.count > 1, value.first == value.last,
+        value.first == UInt8(ascii: "\"") || value.first == UInt8(ascii: "'")
+      {
+        notes.append("\(name) keeps its quotes, because they are a part of the value for SOPS")
+      }
+      variables.append((name, member.value))
+    }
+    return (JSONObject(variables), notes)
   }
 }

@@ -25,10 +25,20 @@ struct ClusterSecret: Sendable {
     guard KubernetesName.isValid(name.name), KubernetesName.isValid(name.namespace) else {
       throw Invalid(description: "\(PlainText.quoted(name.description)) is not the name of a Secret")
     }
+    for part in ["data", "stringData"] {
+      if let values = object[part], !values.isNull, values.objectValue == nil {
+        throw Invalid(description: "the Secret \(name): \(part) must have keys with values")
+      }
+    }
     var data: StringMap<SecretBytes> = [:]
     for member in object["data"]?.objectValue?.members ?? [] {
-      guard let text = member.value.stringValue, let bytes = try? Base64.decode(text, strayBits: true) else {
-        throw Invalid(description: "the Secret \(name): \(PlainText.quoted(member.name)) is not in base64")
+      // The API server ignores line breaks, which the program base64 writes.
+      let letters = member.value.stringValue.map {
+        String(decoding: $0.utf8.filter { $0 != 10 && $0 != 13 }, as: UTF8.self)
+      }
+      guard let letters, let bytes = try? Base64.decode(letters, strayBits: true) else {
+        let what = Ciphertext.describe(value: Array((letters ?? "").utf8)[...]) ?? "not in base64"
+        throw Invalid(description: "the Secret \(name): \(PlainText.quoted(member.name)) is \(what)")
       }
       data[member.name] = SecretBytes(copying: bytes)
     }
@@ -50,6 +60,16 @@ struct ClusterSecret: Sendable {
     object["stringData"] = nil
     object.annotations = object.annotations.filter { !Self.mayContainValues($0.value, data) }
     self.object = object
+  }
+
+  /// Names a value that is encrypted, or that stands for another one.
+  var unfinishedValue: String? {
+    for (key, value) in data.sorted(by: { $0.key < $1.key }) {
+      let bytes = value.withBytes { Array($0) }
+      let what = Ciphertext.describe(value: bytes[...]) ?? (Ciphertext.isPlaceholder(bytes) ? "a placeholder" : nil)
+      if let what { return "in the Secret \(name), \(key) is \(what)" }
+    }
+    return nil
   }
 
   func hasSameContents(as other: ClusterSecret) -> Bool { type == other.type && data == other.data }

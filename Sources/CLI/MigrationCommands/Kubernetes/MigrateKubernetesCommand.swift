@@ -21,6 +21,9 @@ struct MigrateKubernetesCommand: Command {
         $ kubectl get secrets,sealedsecrets -A -o yaml --show-managed-fields > secrets.yaml
         $ coffer migrate kubernetes secret/ secrets.yaml
 
+    The program "sops" decrypts files that SOPS has encrypted. Other encrypted values and placeholders
+    in files are refused.
+
     Copies of a Secret in several namespaces become one secret, if managedFields shows that a program
     copied them, or if you confirm it with -same or -copy-job. An existing secret with other values is
     only changed with -force. You can repeat the command after an interruption.
@@ -50,8 +53,9 @@ struct MigrateKubernetesCommand: Command {
   private let force = Flag<Bool>("force", "Overwrite existing files with other contents.")
   private let forceValues = Flag<Bool>(
     "force-values", "Overwrite existing secrets with other values, also if they are newer than those in the cluster.")
+  private let asIs = Flag<Bool>("as-is", "Store encrypted values and placeholders in files as they are.")
   var flags: [any AnyFlag] {
-    [folder, target, login, namespaces, omitted, helm, copyJobs, same, force, forceValues]
+    [folder, target, login, namespaces, omitted, helm, copyJobs, same, force, forceValues, asIs]
   }
 
   func run(_ call: Invocation) throws(CommandFailure) {
@@ -71,6 +75,14 @@ struct MigrateKubernetesCommand: Command {
       throw .local("Nothing was written: \(error)")
     }
     migration.omit(delivery.omissions(migration.items, objects))
+    // A cluster has the values that its workloads use. A file may still need a program that fills them in.
+    if call.arguments.count > 1, !call[asIs],
+      let found = migration.items.lazy.flatMap(\.secrets).compactMap(\.unfinishedValue).first
+    {
+      throw .local(
+        "Nothing was written: \(found). Read the Secret from the cluster, leave it out with -skip, or use -as-is if "
+          + "this is its real value")
+    }
 
     var report = SecretMigrationReport(migration: migration, root: root)
     var delivered: [SecretMigration.Item] = []
@@ -116,8 +128,17 @@ struct MigrateKubernetesCommand: Command {
       for file in call.arguments.dropFirst() {
         do throws(FileError) {
           let bytes = try file == "-" ? environment.readInput() : environment.files.read(file).get()
-          try exported.add(bytes, from: file == "-" ? "standard input" : file)
+          try exported.add(bytes, from: file == "-" ? "standard input" : file) {
+            (bytes: [UInt8], format: String) throws(UnreadableImport) -> [UInt8] in
+            try SOPSFile.decrypt(bytes, from: format, to: format, environment)
+          }
         } catch { throw .local("\(error)") }
+      }
+      if !exported.otherFiles.isEmpty {
+        let text = "There are no Kubernetes objects in \(exported.otherFiles.joined(separator: ", "))"
+        if exported.objects.isEmpty { throw .local("\(text). Import other files using coffer migrate file") }
+        // The values of a chart often lie between manifests.
+        environment.writeErrorBytes(Array("\(text).\n".utf8))
       }
       return exported.objects
     }

@@ -8,7 +8,15 @@ enum BitwardenExport {
 
   /// Whether a JSON file is such an export. Encrypted ones count, too.
   static func isExport(_ file: JSONObject) -> Bool {
-    file["encrypted"]?.boolValue != nil && (file["items"]?.arrayValue != nil || file["data"]?.stringValue != nil)
+    let isMarked = file["encrypted"]?.boolValue != nil || file["encKeyValidation_DO_NOT_EDIT"] != nil
+    guard let items = file["items"]?.arrayValue else { return isMarked && file["data"]?.stringValue != nil }
+    // Older versions and converters do not write `encrypted`.
+    let hasPlaces = file["folders"]?.arrayValue != nil || file["collections"]?.arrayValue != nil
+    return isMarked || hasPlaces && items.isEmpty
+      || items.contains { item in
+        ["login", "secureNote", "card", "identity", "sshKey"].contains { item[$0]?.objectValue != nil }
+          && (hasPlaces || item["type"]?.int64Value != nil || item["login"]?["password"] != nil)
+      }
   }
 
   static func isExport(_ archive: ZipArchive) -> Bool { archive.entries.contains { $0.name == "data.json" } }
@@ -41,17 +49,21 @@ enum BitwardenExport {
   private static func items(
     of file: JSONObject, _ attachments: inout ArchivedAttachments
   ) throws(UnreadableImport) -> PasswordExport {
-    if file["encrypted"]?.boolValue == true {
+    let names = (file["items"]?.arrayValue ?? []).lazy.compactMap { $0["name"]?.stringValue }
+    if file["encrypted"]?.boolValue == true || names.contains(where: Ciphertext.isFromBitwarden) {
       throw UnreadableImport(
         "only the Bitwarden account that exported this file can decrypt it. Export it again, as .json or as "
           + ".json (Encrypted) with a password")
     }
     guard let items = file["items"]?.arrayValue else { throw UnreadableImport("the file has no items") }
-    let folders = names(file["folders"])
-    let collections = names(file["collections"])
+    let folders = Self.names(file["folders"])
+    let collections = Self.names(file["collections"])
     var export = PasswordExport()
     for (index, value) in items.enumerated() {
       guard let item = value.objectValue else { throw UnreadableImport("item \(index + 1) is not an object") }
+      try ExportShape.check(
+        value, of: "item \(index + 1)", texts: ["name"], objects: ["login"], lists: ["fields"])
+      try ExportShape.check(value["login"], of: "item \(index + 1)", lists: ["uris"])
       export.items.append(try read(item, folders, collections, &attachments))
     }
     return export

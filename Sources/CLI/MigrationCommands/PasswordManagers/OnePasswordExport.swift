@@ -24,7 +24,9 @@ enum OnePasswordExport {
       return (String(path[..<end.lowerBound].dropFirst(6)), String(path[end.upperBound...].drop { $0 == "_" }))
     }
     var export = PasswordExport()
+    for account in accounts { try ExportShape.check(account, of: "an account", lists: ["vaults"]) }
     for vault in accounts.flatMap({ $0["vaults"]?.arrayValue ?? [] }) {
+      try ExportShape.check(vault, of: "a vault", lists: ["items"])
       let name = vault["attrs"]?["name"]?.stringValue ?? ""
       for value in vault["items"]?.arrayValue ?? [] {
         // Older versions wrap the item in an object.
@@ -41,6 +43,9 @@ enum OnePasswordExport {
   private static func read(
     _ item: JSONObject, vault: String, _ attachments: inout ArchivedAttachments
   ) throws(UnreadableImport) -> PasswordExport.Item {
+    let place = "an item in the vault \(vault)"
+    try ExportShape.check(.object(item), of: place, objects: ["details", "overview"])
+    try ExportShape.check(item["details"], of: place, lists: ["loginFields", "sections"])
     var fields = ItemFields()
     let details = item["details"]?.objectValue ?? [:]
     let overview = item["overview"]?.objectValue ?? [:]
@@ -50,7 +55,9 @@ enum OnePasswordExport {
     }
     fields.add("password", details["password"])
     for section in details["sections"]?.arrayValue ?? [] {
+      try ExportShape.check(section, of: place, lists: ["fields"])
       for field in section["fields"]?.arrayValue ?? [] {
+        try ExportShape.check(field, of: place, objects: ["value"])
         try add(field, section: section["title"]?.stringValue ?? "", to: &fields, &attachments)
       }
     }

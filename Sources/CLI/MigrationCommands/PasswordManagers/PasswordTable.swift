@@ -4,17 +4,71 @@ internal import Primitives
 /// Reads the CSV files that Bitwarden and 1Password export. The first line names the columns.
 enum PasswordTable {
   static func read(_ text: String) throws(UnreadableImport) -> PasswordExport {
-    let rows = try CSVReader.rows(text)
+    var text = text
+    // Excel's way to name the separator. The line stays, for the numbers of the others.
+    if text.utf8.starts(with: "sep=".utf8) { text = String(Substring(text.utf8.drop { $0 != 10 && $0 != 13 })) }
+    let separator = CSVReader.separators.first { separator in
+      (try? CSVReader.rows(text, separator: separator, limit: 1))?.first.flatMap(columns) != nil
+    }
+    let rows = try CSVReader.rows(text, separator: separator ?? UInt8(ascii: ","), limit: separator == nil ? 1 : .max)
     guard let header = rows.first else { throw UnreadableImport("the file is empty") }
-    let columns = header.values.map { Column($0) }
-    guard columns.contains(.name), columns.contains(.field("password")) else {
-      throw UnreadableImport("line \(header.line) must name the columns, among them name or title, and password")
+    guard let columns = columns(header) else {
+      throw UnreadableImport(
+        "line \(header.line) must name the columns, among them name or title, and password. Commas, semicolons, tabs "
+          + "or | can separate them")
     }
     var export = PasswordExport()
-    for row in rows.dropFirst() { export.items.append(try item(row, columns)) }
+    for row in rows.dropFirst() {
+      try check(row, header, columns)
+      export.items.append(try item(row, columns))
+    }
     export.notes.append(
       "CSV files contain only logins and notes, and no attachments. The other export formats contain all items")
     return export
+  }
+
+  /// Nil if the row is no header.
+  private static func columns(_ header: CSVReader.Row) -> [Column]? {
+    var columns: [Column] = []
+    var (hasName, hasFolder) = (false, false)
+    for title in header.values {
+      var column = Column(title)
+      // A second column for the name or the folder must not replace the first one.
+      if column == .name { if hasName { column = .field(title) } else { hasName = true } }
+      if column == .folder { if hasFolder { column = .field(title) } else { hasFolder = true } }
+      columns.append(column)
+    }
+    return hasName && columns.contains(.field("password")) ? columns : nil
+  }
+
+  /// Refuses a row whose password may not be the one that was exported.
+  private static func check(_ row: CSVReader.Row, _ header: CSVReader.Row, _ columns: [Column]) throws(UnreadableImport)
+  {
+    if row.values == header.values { throw UnreadableImport("line \(row.line) names the columns again") }
+    // Some programs leave out empty notes at the end of a row.
+    guard let at = columns.firstIndex(of: .field("password")), at < row.values.count else {
+      throw UnreadableImport("line \(row.line) ends before the column of the password")
+    }
+    let password = row.values[at]
+    if header.values[at].hasPrefix(" ") && password.hasPrefix(" ")
+      || header.values[at].hasSuffix(" ") && password.hasSuffix(" ")
+    {
+      throw UnreadableImport(
+        "line \(row.line): spaces may or may not belong to the password. Remove those around the separators")
+    }
+    if isFromSpreadsheet(password) {
+      throw UnreadableImport(
+        "line \(row.line): a spreadsheet has replaced the password by a formula, an error or a rounded number. Import "
+          + "the file as it was exported")
+    }
+  }
+
+  /// `#NAME?`, `="007"` or `1.23457E+11`.
+  private static func isFromSpreadsheet(_ text: String) -> Bool {
+    if ["#NAME?", "#VALUE!", "#REF!", "#DIV/0!", "#ERROR!", "#N/A"].contains(text) { return true }
+    if text.hasPrefix("=\"") && text.hasSuffix("\"") { return true }
+    let parts = text.split(separator: "E+")
+    return parts.count == 2 && parts[1].utf8.count == 2 && parts.joined().utf8.allSatisfy("0123456789.,".utf8.contains)
   }
 
   enum Column: Equatable {
@@ -69,7 +123,7 @@ enum PasswordTable {
   /// Lines with `name: value`. Other lines continue a value.
   private static func customFields(_ text: String) -> [(name: String, value: String)] {
     var fields: [(name: String, value: String)] = []
-    for line in text.split(separator: "\n", omittingEmptySubsequences: false) {
+    for line in text.split(omittingEmptySubsequences: false, whereSeparator: { $0 == "\n" || $0 == "\r\n" }) {
       if let end = line.firstRange(of: ": ") {
         fields.append((String(line[..<end.lowerBound]), String(line[end.upperBound...])))
       } else if fields.isEmpty {

@@ -15,7 +15,11 @@ FILES = {
         {"db": {"password": SECRET, "port": 5432}, "list": ["a", 1.5, True]},
     ),
     "a.json": (json.dumps({"password": SECRET, "text": "two\nlines"}), {"password": SECRET, "text": "two\nlines"}),
-    "a.env": (f'PASSWORD="{SECRET}"\n# A comment\nB=a=b\n', {"PASSWORD": SECRET, "B": "a=b"}),
+    # As from `sops exec-env`: quotes and `#` belong to the value.
+    "a.env": (
+        f'PASSWORD={SECRET} #5\n# A comment\nB=a=b\nC=two\\nlines\nD="\nE="x"\n',
+        {"PASSWORD": f"{SECRET} #5", "B": "a=b", "C": "two\nlines", "D": '"', "E": '"x"'},
+    ),
 }
 
 
@@ -65,3 +69,15 @@ def test_another_key_imports_nothing(importer, key):
     assert result.returncode == 1
     assert "refused to decrypt" in result.stderr
     assert importer.secret("other") is None
+
+
+def test_all_secrets_of_an_encrypted_manifest_are_decrypted(importer, key):
+    file = key.with_name("secrets.yaml")
+    manifest = "apiVersion: v1\nkind: Secret\nmetadata: {name: %s, namespace: shop}\nstringData: {password: %s}\n"
+    file.write_text("---\n".join(manifest % (name, SECRET) for name in ("db", "mail")))
+    recipient = run("age-keygen", "-y", key).strip()
+    run("sops", "--encrypt", "--in-place", "--age", recipient, "--encrypted-regex", "^(data|stringData)$", file)
+    assert SECRET not in file.read_text()
+    result = importer.run("migrate", "kubernetes", f"-to={key.parent}/out", "secret/flux", file, SOPS_AGE_KEY_FILE=key)
+    assert result.returncode == 0, result
+    assert importer.secret("flux/shop/db") == importer.secret("flux/shop/mail") == {"password": SECRET}

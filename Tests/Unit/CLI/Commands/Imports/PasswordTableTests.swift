@@ -46,6 +46,24 @@ import Testing
   }
 
   @Test(arguments: [
+    "Title;Password\r\nShop;\"p,;1\"\r\n;\r\n", "Title\tPassword\nShop\tp,;1",
+    "sep=;\n\"Title\";\"Password\"\nShop;\"p,;1\"",
+    "name|password|notes\nShop|p,;1",
+  ])
+  func readsWhatSpreadsheetsSave(text: String) throws {
+    #expect(try PasswordTable.read(text).items == [PasswordExport.Item(name: "Shop", fields: ["password": "p,;1"])])
+  }
+
+  @Test func losesNoValue() throws {
+    let export = try PasswordTable.read("title,name,password,fields\r\na,b,p,\"x: 1\r\ny: 2\"\r\n")
+    #expect(
+      export.items == [PasswordExport.Item(name: "a", fields: ["name": "b", "password": "p", "x": "1", "y": "2"])])
+  }
+
+  @Test(arguments: [
+    ("name,password\na", "line 2 ends before"), ("name, password\na, b", "spaces"),
+    ("name;password\na;1,23457E+11", "spreadsheet"), ("name,password\na,#NAME?", "spreadsheet"),
+    ("name,password\na,b\nname,password", "line 3 names the columns again"),
     ("", "empty"), ("a,b\n1,2", "line 1 must name"), ("name,password\na,b,c", "line 2 has more values"),
   ])
   func refusesOtherTables(text: String, reason: String) {

@@ -40,6 +40,54 @@ import Testing
     #expect(!fixture.output.contains("horse"))
   }
 
+  private let head = "apiVersion: v1\nkind: Secret\nmetadata: {name: &name db, namespace: shop}\n"
+
+  private func expectImport(of password: String, _ flags: [String] = []) {
+    fixture.onPreflight("secret").on("GET /v1/secret/data/shop/db", 404, refusal())
+      .on("PUT /v1/secret/data/shop/db", 200, versionWritten)
+    #expect(
+      fixture.runAll(["migrate", "kubernetes", "-to=out"] + flags + ["secret/", "a.yaml"]) == 0, "\(fixture.errors)")
+    #expect(fixture.body(2) == #"{"data":{"password":"\#(password)"},"options":{"cas":0}}"#)
+  }
+
+  @Test func sopsDecryptsManifests() {
+    fixture.files["a.yaml"] = Array((head + "stringData: {password: 'ENC[AES256_GCM,x]'}\nsops: {mac: x}").utf8)
+    let plain = head + "stringData: {password: secret}"
+    fixture.programs["sops"] = { _, _ in plain }
+    expectImport(of: "secret")
+  }
+
+  @Test func readsAliases() {
+    fixture.files["a.yaml"] = Array((head + "stringData: {<<: {password: *name}}").utf8)
+    expectImport(of: "db")
+  }
+
+  @Test func readsListsOfTheAPIServerAndWrappedBase64() {
+    let item = #"{"metadata":{"name":"db","namespace":"shop"},"data":{"password":"c2Vj\ncmV0\n"}}"#
+    fixture.files["a.yaml"] = Array(#"{"apiVersion":"v1","kind":"SecretList","items":[\#(item)]}"#.utf8)
+    expectImport(of: "secret")
+  }
+
+  @Test func storesAPlaceholderOnRequest() {
+    fixture.files["a.yaml"] = Array((head + "stringData: {password: '${X}'}").utf8)
+    expectImport(of: "${X}", ["-as-is"])
+  }
+
+  @Test(arguments: [
+    ("stringData: {p: 'ENC[AES256_GCM,x]'}\nsops: {mac: x}", "Install the program sops"),
+    ("stringData: {p: 'ENC[AES256_GCM,x]'}", "p is encrypted by SOPS"), ("data: {p: 'ENC[AES256_GCM,x]'}", "SOPS"),
+    ("data: {p: JEFOU0lCTEVfVkFVTFQ7MS4x}", "Ansible Vault"), ("stringData: {p: '${P}'}", "a placeholder"),
+    ("stringData: {p: '<path:a/b#c>'}", "a reference"), ("stringData: {p: 0123}", "is not a text"),
+    ("stringData: x", "must have keys"), ("stringData: {p: *hunter2}", "line 4: this is not YAML: an alias"),
+  ])
+  func refusesWhatIsNotTheValue(values: String, reason: String) {
+    fixture.files["a.yaml"] = Array((head + values).utf8)
+    fixture.onPreflight("secret")
+    #expect(fixture.run("migrate", "kubernetes", "-to=out", "secret/", "a.yaml") == 1)
+    #expect(fixture.errors.contains(reason) && !fixture.errors.contains("hunter2"), "\(fixture.errors)")
+    #expect(fixture.files.count == 1 && fixture.requests.count == 1)
+  }
+
   @Test func aSecondRunChangesNothing() {
     export(secret("shop/db", owner: "SealedSecret"))
     fixture.files["out/shop/db.yaml"] = Array("edited: true\n".utf8)

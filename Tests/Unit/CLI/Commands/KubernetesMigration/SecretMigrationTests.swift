@@ -188,12 +188,12 @@ import Testing
       stringData: {password: one}
       """
     var exported = ExportedObjects()
-    try exported.add(Array(yaml.utf8), from: "a.yaml")
-    try exported.add(Array(JSONText(.object(secret("shop/json").json)).bytes), from: "a.json")
+    try exported.add(Array(yaml.utf8), from: "a.yaml") { bytes, _ in bytes }
+    try exported.add(Array(JSONText(.object(secret("shop/json").json)).bytes), from: "a.json") { bytes, _ in bytes }
     #expect(exported.objects.map(\.name.description) == ["shop/db", "default/other", "shop/json"])
     #expect(try SecretMigration(exported.objects).items.count == 3)
     for (text, place) in [("a: 1\n---\npassword: hunter2: x", "line 3"), ("{\"password\": \"hunter2\"", "line 1")] {
-      #expect { try exported.add(Array(text.utf8), from: "file") } throws: {
+      #expect { try exported.add(Array(text.utf8), from: "file") { bytes, _ in bytes } } throws: {
         "\($0)".contains("file, \(place)") && !"\($0)".contains("hunter2")
       }
     }

@@ -24,7 +24,9 @@
   FILE("parts/batches.js") \
   FILE("parts/browse.js") \
   FILE("parts/calls.js") \
+  FILE("parts/changes.js") \
   FILE("parts/chart.js") \
+  FILE("parts/ciphertext.js") \
   FILE("parts/clipboard.js") \
   FILE("parts/cluster.js") \
   FILE("parts/code-editor.js") \
@@ -40,6 +42,8 @@
   FILE("parts/dialog.js") \
   FILE("parts/diff.js") \
   FILE("parts/download.js") \
+  FILE("parts/env-file.js") \
+  FILE("parts/env-paste.js") \
   FILE("parts/expired.js") \
   FILE("parts/explanation.js") \
   FILE("parts/fields.js") \

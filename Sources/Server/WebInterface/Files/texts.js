@@ -257,6 +257,8 @@ export const texts = {
     env: 'all values as .env lines',
     copyJSON: 'Copy as JSON',
     copyEnv: 'Copy as .env',
+    /** @param {string} name */
+    notForEnv: (name) => `A .env file cannot hold the field “${name}”. Copy the secret as JSON.`,
     commands: 'Commands for this page',
     /** @param {number} version */
     deleteVersion: (version) => `Delete version ${version}`,
@@ -375,11 +377,48 @@ export const texts = {
     notSaved: 'Nothing was saved.',
     /** @param {number} version */
     merged: (version) => `Merged with version ${version}, which somebody saved meanwhile`,
+    mergedUnversioned: 'Merged with what somebody saved meanwhile',
     secretName: 'Name of the secret',
     secretNameHint: 'A slash creates a folder: app/database',
     noSecretName: 'The secret needs a name.',
     exists: 'There is a secret with this name. Open it to change it.',
   },
+
+  paste: {
+    refused: 'Nothing was pasted.',
+    text: 'The text',
+    empty: 'The text has no line with NAME=value.',
+    notHere: 'This is not the name of a secret. Paste a .env file into “Name” below.',
+    /** @param {number} line @param {string} reason */
+    malformed: (line, reason) => `This is not a .env file that can be read safely. In line ${line}, ${reason}.`,
+    reasons: {
+      noAssignment: 'NAME=value is expected',
+      unclosedQuote: 'the closing quote is missing',
+      afterQuote: 'there is text after the closing quote',
+      continuation: 'a backslash ends the line. Join the lines, or put the value in single quotes',
+      substitution:
+        'the value needs a command, or a variable that no earlier line sets. Single quotes keep it as it is',
+      control: 'there is a control character',
+      tooLarge: 'variables make the values too large',
+    },
+    /** @param {string} name @param {string} program */
+    encrypted: (name, program) => `${name} is encrypted by ${program}. Paste its plain text.`,
+    /** @param {string} name */
+    reference: (name) => `${name} is a reference to a secret in another store. Paste the secret itself.`,
+    /** @param {number} count */
+    done: (count) => `Pasted ${count === 1 ? '1 field' : `${count} fields`}. Check the values before you save.`,
+    /** @param {string} name */
+    replaced: (name) => `${name} had another value, which was replaced.`,
+    doubts: {
+      expanded: 'refers to other variables, whose values were inserted. Single quotes prevent that.',
+      asWritten: 'was taken as it is written. A shell would read it differently.',
+      comment: 'ends before a #, which begins a comment. Quotes make it a part of the value.',
+      repeated: 'has several values, and the last one counts.',
+    },
+  },
+
+  /** @param {string} name */
+  changedMeanwhile: (name) => `Somebody else has changed “${name}” meanwhile. Nothing was saved. Open the page again.`,
 
   merge: {
     title: 'You both changed these fields',

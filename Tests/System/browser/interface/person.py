@@ -111,6 +111,13 @@ class Person(webdriver.Browser):
         self.act("clear", name, FIELDS)
         self.act("value", name, FIELDS, text=text)
 
+    def paste(self, name, text):
+        """Whether the page leaves it to the browser to put the text into the field."""
+        return self.run("""const clipboardData = new DataTransfer();
+          clipboardData.setData('text/plain', arguments[1]);
+          return arguments[0].dispatchEvent(new ClipboardEvent('paste', {clipboardData, cancelable: true}))""",
+                        {webdriver.ELEMENT: self.element(name, FIELDS)}, text)
+
     def choose(self, name, option):
         self.use(name, FIELDS, lambda element: self.run("""const [select, text] = arguments;
           select.value = [...select.options].find(option => option.text === text).value;

@@ -124,6 +124,38 @@ def test_enables_a_login_method(site, person):
     assert method["type"] == "userpass" and method["config"]["listing_visibility"] == "unauth", method
 
 
+def test_does_not_give_back_access_that_somebody_has_withdrawn(site, person):
+    ids = {name: site.root.write("identity/entity", name=name, policies=["editor"])["id"] for name in ("a", "b", "c")}
+    group = site.root.write("identity/group", name="G", policies=["editor"], member_entity_ids=[ids["a"], ids["b"]])
+    person.log_in(to=f"/ui/access/people/group/{group['id']}")
+    person.press("Edit")
+    person.fill("Members", "a, b, c")
+    site.root.write("identity/group/name/G", policies=["other"], member_entity_ids=[ids["a"]])
+    person.press("Save")
+    person.await_text("Saved G")
+    saved = site.root.read("identity/group/name/G")
+    assert (saved["policies"], set(saved["member_entity_ids"])) == (["other"], {ids["a"], ids["c"]})
+    person.follow(f"/ui/access/people/{ids['a']}")
+    person.await_text("Disable")
+    person.press("Edit")
+    person.fill("Policies", "editor, mine")
+    site.root.write(f"identity/entity/id/{ids['a']}", name="renamed", policies=["other"])
+    person.press("Save")
+    person.await_text("renamed")
+    assert set(site.root.read("identity/entity/name/renamed")["policies"]) == {"other", "mine"}
+
+
+def test_an_undo_does_not_replace_a_newer_policy(site, person):
+    site.root.write("sys/policies/acl/both", policy="# first")
+    person.log_in(to="/ui/access/policies/both")
+    person.press("Delete")
+    person.await_text("Deleted both")
+    site.root.write("sys/policies/acl/both", policy="# second")
+    person.press("Undo")
+    person.await_text("Somebody else has changed")
+    assert site.root.read("sys/policies/acl/both")["policy"] == "# second"
+
+
 def test_disables_people_and_puts_them_into_groups(site, person):
     person.log_in(to="/ui/access/people")
     person.press("bob")

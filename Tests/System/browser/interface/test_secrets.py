@@ -121,6 +121,62 @@ def test_creates_a_secret_with_text_that_looks_like_html(site, person):
     assert site.root.read("secret/data/shared/new/place")["data"] == {"key": "<img src=x onerror=alert(1)>"}
 
 
+def test_pastes_and_copies_an_env_file(site, person):
+    person.log_in(to="/ui/secrets/secret/?new")
+    assert not person.paste("Name of the secret", "A=1\nB=2")
+    person.fill("Name of the secret", "pasted")
+    assert person.paste("Name", "a name\n")
+    assert not person.paste("Name", 'A=1\nKEY="hunter2\nmore')
+    person.await_text("In line 2, the closing quote is missing")
+    assert not person.paste("Name", 'A=1 # comment\nB="q" # c\nKEY="hunter2\nmore"\nC=x`echo hi`y')
+    person.await_text("Pasted 4 fields")
+    person.await_text("C was taken as it is written")
+    person.press("Save")
+    person.await_text("Version 1")
+    assert "hunter2" not in person.text
+    assert site.root.read("secret/data/pasted")["data"] == {
+        "A": "1",
+        "B": "q",
+        "KEY": "hunter2\nmore",
+        "C": "x`echo hi`y",
+    }
+    person.catch_copies()
+    person.press("More actions")
+    person.press("Copy as .env")
+    assert "C='x`echo hi`y'\n" in person.copied()
+
+
+def test_keeps_what_somebody_else_has_saved_without_versions(site, person):
+    site.root.write("older/both", a="1", b="2")
+    person.log_in(to="/ui/secrets/older/both?edit")
+    person.fill("Value of a", "x")
+    site.root.write("older/both", a="1", b="new", c="3")
+    person.press("Save")
+    person.await_text("Merged with what somebody saved")
+    assert site.root.read("older/both") == {"a": "x", "b": "new", "c": "3"}
+    person.press("More actions")
+    person.press("Delete the secret")
+    person.await_text("Deleted both")
+    site.root.write("older/both", a="again")
+    person.press("Undo")
+    person.await_text("Somebody else has changed")
+    assert site.root.read("older/both") == {"a": "again"}
+
+
+def test_keeps_details_that_somebody_else_has_saved(site, person):
+    site.root.write("secret/data/both", data={"a": "1"})
+    site.root.write("secret/metadata/both", custom_metadata={"a": " 1"})
+    person.log_in(to="/ui/secrets/secret/both")
+    person.press("Details")
+    person.press("Edit details")
+    person.fill("Your own details", "a= 1\nmine=2")
+    site.root.write("secret/metadata/both", max_versions=3, custom_metadata={"a": " 1", "theirs": "3"})
+    person.press("Save")
+    person.await_text("theirs")
+    saved = site.root.read("secret/metadata/both")
+    assert (saved["max_versions"], saved["custom_metadata"]) == (3, {"a": " 1", "mine": "2", "theirs": "3"})
+
+
 def test_does_not_replace_a_secret_by_a_new_one(site, person):
     person.log_in(to="/ui/secrets/older/app/")
     person.press("New secret")

@@ -7,7 +7,7 @@ import { texts } from '../texts.js';
 import { access } from '../texts/access.js';
 import { openDialog } from './dialog.js';
 import { button, field, form, select } from './fields.js';
-import { readPolicy, writePolicy } from './policy-editor.js';
+import { readPolicy, replacePolicy, writePolicy } from './policy-editor.js';
 import { message } from './states.js';
 import { toast } from './toast.js';
 
@@ -42,12 +42,14 @@ export async function addRule(rule, known, after) {
           more: button(texts.cancel, () => close()),
           submit: async () => {
             const name = chosen.peek();
-            const before = (await readPolicy(name)) ?? '';
-            await writePolicy(name, `${before.trimEnd()}\n\n${rule.trim()}\n`);
+            const before = await readPolicy(name);
+            if (before === null) throw new Error(texts.changedMeanwhile(name));
+            const extended = `${before.trimEnd()}\n\n${rule.trim()}\n`;
+            await writePolicy(name, extended);
             close();
             await after?.();
             toast(access.policies.saved(name), async () => {
-              await writePolicy(name, before);
+              await replacePolicy(name, extended, before);
               await after?.();
             });
           },

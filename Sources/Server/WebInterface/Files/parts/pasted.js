@@ -1,4 +1,4 @@
-// Understands what people paste: paths of the command line and of the API, addresses of these pages, `.env` lines.
+// Understands what people paste: paths of the command line and of the API, addresses of these pages.
 
 /**
  * The path of a secret, without what the command line and the API add to it.
@@ -27,33 +27,3 @@ export function cleanPath(text) {
 
 /** @param {string} text */
 export const isRequestId = (text) => /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i.test(text.trim());
-
-/**
- * Fields from lines such as `NAME=value`, `export NAME="value"`. Null if the text has something else, too.
- * @param {string} text
- * @returns {[name: string, value: string][] | null}
- */
-export function envLines(text) {
-  const lines = text
-    .split(/\r?\n/)
-    .map((line) => line.trim())
-    .filter((line) => line && !line.startsWith('#'));
-  /** @type {[string, string][]} */
-  const fields = [];
-  for (const line of lines) {
-    const found = /^(?:export\s+)?([A-Za-z_][\w.-]*)=(.*)$/.exec(line);
-    if (!found) return null;
-    fields.push([found[1], unquoted(found[2].trim())]);
-  }
-  return fields.length ? fields : null;
-}
-
-/** @param {string} value */
-function unquoted(value) {
-  const quote = value[0];
-  if (value.length < 2 || !`"'`.includes(quote) || !value.endsWith(quote)) return value;
-  const inner = value.slice(1, -1);
-  return quote === '"'
-    ? inner.replace(/\\([nrt"\\$])/g, (_, sign) => ({ n: '\n', r: '\r', t: '\t' })[/** @type {'n'} */ (sign)] ?? sign)
-    : inner;
-}

@@ -32,6 +32,17 @@ export async function writePolicy(name, policy) {
 }
 
 /**
+ * Writes a policy only if nobody has changed it.
+ * @param {string} name
+ * @param {string | null} expected null if it must not exist
+ * @param {string} policy
+ */
+export async function replacePolicy(name, expected, policy) {
+  if ((await readPolicy(name))?.trim() !== expected?.trim()) throw new Error(texts.changedMeanwhile(name));
+  await writePolicy(name, policy);
+}
+
+/**
  * @param {{ label: string, text: string, save: (text: string) => Promise<unknown>, cancel?: () => unknown, isNew?:
  *   boolean, hint?: string }} options
  */

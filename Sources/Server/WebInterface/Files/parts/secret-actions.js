@@ -10,8 +10,9 @@ import { texts } from '../texts.js';
 import { showCalls } from './calls.js';
 import { copy, copyButton } from './clipboard.js';
 import { confirm, openDialog } from './dialog.js';
+import { fitsEnv, writeEnv } from './env-file.js';
 import { button, field, form, select } from './fields.js';
-import { apiPath, changeVersions, writeSecret } from './kv.js';
+import { apiPath, changeVersions, readSecret, writeSecret } from './kv.js';
 import { secretTree } from './secret-tree.js';
 import { message } from './states.js';
 import { toast } from './toast.js';
@@ -37,11 +38,11 @@ export function more(secret, content, can) {
       label: t.copyEnv,
       icon: 'copy',
       action: async () => {
-        await copy(
-          Object.entries(values)
-            .map(([name, value]) => `${name}=${quoted(asText(value, 0))}`)
-            .join('\n'),
-        );
+        /** @type {[string, string][]} */
+        const fields = Object.entries(values).map(([name, value]) => [name, asText(value, 0)]);
+        const unfit = fields.find(([name, value]) => !fitsEnv(name, value));
+        if (unfit) throw new Error(t.notForEnv(unfit[0]));
+        await copy(writeEnv(fields));
         toast(texts.copied(t.env));
       },
     },
@@ -77,15 +78,6 @@ export function more(secret, content, can) {
   ]).filter(Boolean);
 }
 
-/** @param {string} value */
-const quoted = (value) =>
-  /^[\w./:@%+,-]*$/.test(value)
-    ? value
-    : `"${value
-        .replace(/[\\"$]/g, '\\$&')
-        .replaceAll('\n', '\\n')
-        .replaceAll('\r', '\\r')}"`;
-
 /** @param {Secret} secret @param {Content} content @param {Record<string, boolean>} can */
 async function deleteLatest(secret, content, can) {
   if (secret.isVersioned) {
@@ -94,13 +86,16 @@ async function deleteLatest(secret, content, can) {
     refresh();
     return;
   }
+  // The page may be old, and an undo must bring back what was really deleted.
+  const { values } = await readSecret(secret);
   await remove(apiPath(secret, 'data'));
   await left(secret);
   toast(
     t.deleted(secret.name),
-    can.create
+    can.create && values
       ? async () => {
-          await writeSecret(secret, content.values ?? {});
+          if (!(await readSecret(secret)).isAbsent) throw new Error(texts.changedMeanwhile(secret.name));
+          await writeSecret(secret, values);
           await secretTree().refresh(secret.full);
           await go(href(`secrets/${secret.full}`));
         }

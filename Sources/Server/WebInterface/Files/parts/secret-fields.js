@@ -5,8 +5,9 @@ import { icon } from '../lib/icons.js';
 import { asText, parse, typeOf } from '../lib/json.js';
 import { signal } from '../lib/signals.js';
 import { texts } from '../texts.js';
-import { button } from './fields.js';
-import { envLines } from './pasted.js';
+import { isMoreThanName, pastedFields, textOf } from './env-paste.js';
+import { button, errorBox } from './fields.js';
+import { message } from './states.js';
 
 /**
  * @typedef {{ id: number, name: string, text: string, type: string, isNew: boolean }} Row `type` is the JSON type of
@@ -18,6 +19,8 @@ const t = texts.edit;
 export class SecretFields {
   #next = 0;
   #areShown = signal(false);
+  /** What became of the last pasted file. */
+  #pasted = signal(/** @type {{ count?: number, notes?: string[], error?: unknown } | null} */ (null));
   rows = signal(/** @type {Row[]} */ ([]));
   /** Changes with every key, for those who want to know whether there is something to save. */
   edits = signal(0);
@@ -70,6 +73,7 @@ export class SecretFields {
     return h(
       'div',
       { class: 'stack' },
+      () => this.#drawPasted(),
       h(
         'div',
         { class: 'values' },
@@ -122,6 +126,7 @@ export class SecretFields {
         changed();
       },
       onpaste: (/** @type {ClipboardEvent} */ event) => this.#paste(event, row),
+      ondrop: (/** @type {DragEvent} */ event) => this.#paste(event, row),
     });
     const text = h('textarea', {
       value: row.text,
@@ -163,13 +168,34 @@ export class SecretFields {
     );
   }
 
-  /** Lines of an `.env` file become fields. @param {ClipboardEvent} event @param {Row} row */
+  #drawPasted() {
+    if (!this.#pasted.value) return null;
+    const { count = 0, notes = [], error } = this.#pasted.value;
+    if (error) return errorBox(error, texts.paste.refused);
+    const lines = [texts.paste.done(count), ...notes].map((text) => h('div', null, text));
+    return h('div', { role: 'status' }, message(notes.length ? 'warning' : 'info', ...lines));
+  }
+
+  /** The variables of a `.env` file become rows. @param {ClipboardEvent | DragEvent} event @param {Row} row */
   #paste(event, row) {
-    const fields = envLines(event.clipboardData?.getData('text') ?? '');
-    if (!fields || row.name || row.text) return;
+    const text = textOf(event);
+    if (!isMoreThanName(text)) return;
     event.preventDefault();
-    const rest = this.rows.peek().filter(({ id, name }) => id !== row.id && !fields.some(([other]) => other === name));
-    this.rows.value = [...rest, ...fields.map(([name, text]) => this.#row(name, text, 'string', true))];
-    this.edits.value += 1;
+    try {
+      const { values, notes } = pastedFields(text);
+      const rows = this.rows.peek().filter((other) => other !== row || row.name || row.text);
+      const replaced = rows.filter(({ name, text }) => text && (values.get(name) ?? text) !== text);
+      this.rows.value = [
+        ...rows.filter(({ name }) => !values.has(name)),
+        ...[...values].map(([name, text]) => this.#row(name, text, 'string', true)),
+      ];
+      this.edits.value += 1;
+      this.#pasted.value = {
+        count: values.size,
+        notes: [...notes, ...replaced.map(({ name }) => texts.paste.replaced(name))],
+      };
+    } catch (error) {
+      this.#pasted.value = { error };
+    }
   }
 }

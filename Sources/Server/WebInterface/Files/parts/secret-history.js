@@ -1,11 +1,12 @@
 // The tabs Versions and Details of a secret.
 
-import { write } from '../lib/api.js';
+import { read, write } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { icon } from '../lib/icons.js';
 import { href } from '../lib/paths.js';
 import { refresh } from '../lib/router.js';
 import { texts } from '../texts.js';
+import { changesOf } from './changes.js';
 import { confirm, openDialog } from './dialog.js';
 import { button, check, field, form } from './fields.js';
 import { apiPath, changeVersions } from './kv.js';
@@ -141,31 +142,60 @@ export const details = (secret, can, metadata) => () => {
   );
 };
 
+/** @param {[string, string]} entry */
+const lineOf = ([name, value]) => `${name}=${value}`.replace(/[\r\n]+/g, ' ').trim();
+
+/** @param {string} text */
+const linesOf = (text) =>
+  text
+    .split('\n')
+    .map((line) => line.trim())
+    .filter(Boolean);
+
+/**
+ * A line cannot show every entry exactly, so an unchanged line stands for its old entry.
+ * @param {string} text
+ * @param {Record<string, string>} old
+ */
+const customIn = (text, old) =>
+  Object.fromEntries(
+    linesOf(text).map(
+      (line) =>
+        Object.entries(old).find((entry) => lineOf(entry) === line) ?? [
+          line.slice(0, line.indexOf('=')).trim(),
+          line.slice(line.indexOf('=') + 1).trim(),
+        ],
+    ),
+  );
+
 /** @param {Secret} secret @param {import('./kv.js').Metadata} known */
 function editDetails(secret, known) {
-  const custom = Object.entries(known.custom)
-    .map(([name, value]) => `${name}=${value}`)
-    .join('\n');
+  const custom = Object.entries(known.custom).map(lineOf).join('\n');
   return openDialog(t.edit, (close) =>
     form(
       {
         label: t.save,
         more: button(texts.cancel, () => close()),
         submit: async (data) => {
-          const lines = data.custom
-            .split('\n')
-            .map((line) => line.trim())
-            .filter(Boolean);
-          const wrong = lines.find((line) => !line.includes('='));
+          const wrong = linesOf(data.custom).find((line) => !line.includes('='));
           if (wrong) throw new Error(t.wrongLine(wrong));
-          await write(apiPath(secret, 'metadata'), {
-            max_versions: Number(data.max) || 0,
-            delete_version_after: data.after || '0s',
-            cas_required: data.cas === 'on',
-            custom_metadata: Object.fromEntries(
-              lines.map((line) => [line.slice(0, line.indexOf('=')).trim(), line.slice(line.indexOf('=') + 1).trim()]),
-            ),
-          });
+          const path = apiPath(secret, 'metadata');
+          const body = changesOf(
+            {
+              max_versions: known.maxVersions,
+              delete_version_after: known.deleteAfter,
+              cas_required: known.needsCas,
+              custom_metadata: known.custom,
+            },
+            {
+              max_versions: Number(data.max) || 0,
+              delete_version_after: data.after || '0s',
+              cas_required: data.cas === 'on',
+              custom_metadata: customIn(data.custom, known.custom),
+            },
+            (await read(path)).data,
+          );
+          if (Object.keys(body).length) await write(path, body);
           close();
           refresh();
         },

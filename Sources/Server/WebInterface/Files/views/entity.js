@@ -6,6 +6,7 @@ import { icon } from '../lib/icons.js';
 import { href } from '../lib/paths.js';
 import { forgetRights } from '../lib/rights.js';
 import { refresh } from '../lib/router.js';
+import { changesOf } from '../parts/changes.js';
 import { openDialog } from '../parts/dialog.js';
 import { button, field, form } from '../parts/fields.js';
 import { nameOf, namesIn } from '../parts/identity.js';
@@ -116,7 +117,12 @@ const edit = (data, change) =>
         label: t.save,
         more: button(texts.cancel, () => close()),
         submit: async ({ name, policies }) => {
-          await change({ name: name.trim() || data.name, policies: namesIn(policies) });
+          const body = changesOf(
+            { name: data.name.trim(), policies: namesIn((data.policies ?? []).join()) },
+            { name: name.trim() || data.name.trim(), policies: namesIn(policies) },
+            (await read(`identity/entity/id/${data.id}`)).data,
+          );
+          if (Object.keys(body).length) await change(body);
           close();
           toast(t.saved(name.trim() || data.name));
         },

@@ -1,10 +1,11 @@
 // A new policy.
 
+import { read } from '../lib/api.js';
 import { href } from '../lib/paths.js';
 import { go, guardWith } from '../lib/router.js';
 import { field } from '../parts/fields.js';
 import { page } from '../parts/page.js';
-import { policyEditor, readPolicy, writePolicy } from '../parts/policy-editor.js';
+import { policyEditor, writePolicy } from '../parts/policy-editor.js';
 import { policyChanges, policyList } from '../parts/policy-list.js';
 import { toast } from '../parts/toast.js';
 import { access } from '../texts/access.js';
@@ -21,7 +22,8 @@ export function render() {
     // The server stores names in lower case.
     const stored = name.trim().toLowerCase();
     if (!stored) throw new Error(t.noName);
-    if ((await readPolicy(stored).catch(() => null)) !== null) throw new Error(t.exists);
+    // Somebody may create policies without the right to read them. Any other failure proves nothing.
+    if ((await read(`sys/policies/acl/${stored}`, { accept: [403, 404] })).data) throw new Error(t.exists);
     await writePolicy(stored, text);
     guardWith(null);
     policyChanges.value += 1;

@@ -12,7 +12,7 @@ import { codeEditor } from '../parts/code-editor.js';
 import { confirm } from '../parts/dialog.js';
 import { button, linkButton } from '../parts/fields.js';
 import { page } from '../parts/page.js';
-import { policyEditor, readPolicy, writePolicy } from '../parts/policy-editor.js';
+import { policyEditor, readPolicy, replacePolicy, writePolicy } from '../parts/policy-editor.js';
 import { policyChanges, policyList } from '../parts/policy-list.js';
 import { empty, message } from '../parts/states.js';
 import { toast } from '../parts/toast.js';
@@ -60,11 +60,12 @@ export function render({ place: { rest: name }, data: text, can }) {
     );
     if (isContested && !(await confirm({ title: t.contested, text: theirs, action: t.replace })))
       throw new Error(texts.edit.notSaved);
-    await writePolicy(name, next);
+    // The question may have been open for a long time.
+    await (isContested ? replacePolicy(name, newest, next) : writePolicy(name, next));
     guardWith(null);
     refresh();
     toast(t.saved(name), async () => {
-      await writePolicy(name, newest ?? text);
+      await replacePolicy(name, next, newest ?? text);
       refresh();
     });
   };
@@ -78,13 +79,15 @@ export function render({ place: { rest: name }, data: text, can }) {
 
 /** @param {string} name @param {string} text @param {boolean} canUndo */
 async function discard(name, text, canUndo) {
+  // The page may be old, and an undo must bring back what was really deleted.
+  const deleted = (await readPolicy(name)) ?? text;
   await remove(`sys/policies/acl/${name}`);
   forgetRights();
   policyChanges.value += 1;
   guardWith(null);
   await go(href('access/policies'), { replace: true });
   const undo = async () => {
-    await writePolicy(name, text);
+    await replacePolicy(name, null, deleted);
     policyChanges.value += 1;
     await go(href(`access/policies/${name}`));
   };

@@ -230,7 +230,8 @@ function parseObject(text) {
  * @param {Record<string, boolean>} can
  */
 async function send(secret, content, values, can) {
-  if (!secret.isVersioned || content.isDenied) return writeSecret(secret, values);
+  if (content.isDenied) return writeSecret(secret, values);
+  if (!secret.isVersioned) return sendUnversioned(secret, content, values);
   const base = content.values ?? {};
   let { version } = content;
   let [before, after] = [base, values];
@@ -247,9 +248,34 @@ async function send(secret, content, values, can) {
     const newest = await readSecret(secret);
     if (newest.version === version) throw new Error(t.conflict);
     const theirs = newest.values ?? {};
-    const merged = merge(base, values, theirs);
-    const chosen = merged.conflicts.length ? await chooseSides(merged, values, theirs) : merged.values;
-    if (!chosen) throw new Error(t.notSaved);
-    [version, before, after] = [newest.version, theirs, chosen];
+    [version, before, after] = [newest.version, theirs, await joined(base, values, theirs)];
   }
+}
+
+/**
+ * Version 1 of the engine has no check-and-set, so this reads again just before it writes.
+ * @param {Secret} secret
+ * @param {Content} content
+ * @param {Record<string, any>} values
+ */
+async function sendUnversioned(secret, content, values) {
+  let [before, after] = [content.values ?? {}, values];
+  for (;;) {
+    const newest = await readSecret(secret);
+    // Somebody may create secrets without the right to read them.
+    if (newest.isDenied && content.values) throw new Error(t.conflict);
+    const theirs = newest.values ?? {};
+    if (isEqual(theirs, before)) break;
+    [before, after] = [theirs, await joined(before, after, theirs)];
+  }
+  await writeSecret(secret, after);
+  if (after !== values) toast(t.mergedUnversioned);
+}
+
+/** @param {Record<string, any>} base @param {Record<string, any>} mine @param {Record<string, any>} theirs */
+async function joined(base, mine, theirs) {
+  const merged = merge(base, mine, theirs);
+  const chosen = merged.conflicts.length ? await chooseSides(merged, mine, theirs) : merged.values;
+  if (!chosen) throw new Error(t.notSaved);
+  return chosen;
 }

@@ -5,7 +5,8 @@ import { href } from '../lib/paths.js';
 import { go } from '../lib/router.js';
 import { signal } from '../lib/signals.js';
 import { browse } from '../parts/browse.js';
-import { field } from '../parts/fields.js';
+import { isMoreThanName, textOf } from '../parts/env-paste.js';
+import { errorBox, field } from '../parts/fields.js';
 import { readSecret, secretAt, secretNeeds } from '../parts/kv.js';
 import { pathTitle } from '../parts/path-title.js';
 import { texts } from '../texts.js';
@@ -31,6 +32,11 @@ export function render({ place: { rest }, can }) {
     Object.assign(secret, await secretAt(rest + name.value));
   };
   void rename('');
+  const isMisplaced = signal(false);
+  const refuseFile = (/** @type {ClipboardEvent | DragEvent} */ event) => {
+    isMisplaced.value = isMoreThanName(textOf(event));
+    if (isMisplaced.value) event.preventDefault();
+  };
   return h(
     'div',
     { class: 'page' },
@@ -39,7 +45,10 @@ export function render({ place: { rest }, can }) {
       autofocus: true,
       hint: t.secretNameHint,
       oninput: (/** @type {any} */ event) => rename(event.target.value),
+      onpaste: refuseFile,
+      ondrop: refuseFile,
     }),
+    () => isMisplaced.value && errorBox(new Error(texts.paste.notHere), texts.paste.refused),
     editor({
       secret,
       content,

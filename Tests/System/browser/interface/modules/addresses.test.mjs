@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { href, match, parse, safeTarget } from '../../../../../Sources/Server/WebInterface/Files/lib/paths.js';
-import { cleanPath, envLines, isRequestId } from '../../../../../Sources/Server/WebInterface/Files/parts/pasted.js';
+import { cleanPath, isRequestId } from '../../../../../Sources/Server/WebInterface/Files/parts/pasted.js';
 
 test('addresses survive every name', () => {
   for (const name of ['a/b', 'team a/ö', 'x%2Fy', 'a?b#c', "it's", '100%', '日本/語']) {
@@ -58,16 +58,4 @@ test('pasted paths lose what belongs to the command line and the API', () => {
   }
   assert.ok(isRequestId('db42d872-ed32-4e87-a645-811c5456465c'));
   assert.ok(!isRequestId('secret/app'));
-});
-
-test('lines of an .env file become fields', () => {
-  assert.deepEqual(envLines('# comment\nA=1\nexport B="x\\ny"\n\nC=\'$x\'\r\nD=a=b'), [
-    ['A', '1'],
-    ['B', 'x\ny'],
-    ['C', '$x'],
-    ['D', 'a=b'],
-  ]);
-  assert.equal(envLines('a password'), null);
-  assert.equal(envLines('A=1\nand more'), null);
-  assert.equal(envLines(''), null);
 });

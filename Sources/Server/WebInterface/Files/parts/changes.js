@@ -1,0 +1,39 @@
+// What a form sends when it is saved: the changes of its user, applied to what the server has now. So it does not undo
+// what somebody else has saved since the form was opened.
+
+import { isEqual } from '../lib/json.js';
+import { texts } from '../texts.js';
+import { compare, merge } from './merge.js';
+
+/** @typedef {import('./merge.js').Values} Values */
+
+/**
+ * Lists are merged as sets, and objects by their members.
+ * @param {Values} shown what the form had at first
+ * @param {Values} typed what it has now
+ * @param {Values} newest what the server has now
+ * @returns {Values} only the fields that the user changed
+ * @throws {Error} if somebody else has changed the same value differently
+ */
+export function changesOf(shown, typed, newest) {
+  /** @type {Values} */
+  const body = {};
+  for (const { name, kind, before, after } of compare(shown, typed)) {
+    if (kind === 'same') continue;
+    if (Array.isArray(after)) {
+      const kept = (newest[name] ?? []).filter(
+        (/** @type {any} */ one) => after.includes(one) || !before.includes(one),
+      );
+      body[name] = [...new Set([...kept, ...after.filter((one) => !before.includes(one))])];
+    } else if (typeof after === 'object') {
+      const { values, conflicts } = merge(before, after, newest[name] ?? {});
+      if (conflicts.length) throw new Error(texts.changedMeanwhile(conflicts[0]));
+      body[name] = values;
+    } else {
+      if (!isEqual(newest[name], before) && !isEqual(newest[name], after))
+        throw new Error(texts.changedMeanwhile(name));
+      body[name] = after;
+    }
+  }
+  return body;
+}

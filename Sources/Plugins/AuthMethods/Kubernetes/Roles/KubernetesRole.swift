@@ -64,7 +64,11 @@ struct KubernetesRole: Sendable {
     try token.update(from: call, legacyNames: RoleFields.legacyNames)
     try token.updateCheckedRoles(from: call)
     if let value = try call[RoleFields.accountNames] { accountNames = value.filter { !$0.isEmpty } }
-    if let value = try call[RoleFields.namespaces] { namespaces = value.filter { !$0.isEmpty } }
+    if let value = try call[RoleFields.namespaces] {
+      namespaces = value.filter { !$0.isEmpty }
+      // As in Vault. Otherwise, whoever replaces a selector with names would still admit the selected namespaces.
+      if namespaces?.isEmpty == false { selectorText = "" }
+    }
     if let value = try call[RoleFields.namespaceSelector] { selectorText = value }
     if let value = try call[RoleFields.audience] { audience = value }
     if accountNames.isEmpty { throw .invalid("\"bound_service_account_names\" can not be empty") }

@@ -4,7 +4,10 @@ internal import Primitives
 internal import TokenParameters
 
 extension KubernetesMethod: StoresRoles {
-  static let roleRoutes = makeRoleRoutes(RoleFields.all, writes: "A write changes only the fields that it contains.")
+  static let roleRoutes = makeRoleRoutes(
+    RoleFields.all,
+    writes:
+      "A write changes the fields that it contains. One that names namespaces and no selector removes the selector.")
 
   func roleFields(_ name: String) throws -> JSONObject? { try role(named: name)?.responseFields }
 

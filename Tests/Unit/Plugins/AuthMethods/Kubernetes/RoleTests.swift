@@ -35,4 +35,13 @@ struct RoleTests {
     for fields in refused { #expect(try mount.call(.update, "role/app", fields).status == 400) }
     #expect(try mount.call(.read, "role/app") == before)
   }
+
+  @Test func namesOfNamespacesReplaceASelector() throws {
+    let (name, selector) = ("bound_service_account_namespace_selector", #"{"matchLabels":{"team":"core"}}"#)
+    let mount = try MountedKubernetes(TestCluster().http, role: JSONObject([(name, .string(selector))]))
+    try mount.call(.update, "role/app", ["token_ttl": "1m"])
+    #expect(try mount.call(.read, "role/app").text(name) == selector)
+    try mount.call(.update, "role/app", ["bound_service_account_namespaces": "shop"])
+    #expect(try mount.call(.read, "role/app")[name] == "")
+  }
 }

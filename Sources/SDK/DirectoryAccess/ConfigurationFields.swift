@@ -40,7 +40,7 @@ package enum ConfigurationFields {
       + LDAPConfiguration.spans.map { $0.field.description } + LDAPConfiguration.secrets.map { $0.field.description }
       + [
         clientCertificate.description, pageSize.description, rotationPeriod.description, rotationSchedule.description,
-        rotationWindow.description, rotationPolicy.description, disablesRotation.description,
+        rotationWindow.description,
       ]
   }
 }
@@ -57,7 +57,7 @@ extension LDAPConfiguration {
         .string("dereference_aliases", "When searches follow aliases: never, finding, searching or always."),
         \.dereferencing
       ),
-      (ConfigurationFields.schema, \.schema),
+      (ConfigurationFields.schema, \.schema), (ConfigurationFields.rotationPolicy, \.rotationPolicy),
       (.string("binddn", "The name of the account that searches for users and groups.").asFreeText, \.bindName),
       (.string("password_policy", "The password policy for rotate-root."), \.passwordPolicy),
       (.string("rotation_url", "The servers for rotate-root, if they are others than in url."), \.rotationURL),
@@ -79,6 +79,7 @@ extension LDAPConfiguration {
     [
       (.bool("starttls", "Encrypt connections to ldap:// addresses with StartTLS."), \.usesStartTLS),
       (.bool("insecure_tls", "Do not verify the directory's certificate. Only for tests."), \.skipsVerification),
+      (ConfigurationFields.disablesRotation, \.disablesRotation),
       (.bool("discoverdn", "Search for users anonymously, without binddn."), \.searchesAnonymously),
       (
         .bool("enable_samaccountname_login", "With upndomain, also find users by sAMAccountName."),

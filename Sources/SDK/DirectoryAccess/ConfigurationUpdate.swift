@@ -18,7 +18,6 @@ extension LDAPConfiguration {
     if let value = try call[ConfigurationFields.pageSize] { pageSize = value }
     url = url.lowercased()
     userAttribute = userAttribute.lowercased()
-    if groupFilter.isEmpty { groupFilter = Self.defaultGroupFilter }
     try check()
     let period = try call[ConfigurationFields.rotationPeriod] ?? .zero
     let schedule = try call[ConfigurationFields.rotationSchedule] ?? ""

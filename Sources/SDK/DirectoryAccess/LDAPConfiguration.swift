@@ -31,6 +31,9 @@ package struct LDAPConfiguration: Sendable {
   package var bindPassword: SecretBytes?
   package var passwordPolicy = ""
   package var rotationURL = ""
+  // Without effect, because there are no scheduled rotations.
+  var rotationPolicy = ""
+  var disablesRotation = false
 
   // Users.
   package var userBase = ""
@@ -50,6 +53,8 @@ package struct LDAPConfiguration: Sendable {
   package var searchesGroupsAnonymously = false
   package var usesTokenGroups = false
   package var usesOldGroupNames = false
+
+  package var effectiveGroupFilter: String { groupFilter.isEmpty ? Self.defaultGroupFilter : groupFilter }
 
   /// The account that searches; nil if there is none.
   package var account: DirectoryAccount? {
@@ -107,9 +112,8 @@ package struct LDAPConfiguration: Sendable {
   package var responseFields: JSONObject {
     var object = fields
     // The schedule of rotations, which does not exist yet.
-    for name in ["rotation_schedule", "rotation_policy"] { object[name] = "" }
+    object["rotation_schedule"] = ""
     for name in ["rotation_period", "rotation_window"] { object[name] = 0 }
-    object["disable_automated_rotation"] = false
     return object
   }
 }

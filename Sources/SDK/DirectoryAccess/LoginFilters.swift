@@ -20,7 +20,7 @@ extension LDAPConfiguration {
   }
 
   private func groupExample() throws(EngineError) -> String {
-    try Self.example(groupFilter, "groupfilter", ["UserDN": "cn=mona,dc=example", "Username": "mona"])
+    try Self.example(effectiveGroupFilter, "groupfilter", ["UserDN": "cn=mona,dc=example", "Username": "mona"])
   }
 
   private static func example(

@@ -51,7 +51,7 @@ extension Configuration {
       authorities: try call[ConfigurationFields.providerAuthorities] ?? "")
     clientID = try call[ConfigurationFields.clientID] ?? ""
     clientSecret = SecretBytes(copying: Array((try call[ConfigurationFields.clientSecret] ?? "").utf8))
-    defaultRole = try call[ConfigurationFields.defaultRole] ?? ""
+    defaultRole = try call[ConfigurationFields.defaultRole]?.lowercased() ?? ""
     boundIssuer = try call[ConfigurationFields.boundIssuer] ?? ""
     providerSettings = try call[ConfigurationFields.providerSettings] ?? [:]
     hasNamespaceInState = try call[ConfigurationFields.hasNamespaceInState] ?? true

@@ -1,6 +1,7 @@
 internal import EngineAPI
 internal import HTTPClientAPI
 internal import JSONText
+internal import KubernetesClient
 internal import Primitives
 internal import RequestRetries
 internal import SecretMemory
@@ -83,7 +84,8 @@ extension KubernetesMethod {
   func apiServer(_ configuration: Configuration, caller: SecretBytes?) -> APIServer {
     let usesPodsAuthorities = configuration.authorities.isEmpty && !configuration.ignoresPod
     return APIServer(
-      host: configuration.host, authorities: usesPodsAuthorities ? pod.authorities() : configuration.authorities,
+      host: ClusterAccess.serverURL(configuration.host) ?? configuration.host,
+      authorities: usesPodsAuthorities ? pod.authorities() : configuration.authorities,
       credential: ownCredential(configuration)?.token ?? caller, http: context.http, log: context.log)
   }
 }

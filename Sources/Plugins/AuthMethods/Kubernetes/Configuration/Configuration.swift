@@ -9,7 +9,7 @@ internal import StorageAPI
 struct Configuration: Sendable {
   static let damaged = StoreError.damaged("the Kubernetes configuration cannot be read: write it again")
 
-  /// The URL of the API server without a slash at the end.
+  /// The URL of the API server, as it was written.
   var host = ""
   /// PEM. Empty for the pod's own file or the system's authorities.
   var authorities = ""

@@ -44,10 +44,10 @@ extension Configuration {
 
   private static func host(_ text: String) throws(EngineError) -> String {
     if text.trimmingWhitespace().isEmpty { throw .invalid("no host provided") }
-    guard let host = ClusterAccess.serverURL(text) else {
+    guard ClusterAccess.serverURL(text) != nil else {
       throw .invalid("kubernetes_host must be a URL such as https://10.0.0.1:6443")
     }
-    return host
+    return text
   }
 
   private static func hasCertificates(_ text: String) -> Bool {

@@ -41,6 +41,7 @@ struct MethodConfiguration: Sendable {
 
   mutating func update(from call: Call) throws(EngineError) {
     try directory.update(from: call, rotationPath: "config/rotate-root")
+    if directory.schema.isEmpty { directory.schema = LDAPConfiguration().schema }
     try directory.checkFilters(in: call)
     try token.update(from: call)
   }

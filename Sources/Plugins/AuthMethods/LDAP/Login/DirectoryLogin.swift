@@ -133,7 +133,7 @@ struct DirectoryLogin {
   }
 
   private func foundGroups(of entry: String, _ username: String) throws(DirectoryLoginError) -> [DirectoryEntry] {
-    let filter = try render(configuration.groupFilter, ["UserDN": entry, "Username": username])
+    let filter = try render(configuration.effectiveGroupFilter, ["UserDN": entry, "Username": username])
     return try search(
       DirectorySearch(
         configuration.groupBase, .subtree, filter: filter, attribute: attribute(configuration.groupAttribute)))

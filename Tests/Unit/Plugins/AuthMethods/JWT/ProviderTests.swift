@@ -161,4 +161,8 @@ struct ProviderTests {
     people.web.failOnce(url)
     #expect(try people.login(["groups": ["other"]]).grant?.groupAliases == ["g1"])
   }
+
+  @Test func theDefaultRoleIsReturnedInLowerCase() throws {
+    #expect(try People(config: ["default_role": "People"]).mount.call(.read, "config")["default_role"] == "people")
+  }
 }

@@ -9,6 +9,13 @@ import Testing
 @testable import KubernetesMethod
 
 struct ConfigurationTests {
+  @Test func theHostIsReturnedAsItWasWritten() throws {
+    let cluster = try TestCluster()
+    let mount = try MountedKubernetes(cluster.http, configuration: ["kubernetes_host": .string(TestCluster.host + "/")])
+    #expect(try mount.call(.read, "config").text("kubernetes_host") == TestCluster.host + "/")
+    #expect(try mount.login(cluster.token()).grant != nil)
+  }
+
   @Test func onlyTheHostIsRequired() throws {
     let mount = try MountedKubernetes(TestCluster().http)
     let answer = try mount.call(.read, "config")

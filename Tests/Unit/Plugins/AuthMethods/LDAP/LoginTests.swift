@@ -173,6 +173,17 @@ struct LoginTests {
   ])
   func unusualUserFiltersAreAccepted(_ filter: String) throws { try configure(["userfilter": .string(filter)]) }
 
+  @Test func aReadReturnsWhatWasWritten() throws {
+    let fields: JSONObject = ["groupfilter": "", "rotation_policy": "p", "disable_automated_rotation": true]
+    try configure(fields)
+    try configure(["schema": "", "groupdn": "ou=groups"])
+    let read = try mount.call(.read, "config")
+    for field in fields.members { #expect(read[field.name] == field.value) }
+    #expect(read["schema"] == "openldap")
+    #expect(try login("bob").status == 200)
+    #expect(directory.state.withLock { $0.filters.last }?.hasPrefix("(|(memberUid=bob)") == true)
+  }
+
   @Test func mistakesInAGroupFilterAreReported() throws {
     let refused = try mount.call(.update, "config", ["groupfilter": "(member={{.UserDn}})"])
     #expect(refused.status == 400 && refused.error.hasSuffix("it can use {{.UserDN}} and {{.Username}}"))

@@ -43,14 +43,23 @@ extension Certificate {
     throw problem
   }
 
+  /// Verifies this certificate along a known path: signatures, name constraints, path lengths, key usages of the
+  /// authorities and unknown critical extensions. Times and the strength of algorithms do not count.
+  /// - Parameter path: the issuer, then its issuers. The last one is trusted.
+  package func verify(path: [Certificate]) throws(ChainError) {
+    guard let last = path.last else { throw ChainError(kind: .unknownAuthority, description: "there is no issuer") }
+    _ = try chain(to: last, path.dropLast(), nil)
+  }
+
   /// Whether the extended key usage permits this purpose.
   package func allows(_ purpose: String) -> Bool {
     guard let extendedKeyUsage else { return true }
     return extendedKeyUsage.contains { $0 == purpose || $0 == ExtendedKeyUsage.any }
   }
 
+  /// - Parameter now: nil checks only what does not change with time.
   private func chain(
-    to authority: Certificate, _ intermediates: [Certificate], _ now: Timestamp
+    to authority: Certificate, _ intermediates: [Certificate], _ now: Timestamp?
   ) throws(ChainError) -> [Certificate] {
     defer { ERR_clear_error() }
     let noMemory = ChainError(kind: .invalid, description: "no memory to verify the certificate")
@@ -66,10 +75,14 @@ extension Certificate {
     else { throw noMemory }
     X509_STORE_CTX_set0_trusted_stack(context, trusted)
     let parameters = X509_STORE_CTX_get0_param(context)
-    X509_VERIFY_PARAM_set_time(parameters, time_t(now.seconds))
     X509_VERIFY_PARAM_set_flags(parameters, UInt(X509_V_FLAG_PARTIAL_CHAIN))
-    // Refuses signatures with SHA-1 and RSA keys below 1024 bits.
-    X509_VERIFY_PARAM_set_auth_level(parameters, 1)
+    if let now {
+      X509_VERIFY_PARAM_set_time(parameters, time_t(now.seconds))
+      // Refuses signatures with SHA-1 and RSA keys below 1024 bits.
+      X509_VERIFY_PARAM_set_auth_level(parameters, 1)
+    } else {
+      X509_VERIFY_PARAM_set_flags(parameters, UInt(X509_V_FLAG_NO_CHECK_TIME))
+    }
     guard X509_verify_cert(context) == 1 else { throw Self.error(X509_STORE_CTX_get_error(context)) }
 
     let known = [self, authority] + intermediates

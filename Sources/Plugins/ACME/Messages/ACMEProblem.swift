@@ -5,7 +5,8 @@ internal import Primitives
 package struct ACMEProblem: Error, Sendable, Equatable, CustomStringConvertible {
   /// The last part of the error's URN.
   package enum Kind: String, Sendable {
-    case accountDoesNotExist, badCSR, badNonce, badRevocationReason, badSignatureAlgorithm, connection, dns,
+    case accountDoesNotExist, alreadyRevoked, badCSR, badNonce, badRevocationReason, badSignatureAlgorithm, connection,
+      dns,
       externalAccountRequired, incorrectResponse, invalidContact, malformed, orderNotReady, rateLimited,
       rejectedIdentifier, serverInternal, tls, unauthorized, unsupportedIdentifier
   }

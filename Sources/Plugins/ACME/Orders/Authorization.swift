@@ -3,7 +3,7 @@ package import Primitives
 
 /// Whether an account controls an identifier (RFC 8555, section 7.1.4), and the ways to prove it.
 package struct Authorization: Sendable, Equatable {
-  package enum Status: String, Sendable { case pending, valid, invalid, expired }
+  package enum Status: String, Sendable { case pending, valid, invalid, expired, deactivated }
 
   package let id: String
   package let identifier: ACMEIdentifier
@@ -42,6 +42,15 @@ package struct Authorization: Sendable, Equatable {
     if challenges[index].status == .processing { return false }
     challenges[index].status = .processing
     return true
+  }
+
+  /// The client gives the authorisation up (RFC 8555, section 7.5.2).
+  package mutating func deactivate(now: Timestamp) throws(ACMEProblem) {
+    guard [.pending, .valid, .deactivated].contains(status(at: now)) else {
+      throw ACMEProblem(.malformed, "the authorization is \(status(at: now).rawValue), so it cannot be deactivated")
+    }
+    status = .deactivated
+    for index in challenges.indices { challenges[index].status = .invalid }
   }
 
   /// The server has checked the proof.
@@ -99,10 +108,13 @@ package struct Challenge: Sendable, Equatable {
 
 extension Authorization {
   package var record: JSONObject {
-    [
+    var record: JSONObject = [
       "id": .string(id), "identifier": .object(identifier.json), "status": .string(status.rawValue),
       "expires": .string(expires.rfc3339), "challenges": .array(challenges.map { .object($0.record) }),
     ]
+    // Nodes of earlier releases do not know this status, and must refuse the order, too.
+    if status == .deactivated { (record["status"], record["deactivated"]) = (.string(Status.invalid.rawValue), true) }
+    return record
   }
 
   /// Nil for anything but the stored form.
@@ -115,7 +127,7 @@ extension Authorization {
     else { return nil }
     self.id = id
     self.identifier = identifier
-    self.status = status
+    self.status = record["deactivated"] == true ? .deactivated : status
     self.expires = expires
     self.challenges = challenges.compactMap { Challenge(record: $0) }
   }

@@ -31,7 +31,7 @@ package struct Order: Sendable, Equatable {
     if certificate != nil { return .valid }
     let statuses = authorizations.map { $0.status(at: now) }
     if now >= expires || statuses.count < self.authorizations.count { return .invalid }
-    if statuses.contains(where: { $0 == .invalid || $0 == .expired }) { return .invalid }
+    if statuses.contains(where: { $0 != .pending && $0 != .valid }) { return .invalid }
     return statuses.allSatisfy { $0 == .valid } ? .ready : .pending
   }
 

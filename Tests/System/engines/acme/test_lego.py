@@ -3,13 +3,11 @@
 http-01 and tls-alpn-01 need the ports 80 and 443, so everything runs in a private network.
 """
 
-import contextlib
 import os
 import subprocess
 
 import pytest
 
-from harness.name_server import NameServer
 from harness.programs import find
 
 pytestmark = pytest.mark.usefixtures("private_network")
@@ -50,31 +48,8 @@ class Lego:
 
 
 @pytest.fixture
-def lego(api, tmp_path):
-    url = api.server.url + "/v1/pki"
-    headers = ["Location", "Replay-Nonce", "Link"]
-    api.write("sys/mounts/pki", type="pki", config={"max_lease_ttl": "8760h", "allowed_response_headers": headers})
-    root = api.write("pki/root/generate/internal", common_name="Shop Root", key_type="ec", ttl="8760h")
-    (tmp_path / "ca.pem").write_text(root["certificate"])
-    api.write("pki/config/cluster", path=url)
-    api.write("pki/roles/web", allowed_domains="example.com", allow_subdomains=True, key_type="any")
-    (tmp_path / "records").mkdir()
-    with contextlib.closing(NameServer(tmp_path / "records")) as names:
-        api.write(
-            "pki/config/acme",
-            enabled=True,
-            allowed_roles="web",
-            default_directory_policy="role:web",
-            dns_resolver=names.address,
-            challenge_permitted_ip_ranges="127.0.0.1",
-        )
-        yield Lego(tmp_path, url, names.address)
-
-
-@pytest.fixture
-def account(api, lego):
-    """An external account."""
-    return api.write("pki/acme/new-eab")
+def lego(api, name_server, tmp_path):
+    return Lego(tmp_path, api.server.url + "/v1/pki", name_server.address)
 
 
 def test_an_account_needs_an_external_one(lego):

@@ -37,10 +37,15 @@ def chains(module_servers):
     for authority, other in zip(authorities, authorities[1:] + authorities[:1], strict=True):
         authority.other = other
     limited = Authority(api, "limited", "ec", 256, permitted_dns_domains="shop.example")
+    # The mount refuses other names for as long as it knows the root with the constraints.
+    other = {"common_name": "web.other.example"}
+    api.ask("POST", "limited/issue/server", other, expected=(400,))
+    issuers = api.ask("LIST", "limited/issuers").json["data"]["key_info"]
+    api.ask("DELETE", "limited/issuer/" + next(name for name, issuer in issuers.items() if not issuer["key_id"]))
     return {
         **{f"{ca.mount}-{case}": make(ca) for ca in authorities for case, make in (GOOD | BROKEN).items()},
         "within-constraints": limited.chain(),
-        "outside-constraints": limited.chain(leaf=limited.issue("web.other.example")[0], name="web.other.example"),
+        "outside-constraints": limited.chain(leaf=limited.issue(other["common_name"])[0], name=other["common_name"]),
     }
 
 

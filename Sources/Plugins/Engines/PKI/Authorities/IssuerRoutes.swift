@@ -97,8 +97,8 @@ extension Authorities {
   /// The issuer that a client reads. Some clients recognise a deleted one by the status 500.
   func issuerForRead(_ reference: String) throws(EngineError) -> Issuer {
     do throws(EngineError) { return try issuer(reference) } catch {
-      let isDeleted = error.messages.contains { $0.contains("unable to find PKI issuer") }
-      throw EngineError(status: isDeleted ? 500 : error.status, messages: error.messages)
+      let hasNoDefault = reference == "default" && defaultIssuer.isEmpty
+      throw EngineError(status: hasNoDefault ? error.status : 500, messages: error.messages)
     }
   }
 

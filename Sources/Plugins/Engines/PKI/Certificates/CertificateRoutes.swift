@@ -48,7 +48,7 @@ extension PKIMount {
     issuerRead("issuer/{issuer_ref}/json", "An issuer's certificate and its chain", [IssuerFields.issuer.description]) {
       engine, call in
       let authorities = try engine.authorities()
-      let issuer = try authorities.issuerForRead(call.capture("issuer_ref"))
+      let issuer = try authorities.issuer(call.capture("issuer_ref"))
       return .data([
         "ca_chain": .strings(authorities.chain(of: issuer).map(\.pem)), "certificate": .string(issuer.certificate.pem),
         "issuer_id": .string(issuer.id), "issuer_name": .string(issuer.name),
@@ -56,11 +56,15 @@ extension PKIMount {
     },
     issuerRead("issuer/{issuer_ref}/der", "An issuer's certificate in DER", [IssuerFields.issuer.description]) {
       engine, call in
-      try engine.raw(engine.authorities().issuerForRead(call.capture("issuer_ref")).certificate, isPEM: false)
+      try engine.raw(engine.authorities().issuer(call.capture("issuer_ref")).certificate, isPEM: false)
     },
     issuerRead("issuer/{issuer_ref}/pem", "An issuer's certificate in PEM", [IssuerFields.issuer.description]) {
       engine, call in
-      try engine.raw(engine.authorities().issuerForRead(call.capture("issuer_ref")).certificate, isPEM: true)
+      let (authorities, reference) = (try engine.authorities(), call.capture("issuer_ref"))
+      // Terraform's provider asks here whether the issuer with an ID was deleted.
+      let isID = reference.utf8.count == 36 && PKIMount.isID(reference)
+      let issuer = isID ? try authorities.issuerForRead(reference) : try authorities.issuer(reference)
+      return engine.raw(issuer.certificate, isPEM: true)
     },
     publicRead("cert/{serial:any}", "A certificate and whether it is revoked", [Fields.serial.description]) {
       engine, call in

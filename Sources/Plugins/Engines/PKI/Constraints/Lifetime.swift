@@ -54,10 +54,12 @@ struct Lifetime: Sendable, Equatable {
   }
 
   /// Applies what the issuer does with certificates that would outlive it.
-  mutating func fit(_ issuer: Lifetime, _ behavior: LeafNotAfterBehavior) throws(EngineError) {
+  mutating func fit(_ issuer: Lifetime, _ behavior: LeafNotAfterBehavior, now: Timestamp) throws(EngineError) {
     if notBefore.seconds < issuer.notBefore.seconds { throw .invalid("notBefore before signer's notBefore") }
     if notAfter <= issuer.notAfter { return }
     switch behavior {
+    case .permit where issuer.notAfter <= now, .truncate where issuer.notAfter <= now:
+      throw .invalid("cannot satisfy request, as the CA certificate expired at \(issuer.notAfter.rfc3339)")
     case .permit: return
     case .truncate: notAfter = issuer.notAfter
     case .err, .alwaysEnforceErr:

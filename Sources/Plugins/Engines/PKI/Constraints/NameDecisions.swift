@@ -10,6 +10,14 @@ extension Role {
     return domains.allows(name)
   }
 
+  /// A common name for a request that has none: a wildcard, else the first host name, else an address. Nil if the role
+  /// allows none of them, or if all are longer than a common name may be (RFC 5280, appendix A.1).
+  func commonName(among names: AlternativeNames) -> String? {
+    let wildcards = names.dnsNames.filter { $0.hasPrefix("*.") }
+    return (wildcards + names.dnsNames + names.ipAddresses.map { IPAddressText.text($0) })
+      .first { $0.utf8.count <= 64 && allows(commonName: $0) }
+  }
+
   func allows(userID id: String) -> Bool {
     allowedUserIDs.contains { Glob.matches($0, id) || $0.lowercased() == id.lowercased() }
   }

@@ -58,7 +58,7 @@ extension PKIMount {
     let issued = try signer.sign(
       subject: usesRequest ? certificateRequest.subject.der : request.subject.der,
       publicKey: certificateRequest.publicKey, lifetime: lifetime, extensions: list, algorithm, random: context.random)
-    try issued.checkCopiedExtensions()
+    try signer.verify(issued.der)
     try store(issued)
 
     var warnings = try authorities().addressWarnings() + issued.warnings
@@ -90,7 +90,7 @@ extension PKIMount {
     let behavior = signer.issuer.leafNotAfter
     let isEnforced = enforcesEnd || behavior == .alwaysEnforceErr
     let end = lifetime.notAfter
-    try lifetime.fit(signer.issuer.lifetime, isEnforced ? behavior : .truncate)
+    try lifetime.fit(signer.issuer.lifetime, isEnforced ? behavior : .truncate, now: now)
     if lifetime.notAfter != end {
       lifetime.warnings.append(
         "the signed intermediary CA certificate's notAfter was truncated to the issuer's notAfter")

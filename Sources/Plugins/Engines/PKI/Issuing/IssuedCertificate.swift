@@ -14,12 +14,5 @@ struct IssuedCertificate: Sendable {
   let chain: [Certificate]
   var warnings: [String] = []
 
-  /// Extensions that were copied from a request can be malformed. Clients could not read such a certificate.
-  func checkCopiedExtensions() throws(EngineError) {
-    do throws(MalformedStructure) { _ = try Certificate(der: der) } catch {
-      throw .invalid("the certificate request contains a malformed extension: \(error)")
-    }
-  }
-
   var pem: String { PEM.encode("CERTIFICATE", der) }
 }

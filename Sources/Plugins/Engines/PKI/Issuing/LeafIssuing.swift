@@ -6,7 +6,7 @@ internal import X509
 extension PKIMount {
   /// Signs a certificate for a request whose names somebody else has validated, such as ACME.
   ///
-  /// The certificate has the names of the request. Everything else follows from the role. It is stored unless the role
+  /// The certificate has the validated names. Everything else follows from the role. It is stored unless the role
   /// forbids that.
   /// - Parameters:
   ///   - role: `Role.anyNames` if only the validation counts.
@@ -14,7 +14,8 @@ extension PKIMount {
   ///   - maxTTL: a further limit, or zero.
   /// - Throws: an `EngineError` if the role does not allow the request.
   func issue(
-    _ request: CertificateSigningRequest, role: Role, issuer: String? = nil, maxTTL: TimeSpan = .zero, now: Timestamp
+    _ request: CertificateSigningRequest, names validated: AlternativeNames, role: Role, issuer: String? = nil,
+    maxTTL: TimeSpan = .zero, now: Timestamp
   ) throws -> IssuedCertificate {
     try request.check(for: role)
     var role = role
@@ -23,6 +24,12 @@ extension PKIMount {
     role.ttl = min(limits(of: role).defaultTTL, limits(of: role).maxTTL)
     var names = LeafRequest()
     names.take(from: request, role: role)
+    // Whatever the role takes from requests, the client must get the names that it has proved.
+    (names.names, names.excludesCommonName) = (validated, true)
+    if names.commonName.isEmpty, role.requiresCommonName {
+      names.commonName = role.commonName(among: validated) ?? ""
+      role.requiresCommonName = false
+    }
     var signer = try signer(issuer ?? role.issuer)
     signer.issuer.leafNotAfter = .truncate
     return try issue(names, publicKey: request.publicKey, role: role, signer: signer, .init(), now: now)
@@ -34,7 +41,7 @@ extension PKIMount {
   ) throws -> IssuedCertificate {
     let constraints = try LeafConstraints(request, role: role)
     var lifetime = try Lifetime(lifetime, limits(of: role), now: now)
-    try lifetime.fit(signer.issuer.lifetime, signer.issuer.leafNotAfter)
+    try lifetime.fit(signer.issuer.lifetime, signer.issuer.leafNotAfter, now: now)
     var extensions = StandardExtensions(publicKey: publicKey)
     extensions.keyUsage = constraints.keyUsage
     extensions.purposes = constraints.extendedKeyUsage
@@ -47,6 +54,10 @@ extension PKIMount {
       subject: constraints.subject.der, publicKey: publicKey, lifetime: lifetime,
       extensions: extensions.list(signer.addresses),
       try signer.algorithm(bits: role.signatureBits, usesPSS: role.usesPSS), random: context.random)
+    // Clients can take a certificate with the name of its issuer for self-signed.
+    if signer.restrictsLeaves || constraints.subject.der == signer.issuer.certificate.subject.der {
+      try signer.verify(issued.der)
+    }
     if !role.isNotStored { try store(issued) }
     return issued
   }

@@ -24,6 +24,7 @@ extension CertificateSigningRequest {
     if case .rsa(let bits) = kind, bits < 2048 {
       throw .invalid("RSA keys < 2048 bits are unsafe and not supported")
     }
+    try PublicKeyForm(subjectPublicKeyInfo: publicKey).check("the request's key")
     if !hasValidSignature { throw .invalid("request signature invalid") }
     return kind
   }

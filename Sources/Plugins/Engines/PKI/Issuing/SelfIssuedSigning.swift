@@ -55,6 +55,7 @@ extension PKIMount {
       subject: certificate.subject.der, notBefore: certificate.notBefore, notAfter: certificate.notAfter,
       publicKey: certificate.publicKey, extensions: extensions)
     let signed = try content.signed(by: signer.key, try signer.algorithm())
+    try signer.verify(signed)
     return .data([
       "certificate": .string(CertificateFormat.pem("CERTIFICATE", signed)),
       "issuing_ca": .string(CertificateFormat.pem.text(signer.issuer.certificate)),

@@ -47,7 +47,7 @@ extension PKIMount {
     }
     let signer = try signer(name.isEmpty ? try issuerInPath(call) : issuerReference(call, role))
     var lifetime = try Lifetime(try IssueFields.lifetime(call), limits(of: role), now: call.now)
-    try lifetime.fit(signer.issuer.lifetime, signer.issuer.leafNotAfter)
+    try lifetime.fit(signer.issuer.lifetime, signer.issuer.leafNotAfter, now: call.now)
 
     var extensions = StandardExtensions(publicKey: request.publicKey)
     extensions.keyUsage = UsageNames.keyUsage(try call[Fields.keyUsage] ?? Role().keyUsage)
@@ -59,7 +59,7 @@ extension PKIMount {
     var issued = try signer.sign(
       subject: request.subject.der, publicKey: request.publicKey, lifetime: lifetime, extensions: list,
       try signer.algorithm(bits: role.signatureBits, usesPSS: role.usesPSS), random: context.random)
-    try issued.checkCopiedExtensions()
+    try signer.verify(issued.der)
     if !role.isNotStored { try store(issued) }
     issued.warnings += try LeafRequest.ignoredFields(call, role: Role.anyNames)
     return try reply(issued, key: nil, call, role: role, format)

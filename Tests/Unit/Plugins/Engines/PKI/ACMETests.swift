@@ -165,6 +165,60 @@ private final class ACMEMount {
     (mount.client, mount.account) = (owner, account)
     #expect(try mount.post("acme/revoke-cert", #"{"certificate":"\#(der)","reason":4}"#).0 == 400)
     #expect(try mount.post("acme/revoke-cert", #"{"certificate":"\#(der)"}"#).1["state"] == "revoked")
+    let (again, problem) = try mount.post("acme/revoke-cert", #"{"certificate":"\#(der)"}"#)
+    #expect(again == 400 && problem["type"] == "urn:ietf:params:acme:error:alreadyRevoked")
+  }
+
+  /// A mount whose directory has a role for names below example.com, and an account.
+  private func mountWithRole(_ fields: JSONObject = [:]) throws -> ACMEMount {
+    let mount = try ACMEMount()
+    var role: JSONObject = ["allowed_domains": "example.com", "allow_subdomains": true, "key_type": "any"]
+    for member in fields.members { role[member.name] = member.value }
+    #expect(try mount.pki.write("roles/web", role).status == 200)
+    #expect(try mount.pki.write("config/acme", ["default_directory_policy": "role:web"]).status == 200)
+    #expect(try mount.createAccount() == 201)
+    return mount
+  }
+
+  @Test func requestsNeedNoCommonName() throws {
+    let (short, long) = ("shop.example.com", String(repeating: "a", count: 60) + ".example.com")
+    let cases: [(JSONObject, String, String)] = [
+      ([:], short, short), ([:], long, ""), (["require_cn": false], short, ""),
+      (["cn_validations": "email"], short, ""),
+      (["use_csr_sans": false, "use_csr_common_name": false, "require_cn": false], short, ""),
+    ]
+    for (role, name, commonName) in cases {
+      let mount = try mountWithRole(role)
+      let (_, order) = try mount.post(mount.path(mount.provedOrder(name).1["finalize"]), mount.request([name]))
+      try #require(order["status"] == "valid", "\(order)")
+      let leaf = try Certificate.all(pem: mount.post(mount.path(order["certificate"])).1.stringValue ?? "").first
+      #expect(leaf?.subject.commonName == commonName && leaf?.alternativeNames.dnsNames == [name])
+    }
+  }
+
+  @Test(arguments: [("dns", "a.example.org"), ("dns", "*.example.com"), ("ip", "192.0.2.7")])
+  func theRoleRefusesAnOrderAtOnce(type: String, value: String) throws {
+    let mount = try mountWithRole(["allow_ip_sans": false, "allow_wildcard_certificates": false])
+    let identifiers = #"[{"type":"dns","value":"a.example.com"},{"type":"\#(type)","value":"\#(value)"}]"#
+    let (status, problem) = try mount.post("acme/new-order", #"{"identifiers":\#(identifiers)}"#)
+    #expect(status == 400 && problem["type"] == "urn:ietf:params:acme:error:rejectedIdentifier")
+    #expect(try mount.post("acme/orders").1["orders"]?.arrayValue?.count == 0)
+  }
+
+  @Test(arguments: [false, true]) func aDeactivatedAuthorizationEndsItsOrder(isProved: Bool) throws {
+    let mount = try mountWithRole()
+    let order =
+      isProved
+      ? try mount.provedOrder("a.example.com").1
+      : try mount.post("acme/new-order", #"{"identifiers":[{"type":"dns","value":"a.example.com"}]}"#).1
+    let (authorization, finalize) = (
+      mount.path(order["authorizations"]?.arrayValue?.first), mount.path(order["finalize"])
+    )
+    #expect(try mount.post(authorization, #"{"status":"valid"}"#).0 == 400)
+    #expect(try mount.post(authorization, #"{"status":"deactivated"}"#).1["status"] == "deactivated")
+    #expect(try mount.post(authorization).1["status"] == "deactivated")
+    #expect(try mount.post(String(finalize.dropLast("/finalize".count))).1["status"] == "invalid")
+    #expect(try mount.post(finalize, mount.request(["a.example.com"])).0 == 403)
   }
 
   /// `sign-verbatim` would copy every name of the request.

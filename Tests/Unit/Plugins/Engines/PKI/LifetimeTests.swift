@@ -40,14 +40,24 @@ private func lifetime(
   let issuer = Lifetime(notBefore: now - .hours(1), notAfter: now + .minutes(30))
   for behavior in [LeafNotAfterBehavior.err, .alwaysEnforceErr] {
     var long = try lifetime()
-    #expect(throws: EngineError.self) { try long.fit(issuer, behavior) }
+    #expect(throws: EngineError.self) { try long.fit(issuer, behavior, now: now) }
   }
   var truncated = try lifetime()
-  try truncated.fit(issuer, .truncate)
+  try truncated.fit(issuer, .truncate, now: now)
   #expect(truncated.notAfter == issuer.notAfter)
   var permitted = try lifetime()
-  try permitted.fit(issuer, .permit)
+  try permitted.fit(issuer, .permit, now: now)
   #expect(permitted.notAfter == now + .hours(1))
   var early = try lifetime()
-  #expect(throws: EngineError.self) { try early.fit(Lifetime(notBefore: now, notAfter: now + .hours(9)), .permit) }
+  #expect(throws: EngineError.self) {
+    try early.fit(Lifetime(notBefore: now, notAfter: now + .hours(9)), .permit, now: now)
+  }
+}
+
+@Test func anExpiredIssuerSignsNothing() throws {
+  let issuer = Lifetime(notBefore: now - .hours(2), notAfter: now - .seconds(1))
+  for behavior in [LeafNotAfterBehavior.truncate, .permit] {
+    var leaf = try lifetime()
+    #expect(throws: EngineError.self) { try leaf.fit(issuer, behavior, now: now) }
+  }
 }

@@ -14,13 +14,15 @@ extension MountedPKI {
 
   /// Adds an authority. The first one becomes the default.
   @discardableResult
-  func addIssuer(_ name: String, key existing: AsymmetricKey? = nil) throws -> Issuer {
+  func addIssuer(
+    _ name: String, key existing: AsymmetricKey? = nil, extensions: [CertificateExtension] = []
+  ) throws -> Issuer {
     let key = try existing ?? AsymmetricKey.generate(.ecdsa(.p256))
     let content = CertificateContent(
       serialNumber: .random(.system), issuer: self.name(name), subject: self.name(name),
       notBefore: time - .hours(1),
       notAfter: time + .hours(87600), publicKey: try key.subjectPublicKeyInfo(),
-      extensions: [CertificateExtension(type: "2.5.29.14", value: DER.octets([1, 2, 3]))])
+      extensions: [.subjectKeyID([1, 2, 3]), .basicConstraints(isAuthority: true)] + extensions)
     var issuer = Issuer(
       id: name + "-id", certificate: try Certificate(der: try content.signed(by: key, .ecdsa(.sha256))))
     issuer.name = name

@@ -61,7 +61,7 @@ extension PKIMount {
   }
 
   /// IDs come from URLs, and become parts of storage keys.
-  private static func isID(_ text: String) -> Bool {
+  static func isID(_ text: String) -> Bool {
     !text.isEmpty && text.utf8.allSatisfy { Hex.value($0) != nil || $0 == UInt8(ascii: "-") }
   }
 

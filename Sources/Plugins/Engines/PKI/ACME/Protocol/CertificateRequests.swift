@@ -26,8 +26,8 @@ extension PKIMount {
     let issued: IssuedCertificate
     do {
       issued = try issue(
-        request, role: exchange.directory.role, issuer: exchange.directory.issuer, maxTTL: try acmeSettings().maxTTL,
-        now: exchange.now)
+        request, names: AlternativeNames(order.identifiers), role: exchange.directory.role,
+        issuer: exchange.directory.issuer, maxTTL: try acmeSettings().maxTTL, now: exchange.now)
     } catch let error as EngineError where error.status < 500 {
       throw ACMEProblem(.badCSR, error.description)
     }
@@ -70,6 +70,9 @@ extension PKIMount {
     guard try mayRevoke(certificate, exchange) else {
       throw ACMEProblem(.unauthorized, "only the account that ordered the certificate, or its key, can revoke it")
     }
+    guard try revocation(of: certificate.serialNumber) == nil else {
+      throw ACMEProblem(.alreadyRevoked, "the certificate is already revoked")
+    }
     let reply = try revoke(certificate, issuer: issuer, storesCertificate: !isStored, for: exchange.call)
     guard case .data(let data) = reply.content, let members = try data.parsed().objectValue else {
       throw ACMEProblem(.malformed, reply.warnings.first ?? "the certificate cannot be revoked")
@@ -87,6 +90,14 @@ extension PKIMount {
 
   private static func bytes(_ value: JSONValue?) -> [UInt8]? {
     value?.stringValue.flatMap { try? Base64.decode($0, alphabet: .url, padded: false) }
+  }
+}
+
+extension AlternativeNames {
+  init(_ identifiers: [ACMEIdentifier]) {
+    self.init()
+    dnsNames = identifiers.filter { $0.kind == .dns }.map(\.name)
+    ipAddresses = identifiers.filter { $0.kind == .ip }.compactMap { IPAddressText.bytes($0.value) }
   }
 }
 

@@ -3,6 +3,7 @@ internal import EngineAPI
 internal import JSONText
 internal import Primitives
 internal import StorageAPI
+internal import X509
 
 /// Requests about orders and their authorisations (RFC 8555, section 7.4).
 extension PKIMount {
@@ -21,6 +22,9 @@ extension PKIMount {
     for value in list {
       let identifier = try ACMEIdentifier(json: value)
       if authorizations.contains(where: { $0.identifier == identifier }) { continue }
+      do throws(EngineError) {
+        try exchange.directory.role.check(AlternativeNames([identifier]), from: .fields)
+      } catch { throw ACMEProblem(.rejectedIdentifier, error.description) }
       authorizations.append(
         Authorization(id: context.random.uuid(), identifier, now: exchange.now, random: context.random))
     }
@@ -69,7 +73,14 @@ extension PKIMount {
   // MARK: Authorisations
 
   func authorization(_ exchange: ACMEExchange) throws -> ACMEAnswer {
-    let found = try acmeAuthorization(exchange.call.capture("id"), of: try exchange.requireAccount())
+    let account = try exchange.requireAccount()
+    var found = try acmeAuthorization(exchange.call.capture("id"), of: account)
+    if let wanted = exchange.payload?["status"] {
+      guard wanted == .string(Authorization.Status.deactivated.rawValue) else {
+        throw ACMEProblem(.malformed, "the status of an authorization can only be changed to deactivated")
+      }
+      found = try deactivate(found.id, of: account, now: exchange.now)
+    }
     let status = found.status(at: exchange.now)
     var body: JSONObject = [
       "identifier": ["type": .string(found.identifier.kind.rawValue), "value": .string(found.identifier.value)],
@@ -78,6 +89,19 @@ extension PKIMount {
     ]
     if status == .valid { body["expires"] = .string(found.expires.rfc3339) }
     return ACMEAnswer(body: body)
+  }
+
+  private func deactivate(_ id: String, of account: Account, now: Timestamp) throws -> Authorization {
+    let key = ACMEKeys.authorizations(account.id) + id
+    return try storage.transaction { transaction in
+      guard let stored = try transaction.get(key) else {
+        throw ACMEProblem(.malformed, "the account has no such authorization")
+      }
+      var authorization = try Self.decode(stored) { Authorization(record: $0) }
+      try authorization.deactivate(now: now)
+      transaction.put(key, JSONText(authorization.record).bytes)
+      return authorization
+    }
   }
 
   /// The client says that a proof is ready, or asks about it.

@@ -1,0 +1,33 @@
+internal import Primitives
+
+/// How a SubjectPublicKeyInfo encodes an EC key. Clients need the name of the curve and the whole point (RFC 5480).
+package enum PublicKeyForm: Sendable {
+  /// Also for keys of other types.
+  case usual
+  /// The parameters of the curve instead of its name. OpenSSL and Go refuse such certificates.
+  case explicitCurve
+  /// Go cannot read such certificates.
+  case compressedPoint
+
+  /// id-ecPublicKey in DER.
+  private static let ecPublicKey: [UInt8] = [0x06, 0x07, 0x2A, 0x86, 0x48, 0xCE, 0x3D, 0x02, 0x01]
+
+  /// Looks only at the bytes, because decoding a key takes almost as long as a signature.
+  package init(subjectPublicKeyInfo der: [UInt8]) {
+    func content(_ value: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+      let length = value.dropFirst().first ?? 0
+      return value.dropFirst(length < 0x80 ? 2 : 2 + Int(length & 0x7F))
+    }
+    let algorithm = content(content(der[...]))
+    let curve = algorithm.dropFirst(Self.ecPublicKey.count)
+    if !algorithm.starts(with: Self.ecPublicKey) {
+      self = .usual
+    } else if curve.first != Self.ecPublicKey.first {
+      self = .explicitCurve
+    } else {
+      let bits = content(content(curve).dropFirst(Int(curve.dropFirst().first ?? 0)))
+      // The number of unused bits comes before the point.
+      self = bits.starts(with: [0, 4]) ? .usual : .compressedPoint
+    }
+  }
+}

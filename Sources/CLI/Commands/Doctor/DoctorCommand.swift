@@ -85,7 +85,7 @@ package struct DoctorCommand: Command {
     return checks.compactMap { check in
       let (name, message) = (check["name"].cell, check["message"].cell)
       // The running server uses the address itself.
-      if isRunning, name.hasPrefix("listener "), message.contains("in use") { return nil }
+      if isRunning, check["cause"] == "address_in_use" { return nil }
       let severity: DoctorFinding.Severity =
         switch check["status"]?.stringValue {
         case "fail": isRunning ? .failure : .outage

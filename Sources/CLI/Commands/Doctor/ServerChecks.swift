@@ -16,7 +16,7 @@ struct ServerChecks {
     var findings = version() + (status["warnings"]?.arrayValue ?? []).compactMap(\.stringValue).map(warning)
     var ownToken: JSONObject?
     do throws(APIError) { ownToken = try client.read("auth/token/lookup-self")?.data } catch {
-      if let outage = Self.outage(error) { return findings + [outage] }
+      if let outage = outage(error) { return findings + [outage] }
     }
     guard let token = ownToken else {
       return findings + [
@@ -33,11 +33,11 @@ struct ServerChecks {
   }
 
   /// Nil if the error is only about the token. Without a leader or a working audit device, every request fails.
-  private static func outage(_ error: APIError) -> DoctorFinding? {
+  private func outage(_ error: APIError) -> DoctorFinding? {
     switch error {
     case .refused(let response) where response.status >= 500:
       let reason = response.errors.joined(separator: "; ")
-      if reason.contains("active cluster node not found") {
+      if hasNoLeader() {
         return DoctorFinding(
           .outage, "cluster", "it has no leader, because most nodes are down, sealed or cut off",
           advice: "start and unseal the other nodes; if they are lost: coffer operator recover -h")
@@ -50,6 +50,11 @@ struct ServerChecks {
         .outage, "server", "it does not respond to requests: \(error)", advice: "journalctl -u coffer")
     case .refused, .malformed, .shown: return nil
     }
+  }
+
+  private func hasNoLeader() -> Bool {
+    guard let leader = try? client.object(APIRequest("GET", "sys/leader")) else { return false }
+    return leader["ha_enabled"] == true && leader["is_self"] == false && leader["leader_address"] == ""
   }
 
   private func warning(_ text: String) -> DoctorFinding { DoctorFinding(.warning, "status", text) }
@@ -238,7 +243,7 @@ struct ServerChecks {
       findings.append(authMethod(Invocation.trimmed(mount.name)))
     }
     for mount in mounts["secret"]?.objectValue?.members ?? [] where mount.value["type"]?.stringValue == "pki" {
-      findings.append(authority(Invocation.trimmed(mount.name)))
+      findings += authority(Invocation.trimmed(mount.name))
     }
     return findings
   }
@@ -256,15 +261,8 @@ struct ServerChecks {
     return DoctorFinding(.failure, name, "logins fail: \(reason)", advice: advice)
   }
 
-  private func authority(_ mount: String) -> DoctorFinding {
-    let result = other.run(["pki", "health-check"], ["-return-indicator=warning", mount])
-    let advice = "coffer pki health-check \(mount)"
-    switch result.status {
-    case 0: return DoctorFinding(.ok, mount, "the certificate authority is healthy")
-    case 3: return DoctorFinding(.warning, mount, "the certificate authority has warnings", advice: advice)
-    case 4: return DoctorFinding(.failure, mount, "the certificate authority has critical problems", advice: advice)
-    default: return DoctorFinding(.skipped, mount, "the certificate authority could not be checked", advice: advice)
-    }
+  private func authority(_ mount: String) -> [DoctorFinding] {
+    DoctorFinding.ofAuthority(mount, healthCheck: other.run(["pki", "health-check"], [mount]).json?.objectValue)
   }
 
   private func read(_ path: String, _ query: [(name: String, value: String)] = []) -> JSONObject? {

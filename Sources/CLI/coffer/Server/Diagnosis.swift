@@ -36,6 +36,16 @@ struct Diagnosis {
     let name: String
     let status: Status
     let message: String
+    /// A running server causes this failure itself, so `coffer doctor` has to recognise it.
+    var isAddressInUse = false
+
+    var json: JSONValue {
+      var members: JSONObject = [
+        "name": .string(name), "status": .string(status.rawValue), "message": .string(message),
+      ]
+      if isAddressInUse { members["cause"] = "address_in_use" }
+      return .object(members)
+    }
   }
 
   let findings: [Finding]
@@ -54,7 +64,8 @@ struct Diagnosis {
         return
       }
       do { findings.append(Finding(name: name, status: .ok, message: try body())) } catch {
-        findings.append(Finding(name: name, status: .failure, message: "\(error)"))
+        let isInUse = (error as? HTTPServerError)?.isAddressInUse ?? false
+        findings.append(Finding(name: name, status: .failure, message: "\(error)", isAddressInUse: isInUse))
       }
     }
 
@@ -96,6 +107,13 @@ struct Diagnosis {
       // Opening a listener finds ports in use, certificates that do not match their keys, and folders without write
       // permission.
       check("listener \(index + 1)") {
+        var status = stat()
+        // Opening it would take the socket away from a running server.
+        if case .unix(let path, _, _, _) = listener.http.address, lstat(path, &status) == 0,
+          status.st_mode & S_IFMT == S_IFSOCK
+        {
+          return "the socket exists, and a new server replaces it"
+        }
         let opened = try HTTPServer(listeners: [listener.http], handler: NoHandler())
         opened.stop(grace: .zero)
         return "can be opened"
@@ -118,13 +136,7 @@ struct Diagnosis {
   }
 
   var json: JSONValue {
-    [
-      "name": "Coffer Diagnose", "status": .string(worst.rawValue),
-      "children": .array(
-        findings.map {
-          ["name": .string($0.name), "status": .string($0.status.rawValue), "message": .string($0.message)]
-        }),
-    ]
+    ["name": "Coffer Diagnose", "status": .string(worst.rawValue), "children": .array(findings.map(\.json))]
   }
 
   var worst: Status {

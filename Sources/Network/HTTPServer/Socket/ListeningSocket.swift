@@ -47,6 +47,7 @@ struct ListeningSocket: Sendable {
     candidates.sort { $0.ai_family == AF_INET6 && $1.ai_family != AF_INET6 }
     if !host.isEmpty { candidates.sort { $0.ai_family == AF_INET && $1.ai_family != AF_INET } }
     var reason = "no address"
+    var isInUse = false
     for candidate in candidates {
       let type = Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
       let descriptor = socket(candidate.ai_family, type, 0)
@@ -62,10 +63,11 @@ struct ListeningSocket: Sendable {
       if bind(descriptor, candidate.ai_addr, candidate.ai_addrlen) == 0, listen(descriptor, 4096) == 0 {
         return ListeningSocket(descriptor: descriptor, port: boundPort(descriptor), path: nil)
       }
+      isInUse = isInUse || errno == EADDRINUSE
       reason = lastError()
       _ = Glibc.close(descriptor)
     }
-    throw failure(reason)
+    throw HTTPServerError(failure(reason).message, isAddressInUse: isInUse)
   }
 
   private static func openUnix(_ path: String, _ mode: UInt32?, _ user: String?, _ group: String?)

@@ -1,3 +1,4 @@
+import JSONText
 import Testing
 
 @testable import CommandFramework
@@ -12,7 +13,7 @@ private struct Diagnose: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     call.print(
       #"{"children":[{"name":"storage","status":"ok","message":"can be used"},"#
-        + #"{"name":"listener 1","status":"fail","message":"the address is in use"}]}"#)
+        + #"{"name":"listener 1","status":"fail","message":"the address is taken","cause":"address_in_use"}]}"#)
     throw CommandFailure(status: 1)
   }
 }
@@ -27,7 +28,7 @@ private struct Diagnose: Command {
   @Test func worksWithoutAServer() {
     fixture.files["/etc/coffer/coffer.hcl"] = []
     #expect(run() == 2)
-    #expect(fixture.output.hasPrefix("[failure] listener 1: the address is in use\n"))
+    #expect(fixture.output.hasPrefix("[failure] listener 1: the address is taken\n"))
     #expect(fixture.output.contains("[failure] server: no server responds at http://127.0.0.1:8200\n"))
     #expect(fixture.output.hasSuffix("\nBegin with the first one.\n"))
   }
@@ -43,15 +44,26 @@ private struct Diagnose: Command {
   }
 
   @Test(arguments: [
-    (500, "local node not active but active cluster node not found", "[failure] cluster: it has no leader"),
-    (500, "internal error", "[failure] server: it refuses requests with status 500: internal error"),
-    (403, "permission denied", "[skipped] token: there is no valid token"),
+    (500, "", "[failure] cluster: it has no leader"),
+    (500, "https://b:8200", "[failure] server: it refuses requests with status 500: refused"),
+    (403, "", "[skipped] token: there is no valid token"),
   ])
-  func tellsAnOutageFromAMissingToken(status: Int, error: String, finding: String) {
+  func tellsAnOutageFromAMissingToken(status: Int, leader: String, finding: String) {
     fixture.on("GET /v1/sys/seal-status", 200, #"{"initialized":true,"sealed":false}"#)
-      .on("GET /v1/auth/token/lookup-self", status, #"{"errors":["\#(error)"]}"#)
+      .on("GET /v1/auth/token/lookup-self", status, #"{"errors":["refused"]}"#)
+      .on("GET /v1/sys/leader", 200, #"{"ha_enabled":true,"is_self":false,"leader_address":"\#(leader)"}"#)
     #expect(run() == (status == 403 ? 0 : 2))
     #expect(fixture.output.hasPrefix(finding), "\(fixture.output)")
+  }
+
+  @Test(arguments: [
+    (1, ["ok", "info"]), (3, ["warning", "info"]), (4, ["failure", "info"]), (6, ["skipped", "info"]),
+  ])
+  func anAuthorityThatWasNeverTidiedIsNoFailure(other: Int, results: [String]) throws {
+    let text = #"{"tidy_last_run":[{"status_code":4}],"too_many_certs":[{"status_code":\#(other)}]}"#
+    let findings = DoctorFinding.ofAuthority("pki", healthCheck: try JSONParser.parse(Array(text.utf8)).objectValue)
+    #expect(findings.map(\.severity.text) == results)
+    #expect(findings.first?.message.hasSuffix(": too_many_certs") == (other == 3 || other == 4))
   }
 
   static let health =

@@ -1,0 +1,38 @@
+internal import JSONText
+internal import Primitives
+
+extension DoctorFinding {
+  /// The health check finds it critical that a mount is not tidied. But that is so for every new mount, and another check
+  /// reports when certificates really pile up.
+  private static let tidyCheck = "tidy_last_run"
+
+  /// - Parameter healthCheck: the output of `pki health-check`; nil if it failed.
+  static func ofAuthority(_ mount: String, healthCheck: JSONObject?) -> [DoctorFinding] {
+    func checks(with status: HealthFinding.Status) -> [String] {
+      (healthCheck?.members ?? []).filter { check in
+        (check.value.arrayValue ?? []).contains { $0["status_code"]?.int64Value == status.rawValue }
+      }.map(\.name)
+    }
+    let advice = "coffer pki health-check \(mount)"
+    let (critical, warnings) = (checks(with: .critical), checks(with: .warning))
+    var findings: [DoctorFinding] = []
+    for (severity, names, text) in [
+      (Severity.failure, critical, "critical problems"), (.warning, warnings, "warnings"),
+    ] {
+      let list = names.filter { $0 != tidyCheck }.joined(separator: ", ")
+      if list.isEmpty { continue }
+      findings.append(DoctorFinding(severity, mount, "the certificate authority has \(text): \(list)", advice: advice))
+    }
+    if healthCheck == nil || !checks(with: .insufficientPermissions).isEmpty {
+      findings.append(DoctorFinding(.skipped, mount, "the certificate authority could not be checked", advice: advice))
+    }
+    if findings.isEmpty { findings.append(DoctorFinding(.ok, mount, "the certificate authority is healthy")) }
+    if (critical + warnings).contains(tidyCheck) {
+      findings.append(
+        DoctorFinding(
+          .info, mount, "expired certificates are not removed regularly",
+          advice: "coffer write \(mount)/config/auto-tidy enabled=true tidy_cert_store=true tidy_revoked_certs=true"))
+    }
+    return findings
+  }
+}

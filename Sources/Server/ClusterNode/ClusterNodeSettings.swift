@@ -9,6 +9,8 @@ package struct ClusterNodeSettings: Sendable {
   /// Where to listen for the other nodes.
   package var host = ""
   package var port = 0
+  /// The node never listens for other nodes, so it cannot begin or join a cluster.
+  package var staysAlone = false
   /// URLs for clients and for other nodes.
   package var apiAddress = ""
   package var clusterAddress = ""

@@ -41,6 +41,7 @@ extension ClusterNode {
   /// The caller must hold `membership`.
   private func openLinks() throws -> Links {
     if let connected { return connected }
+    if settings.staysAlone { throw EngineError.invalid("the configuration has \"disable_clustering\"") }
     try RemovalMarker.makeFolder(settings.folder)
     let identity = try NodeIdentity(folder: settings.folder, random: random)
     let network = PeerNetwork(

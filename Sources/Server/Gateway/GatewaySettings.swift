@@ -36,6 +36,8 @@ package struct ListenerBehaviour: Sendable {
   package var responseHeaders: StringMap<[(name: String, value: String)]> = [:]
   /// Headers that name the node.
   package var nodeHeaders: [(name: String, value: String)] = []
+  /// The listener has the pages below `/ui/`.
+  package var servesWebInterface = true
   package var metricsWithoutToken = false
   /// The listener has no other path than `sys/metrics`.
   package var servesOnlyMetrics = false

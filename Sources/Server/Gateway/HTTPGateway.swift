@@ -109,11 +109,12 @@ package struct HTTPGateway: HTTPHandler {
     if let clean = RequestPath.cleaned(request.path), !endsWithData(request.path) {
       return Self.redirect(to: clean + (request.query.isEmpty ? "" : "?" + request.query))
     }
-    if request.path.hasPrefix("/ui/") { return webInterface(request) }
+    if request.path.hasPrefix("/ui/") { return behaviour.servesWebInterface ? webInterface(request) : .errors(404, []) }
     // Guides for Vault register this address at providers. It names no mount, so it means the usual one.
     if request.path == "/oidc/callback" { return Self.redirect(to: "/v1/auth/oidc/oidc/callback?" + request.query) }
     guard request.path.hasPrefix(Self.apiPrefix) else {
-      return Self.redirect(to: request.path == "/v1" ? Self.apiPrefix : "/ui/")
+      if request.path == "/v1" { return Self.redirect(to: Self.apiPrefix) }
+      return behaviour.servesWebInterface ? Self.redirect(to: "/ui/") : .errors(404, [])
     }
     let response: WireResponse
     do { response = try api(request, behaviour) } catch let error as EngineError {

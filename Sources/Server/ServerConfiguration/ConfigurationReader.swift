@@ -35,7 +35,7 @@ package struct ConfigurationReader: Sendable {
     }
     var storageReader = StorageReader(environment: environment, files: files)
     configuration.storage = try storageReader.storage(first, ownAddress: configuration.apiAddress)
-    if configuration.disableClustering, case .raft = configuration.storage {
+    if configuration.disableClustering, case .raft(let raft) = configuration.storage, !raft.isFileStorage {
       throw top.error("\"disable_clustering\" cannot be true with storage \"raft\"", at: "disable_clustering")
     }
 

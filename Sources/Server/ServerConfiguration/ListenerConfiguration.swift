@@ -23,7 +23,7 @@ package struct ListenerConfiguration: Sendable, Equatable {
   package var jsonLimits = JSONLimits.standard
   package var readTimeout = TimeSpan.seconds(30)
   package var readHeaderTimeout = TimeSpan.seconds(10)
-  /// Zero for no timeout.
+  /// Zero for the default of the HTTP server.
   package var writeTimeout = TimeSpan.zero
   package var idleTimeout = TimeSpan.minutes(5)
 

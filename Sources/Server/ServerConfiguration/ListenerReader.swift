@@ -17,7 +17,8 @@ package struct ListenerReader {
     warnings += try stanza.checkKeys(isTCP ? Self.tcpKeys : Self.unixKeys)
     let address = isTCP ? try Self.tcpAddress(stanza, "address") : try Self.unixAddress(stanza)
     var listener = ListenerConfiguration(
-      address: address, maxRequestDuration: try stanza.duration("max_request_duration") ?? defaultMaxRequestDuration)
+      address: address,
+      maxRequestDuration: try stanza.positiveDuration("max_request_duration") ?? defaultMaxRequestDuration)
     if case .tcp(let host, let port) = address {
       if try stanza.string("cluster_address") != nil {
         listener.clusterAddress = Self.text(try Self.tcpAddress(stanza, "cluster_address"))
@@ -30,8 +31,8 @@ package struct ListenerReader {
     }
     listener.tls = try tls(stanza, isTCP: isTCP)
     if let size = try stanza.int("max_request_size"), size != 0 { listener.maxRequestSize = size < 0 ? nil : size }
-    if let size = try stanza.int("max_token_header_size", in: 0 ... .max), size > 0 {
-      listener.maxTokenHeaderSize = size
+    if let size = try stanza.int("max_token_header_size", in: -1 ... .max), size != 0 {
+      listener.maxTokenHeaderSize = size < 0 ? .max : size
     }
     listener.jsonLimits = try jsonLimits(stanza)
     try Self.timeouts(stanza, &listener)
@@ -133,7 +134,7 @@ package struct ListenerReader {
 
   // MARK: TLS
 
-  private func tls(_ stanza: Stanza, isTCP: Bool) throws(ConfigurationError) -> TLSConfiguration? {
+  private mutating func tls(_ stanza: Stanza, isTCP: Bool) throws(ConfigurationError) -> TLSConfiguration? {
     let certificate = try stanza.string("tls_cert_file")
     let key = try stanza.string("tls_key_file")
     if try stanza.bool("tls_disable") ?? (!isTCP && certificate == nil && key == nil) {
@@ -156,7 +157,7 @@ package struct ListenerReader {
     if tls.maxVersion < tls.minVersion {
       throw stanza.error("\"tls_max_version\" is older than \"tls_min_version\"", at: "tls_max_version")
     }
-    tls.cipherSuites = try stanza.strings("tls_cipher_suites") ?? []
+    tls.cipherSuites = try cipherSuites(stanza)
     tls.clientCAFile = try stanza.string("tls_client_ca_file")
     tls.requireClientCertificate = try stanza.bool("tls_require_and_verify_client_cert") ?? false
     tls.disableClientCertificates = try stanza.bool("tls_disable_client_certs") ?? false
@@ -166,6 +167,19 @@ package struct ListenerReader {
         at: "tls_disable_client_certs")
     }
     return tls
+  }
+
+  /// The names of the IANA registry. Configurations of a Vault have those of Go.
+  private mutating func cipherSuites(_ stanza: Stanza) throws(ConfigurationError) -> [String] {
+    let key = "tls_cipher_suites"
+    let names = (try stanza.strings(key) ?? []).map { $0.hasSuffix("_WITH_CHACHA20_POLY1305") ? $0 + "_SHA256" : $0 }
+    func isBroken(_ name: String) -> Bool { name.contains("_WITH_RC4_") || name.contains("_WITH_3DES_") }
+    // Without another suite for TLS 1.2, leaving them out would enable all default suites.
+    guard names.contains(where: { $0.contains("_WITH_") && !isBroken($0) }) else { return names }
+    for name in names where isBroken(name) {
+      warnings.append(stanza.error("the cipher suite \(name) is not offered: it is unsafe", at: key).description)
+    }
+    return names.filter { !isBroken($0) }
   }
 
   private static func version(_ stanza: Stanza, _ key: String) throws(ConfigurationError) -> TLSConfiguration.Version? {
@@ -203,10 +217,10 @@ package struct ListenerReader {
   }
 
   private static func timeouts(_ stanza: Stanza, _ listener: inout ListenerConfiguration) throws(ConfigurationError) {
-    listener.readTimeout = try stanza.duration("http_read_timeout") ?? listener.readTimeout
-    listener.readHeaderTimeout = try stanza.duration("http_read_header_timeout") ?? listener.readHeaderTimeout
-    listener.writeTimeout = try stanza.duration("http_write_timeout") ?? listener.writeTimeout
-    listener.idleTimeout = try stanza.duration("http_idle_timeout") ?? listener.idleTimeout
+    listener.readTimeout = try stanza.positiveDuration("http_read_timeout") ?? listener.readTimeout
+    listener.readHeaderTimeout = try stanza.positiveDuration("http_read_header_timeout") ?? listener.readHeaderTimeout
+    listener.writeTimeout = try stanza.positiveDuration("http_write_timeout") ?? listener.writeTimeout
+    listener.idleTimeout = try stanza.positiveDuration("http_idle_timeout") ?? listener.idleTimeout
   }
 
   // MARK: Headers

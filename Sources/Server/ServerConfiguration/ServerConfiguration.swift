@@ -26,7 +26,8 @@ package struct ServerConfiguration: Sendable, Equatable {
   package var clusterName: String?
 
   package var log = LogConfiguration()
-  package var ui = false
+  /// Nil if neither a file nor the environment sets it. Only false turns the web interface off.
+  package var ui: Bool?
   package var pidFile: String?
 
   package var defaultLeaseTTL = TimeSpan.hours(768)

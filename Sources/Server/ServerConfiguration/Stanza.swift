@@ -86,7 +86,9 @@ package struct Stanza: Sendable {
     try withLocation { () throws(HCLError) in try body.bool(key) }
   }
 
+  /// Nil if the key is missing or empty.
   package func int(_ key: String, in range: ClosedRange<Int64> = .min ... .max) throws(ConfigurationError) -> Int64? {
+    if body.item(key)?.value == .string("") { return nil }
     guard let value = try withLocation({ () throws(HCLError) in try body.int(key) }) else { return nil }
     if range.contains(value) { return value }
     let bounds =
@@ -100,6 +102,11 @@ package struct Stanza: Sendable {
     guard let value = try withLocation({ () throws(HCLError) in try body.duration(key) }) else { return nil }
     if value < .zero { throw error("\"\(key)\" must not be negative", at: key) }
     return value
+  }
+
+  /// Nil if the key is missing, empty or zero: for durations whose zero means the default.
+  package func positiveDuration(_ key: String) throws(ConfigurationError) -> TimeSpan? {
+    try duration(key).flatMap { $0 > .zero ? $0 : nil }
   }
 
   package func strings(_ key: String) throws(ConfigurationError) -> [String]? {

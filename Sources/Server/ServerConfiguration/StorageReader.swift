@@ -23,8 +23,10 @@ struct StorageReader {
     case "filesystem", "postgresql", "consul", "mysql", "s3", "gcs", "azure", "dynamodb", "etcd", "zookeeper",
       "cassandra", "cockroachdb", "couchdb", "foundationdb", "manta", "mssql", "oci", "spanner", "swift", "aerospike",
       "alicloudoss":
-      throw stanza.error("this storage is not supported yet: use \"raft\" or \"inmem\"")
-    default: throw stanza.error("unknown storage: use \"raft\" or \"inmem\"")
+      throw stanza.error(
+        "this storage is not supported yet, and storage \"raft\" alone would start an empty server: copy the data to "
+          + "Raft with Vault's `vault operator migrate`, then convert them with `coffer migrate vault`")
+    default: throw stanza.error("unknown storage: use \"raft\", \"file\" or \"inmem\"")
     }
   }
 
@@ -51,7 +53,7 @@ struct StorageReader {
     let nodeID = try stanza.string("node_id")
     raft.nodeID = variable("VAULT_RAFT_NODE_ID") ?? nodeID
     raft.trailingLogs = try stanza.int("trailing_logs", in: 0 ... .max) ?? raft.trailingLogs
-    raft.snapshotThreshold = try stanza.int("snapshot_threshold", in: 1 ... .max) ?? raft.snapshotThreshold
+    if let count = try stanza.int("snapshot_threshold", in: 0 ... .max), count > 0 { raft.snapshotThreshold = count }
     raft.maxEntrySize = try stanza.int("max_entry_size", in: 4096...(1 << 30)) ?? raft.maxEntrySize
     raft.protocolVersion = try stanza.int("protocol_version", in: 1 ... .max)
     raft.leaderTimeout = try leaderTimeout(stanza)

@@ -39,23 +39,22 @@ struct TopLevel {
     configuration.apiAddress = try url(
       ["api_addr", "advertise_addr", "redirect_addr"],
       ["VAULT_API_ADDR", "VAULT_REDIRECT_ADDR", "VAULT_ADVERTISE_ADDR"])
-    configuration.clusterAddress = try url(["cluster_addr"], ["VAULT_CLUSTER_ADDR"])
+    configuration.clusterAddress = try url(["cluster_addr"], ["VAULT_CLUSTER_ADDR"], defaultScheme: "https://")
     configuration.podRegistration = try podRegistration(&warnings)
     configuration.disableClustering = try bool("disable_clustering") ?? false
     configuration.clusterName = try string("cluster_name")
-    configuration.ui = try bool("ui", "VAULT_UI") ?? false
+    configuration.ui = try bool("ui", "VAULT_UI")
     configuration.pidFile = try string("pid_file")
     configuration.log = try log()
 
-    configuration.defaultLeaseTTL = try duration("default_lease_ttl") ?? configuration.defaultLeaseTTL
-    configuration.maxLeaseTTL = try duration("max_lease_ttl") ?? configuration.maxLeaseTTL
+    configuration.defaultLeaseTTL = try positiveDuration("default_lease_ttl") ?? configuration.defaultLeaseTTL
+    configuration.maxLeaseTTL = try positiveDuration("max_lease_ttl") ?? configuration.maxLeaseTTL
     if configuration.maxLeaseTTL < configuration.defaultLeaseTTL {
       let key = documents.contains { $0.body.contains("max_lease_ttl") } ? "max_lease_ttl" : "default_lease_ttl"
-      throw error("\"max_lease_ttl\" is shorter than \"default_lease_ttl\"", at: key)
+      throw error("\"max_lease_ttl\" is shorter than \"default_lease_ttl\" (both are 768h by default)", at: key)
     }
-    if let span = try duration("default_max_request_duration"), span > .zero {
-      configuration.defaultMaxRequestDuration = span
-    }
+    configuration.defaultMaxRequestDuration =
+      try positiveDuration("default_max_request_duration") ?? configuration.defaultMaxRequestDuration
 
     for document in documents {
       configuration.maxOutboundRequests =
@@ -108,21 +107,25 @@ struct TopLevel {
     }
   }
 
-  private func duration(_ key: String) throws(ConfigurationError) -> TimeSpan? {
+  private func positiveDuration(_ key: String) throws(ConfigurationError) -> TimeSpan? {
     var found: TimeSpan?
-    for document in documents { found = try document.duration(key) ?? found }
+    for document in documents { found = try document.positiveDuration(key) ?? found }
     return found
   }
 
-  private func url(_ keys: [String], _ variables: [String]) throws(ConfigurationError) -> String? {
+  /// - Parameter defaultScheme: completes a value that has only host and port.
+  private func url(
+    _ keys: [String], _ variables: [String], defaultScheme: String = ""
+  ) throws(ConfigurationError) -> String? {
+    func completed(_ text: String) -> String { text.contains("://") ? text : defaultScheme + text }
     for name in variables {
-      if let value = variable(name) {
+      if let value = variable(name).map(completed) {
         if let reason = Self.urlError(value) { throw ConfigurationError(message: "\(name) \(reason)") }
         return value
       }
     }
     for key in keys {
-      if let value = try string(key) {
+      if let value = try string(key).map(completed) {
         if let reason = Self.urlError(value) { throw error("\"\(key)\" \(reason)", at: key) }
         return value
       }
@@ -131,7 +134,7 @@ struct TopLevel {
   }
 
   private static func urlError(_ text: String) -> String? {
-    if text.contains("{{") { return "contains a template, which is not supported yet: use an address" }
+    if text.contains("{{") { return "contains a template, which is not supported yet: use an address or a host name" }
     if text.utf8.contains(where: { $0 <= 0x20 }) { return "must not contain spaces" }
     let invalid = "must be a URL such as https://node1.example.com:8200"
     guard let scheme = ["https://", "http://"].first(where: { text.hasPrefix($0) }) else { return invalid }
@@ -169,7 +172,7 @@ struct TopLevel {
       log.format = format
     }
     log.file = try string("log_file")
-    log.rotateDuration = try duration("log_rotate_duration") ?? log.rotateDuration
+    log.rotateDuration = try positiveDuration("log_rotate_duration") ?? log.rotateDuration
     for document in documents {
       log.rotateBytes = try document.int("log_rotate_bytes", in: 0 ... .max) ?? log.rotateBytes
       log.rotateMaxFiles = try document.int("log_rotate_max_files", in: -1 ... .max) ?? log.rotateMaxFiles
@@ -220,21 +223,24 @@ struct TopLevel {
     var lockouts: StringMap<UserLockoutConfiguration> = [:]
     let keys = keySupport(
       used: ["lockout_threshold", "lockout_duration", "lockout_counter_reset", "disable_lockout"])
-    for stanza in try stanzas("user_lockout", labels: 1) {
+    let all = try stanzas("user_lockout", labels: 1)
+    // Wherever "all" stands, it has the defaults for the other stanzas.
+    for stanza in all.filter({ $0.labels == ["all"] }) + all.filter({ $0.labels != ["all"] }) {
       warnings += try stanza.checkKeys(keys)
       let kind = stanza.labels.first ?? ""
       guard ["all", "userpass", "ldap", "approle"].contains(kind) else {
         throw stanza.error("unknown auth method: use \"all\", \"userpass\", \"ldap\" or \"approle\"")
       }
-      var lockout = lockouts[kind] ?? UserLockoutConfiguration()
-      lockout.threshold = try stanza.int("lockout_threshold", in: 1 ... .max) ?? lockout.threshold
+      var lockout = lockouts[kind] ?? lockouts["all"] ?? UserLockoutConfiguration()
+      // As in Vault, zero is meant literally here: the first failed login locks, and a lock of no time locks nobody.
+      lockout.threshold = max(1, try stanza.int("lockout_threshold", in: 0 ... .max) ?? lockout.threshold)
       lockout.duration = try stanza.duration("lockout_duration") ?? lockout.duration
       lockout.counterReset = try stanza.duration("lockout_counter_reset") ?? lockout.counterReset
       lockout.isDisabled = try stanza.bool("disable_lockout") ?? lockout.isDisabled
       lockouts[kind] = lockout
     }
     if try variableBool("VAULT_DISABLE_USER_LOCKOUT") == true {
-      lockouts["all", default: UserLockoutConfiguration()].isDisabled = true
+      for kind in ["all"] + lockouts.keys { lockouts[kind, default: UserLockoutConfiguration()].isDisabled = true }
     }
     return lockouts
   }
@@ -252,10 +258,9 @@ struct TopLevel {
       "disable_mlock", "raw_storage_endpoint",
       "introspection_endpoint", "disable_printable_check",
       "allow_audit_log_prefixing", "enable_response_header_hostname", "enable_response_header_raft_node_id",
-      "enable_unauthenticated_access", "service_registration",
+      "enable_unauthenticated_access", "service_registration", "ui",
     ],
     withoutEffect: [
-      ("the web interface is always available", ["ui"]),
       ("the cache is small and always consistent", ["disable_cache", "cache_size"]),
       ("seals wrap only the root key", ["disable_sealwrap"]),
       (

@@ -271,6 +271,7 @@ struct ConfiguredServer {
     cluster.clusterAddress = node.clusterAddress
     cluster.hostname = node.hostname
     cluster.version = node.version
+    cluster.staysAlone = configuration.disableClustering
     cluster.leaderTimeout = raft.leaderTimeout
     if let version = raft.protocolVersion {
       cluster.protocolVersion = min(Int(clamping: version), ProtocolVersion.newest)
@@ -348,6 +349,7 @@ struct ConfiguredServer {
     }
     if configured.unauthenticatedProfileAccess { behaviour.unauthenticatedTraits.insert(.unauthenticatedProfiles) }
     behaviour.hidesReplicationStatus = configured.disableReplicationStatusEndpoints
+    behaviour.servesWebInterface = configuration.ui ?? true
     behaviour.metricsWithoutToken = configured.unauthenticatedMetricsAccess
     behaviour.servesOnlyMetrics = configured.metricsOnly
     behaviour.servesOnlyPublicPKI = configured.publicPKIOnly

@@ -31,10 +31,14 @@ final class LogFile: Sendable {
   private let opener: FileOpener
   private let state: Locked<State>
 
+  /// - Parameter path: a file, or a folder. The file in a folder has Vault's name, which log collectors look for.
   init(
     path: String, rotation: LogRotation, clock: WallClock,
     open opener: @escaping FileOpener = { Glibc.open($0, $1, $2) }
   ) throws {
+    var status = stat()
+    let isFolder = path.hasSuffix("/") || stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
+    let path = isFolder ? path.withoutTrailingSlash + "/vault.log" : path
     self.opener = opener
     self.path = path
     self.rotation = rotation

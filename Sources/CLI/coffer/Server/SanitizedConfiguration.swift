@@ -19,7 +19,7 @@ extension ServerConfiguration {
       "enable_response_header_raft_node_id": .bool(enableResponseHeaderRaftNodeID),
       "enable_unauthenticated_access": unauthenticatedAccess.isEmpty ? .null : .strings(unauthenticatedAccess),
       "log_requests_level": .string(log.requestsLevel ?? ""),
-      "enable_ui": .bool(ui), "log_level": .string(log.level),
+      "enable_ui": .bool(ui ?? false), "log_level": .string(log.level),
       "log_format": .string(log.format.rawValue), "pid_file": .string(pidFile ?? ""),
       "raw_storage_endpoint": .bool(rawStorageEndpoint),
       "introspection_endpoint": .bool(introspectionEndpoint),

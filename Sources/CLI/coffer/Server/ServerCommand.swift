@@ -151,7 +151,7 @@ struct LogOverrides {
     }
     if let rotateDuration {
       guard rotateDuration >= .zero else { throw CommandFailure.local("-log-rotate-duration must not be negative") }
-      log.rotation.maxAge = rotateDuration
+      log.rotation.maxAge = rotateDuration > .zero ? rotateDuration : LogConfiguration().rotateDuration
     }
     if let rotateMaxFiles {
       guard rotateMaxFiles >= -1 else { throw CommandFailure.local("-log-rotate-max-files must be -1 or more") }

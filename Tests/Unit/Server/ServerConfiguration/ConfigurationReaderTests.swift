@@ -244,7 +244,7 @@ struct ValidConfigurationTests {
       "more/folder.hcl/x.hcl": "nor this {",
     ])
     let configuration = try ConfigurationReader(files: files).read(paths: ["first.hcl", "more"])
-    #expect(configuration.ui && configuration.log.level == "error")
+    #expect(configuration.ui == true && configuration.log.level == "error")
     #expect(configuration.listeners.map { ListenerReader.text($0.address) } == ["/a", "127.0.0.1:8200"])
     let reordered = try ConfigurationReader(files: files).read(paths: ["more/", "first.hcl"])
     #expect(reordered.log.level == "debug")
@@ -276,7 +276,7 @@ struct ValidConfigurationTests {
     #expect(configuration.storage == .raft(raft))
     #expect(configuration.apiAddress == "https://env:2" && configuration.clusterAddress == "https://env:3")
     #expect(configuration.log.level == "trace" && configuration.log.format == .json)
-    #expect(configuration.ui && configuration.disableMlock == true)
+    #expect(configuration.ui == true && configuration.disableMlock == true)
     #expect(configuration.userLockout["all"]?.isDisabled == true)
     let empty = try read(text, ["VAULT_API_ADDR": "", "VAULT_RAFT_PATH": ""])
     #expect(empty.apiAddress == "https://file:1")
@@ -445,9 +445,9 @@ struct AuditStanzaTests {
     }
   }
 
-  @Test func missingWebInterfaceCausesWarning() throws {
-    let warnings = try read(completeConfiguration("ui = true")).warnings
-    #expect(warnings.count == 1 && warnings[0].contains("\"ui\" has no effect"))
+  @Test(arguments: [true, false]) func theWebInterfaceCanBeTurnedOff(isOn: Bool) throws {
+    let configuration = try read(completeConfiguration("ui = \(isOn)"))
+    #expect(configuration.ui == isOn && configuration.warnings.isEmpty)
   }
 
   @Test func unknownKeysCauseWarnings() throws {
@@ -472,7 +472,8 @@ struct InvalidConfigurationTests {
     ("storage \"inmem\" {}\nstorage \"raft\" { path = \"/d\" }", 2, "the first one is at c.hcl:1"),
     ("storage \"inmem\" {}\nbackend \"inmem\" {}", 2, "duplicate storage"),
     ("storage {\n path = 1 }", 1, "needs one label"),
-    ("\nstorage \"consul\" { path = \"/d\" }", 2, "not supported yet"),
+    ("\nstorage \"consul\" { path = \"/d\" }", 2, "`coffer migrate vault`"),
+    ("disable_clustering = true\nstorage \"raft\" { path = \"/d\" }", 1, "cannot be true"),
     ("\nstorage \"file\" {}", 2, "\"path\" is required"),
     ("\nstorage \"tape\" {}", 2, "unknown storage"),
     ("storage \"raft\" {}", 1, "\"path\" is required"),
@@ -634,7 +635,7 @@ struct InvalidConfigurationTests {
     let file = open(path, O_WRONLY | O_CREAT, 0o600)
     #expect(write(file, text, text.utf8.count) == text.utf8.count)
     close(file)
-    for named in [folder, path] { #expect(try ConfigurationReader().read(paths: [named]).ui) }
+    for named in [folder, path] { #expect(try ConfigurationReader().read(paths: [named]).ui == true) }
   }
 
   @Test func errorsNameTheFile() {

@@ -8,12 +8,24 @@ package struct Retries: Sendable {
   /// For transfers of files, which would otherwise begin anew.
   package static let patient = Retries(attempts: 5, firstPause: .milliseconds(250), patience: .minutes(15))
 
-  private let attempts: Int
+  private var attempts: Int
   private let firstPause: TimeSpan
   /// No attempt begins later than this after the first one.
-  private let patience: TimeSpan
+  private var patience: TimeSpan
   package var random = RandomSource.system
   package var pause: @Sendable (TimeSpan) -> Void = { _ = ConditionLocked(()).wait(atMost: $0) { _ in Bool?.none } }
+
+  private static let mostRepetitions: Int64 = 10
+  private static let longestPause = TimeSpan.seconds(20)
+
+  /// The policy for a setting such as `max_retries`. A negative number changes nothing.
+  package func repeating(atMost repetitions: Int64) -> Retries {
+    guard repetitions >= 0 else { return self }
+    var changed = self
+    changed.attempts = Int(min(repetitions, Self.mostRepetitions)) + 1
+    if changed.attempts > attempts { changed.patience = max(patience, Self.longestPause) }
+    return changed
+  }
 
   /// How an attempt failed.
   package enum Failure {
@@ -49,14 +61,30 @@ package struct Retries: Sendable {
         case .success(let response): failure(response)
         case .failure(let error): (error as? HTTPClientError).flatMap { Failure($0) }
         }
-      guard let failed, isIdempotent || failed == .notBegun, WallClock.monotonicNanoseconds() < end else {
-        return try result.get()
-      }
+      guard let failed, isIdempotent || failed == .notBegun else { return try result.get() }
+      let requested = Self.requestedPause(try? result.get())
+      guard WallClock.monotonicNanoseconds() + UInt64(requested.nanoseconds) < end else { return try result.get() }
       // At random, so that clients that failed together do not come back together.
-      pause(TimeSpan(nanoseconds: Int64(longest / 2 + random.below(longest / 2))))
-      longest *= 2
+      pause(max(requested, TimeSpan(nanoseconds: Int64(longest / 2 + random.below(longest / 2)))))
+      longest = min(longest * 2, UInt64(Self.longestPause.nanoseconds))
     }
     return try attempt()
+  }
+
+  /// The same for a request that is safe to repeat as it is.
+  package func send(
+    _ request: OutboundRequest, with http: any HTTPClient,
+    failure: (OutboundResponse) -> Failure? = { Failure(status: $0.status) }
+  ) throws(HTTPClientError) -> OutboundResponse {
+    do { return try send(failure: failure) { try http.send(request) } } catch {
+      throw error as? HTTPClientError ?? HTTPClientError(.interrupted, "\(error)")
+    }
+  }
+
+  /// What `Retry-After` asks for, if it has seconds.
+  private static func requestedPause(_ response: OutboundResponse?) -> TimeSpan {
+    let seconds = response?[header: "Retry-After"].flatMap { UInt32($0) } ?? 0
+    return min(.seconds(Int64(seconds)), longestPause)
   }
 
   /// The same for a download. `receive` gets each byte once, also if a connection breaks in the middle.

@@ -41,6 +41,20 @@ private struct BreakingClient: HTTPClient {
     #expect(pauses.withLock { $0.count } == repetitions)
   }
 
+  @Test(arguments: [(-1, 4), (0, 0), (7, 7), (Int64.max, 10)] as [(Int64, Int)])
+  func aSettingChangesTheNumberOfAttempts(setting: Int64, repetitions: Int) throws {
+    _ = try retries.repeating(atMost: setting).send { OutboundResponse(status: 503) }
+    #expect(pauses.withLock { $0.count == repetitions && $0.allSatisfy { $0 <= .seconds(20) } })
+  }
+
+  @Test(arguments: [("2", [.seconds(2), .seconds(2)]), ("4000000000", [])] as [(String, [TimeSpan])])
+  func theServiceCanAskForAPause(header: String, expected: [TimeSpan]) throws {
+    var brief = Retries.brief
+    brief.pause = retries.pause
+    _ = try brief.send { OutboundResponse(status: 429, headers: [("Retry-After", header)]) }
+    #expect(pauses.withLock { $0 } == expected)
+  }
+
   @Test func aBrokenDownloadGivesEachByteOnce() throws {
     var received: [UInt8] = []
     let receive: (ArraySlice<UInt8>) -> Bool = { bytes in

@@ -96,7 +96,7 @@ let clients = Folder(
     Module("AWSClient", at: "AWS/Client", imports: ["AWSSignature", "HTTPClientAPI", "RequestRetries", "XMLText"]),
     Module("AWSSignature", at: "AWS/Signature", imports: ["Cryptography", "HTTPClientAPI"]),
     Module("Client", imports: ["HTTPClientAPI"]),
-    Module("CloudCredentials", imports: ["Cryptography", "HTTPClientAPI", "JOSE"]),
+    Module("CloudCredentials", imports: ["Cryptography", "HTTPClientAPI", "JOSE", "RequestRetries"]),
     Module("KubernetesClient", imports: ["HTTPClientAPI", "MemoryFiles", "YAML"]),
     Module("LDAPClient", imports: ["CLDAP", "Cryptography", "MemoryFiles", "SocketStream"]),
     Module("MongoDB", imports: ["CMongoDB", "MemoryFiles"]),
@@ -140,11 +140,16 @@ let plugins = Folder(
     .authMethod("AppRole", imports: ["VaultData"], tests: ["EngineFixture"]),
     .authMethod(
       "AWS",
-      imports: ["AWSClient", "AWSSignature", "CAWSCertificates", "VaultData", "X509", "XMLText"],
+      imports: [
+        "AWSClient", "AWSSignature", "CAWSCertificates", "ManagedAccounts", "RequestRetries", "VaultData", "X509",
+        "XMLText",
+      ],
       tests: ["CertificateFixture", "EngineFixture"]),
     .authMethod("Azure", imports: ["JOSE", "TokenIssuers"], tests: ["EngineFixture"]),
     .authMethod("Cert", imports: ["RequestRetries", "X509"], tests: ["CertificateFixture", "EngineFixture"]),
-    .authMethod("GCP", imports: ["CloudCredentials", "JOSE", "TokenIssuers", "VaultData"], tests: ["EngineFixture"]),
+    .authMethod(
+      "GCP", imports: ["CloudCredentials", "JOSE", "ManagedAccounts", "RequestRetries", "TokenIssuers", "VaultData"],
+      tests: ["EngineFixture"]),
     .authMethod("GitHub", imports: ["RequestRetries"], tests: ["EngineFixture"]),
     .authMethod(
       "JWT", imports: ["IdentityTokens", "JOSE", "RequestRetries", "TokenIssuers", "VaultData"],
@@ -154,7 +159,9 @@ let plugins = Folder(
     .authMethod("Userpass", tests: ["EngineFixture"]),
     .engine(
       "AWS",
-      imports: ["AWSClient", "AWSSignature", "ManagedAccounts", "NameTemplates", "VaultData", "XMLText"],
+      imports: [
+        "AWSClient", "AWSSignature", "ManagedAccounts", "NameTemplates", "RequestRetries", "VaultData", "XMLText",
+      ],
       tests: ["EngineFixture"]),
     .engine("Cubbyhole", tests: []),
     .engine(
@@ -181,12 +188,13 @@ let plugins = Folder(
     .seal("AWSKMS", imports: ["AWSClient", "HTTPClientAPI", "SealEnvelope"], tests: ["EngineFixture"]),
     .seal("AzureKeyVault", imports: ["SealEnvelope"], tests: ["EngineFixture"]),
     Module(
-      "SealEnvelope", at: "Seals/Envelope", imports: ["CloudCredentials", "Cryptography", "HTTPClientAPI", "SealAPI"]),
+      "SealEnvelope", at: "Seals/Envelope",
+      imports: ["CloudCredentials", "Cryptography", "HTTPClientAPI", "RequestRetries", "SealAPI"]),
     .seal("GCPCKMS", imports: ["SealEnvelope"], tests: ["EngineFixture"]),
     .seal("PKCS11", imports: ["CPKCS11", "SealEnvelope"], tests: []),
     .seal("Shamir", imports: ["Shamir"], tests: []),
     .seal("Static", tests: []),
-    .seal("Transit", imports: ["HTTPClientAPI", "SealEnvelope"], tests: ["EngineFixture"]),
+    .seal("Transit", imports: ["HTTPClientAPI", "RequestRetries", "SealEnvelope"], tests: ["EngineFixture"]),
     .snapshotStorage(
       "Azure", imports: ["Cryptography", "HTTPClientAPI", "RequestRetries", "XMLText"], tests: ["EngineFixture"]),
     .snapshotStorage(
@@ -343,7 +351,8 @@ let cli = Folder(
     Module(
       "Commands",
       imports: [
-        "AccessPolicy", "Archive", "AWSSignature", "Client", "CommandFramework", "Cryptography", "EngineAPI", "HCL",
+        "AccessPolicy", "Archive", "AWSClient", "AWSSignature", "Client", "CommandFramework", "Cryptography",
+        "EngineAPI", "HCL",
         "HTTPClientAPI", "KubernetesClient", "X509", "YAML",
       ],
       tests: ["ArchiveFixture", "CheckoutFixture", "CommandTable"]),

@@ -1,6 +1,7 @@
 internal import HTTPClientAPI
 internal import JSONText
 internal import Primitives
+internal import RequestRetries
 
 /// Why there is no access token. The text contains no secrets.
 package struct AccessTokenError: Error, Sendable, Equatable, CustomStringConvertible {
@@ -16,50 +17,84 @@ package struct AccessTokenError: Error, Sendable, Equatable, CustomStringConvert
 
 /// Gets access tokens (RFC 6749) for requests to Google Cloud or Azure, and uses each one until it is nearly expired.
 package final class AccessTokens: Sendable {
-  private let issuer: String
-  private let http: any HTTPClient
+  struct Grant: Sendable {
+    let token: String
+    let expires: Timestamp
+  }
+
   private let clock: WallClock
-  private let request: @Sendable (Timestamp) throws(AccessTokenError) -> OutboundRequest
-  private let current = Locked<(token: String, expires: Timestamp)?>(nil)
+  private let fetch: @Sendable (Timestamp) throws(AccessTokenError) -> Grant
+  private let current = Locked<Grant?>(nil)
+
+  init(clock: WallClock, fetch: @escaping @Sendable (Timestamp) throws(AccessTokenError) -> Grant) {
+    self.clock = clock
+    self.fetch = fetch
+  }
 
   /// - Parameters:
   ///   - issuer: its name in messages.
+  ///   - passing: further statuses with which this issuer says that it is not ready yet.
   ///   - request: makes the request for a new token.
-  init(
-    issuer: String, http: any HTTPClient, clock: WallClock,
+  convenience init(
+    issuer: String, passing: [Int] = [], http: any HTTPClient, clock: WallClock,
     request: @escaping @Sendable (Timestamp) throws(AccessTokenError) -> OutboundRequest
   ) {
-    self.issuer = issuer
-    self.http = http
-    self.clock = clock
-    self.request = request
+    self.init(clock: clock) { now throws(AccessTokenError) in
+      let bytes = try Self.send(try request(now), to: issuer, passing: passing, http: http)
+      let body = try? JSONParser.parse(bytes)
+      // Azure's machines send numbers as text, and its App Service names only the end.
+      func number(_ name: String) -> Int64? {
+        body?[name]?.int64Value ?? body?[name]?.stringValue.flatMap { Int64($0) }
+      }
+      let seconds = number("expires_in") ?? number("expires_on").map { max(0, $0) - max(0, now.seconds) } ?? 0
+      return try Self.grant(body?["access_token"], lifetime: .seconds(min(max(0, seconds), 86_400)), issuer, now)
+    }
   }
 
   package func token() throws(AccessTokenError) -> String {
-    let now = clock.now()
-    if let current = current.withLock({ $0 }), now + .minutes(5) < current.expires { return current.token }
-    var request = try request(now)
+    let (now, known) = (clock.now(), current.withLock { $0 })
+    if let known, now + .minutes(5) < known.expires { return known.token }
+    do throws(AccessTokenError) {
+      let new = try fetch(now)
+      current.withLock { $0 = new }
+      return new.token
+    } catch {
+      // The old token works until it expires, and the next request tries again.
+      if let known, clock.now() < known.expires { return known.token }
+      throw error
+    }
+  }
+
+  static func grant(
+    _ token: JSONValue?, lifetime: TimeSpan, _ issuer: String, _ now: Timestamp
+  ) throws(AccessTokenError) -> Grant {
+    guard let token = token?.stringValue, HeaderField.isValue(token), !token.isEmpty else {
+      throw AccessTokenError("\(issuer) gave no access token: its response has none")
+    }
+    return Grant(token: token, expires: now + lifetime)
+  }
+
+  /// Returns the body of a successful response.
+  static func send(
+    _ request: OutboundRequest, to issuer: String, passing: [Int] = [], http: any HTTPClient
+  ) throws(AccessTokenError) -> [UInt8] {
+    var request = request
     request.limits.connect = .seconds(3)
     request.limits.total = .seconds(5)
     request.limits.responseBytes = 256 << 10
+    func failure(_ response: OutboundResponse) -> Retries.Failure? {
+      passing.contains(response.status) ? .notBegun : Retries.Failure(status: response.status)
+    }
     let response: OutboundResponse
-    do throws(HTTPClientError) { response = try http.send(request) } catch {
+    do throws(HTTPClientError) { response = try Retries.brief.send(request, with: http, failure: failure) } catch {
       throw AccessTokenError("\(issuer) gave no access token: \(error)", isTemporary: true)
     }
+    if response.status == 200 { return response.body }
     let body = try? JSONParser.parse(response.body)
-    guard response.status == 200, let token = body?["access_token"]?.stringValue,
-      HeaderField.isValue(token), !token.isEmpty
-    else {
-      let reason = body?["error_description"]?.stringValue ?? body?["error"]?.stringValue ?? ""
-      throw AccessTokenError(
-        "\(issuer) gave no access token: status \(response.status) \(reason)".trimmingWhitespace(),
-        isTemporary: response.status >= 500 || response.status == 429)
-    }
-    // Azure's machines send the number as text.
-    let lifetime = body?["expires_in"]
-    let seconds = lifetime?.int64Value ?? lifetime?.stringValue.flatMap { Int64($0) } ?? 0
-    current.withLock { $0 = (token, now + .seconds(min(max(0, seconds), 86_400))) }
-    return token
+    let reason = body?["error_description"] ?? body?["error"]?["message"] ?? body?["error"]
+    throw AccessTokenError(
+      "\(issuer) gave no access token: status \(response.status) \(reason?.stringValue ?? "")".trimmingWhitespace(),
+      isTemporary: response.status >= 500 || failure(response) != nil)
   }
 
   static func form(_ url: String, _ fields: [(String, String)]) -> OutboundRequest {

@@ -6,7 +6,7 @@ package import Primitives
 internal import SecretMemory
 
 extension AccessTokens {
-  /// Uses the key of a service account.
+  /// Uses the key of a service account. It names no file and no program, so it can come from a request.
   /// - Parameters:
   ///   - accountKey: the key file in JSON.
   ///   - scope: what the token may be used for, such as `https://www.googleapis.com/auth/cloudkms`.
@@ -14,11 +14,11 @@ extension AccessTokens {
   package static func google(
     accountKey: String, scope: String, tokenURL standardURL: String? = nil, http: any HTTPClient, clock: WallClock
   ) throws(AccessTokenError) -> AccessTokens {
-    guard let file = try? JSONParser.parse(accountKey), let email = file["client_email"]?.stringValue,
-      let pem = file["private_key"]?.stringValue, let block = PEM.first(in: pem),
-      let key = try? AsymmetricKey(pkcs8: SecretBytes(copying: block.bytes)),
-      let tokenURL = file["token_uri"]?.stringValue ?? standardURL
+    guard let file = try? JSONParser.parse(accountKey), (file["type"] ?? "service_account") == "service_account",
+      let email = file["client_email"]?.stringValue, let tokenURL = file["token_uri"]?.stringValue ?? standardURL
     else { throw AccessTokenError("the Google credentials are not the key file of a service account") }
+    guard let pem = file["private_key"]?.stringValue, let key = try? AsymmetricKey(pem: SecretBytes(copying: pem.utf8))
+    else { throw AccessTokenError("the private_key in the key file of the Google service account cannot be read") }
     return AccessTokens(issuer: "Google", http: http, clock: clock) { now throws(AccessTokenError) in
       let claims: JSONObject = [
         "iss": .string(email), "scope": .string(scope), "aud": .string(tokenURL), "iat": .int(now.seconds),

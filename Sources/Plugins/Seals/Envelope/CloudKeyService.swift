@@ -2,6 +2,7 @@ package import CloudCredentials
 package import HTTPClientAPI
 package import JSONText
 internal import Primitives
+internal import RequestRetries
 package import SealAPI
 
 /// Calls the key service of Google Cloud or Azure.
@@ -29,7 +30,7 @@ package struct CloudKeyService: Sendable {
     request.limits.total = .seconds(5)
     request.limits.responseBytes = 256 << 10
     let response: OutboundResponse
-    do throws(HTTPClientError) { response = try http.send(request) } catch {
+    do throws(HTTPClientError) { response = try Retries.brief.send(request, with: http) } catch {
       throw .unavailable("\(name): \(error)")
     }
     let body = (try? JSONParser.parse(response.body)) ?? .null

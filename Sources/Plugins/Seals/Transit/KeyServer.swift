@@ -1,6 +1,7 @@
 internal import HTTPClientAPI
 internal import JSONText
 internal import Primitives
+internal import RequestRetries
 internal import SealAPI
 internal import SecretMemory
 
@@ -37,7 +38,7 @@ struct KeyServer: Sendable {
     // A standby may lead to the active node.
     request.maxRedirects = 1
     let response: OutboundResponse
-    do throws(HTTPClientError) { response = try http.send(request) } catch {
+    do throws(HTTPClientError) { response = try Retries.brief.send(request, with: http) } catch {
       throw error.kind == .invalidRequest ? .refused("\(address): \(error)") : .unavailable("\(address): \(error)")
     }
     let body = (try? JSONParser.parse(response.body)) ?? .null

@@ -62,6 +62,38 @@ private let now = Timestamp(seconds: 1_800_000_000)
     #expect(http.requests.first?.proxy == OutboundProxy.none)
   }
 
+  @Test func azureApplicationProvesItselfWithACertificate() throws {
+    let key = try AsymmetricKey.generate(.rsa(bits: 2048))
+    let pem = try key.pkcs8().withBytes { PEM.encode("PRIVATE KEY", Array($0)) } + PEM.encode("CERTIFICATE", [1, 2])
+    let url = "http://login.test/tenant/oauth2/v2.0/token"
+    let http = ScriptedHTTPClient([.init("POST", url, .json(#"{"access_token":"t"}"#))])
+    let tokens = AccessTokens.azure(
+      AccessTokens.AzureApplication(tenantID: "tenant", clientID: "app", proof: .certificate({ pem }, .seeded(1))),
+      authority: "http://login.test", resource: "https://vault.test", http: http, clock: WallClock { now })
+    #expect(try tokens.token() == "t")
+    let form = String(decoding: http.requests.first?.body ?? [], as: UTF8.self)
+    let assertion = try #require(SignedToken(String(form.split(separator: "=").last ?? "")))
+    #expect(assertion.isSigned(by: key, algorithm: .rs256) && assertion.claims["aud"] == .string(url))
+    #expect(assertion.header["x5t"] == "DKYj4oVfLHXIQq0wL-gg5BtNGX0")
+  }
+
+  @Test func aTokenOfAnAppServiceServesUntilItExpires() throws {
+    let time = Locked(now)
+    let url = "http://app.test/token?api-version=2019-08-01&resource=r"
+    let answer = OutboundResponse.json(#"{"access_token":"t","expires_on":"\#(now.seconds + 600)"}"#)
+    let http = ScriptedHTTPClient([.init("GET", url, .json("", status: 429)), .init("GET", url, answer)])
+    let tokens = AccessTokens.azure(
+      endpoint: "http://app.test/token", header: SecretBytes(copying: "h".utf8), clientID: "", resource: "r",
+      http: http,
+      clock: WallClock { time.withLock { $0 } })
+    #expect(try tokens.token() == "t")
+    #expect(http.requests.last?.headers.map(\.value) == ["h"])
+    time.withLock { $0 = now + .minutes(9) }
+    #expect(try tokens.token() == "t")
+    time.withLock { $0 = now + .minutes(10) }
+    #expect(throws: AccessTokenError.self) { try tokens.token() }
+  }
+
   @Test(arguments: [(400, false), (503, true)])
   func refusalsSayWhetherToTryAgain(status: Int, isTemporary: Bool) {
     let http = ScriptedHTTPClient { (_: OutboundRequest) throws(HTTPClientError) in

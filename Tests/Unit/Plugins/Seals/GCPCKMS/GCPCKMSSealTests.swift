@@ -61,6 +61,16 @@ private func seal(_ http: any HTTPClient, keyRing: String = "r/../s") -> GCPCKMS
     #expect(seal.isRewrapDue(sealed))
   }
 
+  @Test func failuresThatPassAreRepeated() throws {
+    let (service, count) = (emulation(version: Locked(1)), Locked(0))
+    let http = ScriptedHTTPClient { (request: OutboundRequest) throws(HTTPClientError) in
+      count.withLock { $0 += 1 }
+      return count.withLock { $0 % 2 == 1 } ? .json("", status: 503) : try service.send(request)
+    }
+    try seal(http).check()
+    #expect(http.requests.count == 4)
+  }
+
   @Test func errorsSayWhetherToTryAgain() {
     let missing = seal(emulation(version: Locked(1)), keyRing: "other")
     #expect(throws: SealError.refused("Google Cloud KMS refused the request: status 404: no such key")) {

@@ -92,11 +92,19 @@ private final class OtherServer: Sendable {
     let http = other.http
     let seal = other.seal(http)
     other.state.withLock { $0.failure = .json(#"{"errors":["sealed"]}"#, status: 503) }
-    for (seconds, count) in [(0, 1), (59, 1), (60, 2)] as [(Int64, Int)] {
+    for (seconds, count) in [(0, 3), (59, 3), (60, 6)] as [(Int64, Int)] {
       other.now.withLock { $0 = Timestamp(seconds: 1_800_000_000 + seconds) }
       seal.maintain()
       #expect(http.requests.count == count)
     }
+  }
+
+  @Test func aFailureThatPassesIsRepeated() throws {
+    let url = "http://other.test/v1/kms/transit/encrypt/unseal"
+    let http = ScriptedHTTPClient([
+      .init("PUT", url, .json("", status: 502)), .init("PUT", url, .json(#"{"data":{"ciphertext":"vault:v1:AA=="}}"#)),
+    ])
+    #expect(try OtherServer().seal(http, renews: false).wrap(rootKey).keyID == "kms/transit/unseal:v1")
   }
 
   @Test func errorsNameTheReason() {

@@ -23,8 +23,15 @@ def pytest_configure():
     # The programs of Kubernetes need more processor time than Coffer, and much of it for their garbage collector.
     os.environ.setdefault("GOGC", "400")
     # The settings of whoever runs the tests must not lead a command to a real server.
-    for name in [name for name in os.environ if name.startswith(("VAULT_", "BAO_", "KUBECONFIG"))]:
+    for name in [name for name in os.environ if name.startswith(("VAULT_", "BAO_", "KUBECONFIG", "AWS_", "GOOGLE_"))]:
         del os.environ[name]
+    # Without an access key, mounts and commands look for the credentials of the user and the machine.
+    os.environ.update(
+        AWS_EC2_METADATA_DISABLED="true",
+        AWS_CONFIG_FILE=os.devnull,
+        AWS_SHARED_CREDENTIALS_FILE=os.devnull,
+        CLOUDSDK_CONFIG=os.devnull,
+    )
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -41,7 +41,7 @@ enum Parts {
     TokenMethod.type,
 
     // Secrets engines.
-    AWSSecrets.type { AWSAddresses.accounts($0, region: $1) },
+    AWSSecrets.type(AWSAddresses.mounts),
     Database.type,
     KV.type,
     KubernetesSecrets.type,
@@ -53,7 +53,7 @@ enum Parts {
     Transit.type,
 
     // Auth methods.
-    AWSLogins.type(ownCredentials: AWSAddresses.ownCredentials) { AWSAddresses.accounts($0, region: $1) },
+    AWSLogins.type(AWSAddresses.mounts),
     AzureLogins.type { AzureAccess.tokenAuthority(environment: $0, tenantID: $1) },
     GCPLogins.type(GoogleAccess.logins),
     AppRole.type,

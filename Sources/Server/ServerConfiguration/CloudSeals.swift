@@ -6,7 +6,7 @@ package struct GCPCKMSSealStanza: Sendable, Equatable {
   package var region: String
   package var keyRing: String
   package var key: String
-  /// The path of the key file of a service account, or its content. Empty if the machine or the pod has an account.
+  /// The path of a file with credentials, or its content. Empty if the machine or the pod has an account.
   /// Never log it.
   package var credentials = ""
   /// Nil for the address of Google Cloud.
@@ -44,9 +44,9 @@ extension RemoteSealReader {
       region: try required(stanza, "region", "GOOGLE_REGION", keys),
       keyRing: try required(stanza, "key_ring", "VAULT_GCPCKMS_SEAL_KEY_RING", keys),
       key: try required(stanza, "crypto_key", "VAULT_GCPCKMS_SEAL_CRYPTO_KEY", keys))
-    let configured = try stanza.string("credentials")
+    let configured = try text(stanza, "credentials")
     seal.credentials =
-      variable("GOOGLE_CREDENTIALS") ?? variable("GOOGLE_APPLICATION_CREDENTIALS") ?? configured ?? ""
+      variable("GOOGLE_CREDENTIALS") ?? configured ?? variable("GOOGLE_APPLICATION_CREDENTIALS") ?? ""
     seal.endpoint = try endpoint(stanza)
     return seal
   }
@@ -88,7 +88,7 @@ extension RemoteSealReader {
   }
 
   private func endpoint(_ stanza: Stanza) throws(ConfigurationError) -> String? {
-    guard let url = try stanza.string("endpoint") else { return nil }
+    guard let url = try text(stanza, "endpoint") else { return nil }
     guard url.hasPrefix("https://") || url.hasPrefix("http://") else {
       throw stanza.error("\"endpoint\" must begin with https:// or http://", at: "endpoint")
     }

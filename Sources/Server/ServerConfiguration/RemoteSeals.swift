@@ -20,13 +20,21 @@ package struct TransitSealStanza: Sendable, Equatable {
 /// `seal "awskms"`: a key of AWS KMS.
 package struct AWSKMSSealStanza: Sendable, Equatable {
   package var keyID: String
-  package var region: String
+  /// Nil for that of the profile in the shared files of AWS.
+  package var region: String?
   /// Nil for the region's own address.
   package var endpoint: String?
   /// Empty if the environment, the pod or the machine has the credentials. Never log them.
   package var accessKey = ""
   package var secretKey = ""
   package var sessionToken = ""
+  /// A profile in a file like `~/.aws/credentials`.
+  package var credentialsFile = ""
+  package var profile = ""
+  /// A role to assume, with the web identity token in the file or with the other credentials.
+  package var role = ""
+  package var sessionName = ""
+  package var tokenFile = ""
 }
 
 /// Reads the stanzas of seals whose key another system keeps. The environment can complete and override them, as in
@@ -38,7 +46,7 @@ struct RemoteSealReader {
     // A server's environment often has VAULT_ADDR and VAULT_TOKEN for commands, so the stanza comes first for the
     // connection.
     let connection = { (key: String, name: String) throws(ConfigurationError) in
-      try stanza.string(key) ?? variable(name)
+      try text(stanza, key) ?? variable(name)
     }
     func required(_ key: String, _ value: String?, _ name: String) throws(ConfigurationError) -> String {
       guard let value else {
@@ -74,11 +82,10 @@ struct RemoteSealReader {
       throw stanza.error(
         "\"kms_key_id\" is required, here or in VAULT_AWSKMS_SEAL_KEY_ID\(stanza.unknownKeys(Self.awsKMSKeys))")
     }
-    let region = try stanza.string("region")
+    let region = try text(stanza, "region")
     var seal = AWSKMSSealStanza(
       keyID: keyID,
-      region: variable("AWS_REGION") ?? variable("AWS_DEFAULT_REGION") ?? region ?? Self.region(ofKey: keyID)
-        ?? "us-east-1")
+      region: variable("AWS_REGION") ?? variable("AWS_DEFAULT_REGION") ?? region ?? Self.region(ofKey: keyID))
     seal.endpoint =
       try overridden(stanza, "endpoint", "AWS_KMS_ENDPOINT") ?? variable("AWS_ENDPOINT_URL_KMS")
       ?? variable("AWS_ENDPOINT_URL")
@@ -88,12 +95,25 @@ struct RemoteSealReader {
     if seal.accessKey.isEmpty != seal.secretKey.isEmpty {
       throw stanza.error("\"access_key\" and \"secret_key\" must be set together")
     }
+    seal.credentialsFile = try stanza.string("shared_creds_filename") ?? ""
+    seal.profile = try stanza.string("shared_creds_profile") ?? ""
+    seal.role = try stanza.string("role_arn") ?? ""
+    seal.sessionName = try stanza.string("role_session_name") ?? ""
+    seal.tokenFile = try stanza.string("web_identity_token_file") ?? ""
+    if !seal.tokenFile.isEmpty, seal.role.isEmpty, variable("AWS_ROLE_ARN") == nil {
+      throw stanza.error("\"web_identity_token_file\" needs \"role_arn\"", at: "web_identity_token_file")
+    }
     return seal
+  }
+
+  /// As in Vault, an empty text is the same as none.
+  func text(_ stanza: Stanza, _ key: String) throws(ConfigurationError) -> String? {
+    try stanza.string(key).flatMap { $0.isEmpty ? nil : $0 }
   }
 
   /// The variable's value, or the stanza's if it has none.
   func overridden(_ stanza: Stanza, _ key: String, _ name: String) throws(ConfigurationError) -> String? {
-    let configured = try stanza.string(key)
+    let configured = try text(stanza, key)
     return variable(name) ?? configured
   }
 
@@ -129,5 +149,8 @@ struct RemoteSealReader {
       "tls_client_key", "tls_server_name", "tls_skip_verify",
     ])
   static let awsKMSKeys = keySupport(
-    used: SealReader.automaticKeys + ["region", "kms_key_id", "endpoint", "access_key", "secret_key", "session_token"])
+    used: SealReader.automaticKeys + [
+      "region", "kms_key_id", "endpoint", "access_key", "secret_key", "session_token", "shared_creds_filename",
+      "shared_creds_profile", "role_arn", "role_session_name", "web_identity_token_file",
+    ])
 }

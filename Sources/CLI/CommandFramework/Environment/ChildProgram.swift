@@ -1,14 +1,14 @@
 internal import Glibc
 internal import MemoryFiles
-internal import Primitives
+package import Primitives
 internal import SecretMemory
 
 /// Runs a program with standard input, and returns its standard output.
 ///
 /// Both are files in memory, so secrets in them never reach a disk. Unlike with pipes, it does not matter in which
 /// order the program reads and writes, and whether a process that it leaves behind keeps them open.
-enum ChildProgram {
-  static func run(_ command: [String], input: [UInt8], limit: TimeSpan? = nil) -> Result<[UInt8], FileError> {
+package enum ChildProgram {
+  package static func run(_ command: [String], input: [UInt8], limit: TimeSpan? = nil) -> Result<[UInt8], FileError> {
     let path = command.first ?? ""
     guard let source = MemoryFile(SecretBytes(copying: input)), let output = MemoryFile(SecretBytes(copying: [])),
       let errors = MemoryFile(SecretBytes(copying: []))

@@ -62,9 +62,7 @@ extension LoginMethod {
         body["jwt"] = .string(String(decoding: bytes, as: UTF8.self))
       }
     case .aws:
-      body = try AWSLogin(
-        settings: data, variables: call.environment.variables, now: call.environment.clock.now()
-      ).body()
+      body = try AWSLogin(settings: data, environment: call.environment).body()
     case .azure, .gcp: if body["jwt"] == nil { throw .remote("Error authenticating: 'jwt' must be supplied") }
     case .cert: break
     }

@@ -1,35 +1,39 @@
 internal import AWSClient
-internal import AWSMethod
+internal import AWSSignature
 internal import CommandFramework
 internal import HTTPClientAPI
 internal import Primitives
 
-/// The addresses of AWS. Only the program knows them, so tests of its parts cannot reach AWS.
-enum AWSAddresses {
-  static func service(_ name: String, region: String) -> String {
-    "https://\(name).\(region).amazonaws.com" + (region.hasPrefix("cn-") ? ".cn" : "")
+/// The addresses of AWS, and the server's identity there.
+struct AWSAddresses {
+  let environment: StringMap<String>
+
+  /// For the secrets engine and the auth method.
+  static let mounts: AWSAccess = {
+    let addresses = AWSAddresses(environment: CommandEnvironment.processVariables())
+    return AWSAccess(
+      address: { service, region in
+        // Not AWS_ENDPOINT_URL, which is often that of another provider's storage.
+        let custom = addresses.environment["AWS_ENDPOINT_URL_" + service.uppercased()] ?? ""
+        return custom.isEmpty ? addresses.service(service, region: region) : AWSEndpoint.url(custom)
+      }, ownCredentials: { addresses.credentials(region: $0, http: $1).source() },
+      ownRegion: { addresses.region() })
+  }()
+
+  func service(_ name: String, region: String) -> String {
+    let usesFIPS = environment["AWS_USE_FIPS_ENDPOINT"]?.lowercased() == "true"
+    return "https://" + AWSPartition.host(of: name, region: region, usesFIPS: usesFIPS)
   }
 
-  /// IAM has one address for all regions but those of China. STS also has one without a region.
-  static func accounts(_ service: String, region: String) -> String {
-    if region.isEmpty { return "https://\(service).amazonaws.com" }
-    return service == "iam" && !region.hasPrefix("cn-")
-      ? "https://iam.amazonaws.com" : self.service(service, region: region)
+  /// That of the environment or the profile.
+  func region(_ settings: CredentialSettings = CredentialSettings()) -> String? {
+    credentials(region: "", http: UnavailableHTTPClient()).configuredRegion(settings)
   }
 
-  /// The credentials of the server's machine or pod, for mounts without an access key.
-  static let ownCredentials: AWSLogins.OwnCredentials = { region, http in
-    credentials(region: region, environment: CommandEnvironment.processVariables(), http: http).source()
-  }
-
-  static func credentials(
-    region: String, environment: StringMap<String>, http: any HTTPClient
-  ) -> CredentialChain {
+  func credentials(region: String, http: any HTTPClient) -> CredentialChain {
     CredentialChain(
-      environment: environment, region: region,
-      services: CredentialServices(
-        securityTokens: { service("sts", region: $0) + "/" }, instanceMetadata: "http://169.254.169.254",
-        containerMetadata: "http://169.254.170.2"), http: http, clock: .system,
-      readFile: { path in try? FileAccess.system.read(path).get() })
+      environment: environment, region: region, services: .aws(environment: environment), http: http, clock: .system,
+      readFile: { path in try? FileAccess.system.read(path).get() },
+      runProgram: { words, limit in Blocking.run { try? ChildProgram.run(words, input: [], limit: limit).get() } })
   }
 }

@@ -44,7 +44,8 @@ struct AzureAccess {
     return host.hasSuffix("/") ? String(host.dropLast()) : host
   }
 
-  /// Uses the first of these that exist: the client secret, the identity of the pod, the identity of the machine.
+  /// Uses the first of these that exist: the client secret, a certificate, the identity of the pod, and the managed
+  /// identity of the application or machine.
   /// - Parameter resource: the URL of the service that the token is for.
   func tokens(
     tenantID: String, clientID: String, clientSecret: String, cloud: Cloud, resource: String
@@ -52,14 +53,25 @@ struct AzureAccess {
     let proof: AccessTokens.AzureApplication.Proof
     if !clientSecret.isEmpty {
       proof = .secret(SecretBytes(copying: clientSecret.utf8))
+    } else if let path = variable("AZURE_CLIENT_CERTIFICATE_PATH"), !tenantID.isEmpty, !clientID.isEmpty {
+      proof = .certificate({ Self.read(path) }, .system)
     } else if let path = variable("AZURE_FEDERATED_TOKEN_FILE"), !tenantID.isEmpty, !clientID.isEmpty {
-      proof = .federatedToken { (try? FileAccess.system.read(path).get()).map { String(decoding: $0, as: UTF8.self) } }
+      proof = .federatedToken { Self.read(path) }
+    } else if let endpoint = variable("IDENTITY_ENDPOINT"), let header = variable("IDENTITY_HEADER") {
+      return .azure(
+        endpoint: endpoint, header: SecretBytes(copying: header.utf8), clientID: clientID, resource: resource,
+        http: http, clock: .system)
     } else {
-      return .azure(metadata: Self.metadata, clientID: clientID, resource: resource, http: http, clock: .system)
+      let metadata = variable("AZURE_POD_IDENTITY_AUTHORITY_HOST")?.withoutTrailingSlash ?? Self.metadata
+      return .azure(metadata: metadata, clientID: clientID, resource: resource, http: http, clock: .system)
     }
     return .azure(
       AccessTokens.AzureApplication(tenantID: tenantID, clientID: clientID, proof: proof), authority: authority(cloud),
       resource: resource, http: http, clock: .system)
+  }
+
+  private static func read(_ path: String) -> String? {
+    (try? FileAccess.system.read(path).get()).map { String(decoding: $0, as: UTF8.self) }
   }
 
   private func variable(_ name: String) -> String? { environment[name].flatMap { $0.isEmpty ? nil : $0 } }

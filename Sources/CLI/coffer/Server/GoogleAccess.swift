@@ -10,6 +10,7 @@ struct GoogleAccess {
   static let keyManagement = "https://cloudkms.googleapis.com"
   static let storage = "https://storage.googleapis.com"
   private static let tokenURL = "https://oauth2.googleapis.com/token"
+  private static let scopes = "https://www.googleapis.com/auth/"
 
   /// For the auth method `gcp`.
   static let logins = GoogleCloud(
@@ -29,27 +30,41 @@ struct GoogleAccess {
   let environment: StringMap<String>
   let http: any HTTPClient
 
+  /// For settings that come through the API. They cannot name files or programs.
   /// - Parameters:
-  ///   - accountKey: the content of a service account's key file. Empty for the file that
-  ///     `GOOGLE_APPLICATION_CREDENTIALS` names or, without it, the account of the machine or the pod.
+  ///   - accountKey: the content of a service account's key file. Empty for the server's own account.
   ///   - scope: the name of a service, such as `cloudkms`.
   func tokens(accountKey: String, scope: String) throws(AccessTokenError) -> AccessTokens {
-    let scope = "https://www.googleapis.com/auth/" + scope
-    var accountKey = accountKey
-    if accountKey.isEmpty, let path = variable("GOOGLE_APPLICATION_CREDENTIALS") {
-      accountKey = try Self.read(path)
-    }
-    if accountKey.isEmpty {
+    if accountKey.isEmpty { return try ownTokens(configured: "", scope: scope) }
+    return try .google(
+      accountKey: accountKey, scope: Self.scopes + scope, tokenURL: Self.tokenURL, http: http, clock: .system)
+  }
+
+  /// Uses the first of these that exist: the configured credentials, the file that `GOOGLE_APPLICATION_CREDENTIALS`
+  /// names, the file of `gcloud`, and the account of the machine or the pod.
+  /// - Parameter configured: a path or the content of a file, only from the server's configuration.
+  func ownTokens(configured: String, scope: String) throws(AccessTokenError) -> AccessTokens {
+    let content: String
+    if configured.trimmingWhitespace().hasPrefix("{") {
+      content = configured
+    } else if let path = configured.isEmpty ? variable("GOOGLE_APPLICATION_CREDENTIALS") : configured {
+      content = try Self.read(path)
+    } else if let folder = variable("CLOUDSDK_CONFIG") ?? variable("HOME").map({ $0 + "/.config/gcloud" }),
+      let text = try? Self.read(folder + "/application_default_credentials.json")
+    {
+      content = text
+    } else {
       let host = variable("GCE_METADATA_HOST") ?? "metadata.google.internal"
       return .google(metadata: "http://" + host, http: http, clock: .system)
     }
-    return try .google(accountKey: accountKey, scope: scope, tokenURL: Self.tokenURL, http: http, clock: .system)
-  }
-
-  /// The key file that the server's configuration contains or names. Only for texts from there: clients of the API must
-  /// not choose files of the server.
-  static func configuredKey(_ text: String) throws(AccessTokenError) -> String {
-    text.isEmpty || text.trimmingWhitespace().hasPrefix("{") ? text : try read(text)
+    let run: GoogleCredentialFiles.Run = { words, variables, limit in
+      let command = ["/usr/bin/env"] + variables.map { "\($0.key)=\($0.value)" } + words
+      return Blocking.run { try? ChildProgram.run(command, input: [], limit: limit).get() }
+    }
+    return try GoogleCredentialFiles(
+      tokenURL: Self.tokenURL, http: http, clock: .system, readFile: { try? FileAccess.system.read($0).get() },
+      runProgram: variable("GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES") == "1" ? run : nil
+    ).tokens(content, scope: Self.scopes + scope)
   }
 
   private static func read(_ path: String) throws(AccessTokenError) -> String {

@@ -66,7 +66,7 @@ struct SealFactory {
     let access = GoogleAccess(environment: environment, http: http)
     let tokens: AccessTokens
     do throws(AccessTokenError) {
-      tokens = try access.tokens(accountKey: try GoogleAccess.configuredKey(stanza.credentials), scope: "cloudkms")
+      tokens = try access.ownTokens(configured: stanza.credentials, scope: "cloudkms")
     } catch { throw .refused("\(error)") }
     return GCPCKMSSeal(
       service: CloudKeyService("Google Cloud KMS", tokens: tokens, http: http),
@@ -99,16 +99,22 @@ struct SealFactory {
   }
 
   private func awsKMS(_ stanza: AWSKMSSealStanza) -> AWSKMSSeal {
-    var keys: AWSKeys?
+    var settings = CredentialSettings()
     if !stanza.accessKey.isEmpty {
-      keys = AWSKeys(
+      settings.keys = AWSKeys(
         accessKeyID: stanza.accessKey, secretKey: SecretBytes(copying: stanza.secretKey.utf8),
         sessionToken: stanza.sessionToken)
     }
+    settings.file = stanza.credentialsFile
+    settings.profile = stanza.profile
+    settings.role = stanza.role
+    settings.session = stanza.sessionName
+    settings.tokenFile = stanza.tokenFile
+    let aws = AWSAddresses(environment: environment)
+    let region = stanza.region ?? aws.region(settings) ?? AWSPartition.standard.usersRegion
     let service = AWSService(
-      "kms", region: stanza.region, endpoint: stanza.endpoint ?? AWSAddresses.service("kms", region: stanza.region),
-      credentials: AWSAddresses.credentials(region: stanza.region, environment: environment, http: http)
-        .source(configured: keys), http: http, clock: .system)
+      "kms", region: region, endpoint: stanza.endpoint ?? aws.service("kms", region: region),
+      credentials: aws.credentials(region: region, http: http).source(settings), http: http, clock: .system)
     return AWSKMSSeal(service: KeyManagementService(service), keyID: stanza.keyID, random: .system)
   }
 }

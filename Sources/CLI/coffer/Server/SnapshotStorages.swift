@@ -94,14 +94,15 @@ struct SnapshotStorages {
     encryption: [(name: String, value: String)] = []
   ) -> Bucket {
     func first(_ candidates: String?...) -> String { candidates.compactMap { $0 }.first { !$0.isEmpty } ?? "" }
-    let region = first(region, environment["AWS_REGION"], environment["AWS_DEFAULT_REGION"], "us-east-1")
+    let aws = AWSAddresses(environment: environment)
+    let region = first(region, environment["AWS_REGION"], environment["AWS_DEFAULT_REGION"], aws.region(), "us-east-1")
     let custom = first(endpoint, environment["AWS_ENDPOINT_URL_S3"], environment["AWS_ENDPOINT_URL"])
     // The certificate of AWS does not cover bucket names with dots.
     let isInPath = isInPath || !custom.isEmpty || name.utf8.contains(UInt8(ascii: "."))
-    let address = custom.isEmpty ? AWSAddresses.service(isInPath ? "s3" : name + ".s3", region: region) : custom
+    let address = custom.isEmpty ? aws.service(isInPath ? "s3" : name + ".s3", region: region) : custom
     let credentials: any AWSCredentialSource =
       keys.map { FixedCredentials($0) }
-      ?? AWSAddresses.credentials(region: region, environment: environment, http: http).source()
+      ?? aws.credentials(region: region, http: http).source()
     var service = AWSService(
       "s3", region: region, endpoint: address, credentials: credentials, http: http, clock: .system)
     service.retries = .patient

@@ -19,8 +19,8 @@ package struct AWSService: Sendable {
     _ name: String, region: String, endpoint: String, credentials: any AWSCredentialSource, http: any HTTPClient,
     clock: WallClock
   ) {
-    signer = RequestSigner(region: region, service: name)
-    self.endpoint = endpoint.withoutTrailingSlash
+    signer = RequestSigner(region: name == "iam" ? AWSPartition(region: region).usersRegion : region, service: name)
+    self.endpoint = AWSEndpoint.url(endpoint)
     self.credentials = credentials
     self.http = http
     self.clock = clock
@@ -51,14 +51,17 @@ package struct AWSService: Sendable {
 
   private static let throttlingCodes: StringSet = [
     "Throttling", "ThrottlingException", "RequestLimitExceeded", "RequestThrottled", "SlowDown",
-    "TooManyRequestsException", "ConcurrentModification",
+    "TooManyRequestsException", "ConcurrentModification", "ThrottledException", "RequestThrottledException",
+    "EC2ThrottledException", "LimitExceededException", "BandwidthLimitExceeded", "PriorRequestNotComplete",
   ]
 
   /// Many services of AWS use status 400 for failures that pass, and S3 can even report one after status 200.
-  static func passingFailure(_ response: OutboundResponse) -> Retries.Failure? {
+  package static func passingFailure(_ response: OutboundResponse) -> Retries.Failure? {
     let code = errorCode(response) ?? ""
     if throttlingCodes.contains(code) { return .notBegun }
-    if ["RequestTimeout", "InternalError", "IDPCommunicationError"].contains(code) { return .unknown }
+    if ["RequestTimeout", "RequestTimeoutException", "InternalError", "IDPCommunicationError"].contains(code) {
+      return .unknown
+    }
     return Retries.Failure(status: response.status)
   }
 

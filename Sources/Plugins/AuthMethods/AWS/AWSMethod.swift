@@ -1,6 +1,5 @@
 package import AWSClient
 package import EngineAPI
-package import HTTPClientAPI
 internal import JSONText
 internal import Primitives
 internal import StorageAPI
@@ -11,18 +10,9 @@ internal import TokenParameters
 /// A user or role signs a GetCallerIdentity request but does not send it (the type `iam`). The server sends it to AWS,
 /// which answers who the client is. A machine shows a document about itself that AWS has signed (`ec2`).
 package enum AWSLogins {
-  /// The credentials of the server's own machine.
-  package typealias OwnCredentials = @Sendable (_ region: String, _ http: any HTTPClient) -> any AWSCredentialSource
-
-  /// - Parameters:
-  ///   - address: the URL of `ec2`, `iam` or `sts` for mounts without endpoints of their own. The region can be empty.
-  ///   - ownCredentials: count for checks of machines where a mount has no access key.
-  package static func type(
-    ownCredentials: @escaping OwnCredentials,
-    address: @escaping @Sendable (_ service: String, _ region: String) -> String
-  ) -> EngineType {
+  package static func type(_ aws: AWSAccess) -> EngineType {
     EngineType(name: "aws", mountClass: .auth, version: "v1.0.0+builtin.coffer") {
-      MountedEngine(AWSMethod(context: $0, address: address, ownCredentials: ownCredentials))
+      MountedEngine(AWSMethod(context: $0, address: aws.address, ownCredentials: aws.ownCredentials))
     }
   }
 }
@@ -44,14 +34,14 @@ final class AWSMethod: Engine {
 
   let context: MountContext
   let address: @Sendable (_ service: String, _ region: String) -> String
-  private let ownCredentials: AWSLogins.OwnCredentials?
+  private let ownCredentials: AWSAccess.Credentials?
   private let roleCache = DecodedRecords<AWSRole>()
   private let certificateCache = DecodedRecords<CertificateRecord>()
   private let access = Locked<ServerAccess?>(nil)
 
   init(
     context: MountContext, address: @escaping @Sendable (_ service: String, _ region: String) -> String,
-    ownCredentials: AWSLogins.OwnCredentials? = nil
+    ownCredentials: AWSAccess.Credentials? = nil
   ) {
     self.context = context
     self.ownCredentials = ownCredentials

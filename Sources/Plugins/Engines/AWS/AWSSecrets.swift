@@ -1,3 +1,4 @@
+package import AWSClient
 package import EngineAPI
 internal import JSONText
 internal import ManagedAccounts
@@ -7,12 +8,9 @@ internal import StorageAPI
 /// The AWS engine. It issues temporary credentials of roles, creates IAM users on demand, and rotates the access keys
 /// of existing users.
 package enum AWSSecrets {
-  /// - Parameter address: the URL of `iam` or `sts` in a region, for mounts without endpoints of their own.
-  package static func type(
-    address: @escaping @Sendable (_ service: String, _ region: String) -> String
-  ) -> EngineType {
+  package static func type(_ aws: AWSAccess) -> EngineType {
     EngineType(name: "aws", mountClass: .secret, version: "v1.0.0+builtin.coffer") {
-      MountedEngine(AWSMount(context: $0, address: address))
+      MountedEngine(AWSMount(context: $0, aws: aws))
     }
   }
 }
@@ -30,14 +28,16 @@ struct AWSMount: Engine {
   static let routes = configurationRoutes + roleRoutes + credentialRoutes + staticRoleRoutes
 
   let context: MountContext
-  let address: @Sendable (_ service: String, _ region: String) -> String
+  let aws: AWSAccess
+  /// The server's own credentials for the current region, which are kept until they expire.
+  let ownSources = Locked<StringMap<any AWSCredentialSource>>([:])
   let creations: AccountCreations
   let rotations = PasswordRotations()
   var storage: StorageView { context.storage }
 
-  init(context: MountContext, address: @escaping @Sendable (_ service: String, _ region: String) -> String) {
+  init(context: MountContext, aws: AWSAccess) {
     self.context = context
-    self.address = address
+    self.aws = aws
     creations = AccountCreations(context)
   }
 

@@ -16,10 +16,13 @@ struct QueryService: Sendable {
 
   let kind: Kind
   private let service: AWSService
+  /// They are asked in turn while the ones before are unavailable.
+  private let fallbacks: [AWSService]
 
-  init(_ kind: Kind, _ service: AWSService) {
+  init(_ kind: Kind, _ service: AWSService, fallbacks: [AWSService] = []) {
     self.kind = kind
     self.service = service
+    self.fallbacks = fallbacks
   }
 
   typealias Parameters = [(name: String, value: String)]
@@ -28,6 +31,34 @@ struct QueryService: Sendable {
   @discardableResult
   func call(
     _ action: String, _ parameters: Parameters, accepting accepted: String = ""
+  ) throws(AccountError) -> XMLDocument {
+    var current = service
+    for next in fallbacks {
+      do throws(AccountError) { return try call(current, action, parameters, accepted) } catch {
+        guard error.isUnavailable else { throw error }
+      }
+      current = next
+    }
+    return try call(current, action, parameters, accepted)
+  }
+
+  /// The texts of an element in all pages of a list.
+  func all(_ element: String, of action: String, _ parameters: Parameters) throws(AccountError) -> [String] {
+    var (found, marker): ([String], Parameters) = ([], [])
+    for _ in 0..<Self.maximumPages {
+      let page = try call(action, parameters + marker)
+      found += page.texts(element)
+      guard page.text("IsTruncated") == "true" else { return found }
+      guard let next = page.text("Marker") else { break }
+      marker = [("Marker", next)]
+    }
+    throw AccountError("AWS did not return the whole list for \(action)", isUnavailable: true)
+  }
+
+  private static let maximumPages = 20
+
+  private func call(
+    _ service: AWSService, _ action: String, _ parameters: Parameters, _ accepted: String
   ) throws(AccountError) -> XMLDocument {
     let form = ([("Action", action), ("Version", kind.version)] + parameters)
       .map { "\($0.0)=\(PercentEncoding.encode($0.1))" }.joined(separator: "&")

@@ -33,7 +33,9 @@ enum AccountEngineSettings {
     if let record = try folder.json("config/root") {
       var root = APIFields(record)
       root.copy("access_key", "secret_key", "region", "iam_endpoint", "sts_endpoint", "sts_region", "max_retries")
-      root.copy("username_template")
+      root.copy("username_template", "sts_fallback_endpoints", "sts_fallback_regions")
+      // With these, the Vault had another identity than that of its machine.
+      root.copy("role_arn", "identity_token_audience")
       try calls.offer("config/root", root.fields, as: "configurations", converted)
       noteScheduledRotation(record, converted)
     }
@@ -53,7 +55,8 @@ enum AccountEngineSettings {
     _ name: String, _ record: JSONObject, _ calls: EngineCalls, _ converted: ConvertedData
   ) throws {
     let types = record["credential_types"]?.strings ?? []
-    guard types.count == 1, let type = types.first else {
+    let type = types.joined(separator: ",")
+    guard types.count == 1 || types == ["iam_user", "federation_token"] else {
       return converted.note("roles/\(name) was left out: it needs exactly one credential_type")
     }
     var role = APIFields(record)

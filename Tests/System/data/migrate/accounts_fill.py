@@ -63,6 +63,8 @@ SETTINGS = {
     "aws/roles/deploy": {
         "credential_type": "assumed_role", "role_arns": ["arn:aws:iam::1:role/deploy"], "default_sts_ttl": LONG, "max_sts_ttl": LONG,
         "external_id": "outside", "session_tags": {"job": "deploy"}},
+    "aws/roles/grouped": {"credential_type": "assumed_role", "role_arns": ["arn:aws:iam::1:role/deploy"], "iam_groups": ["apps"]},
+    "aws-machine/config/root": {"region": "eu-central-1"},
     "aws/roles/session": {"credential_type": "session_token", "mfa_serial_number": "arn:aws:iam::1:mfa/root"},
     "aws/static-roles/backup": {"username": "backup", "rotation_period": LONG},
     "ldap/role/team/temporary": {
@@ -80,8 +82,6 @@ SETTINGS = {
 # What this program does not take.
 REFUSED = {
     "auth/azure/role/located": {"bound_group_ids": ["staff"], "bound_locations": ["westeurope"]},
-    "aws/roles/grouped": {"credential_type": "assumed_role", "role_arns": ["arn:aws:iam::1:role/deploy"], "iam_groups": ["apps"]},
-    "aws-machine/config/root": {"region": "eu-central-1"},
 }
 ISSUED = {
     "existing": ("POST", "kubernetes/creds/existing", {}),

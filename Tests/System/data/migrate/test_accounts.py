@@ -140,6 +140,10 @@ class TestAccounts:
         assert [f"secret of {user}" for user in users] == [new.leases["user"]["secret_key"]]
         assert "vault-root-user-" in new.data("GET", "aws/creds/user")["secret_key"]
 
+    def test_aws_keeps_groups_and_the_identity_of_the_machine(self, new):
+        assert new.data("GET", "aws/roles/grouped")["iam_groups"] == ["apps"]
+        assert new.data("GET", "aws-machine/config/root")["region"] == "eu-central-1"
+
     def test_a_lease_of_ldap_deletes_its_account(self, new):
         new.renew("temporary")
         assert new.directory.users() == {new.leases["temporary"]["username"]}

@@ -140,6 +140,7 @@ import Testing
 
   @Test func loginWithAWSSignsARequestForTheServer() throws {
     fixture.on("PUT /v1/auth/aws/login", 200, created)
+    fixture.variables["AWS_EC2_METADATA_DISABLED"] = "true"
     let words = ["login", "-no-store", "-method=aws", "role=web", "header_value=vault.test"]
     #expect(fixture.runAll(words) != 0)
     let keys = ["aws_access_key_id=AK", "aws_secret_access_key=hidden", "aws_security_token=t", "region=eu-central-1"]
@@ -152,6 +153,19 @@ import Testing
     let headers = try decoded("iam_request_headers")
     #expect(headers.contains("x-vault-aws-iam-server-id") && headers.contains("Credential=AK/"))
     #expect(!fixture.body(0).contains("hidden") && !headers.contains("hidden"))
+  }
+
+  @Test func loginWithAWSUsesTheSharedFiles() throws {
+    fixture.on("PUT /v1/auth/aws/login", 200, created)
+    fixture.variables["AWS_SHARED_CREDENTIALS_FILE"] = "/aws"
+    fixture.files["/aws"] = Array(
+      "[default]\naws_access_key_id=FILE\naws_secret_access_key=s\nregion=eusc-de-east-1".utf8)
+    #expect(fixture.run("login", "-no-store", "-method=aws", "region=auto") == 0)
+    let body = try JSONParser.parse(fixture.body(0))
+    let texts = try ["iam_request_url", "iam_request_headers"].map {
+      String(decoding: try Base64.decode(body[$0]?.stringValue ?? ""), as: UTF8.self)
+    }
+    #expect(texts[0] == "https://sts.eusc-de-east-1.amazonaws.eu/" && texts[1].contains("Credential=FILE/"))
   }
 
   @Test func loginWithAMethodPostsToItsMount() {

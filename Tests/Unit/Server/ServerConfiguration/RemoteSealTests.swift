@@ -35,7 +35,31 @@ private func transit(_ text: String, _ environment: StringMap<String> = [:]) thr
   @Test func regionComesFromTheKeysNameIfNothingElseHasOne() throws {
     let text = "seal \"awskms\" { kms_key_id = \"arn:aws:kms:eu-north-1:1:key/a\" }"
     #expect(try awsKMS(text).region == "eu-north-1")
-    #expect(try awsKMS("seal \"awskms\" { kms_key_id = \"a\" }").region == "us-east-1")
+    #expect(try awsKMS("seal \"awskms\" { kms_key_id = \"a\" }").region == nil)
+  }
+
+  @Test func emptySettingsAreNotSet() throws {
+    let text = "seal \"awskms\" {\n kms_key_id = \"a\"\n region = \"\"\n endpoint = \"\"\n}"
+    #expect(try awsKMS(text) == AWSKMSSealStanza(keyID: "a"))
+    #expect(throws: ConfigurationError.self) { try awsKMS("seal \"awskms\" { kms_key_id = \"\" }") }
+  }
+
+  @Test func awsCanHaveAProfileAndARole() throws {
+    let text = """
+      seal "awskms" {
+        kms_key_id = "a"
+        shared_creds_filename = "/f"
+        shared_creds_profile = "p"
+        role_arn = "r"
+        role_session_name = "s"
+        web_identity_token_file = "/t"
+      }
+      """
+    #expect(
+      try awsKMS(text)
+        == AWSKMSSealStanza(
+          keyID: "a", credentialsFile: "/f", profile: "p", role: "r", sessionName: "s", tokenFile: "/t"))
+    #expect(throws: ConfigurationError.self) { try awsKMS(text.replacing("role_arn = \"r\"", with: "")) }
   }
 
   @Test func variablesCanReplaceTheStanza() throws {
@@ -81,6 +105,7 @@ private func transit(_ text: String, _ environment: StringMap<String> = [:]) thr
     let text = "project = \"p\"\n region = \"r\"\n key_ring = \"k\"\n crypto_key = \"c\"\n credentials = \"/key.json\""
     var expected = GCPCKMSSealStanza(project: "p", region: "r", keyRing: "k", key: "c", credentials: "/key.json")
     #expect(try kind("gcpckms", text) == .gcpCKMS(expected))
+    #expect(try kind("gcpckms", text, ["GOOGLE_APPLICATION_CREDENTIALS": "/snapshots.json"]) == .gcpCKMS(expected))
     expected.key = "d"
     #expect(try kind("gcpckms", text, ["VAULT_GCPCKMS_SEAL_CRYPTO_KEY": "d"]) == .gcpCKMS(expected))
     #expect(throws: ConfigurationError.self) { try kind("gcpckms", "project = \"p\"") }

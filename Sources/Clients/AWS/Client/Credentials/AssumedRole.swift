@@ -4,26 +4,37 @@ package import Primitives
 internal import SecretMemory
 internal import XMLText
 
-/// The keys of a role, which another identity may assume.
-package enum AssumedRole {
-  /// - Parameters:
-  ///   - externalID: what the role requires from others than its owner; empty for nothing.
-  ///   - service: the Security Token Service, with the credentials of that identity.
-  package static func source(
-    _ role: String, externalID: String, session: String, service: AWSService, clock: WallClock
-  ) -> any AWSCredentialSource {
-    TemporaryCredentials(clock: clock) { () throws(AWSError) in
-      var fields = [
-        ("Action", "AssumeRole"), ("Version", "2011-06-15"), ("RoleArn", role), ("RoleSessionName", session),
-      ]
-      if !externalID.isEmpty { fields.append(("ExternalId", externalID)) }
-      let form = fields.map { "\($0.0)=\(PercentEncoding.encode($0.1))" }.joined(separator: "&")
-      var request = OutboundRequest(
-        "POST", service.endpoint + "/", headers: [("Content-Type", "application/x-www-form-urlencoded")],
-        body: Array(form.utf8))
-      request.limits = .credentials
-      return try lease(in: try service.send(request), of: role)
-    }
+/// A role that another identity may assume.
+package struct AssumedRole: Sendable {
+  private let arn: String
+  private let session: String
+  private let externalID: String
+  /// How long the keys last. Empty for the default of AWS.
+  var seconds = ""
+
+  /// - Parameter externalID: what the role requires from others than its owner; empty for nothing.
+  package init(arn: String, session: String, externalID: String = "") {
+    self.arn = arn
+    self.session = session
+    self.externalID = externalID
+  }
+
+  /// - Parameter service: the Security Token Service, with the credentials of that identity.
+  package func source(service: AWSService, clock: WallClock) -> any AWSCredentialSource {
+    TemporaryCredentials(clock: clock) { () throws(AWSError) in try lease(from: service) }
+  }
+
+  func lease(from service: AWSService) throws(AWSError) -> TemporaryCredentials.Lease {
+    let fields: [(String, String)] = [
+      ("Action", "AssumeRole"), ("Version", "2011-06-15"), ("RoleArn", arn), ("RoleSessionName", session),
+      ("ExternalId", externalID), ("DurationSeconds", seconds),
+    ]
+    let form = fields.filter { !$0.1.isEmpty }.map { "\($0.0)=\(PercentEncoding.encode($0.1))" }.joined(separator: "&")
+    var request = OutboundRequest(
+      "POST", service.endpoint + "/", headers: [("Content-Type", "application/x-www-form-urlencoded")],
+      body: Array(form.utf8))
+    request.limits = .credentials
+    return try Self.lease(in: try service.send(request), of: arn)
   }
 
   /// The keys in a response of the Security Token Service.

@@ -1,4 +1,5 @@
-internal import Primitives
+internal import AWSSignature
+package import Primitives
 
 /// The addresses that hand out credentials to programs on AWS. There are no defaults, so that a test cannot reach the
 /// real ones by omission.
@@ -17,5 +18,15 @@ package struct CredentialServices: Sendable {
     self.securityTokens = securityTokens
     self.instanceMetadata = instanceMetadata
     self.containerMetadata = containerMetadata
+  }
+
+  /// The real ones.
+  package static func aws(environment: StringMap<String>) -> CredentialServices {
+    let usesFIPS = environment["AWS_USE_FIPS_ENDPOINT"]?.lowercased() == "true"
+    let usesIPv6 = environment["AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE"]?.lowercased() == "ipv6"
+    return CredentialServices(
+      securityTokens: { "https://\(AWSPartition.host(of: "sts", region: $0, usesFIPS: usesFIPS))/" },
+      instanceMetadata: usesIPv6 ? "http://[fd00:ec2::254]" : "http://169.254.169.254",
+      containerMetadata: "http://169.254.170.2")
   }
 }

@@ -2,6 +2,7 @@ internal import AWSSignature
 internal import HTTPClientAPI
 internal import JSONText
 internal import Primitives
+internal import RequestRetries
 internal import SecretMemory
 
 /// The keys of a role, as the services on the machine return them.
@@ -28,6 +29,8 @@ extension HTTPClient {
     var request = request
     request.limits = .credentials
     request.proxy = .none
-    do throws(HTTPClientError) { return try send(request) } catch { throw AWSService.failure(error, request.url) }
+    do throws(HTTPClientError) { return try Retries.brief.send(request, with: self) } catch {
+      throw AWSService.failure(error, request.url)
+    }
   }
 }

@@ -24,9 +24,9 @@ struct WebIdentity: Sendable {
       "POST", service, headers: [("Content-Type", "application/x-www-form-urlencoded")], body: Array(form.utf8))
     request.limits = .credentials
     let response: OutboundResponse
-    do { response = try Retries.brief.send(failure: AWSService.passingFailure) { try http.send(request) } } catch {
-      throw (error as? HTTPClientError).map { AWSService.failure($0, service) } ?? AWSError(.unavailable, "\(error)")
-    }
+    do throws(HTTPClientError) {
+      response = try Retries.brief.send(request, with: http, failure: AWSService.passingFailure)
+    } catch { throw AWSService.failure(error, service) }
     return try AssumedRole.lease(in: response, of: role)
   }
 }

@@ -3,8 +3,8 @@ internal import AWSSignature
 internal import EngineAPI
 internal import Primitives
 
-/// Asks IAM for the ID and the whole ARN of users and roles. This needs an access key with `iam:GetUser` and
-/// `iam:GetRole`.
+/// Asks IAM for the ID and the whole ARN of users and roles. This needs `iam:GetUser` and `iam:GetRole` in their
+/// account.
 struct PrincipalDirectory {
   static let version = "2010-05-08"
 
@@ -26,19 +26,14 @@ struct PrincipalDirectory {
 }
 
 extension AWSMethod {
-  func directory() throws -> PrincipalDirectory {
-    let configuration = try clientConfiguration()
-    guard let secretKey = configuration.secretKey, !configuration.accessKeyID.isEmpty else {
-      throw EngineError.invalid(
-        "the server needs an access key for this: write access_key and secret_key to config/client, or set "
-          + "resolve_aws_unique_ids to false and use no wildcards")
+  /// The directory of the account that an ARN belongs to.
+  func directory(for arn: String) throws -> PrincipalDirectory {
+    let parts = arn.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
+    guard parts.count >= 6, let partition = AWSPartition(name: parts[1]) else {
+      throw EngineError.invalid("\"\(arn)\" is no ARN in a known partition of AWS")
     }
-    let region = "us-east-1"
-    let endpoint = configuration.usersEndpoint.isEmpty ? address("iam", region) : configuration.usersEndpoint
-    return PrincipalDirectory(
-      service: AWSService(
-        "iam", region: region, endpoint: endpoint,
-        credentials: FixedCredentials(AWSKeys(accessKeyID: configuration.accessKeyID, secretKey: secretKey)),
-        http: context.http, clock: context.clock))
+    let isAccount = !parts[4].isEmpty && parts[4].utf8.allSatisfy { (0x30...0x39).contains($0) }
+    let role = isAccount ? try accountRole(parts[4]) : nil
+    return PrincipalDirectory(service: try serverAccess().service("iam", region: partition.usersRegion, assuming: role))
   }
 }

@@ -2,7 +2,9 @@ internal import AWSClient
 internal import AWSSignature
 internal import EngineAPI
 internal import HTTPClientAPI
+internal import JSONText
 internal import Primitives
+internal import RequestRetries
 internal import StorageAPI
 internal import XMLText
 
@@ -13,14 +15,14 @@ final class ServerAccess: Sendable {
   let index: CommitIndex?
   private let context: MountContext
   private let address: @Sendable (_ service: String, _ region: String) -> String
-  private let ownCredentials: AWSLogins.OwnCredentials?
+  private let ownCredentials: AWSAccess.Credentials?
   /// Those that are fetched, by region and role.
   private let sources = Locked<StringMap<any AWSCredentialSource>>([:])
 
   init(
     _ configuration: ClientConfiguration, index: CommitIndex?, context: MountContext,
     address: @escaping @Sendable (_ service: String, _ region: String) -> String,
-    ownCredentials: AWSLogins.OwnCredentials?
+    ownCredentials: AWSAccess.Credentials?
   ) {
     self.configuration = configuration
     self.index = index
@@ -35,12 +37,12 @@ final class ServerAccess: Sendable {
   func service(_ name: String, region: String, assuming role: AccountRole?) throws(EngineError) -> AWSService {
     let own = try credentials(region: region)
     guard let role else { return service(name, region: region, own) }
-    let key = "\(region) \(role.arn) \(role.externalID)"
+    let key = JSONText(JSONValue.strings([region, role.arn, role.externalID])).string
     if let source = sources.withLock({ $0[key] }) { return service(name, region: region, source) }
     let tokens = service(
       "sts", region: configuration.tokensRegion.isEmpty ? region : configuration.tokensRegion, own)
-    let source = AssumedRole.source(
-      role.arn, externalID: role.externalID, session: "coffer", service: tokens, clock: context.clock)
+    let source = AssumedRole(arn: role.arn, session: "coffer", externalID: role.externalID)
+      .source(service: tokens, clock: context.clock)
     sources.withLock { $0[key] = source }
     return service(name, region: region, source)
   }
@@ -52,10 +54,12 @@ final class ServerAccess: Sendable {
       case "iam": configuration.usersEndpoint
       default: configuration.tokensEndpoint
       }
-    return AWSService(
-      name, region: name == "iam" && !region.hasPrefix("cn-") ? "us-east-1" : region,
+    var service = AWSService(
+      name, region: region,
       endpoint: configured.isEmpty ? address(name, region) : configured, credentials: credentials, http: context.http,
       clock: context.clock)
+    service.retries = configuration.retries
+    return service
   }
 
   private func credentials(region: String) throws(EngineError) -> any AWSCredentialSource {

@@ -4,7 +4,7 @@ internal import Primitives
 internal import StorageAPI
 internal import TokenParameters
 
-/// The role that the server assumes to look at the machines of another account.
+/// The role that the server assumes to look at the machines, users and roles of another account.
 struct AccountRole: Sendable, Equatable {
   static let folder = "config/sts/"
 
@@ -32,7 +32,7 @@ struct AccountRole: Sendable, Equatable {
 private enum Fields {
   static let account = Field.string("account_id", "The ID of the other account.")
   static let role = Field.string(
-    "sts_role", "The ARN of a role in that account with ec2:DescribeInstances, which the server may assume.",
+    "sts_role", "The ARN of a role in that account that the server may assume to look at machines, users and roles.",
     required: true)
   static let externalID = Field.string("external_id", "The external ID, if the role requires one.")
   static let all = [account.description, role.description, externalID.description]
@@ -45,11 +45,11 @@ extension AWSMethod {
 
   static let accountRoutes: [Route<AWSMethod>] = [
     Route(
-      "config/sts/", fields: ListPage.fields, summary: "List the accounts whose machines the server sees by a role",
+      "config/sts/", fields: ListPage.fields, summary: "List the accounts that the server sees by a role",
       [.list: { engine, call in try ListPage(call).reply(AccountRole.folder, in: engine.storage) }]),
     Route(
       "config/sts/{account_id}", names: .exact, fields: Fields.all,
-      summary: "Set the role by which the server sees the machines of another account",
+      summary: "Set the role by which the server sees another account",
       exists: { engine, call in try engine.accountRole(call.capture("account_id")) != nil },
       [
         .read: { engine, call in

@@ -1,7 +1,11 @@
+internal import AWSClient
+internal import AWSSignature
 internal import EngineAPI
 internal import HTTPClientAPI
 internal import JSONText
+internal import ManagedAccounts
 internal import Primitives
+internal import RequestRetries
 internal import SecretMemory
 internal import StorageAPI
 
@@ -19,9 +23,12 @@ struct ClientConfiguration: Sendable {
   var tokensRegion = ""
   /// What `X-Vault-AWS-IAM-Server-ID` must contain; empty to not require the header.
   var serverID = ""
-  /// Names of further headers that clients may sign, in lower case.
+  /// Names of further headers that clients may sign, in any case.
   var allowedHeaders: [String]?
   var maxRetries: Int64 = -1
+  var details = OwnCredentialSettings()
+
+  var retries: Retries { Retries.brief.repeating(atMost: maxRetries) }
 
   init() {}
 
@@ -40,6 +47,7 @@ struct ClientConfiguration: Sendable {
     tokensRegion = text("sts_region")
     allowedHeaders = record["allowed_headers"]?.arrayValue?.compactMap(\.stringValue)
     maxRetries = record["max_retries"]?.int64Value ?? -1
+    details = OwnCredentialSettings(record)
   }
 
   var encoded: [UInt8] {
@@ -51,26 +59,32 @@ struct ClientConfiguration: Sendable {
     ]
     if let secretKey { record["secret_key"] = .string(secretKey.withBytes { String(decoding: $0, as: UTF8.self) }) }
     if let allowedHeaders { record["allowed_headers"] = .strings(allowedHeaders) }
-    return JSONText(record).bytes
+    return JSONText(details.added(to: record)).bytes
   }
 
   var responseFields: JSONObject {
-    [
+    details.added(to: [
       "access_key": .string(accessKeyID),
-      "allowed_sts_header_values": allowedHeaders.map { .strings($0) } ?? .null,
+      "allowed_sts_header_values": allowedHeaders.map { .strings($0.map(Self.canonical)) } ?? .null,
       "endpoint": .string(machinesEndpoint), "iam_endpoint": .string(usersEndpoint),
       "iam_server_id_header_value": .string(serverID),
       "max_retries": .int(maxRetries), "role_arn": "", "sts_endpoint": .string(tokensEndpoint),
       "sts_region": .string(tokensRegion), "use_sts_region_from_client": false,
-    ]
+    ])
+  }
+
+  /// `X-Custom` for `x-custom`, as Go spells the names of headers.
+  private static func canonical(_ header: String) -> String {
+    header.split(separator: "-", omittingEmptySubsequences: false)
+      .map { $0.prefix(1).uppercased() + $0.dropFirst().lowercased() }.joined(separator: "-")
   }
 }
 
 private enum Fields {
   static let accessKey = Field.string(
     "access_key",
-    "The ID of the server's access key. Only roles with unique IDs or wildcards, and those for machines need it. For "
-      + "machines, the role of the server's own machine is enough.")
+    "The ID of the server's access key. Only roles with unique IDs or wildcards, and those for machines need it. By "
+      + "default, the credentials of the server's own environment or machine.")
   static let secretKey = Field.string("secret_key", "The secret of the access key.", secret: true)
   static let machinesEndpoint = Field.string("endpoint", "The URL of EC2. That of AWS by default.").asFreeText
   static let usersEndpoint = Field.string("iam_endpoint", "The URL of IAM. That of AWS by default.").asFreeText
@@ -82,7 +96,8 @@ private enum Fields {
       + "a request that was signed for another server also works here.")
   static let allowedHeaders = Field.commaStrings(
     "allowed_sts_header_values", "Further headers that signed requests can contain.")
-  static let maxRetries = Field.int("max_retries", "Ignored. Accepted for compatibility.")
+  static let maxRetries = Field.int(
+    "max_retries", "How often a failed request to AWS is repeated, at most 10 times. -1 for twice.")
   static let clientRegion = Field.bool(
     "use_sts_region_from_client", "Not supported: clients do not choose where their requests go.")
 
@@ -93,12 +108,8 @@ private enum Fields {
     clientRegion.description,
   ]
 
-  static let refused: [FieldDescription] = [
-    .refused("identity_token_audience", .string, because: "the server has no workload identity federation"),
-    .refused("role_arn", .string, because: "the server has no workload identity federation"),
-    .refused("rotation_period", .duration, because: "nothing rotates the credentials by a schedule"),
-    .refused("rotation_schedule", .string, because: "nothing rotates the credentials by a schedule"),
-  ]
+  static let refused: [FieldDescription] =
+    OwnCredentialSettings.fields + [.refused("role_arn", .string, because: OwnCredentialSettings.noFederation)]
 }
 
 extension AWSMethod {
@@ -142,7 +153,7 @@ extension ClientConfiguration {
     if let value = try call[Fields.usersEndpoint] { usersEndpoint = try Self.url(value, Fields.usersEndpoint.name) }
     if let value = try call[Fields.tokensEndpoint] { tokensEndpoint = try Self.url(value, Fields.tokensEndpoint.name) }
     if let value = try call[Fields.tokensRegion] {
-      guard value.utf8.allSatisfy({ (0x61...0x7A).contains($0) || (0x30...0x39).contains($0) || $0 == 0x2D }) else {
+      guard AWSPartition.isRegion(value) else {
         throw .invalid("sts_region must be a region such as eu-central-1")
       }
       tokensRegion = value
@@ -156,12 +167,11 @@ extension ClientConfiguration {
       allowedHeaders = names
     }
     if let value = try call[Fields.maxRetries] { maxRetries = value }
+    try details.update(from: call)
   }
 
   private static func url(_ text: String, _ field: String) throws(EngineError) -> String {
-    guard text.isEmpty || text.hasPrefix("https://") || text.hasPrefix("http://") else {
-      throw .invalid("\(field) must begin with https:// or http://")
-    }
-    return text.hasSuffix("/") ? String(text.dropLast()) : text
+    guard AWSEndpoint.isValid(text) else { throw .invalid("\(field) must be a URL") }
+    return text
   }
 }

@@ -1,7 +1,9 @@
+internal import AWSClient
 internal import EngineAPI
 internal import HTTPClientAPI
 internal import JSONText
 internal import Primitives
+internal import RequestRetries
 internal import TokenParameters
 internal import XMLText
 
@@ -19,10 +21,11 @@ extension AWSMethod {
     if !name.isEmpty { _ = try loginRole(name, .iam, call) }
     let configuration = try clientConfiguration()
     let endpoint =
-      configuration.tokensEndpoint.isEmpty ? address("sts", configuration.tokensRegion) : configuration.tokensEndpoint
+      configuration.tokensEndpoint.isEmpty
+      ? address("sts", configuration.tokensRegion) : AWSEndpoint.url(configuration.tokensEndpoint)
     let request = try SignedIdentityRequest(
       method: signed[0], url: signed[1], body: signed[2], headers: signed[3], configuration, endpoint: endpoint)
-    let principal = try caller(request.outbound(to: endpoint))
+    let principal = try caller(request.outbound(to: endpoint), configuration.retries)
     if name.isEmpty { name = principal.name }
     let role = try loginRole(name, .iam, call)
     let wholeARN = try check(principal, role, named: name)
@@ -35,9 +38,11 @@ extension AWSMethod {
   }
 
   /// Who signed the request, as AWS answers.
-  private func caller(_ request: OutboundRequest) throws(EngineError) -> AWSPrincipal {
+  private func caller(_ request: OutboundRequest, _ retries: Retries) throws(EngineError) -> AWSPrincipal {
     let response: OutboundResponse
-    do throws(HTTPClientError) { response = try context.http.send(request) } catch {
+    do throws(HTTPClientError) {
+      response = try retries.send(request, with: context.http, failure: AWSService.passingFailure)
+    } catch {
       context.log("cannot verify a login because STS does not respond", ["error": "\(error)"])
       throw EngineError(status: 502, messages: ["error making upstream request: STS does not respond"])
     }
@@ -61,15 +66,16 @@ extension AWSMethod {
     guard role.admits(account: principal.account) else { throw refusal }
     if role.principalARNs.isEmpty || role.binds(id: principal.uniqueID, arn: principal.canonicalARN) { return nil }
     guard role.hasWildcard(forAccount: principal.account) else { throw refusal }
-    guard let arn = try wholeARN(of: principal.kind, principal.name, id: principal.uniqueID),
+    guard let arn = try wholeARN(of: principal.canonicalARN, id: principal.uniqueID),
       role.matchesWildcard(arn)
     else { throw refusal }
     return arn
   }
 
   /// Wildcards apply to the whole ARN, whose path only IAM knows. Nil if the name now belongs to another one.
-  private func wholeARN(of kind: AWSPrincipal.Kind, _ name: String, id: String) throws -> String? {
-    let entry = try directory().entry(kind, name)
+  private func wholeARN(of arn: String, id: String) throws -> String? {
+    guard let (kind, name) = Self.principal(arn) else { return nil }
+    let entry = try directory(for: arn).entry(kind, name)
     return entry.uniqueID == id ? entry.arn : nil
   }
 
@@ -131,9 +137,7 @@ extension AWSMethod {
     if !role.principalARNs.isEmpty && !role.binds(id: id, arn: arn) {
       var known = login.internalData[Self.wholeARNKey]?.stringValue
       // Logins without a wildcard and those in a Vault did not store it.
-      if known == nil, role.hasWildcard(forAccount: account), let (kind, user) = Self.principal(arn) {
-        known = try wholeARN(of: kind, user, id: id)
-      }
+      if known == nil, role.hasWildcard(forAccount: account) { known = try wholeARN(of: arn, id: id) }
       guard let whole = known, role.matchesWildcard(whole) else { throw refusal }
     }
     if !role.inferredRegion.isEmpty {

@@ -1,3 +1,4 @@
+internal import AWSSignature
 internal import EngineAPI
 internal import HTTPClientAPI
 internal import JSONText
@@ -39,7 +40,7 @@ struct SignedIdentityRequest {
     let all = try Self.headers(try Self.decoded(headers, "iam_request_headers"))
     let signed = try Self.signedHeaders(all["authorization"])
     if !configuration.serverID.isEmpty { try Self.check(serverID: configuration.serverID, all, signed) }
-    let allowed = Self.allowedHeaders.union(configuration.allowedHeaders ?? [])
+    let allowed = Self.allowedHeaders.union((configuration.allowedHeaders ?? []).map { $0.lowercased() })
     if let name = signed.first(where: { !allowed.contains($0) }) { throw .invalid("invalid request header: \(name)") }
     guard signed.contains("host"), signed.contains("x-amz-date") else {
       throw .invalid("the signature must cover the headers Host and X-Amz-Date")
@@ -90,16 +91,13 @@ struct SignedIdentityRequest {
     return parts[2]
   }
 
-  /// `sts.amazonaws.com`, `sts.REGION.amazonaws.com`, also with `sts-fips`, and the same in China.
+  /// `sts.amazonaws.com`, or the name of STS in a region of any partition.
   private static func isTokenService(_ host: String) -> Bool {
-    var labels = host.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
-      .map { String(decoding: $0, as: UTF8.self) }
-    if labels.last == "cn" { labels.removeLast() }
-    guard labels.count == 3 || labels.count == 4, labels.first == "sts" || labels.first == "sts-fips",
-      Array(labels.suffix(2)) == ["amazonaws", "com"]
-    else { return false }
-    return labels.count == 3
-      || labels[1].utf8.allSatisfy { (0x61...0x7A).contains($0) || (0x30...0x39).contains($0) || $0 == 0x2D }
+    let region = host.split(separator: ".").dropFirst().first.map(String.init) ?? ""
+    let names =
+      [AWSPartition.host(of: "sts", region: "")]
+      + ["sts", "sts-fips"].map { AWSPartition.host(of: $0, region: region) }
+    return AWSPartition.isRegion(region) && names.contains(host)
   }
 
   private static func check(body: [UInt8]) throws(EngineError) {

@@ -18,7 +18,7 @@ private enum Fields {
   static let resolvesIDs = Field.bool(
     "resolve_aws_unique_ids",
     "Whether to store the IDs of the users and roles, so that new ones with the same names cannot log in. True by "
-      + "default. This needs an access key in config/client.")
+      + "default. The server asks IAM for them.")
   static let inferredType = Field.string(
     "inferred_entity_type",
     "ec2_instance if only machines may use the role of AWS. Then the restrictions for machines apply, too.")
@@ -92,18 +92,17 @@ extension AWSMethod: StoresRoles {
   }
 
   private func ids(of arns: [String]) throws -> [String] {
-    if arns.isEmpty { return [] }
-    let directory = try directory()
-    return try arns.map { arn in
+    try arns.map { arn in
       func failure(_ reason: String) -> EngineError {
         .invalid("unable to resolve ARN \"\(arn)\" to internal ID: \(reason)")
       }
       guard let (kind, name) = Self.principal(arn) else { throw failure("it names no user and no role") }
+      let directory = try directory(for: arn)
       let entry: PrincipalDirectory.Entry
       do throws(EngineError) { entry = try directory.entry(kind, name) } catch { throw failure(error.description) }
-      // IAM only knows the account of the access key. In another one, the name can belong to somebody else.
+      // IAM only knows the account that asks. In another one, the name can belong to somebody else.
       guard entry.arn == arn || AWSRole.withoutPath(entry.arn) == arn else {
-        throw failure("it belongs to another account than the server's access key")
+        throw failure("it belongs to another account than the server's credentials: write a role there to config/sts")
       }
       return entry.uniqueID
     }

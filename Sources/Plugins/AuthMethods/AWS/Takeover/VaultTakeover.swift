@@ -90,9 +90,9 @@ extension ClientConfiguration {
     func text(_ name: String) -> String { record[name]?.stringValue ?? "" }
     accessKeyID = text("access_key")
     if !text("secret_key").isEmpty { secretKey = SecretBytes(copying: text("secret_key").utf8) }
-    machinesEndpoint = text("endpoint").withoutTrailingSlash
-    usersEndpoint = text("iam_endpoint").withoutTrailingSlash
-    tokensEndpoint = text("sts_endpoint").withoutTrailingSlash
+    machinesEndpoint = text("endpoint")
+    usersEndpoint = text("iam_endpoint")
+    tokensEndpoint = text("sts_endpoint")
     tokensRegion = text("sts_region")
     serverID = text("iam_server_id_header_value")
     allowedHeaders = record["allowed_sts_header_values"]?.arrayValue?.compactMap { $0.stringValue?.lowercased() }

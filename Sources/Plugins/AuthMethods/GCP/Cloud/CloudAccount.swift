@@ -3,6 +3,7 @@ internal import EngineAPI
 internal import HTTPClientAPI
 internal import JSONText
 internal import Primitives
+internal import RequestRetries
 internal import SecretMemory
 internal import StorageAPI
 
@@ -23,7 +24,7 @@ final class CloudAccount: Sendable {
   }
 
   func endpoint(of service: GoogleCloud.Service) -> String {
-    configuration.endpoints[service.rawValue] ?? cloud.endpoint(service)
+    configuration.endpoints[service.rawValue].map(GCPConfiguration.url) ?? cloud.endpoint(service)
   }
 
   /// - Returns: nil if what the path names does not exist.
@@ -42,7 +43,7 @@ final class CloudAccount: Sendable {
     request.limits.total = .seconds(10)
     request.limits.responseBytes = 1 << 20
     let response: OutboundResponse
-    do throws(HTTPClientError) { response = try http.send(request) } catch {
+    do throws(HTTPClientError) { response = try Retries.brief.send(request, with: http) } catch {
       throw Self.failure("Google Cloud does not respond: \(error)", isTemporary: true)
     }
     if response.status == 404 { return nil }

@@ -2,6 +2,7 @@ internal import CloudCredentials
 internal import EngineAPI
 internal import HTTPClientAPI
 internal import JSONText
+internal import ManagedAccounts
 internal import Primitives
 internal import SecretMemory
 internal import StorageAPI
@@ -39,12 +40,10 @@ private enum Fields {
     machineMetadata.description, endpoints.description,
   ]
 
-  static let refused: [FieldDescription] = [
-    .refused("identity_token_audience", .string, because: "the server has no workload identity federation"),
-    .refused("service_account_email", .string, because: "the server has no workload identity federation"),
-    .refused("rotation_period", .duration, because: "nothing rotates the credentials by a schedule"),
-    .refused("rotation_schedule", .string, because: "nothing rotates the credentials by a schedule"),
-  ]
+  static let refused: [FieldDescription] =
+    OwnCredentialSettings.fields + [
+      .refused("service_account_email", .string, because: OwnCredentialSettings.noFederation)
+    ]
 }
 
 extension GCPMethod {
@@ -93,6 +92,7 @@ extension GCPConfiguration {
     if let value = try call[Fields.credentials] {
       credentials = value.isEmpty ? nil : try Self.credentials(value)
     }
+    try details.update(from: call)
   }
 
   private static func metadata(
@@ -100,7 +100,9 @@ extension GCPConfiguration {
   ) throws(EngineError) -> [String] {
     let names = value == ["default"] ? standard : value.filter { !$0.isEmpty }
     if let unknown = names.first(where: { !allowed.contains($0) }) {
-      throw .invalid("\(field) \"\(unknown)\" is not supported: use \(allowed.joined(separator: ", "))")
+      throw .invalid(
+        "\(field) \"\(unknown)\" contains an unavailable field, please select from \"\(allowed.joined(separator: ", "))\""
+      )
     }
     return StringSet(names).sorted()
   }
@@ -112,14 +114,12 @@ extension GCPConfiguration {
         let names = GoogleCloud.Service.allCases.map(\.rawValue).joined(separator: ", ")
         throw .invalid("custom_endpoint has the member \"\(name)\": use \(names)")
       }
-      let text = text.withoutTrailingSlash
-      if text.isEmpty { continue }
-      // The scheme is optional. A name without a dot is a mistake rather than a host.
-      let url = text.contains("://") || !text.contains(".") ? text : "https://" + text
+      let url = Self.url(text)
+      if url.isEmpty { continue }
       guard url.hasPrefix("https://") || url.hasPrefix("http://") else {
         throw .invalid("custom_endpoint must have URLs, and \"\(name)\" is none")
       }
-      endpoints[name] = url
+      endpoints[name] = text
     }
     return endpoints
   }
@@ -135,7 +135,7 @@ extension GCPConfiguration {
     do throws(AccessTokenError) {
       _ = try AccessTokens.google(
         accountKey: file, scope: "", tokenURL: "", http: UnavailableHTTPClient(), clock: .system)
-    } catch { throw .invalid("credentials must be the key file of a service account") }
+    } catch { throw .invalid("credentials must be the key file of a service account: \(error)") }
     return SecretBytes(copying: file.utf8)
   }
 }

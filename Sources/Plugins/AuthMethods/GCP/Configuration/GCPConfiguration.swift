@@ -1,4 +1,5 @@
 internal import JSONText
+internal import ManagedAccounts
 internal import Primitives
 internal import SecretMemory
 internal import StorageAPI
@@ -30,12 +31,18 @@ struct GCPConfiguration: Sendable {
   var metadata = standardMetadata
   var machineAlias = MachineAlias.roleID
   var machineMetadata = machineMetadataNames.sorted()
-  /// The URLs instead of Google's own, by the names of `GoogleCloud.Service`.
+  /// The addresses instead of Google's own, as they were written, by the names of `GoogleCloud.Service`.
   var endpoints: StringMap<String> = [:]
   /// The key file of the server's account. Nil for the account of its machine.
   var credentials: SecretBytes?
+  var details = OwnCredentialSettings()
 
   init() {}
+
+  /// The URL of a custom endpoint. The scheme is optional. A name without a dot is a mistake rather than a host.
+  static func url(_ endpoint: String) -> String {
+    (endpoint.contains("://") || !endpoint.contains(".") ? endpoint : "https://" + endpoint).withoutTrailingSlash
+  }
 
   init(_ bytes: [UInt8]) throws(StoreError) {
     let damaged = StoreError.damaged("the configuration cannot be read: write it again or restore a snapshot")
@@ -55,6 +62,7 @@ struct GCPConfiguration: Sendable {
     }
     if let names = record["machine_metadata"]?.arrayValue { machineMetadata = names.compactMap(\.stringValue) }
     credentials = record["credentials"]?.stringValue.map { SecretBytes(copying: $0.utf8) }
+    details = OwnCredentialSettings(record)
   }
 
   var encoded: [UInt8] {
@@ -69,7 +77,7 @@ struct GCPConfiguration: Sendable {
     if let credentials {
       record["credentials"] = .string(credentials.withBytes { String(decoding: $0, as: UTF8.self) })
     }
-    return JSONText(record).bytes
+    return JSONText(details.added(to: record)).bytes
   }
 
   var responseFields: JSONObject {
@@ -85,6 +93,6 @@ struct GCPConfiguration: Sendable {
     for name in ["client_email", "client_id", "private_key_id", "project_id"] {
       if let value = file?[name]?.stringValue, !value.isEmpty { fields[name] = .string(value) }
     }
-    return fields.sorted
+    return details.added(to: fields)
   }
 }

@@ -93,10 +93,10 @@ extension GCPMethod: StoresRoles {
       otherPaths: { _, call in ["role/" + call.capture("name")] },
       [
         .update: { engine, call in
-          try engine.edit(call, .iam) { role throws(EngineError) in
-            let removed = try call[Fields.removedAccounts] ?? []
-            let added = (try call[Fields.addedAccounts] ?? []).filter { !$0.isEmpty && !role.accounts.contains($0) }
-            role.accounts = (role.accounts + added).filter { !removed.contains($0) }
+          let (added, removed) = (try call[Fields.addedAccounts] ?? [], try call[Fields.removedAccounts] ?? [])
+          if (added + removed).allSatisfy(\.isEmpty) { throw noChange }
+          return try engine.edit(call, .iam) { role throws(EngineError) in
+            role.accounts = StringSet(role.accounts + added).subtracting(StringSet(removed + [""])).sorted()
           }
         }
       ]),
@@ -107,13 +107,17 @@ extension GCPMethod: StoresRoles {
       otherPaths: { _, call in ["role/" + call.capture("name")] },
       [
         .update: { engine, call in
-          try engine.edit(call, .gce) { role throws(EngineError) in
-            for label in try call[Fields.addedLabels] ?? [:] { role.machines.labels[label.key] = label.value }
-            for key in try call[Fields.removedLabels] ?? [] { role.machines.labels[key] = nil }
+          let (added, removed) = (try call[Fields.addedLabels] ?? [:], try call[Fields.removedLabels] ?? [])
+          if added.isEmpty, removed.allSatisfy(\.isEmpty) { throw noChange }
+          return try engine.edit(call, .gce) { role throws(EngineError) in
+            for label in added { role.machines.labels[label.key] = label.value }
+            for key in removed { role.machines.labels[key] = nil }
           }
         }
       ]),
   ]
+
+  private static let noChange = EngineError.invalid("must provide at least one value to add or remove")
 
   private static func roleList(_ pattern: RoutePattern, or other: RoutePattern) -> Route<GCPMethod> {
     Route(
@@ -191,9 +195,10 @@ extension GCPRole {
   /// The values of a field and of its older name. Nil if the request sets neither. Clients send older names with empty
   /// values, which must not remove a restriction.
   private static func values(_ field: Field<[String]>, _ call: Call) throws(EngineError) -> [String]? {
-    let current = try call[field]?.filter { !$0.isEmpty }
+    func distinct(_ values: [String]) -> [String] { StringSet(values.filter { !$0.isEmpty }).sorted() }
+    let current = try call[field].map(distinct)
     guard let olderField = Fields.older.first(where: { $0.description.currentName == field.name }),
-      let older = try call[olderField]?.filter({ !$0.isEmpty }), !older.isEmpty
+      let older = try call[olderField].map(distinct), !older.isEmpty
     else { return current }
     guard let current, !current.isEmpty else { return older }
     guard StringSet(older).subtracting(StringSet(current)).isEmpty else {

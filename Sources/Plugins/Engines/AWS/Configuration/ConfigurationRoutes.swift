@@ -1,3 +1,5 @@
+internal import AWSClient
+internal import AWSSignature
 internal import EngineAPI
 internal import ManagedAccounts
 internal import Primitives
@@ -5,25 +7,26 @@ internal import SecretMemory
 internal import StorageAPI
 
 private enum Fields {
-  static let accessKey = Field.string("access_key", "The ID of the access key that the engine uses.", required: true)
-  static let secretKey = Field.string("secret_key", "The secret part of the access key.", required: true, secret: true)
+  static let accessKey = Field.string(
+    "access_key", "The ID of the access key that the engine uses. Empty for the server's own credentials.")
+  static let secretKey = Field.string("secret_key", "The secret part of the access key.", secret: true)
   static let region = Field.string("region", "The region. Default: us-east-1.")
   static let usersEndpoint = Field.string("iam_endpoint", "Another URL for IAM.").asFreeText
   static let tokensEndpoint = Field.string("sts_endpoint", "Another URL for STS.").asFreeText
   static let tokensRegion = Field.string("sts_region", "The region of STS. Default: region.")
-  static let maxRetries = Field.int("max_retries", "Has no effect.")
+  static let fallbackEndpoints = Field.commaStrings(
+    "sts_fallback_endpoints", "Further URLs for STS, which are asked in turn while it is unavailable.")
+  static let fallbackRegions = Field.commaStrings("sts_fallback_regions", "The regions of these URLs.")
+  static let maxRetries = Field.int(
+    "max_retries", "How often a failed request to AWS is repeated, at most 10 times. -1 for twice.")
   static let usernameTemplate = Field.string(
     "username_template", "The names of new IAM users, with {{.DisplayName}} and {{.PolicyName}}."
   ).asFreeText
   static let lease = Field.duration("lease", "The initial duration of the leases of IAM users.")
   static let leaseMax = Field.duration("lease_max", "Their maximum duration, including renewals.")
 
-  static let refused: [FieldDescription] = [
-    .refused("identity_token_audience", .string, because: "the server has no workload identity federation"),
-    .refused("role_arn", .string, because: "the server has no workload identity federation"),
-    .refused("rotation_period", .duration, because: "nothing rotates the credentials by a schedule"),
-    .refused("rotation_schedule", .string, because: "nothing rotates the credentials by a schedule"),
-  ]
+  static let refused: [FieldDescription] =
+    OwnCredentialSettings.fields + [.refused("role_arn", .string, because: OwnCredentialSettings.noFederation)]
 }
 
 extension AWSMount {
@@ -33,13 +36,19 @@ extension AWSMount {
       fields: [
         Fields.accessKey.description, Fields.secretKey.description, Fields.region.description,
         Fields.usersEndpoint.description, Fields.tokensEndpoint.description, Fields.tokensRegion.description,
-        Fields.maxRetries.description, Fields.usernameTemplate.description,
-      ] + Fields.refused, summary: "The access key of the engine",
-      help: "A write replaces all settings. Credentials of the machine or pod are not supported.",
+        Fields.maxRetries.description, Fields.usernameTemplate.description, Fields.fallbackEndpoints.description,
+        Fields.fallbackRegions.description,
+      ] + Fields.refused, summary: "The credentials of the engine",
+      help: "A write changes only the fields that it contains, and username_template.",
       [
         .read: { mount, _ in try mount.rootConfiguration().map { .data($0.responseFields) } ?? .none },
         .update: { mount, call in
-          try mount.storage.put(RootConfiguration.key, try mount.rootConfiguration(call).bytes)
+          try mount.storage.transaction { transaction in
+            var configuration =
+              try transaction.get(RootConfiguration.key).map { try RootConfiguration($0) } ?? RootConfiguration()
+            try configuration.update(from: call)
+            transaction.put(RootConfiguration.key, configuration.bytes)
+          }
           return .none
         },
       ]),
@@ -79,44 +88,12 @@ extension AWSMount {
     try storage.get(LeaseSettings.key).map { try LeaseSettings($0.bytes) }
   }
 
-  private func rootConfiguration(_ call: Call) throws(EngineError) -> RootConfiguration {
-    var configuration = RootConfiguration()
-    configuration.accessKeyID = try call[Fields.accessKey] ?? ""
-    let secret = try call[Fields.secretKey] ?? ""
-    if configuration.accessKeyID.isEmpty || secret.isEmpty {
-      throw .invalid("access_key and secret_key are required")
-    }
-    configuration.secretKey = SecretBytes(copying: secret.utf8)
-    configuration.region = try call[Fields.region] ?? ""
-    configuration.usersEndpoint = try Self.endpoint(call, Fields.usersEndpoint)
-    configuration.tokensEndpoint = try Self.endpoint(call, Fields.tokensEndpoint)
-    configuration.tokensRegion = try call[Fields.tokensRegion] ?? ""
-    for region in [configuration.region, configuration.tokensRegion] {
-      guard region.utf8.allSatisfy({ (0x61...0x7A).contains($0) || (0x30...0x39).contains($0) || $0 == 0x2D }) else {
-        throw .invalid("a region must be like us-east-1")
-      }
-    }
-    configuration.maxRetries = try call[Fields.maxRetries] ?? -1
-    configuration.usernameTemplate = try call[Fields.usernameTemplate] ?? ""
-    // Errors in fields and arguments appear only when the template is rendered.
-    _ = try configuration.username(displayName: "token", role: "role", now: call.now, random: .seeded(1))
-    return configuration
-  }
-
-  private static func endpoint(_ call: Call, _ field: Field<String>) throws(EngineError) -> String {
-    let url = try call[field] ?? ""
-    let isValid =
-      url.isEmpty
-      || (url.hasPrefix("https://") || url.hasPrefix("http://"))
-        && url.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && !"?#@".utf8.contains($0) }
-    if !isValid { throw .invalid("\(field.name) must be a URL") }
-    return url
-  }
-
   private func rotateRoot() throws -> Reply {
     do {
       let users = try service(.users)
-      guard let old = try rootConfiguration() else { return .none }
+      guard let old = try rootConfiguration(), old.secretKey != nil else {
+        throw EngineError.invalid("the engine has no access key of its own to rotate")
+      }
       // Without a name, the new key is for the user that asks.
       let key = try users.newKey([])
       let isCurrent = try storage.transaction { transaction -> Bool in
@@ -132,5 +109,40 @@ extension AWSMount {
         "DeleteAccessKey", [("AccessKeyId", isCurrent ? old.accessKeyID : key.id)], accepting: "NoSuchEntity")
       return .data(["access_key": .string(isCurrent ? key.id : old.accessKeyID)])
     } catch let error as AccountError { throw error.response }
+  }
+}
+
+extension RootConfiguration {
+  private static let maximumFallbacks = 8
+
+  fileprivate mutating func update(from call: Call) throws(EngineError) {
+    if let id = try call[Fields.accessKey], id != accessKeyID { (accessKeyID, secretKey) = (id, nil) }
+    if let value = try call[Fields.secretKey] { secretKey = value.isEmpty ? nil : SecretBytes(copying: value.utf8) }
+    if accessKeyID.isEmpty != (secretKey == nil) { throw .invalid("access_key and secret_key must be set together") }
+    if let value = try call[Fields.region] { region = value }
+    if let value = try call[Fields.tokensRegion] { tokensRegion = value }
+    if let value = try call[Fields.fallbackRegions] { fallbackRegions = value.filter { !$0.isEmpty } }
+    guard ([region, tokensRegion] + fallbackRegions).allSatisfy(AWSPartition.isRegion) else {
+      throw .invalid("a region must be like us-east-1")
+    }
+    if let value = try call[Fields.usersEndpoint] { usersEndpoint = value }
+    if let value = try call[Fields.tokensEndpoint] { tokensEndpoint = value }
+    if let value = try call[Fields.fallbackEndpoints] { fallbackEndpoints = value.filter { !$0.isEmpty } }
+    let endpoints: [(String, [String])] = [
+      (Fields.usersEndpoint.name, [usersEndpoint]), (Fields.tokensEndpoint.name, [tokensEndpoint]),
+      (Fields.fallbackEndpoints.name, fallbackEndpoints),
+    ]
+    for (name, urls) in endpoints where !urls.allSatisfy(AWSEndpoint.isValid) {
+      throw .invalid("\(name) must be a URL")
+    }
+    if max(fallbackEndpoints.count, fallbackRegions.count) > Self.maximumFallbacks {
+      throw .invalid("STS can have at most \(Self.maximumFallbacks) fallbacks")
+    }
+    if let value = try call[Fields.maxRetries] { maxRetries = value }
+    try details.update(from: call)
+    // As in Vault, a write without a template restores the default.
+    usernameTemplate = try call[Fields.usernameTemplate] ?? ""
+    // Errors in fields and arguments appear only when the template is rendered.
+    _ = try username(displayName: "token", role: "role", now: call.now, random: .seeded(1))
   }
 }

@@ -1,5 +1,3 @@
-internal import AWSClient
-internal import AWSSignature
 internal import EngineAPI
 internal import JSONText
 internal import ManagedAccounts
@@ -11,10 +9,10 @@ internal import StorageAPI
 /// The stored access key of the engine, and the services that it uses.
 struct RootConfiguration: Sendable {
   static let key = "config/root"
-  static let defaultRegion = "us-east-1"
   private static let standardTemplate =
     #"{{printf "coffer-%s-%s" .DisplayName .PolicyName | truncate 32}}-{{unix_time}}-{{random 16}}"#
 
+  /// Without a key, the engine uses the server's own credentials.
   var accessKeyID = ""
   var secretKey: SecretBytes?
   var region = ""
@@ -22,7 +20,11 @@ struct RootConfiguration: Sendable {
   var usersEndpoint = ""
   var tokensEndpoint = ""
   var tokensRegion = ""
+  /// Where STS is asked next if it is unavailable. Elements with the same index belong together.
+  var fallbackEndpoints: [String] = []
+  var fallbackRegions: [String] = []
   var maxRetries: Int64 = -1
+  var details = OwnCredentialSettings()
   /// Empty for `standardTemplate`.
   var usernameTemplate = ""
 
@@ -50,15 +52,18 @@ struct RootConfiguration: Sendable {
   }
 
   var responseFields: JSONObject {
-    [
+    details.added(to: [
       "access_key": .string(accessKeyID), "iam_endpoint": .string(usersEndpoint), "max_retries": .int(maxRetries),
       "region": .string(region), "sts_endpoint": .string(tokensEndpoint), "sts_region": .string(tokensRegion),
-      "username_template": .string(usernameTemplate),
-    ]
+      "role_arn": "", "sts_fallback_endpoints": .strings(fallbackEndpoints),
+      "sts_fallback_regions": .strings(fallbackRegions),
+      "username_template": .string(usernameTemplate.isEmpty ? Self.standardTemplate : usernameTemplate),
+    ])
   }
 
   var bytes: [UInt8] {
     var record = responseFields
+    record["username_template"] = .string(usernameTemplate)
     if let secretKey { record["secret_key"] = .string(secretKey.withBytes { String(decoding: $0, as: UTF8.self) }) }
     return JSONText(record).bytes
   }
@@ -74,6 +79,9 @@ struct RootConfiguration: Sendable {
     usersEndpoint = text("iam_endpoint")
     tokensEndpoint = text("sts_endpoint")
     tokensRegion = text("sts_region")
+    fallbackEndpoints = record["sts_fallback_endpoints"]?.arrayValue?.compactMap(\.stringValue) ?? []
+    fallbackRegions = record["sts_fallback_regions"]?.arrayValue?.compactMap(\.stringValue) ?? []
+    details = OwnCredentialSettings(.object(record))
     maxRetries = record["max_retries"]?.int64Value ?? -1
     usernameTemplate = text("username_template")
   }
@@ -95,26 +103,5 @@ struct LeaseSettings: Sendable {
     }
     ttl = .seconds(record["lease"]?.int64Value ?? 0)
     maxTTL = .seconds(record["lease_max"]?.int64Value ?? 0)
-  }
-}
-
-extension AWSMount {
-  /// - Throws: `AccountError` if there is no access key.
-  func service(_ kind: QueryService.Kind) throws -> QueryService {
-    guard let configuration = try storage.get(RootConfiguration.key).map({ try RootConfiguration($0.bytes) }),
-      let secretKey = configuration.secretKey
-    else { throw AccountError("the engine has no access key: write config/root", isUnavailable: true) }
-    let isUsers = kind == .users
-    let standard = configuration.region.isEmpty ? RootConfiguration.defaultRegion : configuration.region
-    let region = isUsers || configuration.tokensRegion.isEmpty ? standard : configuration.tokensRegion
-    let endpoint = isUsers ? configuration.usersEndpoint : configuration.tokensEndpoint
-    // IAM has one endpoint for all regions but those of China, and wants signatures for its own region.
-    let signingRegion = isUsers && !region.hasPrefix("cn-") ? RootConfiguration.defaultRegion : region
-    let keys = AWSKeys(accessKeyID: configuration.accessKeyID, secretKey: secretKey)
-    return QueryService(
-      kind,
-      AWSService(
-        kind.rawValue, region: signingRegion, endpoint: endpoint.isEmpty ? address(kind.rawValue, region) : endpoint,
-        credentials: FixedCredentials(keys), http: context.http, clock: context.clock))
   }
 }

@@ -15,23 +15,29 @@ extension AWSMount {
   }
 
   static let credentialRoutes: [Route<AWSMount>] = [
-    issuing("creds/{name}", or: "sts/{name}"), issuing("sts/{name}", or: "creds/{name}"),
+    issuing("creds/{name}", or: "sts/{name}", prefersUser: true),
+    issuing("sts/{name}", or: "creds/{name}", prefersUser: false),
   ]
 
-  private static func issuing(_ pattern: RoutePattern, or other: RoutePattern) -> Route<AWSMount> {
+  private static func issuing(_ pattern: RoutePattern, or other: RoutePattern, prefersUser: Bool) -> Route<AWSMount> {
     Route(
       pattern, otherNames: [other], outbound: [.read, .update],
       fields: [
         name.description, Fields.role.description, Fields.ttl.description, Fields.session.description,
         Fields.code.description,
       ], summary: "Issue credentials for AWS, with a lease",
-      [.read: { mount, call in try mount.issue(call) }, .update: { mount, call in try mount.issue(call) }])
+      [
+        .read: { mount, call in try mount.issue(call, prefersUser) },
+        .update: { mount, call in try mount.issue(call, prefersUser) },
+      ])
   }
 
-  private func issue(_ call: Call) throws -> Reply {
+  private func issue(_ call: Call, _ prefersUser: Bool) throws -> Reply {
     let name = call.capture(Self.name.name)
     guard let role = try role(name) else { throw EngineError.invalid("Role \"\(name)\" not found") }
-    if role.type == .user { return try createUser(name, role, call) }
+    if role.type == .user || role.type == .userOrFederationToken && prefersUser {
+      return try createUser(name, role, call)
+    }
     do { return try temporaryCredentials(name, role, call) } catch let error as AccountError { throw error.response }
   }
 
@@ -59,11 +65,12 @@ extension AWSMount {
       let external: QueryService.Parameters = role.externalID.isEmpty ? [] : [("ExternalId", role.externalID)]
       answer = try service.call(
         "AssumeRole",
-        time + [("RoleArn", arn), ("RoleSessionName", session)] + external + policies(role)
+        time + [("RoleArn", arn), ("RoleSessionName", session)] + external + sessionPolicies(role)
           + QueryService.tags(role.sessionTags))
-    case .federationToken:
+    case .federationToken, .userOrFederationToken:
       // Names of federated users have at most 32 characters.
-      answer = try service.call("GetFederationToken", time + [("Name", String(session.prefix(32)))] + policies(role))
+      answer = try service.call(
+        "GetFederationToken", time + [("Name", String(session.prefix(32)))] + sessionPolicies(role))
     case .sessionToken, .user:
       let code = try call[Fields.code] ?? ""
       let device: QueryService.Parameters =
@@ -71,11 +78,6 @@ extension AWSMount {
       answer = try service.call("GetSessionToken", time + device)
     }
     return try reply(answer, role, ttl, now: call.now)
-  }
-
-  private func policies(_ role: RoleRecord) -> QueryService.Parameters {
-    let document: QueryService.Parameters = role.policyDocument.isEmpty ? [] : [("Policy", role.policyDocument)]
-    return document + QueryService.list("PolicyArns", role.policies, member: ".arn")
   }
 
   private func reply(_ answer: XMLDocument, _ role: RoleRecord, _ ttl: TimeSpan, now: Timestamp) throws -> Reply {

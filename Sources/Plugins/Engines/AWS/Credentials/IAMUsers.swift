@@ -20,6 +20,10 @@ extension QueryService {
     return AccessKey(id: id, secret: SecretBytes(copying: secret.utf8))
   }
 
+  func deleteKey(_ id: String, of user: String) throws(AccountError) {
+    try call("DeleteAccessKey", [("UserName", user), ("AccessKeyId", id)], accepting: "NoSuchEntity")
+  }
+
   /// Creates a user with the rights of a role.
   func createUser(_ name: String, _ role: RoleRecord) throws(AccountError) -> AccessKey {
     let user: Parameters = [("UserName", name)]
@@ -70,7 +74,7 @@ extension AWSMount {
 
   func createUser(_ name: String, _ role: RoleRecord, _ call: Call) throws -> Reply {
     guard let configuration = try rootConfiguration() else {
-      throw EngineError.invalid("the engine has no access key: write config/root")
+      throw EngineError.invalid(Self.unconfigured)
     }
     let username = try configuration.username(
       displayName: call.principal?.displayName ?? "", role: name, now: call.now, random: context.random)

@@ -9,6 +9,8 @@ struct RoleRecord: Sendable, Equatable {
     case assumedRole = "assumed_role"
     case federationToken = "federation_token"
     case sessionToken = "session_token"
+    /// Made by the older field `policy`: `creds/` issues a user, and `sts/` a token.
+    case userOrFederationToken = "iam_user,federation_token"
   }
 
   var type: CredentialType

@@ -9,7 +9,8 @@ private enum Fields {
   static let roles = Field.commaStrings("role_arns", "The roles that clients can assume.")
   static let policies = Field.commaStrings("policy_arns", "Policies for the credentials.")
   static let policyDocument = Field.string("policy_document", "A policy in JSON for the credentials.").asFreeText
-  static let groups = Field.commaStrings("iam_groups", "The groups of new IAM users.")
+  static let groups = Field.commaStrings(
+    "iam_groups", "The groups of new IAM users. Their policies limit temporary credentials.")
   static let userTags = Field.keyValues("iam_tags", "The tags of new IAM users.")
   static let sessionTags = Field.keyValues("session_tags", "The tags of sessions with an assumed role.")
   static let externalID = Field.string("external_id", "The external ID that the assumed role requires.")
@@ -18,6 +19,8 @@ private enum Fields {
   static let device = Field.string("mfa_serial_number", "The MFA device for session tokens.")
   static let defaultTTL = Field.duration("default_sts_ttl", "How long temporary credentials last by default.")
   static let maxTTL = Field.duration("max_sts_ttl", "How long they last at most.")
+  static let olderARN = Field.string("arn", "Use role_arns or policy_arns.", deprecated: true)
+  static let olderPolicy = Field.string("policy", "Use policy_document.", deprecated: true).asFreeText
 }
 
 extension AWSMount {
@@ -34,8 +37,7 @@ extension AWSMount {
         Fields.policyDocument.description, Fields.groups.description, Fields.userTags.description,
         Fields.sessionTags.description, Fields.externalID.description, Fields.boundary.description,
         Fields.userPath.description, Fields.device.description, Fields.defaultTTL.description,
-        Fields.maxTTL.description, .refused("arn", .string, because: "use role_arns or policy_arns"),
-        .refused("policy", .string, because: "use policy_document"),
+        Fields.maxTTL.description, Fields.olderARN.description, Fields.olderPolicy.description,
       ], summary: "A role: which credentials it issues, and with which rights",
       [
         .read: { mount, call in
@@ -44,11 +46,15 @@ extension AWSMount {
         },
         .update: { mount, call in
           let key = roles + call.capture(name.name)
+          let older = try RoleRecord(olderFieldsOf: call)
           try mount.storage.transaction { transaction in
-            let role = try RoleRecord(call, existing: try transaction.get(key).map { try RoleRecord($0) })
+            let role = try RoleRecord(call, existing: try older ?? transaction.get(key).map { try RoleRecord($0) })
+            if let older, role != older {
+              throw EngineError.invalid("cannot supply deprecated role or policy parameters with other settings")
+            }
             transaction.put(key, JSONText(role.object).bytes)
           }
-          return .none
+          return older == nil ? .none : .warning("arn and policy are deprecated: use credential_type and its settings")
         },
         .delete: { mount, call in
           try mount.storage.delete(roles + call.capture(name.name))
@@ -67,22 +73,49 @@ extension RoleRecord {
     .invalid(#"error(s) validating supplied role data: "1 error occurred:\n\t* \#(reason)\n\n""#)
   }
 
+  /// The role that `arn` or `policy` describes. It replaces an existing one. Nil if the request has neither.
+  fileprivate init?(olderFieldsOf call: Call) throws(EngineError) {
+    let (arn, policy) = (try call[Fields.olderARN] ?? "", try call[Fields.olderPolicy] ?? "")
+    if arn.isEmpty && policy.isEmpty { return nil }
+    guard arn.isEmpty || policy.isEmpty else { throw .invalid("only one of policy or arn should be provided") }
+    guard (try call[Fields.type] ?? "").isEmpty else {
+      throw .invalid("cannot supply deprecated role or policy parameters with an explicit credential_type")
+    }
+    let parts = arn.split(separator: ":", omittingEmptySubsequences: false)
+    let resource = parts.count == 6 && parts[0] == "arn" && parts[2] == "iam" ? String(parts[5]) : ""
+    if arn.isEmpty {
+      self.init(.userOrFederationToken)
+      policyDocument = try Self.document(policy)
+    } else if resource.hasPrefix("role/") {
+      self.init(.assumedRole)
+      roles = [arn]
+    } else if resource.hasPrefix("policy/") {
+      self.init(.user)
+      policies = [arn]
+    } else {
+      throw .invalid("arn must be the ARN of a role or a policy")
+    }
+  }
+
+  /// The policy without white space.
+  private static func document(_ text: String) throws(EngineError) -> String {
+    if text.isEmpty { return "" }
+    guard let document = try? JSONParser.parse(text), document.objectValue != nil else {
+      throw .invalid("cannot parse policy document: \"\(text)\"")
+    }
+    return JSONText(document).string
+  }
+
   /// Changes the fields that the request contains, and validates the role.
   fileprivate init(_ call: Call, existing: RoleRecord?) throws(EngineError) {
-    let name = try call[Fields.type] ?? existing?.type.rawValue ?? ""
+    let name = try call[Fields.type].flatMap { $0.isEmpty ? nil : $0 } ?? existing?.type.rawValue ?? ""
     if name.isEmpty { throw Self.invalid("did not supply credential_type") }
     guard let type = CredentialType(rawValue: name) else { throw Self.invalid("unrecognized credential type: \(name)") }
     self = existing ?? RoleRecord(type)
     self.type = type
     if let value = try call[Fields.roles] { roles = value.filter { !$0.isEmpty } }
     if let value = try call[Fields.policies] { policies = value.filter { !$0.isEmpty } }
-    if let value = try call[Fields.policyDocument] {
-      let document = value.isEmpty ? JSONValue?.none : try? JSONParser.parse(value)
-      if !value.isEmpty && document?.objectValue == nil {
-        throw .invalid("cannot parse policy document: \"\(value)\"")
-      }
-      policyDocument = document.map { JSONText($0).string } ?? ""
-    }
+    if let value = try call[Fields.policyDocument] { policyDocument = try Self.document(value) }
     if let value = try call[Fields.groups] { groups = value.filter { !$0.isEmpty } }
     if let value = try call[Fields.userTags] { userTags = value }
     if let value = try call[Fields.sessionTags] { sessionTags = value }
@@ -95,12 +128,11 @@ extension RoleRecord {
     if maxTTL > .zero, defaultTTL > maxTTL {
       throw Self.invalid("\"default_sts_ttl\" value must be less than or equal to \"max_sts_ttl\" value")
     }
-    // Vault limits a session to the policies of these groups. Ignoring them would give all rights of the AWS role.
-    if type != .user, !groups.isEmpty { throw Self.invalid("iam_groups only applies to iam_user: use policy_arns") }
-    let withoutEffect = [
+    let withoutEffect: [(String, Bool)] = [
+      (Fields.groups.name, type == .sessionToken && !groups.isEmpty),
       (Fields.boundary.name, type != .user && !permissionsBoundary.isEmpty),
       (Fields.device.name, type != .sessionToken && !mfaDevice.isEmpty),
-      (Fields.maxTTL.name, type == .user && maxTTL > .zero),
+      (Fields.maxTTL.name, [.user, .userOrFederationToken].contains(type) && maxTTL > .zero),
       (Fields.policies.name, type == .sessionToken && !policies.isEmpty),
       (Fields.policyDocument.name, type == .sessionToken && !policyDocument.isEmpty),
     ]

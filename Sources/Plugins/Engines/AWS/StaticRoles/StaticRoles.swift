@@ -11,6 +11,8 @@ struct StaticRole: Sendable {
   var username: String
   var period: TimeSpan
   var keyID = ""
+  /// The key before the current one. It works until the next rotation, because IAM and clients need time to change.
+  var previousKeyID = ""
   var secret = SecretBytes(copying: [])
   var due: Timestamp
 
@@ -23,10 +25,12 @@ struct StaticRole: Sendable {
   /// After a rotation while the clock was ahead, the next one is due now.
   func due(at now: Timestamp) -> Timestamp { due.isAhead(of: now + period) ? now : due }
 
-  var object: JSONObject { ["rotation_period": .int(period.seconds), "username": .string(username)] }
+  func object(name: String) -> JSONObject {
+    ["name": .string(name), "rotation_period": .int(period.seconds), "username": .string(username)]
+  }
 
-  /// A rotation deletes the old key. The agent and the operator know when to read again by the same three fields as
-  /// for rotated passwords: `last_vault_rotation`, `rotation_period` and `ttl`.
+  /// The agent and the operator know when to read again by the same three fields as for rotated passwords:
+  /// `last_vault_rotation`, `rotation_period` and `ttl`.
   func credentials(now: Timestamp) -> JSONObject {
     let lastRotation: Timestamp = due - period
     let remaining: TimeSpan = due - now
@@ -39,7 +43,8 @@ struct StaticRole: Sendable {
   }
 
   var bytes: [UInt8] {
-    var record = object
+    var record: JSONObject = ["rotation_period": .int(period.seconds), "username": .string(username)]
+    record["previous_access_key"] = .string(previousKeyID)
     record["access_key"] = .string(keyID)
     record["secret_key"] = .string(secret.withBytes { String(decoding: $0, as: UTF8.self) })
     record["due"] = .int(due.nanoseconds)
@@ -54,6 +59,7 @@ struct StaticRole: Sendable {
       username: username, period: .seconds(record["rotation_period"]?.int64Value ?? 0),
       due: Timestamp(nanoseconds: due))
     keyID = record["access_key"]?.stringValue ?? ""
+    previousKeyID = record["previous_access_key"]?.stringValue ?? ""
     secret = SecretBytes(copying: (record["secret_key"]?.stringValue ?? "").utf8)
   }
 }
@@ -74,11 +80,12 @@ extension AWSMount {
       "static-roles/{name}", outbound: [.update, .delete],
       fields: [name.description, username.description, period.description],
       summary: "A static role: an existing IAM user whose access key is rotated",
-      help: "The user gets a new key at once. If it has two keys already, the older one is deleted.",
+      help: "The user gets a new key at once. If it has two keys already, the older one is deleted. "
+        + "Deleting the role deletes the keys that it has made.",
       [
         .read: { mount, call in
           guard let role = try mount.staticRole(call.capture(name.name)) else { return .none }
-          return .data(role.object)
+          return .data(role.object(name: call.capture(name.name)))
         },
         .update: { mount, call in try mount.writeStaticRole(call) },
         .delete: { mount, call in try mount.deleteStaticRole(call.capture(name.name)) },
@@ -107,6 +114,13 @@ extension AWSMount {
 
   private func deleteStaticRole(_ name: String) throws -> Reply {
     try exclusively(name) {
+      guard let role = try staticRole(name) else { return .none }
+      // The role stays until its keys are gone. Otherwise, nothing would know of a key that still works.
+      do {
+        for key in [role.previousKeyID, role.keyID] where !key.isEmpty {
+          try service(.users).deleteKey(key, of: role.username)
+        }
+      } catch let error as AccountError { throw error.response }
       try storage.delete(Self.staticRoleFolder + name)
       rotations.queue.withLock { $0.cancel(name) }
       return .none
@@ -134,7 +148,7 @@ extension AWSMount {
         }
       } catch let error as AccountError { throw error.response }
       schedule(name, role.due)
-      return .data(role.object)
+      return .data(role.object(name: name))
     }
   }
 
@@ -146,23 +160,35 @@ extension AWSMount {
     }
   }
 
-  /// Stores a new key, and then deletes the old one. After a crash in between, the next rotation deletes the key that
-  /// the engine does not know.
+  /// Makes room for a new key, and stores it. The current key is never deleted. After a crash, the next rotation
+  /// deletes the key that was made but not stored.
   private func rotate(_ role: inout StaticRole, _ name: String) throws {
     let users = try service(.users)
     let user: QueryService.Parameters = [("UserName", role.username)]
-    // A user can have two keys. The list begins with the oldest.
-    let keys = try users.call("ListAccessKeys", user).texts("AccessKeyId")
-    let old = role.keyID
-    if keys.count > 1, let unknown = keys.first(where: { $0 != old }) {
-      try users.call("DeleteAccessKey", user + [("AccessKeyId", unknown)], accepting: "NoSuchEntity")
+    let list = try users.call("ListAccessKeys", user)
+    let keys = list.texts("AccessKeyId")
+    let others = keys.filter { $0 != role.keyID }
+    // A user can have two keys.
+    if keys.contains(role.previousKeyID) {
+      try users.deleteKey(role.previousKeyID, of: role.username)
+    } else if keys.count > 1, let first = others.first {
+      try users.deleteKey(others.count == 1 ? first : try Self.oldest(of: others, in: list), of: role.username)
     }
     let key = try users.newKey(user)
+    role.previousKeyID = role.keyID
     role.keyID = key.id
     role.secret = key.secret
     role.due = context.clock.now() + role.period
     try storage.put(Self.staticRoleFolder + name, role.bytes)
-    if !old.isEmpty { try users.call("DeleteAccessKey", user + [("AccessKeyId", old)], accepting: "NoSuchEntity") }
+  }
+
+  /// IAM lists keys in no particular order.
+  private static func oldest(of candidates: [String], in list: XMLDocument) throws(AccountError) -> String {
+    let (keys, dates) = (list.texts("AccessKeyId"), list.texts("CreateDate").compactMap { Timestamp(rfc3339: $0) })
+    guard keys.count == dates.count,
+      let oldest = zip(keys, dates).filter({ candidates.contains($0.0) }).min(by: { $0.1 < $1.1 })
+    else { throw AccountError("IAM does not say which access key of the user is older: delete one of them") }
+    return oldest.0
   }
 
   // MARK: Schedule

@@ -20,8 +20,65 @@ private func chain(
     services: CredentialServices(
       securityTokens: { "https://sts.\($0).test/" }, instanceMetadata: "http://instance.test",
       containerMetadata: "http://127.0.0.1:1"), http: http, clock: clock,
-    readFile: { path in files[path].map { Array($0.utf8) } })
+    readFile: { path in files[path].map { Array($0.utf8) } },
+    runProgram: { words, _ in files[words.joined(separator: " ")].map { Array($0.utf8) } })
 }
+
+/// An STS whose keys are named after the keys that have asked, or after the web identity token, and the role.
+private func tokenService() -> ScriptedHTTPClient {
+  ScriptedHTTPClient { (request: OutboundRequest) throws(HTTPClientError) in
+    let form = String(decoding: request.body ?? [], as: UTF8.self).split(separator: "&")
+    func field(_ name: String) -> String {
+      String(form.first { $0.hasPrefix(name + "=") }?.dropFirst(name.count + 1) ?? "")
+    }
+    let signature = request.headers.first { $0.name == "Authorization" }?.value ?? ""
+    let caller = signature.split(separator: "Credential=").last?.split(separator: "/").first.map(String.init)
+    let id = (caller ?? field("WebIdentityToken")) + "." + field("RoleArn") + field("ExternalId")
+    let xml = "<AccessKeyId>\(id)</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>"
+    return OutboundResponse(status: request.url == "https://sts.eu-central-1.test/" ? 200 : 404, body: Array(xml.utf8))
+  }
+}
+
+private let sharedFiles: StringMap<String> = [
+  "/home/.aws/credentials": "# keys\r\n[default]\r\naws_access_key_id = D ; old\r\naws_secret_access_key=s\r\n"
+    + "[own]\nAWS_ACCESS_KEY_ID=O\naws_secret_access_key=s\n[half]\naws_access_key_id=H\n",
+  "/home/.aws/config": """
+  [default]
+  region = eu-west-3
+  aws_access_key_id = replaced
+  s3 =
+    role_arn = nested
+  [profile own]
+  role_arn = a
+  source_profile = own
+  [profile first]
+  role_arn = a
+  source_profile = default
+  [profile second]
+  role_arn = b
+  external_id = X
+  source_profile = first
+  [profile web]
+  role_arn = a
+  web_identity_token_file = /token
+  [profile program]
+  credential_process = print "a #b"
+  [profile failing]
+  credential_process = fail
+  [profile loop]
+  role_arn = a
+  source_profile = loop
+  [profile sso]
+  sso_session = s
+  [profile sourceless]
+  role_arn = a
+  [bare]
+  credential_process = print "a #b"
+  """,
+  "/other":
+    "[default]\naws_access_key_id=F\naws_secret_access_key=s\n[p]\naws_access_key_id=P\naws_secret_access_key=s",
+  "/token": "jwt", "/bin/sh -c print \"a #b\"": #"{"Version":1,"AccessKeyId":"R","SecretAccessKey":"s"}"#,
+]
 
 private let configured = AWSKeys(accessKeyID: "AKIACONFIG", secretKey: SecretBytes(copying: "c".utf8))
 
@@ -29,8 +86,9 @@ private let configured = AWSKeys(accessKeyID: "AKIACONFIG", secretKey: SecretByt
   @Test func environmentComesBeforeTheConfiguration() throws {
     let http = ScriptedHTTPClient([])
     let variables: StringMap<String> = ["AWS_ACCESS_KEY_ID": "AKIAENV", "AWS_SECRET_ACCESS_KEY": "e"]
-    #expect(try chain(variables, http).source(configured: configured).keys().accessKeyID == "AKIAENV")
-    #expect(try chain(["AWS_ACCESS_KEY_ID": "half"], http).source(configured: configured).keys() == configured)
+    #expect(try chain(variables, http).source(CredentialSettings(keys: configured)).keys().accessKeyID == "AKIAENV")
+    #expect(
+      try chain(["AWS_ACCESS_KEY_ID": "half"], http).source(CredentialSettings(keys: configured)).keys() == configured)
     #expect(http.requests.isEmpty)
   }
 
@@ -98,6 +156,59 @@ private let configured = AWSKeys(accessKeyID: "AKIACONFIG", secretKey: SecretByt
     ])
     #expect(try chain([:], http).source().keys().accessKeyID == "ASIA")
     #expect(http.requests.dropFirst().allSatisfy { $0.headers.first?.value == "abc" })
+  }
+
+  @Test(arguments: [
+    ("", "D"), ("own", "O.a"), ("first", "D.a"), ("second", "D.a.bX"), ("web", "jwt.a"), ("program", "R"),
+  ])
+  func aProfileLeadsToKeys(profile: String, id: String) throws {
+    let chain = chain(["HOME": "/home", "AWS_PROFILE": profile], tokenService(), files: sharedFiles)
+    #expect(try chain.source().keys().accessKeyID == id)
+  }
+
+  @Test(arguments: ["absent", "half", "failing", "loop", "sso", "sourceless", "bare"])
+  func aBrokenProfileDoesNotLeadToAnotherIdentity(profile: String) {
+    let http = tokenService()
+    let source = chain(["HOME": "/home", "AWS_PROFILE": profile], http, files: sharedFiles).source()
+    #expect { try source.keys() } throws: { "\($0)".contains("profile \"\(profile)\"") }
+    #expect(http.requests.isEmpty)
+  }
+
+  @Test func settingsNameFilesAndRoles() throws {
+    func id(_ variables: StringMap<String> = [:], _ change: (inout CredentialSettings) -> Void) throws -> String {
+      var settings = CredentialSettings()
+      change(&settings)
+      return try chain(variables, tokenService(), files: sharedFiles).source(settings).keys().accessKeyID
+    }
+    let pod: StringMap<String> = ["AWS_ROLE_ARN": "pod", "AWS_WEB_IDENTITY_TOKEN_FILE": "/token", "HOME": "/home"]
+    #expect(try id(["AWS_SHARED_CREDENTIALS_FILE": "/other"]) { _ in } == "F")
+    #expect(try id(pod) { _ in } == "jwt.pod")
+    #expect(try id(pod) { ($0.file, $0.profile) = ("/other", "p") } == "P")
+    #expect(try id { ($0.file, $0.role) = ("/other", "a") } == "F.a")
+    #expect(try id { ($0.tokenFile, $0.role) = ("/token", "a") } == "jwt.a")
+    #expect(throws: AWSError.self) { try id(pod) { $0.file = "/absent" } }
+    #expect(chain(pod, tokenService(), files: sharedFiles).configuredRegion() == "eu-west-3")
+  }
+
+  /// With a hop limit of 1, the answer with the token does not reach a container.
+  @Test(arguments: [(200, "", true), (401, "", false), (200, "true", false)])
+  func anInstanceWithoutSessionsUsesVersion1(status: Int, isDisabled: String, works: Bool) throws {
+    let http = ScriptedHTTPClient { (request: OutboundRequest) throws(HTTPClientError) in
+      if request.method == "PUT" { throw HTTPClientError(.timeout, "timed out") }
+      return .json(request.url.hasSuffix("/node") ? document : "node", status: status)
+    }
+    let source = chain(["AWS_EC2_METADATA_V1_DISABLED": isDisabled], http).source()
+    if works {
+      #expect(try source.keys().accessKeyID == "ASIA")
+    } else {
+      #expect { try source.keys() } throws: { "\($0)".contains("hop limit") }
+    }
+  }
+
+  @Test func aBusyServiceOfTheContainerIsAskedAgain() throws {
+    let url = "http://127.0.0.1:1/keys"
+    let http = ScriptedHTTPClient([.init("GET", url, .json("", status: 503)), .init("GET", url, .json(document))])
+    #expect(try chain(["AWS_CONTAINER_CREDENTIALS_RELATIVE_URI": "/keys"], http).source().keys().accessKeyID == "ASIA")
   }
 
   @Test func metadataServiceCanBeDisabled() {

@@ -1,3 +1,4 @@
+import AWSClient
 import AWSSignature
 import EngineAPI
 import EngineFixture
@@ -19,6 +20,8 @@ private func aws(_ request: OutboundRequest) -> OutboundResponse {
   }
   let body = String(decoding: request.body ?? [], as: UTF8.self)
   switch request.url {
+  case "https://sts.test/" where body.hasPrefix("Action=AssumeRole&"):
+    return xml("<AccessKeyId>ASIA</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>")
   case "https://sts.test/":
     let caller = header("x-amz-security-token").split(separator: "|").map(String.init)
     guard caller.count == 2, header("host") == "sts.amazonaws.com" else {
@@ -190,6 +193,62 @@ private func login(
     #expect(try error(try login(new, role: "ids")).contains("does not belong to the role"))
     role["bound_iam_principal_arn"] = .string("arn:aws:iam::999999999999:role/web")
     #expect(try mount.call(.update, "role/ids", role).error.contains("another account"))
+  }
+
+  @Test(arguments: [("aws", "us-east-1"), ("aws-us-gov", "us-gov-west-1"), ("aws-cn", "cn-north-1")])
+  func principalsAreLookedUpInTheirAccountAndPartition(partition: String, region: String) throws {
+    try mount.call(.update, "config/client", ["access_key": "AK", "secret_key": "s"])
+    try mount.call(.update, "config/sts/" + account, ["sts_role": "arn:aws:iam::123456789012:role/look"])
+    try mount.call(.update, "role/web", ["bound_iam_principal_arn": .string("arn:\(partition):iam::\(account):role/*")])
+    let caller = "arn:\(partition):sts::\(account):assumed-role/web/i-1|AROAWEB:i-1"
+    // The emulation's role is in the standard partition.
+    #expect((try mount.call(.update, "login", try login(caller)).grant != nil) == (partition == "aws"))
+    let signature = http.requests.last?.headers.last?.value ?? ""
+    #expect(signature.contains("Credential=ASIA/") && signature.contains("/\(region)/iam/"))
+  }
+
+  @Test func principalsAreLookedUpWithTheServersOwnCredentials() throws {
+    let keys = AWSKeys(accessKeyID: "OWN", secretKey: SecretBytes(copying: "s".utf8))
+    let mount = MountedFixture("auth/aws/", http: http) {
+      AWSMethod(context: $0, address: { service, _ in "https://\(service).test" }) { _, _ in FixedCredentials(keys) }
+    }
+    try mount.call(.update, "role/web", ["bound_iam_principal_arn": .string("arn:aws:iam::\(account):role/web")])
+    #expect(try mount.call(.read, "role/web")["bound_iam_principal_id"] == ["AROAWEB"])
+  }
+
+  @Test(arguments: [(-1, 200), (0, 400)] as [(Int64, Int)])
+  func aThrottledLoginIsRepeated(maxRetries: Int64, status: Int) throws {
+    let throttled = OutboundResponse(status: 400, body: Array("<Error><Code>Throttling</Code></Error>".utf8))
+    let http = ScriptedHTTPClient([
+      .init("POST", "https://sts.test/", throttled),
+      .init("POST", "https://sts.test/") { (request: OutboundRequest) throws(HTTPClientError) in aws(request) },
+    ])
+    let mount = MountedFixture("auth/aws/", http: http) { AWSMethod(context: $0) { _, _ in "" } }
+    try mount.call(.update, "config/client", ["max_retries": .int(maxRetries), "sts_endpoint": "sts.test/"])
+    try mount.call(.update, "role/web", ["bound_account_id": .string(account)])
+    #expect(try mount.call(.update, "login", try login()).status == status)
+  }
+
+  @Test(arguments: ["sts.eusc-de-east-1.amazonaws.eu", "sts.cn-north-1.amazonaws.com.cn"])
+  func requestsForOtherPartitionsReachSTS(host: String) throws {
+    try mount.call(.update, "login", try login(url: "https://\(host)/"))
+    #expect(http.requests.map(\.url) == ["https://sts.test/"])
+  }
+
+  @Test func aReadHasTheSpellingOfVault() throws {
+    let fields: JSONObject = [
+      "allowed_sts_header_values": "X-Custom,x-OTHER", "sts_endpoint": "https://sts.test/", "identity_token_ttl": "1m",
+    ]
+    try mount.call(.update, "config/client", fields)
+    let answer = try mount.call(.read, "config/client")
+    #expect(answer["allowed_sts_header_values"] == ["X-Custom", "X-Other"])
+    #expect(answer["sts_endpoint"] == "https://sts.test/" && answer["identity_token_ttl"] == 60)
+    let signed = try login { headers in
+      let text = headers["Authorization"]?.arrayValue?.first?.stringValue ?? ""
+      headers["Authorization"] = .string(text.replacing("host;", with: "host;x-custom;"))
+      headers["X-Custom"] = "1"
+    }
+    #expect(try mount.call(.update, "login", signed).grant != nil)
   }
 
   @Test func wildcardsMatchTheWholeARN() throws {

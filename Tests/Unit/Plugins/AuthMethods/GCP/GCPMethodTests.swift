@@ -111,6 +111,28 @@ private let now = GoogleEmulation.now
     #expect(try mount.call(.read, "config")["custom_endpoint"] == ["api": "https://api.test"])
   }
 
+  @Test func aReadHasTheSpellingOfVault() throws {
+    let fields: JSONObject = ["custom_endpoint": ["api": "api.test/"], "identity_token_ttl": 7]
+    try mount.call(.update, "config", fields)
+    for field in fields.members { #expect(try mount.call(.read, "config")[field.name] == field.value) }
+    #expect(try login().grant != nil)
+    try mount.call(.update, "role/web", ["bound_projects": "z,b,b"])
+    #expect(try mount.call(.read, "role/web")["bound_projects"] == ["b", "z"])
+  }
+
+  @Test(arguments: ["labels", "service-accounts"]) func anEditWithoutAChangeIsRefused(list: String) throws {
+    #expect(
+      try mount.call(.update, "role/web/" + list, [:]).error == "must provide at least one value to add or remove")
+  }
+
+  @Test func credentialsThatNameFilesAreRefused() throws {
+    let file =
+      #"{"type":"external_account","audience":"a","token_url":"https://x.test","credential_source":{"file":"/f"}}"#
+    #expect(try mount.call(.update, "config", ["credentials": .string(file)]).status == 400)
+    let placeholder = #"{"client_email":"a@b","private_key":"x"}"#
+    #expect(try mount.call(.update, "config", ["credentials": .string(placeholder)]).error.contains("private_key"))
+  }
+
   @Test func accountsAreAddedAndRemoved() throws {
     let other = "x@shop.iam.gserviceaccount.com"
     #expect(try mount.call(.update, "role/WEB/service-accounts", ["add": .string(other)]).status == 204)

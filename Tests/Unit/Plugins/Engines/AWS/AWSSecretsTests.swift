@@ -1,8 +1,11 @@
+import AWSClient
+import AWSSignature
 import EngineAPI
 import EngineFixture
 import HTTPClientAPI
 import JSONText
 import Primitives
+import SecretMemory
 import Testing
 
 @testable import AWSEngine
@@ -15,6 +18,8 @@ final class FakeAWS: Sendable {
     /// Access keys by user, the oldest first.
     var users: StringMap<[String]> = ["root": ["AKIA0"]]
     var keyCount = 0
+    /// `KEY/DAY/REGION/SERVICE/…` of the last request.
+    var scope = ""
     var forms: [StringMap<String>] = []
     /// The action that fails.
     var refused = ""
@@ -42,6 +47,7 @@ final class FakeAWS: Sendable {
       let fields = form
       if fields["Action"] == "CreateAccessKey" { beforeKey.withLock { $0 }?() }
       return state.withLock { state in
+        state.scope = request.headers.last?.value.split(separator: "Credential=").last.map(String.init) ?? ""
         let response = Self.answer(fields, &state)
         return fields["Action"] == state.broken ? OutboundResponse(status: 500) : response
       }
@@ -73,7 +79,17 @@ final class FakeAWS: Sendable {
       if state.users.removeValue(forKey: user) == nil { return error("NoSuchEntity") }
     case "ListAccessKeys":
       guard let keys = state.users[user] else { return error("NoSuchEntity") }
-      return xml(keys.map { "<AccessKeyId>\($0)</AccessKeyId>" }.joined())
+      // The newest comes first.
+      let members = keys.enumerated().reversed().map {
+        "<member><AccessKeyId>\($1)</AccessKeyId><CreateDate>202\($0)-01-01T00:00:00Z</CreateDate></member>"
+      }
+      return xml(members.joined())
+    case "ListAttachedGroupPolicies" where form["GroupName"] == "readers":
+      let more = "<PolicyArn>arn:first</PolicyArn><IsTruncated>true</IsTruncated><Marker>m</Marker>"
+      return xml(form["Marker"] == "m" ? "<PolicyArn>arn:second</PolicyArn>" : more)
+    case "ListGroupPolicies" where form["GroupName"] == "readers": return xml("<member>inline</member>")
+    case "GetGroupPolicy":
+      return xml("<PolicyDocument>\(PercentEncoding.encode(#"{"Statement":{"Effect":"Deny"}}"#))</PolicyDocument>")
     case "CreateAccessKey":
       guard let keys = state.users[user] else { return error("NoSuchEntity") }
       if keys.count == 2 { return error("LimitExceeded") }
@@ -89,7 +105,9 @@ final class FakeAWS: Sendable {
 
 extension MountedFixture where E == AWSMount {
   convenience init(_ service: FakeAWS) throws {
-    self.init("aws/", http: service.client) { AWSMount(context: $0) { _, _ in FakeAWS.url } }
+    let own = FixedCredentials(AWSKeys(accessKeyID: "OWN", secretKey: SecretBytes(copying: "s".utf8)))
+    let aws = AWSAccess(address: { _, _ in FakeAWS.url }, ownCredentials: { _, _ in own }, ownRegion: { "eu-west-3" })
+    self.init("aws/", http: service.client) { AWSMount(context: $0, aws: aws) }
     #expect(try call(.update, "config/root", ["access_key": "AKIA0", "secret_key": "s"]).status == 204)
   }
 }
@@ -135,9 +153,68 @@ struct AWSSecretsTests {
     #expect(service.users == ["root": ["AKIA0"]])
   }
 
-  @Test func groupsThatWouldNotLimitASessionAreRefused() throws {
-    let role: JSONObject = ["credential_type": "assumed_role", "role_arns": "arn:a", "iam_groups": "readers"]
-    #expect(try MountedFixture(service).call(.update, "roles/app", role).status == 400)
+  @Test(arguments: ["assumed_role", "federation_token"]) func groupsLimitASession(type: String) throws {
+    let mount = try MountedFixture(service)
+    let role: JSONObject = ["credential_type": .string(type), "role_arns": "arn:a", "iam_groups": "empty"]
+    #expect(try mount.call(.update, "roles/app", role).status == 204)
+    #expect(try mount.call(.read, "creds/app").error.contains("nothing would limit"))
+    let limits: JSONObject = [
+      "iam_groups": "readers", "policy_arns": "arn:own", "policy_document": #"{"Statement":[{"Effect":"Allow"}]}"#,
+    ]
+    try mount.call(.update, "roles/app", limits)
+    #expect(try mount.call(.read, "creds/app").status == 200)
+    let form = service.state.withLock { $0.forms.last ?? [:] }
+    #expect((1...3).map { form["PolicyArns.member.\($0).arn"] } == ["arn:own", "arn:first", "arn:second"])
+    #expect(form["Policy"] == #"{"Version":"2012-10-17","Statement":[{"Effect":"Deny"},{"Effect":"Allow"}]}"#)
+    service.state.withLock { $0.refused = "GetGroupPolicy" }
+    #expect(try mount.call(.read, "creds/app").status == 400)
+  }
+
+  @Test func olderFieldsDescribeAWholeRole() throws {
+    let mount = try MountedFixture(service)
+    for (kind, type, field) in [("role", "assumed_role", "role_arns"), ("policy", "iam_user", "policy_arns")] {
+      let arn = JSONValue.string("arn:aws:iam::1:\(kind)/a")
+      #expect(try mount.call(.update, "roles/old", ["arn": arn]).status == 200)
+      let role = try mount.call(.read, "roles/old")
+      #expect(role.text("credential_type") == type && role[field] == [arn])
+    }
+    try mount.call(.update, "roles/old", ["policy": "{ }"])
+    #expect(try mount.call(.read, "creds/old").text("access_key") == "AKIA1")
+    #expect(try mount.call(.read, "sts/old").text("access_key") == "ASIA")
+  }
+
+  @Test(arguments: [
+    ("eu-west-1", "us-east-1"), ("us-gov-east-1", "us-gov-west-1"), ("cn-northwest-1", "cn-north-1"),
+    ("eusc-de-east-1", "eusc-de-east-1"),
+  ]) func requestsToIAMAreSignedForItsRegion(region: String, signed: String) throws {
+    let mount = try MountedFixture(service)
+    try mount.call(.update, "config/root", ["region": .string(region)])
+    try mount.call(.update, "config/rotate-root")
+    #expect(service.state.withLock { $0.scope }.contains("/\(signed)/iam/"))
+  }
+
+  @Test func withoutAKeyTheServersOwnCredentialsAreUsed() throws {
+    let mount = try MountedFixture(service)
+    try mount.call(.update, "config/root", ["access_key": ""])
+    try mount.call(.update, "roles/app", ["credential_type": "assumed_role", "role_arns": "arn:a"])
+    #expect(try mount.call(.read, "creds/app").status == 200)
+    #expect(service.state.withLock { $0.scope.hasPrefix("OWN/") && $0.scope.contains("/eu-west-3/sts/") })
+    #expect(try mount.call(.update, "config/rotate-root").status == 400)
+  }
+
+  @Test func anUnavailableSTSHasFallbacks() throws {
+    let mount = try MountedFixture(service)
+    let fields: JSONObject = [
+      "sts_endpoint": "away.test:9000", "sts_fallback_endpoints": [.string(FakeAWS.url)],
+      "sts_fallback_regions": ["us-west-2"], "max_retries": 0, "disable_automated_rotation": true,
+    ]
+    try mount.call(.update, "config/root", fields)
+    let read = try mount.call(.read, "config/root")
+    for field in fields.members { #expect(read[field.name] == field.value) }
+    #expect(read.text("username_template").contains(".PolicyName") && read["secret_key"] == nil)
+    try mount.call(.update, "roles/app", ["credential_type": "session_token"])
+    #expect(try mount.call(.read, "creds/app").status == 200)
+    #expect(service.state.withLock { $0.scope.hasPrefix("AKIA0/") && $0.scope.contains("/us-west-2/sts/") })
   }
 
   @Test func temporaryCredentialsLastAsLongAsTheirLease() throws {
@@ -162,9 +239,26 @@ struct AWSSecretsTests {
     mount.step(.hours(1))
     let now = mount.now.withLock { $0 }
     #expect(try mount.engine.work(now) == now + .hours(1))
-    // The engine's own previous key and the unknown one are gone.
-    #expect(service.users["deploy"] == ["AKIA2"])
+    // The previous key works for one more period.
+    #expect(service.users["deploy"] == ["AKIA1", "AKIA2"])
     #expect(try mount.call(.read, "static-creds/deploy").text("access_key") == "AKIA2")
+    mount.step(.hours(1))
+    _ = try mount.engine.work(now + .hours(1))
+    #expect(service.users["deploy"] == ["AKIA2", "AKIA3"])
+    #expect(try mount.call(.delete, "static-roles/deploy").status == 204)
+    #expect(service.users["deploy"] == [])
+  }
+
+  @Test func aStaticRoleStaysUntilItsKeyIsDeleted() throws {
+    service.state.withLock { $0.users["deploy"] = ["AKIAx"] }
+    let mount = try MountedFixture(service)
+    try mount.call(.update, "static-roles/deploy", ["username": "deploy", "rotation_period": "1h"])
+    service.state.withLock { $0.refused = "DeleteAccessKey" }
+    #expect(try mount.call(.delete, "static-roles/deploy").status == 400)
+    #expect(try mount.call(.read, "static-roles/deploy")["name"] == "deploy")
+    service.state.withLock { $0.refused = "" }
+    #expect(try mount.call(.delete, "static-roles/deploy").status == 204)
+    #expect(service.users["deploy"] == ["AKIAx"])
   }
 
   @Test func aRotationInTheFutureIsDueNow() throws {
@@ -234,6 +328,10 @@ struct AWSSecretsTests {
       ("config/root", ["access_key": "a"]),
       ("config/root", ["access_key": "a", "secret_key": "b", "iam_endpoint": "ftp://x"]),
       ("config/root", ["access_key": "a", "secret_key": "b", "region": "x/y"]), ("config/lease", ["lease": "1h"]),
+      ("config/root", ["sts_fallback_regions": "x/y"]), ("config/root", ["sts_fallback_endpoints": "ftp://x"]),
+      ("roles/a", ["arn": "x"]), ("roles/a", ["arn": "arn:aws:iam::1:role/a", "policy": "{}"]),
+      ("roles/a", ["policy": "{}", "credential_type": "iam_user"]), ("roles/a", ["policy": "{}", "user_path": "/a/"]),
+      ("roles/a", ["credential_type": "session_token", "iam_groups": "a"]),
       ("roles/a", [:]), ("roles/a", ["credential_type": "x"]),
       ("roles/a", ["credential_type": "iam_user", "policy_document": "x"]),
       ("static-roles/a", ["username": "a", "rotation_period": "1s"]),

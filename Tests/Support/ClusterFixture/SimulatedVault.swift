@@ -15,6 +15,8 @@ package final class SimulatedVault: @unchecked Sendable {
   package var isForbidden = false
   /// No role admits the account.
   package var refusesLogins = false
+  /// Answers in place of the server, as a proxy does; nil to pass the request on.
+  package var proxy: (ServerRequest) -> Result<ServerResponse, ServerError>? = { _ in nil }
   package private(set) var logins = 0
   package private(set) var certificates = 0
   private var secrets: StringMap<(version: Int64, fields: JSONObject)> = [:]
@@ -59,6 +61,7 @@ package final class SimulatedVault: @unchecked Sendable {
 
   package func send(_ request: ServerRequest, now: Timestamp) throws(ServerError) -> ServerResponse {
     let token = try logIn(request.login)
+    if let answer = proxy(request) { return try answer.get() }
     if isForbidden { throw .refused(status: 403, "GET \(request.path), Code: 403, Errors: permission denied") }
     switch request.path {
     case "sys/leases/renew":
@@ -133,7 +136,7 @@ package final class SimulatedVault: @unchecked Sendable {
   }
 
   private static func missing(_ request: ServerRequest) -> ServerError {
-    .refused(status: 404, "\(request.method) \(request.path), Code: 404")
+    .absent("\(request.method) \(request.path), Code: 404")
   }
 
   package func revoke(_ lease: String) { leases[lease] = nil }

@@ -100,6 +100,8 @@ package struct KubernetesError: Error, Sendable, Equatable, CustomStringConverti
   package var isConflict: Bool { status == 409 && reason != "AlreadyExists" }
   package var isAlreadyExists: Bool { status == 409 && reason == "AlreadyExists" }
   package var isNotFound: Bool { status == 404 }
+  /// The API server itself says that the object does not exist. Another 404 is for an unknown type, or from a proxy.
+  package var isMissingObject: Bool { isNotFound && reason == "NotFound" }
   /// The resource version is too old (or unknown) to continue from.
   package var isExpired: Bool { status == 410 || reason == "Expired" || reason == "ResourceExpired" }
 }

@@ -50,6 +50,10 @@ extension APIServerClient {
         }
         throw error
       }
+      // Whoever takes another program's response for an empty list believes that all objects were deleted.
+      guard page["items"] != nil || page["metadata"]?["resourceVersion"] != nil else {
+        throw KubernetesError(status: 0, "the Kubernetes API server sent no list of \(scope.type.plural)")
+      }
       for item in page["items"]?.arrayValue ?? [] {
         if let object = item.objectValue.map(scope.complete), isWanted(object) { objects.append(object) }
       }

@@ -89,14 +89,11 @@ extension APIServerClient: KubernetesAPI {
 
   private func perform(_ call: APICall, for type: ResourceType) throws(KubernetesError) -> KubernetesObject {
     // The lease decides who is the leader, so it does not wait for slow requests of other kinds.
-    guard let object = try perform(call, isUrgent: type == .lease).objectValue else {
+    guard let object = try perform(call, isUrgent: type == .lease).objectValue,
+      object["metadata"]?.objectValue != nil
+    else {
       throw KubernetesError(status: 0, "the Kubernetes API server sent no object for \(call.method) \(call.path)")
     }
     return KubernetesObject(object)
   }
-}
-
-extension KubernetesError {
-  /// A 404 without this reason means that the API server does not know the type.
-  fileprivate var isMissingObject: Bool { isNotFound && reason == "NotFound" }
 }

@@ -33,9 +33,7 @@ extension KubernetesError {
   }
 
   /// The API server has not seen this resource version yet.
-  var isTooLargeVersion: Bool {
-    causes.contains { $0 == "ResourceVersionTooLarge" } || description.contains("Too large resource version")
-  }
+  var isTooLargeVersion: Bool { causes.contains { $0 == "ResourceVersionTooLarge" } }
 
   /// The request was refused before it had an effect.
   var isThrottled: Bool { retryAfter != nil && (status == 429 || status == 503) }

@@ -69,7 +69,8 @@ struct WorkloadRestart {
   private func staticPath(_ path: String) throws(Interruption) -> String? {
     let key = "path \(path)"
     if let known = attempt.memory[key] { return known.isEmpty ? nil : known }
-    let found = try attempt.send(ServerRequest(login, "GET", "sys/internal/ui/mounts/\(path)")).data ?? [:]
+    let request = ServerRequest(login, "GET", "sys/internal/ui/mounts/\(path)")
+    let found = try attempt.send(request).requiredData(of: request.path)
     var complete = ""
     if found["type"] == "kv", let mount = found["path"]?.stringValue, path.hasPrefix(mount) {
       let rest = String(decoding: path.utf8.dropFirst(mount.utf8.count), as: UTF8.self)
@@ -88,7 +89,7 @@ struct WorkloadRestart {
       guard let fields = isVersioned ? data["data"]?.objectValue : data else { return nil }
       return key.digest(["data": JSONText(fields.sorted).bytes])
     } catch {
-      if case .server(.refused(404, _)) = error { return nil }
+      if case .server(.absent) = error { return nil }
       throw error
     }
   }

@@ -29,7 +29,14 @@ struct RequestTests {
     let client = APIServerClient(http)
     #expect(try client.get(.secret, name) == nil)
     let error = try refusal { _ = try client.get(missing, name) }
-    #expect(error.isNotFound)
+    #expect(error.isNotFound && !error.isMissingObject)
+  }
+
+  @Test func theResponseOfAProxyIsNeitherAnObjectNorAnEmptyList() {
+    let http = ScriptedHTTPClient { (_: OutboundRequest) throws(HTTPClientError) in .json(#"{"status":"ok"}"#) }
+    let client = APIServerClient(http)
+    #expect(throws: KubernetesError.self) { _ = try client.get(.secret, name) }
+    #expect(throws: KubernetesError.self) { _ = try client.list(.secret, namespace: nil, selector: "") }
   }
 
   @Test func readsErrorsWithTheirCauses() throws {
@@ -97,7 +104,7 @@ struct RequestTests {
     var throttled = OutboundResponse.status(429, "TooManyRequests")
     throttled.headers.append((name: "Retry-After", value: "2"))
     let pauses = Locked<[TimeSpan]>([])
-    let http = ScriptedHTTPClient([.init("GET", url, throttled), .init("GET", url, .json("{}"))])
+    let http = ScriptedHTTPClient([.init("GET", url, throttled), .init("GET", url, .json(#"{"metadata":{}}"#))])
     _ = try APIServerClient(http, pauses: pauses).get(.secret, name)
     #expect(pauses.withLock { $0 } == [.seconds(2)])
 
@@ -108,7 +115,7 @@ struct RequestTests {
   }
 
   @Test func sendsEachKindOfPatch() throws {
-    let http = ScriptedHTTPClient { (_: OutboundRequest) throws(HTTPClientError) in .json("{}") }
+    let http = ScriptedHTTPClient { (_: OutboundRequest) throws(HTTPClientError) in .json(#"{"metadata":{}}"#) }
     let client = APIServerClient(http)
     let patches: [(KubernetesPatch, String)] = [
       (.merge(["a": 1]), "application/merge-patch+json"),
@@ -150,7 +157,7 @@ struct RequestTests {
   }
 
   @Test func aReplicaThatIsNotTheLeaderSendsNothing() throws {
-    let http = ScriptedHTTPClient { (_: OutboundRequest) throws(HTTPClientError) in .json("{}") }
+    let http = ScriptedHTTPClient { (_: OutboundRequest) throws(HTTPClientError) in .json(#"{"metadata":{}}"#) }
     let left = Locked(TimeSpan.seconds(4))
     let client = APIServerClient(http).limited { left.withLock { $0 } }
     _ = try client.get(.secret, name)

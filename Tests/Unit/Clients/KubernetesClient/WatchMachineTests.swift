@@ -30,7 +30,6 @@ struct WatchMachineTests {
     KubernetesError(status: 410, reason: "Gone", "too old resource version"),
     KubernetesError(status: 410, reason: "Expired", "too old resource version"),
     KubernetesError(status: 504, reason: "Timeout", causes: ["ResourceVersionTooLarge"], "Timeout"),
-    KubernetesError(status: 500, "Too large resource version: 9, current: 8"),
     KubernetesError(status: 403, reason: "Forbidden", "forbidden"),
   ])
   func beginsAgainWithAList(after error: KubernetesError) {

@@ -53,9 +53,14 @@ package struct ExternalSecretReconciler: Reconciler {
     let isSynced = ready?.status == .yes && ready?.reason != "SecretMissing"
     let resolver = StoreResolver(attempt: attempt, selection: selection)
     let areValid = try credentialsAreValid(resource, attempt, resolver)
+    let isIntact: Bool
+    do throws(Interruption) { isIntact = try writer.isIntact(wasWritten: !binding.isEmpty) } catch {
+      // After a failure in the status, the next attempt would refresh, and so replace what was generated.
+      guard case .kubernetes = error, isSynced else { throw error }
+      return Outcome(.retry(error.description))
+    }
     let state = RefreshDecision.State(
-      lastRefresh: isSynced && areValid ? last : nil, isUnchanged: isUnchanged,
-      isSecretIntact: try writer.isIntact(wasWritten: !binding.isEmpty))
+      lastRefresh: isSynced && areValid ? last : nil, isUnchanged: isUnchanged, isSecretIntact: isIntact)
     if case .wait(let span) = RefreshDecision.decide(resource, state, now: attempt.now) {
       return Outcome(span.map { .after($0) } ?? .never)
     }

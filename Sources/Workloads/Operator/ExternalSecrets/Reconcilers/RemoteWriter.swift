@@ -29,25 +29,27 @@ struct RemoteWriter {
     for entry in entries where !keys.contains(entry.remoteKey) { keys.append(entry.remoteKey) }
     for key in keys {
       let entries = entries.filter { $0.remoteKey == key }
-      var tries = 1
-      while true {
+      var remote = try read(try place(of: key), key)
+      for tries in 1...Self.maxTries {
         do throws(Interruption) {
-          try update(key, entries, of: data, onlyIfAbsent: onlyIfAbsent)
+          try update(key, remote, entries, of: data, onlyIfAbsent: onlyIfAbsent)
           break
         } catch {
-          // Another resource can write other properties of the same secret at the same time.
-          guard error.isOutdated, tries < Self.maxTries else { throw error }
-          tries += 1
+          // Another resource can write other properties of the same secret at the same time. Check-and-set then fails,
+          // and the secret has another version.
+          guard case .server(.refused(400, _)) = error, tries < Self.maxTries else { throw error }
+          let outdated = remote.version
+          remote = try read(try place(of: key), key)
+          if remote.version == outdated { throw error }
         }
       }
     }
   }
 
   private func update(
-    _ key: String, _ entries: [PushEntry], of data: SecretData, onlyIfAbsent: Bool
+    _ key: String, _ remote: Remote, _ entries: [PushEntry], of data: SecretData, onlyIfAbsent: Bool
   ) throws(Interruption) {
     let place = try place(of: key)
-    let remote = try read(place, key)
     var fields = remote.fields
     for entry in entries {
       guard let property = entry.property else {
@@ -78,7 +80,7 @@ struct RemoteWriter {
         return
       }
     }
-    for path in isVersioned ? [place.data, place.metadata] : [place.data] { _ = try send("DELETE", path) }
+    for path in isVersioned ? [place.data, place.metadata] : [place.data] { try send("DELETE", path) }
   }
 
   // MARK: Values
@@ -122,15 +124,15 @@ struct RemoteWriter {
 
   private func read(_ place: SecretPlace, _ key: String) throws(Interruption) -> Remote {
     guard isVersioned else {
-      guard var fields = try send("GET", place.data) else { return Remote(fields: [:], exists: false, version: 0) }
+      guard var fields = try get(place.data) else { return Remote(fields: [:], exists: false, version: 0) }
       try checkMark(fields[Self.markField]?.objectValue, key)
       fields[Self.markField] = nil
       return Remote(fields: fields, exists: true, version: 0)
     }
     // First the version: if somebody writes another one before the data is read, check-and-set notices it.
-    guard let metadata = try send("GET", place.metadata) else { return Remote(fields: [:], exists: false, version: 0) }
+    guard let metadata = try get(place.metadata) else { return Remote(fields: [:], exists: false, version: 0) }
     try checkMark(metadata["custom_metadata"]?.objectValue, key)
-    let fields = try send("GET", place.data)?.object("data")
+    let fields = try get(place.data)?.object("data")
     return Remote(
       fields: fields ?? [:], exists: fields != nil, version: metadata["current_version"]?.int64Value ?? 0)
   }
@@ -152,27 +154,26 @@ struct RemoteWriter {
       }
       var fields = fields
       fields[Self.markField] = .object(Self.mark)
-      _ = try send("PUT", place.data, fields)
+      try send("PUT", place.data, fields)
       return
     }
     // First the mark: a secret without it could never be changed again.
-    if remote.version == 0 { _ = try send("PUT", place.metadata, ["custom_metadata": .object(Self.mark)]) }
-    _ = try send("PUT", place.data, ["data": .object(fields), "options": ["cas": .int(remote.version)]])
+    if remote.version == 0 { try send("PUT", place.metadata, ["custom_metadata": .object(Self.mark)]) }
+    try send("PUT", place.data, ["data": .object(fields), "options": ["cas": .int(remote.version)]])
   }
 
-  /// The member `data` of the response; nil after a 404.
-  private func send(_ method: String, _ path: String, _ body: JSONObject? = nil) throws(Interruption) -> JSONObject? {
-    do throws(Interruption) { return try attempt.send(store.request(method, path, body: body)).data } catch {
-      if error.isMissing { return nil }
+  /// The member `data` of the response; nil if the server says that nothing is there.
+  private func get(_ path: String) throws(Interruption) -> JSONObject? {
+    do throws(Interruption) { return try attempt.send(store.request("GET", path)).requiredData(of: path) } catch {
+      if case .server(.absent) = error { return nil }
       throw error.about(store.name)
     }
   }
-}
 
-extension Interruption {
-  /// Somebody has written a newer version of the secret than the one that was read.
-  fileprivate var isOutdated: Bool {
-    guard case .server(.refused(400, let text)) = self else { return false }
-    return text.contains("check-and-set parameter did not match")
+  private func send(_ method: String, _ path: String, _ body: JSONObject? = nil) throws(Interruption) {
+    do throws(Interruption) { _ = try attempt.send(store.request(method, path, body: body)) } catch {
+      if case .server(.absent) = error, method == "DELETE" { return }
+      throw error.about(store.name)
+    }
   }
 }

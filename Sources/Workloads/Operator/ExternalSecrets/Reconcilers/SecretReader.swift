@@ -23,7 +23,10 @@ final class SecretReader {
     _ places: [SecretPlace], _ store: StoreAccess, version: String? = nil
   ) throws(Interruption) -> RemoteSecret? {
     try first(places) { (place) throws(Interruption) in
-      let data = try read(place.data, store, query: version.map { [("version", $0)] } ?? [])
+      guard let data = try read(place.data, store, query: version.map { [("version", $0)] } ?? []) else { return nil }
+      if store.provider.version == .v2, data["data"]?.objectValue == nil, data["metadata"]?["version"] == nil {
+        throw .failed(.reading, "\(store.name): the response for \(place.data) is not one of version 2 of the KV engine")
+      }
       return RemoteSecret(data: data, version: store.provider.version)
     }
   }
@@ -45,11 +48,13 @@ final class SecretReader {
     var folders = [folder]
     var secrets: [SecretPlace] = []
     while let next = folders.popLast() {
-      let names = try read(next.metadata, store, method: "LIST")?["keys"]?.arrayValue?.compactMap(\.stringValue)
-      guard let names else {
+      guard let data = try read(next.metadata, store, method: "LIST") else {
         // The last secret of an inner folder can be deleted in the meantime.
         if next == folder { return nil }
         continue
+      }
+      guard let names = data["keys"]?.arrayValue?.compactMap(\.stringValue) else {
+        throw .failed(.reading, "\(store.name): the response for \(next.metadata) is not a list")
       }
       folders += names.filter { $0.hasSuffix("/") }.map { next.appending($0) }
       secrets += names.filter { !$0.hasSuffix("/") }.map { next.appending($0) }
@@ -57,27 +62,28 @@ final class SecretReader {
     return secrets.sorted { $0.name < $1.name }
   }
 
-  /// Tries the places in turn. If none has a result, the error of the first one counts, which is where the secret
-  /// should be.
+  /// Tries the places in turn. If none has a result, a refusal counts where the secret should be, and where it was
+  /// last time.
   private func first<Result>(
     _ places: [SecretPlace], _ read: (SecretPlace) throws(Interruption) -> Result?
   ) throws(Interruption) -> Result? {
     var refusal: Interruption?
-    for place in PathMemory.order(places, attempt.memory) {
+    let ordered = PathMemory.order(places, attempt.memory)
+    for place in ordered {
       do throws(Interruption) {
         guard let result = try read(place) else { continue }
         PathMemory.remember(place, of: places, in: &attempt.memory)
         return result
       } catch {
         guard case .server(.refused(403, _)) = error else { throw error }
-        if place == places.first { refusal = error }
+        if place == places.first || place == ordered.first { refusal = error }
       }
     }
     if let refusal { throw refusal }
     return nil
   }
 
-  /// The member `data` of the response; nil if nothing is there.
+  /// The member `data` of the response; nil if the server says that nothing is there.
   private func read(
     _ path: String, _ store: StoreAccess, method: String = "GET", query: [(name: String, value: String)] = []
   ) throws(Interruption) -> JSONObject? {
@@ -87,20 +93,11 @@ final class SecretReader {
     var request = store.request(method, path)
     request.query = query
     let answer: JSONObject?
-    do throws(Interruption) { answer = try attempt.send(request).data } catch {
-      guard error.isMissing else { throw error.about(store.name) }
+    do throws(Interruption) { answer = try attempt.send(request).requiredData(of: path) } catch {
+      guard case .server(.absent) = error else { throw error.about(store.name) }
       answer = nil
     }
     answers.updateValue(answer, forKey: key)
     return answer
-  }
-}
-
-extension Interruption {
-  /// The server has nothing there. An engine that is not mounted is an error with a text: if somebody moves the engine,
-  /// no Secret may be deleted because of it.
-  var isMissing: Bool {
-    guard case .server(.refused(404, let text)) = self else { return false }
-    return !text.contains("Errors: ")
   }
 }

@@ -28,11 +28,7 @@ extension Interruption {
     switch self {
     case .suspended, .kubernetes: self
     case .failed(let reason, let text): .failed(reason: reason, "\(name): \(text)")
-    case .server(.configuration(let text)): .server(.configuration("\(name): \(text)"))
-    case .server(.login(let status, let text)): .server(.login(status: status, "\(name): \(text)"))
-    case .server(.refused(let status, let text)): .server(.refused(status: status, "\(name): \(text)"))
-    case .server(.unavailable(let address, let status, let text)):
-      .server(.unavailable(address: address, status: status, "\(name): \(text)"))
+    case .server(let error): .server(error.described(as: "\(name): \(error)"))
     }
   }
 }

@@ -86,7 +86,7 @@ extension Attempt {
       return try patch(type, object.name, .merge(["metadata": .object(metadata)])) ?? object
     } catch {
       // The last finalizer of a deleted object: there is nothing left to change.
-      if !isSet, case .kubernetes(let failure) = error, failure.isNotFound { return object }
+      if !isSet, case .kubernetes(let failure) = error, failure.isMissingObject { return object }
       throw error
     }
   }

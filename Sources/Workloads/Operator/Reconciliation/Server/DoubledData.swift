@@ -11,7 +11,9 @@ package enum DoubledData {
 
 extension ServerError {
   func explained(_ path: String) -> ServerError {
-    guard case .refused(let status, let text) = self, status == 403 || status == 404 else { return self }
-    return .refused(status: status, text + DoubledData.hint(path))
+    switch self {
+    case .absent, .refused(403, _), .refused(404, _): described(as: description + DoubledData.hint(path))
+    default: self
+    }
   }
 }

@@ -42,6 +42,12 @@ package struct ServerResponse: Sendable {
   }
 
   package var data: JSONObject? { json["data"]?.objectValue }
+
+  /// The data of a read. The server has a status of its own for what is absent, so a success without data is an error.
+  package func requiredData(of path: String) throws(Interruption) -> JSONObject {
+    guard let data else { throw .server(.unrecognized(status: status, "the response for \(path) has no data")) }
+    return data
+  }
 }
 
 /// Why a request to a server failed.
@@ -52,19 +58,44 @@ package enum ServerError: Error, Sendable, Equatable, CustomStringConvertible {
   case login(status: Int, String)
   /// The server refused the request.
   case refused(status: Int, String)
+  /// The server itself says that nothing is at the path. No other error proves that.
+  case absent(String)
+  /// The response is not in the form of the server's. It can be that of a proxy, so it proves nothing.
+  case unrecognized(status: Int, String)
   /// The server is sealed, or there is no response. The runtime watches for its return.
   case unavailable(address: String, status: Int, String)
 
   package var description: String {
     switch self {
-    case .configuration(let text), .login(_, let text), .refused(_, let text), .unavailable(_, _, let text): text
+    case .configuration(let text), .login(_, let text), .refused(_, let text), .unavailable(_, _, let text),
+      .absent(let text), .unrecognized(_, let text):
+      text
     }
   }
 
   package var status: Int {
     switch self {
     case .configuration: 0
-    case .login(let status, _), .refused(let status, _), .unavailable(_, let status, _): status
+    case .absent: 404
+    case .login(let status, _), .refused(let status, _), .unavailable(_, let status, _), .unrecognized(let status, _):
+      status
+    }
+  }
+
+  /// The server has looked at the request and said no. Its own failures and rate limits say nothing about a token.
+  package var isRejection: Bool {
+    if case .refused(let status, _) = self { [400, 401, 403].contains(status) } else { false }
+  }
+
+  /// The same error with another text.
+  package func described(as text: String) -> ServerError {
+    switch self {
+    case .configuration: .configuration(text)
+    case .login(let status, _): .login(status: status, text)
+    case .refused(let status, _): .refused(status: status, text)
+    case .absent: .absent(text)
+    case .unrecognized(let status, _): .unrecognized(status: status, text)
+    case .unavailable(let address, let status, _): .unavailable(address: address, status: status, text)
     }
   }
 }

@@ -50,7 +50,7 @@ struct CredentialReader: Sendable {
     do throws(KubernetesError) {
       return try api.token(account, audiences: audiences, lifetime: lifetime).token
     } catch {
-      if error.isNotFound { throw .configuration("serviceaccounts \"\(account.name)\" not found") }
+      if error.isMissingObject { throw .configuration("serviceaccounts \"\(account.name)\" not found") }
       throw .configuration("cannot get a token of the ServiceAccount \(account): \(error)")
     }
   }

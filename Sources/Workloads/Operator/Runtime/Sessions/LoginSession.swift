@@ -108,7 +108,7 @@ final class LoginSession: Sendable {
         let found = try validity(of: token, limit)
         logIn(token, accessor: found.accessor, found.validity)
       } catch {
-        guard case .refused(let status, _) = error, status < 500, status != 429 else { throw error }
+        guard error.isRejection else { throw error }
       }
       tokens.forget(id)
     }
@@ -197,14 +197,15 @@ final class LoginSession: Sendable {
       var call = call("PUT", "auth/token/renew-self", token: token.secret, limit: limit)
       call.body = [:]
       let response = try client.send(call)
-      let validity = Self.validity(response.json["auth"]?.objectValue ?? [:], "lease_duration")
+      guard let auth = response.json["auth"]?.objectValue else {
+        throw .unrecognized(status: response.status, "the response to the renewal has no token")
+      }
+      let validity = Self.validity(auth, "lease_duration")
       let now = clock.now()
       state.withLock { $0.lifecycle.renewed(validity, at: now) }
     } catch {
       let now = clock.now()
-      var isRefused = false
-      if case .refused = error { isRefused = true }
-      state.withLock { $0.lifecycle.renewalFailed(isRefused: isRefused, at: now) }
+      state.withLock { $0.lifecycle.renewalFailed(isRefused: error.isRejection, at: now) }
     }
   }
 
@@ -212,7 +213,7 @@ final class LoginSession: Sendable {
     guard let token = state.withLock({ $0.token }) else { return }
     var isKnown: Bool? = true
     do throws(ServerError) { _ = try validity(of: token.secret, limit) } catch {
-      if case .refused = error { isKnown = false } else { isKnown = nil }
+      isKnown = error.isRejection ? false : nil
     }
     let now = clock.now()
     state.withLock { $0.lifecycle.lookedUp(isKnown: isKnown, at: now) }
@@ -222,7 +223,10 @@ final class LoginSession: Sendable {
     accessor: String, validity: TokenValidity
   ) {
     let call = call("GET", "auth/token/lookup-self", token: token, limit: limit)
-    let data = try client.send(call).json["data"]?.objectValue ?? [:]
+    let response = try client.send(call)
+    guard let data = response.json["data"]?.objectValue else {
+      throw .unrecognized(status: response.status, "the response to the lookup of the token has no data")
+    }
     return (data["accessor"]?.stringValue ?? "", Self.validity(data, "ttl"))
   }
 

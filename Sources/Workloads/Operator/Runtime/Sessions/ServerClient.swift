@@ -26,6 +26,8 @@ struct ServerClient: Sendable {
     var certificate: (chain: String, key: SecretBytes)?
     /// Of the object that waits for the response.
     var limit: WorkLimit?
+    /// Asks for the state of the server, which comes without an envelope.
+    var isForStatus = false
   }
 
   struct Response {
@@ -37,7 +39,7 @@ struct ServerClient: Sendable {
   /// Secrets have at most one megabyte, but folders can have many names.
   private static let maxResponseBytes = 4 << 20
 
-  /// Returns responses with status 2xx and 404 without errors; throws for all others.
+  /// Returns the server's responses with status 2xx; throws for all others.
   func send(_ call: Call) throws(ServerError) -> Response {
     let request = try Self.request(call)
     let response: OutboundResponse
@@ -51,15 +53,23 @@ struct ServerClient: Sendable {
         throw .unavailable(address: call.connection.address, status: 0, text)
       }
     }
-    let json = ((try? JSONParser.parse(response.body, limits: .unlimited))?.objectValue) ?? [:]
-    if (200..<300).contains(response.status) {
-      return Response(status: response.status, json: json, bytes: response.body.count)
+    let status = response.status
+    let body = ResponseBody(response.body)
+    if (200..<300).contains(status) {
+      switch body {
+      case .envelope(let json): return Response(status: status, json: json, bytes: response.body.count)
+      case .object(let json) where call.isForStatus:
+        return Response(status: status, json: json, bytes: response.body.count)
+      case .other where status == 204: return Response(status: status, json: [:], bytes: 0)
+      default: break
+      }
     }
-    let text = Self.message(call.method, request.url, response.status, json)
-    switch response.status {
-    case 502, 503, 504: throw .unavailable(address: call.connection.address, status: response.status, text)
-    default: throw .refused(status: response.status, text)
-    }
+    var text = "\(call.method) \(Self.shown(request.url)), Code: \(status)"
+    if status == 404, body.provesAbsence { throw .absent(text) }
+    if let errors = body.objections, !errors.isEmpty { text += ", Errors: " + errors.joined(separator: "; ") }
+    if (502...504).contains(status) { throw .unavailable(address: call.connection.address, status: status, text) }
+    if status >= 400, body.objections != nil { throw .refused(status: status, text) }
+    throw .unrecognized(status: status, text + ": the response is not one of the server; check the proxies before it")
   }
 
   /// Makes each request to a server. It follows no redirect, which would take a login to another address.
@@ -103,12 +113,6 @@ struct ServerClient: Sendable {
       throw .configuration("the server's address must not have ?, #, or . or .. as a folder")
     }
     return "\(address)/v1/\(path.encoded)"
-  }
-
-  private static func message(_ method: String, _ url: String, _ status: Int, _ json: JSONObject) -> String {
-    let errors = json["errors"]?.arrayValue?.compactMap(\.stringValue) ?? []
-    let text = "\(method) \(shown(url)), Code: \(status)"
-    return errors.isEmpty ? text : text + ", Errors: " + errors.joined(separator: "; ")
   }
 
   /// Without a query, which can name fields of secrets.

@@ -176,13 +176,13 @@ final class SessionPool: Sendable {
 
   private func responds(_ address: String) -> Bool {
     guard let connection = state.withLock({ $0.connections[address] }) else { return true }
-    var call = ServerClient.Call(connection: connection, method: "GET", path: "sys/health")
+    var call = ServerClient.Call(connection: connection, method: "GET", path: "sys/health", isForStatus: true)
     call.query = [("standbyok", "true"), ("perfstandbyok", "true")]
     call.connection.timeout = .seconds(3)
     do throws(ServerError) { _ = try client.send(call) } catch {
       // Other errors say that something responds. What it refuses, the resources tell.
       if case .unavailable = error { return false }
-      if case .refused(501, _) = error { return false }
+      if error.status == 501 { return false }
     }
     let sessions = state.withLock { Array($0.sessions.values) }
     for session in sessions where session.settings.connection.address == address { session.serverReturned() }
@@ -193,7 +193,8 @@ final class SessionPool: Sendable {
     state.withLock { $0.connections[connection.address] = connection }
     do throws(ServerError) {
       _ = try client.send(
-        ServerClient.Call(connection: connection, method: "GET", path: "sys/seal-status", limit: limit))
+        ServerClient.Call(
+          connection: connection, method: "GET", path: "sys/seal-status", limit: limit, isForStatus: true))
     } catch {
       // A sealed server responds, too.
       if case .unavailable(_, 503, _) = error { return }

@@ -39,7 +39,7 @@ package struct FinalizerRemoval: Sendable {
         _ = try api.patch(type, object.name, .merge(["metadata": .object(metadata)]), subresource: "")
         return true
       } catch {
-        if error.isNotFound { break }
+        if error.isMissingObject { break }
         // The operator still runs, and writes the status.
         conflicts += 1
         if !error.isConflict || conflicts == Self.attempts { throw error }

@@ -26,6 +26,7 @@ package struct AuthReconciler: Reconciler {
       if case .suspended = error { throw error }
       try attempt.report(ObjectEvent(isWarning: true, reason: "InvalidResourceRef", message: error.description))
       try attempt.updateStatus(type, object, status(object, error.description, attempt))
+      if case .kubernetes = error { return Outcome(.retry(error.description)) }
       // A change of what is missing starts the next attempt.
       return Outcome(.never)
     }

@@ -58,6 +58,10 @@ struct DynamicSecretSync {
       if ["InexistentDestination", "SecretDataDrift"].contains(reason) { attempt.reportRepairedDrift() }
       return try replace(login, writer, reason: reason)
     }
+    // Nothing is due, so this sync is a success, also if the last one was none.
+    if object.condition("Ready")?.status == .no, due.map({ $0 > attempt.now }) ?? true {
+      try report(restarted: object.condition(RolloutRestart.conditionType), renewed: object.condition("LeaseRenewal"))
+    }
     guard let due else { return Outcome(planned.map { .after($0 - attempt.now) } ?? .never) }
     guard due <= attempt.now else {
       return Outcome(.after(min(planned ?? due, due) - attempt.now))
@@ -82,11 +86,10 @@ struct DynamicSecretSync {
     _ login: LoginSettings, _ token: String, _ writer: DestinationWriter
   ) throws(Interruption) -> String? {
     let client = object.status.object("vaultClientMeta")
-    let metadata = ContentLabels.text(object)
-    defer { attempt.memory["metadata"] = metadata }
+    let isForced = ContentLabels.haveChanged(object, attempt)
     if isFirst { return "InitialSync" }
     if object.status["lastGeneration"]?.int64Value != object.generation { return "ResourceUpdated" }
-    if let last = attempt.memory["metadata"], last != metadata { return "ForceSync" }
+    if isForced { return "ForceSync" }
     if writer.destination.isCreated, writer.watched == nil { return "InexistentDestination" }
     if writer.destination.isCreated, try !isIntact(writer) { return "SecretDataDrift" }
     guard !lease.id.isEmpty else { return nil }
@@ -114,14 +117,10 @@ struct DynamicSecretSync {
     request.createsLease = true
     let response: ServerResponse
     do throws(Interruption) { response = try attempt.send(request) } catch {
-      switch error {
-      case .server(.refused(_, let text)):
-        try attempt.report(
-          ObjectEvent(isWarning: true, reason: "SecretLeaseRenewalError", message: "could not renew the lease: \(text)")
-        )
-        return nil
-      default: throw error
-      }
+      guard case .server(let failure) = error, endsLease(failure) else { throw error }
+      try attempt.report(
+        ObjectEvent(isWarning: true, reason: "SecretLeaseRenewalError", message: "could not renew the lease: \(failure)"))
+      return nil
     }
     let granted = response.json["lease_duration"]?.int64Value ?? 0
     guard granted >= lease.duration else { return nil }
@@ -134,6 +133,16 @@ struct DynamicSecretSync {
       renewed.status, restarted: object.condition(RolloutRestart.conditionType),
       renewed: Condition("LeaseRenewal", true, reason: "SecretLeaseRenewal", message))
     return renewed.renewal(percent: spec["renewalPercent"]?.int64Value ?? 67, uid: object.uid)
+  }
+
+  /// Whether a failed renewal is a reason for a new secret. A proxy or a rate limit says nothing about the lease, so the
+  /// renewal is repeated for as long as the lease lasts.
+  private func endsLease(_ failure: ServerError) -> Bool {
+    switch failure {
+    case .unrecognized, .refused(429, _): lease.time + .seconds(lease.duration) <= attempt.now
+    case .refused, .absent: true
+    case .configuration, .login, .unavailable: false
+    }
   }
 
   private func report(
@@ -196,6 +205,7 @@ struct DynamicSecretSync {
     status["staticCredsMetaData"] = rotation?.status ?? .null
     let restarted = announced ?? object.condition(RolloutRestart.conditionType)
     try report(status, restarted: restarted, renewed: object.condition("LeaseRenewal"))
+    ContentLabels.remember(object, attempt)
     return outcome(lease, rotation, restart.due(restarted))
   }
 
@@ -223,7 +233,15 @@ struct DynamicSecretSync {
 
 /// Labels and annotations that people change to ask for a new secret.
 enum ContentLabels {
-  static func text(_ object: KubernetesObject) -> String {
+  /// Stays true until `remember`, so that a sync that fails is repeated.
+  static func haveChanged(_ object: KubernetesObject, _ attempt: Attempt) -> Bool {
+    if attempt.memory["metadata"] == nil { remember(object, attempt) }
+    return attempt.memory["metadata"] != text(object)
+  }
+
+  static func remember(_ object: KubernetesObject, _ attempt: Attempt) { attempt.memory["metadata"] = text(object) }
+
+  private static func text(_ object: KubernetesObject) -> String {
     let maps = [object.labels, object.annotations].map { texts in texts.filter { !ObjectChange.isIgnored($0.key) } }
     return CompoundKey.of(maps.map { CompoundKey.of(map: $0) })
   }

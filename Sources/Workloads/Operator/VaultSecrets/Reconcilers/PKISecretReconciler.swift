@@ -107,6 +107,7 @@ package struct PKISecretReconciler: Reconciler {
         "secretMAC": .string(digest), "valid": true, "error": "",
         "vaultClientMeta": ["cacheKey": .string(login.id), "id": .string(response.tokenID)],
       ], announced ?? object.condition(RolloutRestart.conditionType), attempt)
+    ContentLabels.remember(object, attempt)
     let due = renewal(object.spec, expiration: expiration, start: attempt.now)
     let next = [due, restart.due(announced)].compactMap(\.self).min() ?? due
     return Outcome(.after(max(.seconds(1), next - attempt.now)))
@@ -134,10 +135,8 @@ package struct PKISecretReconciler: Reconciler {
     _ object: KubernetesObject, _ writer: DestinationWriter, _ attempt: Attempt
   ) throws(Interruption) -> Bool {
     let status = object.status
-    let metadata = ContentLabels.text(object)
-    defer { attempt.memory["metadata"] = metadata }
+    if ContentLabels.haveChanged(object, attempt) { return true }
     if status.text("serialNumber").isEmpty || status["lastGeneration"]?.int64Value != object.generation { return true }
-    if let last = attempt.memory["metadata"], last != metadata { return true }
     if due(object) <= attempt.now { return true }
     guard writer.destination.isCreated else { return false }
     return try !writer.isIntact(status.text("secretMAC"), digest: settings.digestKey.markedDigest)
@@ -161,6 +160,10 @@ package struct PKISecretReconciler: Reconciler {
     _ object: KubernetesObject, _ restart: RolloutRestart, _ attempt: Attempt
   ) throws(Interruption) -> Outcome {
     let due = due(object)
+    // Nothing is due, so this sync is a success, also if the last one was none.
+    if object.condition("Ready")?.status == .no {
+      try report(object, ["valid": true, "error": ""], object.condition(RolloutRestart.conditionType), attempt)
+    }
     guard let planned = restart.due(object.condition(RolloutRestart.conditionType)) else {
       return Outcome(.after(due - attempt.now))
     }

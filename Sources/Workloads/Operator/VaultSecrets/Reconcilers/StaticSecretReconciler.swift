@@ -112,10 +112,10 @@ package struct StaticSecretReconciler: Reconciler {
     let response: ServerResponse
     do throws(Interruption) { response = try attempt.send(request) } catch {
       // Deleted secrets are no reason to empty the Secret: workloads go on with the last data.
-      if case .server(.refused(404, _)) = error { throw Self.missing(path) }
+      if case .server(.absent) = error { throw Self.missing(path) }
       throw error
     }
-    guard let data = response.data else { throw Self.missing(path) }
+    let data = try response.requiredData(of: path)
     guard isVersioned else { return (data, .object(data), [:]) }
     guard let fields = data["data"]?.objectValue else { throw Self.missing(path) }
     return (fields, .object(data), data.object("metadata"))

@@ -73,7 +73,7 @@ import Testing
     let http = ScriptedHTTPClient([
       .init("PUT", logIn, token("first")), .init("GET", secret, denial),
       .init("GET", "https://vault/v1/auth/token/lookup-self", denial), .init("PUT", logIn, token("second")),
-      .init("GET", secret, .json("{}")),
+      .init("GET", secret, .json(#"{"data":{}}"#)),
     ])
     let pool = pool(http)
     var changed: [String] = []
@@ -84,6 +84,18 @@ import Testing
     pool.maintain(used: [login.id]) { changed.append($0) }
     #expect(changed == [login.id])
     #expect(http.unexpected.isEmpty)
+  }
+
+  /// A new login would replace all secrets that have leases of the old token.
+  @Test(arguments: [(403, "<h1>Forbidden</h1>"), (404, "404 page not found"), (200, "{}"), (500, #"{"errors":["disk"]}"#)])
+  func onlyTheServerSaysThatATokenHasEnded(status: Int, body: String) throws {
+    tokens.store(login.id, SecretBytes(copying: "hvs.old".utf8))
+    try tokens.load()
+    let http = ScriptedHTTPClient([.init("GET", "https://vault/v1/auth/token/lookup-self", .json(body, status: status))])
+    #expect(throws: ServerError.self) { try pool(http).logIn(login) }
+    #expect(http.unexpected.isEmpty)
+    let isKept = tokens.token(of: login.id) != nil
+    #expect(isKept)
   }
 
   @Test func eventsComeFromTheLeader() throws {

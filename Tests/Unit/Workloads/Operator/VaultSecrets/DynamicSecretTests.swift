@@ -1,6 +1,7 @@
 import JSONText
 import KubernetesClient
 import Primitives
+import Reconciliation
 import Testing
 import VaultSecrets
 
@@ -120,5 +121,62 @@ import VaultSecrets
     team.simulation.run(.minutes(5))
     #expect(team.field("database", "value") == value)
     #expect(team.restart("web") == nil)
+  }
+
+  @Test func aProxyThatRefusesARenewalReplacesNoLogin() throws {
+    let team = try SimulatedTeam(leaseDuration: 600)
+    try create(team)
+    team.simulation.run(.seconds(5))
+    let username = try #require(team.field("database", "username"))
+    team.vault.proxy = { $0.path == "sys/leases/renew" ? .failure(.unrecognized(status: 404, "Code: 404")) : nil }
+    team.simulation.run(.seconds(550))
+    #expect(team.field("database", "username") == username)
+    // The lease ends, whatever the proxy says.
+    team.simulation.run(.minutes(6))
+    #expect(team.field("database", "username") != username)
+  }
+
+  @Test func aSyncWithNothingToDoClearsTheErrorOfAnOutage() throws {
+    let team = try SimulatedTeam(leaseDuration: 3600)
+    try create(team)
+    team.simulation.run(.seconds(5))
+    let username = team.field("database", "username")
+    team.vault.isSealed = true
+    team.simulation.changeLeader()
+    team.simulation.run(.seconds(5))
+    #expect(team.status(VaultResources.dynamicSecret, "database")?.condition("Ready")?.status == .no)
+    team.vault.isSealed = false
+    team.simulation.run(.seconds(30))
+    #expect(team.status(VaultResources.dynamicSecret, "database")?.condition("Ready")?.status == .yes)
+    #expect(team.field("database", "username") == username)
+  }
+
+  @Test func aCertificateIsValidAgainWhenItsAccountIsBack() throws {
+    let team = try SimulatedTeam(leaseDuration: 3600)
+    try team.create(
+      VaultResources.pkiSecret, "web",
+      ["mount": "pki", "role": "web", "vaultAuthRef": "shop", "destination": ["name": "web", "create": true]])
+    team.simulation.run(.seconds(5))
+    try team.cluster.delete(.serviceAccount, ObjectName(namespace: SimulatedTeam.namespace, name: "shop"), uid: "")
+    team.simulation.run(.seconds(5))
+    #expect(team.status(VaultResources.pkiSecret, "web")?.status["valid"] == false)
+    try team.create(.serviceAccount, "shop", [:])
+    team.simulation.run(.seconds(30))
+    #expect(team.status(VaultResources.pkiSecret, "web")?.status["valid"] == true)
+    #expect(team.status(VaultResources.pkiSecret, "web")?.condition("Ready")?.status == .yes)
+    #expect(team.vault.certificates == 1)
+  }
+
+  @Test func aForcedSyncThatFailsIsRepeated() throws {
+    let team = try SimulatedTeam(leaseDuration: 3600)
+    try create(team)
+    team.simulation.run(.seconds(5))
+    let username = team.field("database", "username")
+    team.vault.isForbidden = true
+    try team.cluster.patch(VaultResources.dynamicSecret, Self.secret, ["metadata": ["annotations": ["force": "1"]]])
+    team.simulation.run(.seconds(5))
+    team.vault.isForbidden = false
+    team.simulation.run(.minutes(1))
+    #expect(team.field("database", "username") != username)
   }
 }

@@ -38,7 +38,7 @@ struct ConfigExportCommand: Command {
     }
     let client = try call.client()
     let state = try call.attempt("Error reading the server's configuration") { () throws(APIError) in
-      try ServerReader(client).read(ObjectKinds.all)
+      try ServerReader(client, unknownPath: .isAbsent).read(ObjectKinds.all)
     }
     let files: [SourceFile]
     if call[format] == "tofu" {

@@ -45,9 +45,9 @@ struct SecretResolver {
       do throws(APIError) {
         let mount = try client.mount(of: path)
         if let mount, mount.isVersioned, path.hasPrefix(mount.path) {
-          data = try client.read("\(mount.path)data/\(path.dropFirst(mount.path.count))")?.data?["data"]?.objectValue
+          data = try client.stored("\(mount.path)data/\(path.dropFirst(mount.path.count))")?.data?["data"]?.objectValue
         } else {
-          data = try client.read(path)?.data
+          data = try client.stored(path)?.data
         }
       } catch { throw ConfigurationFileError("\(reference.text): \(error)") }
       guard let value = data?[key], !value.isNull else {

@@ -30,7 +30,12 @@ struct ServerComparison {
     let state = try call.attempt("Error reading the server's configuration") { () throws(APIError) in
       let reader = ServerReader(client)
       var state = try reader.read(kinds, of: owners)
-      if let store = declared.versionStore { state.secretVersions = try reader.secretVersions(store) }
+      // The files can create the engine that holds the versions.
+      if let store = declared.versionStore,
+        !kinds.contains(where: { $0.name == "mount" }) || state.mountTypes["sys/mounts/\(store.mount)"] != nil
+      {
+        state.secretVersions = try reader.secretVersions(store)
+      }
       state.secrets = try SecretStore(client).read(declared.secrets)
       let changes = comparison.changes(declared.objects, state)
       if changes.contains(where: { $0.action != .delete && PluginCatalog.describes($0.object.kind) }) {

@@ -89,7 +89,7 @@ package struct ChangeWriter {
   /// Stores the version of the secrets that were sent.
   private func record(_ object: ConfigurationObject, _ store: VersionStore) throws(APIError) {
     let path = "\(store.mount)/data/\(store.path)"
-    let current = try client.read(path)?.data
+    let current = try client.stored(path)?.data
     var versions = current?["data"]?.objectValue ?? [:]
     guard (versions[object.path]?.int64Value ?? 1) != object.version else { return }
     versions[object.path] = .int(object.version)

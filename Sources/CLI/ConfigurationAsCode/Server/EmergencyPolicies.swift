@@ -9,9 +9,9 @@ package struct EmergencyPolicies: Sendable {
 
   package static func read(_ client: APIClient) throws(APIError) -> EmergencyPolicies {
     var policies = EmergencyPolicies()
-    let names = try client.list("sys/emergency-access")?.data?["keys"]?.arrayValue ?? []
+    let names = try client.listed("sys/emergency-access", unknownPath: .isAbsent)?.data?["keys"]?.arrayValue ?? []
     for name in names.compactMap(\.stringValue) {
-      let data = try client.read("sys/emergency-access/\(name)")?.data
+      let data = try client.stored("sys/emergency-access/\(name)")?.data
       for policy in (data?["policies"]?.arrayValue ?? []).compactMap(\.stringValue) {
         policies.accesses[policy.lowercased(), default: []].append(name)
       }

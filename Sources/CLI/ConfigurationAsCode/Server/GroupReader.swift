@@ -9,13 +9,13 @@ struct GroupReader {
   init(_ client: APIClient) { self.client = client }
 
   func groups(_ kind: ObjectKind) throws(APIError) -> [ConfigurationObject] {
-    let names = try client.list("identity/group/name")?.data?["keys"]?.arrayValue ?? []
+    let names = try client.listed("identity/group/name")?.data?["keys"]?.arrayValue ?? []
     if names.isEmpty { return [] }
     let groupNames = try IdentityNames(client).byID("group")
     let entityNames = try IdentityNames(client).byID("entity")
     var groups: [ConfigurationObject] = []
     for name in names.compactMap(\.stringValue).sorted() {
-      guard let data = try client.read("identity/group/name/\(name)")?.data else { continue }
+      guard let data = try client.stored("identity/group/name/\(name)")?.data else { continue }
       var fields = ServerFormat.decoded(data, kind)
       func members(_ field: String, _ names: StringMap<String>) -> JSONValue {
         .strings((data[field]?.arrayValue ?? []).compactMap(\.stringValue).map { names[$0] ?? $0 })

@@ -28,13 +28,13 @@ struct GroupWriter {
   }
 
   private func writeAlias(_ name: String, method: String, of object: ConfigurationObject) throws(APIError) {
-    let group = try client.read(object.path)?.data
+    let group = try client.stored(object.path)?.data
     let aliasID = group?["alias"]?["id"]?.stringValue ?? ""
     if name.isEmpty {
       if !aliasID.isEmpty { _ = try client.delete("identity/group-alias/id/\(aliasID)") }
       return
     }
-    guard let accessor = try client.read("sys/auth")?.data?["\(method)/"]?["accessor"]?.stringValue else {
+    guard let accessor = try client.stored("sys/auth")?.data?["\(method)/"]?["accessor"]?.stringValue else {
       throw .malformed("the alias of the group \"\(object.name)\" needs an auth method at \"\(method)\"")
     }
     var body: JSONObject = [

@@ -16,7 +16,7 @@ struct IssuerReader {
     let names = try namesByID()
     var issuers: [ConfigurationObject] = []
     for (id, name) in names.sorted(by: { $0.value < $1.value }) {
-      guard let data = try client.read(kind.path(mount: mount, name: id))?.data else { continue }
+      guard let data = try client.stored(kind.path(mount: mount, name: id))?.data else { continue }
       var fields = ServerFormat.decoded(data, kind)
       // The reference to the key leads to the certificate, too.
       if data["key_id"]?.stringValue?.isEmpty == false { fields["certificate"] = nil }
@@ -29,7 +29,7 @@ struct IssuerReader {
 
   /// Empty if there is no issuer yet.
   func defaultIssuer(_ kind: ObjectKind) throws(APIError) -> [ConfigurationObject] {
-    guard let data = try client.read(kind.path(mount: mount, name: ""))?.data,
+    guard let data = try client.stored(kind.path(mount: mount, name: ""))?.data,
       let id = data["default"]?.stringValue, !id.isEmpty
     else { return [] }
     var fields = ServerFormat.decoded(data, kind)
@@ -39,7 +39,7 @@ struct IssuerReader {
 
   /// Issuers without a name have their id.
   private func namesByID() throws(APIError) -> StringMap<String> {
-    let info = try client.list("\(mount)/issuers")?.data?["key_info"]?.objectValue?.members ?? []
+    let info = try client.listed("\(mount)/issuers")?.data?["key_info"]?.objectValue?.members ?? []
     return StringMap(
       info.map { issuer in
         let name = issuer.value["issuer_name"]?.stringValue ?? ""

@@ -26,7 +26,7 @@ struct IssuerWriter {
 
   func writeDefault(_ object: ConfigurationObject, _ fields: JSONObject) throws(APIError) {
     var body = fields
-    if body["default"] == nil { body["default"] = try client.read(object.path)?.data?["default"] }
+    if body["default"] == nil { body["default"] = try client.stored(object.path)?.data?["default"] }
     _ = try client.post(object.path, body)
   }
 

@@ -10,7 +10,7 @@ struct OIDCReader {
   init(_ client: APIClient) { self.client = client }
 
   func objects(_ kind: ObjectKind) throws(APIError) -> [ConfigurationObject] {
-    let names = try client.list(kind.listPath(mount: ""))?.data?["keys"]?.arrayValue ?? []
+    let names = try client.listed(kind.listPath(mount: ""))?.data?["keys"]?.arrayValue ?? []
     if names.isEmpty { return [] }
     let references: [(field: String, ids: String, names: StringMap<String>)] =
       kind.name == "oidc_assignment"
@@ -21,7 +21,7 @@ struct OIDCReader {
     let ownAddress = try kind.name == "oidc_provider" ? self.ownAddress() : ""
     var objects: [ConfigurationObject] = []
     for name in names.compactMap(\.stringValue).sorted() {
-      guard let data = try client.read(kind.path(mount: "", name: name))?.data else { continue }
+      guard let data = try client.stored(kind.path(mount: "", name: name))?.data else { continue }
       var fields = ServerFormat.decoded(data, kind)
       for (field, ids, names) in references {
         fields[field] = .strings((data[ids]?.arrayValue ?? []).compactMap(\.stringValue).map { names[$0] ?? $0 })
@@ -37,7 +37,7 @@ struct OIDCReader {
 
   /// The address of issuers for which none was set. The server returns the whole URL of an issuer in both cases.
   private func ownAddress() throws(APIError) -> String {
-    let configured = try client.read("identity/oidc/config")?.data?["issuer"]?.stringValue ?? ""
+    let configured = try client.stored("identity/oidc/config")?.data?["issuer"]?.stringValue ?? ""
     // If identity tokens have an issuer of their own, the built-in provider shows the server's address.
     let issuer = configured.isEmpty ? "identity/oidc" : "identity/oidc/provider/default"
     let document = try client.object(APIRequest("GET", "\(issuer)/.well-known/openid-configuration"))
@@ -56,7 +56,7 @@ struct OIDCClients {
   init(_ client: APIClient) { self.client = client }
 
   func namesByID() throws(APIError) -> StringMap<String> {
-    let info = try client.list("identity/oidc/client")?.data?["key_info"]?.objectValue?.members ?? []
+    let info = try client.listed("identity/oidc/client")?.data?["key_info"]?.objectValue?.members ?? []
     return StringMap(info.map { ($0.value["client_id"]?.stringValue ?? $0.name, $0.name) }) { $1 }
   }
 }

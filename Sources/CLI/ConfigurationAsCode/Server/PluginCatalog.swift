@@ -19,7 +19,7 @@ package struct PluginCatalog: Sendable {
   }
 
   package static func read(_ client: APIClient) throws(APIError) -> PluginCatalog {
-    PluginCatalog(try client.read("sys/plugins/catalog")?.data ?? [:])
+    PluginCatalog(try client.stored("sys/plugins/catalog")?.data ?? [:])
   }
 
   /// Whether objects of this kind name a type of the catalog.

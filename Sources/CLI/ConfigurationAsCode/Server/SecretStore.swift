@@ -11,7 +11,9 @@ package struct SecretStore {
   package func read(_ secrets: [ApplicationSecret]) throws(APIError) -> StringMap<StoredSecret> {
     var stored: StringMap<StoredSecret> = [:]
     for secret in secrets where !secret.generated.isEmpty || !secret.entered.isEmpty {
-      guard let data = try client.read("\(secret.mount)/subkeys/\(secret.path)")?.data else { continue }
+      // The engine may not exist yet. Check-and-set protects a secret that does.
+      let path = "\(secret.mount)/subkeys/\(secret.path)"
+      guard let data = try client.stored(path, unknownPath: .isAbsent)?.data else { continue }
       // Deleted versions have metadata, but no keys.
       let keys = data["subkeys"]?.objectValue
       var newest = StoredSecret(
@@ -30,7 +32,7 @@ package struct SecretStore {
     var versions: [Int64] = []
     for version in max(1, newest.version - 9)..<newest.version {
       let query = [(name: "version", value: "\(version)")]
-      let keys = try client.read("\(secret.mount)/subkeys/\(secret.path)", query: query)?.data?["subkeys"]?.objectValue
+      let keys = try client.stored("\(secret.mount)/subkeys/\(secret.path)", query: query)?.data?["subkeys"]?.objectValue
       if keys?.names.contains(where: { missing.contains($0) }) == true { versions.append(version) }
     }
     return versions

@@ -5,8 +5,12 @@ package import Primitives
 /// Reads the configuration of a running server.
 package struct ServerReader {
   private let client: APIClient
+  private let unknownPath: APIClient.UnknownPath
 
-  package init(_ client: APIClient) { self.client = client }
+  package init(_ client: APIClient, unknownPath: APIClient.UnknownPath = .fails) {
+    self.client = client
+    self.unknownPath = unknownPath
+  }
 
   /// Reads all objects of these kinds. Other kinds need no rights.
   /// - Parameter owners: the API paths of mounts whose objects are read. Nil means all.
@@ -56,7 +60,7 @@ package struct ServerReader {
 
   /// Objects that the server returns as one table, with a slash after each name.
   private func table(_ kind: ObjectKind) throws(APIError) -> [ConfigurationObject] {
-    let data = try client.read(kind.listPath(mount: ""))?.data ?? [:]
+    let data = try client.stored(kind.listPath(mount: ""))?.data ?? [:]
     return data.sorted.members.compactMap { member in
       guard let info = member.value.objectValue, member.name.hasSuffix("/") else { return nil }
       return ConfigurationObject(
@@ -75,7 +79,7 @@ package struct ServerReader {
 
   /// Also those in folders, such as `team/app`.
   private func names(below path: String) throws(APIError) -> [String] {
-    let keys = try client.list(path)?.data?["keys"]?.arrayValue ?? []
+    let keys = try client.listed(path, unknownPath: unknownPath)?.data?["keys"]?.arrayValue ?? []
     var found: [String] = []
     for key in keys.compactMap(\.stringValue).sorted() {
       if !key.hasSuffix("/") {
@@ -88,26 +92,16 @@ package struct ServerReader {
   }
 
   private func one(_ kind: ObjectKind, mount: String, name: String) throws(APIError) -> ConfigurationObject? {
-    let data: JSONObject?
     let path = kind.path(mount: mount, name: name, template: kind.readPath)
-    do throws(APIError) { data = try client.read(path)?.data } catch {
-      // Some engines answer so if they have no configuration yet.
-      guard !kind.hasName, error.status == 400 || error.status == 500 else { throw error }
-      return nil
-    }
-    guard let data else { return nil }
+    guard let data = try client.stored(path, unknownPath: unknownPath)?.data else { return nil }
     let object = ConfigurationObject(kind, mount: mount, name: name, fields: ServerFormat.decoded(data, kind))
     // A configuration that was never written can look like one with all defaults.
     return kind.hasName || kind.existsOnlyIfWritten || object.hasSettings ? object : nil
   }
 
-  /// The versions of secrets that were sent. Empty if the KV engine does not exist yet.
+  /// The versions of secrets that were sent.
   package func secretVersions(_ store: VersionStore) throws(APIError) -> StringMap<Int64> {
-    let secret: Secret?
-    do throws(APIError) { secret = try client.read("\(store.mount)/data/\(store.path)") } catch {
-      guard error.status == 400 || error.status == 404 else { throw error }
-      return [:]
-    }
+    let secret = try client.stored("\(store.mount)/data/\(store.path)")
     var versions: StringMap<Int64> = [:]
     for member in secret?.data?["data"]?.objectValue?.members ?? [] { versions[member.name] = member.value.int64Value }
     return versions

@@ -32,6 +32,24 @@ import Testing
     #expect(fixture.errors.contains("connection refused"))
   }
 
+  /// An object that seems absent would be written again, with a password that was rotated since.
+  @Test(arguments: [
+    (404, "404 page not found"), (404, ""), (404, #"{"message":"no route"}"#), (404, #"{"errors":["not found"]}"#),
+    (200, #"{"status":"ok"}"#), (200, ""), (400, #"{"errors":["a"]}"#), (500, #"{"errors":["disk"]}"#),
+  ])
+  func writesNothingAfterAnAnswerThatProvesNoAbsence(status: Int, body: String) {
+    fixture.variables["VAULT_MAX_RETRIES"] = "0"
+    fixture.onOthers(status, body)
+    let method = #"auth_method "k" { type = "kubernetes" }"# + "\n"
+    for object in [#"kubernetes_config "k" { kubernetes_host = "https://a" }"#, #"kubernetes_role "k" "a" {}"#] {
+      fixture.files["a/x.hcl"] = Array((method + object).utf8)
+      fixture.on("GET /v1/sys/auth", 200, #"{"request_id":"r","data":{"k/":{"type":"kubernetes"}}}"#)
+      #expect(fixture.run("config", "apply", "a") == 1)
+      #expect(fixture.errors.contains("Error reading the server's configuration"), "\(fixture.errors)")
+    }
+    #expect(fixture.requests.allSatisfy { $0.method == "GET" })
+  }
+
   @Test func errorsInFilesSendNoRequest() {
     fixture.files["a/x.hcl"] = Array("mount \"kv\" { tpye = \"kv\" }".utf8)
     #expect(fixture.run("config", "apply", "a") == 1)

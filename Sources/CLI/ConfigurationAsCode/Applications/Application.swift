@@ -27,6 +27,9 @@ package struct Application: Sendable {
   var generated: [GeneratedValue] = []
   var entered: [EnteredValue] = []
 
+  /// Whether its database users get roles of other applications.
+  var getsSharedRoles: Bool { grants.contains { $0 != name } }
+
   init(_ name: String, at position: FilePosition) {
     self.name = name
     self.position = position

@@ -18,13 +18,15 @@ struct ApplicationExpansion {
     }
     var roles: StringMap<String> = [:]
     for app in apps where !app.database.isEmpty || app.createsRole {
-      let role = PostgreSQLRole(name: defaults.value("postgresql_role", app.name)).significantName
-      if let other = roles[role] {
-        throw ConfigurationFileError(
-          "the applications \"\(other)\" and \"\(app.name)\" have the same PostgreSQL role, \"\(role)\"",
-          at: app.position)
+      let own = PostgreSQLRole(name: defaults.value("postgresql_role", app.name))
+      for role in ([own] + (app.getsSharedRoles ? [own.withSharedRoles] : [])).map(\.significantName) {
+        if let other = roles[role] {
+          throw ConfigurationFileError(
+            "the applications \"\(other)\" and \"\(app.name)\" have the same PostgreSQL role, \"\(role)\"",
+            at: app.position)
+        }
+        roles[role] = app.name
       }
-      roles[role] = app.name
     }
     self.apps = byName
   }
@@ -116,7 +118,7 @@ struct ApplicationExpansion {
   // MARK: Roles
 
   private func databaseRole(_ app: Application) throws(ConfigurationFileError) -> ConfigurationObject {
-    var roles: [String] = []
+    var roles: [PostgreSQLRole] = []
     var creations: StringSet = []
     for name in app.grants {
       guard let owner = apps[name] else {
@@ -127,13 +129,25 @@ struct ApplicationExpansion {
           "the application \"\(name)\" does not share its PostgreSQL role with \"\(app.name)\"", at: app.position)
       }
       let role = PostgreSQLRole(name: value("postgresql_role", owner))
-      roles.append(role.identifier)
+      roles.append(role)
       if owner.createsRole { creations.insert(role.creation) }
     }
-    var statement = "CREATE ROLE \"{{name}}\" WITH LOGIN PASSWORD '{{password}}' VALID UNTIL '{{expiration}}'"
-    if !roles.isEmpty { statement += " IN ROLE \(roles.joined(separator: ", "))" }
     // All applications create roles in the same order, so their logins cannot deadlock.
-    let statements = creations.sorted() + [statement + ";"]
+    var statements = creations.sorted()
+    var owner = PostgreSQLRole(name: value("postgresql_role", app))
+    if app.getsSharedRoles {
+      let beneficiary = app.grants.contains(app.name) ? owner : nil
+      owner = owner.withSharedRoles
+      statements.append(owner.combination(of: roles, beneficiary: beneficiary))
+    }
+    let user = "CREATE ROLE \"{{name}}\" WITH LOGIN PASSWORD '{{password}}' VALID UNTIL '{{expiration}}'"
+    if roles.isEmpty {
+      statements.append(user + ";")
+    } else {
+      statements.append("\(user) IN ROLE \(owner.identifier);")
+      // What a user creates as itself, the next user cannot use, and it keeps the user from being dropped.
+      statements.append("ALTER ROLE \"{{name}}\" SET ROLE \(owner.identifier);")
+    }
     return try object(
       "database_role", mount: value("database_mount", app), name: value("database_role", app),
       [

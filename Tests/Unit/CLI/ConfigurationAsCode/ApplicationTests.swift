@@ -48,9 +48,16 @@ import Testing
       app "billing" { database = "main" grants = ["billing", "ledger"] }
       app "ledger" { create_role = true share_role_with = ["billing"] }
       """)
-    #expect(statements.count == 2)
+    #expect(statements.count == 4)
     #expect(statements.first?.hasPrefix(#"DO $role$ BEGIN CREATE ROLE "ledger_role" NOLOGIN;"#) == true)
-    #expect(statements.last?.hasSuffix(#"IN ROLE "billing_role", "ledger_role";"#) == true)
+    #expect(statements.contains { $0.contains(#"GRANT "billing_role", "ledger_role" TO "billing_role+shared";"#) })
+    #expect(statements.last == #"ALTER ROLE "{{name}}" SET ROLE "billing_role+shared";"#)
+  }
+
+  @Test func usersActAsTheRoleOfTheirApplication() throws {
+    let statements = try creationStatements(#"app "erp" { database = "main" grants = ["erp"] }"#)
+    #expect(statements.last == #"ALTER ROLE "{{name}}" SET ROLE "erp_role";"#)
+    #expect(try creationStatements(#"app "erp" { database = "main" }"#).count == 1)
   }
 
   @Test func roleNamesCannotEndTheirStatement() throws {

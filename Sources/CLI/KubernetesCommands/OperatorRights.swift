@@ -73,7 +73,7 @@ struct OperatorRights {
       rules.append(
         AccessRule(
           reason: "Reads the generators of ExternalSecrets.", group: "generators.external-secrets.io",
-          resources: ["vaultdynamicsecrets"], verbs: Self.read))
+          resources: ["passwords", "uuids", "vaultdynamicsecrets"], verbs: Self.read))
     }
     return rules
   }

@@ -48,7 +48,7 @@ VSO = {
 ESO = {
     **served("external-secrets.io", "externalsecrets", "pushsecrets", "secretstores"),
     "configmaps": {"get"},
-    "vaultdynamicsecrets.generators.external-secrets.io": READ,
+    **{f"{plural}.generators.external-secrets.io": READ for plural in ("passwords", "uuids", "vaultdynamicsecrets")},
 }
 ESO_IN_CLUSTER = {
     **served("external-secrets.io", "clusterexternalsecrets", "clusterpushsecrets", "clustersecretstores"),

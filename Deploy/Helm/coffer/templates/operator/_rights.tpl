@@ -90,7 +90,7 @@
   "externalsecrets" "pushsecrets" "secretstores")) }}
 # Reads the generators of ExternalSecrets.
 - apiGroups: [generators.external-secrets.io]
-  resources: [vaultdynamicsecrets]
+  resources: [passwords, uuids, vaultdynamicsecrets]
   verbs: [get, list, watch]
 {{- end }}
 {{- end }}

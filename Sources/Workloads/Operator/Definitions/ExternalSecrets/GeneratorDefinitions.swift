@@ -1,19 +1,19 @@
 internal import Primitives
 
-/// Generators of the External Secrets Operator. Coffer serves VaultDynamicSecret. It knows the others by name, so that
+/// Generators of the External Secrets Operator. Coffer serves three. It knows the others by name, so that
 /// manifests that contain them apply.
 enum GeneratorDefinitions {
   static let group = "generators.external-secrets.io"
 
   static let all: [ResourceDefinition] = {
     var all = [define("VaultDynamicSecret", "vaultdynamicsecrets", dynamicSecret)]
-    for (kind, plural) in unserved { all.append(define(kind, plural, other)) }
+    for (kind, plural) in untyped { all.append(define(kind, plural, descriptions[kind].map(anySpec) ?? other)) }
     all.append(define("ClusterGenerator", "clustergenerators", other, isNamespaced: false))
     all.append(define("GeneratorState", "generatorstates", other, shortNames: ["gs"]))
     return all
   }()
 
-  private static let unserved: KeyValuePairs<String, String> = [
+  private static let untyped: KeyValuePairs<String, String> = [
     "ACRAccessToken": "acraccesstokens", "CloudsmithAccessToken": "cloudsmithaccesstokens",
     "ECRAuthorizationToken": "ecrauthorizationtokens", "Fake": "fakes", "GCRAccessToken": "gcraccesstokens",
     "GithubAccessToken": "githubaccesstokens", "Grafana": "grafanas", "MFA": "mfas", "Password": "passwords",
@@ -30,8 +30,16 @@ enum GeneratorDefinitions {
       versions: [ResourceDefinition.Version(name: "v1alpha1", fields: fields)])
   }
 
-  private static let other = Schema.resource(
-    "Coffer does not serve this kind.", spec: .anyObject(), status: .anyObject())
+  /// The operator checks the fields of these itself, so that it can refuse those that it does not know.
+  private static let descriptions: StringMap<String> = [
+    "Password": "Makes a random password for each refresh.", "UUID": "Makes a random UUID for each refresh.",
+  ]
+
+  private static let other = anySpec("Coffer does not serve this kind.")
+
+  private static func anySpec(_ description: String) -> Schema {
+    .resource(description, spec: .anyObject(), status: .anyObject())
+  }
 
   private static let dynamicSecret = Schema.resource(
     "Requests new credentials from a Vault server for each refresh.",

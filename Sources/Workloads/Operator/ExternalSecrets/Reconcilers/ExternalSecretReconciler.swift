@@ -36,7 +36,10 @@ package struct ExternalSecretReconciler: Reconciler {
       attempt.object(store.type, store.objectName(from: resource.name.namespace)).map { !selection.serves($0) } ?? false
     }
     let hasForeignGenerator = resource.dataFrom.contains { source in
-      if case .generator(let generator) = source.source { !generator.isForVault } else { false }
+      guard case .generator(let generator) = source.source else { return false }
+      // These generators name no controller, so a resource with them alone is that of any other operator that runs.
+      if generator.isLocal { return resource.stores.isEmpty && !selection.serves(controller: "") }
+      return !generator.isForVault
     }
     return !hasForeignStore && !hasForeignGenerator
   }
@@ -88,7 +91,7 @@ package struct ExternalSecretReconciler: Reconciler {
     if !resource.generatesSecrets || resource.refreshPolicy != .periodic { return true }
     var tokens: [String] = []
     for source in resource.dataFrom {
-      guard case .generator(let reference) = source.source else { continue }
+      guard case .generator(let reference) = source.source, reference.isForVault else { continue }
       do throws(Interruption) {
         let generator = GeneratorReader(attempt: attempt, resolver: resolver)
         tokens.append(try attempt.logIn(try generator.request(reference, namespace: resource.name.namespace).login))

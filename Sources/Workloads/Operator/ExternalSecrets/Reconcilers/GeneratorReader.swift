@@ -2,8 +2,9 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import SecretMemory
 
-/// Calls a generator, which can create an account or a certificate.
+/// Calls a generator, which can create a password, an account or a certificate.
 struct GeneratorReader {
   /// The members of a response that a Secret can have.
   private static let raw = [
@@ -18,6 +19,7 @@ struct GeneratorReader {
   let resolver: StoreResolver
 
   func read(_ reference: GeneratorReference, namespace: String) throws(Interruption) -> SecretData {
+    if reference.isLocal { return try generate(reference, namespace) }
     let (generator, access) = try find(reference, namespace)
     do throws(Interruption) {
       return try data(of: try attempt.requestCredentials(Self.request(generator, access)).json, generator)
@@ -33,12 +35,31 @@ struct GeneratorReader {
   private func find(
     _ reference: GeneratorReference, _ namespace: String
   ) throws(Interruption) -> (DynamicSecretGenerator, StoreAccess) {
-    let name = ObjectName(namespace: namespace, name: reference.name)
-    guard let object = try attempt.get(.dynamicSecretGenerator, name) else {
-      throw .failed(.reading, "VaultDynamicSecret \"\(name.name)\" does not exist in the namespace \(namespace)")
-    }
+    let object = try self.object(.dynamicSecretGenerator, reference, namespace)
     let generator = try checked { () throws(SyncFailure) in try DynamicSecretGenerator(object) }
-    return (generator, try resolver.access(generator, name))
+    return (generator, try resolver.access(generator, object.name))
+  }
+
+  private func generate(_ reference: GeneratorReference, _ namespace: String) throws(Interruption) -> SecretData {
+    if reference.kind == ResourceType.uuidGenerator.kind {
+      _ = try object(.uuidGenerator, reference, namespace)
+      return ["uuid": attempt.generated { SecretBytes($0.uuid()) }]
+    }
+    let spec = try object(.passwordGenerator, reference, namespace).spec
+    let generator: PasswordGenerator
+    do throws(SyncFailure) { generator = try PasswordGenerator(spec) } catch {
+      throw .failed(.reading, "Password \"\(reference.name)\": \(error.description)")
+    }
+    return SecretData(uniqueKeysWithValues: generator.keys.map { ($0, attempt.generated(generator.password)) })
+  }
+
+  private func object(
+    _ type: ResourceType, _ reference: GeneratorReference, _ namespace: String
+  ) throws(Interruption) -> KubernetesObject {
+    guard let object = try attempt.get(type, ObjectName(namespace: namespace, name: reference.name)) else {
+      throw .failed(.reading, "\(type.kind) \"\(reference.name)\" does not exist in the namespace \(namespace)")
+    }
+    return object
   }
 
   private static func request(_ generator: DynamicSecretGenerator, _ access: StoreAccess) -> ServerRequest {

@@ -47,7 +47,7 @@ package struct PushSecretReconciler: Reconciler {
       throw .missingStore("the store \"\(missing)\" does not exist")
     }
     let resolver = StoreResolver(attempt: attempt, selection: selection)
-    if let due = nextGeneration(push, object, attempt), due > attempt.now { return Outcome(.after(due - attempt.now)) }
+    if let pause = pauseOfGenerator(push, object, attempt) { return pause }
     let data = try attempt.revokingOnFailure { () throws(Interruption) in
       try PushedData(push: push, attempt: attempt, resolver: resolver).read()
     }
@@ -119,12 +119,15 @@ package struct PushSecretReconciler: Reconciler {
     }
   }
 
-  /// When a generator makes the next data. Other sources are read each time.
-  private func nextGeneration(_ push: PushSecret, _ object: KubernetesObject, _ attempt: Attempt) -> Timestamp? {
-    guard push.generatesData, push.refreshInterval > .zero, object.condition("Ready")?.status == .yes,
-      object.status.text("syncedResourceVersion") == ChangeToken.token(of: object, ignoring: ObjectChange.isIgnored)
+  /// The time until a generator makes the next data; nil if that is now. Other sources are read each time.
+  private func pauseOfGenerator(_ push: PushSecret, _ object: KubernetesObject, _ attempt: Attempt) -> Outcome? {
+    guard push.generatesData, object.condition("Ready")?.status == .yes,
+      object.status.text("syncedResourceVersion") == ChangeToken.token(of: object, ignoring: ObjectChange.isIgnored),
+      let last = object.status.text("refreshTime").flatMap({ Timestamp(rfc3339: $0) })
     else { return nil }
-    return object.status.text("refreshTime").flatMap { Timestamp(rfc3339: $0) }.map { $0 + push.refreshInterval }
+    guard push.refreshInterval > .zero else { return Outcome(.never) }
+    let due = last + push.refreshInterval
+    return due > attempt.now ? Outcome(.after(due - attempt.now)) : nil
   }
 
   // MARK: Deletion

@@ -1,4 +1,5 @@
 internal import JSONText
+internal import KubernetesClient
 package import Primitives
 
 /// An entry of `spec.data`: one value of the store, and its key in the Secret.
@@ -75,6 +76,7 @@ package struct GeneratorReference: Sendable, Equatable {
     name = fields.text("name") ?? ""
   }
 
-  /// Other generators belong to the External Secrets Operator.
-  package var isForVault: Bool { kind == "VaultDynamicSecret" }
+  package var isForVault: Bool { kind == ResourceType.dynamicSecretGenerator.kind }
+  /// Whether it needs no server. Generators that are neither belong to the External Secrets Operator.
+  var isLocal: Bool { kind == ResourceType.passwordGenerator.kind || kind == ResourceType.uuidGenerator.kind }
 }

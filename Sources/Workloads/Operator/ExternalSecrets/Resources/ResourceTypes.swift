@@ -14,9 +14,13 @@ extension ResourceType {
   package static let clusterPushSecret = externalSecrets(
     "ClusterPushSecret", "clusterpushsecrets", version: "v1alpha1", isNamespaced: false)
   /// The generator. The Vault Secrets Operator has a resource of the same name in another group.
-  package static let dynamicSecretGenerator = ResourceType(
-    group: "generators.external-secrets.io", version: "v1alpha1", kind: "VaultDynamicSecret",
-    plural: "vaultdynamicsecrets")
+  package static let dynamicSecretGenerator = generator("VaultDynamicSecret", "vaultdynamicsecrets")
+  package static let passwordGenerator = generator("Password", "passwords")
+  package static let uuidGenerator = generator("UUID", "uuids")
+
+  private static func generator(_ kind: String, _ plural: String) -> ResourceType {
+    ResourceType(group: "generators.external-secrets.io", version: "v1alpha1", kind: kind, plural: plural)
+  }
 
   private static func externalSecrets(
     _ kind: String, _ plural: String, version: String = "v1", isNamespaced: Bool = true

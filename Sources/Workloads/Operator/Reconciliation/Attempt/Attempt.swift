@@ -1,6 +1,7 @@
 package import JSONText
 package import KubernetesClient
 package import Primitives
+package import SecretMemory
 
 /// One attempt to bring an object in sync.
 ///
@@ -36,12 +37,15 @@ package final class Attempt {
   private var results: [ActionResult] = []
   private var position = 0
   private var jitterSeed: UInt64
+  private let random: RandomSource
+  private var generatedValues: [SecretBytes] = []
+  private var generatedPosition = 0
 
   /// - Parameters:
   ///   - cache: returns a watched object.
   ///   - search: returns all watched objects of a type in a namespace.
   package init(
-    now: Timestamp, memory: StringMap<String> = [:], seed: UInt64 = 0,
+    now: Timestamp, memory: StringMap<String> = [:], seed: UInt64 = 0, random: RandomSource = .system,
     cache: @escaping (ObjectKey) -> KubernetesObject?,
     search: @escaping (ResourceType, String) -> [KubernetesObject]
   ) {
@@ -49,6 +53,7 @@ package final class Attempt {
     self.memory = memory
     initialMemory = memory
     jitterSeed = seed
+    self.random = random
     self.cache = cache
     self.search = search
   }
@@ -64,6 +69,7 @@ package final class Attempt {
     // endless loop.
     for _ in 0..<10_000 {
       position = 0
+      generatedPosition = 0
       pending = nil
       uses = []
       reads = []
@@ -247,6 +253,13 @@ package final class Attempt {
     }
     defer { position += 1 }
     return results[position]
+  }
+
+  /// A random value. It is made once, so that each run of the reconciler in this attempt sees the same.
+  package func generated(_ make: (RandomSource) -> SecretBytes) -> SecretBytes {
+    if generatedPosition == generatedValues.count { generatedValues.append(make(random)) }
+    defer { generatedPosition += 1 }
+    return generatedValues[generatedPosition]
   }
 
   // MARK: Time

@@ -298,7 +298,7 @@ let workloads = Folder(
         "AutoAuth", "Client", "Cryptography", "GoTemplate", "HCL", "HTTPClientAPI", "HTTPServer", "ServerConfiguration",
         "ServerLogging", "ServerMetrics", "TemplateFunctions", "X509",
       ]),
-    Module("Injector"),
+    Module("Injector", imports: ["GoTemplate"]),
     Module(
       "InjectorServer",
       imports: [

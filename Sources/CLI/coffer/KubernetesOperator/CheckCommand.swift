@@ -1,3 +1,4 @@
+internal import Agent
 internal import Client
 internal import CommandFramework
 internal import JSONText
@@ -10,6 +11,7 @@ struct CheckCommand: Command {
     "for-namespace", default: "default", "The namespace of objects that name none, as for helm install.")
   private static let operatorNamespace = Flag<String>(
     "operator-namespace", default: "coffer", "Where the operator runs. It holds the defaults for VaultAuth.")
+  private static let strict = Flag<Bool>("strict", "Also exit with status 2 if a check was skipped.")
 
   let words = ["kubernetes", "check"]
   let synopsis = "Check whether the objects of manifests will get their secrets"
@@ -26,11 +28,11 @@ struct CheckCommand: Command {
     The role with which you log in must list the Kubernetes roles in kubernetes_check_roles.
 
     The exit status is 0 if everything is fine, 2 if an object will not get its secrets, and 1 if the
-    check was not possible.
+    check was not possible. The last line counts the checks that failed and that were skipped.
     """
   let arity = Arity.atLeast(1)
   let sharedFlags: SharedFlags = [.client, .format]
-  let flags: [any AnyFlag] = [namespace, operatorNamespace]
+  let flags: [any AnyFlag] = [namespace, operatorNamespace, strict]
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
@@ -44,18 +46,27 @@ struct CheckCommand: Command {
     let client = try call.client()
     let objects: [CheckedObject]
     do throws(APIError) {
-      objects = try ManifestCheck(manifests, operatorNamespace: call[Self.operatorNamespace]).run {
-        (path, body) throws(APIError) in try client.post(path, body)?.data ?? [:]
+      let check = ManifestCheck(
+        manifests, operatorNamespace: call[Self.operatorNamespace],
+        agentFunctions: StringSet(AgentTemplates.functionNames))
+      objects = try check.run { (path, body) throws(APIError) in
+        guard let data = try client.post(path, body)?.data, data["admitted"]?.boolValue != nil else {
+          throw .malformed("the response is not one of the server")
+        }
+        return data
       }
     } catch { throw .local("The manifests were not checked: \(error)") }
 
     let failures = objects.flatMap(\.findings).count { $0.result == .failed }
+    let skips = objects.flatMap(\.findings).count { $0.result == .skipped }
+    let isFine = failures == 0 && (skips == 0 || !call[Self.strict])
     if output.isTable {
       for line in Self.lines(objects) { output.line(line) }
+      output.line("\(objects.count) object\(objects.count == 1 ? "" : "s"): \(failures) failed, \(skips) skipped")
     } else {
-      output.structured(["ok": .bool(failures == 0), "objects": .array(objects.map(\.json))])
+      output.structured(["ok": .bool(isFine), "failed": .int(failures), "skipped": .int(skips), "objects": .array(objects.map(\.json))])
     }
-    if failures > 0 { throw CommandFailure(status: 2) }
+    if !isFine { throw CommandFailure(status: 2) }
   }
 
   private func read(_ file: String, _ call: Invocation) throws(CommandFailure) -> [UInt8] {

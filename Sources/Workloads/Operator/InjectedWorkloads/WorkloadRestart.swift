@@ -25,7 +25,8 @@ struct WorkloadRestart {
   func run(_ calls: [TemplateCall]) throws(Interruption) -> Outcome {
     let stored = object.annotations[Self.digests].flatMap { try? JSONParser.parse($0) }?.objectValue ?? [:]
     var current = JSONObject()
-    for call in calls where !call.isWrite {
+    // A numbered version never changes.
+    for call in calls where call.operation == .read && call.version == 0 {
       guard let path = try staticPath(call.path) else { continue }
       // A secret that is gone is no reason to restart: the files keep the last data.
       current[path] = try digest(path).map { .string($0) } ?? stored[path]

@@ -25,6 +25,8 @@ struct AccessNeed: Sendable {
   var paths: [String]
   var fields: [String] = []
   var isInTemplate = false
+  /// Of a secret in version 2 of the KV engine; 0 for the latest.
+  var version: Int64 = 0
 }
 
 /// What one object of the manifests needs, or why that is not known.
@@ -35,10 +37,14 @@ struct ObjectNeeds {
 
 /// Finds out what objects need, with the code that serves them later.
 struct NeedsReader {
+  private static let uncheckedKinds: StringSet = ["ClusterExternalSecret", "ClusterPushSecret", "PushSecret"]
+
   private let cluster: ManifestCluster
   private let settings: VaultSecretsSettings
+  private let agentFunctions: StringSet
 
-  init(_ objects: [KubernetesObject], operatorNamespace: String) {
+  init(_ objects: [KubernetesObject], operatorNamespace: String, agentFunctions: StringSet) {
+    self.agentFunctions = agentFunctions
     cluster = ManifestCluster(objects)
     // Nothing is delivered, so the key is never used.
     settings = VaultSecretsSettings(
@@ -49,6 +55,9 @@ struct NeedsReader {
   func needs(of object: KubernetesObject) -> ObjectNeeds? {
     if let warning = OwnIdentity.warning(about: object) {
       return ObjectNeeds(findings: [ManifestFinding(.warning, warning)])
+    }
+    if object.apiVersion.hasPrefix("external-secrets.io/"), Self.uncheckedKinds.contains(object.kind) {
+      return ObjectNeeds(findings: [ManifestFinding(.skipped, "objects of this kind are not checked")])
     }
     if object.apiVersion.hasPrefix("secrets.hashicorp.com/") || object.apiVersion.hasPrefix("external-secrets.io/") {
       return resource(object)
@@ -93,7 +102,9 @@ struct NeedsReader {
 
   private func pods(_ object: KubernetesObject) -> ObjectNeeds? {
     do throws(InjectionError) {
-      guard let pod = try PodSecrets(.object(object.json)) else { return nil }
+      guard let pod = try PodSecrets(.object(object.json)) else {
+        return try PodSecrets.obstacle(.object(object.json)).map { ObjectNeeds(findings: [Self.finding($0)]) }
+      }
       guard pod.authType == "kubernetes" else {
         return ObjectNeeds(findings: [
           ManifestFinding(.skipped, "logs in with \(pod.authType), and only logins of ServiceAccounts are checked")
@@ -106,13 +117,36 @@ struct NeedsReader {
         return ObjectNeeds(findings: [ManifestFinding(.failed, "the annotation vault.hashicorp.com/role is missing")])
       }
       var found = ObjectNeeds()
+      found.findings = pod.templates.flatMap(findings)
       for call in pod.calls {
+        let operation: SecretUse.Operation =
+          switch call.operation {
+          case .read: .read
+          case .list: .list
+          case .update: .update
+          }
         found.needs.append(
-          AccessNeed(login: login, operation: call.isWrite ? .update : .read, paths: [call.path], isInTemplate: true))
+          AccessNeed(login: login, operation: operation, paths: [call.path], isInTemplate: true, version: call.version))
       }
       // Pods without a template still log in.
       if found.needs.isEmpty { found.needs.append(AccessNeed(login: login, operation: .read, paths: [])) }
       return found
     } catch { return ObjectNeeds(findings: [ManifestFinding(.failed, error.description)]) }
+  }
+
+  private func findings(_ template: PodTemplate) -> [ManifestFinding] {
+    let subject = "the template \(template.name)"
+    let unknown = template.functions.sorted().filter { !agentFunctions.contains($0) }
+    let mistakes = [template.mistake].compactMap(\.self) + unknown.map { "function \"\($0)\" not defined" }
+    return mistakes.map { ManifestFinding(.failed, "the agent will refuse \(subject): \($0)") }
+      + [template.gap].compactMap(\.self).map { ManifestFinding(.skipped, "\(subject) \($0)") }
+  }
+
+  private static func finding(_ obstacle: PodSecrets.Obstacle) -> ManifestFinding {
+    switch obstacle {
+    case .ownConfiguration: ManifestFinding(.skipped, "the agent's configuration is in a ConfigMap")
+    case .misplacedAnnotations:
+      ManifestFinding(.failed, "the annotations of the injector have no effect here: they belong to the pods' template")
+    }
   }
 }

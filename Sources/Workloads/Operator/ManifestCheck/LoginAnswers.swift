@@ -7,13 +7,14 @@ struct AccessQuestion: Equatable {
   let path: String
   let fields: [String]
   let isInTemplate: Bool
+  let version: Int64
 }
 
 extension AccessNeed {
   /// One for each place where the secret can be.
   var questions: [AccessQuestion] {
     paths.map {
-      AccessQuestion(operation: operation.rawValue, path: $0, fields: fields, isInTemplate: isInTemplate)
+      AccessQuestion(operation: operation.rawValue, path: $0, fields: fields, isInTemplate: isInTemplate, version: version)
     }
   }
 }
@@ -27,7 +28,7 @@ extension AccountLogin {
         questions.map {
           [
             "operation": .string($0.operation), "path": .string($0.path), "fields": .strings($0.fields),
-            "template": .bool($0.isInTemplate),
+            "template": .bool($0.isInTemplate), "version": .int($0.version),
           ]
         }),
     ]
@@ -74,14 +75,20 @@ struct LoginAnswers {
 
   private func access(_ answer: JSONObject, _ need: AccessNeed) -> [ManifestFinding] {
     let path = answer["path"]?.stringValue ?? need.paths.first ?? ""
+    let mistake = PathMistake.find(in: path, answer)
     guard answer["allowed"] == true else {
+      // A rule for such a path would not help.
+      if let mistake { return [ManifestFinding(.failed, "\(role) may not \(need.operation.rawValue) \(path): \(mistake)")] }
       let rule = answer["missing_rule"]?.stringValue ?? ""
       let advice = rule.isEmpty ? "a rule for this path denies it" : "add this rule to one of its policies"
       return [
         ManifestFinding(.failed, "\(role) may not \(need.operation.rawValue) \(path): \(advice)", missingRule: rule)
       ]
     }
-    if answer["exists"] == false { return [ManifestFinding(.failed, "nothing is at \(path)")] }
+    if answer["exists"] == false {
+      let place = need.version > 0 ? "\(path) in version \(need.version)" : path
+      return [ManifestFinding(.failed, "nothing is at \(place)" + (mistake.map { ": \($0)" } ?? ""))]
+    }
     let missing = answer["missing_fields"]?.arrayValue?.compactMap(\.stringValue) ?? []
     if !missing.isEmpty {
       return missing.map { ManifestFinding(.failed, "the secret at \(path) has no field \"\($0)\"") }

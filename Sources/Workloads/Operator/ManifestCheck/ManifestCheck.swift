@@ -1,6 +1,6 @@
 package import JSONText
 internal import KubernetesClient
-internal import Primitives
+package import Primitives
 
 /// One result about an object.
 package struct ManifestFinding: Sendable, Equatable {
@@ -46,10 +46,12 @@ package struct ManifestCheck {
   private let manifests: Manifests
   private let reader: NeedsReader
 
-  /// - Parameter operatorNamespace: where the operator runs. It holds the defaults of VaultAuth and VaultConnection.
-  package init(_ manifests: Manifests, operatorNamespace: String) {
+  /// - Parameters:
+  ///   - operatorNamespace: where the operator runs. It holds the default VaultAuth.
+  ///   - agentFunctions: the functions that templates of the agent can call.
+  package init(_ manifests: Manifests, operatorNamespace: String, agentFunctions: StringSet) {
     self.manifests = manifests
-    reader = NeedsReader(manifests.objects, operatorNamespace: operatorNamespace)
+    reader = NeedsReader(manifests.objects, operatorNamespace: operatorNamespace, agentFunctions: agentFunctions)
   }
 
   /// - Parameter post: sends a request to the server, and returns the `data` of the response.

@@ -2,11 +2,12 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import VaultSecrets
 
 /// Stands for the cluster while the operator's own code finds out what a resource needs.
 ///
-/// Resources of the operator must be in the manifests. ServiceAccounts and Secrets can come from elsewhere, so they
-/// always exist here.
+/// Resources of the operator must be in the manifests. ServiceAccounts, Secrets and VaultConnections can come from
+/// elsewhere, and decide nothing about access, so they always exist here.
 final class ManifestCluster {
   /// Custom resources that the manifests lack, in the order in which they were needed.
   private(set) var missing: [ObjectKey] = []
@@ -48,7 +49,7 @@ final class ManifestCluster {
     // Their contents can come from elsewhere, even if the manifests have the objects.
     if key.type == .secret || key.type == .configMap { return standIn(key) }
     if let found = all(key.type, key.name.namespace).first(where: { $0.name == key.name }) { return found }
-    if key.type.group.isEmpty { return standIn(key) }
+    if key.type.group.isEmpty || key.type == VaultResources.connection { return standIn(key) }
     if !missing.contains(key) { missing.append(key) }
     return nil
   }

@@ -44,6 +44,18 @@ extension SecretTemplate {
     return contents
   }
 
+  /// Parses the templates that the resource itself contains.
+  func checkSyntax() throws(SyncFailure) {
+    var texts = [data, labels, annotations].flatMap { $0.sorted { $0.key < $1.key }.map { ($0.key, $0.value) } }
+    for source in sources { if case .literal(let text) = source.text { texts.append(("literal", text)) } }
+    var templates = Self.emptySet
+    for (name, text) in texts {
+      do throws(TemplateError) { try templates.parse(name, text) } catch {
+        throw SyncFailure(.writing, "the template \"\(name)\": \(error)")
+      }
+    }
+  }
+
   /// The entries of ConfigMaps and Secrets that hold templates.
   package var files: [TemplateFile] { sources.flatMap { $0.files.map(\.file) } }
 }

@@ -51,6 +51,7 @@ extension ExternalSecret {
       case .generator: continue
       }
     }
+    if !uses.isEmpty { try checked { () throws(SyncFailure) in try resource.target.template?.checkSyntax() } }
     return uses
   }
 }

@@ -1,15 +1,24 @@
+internal import JSONText
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
 
 extension VaultResources {
   /// The requests that a resource needs to deliver its secret. Empty for resources that deliver none.
+  /// - Throws: also for templates with a wrong syntax.
   package static func uses(
     of object: KubernetesObject, _ settings: VaultSecretsSettings, _ attempt: Attempt
   ) throws(Interruption) -> [SecretUse] {
     guard object.apiVersion.hasPrefix("secrets.hashicorp.com/") else { return [] }
+    if object.kind == transformation.kind, let problem = Transformation.problem(object) {
+      throw .failed(reason: "TransformationError", problem)
+    }
     let kinds = [staticSecret, dynamicSecret, pkiSecret].map(\.kind)
     guard kinds.contains(where: { $0 == object.kind }) else { return [] }
+    // Shared templates are objects of their own, and can come from elsewhere.
+    var own = object.spec.object("destination").object("transformation")
+    own["transformationRefs"] = nil
+    _ = try Transformation(own, of: object.name, excludesRaw: false, attempt: attempt)
     let login = try LoginResolver(settings: settings, attempt: attempt).login(
       object.spec.text("vaultAuthRef"), for: object.name)
     let request =

@@ -28,11 +28,13 @@ private final class TestServer {
   func check(_ text: String) throws -> [String] {
     var manifests = Manifests(defaultNamespace: "shop")
     try manifests.add(Array(text.utf8), from: "test")
-    return ManifestCheck(manifests, operatorNamespace: "coffer").run { post($0, $1) }.flatMap { object in
+    return ManifestCheck(manifests, operatorNamespace: "coffer", agentFunctions: functions).run { post($0, $1) }.flatMap { object in
       object.findings.map { "\(object.kind) \(object.name) \($0.result.rawValue): \($0.text)\($0.missingRule)" }
     }
   }
 }
+
+private let functions: StringSet = ["secret", "secrets", "pkiCert", "env"]
 
 private let login = """
   apiVersion: secrets.hashicorp.com/v1beta1
@@ -220,6 +222,100 @@ private let login = """
     #expect(server.bodies.first?["requests"]?.arrayValue?.first?["template"] == true)
   }
 
+  private func pod(_ template: String, _ more: JSONObject = [:]) -> String {
+    var annotations: JSONObject = ["agent-inject": "true", "role": "web", "agent-inject-template-a": .string(template)]
+    for member in more.members { annotations[member.name] = member.value }
+    let named = JSONObject(annotations.members.map { ("vault.hashicorp.com/" + $0.name, $0.value) })
+    let pod: JSONObject = [
+      "kind": "Pod", "metadata": ["name": "web", "annotations": .object(named)], "spec": ["containers": [["name": "a"]]],
+    ]
+    return JSONText(pod).string
+  }
+
+  private func requests(_ manifest: String) throws -> [String] {
+    let server = TestServer()
+    _ = try server.check(manifest)
+    return (server.bodies.first?["requests"]?.arrayValue ?? []).map { request in
+      let version = request["version"]?.int64Value ?? 0
+      return "\(request["operation"]?.stringValue ?? "") \(request["path"]?.stringValue ?? "")"
+        + (version > 0 ? " \(version)" : "")
+    }
+  }
+
+  private static let templates: [(String, [String])] = [
+    ("{{ with secret \"pki/issue/web\"\n  \"common_name=a\" }}{{ end }}", ["update pki/issue/web"]),
+    (#"{{ $n := "common_name=a" }}{{ secret "pki/issue/web" $n }}"#, ["update pki/issue/web"]),
+    (#"{{ secret "pki/issue/web" (printf "common_name=%s" (env "N")) }}"#, ["update pki/issue/web"]),
+    (#"{{ "ttl=1h" | secret "a/b" }}{{ secret "a/c" "" }}{{ pkiCert "a/d" }}"#, ["update a/b", "update a/c", "update a/d"]),
+    (#"{{ secret "/kv/data/app?version=1" }}{{ secrets "kv/team/" }}"#, ["read kv/data/app 1", "list kv/team"]),
+    (#"key "dns" { secret "{{ with secret "kv/app" }}{{ end }}"; };{{/* secret "kv/old" */}}"#, ["read kv/app"]),
+    (#"{{ $p := printf "kv/%s" "a" }}{{ if 1 }}{{ $p := "kv/b" }}{{ else }}{{ (secret $p).Data }}{{ end }}"#, ["read kv/a"]),
+    (#"{{ define "x" }}{{ secret . }}{{ end }}{{ template "x" "kv/a" }}"#, ["read kv/a"]),
+    (#"{{ define "unused" }}{{ secret "kv/a" }}{{ end }}{{ "kv/b" | secret }}"#, ["read kv/b"]),
+    (#"{{ define "x" }}{{ template "x" (print . .) }}{{ end }}{{ template "x" "a" }}"#, []),
+  ]
+
+  @Test(arguments: templates) func templatesAreReadAsTheAgentReadsThem(template: String, expected: [String]) throws {
+    #expect(try requests(pod(template)) == expected)
+  }
+
+  @Test func templatesCanHaveOtherDelimiters() throws {
+    let delimiters: JSONObject = ["agent-template-left-delim-a": "[[", "agent-template-right-delim-a": "]]"]
+    #expect(try requests(pod(#"{{ secret "kv/a" }}[[ secret "kv/b" ]]"#, delimiters)) == ["read kv/b"])
+  }
+
+  @Test func whatIsNotKnownIsSkipped() throws {
+    for manifest in [
+      pod(#"{{ secret (env "P") }}"#), pod(#"{{ $p := "a" }}{{ if 1 }}{{ $p = "b" }}{{ end }}{{ secret $p }}"#),
+      pod("", ["agent-inject-template-file-a": "/a.tmpl"]), pod("", ["agent-configmap": "agent"]),
+      "{apiVersion: external-secrets.io/v1alpha1, kind: PushSecret, metadata: {name: web}}",
+    ] {
+      #expect(try TestServer().check(manifest).first?.contains(" web skipped: ") == true, "\(manifest)")
+    }
+  }
+
+  @Test(arguments: [#"{{ with secret "kv/a" }}"#, "{{ secert 1 }}", #"{{ secret "a" "b" }}"#, #"{{ secret "/" }}"#])
+  func templatesThatTheAgentRefusesFail(template: String) throws {
+    #expect(try TestServer().check(pod(template)).first?.hasPrefix("Pod web failed: the agent will refuse") == true)
+  }
+
+  @Test func templatesOfResourcesAreParsed() throws {
+    let own = secret.replacing("{name: config}}", with: #"{name: a, transformation: {templates: {a: {text: "{{ if }}"}}}}}"#)
+    #expect(try TestServer().check(login + own).first?.contains(#"failed: template "a""#) == true)
+    let external = """
+      apiVersion: external-secrets.io/v1
+      kind: SecretStore
+      metadata: {name: a}
+      spec: {provider: {vault: {server: "https://a", auth: {kubernetes: {role: a, serviceAccountRef: {name: a}}}}}}
+      ---
+      apiVersion: external-secrets.io/v1
+      kind: ExternalSecret
+      metadata: {name: a}
+      spec: {secretStoreRef: {name: a}, dataFrom: [{extract: {key: kv/a}}], target: {template: {data: {a: "{{ if }}"}}}}
+      """
+    #expect(try TestServer().check(external).first?.contains(#"failed: the template "a""#) == true)
+  }
+
+  @Test func needsNoConnection() throws {
+    let auth = try #require(login.split(separator: "---\n").dropFirst().first)
+    #expect(try requests(auth + "---\n" + secret) == ["read kv/data/web/config"])
+  }
+
+  @Test(arguments: [
+    ("kv-v2", "data/web", "kv/", 2, "twice"), ("kv-v2", "web", "", 0, "no secrets engine"),
+    ("kv-v2", "kv/web", "kv/", 2, "repeats the mount"), ("kv-v2", "web", "kv/", 1, "has version 1"),
+    ("kv-v1", "web", "kv/", 2, "has version 2"),
+  ])
+  func advisesNoRuleForAPathThatCannotWork(type: String, path: String, mount: String, version: Int, cause: String) throws {
+    let server = TestServer()
+    server.answers["kv/\(type == "kv-v2" ? "data/" : "")\(path)"] = [
+      "allowed": false, "missing_rule": "RULE", "mount": .string(mount), "kv_version": .int(version),
+    ]
+    let manifest = secret.replacing("kv-v2", with: type).replacing("web/config", with: path)
+    let finding = try #require(try server.check(login + manifest).last)
+    #expect(finding.contains(cause) && !finding.contains("RULE"), "\(finding)")
+  }
+
   @Test func saysWhichObjectIsMissing() throws {
     let server = TestServer()
     #expect(
@@ -261,7 +357,7 @@ private let login = """
       var manifests = Manifests(defaultNamespace: "shop")
       guard (try? manifests.add(damaged, from: "test")) != nil else { continue }
       let server = TestServer()
-      for object in ManifestCheck(manifests, operatorNamespace: "coffer").run(post: { server.post($0, $1) }) {
+      for object in ManifestCheck(manifests, operatorNamespace: "coffer", agentFunctions: functions).run(post: { server.post($0, $1) }) {
         #expect(!object.findings.isEmpty)
       }
     }

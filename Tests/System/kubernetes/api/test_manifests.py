@@ -3,6 +3,7 @@
 The operator's rights are compared with a list, and the operator runs with them.
 """
 
+import base64
 import contextlib
 import json
 import os
@@ -81,6 +82,22 @@ apiVersion: secrets.hashicorp.com/v1beta1
 kind: VaultStaticSecret
 metadata: {name: web, namespace: shop}
 spec: {vaultAuthRef: web, type: kv-v2, mount: secret, path: web, destination: {name: web, create: true}}
+"""
+BOTH_FAMILIES = """
+apiVersion: secrets.hashicorp.com/v1beta1
+kind: VaultDynamicSecret
+metadata: {name: db}
+spec: {mount: postgres, path: creds/web, destination: {name: login, create: true}}
+---
+apiVersion: generators.external-secrets.io/v1alpha1
+kind: Password
+metadata: {name: db}
+spec: {length: 30}
+---
+apiVersion: external-secrets.io/v1
+kind: ExternalSecret
+metadata: {name: db}
+spec: {refreshPolicy: CreatedOnce, dataFrom: [{sourceRef: {generatorRef: {kind: Password, name: db}}}]}
 """
 
 
@@ -287,6 +304,47 @@ def test_the_operator_reports_pods_without_agent(install, api_server, blog, flag
     assert "forbidden" not in operator.log
     assert "make sure that no vault-secrets-operator serves" in operator.log
     assert api_server.kubectl("-n", "blog", "get", "pods", "-o", "name").split() == ["pod/plain", "pod/writer"]
+
+
+def test_both_families_work_with_their_rights(install, api_server):
+    """Two kinds are called VaultDynamicSecret, and generators need no server."""
+    kubectl = api_server.kubectl
+
+    def password():
+        return kubectl("-n", "web", "get", "secret", "db", "--ignore-not-found", "-o=jsonpath={.data.password}")
+
+    installation = install("both", "-serve=vso,eso", "-namespace=web")
+    installation.has_exactly("web", COMMON, VSO, ESO, DEFINITIONS)
+    with installation.running() as operator:
+        eventually(
+            lambda: kubectl("-n", "web", "apply", "-f", "-", input=BOTH_FAMILIES),
+            "the definitions exist",
+            every=0.5,
+            tolerate=AssertionError,
+        )
+        assert len(base64.b64decode(eventually(password, "the password arrives", every=0.3))) == 30
+    assert "forbidden" not in operator.log
+    for name in ("vds", "vault-secrets"):
+        assert kubectl("-n", "web", "get", name, "-o=name").split() == ["vaultdynamicsecret.secrets.hashicorp.com/db"]
+
+
+@pytest.mark.parametrize(
+    "flags",
+    [
+        "-install-namespace=123 -namespace=true,1e3 -serve=eso -own-identity-namespaces=no -address=http://[::1]:8200",
+        "-install-namespace=null -image=a:1#b -allow-in-logins=ca,X-A -strict-logins -auth-mounts=a/b,*",
+        "-injector -install-namespace=123 -address=https://a.example.com/#b -kubernetes-version=1.29",
+        "-injector -install-namespace=on -host-network -port=8443",
+    ],
+)
+def test_names_that_are_not_texts_in_yaml_are_accepted(binary, api_server, flags):
+    for name in ("true", "1e3"):
+        api_server.attempt("kubectl", "create", "namespace", name)
+    printed = subprocess.check_output([binary, "kubernetes", "manifests", *flags.split()], text=True)
+    namespace, rest = printed.split("---\n", 1)
+    api_server.kubectl("apply", "-f", "-", input=namespace)
+    done = api_server.attempt("kubectl", "apply", "--dry-run=server", "-f", "-", input=rest)
+    assert done.returncode == 0 and "arning" not in done.stderr, done.stderr
 
 
 def test_the_operator_runs_with_its_rights(install, api_server, server):

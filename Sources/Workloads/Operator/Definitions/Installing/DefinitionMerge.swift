@@ -22,6 +22,11 @@ enum DefinitionMerge {
       }
     }
     spec["versions"] = .array(versions)
+    // A list that exists belongs to whoever installed it, whose next apply would conflict with a change.
+    if var names = spec["names"]?.objectValue {
+      for list in ["shortNames", "categories"] where names[list] == nil { names[list] = ours.spec["names"]?[list] }
+      spec["names"] = .object(names)
+    }
     merged["spec"] = .object(spec)
     return merged
   }

@@ -36,7 +36,10 @@ package func installDefinitions(
   pause: (TimeSpan) -> Void = APIServerClient.sleep, report: (String) -> Void = { _ in }
 ) throws(KubernetesError) {
   var created: [ResourceDefinition] = []
-  for definition in families.flatMap(\.definitions) {
+  for var definition in families.flatMap(\.definitions) {
+    if families.contains(.eso), definition.group == VaultSecretsDefinitions.group {
+      definition.shortNames = VaultSecretsDefinitions.shortNames[definition.kind].map { [$0] } ?? []
+    }
     if try install(definition, api, report) { created.append(definition) }
   }
   for definition in created { try waitUntilServed(definition, api, pause) }

@@ -18,6 +18,12 @@ enum VaultSecretsDefinitions {
     define("HCPVaultSecretsApp", "hcpvaultsecretsapps", unserved, []),
   ]
 
+  /// The original has none. They are for clusters with both families, where two kinds are called VaultDynamicSecret.
+  static let shortNames: StringMap<String> = [
+    "VaultConnection": "vconn", "VaultAuth": "vauth", "VaultAuthGlobal": "vauthglobal", "VaultStaticSecret": "vss",
+    "VaultDynamicSecret": "vds", "VaultPKISecret": "vps", "SecretTransformation": "vtransform",
+  ]
+
   private static let synced = ResourceDefinition.Column.condition("Synced", "SecretSynced")
   private static let health = ResourceDefinition.Column.condition("Healthy", "Healthy")
   private static let ready = ResourceDefinition.Column.condition("Ready", "Ready")
@@ -26,7 +32,7 @@ enum VaultSecretsDefinitions {
     _ kind: String, _ plural: String, _ fields: Schema, _ columns: [ResourceDefinition.Column]
   ) -> ResourceDefinition {
     ResourceDefinition(
-      group: group, kind: kind, plural: plural,
+      group: group, kind: kind, plural: plural, categories: ["vault-secrets"],
       versions: [ResourceDefinition.Version(name: "v1beta1", fields: fields, columns: columns)])
   }
 

@@ -97,4 +97,14 @@ struct DefinitionTests {
     ]
     #expect(DefinitionMerge.union(existing, try ours("VaultStaticSecret")) == existing)
   }
+
+  @Test func anExistingDefinitionGetsOnlyTheListsOfNamesThatItLacks() throws {
+    var existing = try ours("SecretStore")
+    var spec = existing.spec
+    spec["names"] = ["kind": "SecretStore", "shortNames": ["own"]]
+    existing["spec"] = .object(spec)
+    let names = DefinitionMerge.union(existing, try ours("SecretStore")).spec["names"]
+    #expect(names?["shortNames"] == ["own"])
+    #expect(names?["categories"] == ["external-secrets"])
+  }
 }

@@ -1,0 +1,88 @@
+"""`coffer kubernetes check` with a real server."""
+
+import json
+import os
+import subprocess
+
+import pytest
+
+from harness.client import Client
+
+POLICY = """
+path "secret/data/app" { capabilities = ["read"] }
+path "secret/metadata/*" { capabilities = ["list"] }
+path "pki/issue/web" { capabilities = ["update"] }
+"""
+RESOURCES = """
+apiVersion: secrets.hashicorp.com/v1beta1
+kind: VaultAuth
+metadata: {name: shop}
+spec: {method: kubernetes, mount: kubernetes, kubernetes: {role: shop, serviceAccount: shop}}
+---
+apiVersion: secrets.hashicorp.com/v1beta1
+kind: VaultStaticSecret
+metadata: {name: app}
+spec: {vaultAuthRef: shop, destination: {name: app, create: true}, %s}
+"""
+
+
+@pytest.fixture
+def check(server, tmp_path):
+    root = Client(server, server.root)
+    root.write("secret/data/app", data={"user": "a"})
+    root.write("sys/mounts/pki", type="pki")
+    root.write("pki/roles/web", allow_any_name=True)
+    root.write("sys/auth/kubernetes", type="kubernetes")
+    root.write("sys/policies/acl/shop", policy=POLICY)
+    root.write(
+        "auth/kubernetes/role/shop",
+        bound_service_account_names="shop",
+        bound_service_account_namespaces="shop",
+        token_policies="shop",
+    )
+
+    def check(manifests, *flags):
+        done = subprocess.run(
+            [server.binary, "kubernetes", "check", "-for-namespace=shop", *flags, "-"],
+            input=manifests,
+            capture_output=True,
+            text=True,
+            env={**os.environ, "VAULT_ADDR": server.url, "VAULT_TOKEN": server.root, "HOME": str(tmp_path)},
+        )
+        return done.returncode, done.stdout + done.stderr
+
+    return check
+
+
+def pod(template):
+    annotations = {"agent-inject": "true", "role": "shop", "agent-inject-template-a": template}
+    metadata = {"name": "web", "annotations": {f"vault.hashicorp.com/{k}": v for k, v in annotations.items()}}
+    spec = {"serviceAccountName": "shop", "containers": [{"name": "web", "image": "web"}]}
+    return json.dumps({"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec})
+
+
+def test_templates_and_skips(check):
+    correct = """key { secret "{{ with secret "secret/app?version=1" }}{{ .Data | toJSON | sprig_upper }}{{ end }}"; }
+        {{ secret "pki/issue/web"
+           (printf "common_name=%s" (env "NAME")) }}{{ range secrets "secret/" }}{{ . }}{{ end }}"""
+    status, output = check(pod(correct), "-strict")
+    assert (status, output.splitlines()[-1]) == (0, "1 object: 0 failed, 0 skipped"), output
+    status, output = check(pod('{{ secret "secret/app?version=2" }}'))
+    assert status == 2 and "nothing is at secret/data/app in version 2" in output, output
+
+    unknown = pod('{{ secret (env "PLACE") }}')
+    status, output = check(unknown)
+    assert (status, output.splitlines()[-1]) == (0, "1 object: 0 failed, 1 skipped"), output
+    assert check(unknown, "-strict")[0] == 2
+
+
+def test_paths_that_cannot_work_get_no_rule(check):
+    assert check(RESOURCES % "type: kv-v2, mount: secret, path: app", "-strict")[0] == 0
+    for fields, cause in [
+        ("type: kv-v2, mount: secret, path: data/app", "twice"),
+        ("type: kv-v2, mount: secrets, path: app", "no secrets engine"),
+        ("type: kv-v2, mount: secret, path: secret/app", "repeats the mount"),
+        ("type: kv-v1, mount: secret, path: app", "has version 2"),
+    ]:
+        status, output = check(RESOURCES % fields)
+        assert status == 2 and cause in output and "capabilities" not in output, output

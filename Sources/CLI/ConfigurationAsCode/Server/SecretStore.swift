@@ -32,7 +32,8 @@ package struct SecretStore {
     var versions: [Int64] = []
     for version in max(1, newest.version - 9)..<newest.version {
       let query = [(name: "version", value: "\(version)")]
-      let keys = try client.stored("\(secret.mount)/subkeys/\(secret.path)", query: query)?.data?["subkeys"]?.objectValue
+      let keys = try client.stored("\(secret.mount)/subkeys/\(secret.path)", query: query)?.data?["subkeys"]?
+        .objectValue
       if keys?.names.contains(where: { missing.contains($0) }) == true { versions.append(version) }
     }
     return versions

@@ -64,7 +64,9 @@ struct CheckCommand: Command {
       for line in Self.lines(objects) { output.line(line) }
       output.line("\(objects.count) object\(objects.count == 1 ? "" : "s"): \(failures) failed, \(skips) skipped")
     } else {
-      output.structured(["ok": .bool(isFine), "failed": .int(failures), "skipped": .int(skips), "objects": .array(objects.map(\.json))])
+      output.structured([
+        "ok": .bool(isFine), "failed": .int(failures), "skipped": .int(skips), "objects": .array(objects.map(\.json)),
+      ])
     }
     if !isFine { throw CommandFailure(status: 2) }
   }

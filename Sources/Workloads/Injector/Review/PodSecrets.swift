@@ -45,7 +45,9 @@ package struct PodSecrets: Sendable, Equatable {
   /// Why nothing is known about the secrets of a pod or workload that asks for an agent; nil if it asks for none.
   package static func obstacle(_ object: JSONValue) throws(InjectionError) -> Obstacle? {
     let annotations = Annotations(try pod(of: object).metadata)
-    if try annotations.requestsInjection() { return annotations.text("agent-configmap").isEmpty ? nil : .ownConfiguration }
+    if try annotations.requestsInjection() {
+      return annotations.text("agent-configmap").isEmpty ? nil : .ownConfiguration
+    }
     guard annotations["agent-inject"] == nil, let own = object["metadata"]?.objectValue else { return nil }
     return try Annotations(own).requestsInjection() ? .misplacedAnnotations : nil
   }

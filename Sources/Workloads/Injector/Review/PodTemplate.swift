@@ -1,6 +1,6 @@
 internal import GoTemplate
 internal import JSONText
-internal import Primitives
+package import Primitives
 
 /// What a template of a pod's agent will request, as far as that is known before it is rendered.
 package struct PodTemplate: Sendable, Equatable {
@@ -68,7 +68,9 @@ package struct TemplateCall: Sendable, Equatable {
     if segments.isEmpty { return nil }
     self.operation = operation
     path = segments.map { String(decoding: $0, as: UTF8.self) }.joined(separator: "/")
-    let parameter = parts.dropFirst().first?.split(separator: UInt8(ascii: "&")).first { $0.starts(with: "version=".utf8) }
+    let parameter = parts.dropFirst().first?.split(separator: UInt8(ascii: "&")).first {
+      $0.starts(with: "version=".utf8)
+    }
     version = parameter.flatMap { Int64(String(decoding: $0.dropFirst("version=".utf8.count), as: UTF8.self)) } ?? 0
   }
 }

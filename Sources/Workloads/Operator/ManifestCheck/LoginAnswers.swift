@@ -14,7 +14,8 @@ extension AccessNeed {
   /// One for each place where the secret can be.
   var questions: [AccessQuestion] {
     paths.map {
-      AccessQuestion(operation: operation.rawValue, path: $0, fields: fields, isInTemplate: isInTemplate, version: version)
+      AccessQuestion(
+        operation: operation.rawValue, path: $0, fields: fields, isInTemplate: isInTemplate, version: version)
     }
   }
 }
@@ -78,7 +79,9 @@ struct LoginAnswers {
     let mistake = PathMistake.find(in: path, answer)
     guard answer["allowed"] == true else {
       // A rule for such a path would not help.
-      if let mistake { return [ManifestFinding(.failed, "\(role) may not \(need.operation.rawValue) \(path): \(mistake)")] }
+      if let mistake {
+        return [ManifestFinding(.failed, "\(role) may not \(need.operation.rawValue) \(path): \(mistake)")]
+      }
       let rule = answer["missing_rule"]?.stringValue ?? ""
       let advice = rule.isEmpty ? "a rule for this path denies it" : "add this rule to one of its policies"
       return [

@@ -41,7 +41,8 @@ struct PushedData {
       return data
     case .generator(let reference):
       guard reference.isForVault || reference.isLocal else {
-        throw .failed(.reading, "the generator \(reference.kind) is not supported; use Password, UUID or VaultDynamicSecret")
+        throw .failed(
+          .reading, "the generator \(reference.kind) is not supported; use Password, UUID or VaultDynamicSecret")
       }
       return try GeneratorReader(attempt: attempt, resolver: resolver).read(reference, namespace: namespace)
     }

@@ -25,7 +25,8 @@ final class SecretReader {
     try first(places) { (place) throws(Interruption) in
       guard let data = try read(place.data, store, query: version.map { [("version", $0)] } ?? []) else { return nil }
       if store.provider.version == .v2, data["data"]?.objectValue == nil, data["metadata"]?["version"] == nil {
-        throw .failed(.reading, "\(store.name): the response for \(place.data) is not one of version 2 of the KV engine")
+        throw .failed(
+          .reading, "\(store.name): the response for \(place.data) is not one of version 2 of the KV engine")
       }
       return RemoteSecret(data: data, version: store.provider.version)
     }

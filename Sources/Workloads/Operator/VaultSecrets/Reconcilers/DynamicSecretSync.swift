@@ -119,7 +119,8 @@ struct DynamicSecretSync {
     do throws(Interruption) { response = try attempt.send(request) } catch {
       guard case .server(let failure) = error, endsLease(failure) else { throw error }
       try attempt.report(
-        ObjectEvent(isWarning: true, reason: "SecretLeaseRenewalError", message: "could not renew the lease: \(failure)"))
+        ObjectEvent(
+          isWarning: true, reason: "SecretLeaseRenewalError", message: "could not renew the lease: \(failure)"))
       return nil
     }
     let granted = response.json["lease_duration"]?.int64Value ?? 0

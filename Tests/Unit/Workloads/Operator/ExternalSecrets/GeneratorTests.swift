@@ -16,7 +16,8 @@ import Testing
     let standard = try password("{}", seed: seed)
     #expect(standard.count == 24 && Set(standard).count == 24)
     #expect(standard.count(where: \.isNumber) == 6 && standard.count(where: \.isLetter) == 12)
-    let spec = #"{"length": 40, "digits": 0, "symbols": 5, "symbolCharacters": "-", "noUpper": true, "allowRepeat": true}"#
+    let spec =
+      #"{"length": 40, "digits": 0, "symbols": 5, "symbolCharacters": "-", "noUpper": true, "allowRepeat": true}"#
     let own = try password(spec, seed: seed)
     #expect(own.count(where: \.isLowercase) == 35 && own.count { $0 == "-" } == 5)
   }

@@ -28,7 +28,8 @@ private final class TestServer {
   func check(_ text: String) throws -> [String] {
     var manifests = Manifests(defaultNamespace: "shop")
     try manifests.add(Array(text.utf8), from: "test")
-    return ManifestCheck(manifests, operatorNamespace: "coffer", agentFunctions: functions).run { post($0, $1) }.flatMap { object in
+    return ManifestCheck(manifests, operatorNamespace: "coffer", agentFunctions: functions).run { post($0, $1) }.flatMap
+    { object in
       object.findings.map { "\(object.kind) \(object.name) \($0.result.rawValue): \($0.text)\($0.missingRule)" }
     }
   }
@@ -227,7 +228,8 @@ private let login = """
     for member in more.members { annotations[member.name] = member.value }
     let named = JSONObject(annotations.members.map { ("vault.hashicorp.com/" + $0.name, $0.value) })
     let pod: JSONObject = [
-      "kind": "Pod", "metadata": ["name": "web", "annotations": .object(named)], "spec": ["containers": [["name": "a"]]],
+      "kind": "Pod", "metadata": ["name": "web", "annotations": .object(named)],
+      "spec": ["containers": [["name": "a"]]],
     ]
     return JSONText(pod).string
   }
@@ -246,10 +248,16 @@ private let login = """
     ("{{ with secret \"pki/issue/web\"\n  \"common_name=a\" }}{{ end }}", ["update pki/issue/web"]),
     (#"{{ $n := "common_name=a" }}{{ secret "pki/issue/web" $n }}"#, ["update pki/issue/web"]),
     (#"{{ secret "pki/issue/web" (printf "common_name=%s" (env "N")) }}"#, ["update pki/issue/web"]),
-    (#"{{ "ttl=1h" | secret "a/b" }}{{ secret "a/c" "" }}{{ pkiCert "a/d" }}"#, ["update a/b", "update a/c", "update a/d"]),
+    (
+      #"{{ "ttl=1h" | secret "a/b" }}{{ secret "a/c" "" }}{{ pkiCert "a/d" }}"#,
+      ["update a/b", "update a/c", "update a/d"]
+    ),
     (#"{{ secret "/kv/data/app?version=1" }}{{ secrets "kv/team/" }}"#, ["read kv/data/app 1", "list kv/team"]),
     (#"key "dns" { secret "{{ with secret "kv/app" }}{{ end }}"; };{{/* secret "kv/old" */}}"#, ["read kv/app"]),
-    (#"{{ $p := printf "kv/%s" "a" }}{{ if 1 }}{{ $p := "kv/b" }}{{ else }}{{ (secret $p).Data }}{{ end }}"#, ["read kv/a"]),
+    (
+      #"{{ $p := printf "kv/%s" "a" }}{{ if 1 }}{{ $p := "kv/b" }}{{ else }}{{ (secret $p).Data }}{{ end }}"#,
+      ["read kv/a"]
+    ),
     (#"{{ define "x" }}{{ secret . }}{{ end }}{{ template "x" "kv/a" }}"#, ["read kv/a"]),
     (#"{{ define "unused" }}{{ secret "kv/a" }}{{ end }}{{ "kv/b" | secret }}"#, ["read kv/b"]),
     (#"{{ define "x" }}{{ template "x" (print . .) }}{{ end }}{{ template "x" "a" }}"#, []),
@@ -280,7 +288,8 @@ private let login = """
   }
 
   @Test func templatesOfResourcesAreParsed() throws {
-    let own = secret.replacing("{name: config}}", with: #"{name: a, transformation: {templates: {a: {text: "{{ if }}"}}}}}"#)
+    let own = secret.replacing(
+      "{name: config}}", with: #"{name: a, transformation: {templates: {a: {text: "{{ if }}"}}}}}"#)
     #expect(try TestServer().check(login + own).first?.contains(#"failed: template "a""#) == true)
     let external = """
       apiVersion: external-secrets.io/v1
@@ -306,7 +315,9 @@ private let login = """
     ("kv-v2", "kv/web", "kv/", 2, "repeats the mount"), ("kv-v2", "web", "kv/", 1, "has version 1"),
     ("kv-v1", "web", "kv/", 2, "has version 2"),
   ])
-  func advisesNoRuleForAPathThatCannotWork(type: String, path: String, mount: String, version: Int, cause: String) throws {
+  func advisesNoRuleForAPathThatCannotWork(type: String, path: String, mount: String, version: Int, cause: String)
+    throws
+  {
     let server = TestServer()
     server.answers["kv/\(type == "kv-v2" ? "data/" : "")\(path)"] = [
       "allowed": false, "missing_rule": "RULE", "mount": .string(mount), "kv_version": .int(version),
@@ -357,7 +368,9 @@ private let login = """
       var manifests = Manifests(defaultNamespace: "shop")
       guard (try? manifests.add(damaged, from: "test")) != nil else { continue }
       let server = TestServer()
-      for object in ManifestCheck(manifests, operatorNamespace: "coffer", agentFunctions: functions).run(post: { server.post($0, $1) }) {
+      for object in ManifestCheck(manifests, operatorNamespace: "coffer", agentFunctions: functions).run(post: {
+        server.post($0, $1)
+      }) {
         #expect(!object.findings.isEmpty)
       }
     }

@@ -87,11 +87,14 @@ import Testing
   }
 
   /// A new login would replace all secrets that have leases of the old token.
-  @Test(arguments: [(403, "<h1>Forbidden</h1>"), (404, "404 page not found"), (200, "{}"), (500, #"{"errors":["disk"]}"#)])
+  @Test(arguments: [
+    (403, "<h1>Forbidden</h1>"), (404, "404 page not found"), (200, "{}"), (500, #"{"errors":["disk"]}"#),
+  ])
   func onlyTheServerSaysThatATokenHasEnded(status: Int, body: String) throws {
     tokens.store(login.id, SecretBytes(copying: "hvs.old".utf8))
     try tokens.load()
-    let http = ScriptedHTTPClient([.init("GET", "https://vault/v1/auth/token/lookup-self", .json(body, status: status))])
+    let http = ScriptedHTTPClient([.init("GET", "https://vault/v1/auth/token/lookup-self", .json(body, status: status))]
+    )
     #expect(throws: ServerError.self) { try pool(http).logIn(login) }
     #expect(http.unexpected.isEmpty)
     let isKept = tokens.token(of: login.id) != nil

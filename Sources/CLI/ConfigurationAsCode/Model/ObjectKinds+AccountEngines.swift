@@ -16,7 +16,9 @@ extension ObjectKinds {
     "aws_secrets_config", at: "{mount}/config/root", of: .secretsEngine(["aws"]),
     """
     secret access_key secret_key
-    text region iam_endpoint sts_endpoint sts_region username_template
+    text region iam_endpoint sts_endpoint sts_region
+    statements sts_fallback_endpoints sts_fallback_regions
+    computed text username_template
     number max_retries=-1
     """
   ).with {

@@ -8,6 +8,8 @@ enum StoredForm {
     switch (kind.name, field.name) {
     case ("mount", "options"): MountFields.withoutDefaultVersion(value)
     case ("aws_secrets_role", "policy_document"): compact(value)
+    case ("aws_config", "allowed_sts_header_values"):
+      .strings((value.arrayValue ?? []).compactMap { $0.stringValue?.lowercased() }.sorted())
     case ("rabbitmq_role", "vhosts"), ("rabbitmq_role", "vhost_topics"): withoutEmptyTexts(value)
     default: value
     }

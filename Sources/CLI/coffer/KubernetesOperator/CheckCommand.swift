@@ -1,4 +1,3 @@
-internal import Agent
 internal import Client
 internal import CommandFramework
 internal import JSONText
@@ -48,7 +47,7 @@ struct CheckCommand: Command {
     do throws(APIError) {
       let check = ManifestCheck(
         manifests, operatorNamespace: call[Self.operatorNamespace],
-        agentFunctions: StringSet(AgentTemplates.functionNames))
+        agentFunctions: nil)
       objects = try check.run { (path, body) throws(APIError) in
         guard let data = try client.post(path, body)?.data, data["admitted"]?.boolValue != nil else {
           throw .malformed("the response is not one of the server")

@@ -117,6 +117,15 @@ def test_a_role_is_assumed_with_its_external_id(mount, account):
     assert "AWS refused AssumeRole: AccessDenied" in answer["errors"][0]
 
 
+def test_groups_limit_an_assumed_role(mount, account):
+    account.call("CreateGroup", GroupName="limit")
+    role = {"credential_type": "assumed_role", "role_arns": f"{ARN}:role/deploy", "external_id": "shop"}
+    role["iam_groups"] = "limit"
+    assert "nothing would limit" in mount.issue(role, expected=[400])["errors"][0]
+    account.call("PutGroupPolicy", GroupName="limit", PolicyName="users", PolicyDocument=allowing("iam:ListUsers"))
+    assert_temporary(mount.issue(role), 3600)
+
+
 # For the next two, moto returns example keys that it does not accept afterwards.
 
 
@@ -143,6 +152,8 @@ def test_a_static_role_replaces_the_oldest_key_of_its_user(mount, account):
     answer = mount.ask("POST", "aws/static-roles/absent", {"username": "absent", "rotation_period": "1h"}, [400])
     assert "NoSuchEntity" in answer.json["errors"][0]
     assert mount.ask("LIST", "aws/static-roles").json["data"]["keys"] == ["backup"]
+    mount.ask("DELETE", "aws/static-roles/backup")
+    assert account.keys("backup") == [newer]
 
 
 def test_a_wrong_secret_key_is_reported(mount):

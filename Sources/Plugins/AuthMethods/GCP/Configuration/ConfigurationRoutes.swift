@@ -69,14 +69,14 @@ extension GCPMethod {
 
 extension GCPConfiguration {
   mutating func update(from call: Call) throws(EngineError) {
-    if let value = try call[Fields.alias], !value.isEmpty {
-      guard let alias = AccountAlias(rawValue: value) else {
+    if let value = try call[Fields.alias] {
+      guard let alias = value.isEmpty ? .roleID : AccountAlias(rawValue: value) else {
         throw .invalid("iam_alias \"\(value)\" is not supported: use role_id or unique_id")
       }
       self.alias = alias
     }
-    if let value = try call[Fields.machineAlias], !value.isEmpty {
-      guard let alias = MachineAlias(rawValue: value) else {
+    if let value = try call[Fields.machineAlias] {
+      guard let alias = value.isEmpty ? .roleID : MachineAlias(rawValue: value) else {
         throw .invalid("gce_alias \"\(value)\" is not supported: use role_id or instance_id")
       }
       machineAlias = alias
@@ -98,7 +98,8 @@ extension GCPConfiguration {
   private static func metadata(
     _ value: [String], _ field: String, _ allowed: [String], default standard: [String]
   ) throws(EngineError) -> [String] {
-    let names = value == ["default"] ? standard : value.filter { !$0.isEmpty }
+    if value == ["default"] { return standard }
+    let names = value.filter { !$0.isEmpty }
     if let unknown = names.first(where: { !allowed.contains($0) }) {
       throw .invalid(
         "\(field) \"\(unknown)\" contains an unavailable field, please select from \"\(allowed.joined(separator: ", "))\""

@@ -22,15 +22,16 @@ struct GCPConfiguration: Sendable {
   /// The server has to ask Google for the ID of an account, so it is not among the standard ones.
   static let metadataNames = standardMetadata + [accountID]
   static let accountID = "service_account_id"
-  static let machineMetadataNames =
-    metadataNames + [
-      "instance_creation_timestamp", "instance_id", "instance_name", "project_number", "zone",
-    ]
+  /// In Vault's order.
+  static let machineMetadataNames: [String] = [
+    "instance_creation_timestamp", "instance_id", "instance_name", "project_id", "project_number", "role", accountID,
+    "service_account_email", "zone",
+  ]
 
   var alias = AccountAlias.roleID
   var metadata = standardMetadata
   var machineAlias = MachineAlias.roleID
-  var machineMetadata = machineMetadataNames.sorted()
+  var machineMetadata = machineMetadataNames
   /// The addresses instead of Google's own, as they were written, by the names of `GoogleCloud.Service`.
   var endpoints: StringMap<String> = [:]
   /// The key file of the server's account. Nil for the account of its machine.

@@ -35,10 +35,22 @@ extension AWSMount {
   private func issue(_ call: Call, _ prefersUser: Bool) throws -> Reply {
     let name = call.capture(Self.name.name)
     guard let role = try role(name) else { throw EngineError.invalid("Role \"\(name)\" not found") }
-    if role.type == .user || role.type == .userOrFederationToken && prefersUser {
-      return try createUser(name, role, call)
+    do {
+      // AWS takes no code for new users and federation tokens, so it checks the code in a request of its own.
+      if !role.mfaDevice.isEmpty, role.type != .assumedRole, role.type != .sessionToken {
+        try service(.tokens).call("GetSessionToken", [("DurationSeconds", "900")] + secondFactor(role, call))
+      }
+      let issuesUser = role.type == .user || role.type == .userOrFederationToken && prefersUser
+      return try issuesUser ? createUser(name, role, call) : temporaryCredentials(name, role, call)
+    } catch let error as AccountError { throw error.response }
+  }
+
+  private func secondFactor(_ role: RoleRecord, _ call: Call) throws(EngineError) -> QueryService.Parameters {
+    if role.mfaDevice.isEmpty { return [] }
+    guard let code = try call[Fields.code], !code.isEmpty else {
+      throw .invalid("mfa_code is required, because the role has an mfa_serial_number")
     }
-    do { return try temporaryCredentials(name, role, call) } catch let error as AccountError { throw error.response }
+    return [("SerialNumber", role.mfaDevice), ("TokenCode", code)]
   }
 
   static let temporaryKind = "sts"
@@ -63,19 +75,17 @@ extension AWSMount {
         throw EngineError.invalid("role_arn \"\(arn)\" not in allowed role arns for Vault role \"\(name)\"")
       }
       let external: QueryService.Parameters = role.externalID.isEmpty ? [] : [("ExternalId", role.externalID)]
+      let limits = try secondFactor(role, call) + sessionPolicies(role)
       answer = try service.call(
         "AssumeRole",
-        time + [("RoleArn", arn), ("RoleSessionName", session)] + external + sessionPolicies(role)
+        time + [("RoleArn", arn), ("RoleSessionName", session)] + external + limits
           + QueryService.tags(role.sessionTags))
     case .federationToken, .userOrFederationToken:
       // Names of federated users have at most 32 characters.
       answer = try service.call(
         "GetFederationToken", time + [("Name", String(session.prefix(32)))] + sessionPolicies(role))
     case .sessionToken, .user:
-      let code = try call[Fields.code] ?? ""
-      let device: QueryService.Parameters =
-        role.mfaDevice.isEmpty ? [] : [("SerialNumber", role.mfaDevice), ("TokenCode", code)]
-      answer = try service.call("GetSessionToken", time + device)
+      answer = try service.call("GetSessionToken", time + secondFactor(role, call))
     }
     return try reply(answer, role, ttl, now: call.now)
   }

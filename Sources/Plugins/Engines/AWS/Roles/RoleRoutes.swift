@@ -16,7 +16,8 @@ private enum Fields {
   static let externalID = Field.string("external_id", "The external ID that the assumed role requires.")
   static let boundary = Field.string("permissions_boundary_arn", "The permissions boundary of new IAM users.")
   static let userPath = Field.string("user_path", "The path of new IAM users. Default: /.")
-  static let device = Field.string("mfa_serial_number", "The MFA device for session tokens.")
+  static let device = Field.string(
+    "mfa_serial_number", "An MFA device of the engine's user. Requests then need its code.")
   static let defaultTTL = Field.duration("default_sts_ttl", "How long temporary credentials last by default.")
   static let maxTTL = Field.duration("max_sts_ttl", "How long they last at most.")
   static let olderARN = Field.string("arn", "Use role_arns or policy_arns.", deprecated: true)
@@ -131,7 +132,6 @@ extension RoleRecord {
     let withoutEffect: [(String, Bool)] = [
       (Fields.groups.name, type == .sessionToken && !groups.isEmpty),
       (Fields.boundary.name, type != .user && !permissionsBoundary.isEmpty),
-      (Fields.device.name, type != .sessionToken && !mfaDevice.isEmpty),
       (Fields.maxTTL.name, [.user, .userOrFederationToken].contains(type) && maxTTL > .zero),
       (Fields.policies.name, type == .sessionToken && !policies.isEmpty),
       (Fields.policyDocument.name, type == .sessionToken && !policyDocument.isEmpty),

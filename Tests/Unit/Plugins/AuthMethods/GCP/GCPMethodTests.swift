@@ -116,6 +116,9 @@ private let now = GoogleEmulation.now
     try mount.call(.update, "config", fields)
     for field in fields.members { #expect(try mount.call(.read, "config")[field.name] == field.value) }
     #expect(try login().grant != nil)
+    try mount.call(.update, "config", ["iam_alias": "unique_id"])
+    try mount.call(.update, "config", ["iam_alias": ""])
+    #expect(try mount.call(.read, "config")["iam_alias"] == "role_id")
     try mount.call(.update, "role/web", ["bound_projects": "z,b,b"])
     #expect(try mount.call(.read, "role/web")["bound_projects"] == ["b", "z"])
   }

@@ -170,6 +170,19 @@ struct AWSSecretsTests {
     #expect(try mount.call(.read, "creds/app").status == 400)
   }
 
+  @Test(arguments: ["iam_user", "assumed_role", "federation_token", "session_token"])
+  func aRoleWithADeviceNeedsItsCode(type: String) throws {
+    let mount = try MountedFixture(service)
+    let role: JSONObject = ["credential_type": .string(type), "role_arns": "arn:a", "mfa_serial_number": "arn:phone"]
+    #expect(try mount.call(.update, "roles/app", role).status == 204)
+    #expect(try mount.call(.read, "creds/app").error.contains("mfa_code is required"))
+    #expect(try mount.call(.update, "creds/app", ["mfa_code": "123456"]).status == 200)
+    let form = service.state.withLock { $0.forms.first ?? [:] }
+    #expect(form["SerialNumber"] == "arn:phone" && form["TokenCode"] == "123456")
+    service.state.withLock { $0.refused = form["Action"] ?? "" }
+    #expect(try mount.call(.update, "creds/app", ["mfa_code": "654321"]).status == 400)
+  }
+
   @Test func olderFieldsDescribeAWholeRole() throws {
     let mount = try MountedFixture(service)
     for (kind, type, field) in [("role", "assumed_role", "role_arns"), ("policy", "iam_user", "policy_arns")] {

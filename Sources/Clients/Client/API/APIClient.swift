@@ -81,19 +81,21 @@ package struct APIClient {
   }
 
   /// Sends and reads the envelope. A 404 that still carries data or warnings is an answer, such as the metadata of a
-  /// deleted version; where `absentIsNil`, any other 404 means that nothing is there.
+  /// deleted version. Where `absentIsNil`, the server's other 404s mean that nothing is there. Those of a proxy, its
+  /// redirects and its empty pages are errors.
   package func secret(_ request: APIRequest, absentIsNil: Bool = false) throws(APIError) -> Secret? {
     let (response, url) = try exchange(request)
     if response.status == 404, absentIsNil {
-      if let secret = try? Secret(body: response.body), secret.data?["errors"] == nil,
-        secret.data?.isEmpty == false || secret.warnings?.isEmpty == false
-      {
-        return secret
-      }
-      return nil
+      let error = refusal(response, request, url)
+      guard case .refused(let answer) = error, !answer.isRaw else { throw error }
+      return answer.envelope
     }
-    try check(response, request, url)
-    return try Secret(body: response.body)
+    guard (200..<300).contains(response.status) else { throw refusal(response, request, url) }
+    let secret = try Secret(body: response.body)
+    if secret == nil, absentIsNil, response.status != 204 {
+      throw .malformed("the answer of \(url) has status \(response.status), but no content")
+    }
+    return secret
   }
 
   /// Sends and reads an answer that is a JSON object without the envelope.
@@ -115,9 +117,11 @@ package struct APIClient {
   }
 
   private func check(_ response: OutboundResponse, _ request: APIRequest, _ url: String) throws(APIError) {
-    if (200..<400).contains(response.status) { return }
-    throw .refused(
-      ResponseError(response, method: request.method, url: url, namespace: configuration.namespace))
+    if !(200..<400).contains(response.status) { throw refusal(response, request, url) }
+  }
+
+  private func refusal(_ response: OutboundResponse, _ request: APIRequest, _ url: String) -> APIError {
+    .refused(ResponseError(response, method: request.method, url: url, namespace: configuration.namespace))
   }
 
   // MARK: One exchange, with retries and one redirect

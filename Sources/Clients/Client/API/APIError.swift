@@ -19,7 +19,9 @@ package struct ResponseError: Error, Sendable, Equatable, CustomStringConvertibl
     self.url = url
     self.namespace = namespace
     status = response.status
-    if let value = try? JSONParser.parse(response.body, limits: .unlimited), let list = value["errors"]?.arrayValue {
+    if let value = try? JSONParser.parse(response.body, limits: .unlimited), let list = value["errors"]?.arrayValue,
+      list.allSatisfy({ $0.stringValue != nil })
+    {
       errors = list.compactMap(\.stringValue)
       isRaw = false
       explanation = nil
@@ -66,6 +68,9 @@ package enum APIError: Error, Sendable, CustomStringConvertible {
     case .shown(let text): text
     }
   }
+
+  /// Whether this is a refusal in the form of the API. The error page of a proxy says nothing about a path.
+  package var isFromServer: Bool { if case .refused(let response) = self { !response.isRaw } else { false } }
 
   /// The status of a refusal.
   package var status: Int? { if case .refused(let response) = self { response.status } else { nil } }

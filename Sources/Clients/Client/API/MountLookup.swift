@@ -17,13 +17,15 @@ extension APIClient {
     var request = APIRequest("GET", "sys/internal/ui/mounts/\(path)")
     request.isPreflight = true
     do throws(APIError) {
-      guard let secret = try secret(request) else { throw .malformed("nil response from pre-flight request") }
+      guard let secret = try secret(request), secret.hasEnvelope, secret.data != nil else {
+        throw .malformed("nil response from pre-flight request")
+      }
       let version = secret.data?["options"]?["version"]
       return MountLookup(
         path: secret.data?["path"]?.stringValue ?? "", type: secret.data?["type"]?.stringValue ?? "",
         isVersioned: (version?.stringValue ?? version?.numberValue?.text) == "2")
     } catch {
-      if error.status == 404 { return nil }
+      if error.status == 404, error.isFromServer { return nil }
       throw error
     }
   }

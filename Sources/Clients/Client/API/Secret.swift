@@ -63,6 +63,8 @@ package struct Secret: Sendable {
   package var auth: Auth?
   package var wrapInfo: WrapInfo?
   package var mountType = ""
+  /// False for an answer that has none of these members, and has become the data as a whole.
+  package private(set) var hasEnvelope = true
 
   package init() {}
 
@@ -76,12 +78,13 @@ package struct Secret: Sendable {
     }
     guard case .object(let object) = parsed else { throw .malformed("answer is not a JSON object") }
     self.init(object)
-    guard !hasEnvelope(object) else { return }
+    hasEnvelope = hasMembers
+    if hasEnvelope { return }
     if object.count == 1, object["errors"] != nil { return nil }
     data = object.isEmpty ? nil : object
   }
 
-  private func hasEnvelope(_ object: JSONObject) -> Bool {
+  private var hasMembers: Bool {
     !requestID.isEmpty || !leaseID.isEmpty || leaseDuration != 0 || renewable || data != nil || warnings != nil
       || auth != nil || wrapInfo != nil
   }

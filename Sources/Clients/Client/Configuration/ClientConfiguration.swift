@@ -53,10 +53,10 @@ package struct ClientConfiguration: Sendable {
     token = value("VAULT_TOKEN") ?? ""
     followsRedirects = try !(boolean("VAULT_DISABLE_REDIRECTS") ?? false)
     if let text = value("VAULT_CLIENT_TIMEOUT") {
-      guard let span = TimeSpan(api: text), span > .zero else {
+      guard let span = TimeSpan(api: text), span >= .zero else {
         throw ConfigurationError("could not parse \"VAULT_CLIENT_TIMEOUT\"")
       }
-      timeout = span
+      if span > .zero { timeout = span }
     }
     if let text = value("VAULT_MAX_RETRIES") {
       guard let count = Int(text), count >= 0 else { throw ConfigurationError("could not parse VAULT_MAX_RETRIES") }

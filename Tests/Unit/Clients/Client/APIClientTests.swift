@@ -76,9 +76,26 @@ private func client(_ http: ScriptedHTTPClient, _ address: String = "http://a:1"
       OutboundResponse(status: 200, body: Array("[]".utf8)))
     let client = try client(http)
     #expect(try client.read("sys/init")?.data?["initialized"] == true)
-    #expect(try client.read("x") == nil)
-    #expect(try client.read("x") == nil)
+    #expect(try client.put("x", nil) == nil)
+    #expect(try client.put("x", nil) == nil)
     #expect(throws: APIError.self) { try client.read("x") }
+  }
+
+  @Test(arguments: [
+    (404, ""), (404, "404 page not found"), (404, #"{"message":"no route"}"#), (404, #"{"errors":[{"code":1}]}"#),
+    (404, "{}"), (404, #"{"message":"no route","request_id":"1"}"#), (200, ""), (200, #"{"errors":["x"]}"#), (303, ""),
+  ])
+  func aProxysAnswerProvesNoAbsence(status: Int, body: String) throws {
+    let answer = OutboundResponse(status: status, body: Array(body.utf8))
+    let client = try client(script(answer, answer, answer))
+    #expect(throws: APIError.self) { try client.read("x") }
+    #expect(throws: APIError.self) { try client.list("x") }
+    #expect(throws: APIError.self) { try client.mount(of: "x") }
+  }
+
+  @Test(arguments: [#"{"errors":[]}"#, #"{"errors":["no handler"]}"#])
+  func theServersAnswerProvesAbsence(body: String) throws {
+    #expect(try client(script(OutboundResponse(status: 404, body: Array(body.utf8)))).read("x") == nil)
   }
 
   @Test func wrappingAlwaysHasATime() throws {

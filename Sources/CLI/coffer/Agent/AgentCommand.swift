@@ -86,7 +86,7 @@ struct AgentCommand: Command {
     // Scripts search for this text.
     if let level, LogLevel(api: level) == nil { throw .local("unknown log level: \(level)") }
     let overrides = LogOverrides(
-      level: level, format: text(ServerCommand.logFormat, settings.format),
+      level: level, format: text(ServerCommand.logFormat, settings.format)?.lowercased(),
       file: text(ServerCommand.logFile, settings.file),
       rotateBytes: call.given(ServerCommand.logRotateBytes) ?? settings.rotateBytes,
       rotateDuration: call.given(ServerCommand.logRotateDuration) ?? settings.rotateDuration,

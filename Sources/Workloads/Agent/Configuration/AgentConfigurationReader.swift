@@ -40,8 +40,8 @@ package struct AgentConfigurationReader: Sendable {
     log.level = try document.string("log_level") ?? log.level
     log.format = try document.string("log_format") ?? log.format
     log.file = try document.string("log_file") ?? log.file
-    log.rotateBytes = try document.int("log_rotate_bytes") ?? log.rotateBytes
-    log.rotateDuration = try document.span("log_rotate_duration") ?? log.rotateDuration
+    log.rotateBytes = try document.int("log_rotate_bytes").map { max(0, $0) } ?? log.rotateBytes
+    log.rotateDuration = try document.positiveSpan("log_rotate_duration") ?? log.rotateDuration
     log.rotateMaxFiles = try document.int("log_rotate_max_files") ?? log.rotateMaxFiles
     configuration.log = log
     for key in ["disable_idle_connections", "disable_keep_alives"] {
@@ -61,8 +61,8 @@ package struct AgentConfigurationReader: Sendable {
     }
     if let skips = try stanza.bool("tls_skip_verify") { settings.variables["VAULT_SKIP_VERIFY"] = String(skips) }
     for retry in try stanza.stanzas("retry", labels: 0) {
-      let count = try retry.int("num_retries", in: -1...1000) ?? 0
-      settings.retries = count < 0 ? 0 : count == 0 ? settings.retries : Int(count)
+      let count = try retry.int("num_retries") ?? 0
+      settings.retries = count < 0 ? 0 : count == 0 ? settings.retries : Int(clamping: count)
     }
     return settings
   }

@@ -10,7 +10,7 @@ enum AutoAuthReader {
       throw stanza.error("one and only one \"method\" block is required")
     }
     var configuration = AutoAuthConfiguration(method: try self.method(method.type, method.stanza))
-    for (type, sink) in try stanza.typedStanzas("sink") {
+    for (type, sink) in try stanza.sinkStanzas() {
       guard type == "file" else { throw ConfigurationError(message: "Unknown sink type \"\(type)\"") }
       configuration.sinks.append(try self.sink(sink))
     }
@@ -36,8 +36,8 @@ enum AutoAuthReader {
     method.mountPath = try stanza.string("mount_path")
     method.namespace = try stanza.string("namespace")
     method.wrapTTL = try stanza.span("wrap_ttl") ?? .zero
-    method.minBackoff = try stanza.span("min_backoff") ?? method.minBackoff
-    method.maxBackoff = try stanza.span("max_backoff") ?? method.maxBackoff
+    method.minBackoff = try stanza.positiveSpan("min_backoff") ?? method.minBackoff
+    method.maxBackoff = try stanza.positiveSpan("max_backoff") ?? method.maxBackoff
     method.exitsOnError = try stanza.bool("exit_on_err") ?? false
     if method.minBackoff > method.maxBackoff {
       throw stanza.error("min_backoff cannot be greater than max_backoff", at: "min_backoff")
@@ -65,7 +65,7 @@ enum AutoAuthReader {
       file.isRemoved = try settings.bool("remove_jwt_after_reading", default: true)
       file.followsLinks = try settings.bool("remove_jwt_follows_symlinks", default: false)
       file.readInterval =
-        try settings.stanza.span("jwt_read_period") ?? (file.isRemoved ? .milliseconds(500) : .minutes(1))
+        try settings.stanza.positiveSpan("jwt_read_period") ?? (file.isRemoved ? .milliseconds(500) : .minutes(1))
       return .jwt(role: try settings.required("role"), file: file)
     case "kubernetes":
       return .kubernetes(

@@ -28,26 +28,64 @@ extension Stanza {
     return try strings(key)
   }
 
-  /// Stanzas whose label can also be written as the key `type`: `sink "file" {}` or `sink { type = "file" }`.
+  /// A duration for which zero means the default.
+  func positiveSpan(_ key: String) throws(ConfigurationError) -> TimeSpan? {
+    try span(key).flatMap { $0 > .zero ? $0 : nil }
+  }
+
+  /// Stanzas whose label can also be written as the key `type`: `sink "file" {}` or `sink { type = "file" }`. Each
+  /// gets its type as its label.
   func typedStanzas(_ name: String) throws(ConfigurationError) -> [(type: String, stanza: Stanza)] {
     var found: [(type: String, stanza: Stanza)] = []
-    let blocks: [HCLBlock]
-    do throws(HCLError) { blocks = try body.blocks(name, labels: 0) } catch {
-      throw ConfigurationError(file: file, line: error.line, message: error.message)
+    func add(_ type: String, _ body: HCLBody, line: Int) {
+      let block = HCLBlock(labels: [type.lowercased()], body: body, line: line, column: 0)
+      found.append((type.lowercased(), Stanza(file: file, name: name, block: block)))
     }
-    for block in blocks {
+    for block in try blocks(name, in: body) {
       let stanza = Stanza(file: file, name: name, block: block)
-      if let type = block.labels.first {
-        found.append((type, stanza))
-      } else if let type = try stanza.string("type") {
-        found.append((type, stanza))
-      } else {
-        // JSON: the type is the name of a nested object.
-        for inner in try self.stanzas(name, labels: 1) { found.append((inner.labels.first ?? "", inner)) }
-        break
+      if block.labels.count > 1 { throw stanza.error("this stanza needs one label") }
+      if let type = try stanza.string("type") ?? block.labels.first {
+        add(type, block.body, line: block.line)
+        continue
+      }
+      // JSON: the type is the name of a nested object.
+      let hasValues = block.body.items.contains { item in
+        switch item.value {
+        case nil, .object, .list: false
+        default: true
+        }
+      }
+      if hasValues || block.body.isEmpty { throw stanza.error("this stanza needs one label, or the key \"type\"") }
+      for type in block.body.keys {
+        for inner in try blocks(type, in: block.body) { add(type, inner.body, line: inner.line) }
       }
     }
     return found
+  }
+
+  /// The stanzas `sink` of `auto_auth`. They can also be in a list `sinks`, with or without their name.
+  func sinkStanzas() throws(ConfigurationError) -> [(type: String, stanza: Stanza)] {
+    var found = try typedStanzas("sink")
+    for item in body.items where item.key == "sinks" {
+      for block in try blocks("sinks", in: HCLBody(items: [item])) {
+        let entry = Stanza(file: file, name: "sinks", block: block)
+        if block.labels.isEmpty, entry.body.keys.allSatisfy({ $0 == "sink" }) {
+          found += try entry.typedStanzas("sink")
+        } else {
+          let sink = HCLItem(
+            key: "sink", content: .block(labels: block.labels, body: block.body), line: block.line, column: 0,
+            assignmentLine: 0)
+          found += try Stanza(file: file, body: HCLBody(items: [sink])).typedStanzas("sink")
+        }
+      }
+    }
+    return found
+  }
+
+  private func blocks(_ name: String, in body: HCLBody) throws(ConfigurationError) -> [HCLBlock] {
+    do throws(HCLError) { return try body.blocks(name, labels: 0) } catch {
+      throw ConfigurationError(file: file, line: error.line, message: error.message)
+    }
   }
 
   /// Refuses keys that are not known, because a misspelled one would have no effect.

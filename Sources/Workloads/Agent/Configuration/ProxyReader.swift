@@ -14,7 +14,7 @@ struct ProxyReader {
     var proxy = ProxyConfiguration()
     var reader = ListenerReader(defaultMaxRequestDuration: .zero)
     for document in documents {
-      for stanza in try document.stanzas("listener", labels: 1) {
+      for (_, stanza) in try document.typedStanzas("listener") {
         proxy.listeners.append(try listener(stanza, &reader))
       }
     }
@@ -42,7 +42,7 @@ struct ProxyReader {
   private func listener(
     _ stanza: Stanza, _ reader: inout ListenerReader
   ) throws(ConfigurationError) -> ProxyConfiguration.Listener {
-    let own: StringSet = ["agent_api", "proxy_api", "role"]
+    let own: StringSet = ["agent_api", "proxy_api", "role", "type"]
     var listener = ProxyConfiguration.Listener(listener: try reader.listener(stanza.without(own)))
     try Self.refuseWhatIsNotEnforced(stanza, listener.listener)
     for telemetry in try stanza.stanzas("telemetry", labels: 0) {

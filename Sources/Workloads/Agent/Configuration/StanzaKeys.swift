@@ -31,7 +31,7 @@ enum StanzaKeys {
         try check(method, "type config mount_path namespace wrap_ttl min_backoff max_backoff exit_on_err")
         for settings in try single("config", in: method) { try check(settings, methods[type] ?? "") }
       }
-      for (_, sink) in try stanza.typedStanzas("sink") {
+      for (_, sink) in try stanza.sinkStanzas() {
         try check(sink, "type config wrap_ttl dh_type dh_path derive_key aad aad_env_var")
         for settings in try single("config", in: sink) { try check(settings, "path mode owner group") }
       }
@@ -64,7 +64,7 @@ enum StanzaKeys {
 
   private static let plain: [(String, String, [(String, [String])])] = [
     ("vault", "address ca_cert ca_path client_cert client_key tls_server_name tls_skip_verify namespace retry", []),
-    ("auto_auth", "method sink enable_reauth_on_new_credentials", []),
+    ("auto_auth", "method sink sinks enable_reauth_on_new_credentials", []),
     ("api_proxy", "use_auto_auth_token prepend_configured_namespace", [consistency]),
     (
       "cache", "use_auto_auth_token disable_caching_dynamic_secrets",

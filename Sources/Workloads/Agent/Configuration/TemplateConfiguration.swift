@@ -43,6 +43,7 @@ package struct TemplateConfiguration: Sendable, Equatable {
 package struct CommandLineConfiguration: Sendable, Equatable {
   /// One word is a script for the shell.
   package var words: [String]
+  /// With zero, the command has no limit, and nothing waits for it.
   package var timeout = TimeSpan.seconds(30)
 }
 

@@ -31,7 +31,7 @@ enum TemplateReader {
     guard let destination = try stanza.string("destination") else { throw failure("missing destination") }
     var template = TemplateConfiguration(text: text, destination: destination)
     template.createsFolders = try stanza.bool("create_dest_dirs") ?? true
-    template.mode = try stanza.fileMode("perms")
+    template.mode = try stanza.fileMode("perms").flatMap { $0 == 0 ? nil : $0 }
     template.user = try first(stanza, "user", "uid")
     template.group = try first(stanza, "group", "gid")
     template.keepsBackup = try stanza.bool("backup") ?? false
@@ -50,7 +50,8 @@ enum TemplateReader {
     _ stanza: Stanza, _ error: (String) -> ConfigurationError
   ) throws(ConfigurationError) -> TemplateText {
     let source = try stanza.string("source")
-    let contents = stanza.body.contains("contents") ? try stanza.string("contents") ?? "" : nil
+    let isEmpty = source == nil && stanza.body.contains("contents")
+    let contents = try stanza.string("contents") ?? (isEmpty ? "" : nil)
     var text: TemplateText
     switch (source, contents) {
     case (nil, nil): throw error("'source' or 'contents' is required")
@@ -93,7 +94,8 @@ enum TemplateReader {
       guard let wait = try stanza.stanzas("wait", labels: 0).last else { return nil }
       if try wait.bool("enabled") == false { return nil }
       minimum = try wait.span("min") ?? .zero
-      maximum = try wait.span("max")
+      // With a maximum of zero, further changes do not prolong the wait.
+      maximum = try wait.span("max").map { $0 == .zero ? minimum : $0 }
     }
     if minimum <= .zero { return nil }
     let longest = maximum ?? TimeSpan(nanoseconds: minimum.nanoseconds.multipliedReportingOverflow(by: 4).partialValue)
@@ -117,8 +119,11 @@ enum TemplateReader {
     settings.exitsOnRetryFailure = try stanza.bool("exit_on_retry_failure") ?? false
     settings.staticInterval = try stanza.span("static_secret_render_interval") ?? settings.staticInterval
     if settings.staticInterval < .milliseconds(100) { settings.staticInterval = .minutes(5) }
-    settings.maxConnections = Int(try stanza.int("max_connections_per_host", in: 0...1000) ?? 10)
-    if let text = try stanza.string("lease_renewal_threshold") {
+    if try stanza.string("max_connections_per_host") != nil, let count = try stanza.int("max_connections_per_host") {
+      // Zero and less mean no limit. Each connection has a thread, so there still is one.
+      settings.maxConnections = (1...1000).contains(count) ? Int(count) : 1000
+    }
+    if let text = try stanza.string("lease_renewal_threshold"), Double(text) != 0 {
       guard let threshold = Double(text), threshold > 0, threshold <= 1 else {
         throw stanza.error(
           "\"lease_renewal_threshold\" must be between 0 and 1, not \"\(text)\"", at: "lease_renewal_threshold")

@@ -14,7 +14,7 @@ struct AgentCache {
   init(_ annotations: Annotations) throws(InjectionError) {
     isEnabled = try annotations.flag("agent-cache-enable", default: false)
     autoAuthToken = annotations.text("agent-cache-use-auto-auth-token", default: "true")
-    port = annotations.text("agent-cache-listener-port", default: "8200")
+    port = annotations["agent-cache-listener-port"].flatMap { $0.isEmpty ? nil : $0 } ?? "8200"
     exitsOnError = try annotations.flag("agent-cache-exit-on-err", default: false)
     allowsQuit = try annotations.flag("agent-enable-quit", default: false)
   }

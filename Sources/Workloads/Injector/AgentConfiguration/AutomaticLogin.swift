@@ -31,6 +31,12 @@ struct AutomaticLogin {
 
   var usesAccount: Bool { !Self.methodsWithoutAccount.contains(type) }
 
+  /// The image can have Vault's agent, so another method is no reason to refuse the pod.
+  var warnings: [String] {
+    if (Self.methodsWithoutAccount + ["jwt", "kubernetes"]).contains(type.lowercased()) { return [] }
+    return ["Coffer's agent has no login with \"\(type)\": choose another auth-type, or an agent-image that has it"]
+  }
+
   func check() throws(InjectionError) {
     if type.isEmpty { throw InjectionError("no Vault Auth Type found") }
     let hasRole = !role.isEmpty || settings.contains { $0.name == "role" && !$0.value.isEmpty }

@@ -30,6 +30,6 @@ struct TemplateSettings {
     guard let number = Double(text), number >= 0, number <= 1 else {
       throw .invalid(name, text, "a number between 0 and 1")
     }
-    return "\(number)"
+    return number == 0 ? "" : "\(number)"
   }
 }

@@ -295,8 +295,8 @@ let workloads = Folder(
     Module(
       "Agent",
       imports: [
-        "AutoAuth", "Client", "Cryptography", "GoTemplate", "HCL", "HTTPClientAPI", "HTTPServer", "ServerConfiguration",
-        "ServerLogging", "ServerMetrics", "TemplateFunctions", "X509",
+        "AutoAuth", "Client", "Cryptography", "GoTemplate", "HCL", "HTTPClientAPI", "HTTPServer", "RegularExpression",
+        "ServerConfiguration", "ServerLogging", "ServerMetrics", "TemplateFunctions", "X509",
       ]),
     Module("Injector", imports: ["GoTemplate"]),
     Module(
@@ -335,7 +335,7 @@ let workloads = Folder(
       "VaultSecrets",
       at: "Operator/VaultSecrets",
       imports: ["GoTemplate", "KubernetesClient", "Reconciliation", "RegularExpression", "TemplateFunctions"]),
-  ], tests: ["CheckoutFixture", "ClusterFixture", "EngineFixture"])
+  ], tests: ["CertificateFixture", "CheckoutFixture", "ClusterFixture", "EngineFixture"])
 
 /// The commands, and the program that puts everything together.
 let cli = Folder(

@@ -65,6 +65,29 @@ struct AtomicFile {
     }
   }
 
+  /// Writes into the existing file, for one that cannot be replaced. Readers can see a part of the content.
+  func overwrite(_ bytes: [UInt8], at place: FilePlace) throws(LocalFileError) {
+    let descriptor = place.open(O_WRONLY | O_NONBLOCK)
+    guard descriptor >= 0 else { throw LocalFileError("open", path) }
+    defer { close(descriptor) }
+    var old = stat()
+    // A second name can be that of any other file.
+    guard fstat(descriptor, &old) == 0, old.isRegularFile, old.st_nlink <= 1 else {
+      throw LocalFileError("write \(path): the file cannot be replaced, and it has a second name")
+    }
+    let (user, group) = (owner ?? old.st_uid, group ?? old.st_gid)
+    let (oldMode, newMode) = (old.st_mode & 0o7777, mode ?? old.st_mode & 0o777)
+    // Permissions are removed before the content changes, and added afterwards.
+    if oldMode != newMode, fchmod(descriptor, oldMode & newMode) != 0 { throw LocalFileError("chmod", path) }
+    if (user, group) != (old.st_uid, old.st_gid), fchown(descriptor, user, group) != 0 {
+      throw LocalFileError("chown", path)
+    }
+    try put(bytes, into: descriptor)
+    guard ftruncate(descriptor, off_t(bytes.count)) == 0 else { throw LocalFileError("truncate", path) }
+    if oldMode != newMode, fchmod(descriptor, newMode) != 0 { throw LocalFileError("chmod", path) }
+    guard fdatasync(descriptor) == 0 || errno == EINVAL else { throw LocalFileError("sync", path) }
+  }
+
   /// Checks that a file can be written later.
   func check(random: RandomSource) throws(LocalFileError) {
     // Scripts know the error with the temporary file's name.
@@ -87,7 +110,7 @@ struct AtomicFile {
     return (descriptor, place.name + suffix)
   }
 
-  private func fill(_ descriptor: Int32, _ bytes: [UInt8]) throws(LocalFileError) {
+  private func put(_ bytes: [UInt8], into descriptor: Int32) throws(LocalFileError) {
     var written = 0
     while written < bytes.count {
       let count = bytes.withUnsafeBytes { bytes in
@@ -95,6 +118,10 @@ struct AtomicFile {
       }
       if count > 0 { written += count } else if errno != EINTR { throw LocalFileError("write", path) }
     }
+  }
+
+  private func fill(_ descriptor: Int32, _ bytes: [UInt8]) throws(LocalFileError) {
+    try put(bytes, into: descriptor)
     let existing = (try? FilePlace(path, followsLink: true))?.status.flatMap { $0.isRegularFile ? $0 : nil }
     let mode = mode ?? existing.map { $0.st_mode & 0o777 } ?? Self.defaultMode
     // Only root may give files away. The files of others stay their own.

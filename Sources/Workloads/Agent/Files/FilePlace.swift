@@ -78,6 +78,15 @@ final class FilePlace {
     return fstatat(folder, name, &status, AT_SYMLINK_NOFOLLOW) == 0 ? status : nil
   }
 
+  /// Whether anybody could have created this file in order to get its later content: it is a stranger's file in a
+  /// folder such as `/tmp`. Linux has the same rule with `fs.protected_regular`.
+  func mayBePlanted(_ file: stat) -> Bool {
+    var parent = stat()
+    guard fstatat(folder, ".", &parent, 0) == 0 else { return true }
+    let isShared = parent.st_mode & 0o1002 == 0o1002
+    return isShared && file.st_uid != geteuid() && file.st_uid != parent.st_uid
+  }
+
   /// Negative, with `errno`, if the file cannot be opened.
   func open(_ flags: Int32, mode: mode_t = 0) -> Int32 {
     openat(folder, name, flags | O_CLOEXEC | (isDescriptor ? 0 : O_NOFOLLOW), mode)

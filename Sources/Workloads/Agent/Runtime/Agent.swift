@@ -11,6 +11,11 @@ package final class Agent: Sendable {
 
   package init(_ configuration: AgentConfiguration, _ environment: AgentEnvironment) {
     self.configuration = configuration
+    var environment = environment
+    // Secrets come from the namespace of the login, unless the connection has its own.
+    if let namespace = configuration.autoAuth?.method.namespace, environment.server.configuration.namespace.isEmpty {
+      environment.server = environment.server.with { $0.namespace = namespace }
+    }
     self.environment = environment
     let currentToken = Locked<SecretBytes?>(nil)
     self.currentToken = currentToken

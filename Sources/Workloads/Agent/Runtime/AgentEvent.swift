@@ -8,6 +8,8 @@ enum AgentEvent: Sendable {
   case gaveUp(String)
   case sinksWritten(isComplete: Bool)
   case fetched(SecretQuery, Result<Secret, SecretError>, login: Int)
+  /// The destination of a template has a certificate that is still good.
+  case foundCertificate(SecretQuery, Secret)
   case renewed(SecretQuery, Result<(ttl: TimeSpan, isRenewable: Bool), APIError>)
   case rendered(Int, TemplateRenderer.Result, hasChanged: Bool)
   case commandsFinished

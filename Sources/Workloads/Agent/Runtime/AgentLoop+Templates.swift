@@ -50,7 +50,12 @@ extension AgentLoop {
   private func fetch(_ query: SecretQuery) {
     let (events, token, login) = (events, token, login)
     let reader = SecretReader(environment.server)
+    let searches =
+      query.kind == .certificate && !query.destination.isEmpty && searchedCertificates.insert(query).inserted
     requests.run {
+      if searches, let kept = CertificateFile.secret(in: query.destination, for: query, at: WallClock.system.now()) {
+        return events.post(.foundCertificate(query, kept))
+      }
       let result: Result<Secret, SecretError>
       do throws(SecretError) { result = .success(try reader.fetch(query, token: token)) } catch {
         result = .failure(error)
@@ -62,9 +67,7 @@ extension AgentLoop {
   func fetched(_ query: SecretQuery, _ result: Result<Secret, SecretError>, login: Int) {
     switch result {
     case .success(let secret):
-      guard runner.needs(query) else { return }
-      secrets[query] = StoredSecret(secret)
-      runner.fetched(query, SecretValidity(secret, at: WallClock.system.now()), at: now)
+      store(secret, for: query, isFromFile: false)
       // The answer came for the old token.
       if login != self.login, let previousEnd { runner.tokenReplaced(for: query, end: previousEnd, at: now) }
     case .failure(let error):
@@ -77,6 +80,12 @@ extension AgentLoop {
         log.warn("a secret cannot be read yet", details)
       }
     }
+  }
+
+  func store(_ secret: Secret, for query: SecretQuery, isFromFile: Bool) {
+    guard runner.needs(query) else { return }
+    secrets[query] = StoredSecret(secret, isFromFile: isFromFile)
+    runner.fetched(query, SecretValidity(secret, at: WallClock.system.now()), at: now)
   }
 
   private func renew(_ query: SecretQuery, lease: String) {
@@ -131,11 +140,18 @@ extension AgentLoop {
       runner.rendered(index, queries, hasChanged: hasChanged, at: now)
       variablesChanged()
     case .incomplete: runner.incomplete(index, queries, at: now)
+    case .needsCertificates(let lacking):
+      for query in lacking where secrets[query]?.isFromFile == true {
+        secrets[query] = nil
+        runner.discard(query, at: now)
+      }
+      runner.incomplete(index, queries, at: now)
     case .failed(let reason):
       log.error("a template failed", [("error", reason)])
       runner.renderingFailed(index, queries, reason, at: now)
     }
     for id in Array(secrets.keys) where !runner.needs(id) { secrets[id] = nil }
+    searchedCertificates = searchedCertificates.filter { runner.needs($0) }
   }
 
   // MARK: Files that templates read
@@ -162,11 +178,18 @@ extension AgentLoop {
         do throws(ChildProcessError) {
           var program = ChildProcess.Command(command.words, variables: variables)
           program.hasInput = false
-          guard let status = try ChildProcess(program).wait(atMost: command.timeout) else {
-            log.error("a command took too long", [("command", command.words[0])])
-            continue
+          let child = try ChildProcess(program)
+          let report: @Sendable (Int32) -> Void = { status in
+            if status != 0 { log.error("a command failed", [("command", command.words[0]), ("status", "\(status)")]) }
           }
-          if status != 0 { log.error("a command failed", [("command", command.words[0]), ("status", "\(status)")]) }
+          if command.timeout == .zero {
+            // It can be a service that never ends.
+            BackgroundThread { report(child.wait()) }?.detach()
+          } else if let status = child.wait(atMost: command.timeout) {
+            report(status)
+          } else {
+            log.error("a command took too long", [("command", command.words[0])])
+          }
         } catch { log.error("a command cannot run", [("error", error.description)]) }
       }
       events.post(.commandsFinished)

@@ -19,6 +19,8 @@ final class AgentLoop {
 
   var runner: TemplateRunner
   var secrets: [SecretQuery: StoredSecret] = [:]
+  /// The certificates that were looked for in their destinations. Only the first answer can come from there.
+  var searchedCertificates: Set<SecretQuery> = []
   /// Counts the logins, so that answers to requests with an old token are recognised.
   var login = 0
   var previousEnd: Timestamp?
@@ -96,6 +98,7 @@ final class AgentLoop {
       if !isComplete { sinksDue = now + Self.sinkRetryInterval }
       endIfDone()
     case .fetched(let query, let result, let login): fetched(query, result, login: login)
+    case .foundCertificate(let query, let secret): store(secret, for: query, isFromFile: true)
     case .renewed(let query, let result): renewed(query, result)
     case .rendered(let index, let result, let hasChanged): rendered(index, result, hasChanged: hasChanged)
     case .commandsFinished: runner.commandsFinished()

@@ -11,25 +11,48 @@ internal import X509
 enum CertificateFile {
   /// The part of its life, in per cent, after which a certificate is replaced.
   private static let usedPart: Int64 = 85
+  private static let maxBlocks = 500
 
-  /// Nil if the file has no certificate for the names of the query, or one that ends soon.
+  /// Nil unless the file has exactly one certificate for the names of the query, with its key, that does not end soon.
   static func secret(in path: String, for query: SecretQuery, at now: Timestamp) -> Secret? {
     // Never from a link: the key would be copied into the file that replaces it.
-    guard let file = try? FilePlace(path, followsLink: false).read(), file.status.st_nlink == 1,
-      file.bytes.count <= 1 << 20, let blocks = PEM.all(in: String(decoding: file.bytes, as: UTF8.self)),
-      let key = blocks.first(where: { $0.label.hasSuffix("PRIVATE KEY") })
+    guard let file = try? FilePlace(path, followsLink: false).read(maxBytes: 1 << 20), file.status.st_nlink == 1,
+      let blocks = PEM.all(in: String(decoding: file.bytes, as: UTF8.self)), blocks.count <= maxBlocks
     else { return nil }
+    var seen: Set<Certificate> = []
     let certificates = blocks.filter { $0.label == "CERTIFICATE" }.compactMap { try? Certificate(der: $0.bytes) }
-    guard let certificate = certificates.first, isUsable(certificate, at: now), hasName(certificate, query) else {
-      return nil
-    }
+      .filter { seen.insert($0).inserted }
+    let candidates = certificates.filter { !$0.isAuthority && hasNames($0, query) }
+    guard let certificate = candidates.first, candidates.count == 1, isUsable(certificate, at: now),
+      let key = key(of: certificate, in: blocks)
+    else { return nil }
     var secret = Secret()
-    let authorities = certificates.dropFirst().map(\.pem)
+    let authorities = chain(of: certificate, in: certificates).map(\.pem)
     secret.data = [
-      "certificate": .string(certificate.pem), "private_key": .string(PEM.encode(key.label, key.bytes)),
-      "issuing_ca": .string(authorities.first ?? ""), "ca_chain": .strings(Array(authorities)),
+      "certificate": .string(certificate.pem), "private_key": .string(key),
+      "issuing_ca": .string(authorities.first ?? ""), "ca_chain": .strings(authorities),
     ]
     return secret
+  }
+
+  private static func key(of certificate: Certificate, in blocks: [PEM.Block]) -> String? {
+    guard let wanted = try? AsymmetricKey(subjectPublicKeyInfo: certificate.publicKey) else { return nil }
+    return blocks.filter { $0.label.hasSuffix("PRIVATE KEY") }.map { PEM.encode($0.label, $0.bytes) }
+      .first { (try? AsymmetricKey(pem: SecretBytes($0)))?.hasSamePublicPart(as: wanted) ?? false }
+  }
+
+  /// The issuer, then its issuers. The file can have any order, and other authorities.
+  private static func chain(of certificate: Certificate, in all: [Certificate]) -> [Certificate] {
+    var chain = [certificate]
+    var index = 0
+    while index < chain.count {
+      let (last, known) = (chain[index], chain)
+      chain += all.filter {
+        $0.isAuthority && !known.contains($0) && last.issuer == $0.subject && last.hasSignature(of: $0)
+      }
+      index += 1
+    }
+    return Array(chain.dropFirst())
   }
 
   private static func isUsable(_ certificate: Certificate, at now: Timestamp) -> Bool {
@@ -38,9 +61,21 @@ enum CertificateFile {
     return certificate.notBefore <= now && now < end
   }
 
-  private static func hasName(_ certificate: Certificate, _ query: SecretQuery) -> Bool {
-    guard let argument = query.arguments.first(where: { $0.hasPrefix("common_name=") }) else { return true }
-    let name = String(argument.dropFirst("common_name=".utf8.count))
-    return certificate.subject.commonName == name || certificate.alternativeNames.dnsNames.contains(name)
+  private static func hasNames(_ certificate: Certificate, _ query: SecretQuery) -> Bool {
+    func list(_ name: String) -> [String] {
+      (query.arguments[name] ?? "").split(separator: ",").map { $0.trimmingWhitespace() }.filter { !$0.isEmpty }
+    }
+    let names = certificate.alternativeNames
+    let hosts = StringSet((names.dnsNames + names.emailAddresses).map { $0.lowercased() })
+    if let name = query.arguments["common_name"], !name.isEmpty, certificate.subject.commonName != name,
+      !hosts.contains(name.lowercased())
+    {
+      return false
+    }
+    return list("alt_names").allSatisfy { hosts.contains($0.lowercased()) }
+      && list("uri_sans").allSatisfy { StringSet(names.uris).contains($0) }
+      && list("ip_sans").allSatisfy { text in
+        names.ipAddresses.contains { AddressBlock(InterfaceAddress.text($0))?.contains(text) ?? false }
+      }
   }
 }

@@ -1,4 +1,4 @@
-internal import Primitives
+package import Primitives
 
 /// What a template or a variable needs from the server. Equal queries share one answer.
 package struct SecretQuery: Sendable, Hashable {
@@ -11,12 +11,13 @@ package struct SecretQuery: Sendable, Hashable {
   package let kind: Kind
   /// As in the template, without slashes and white space around it. Can end with `?version=2`.
   package let path: String
-  package let arguments: [String]
+  /// The fields of a write. Their order does not count.
+  package let arguments: StringMap<String>
   /// For certificates: the file that the template writes, which can contain one that is still valid.
   package let destination: String
 
   /// Nil without a path.
-  package init?(_ kind: Kind, _ path: String, arguments: [String] = [], destination: String = "") {
+  package init?(_ kind: Kind, _ path: String, arguments: StringMap<String> = [:], destination: String = "") {
     var bytes = path.trimmingWhitespace().utf8[...]
     while bytes.first == UInt8(ascii: "/") { bytes.removeFirst() }
     while bytes.last == UInt8(ascii: "/") { bytes.removeLast() }
@@ -28,7 +29,10 @@ package struct SecretQuery: Sendable, Hashable {
   }
 
   /// Compared as bytes.
-  private var parts: [ByteKey] { ([kind.rawValue, path, destination] + arguments).map(ByteKey.init) }
+  private var parts: [ByteKey] {
+    let fields = arguments.keys.sorted(by: <).flatMap { [$0, arguments[$0] ?? ""] }
+    return ([kind.rawValue, path, destination] + fields).map(ByteKey.init)
+  }
 
   /// Names the query in messages. The arguments can be secret.
   package var name: String {

@@ -18,20 +18,10 @@ package struct SecretError: Error, Sendable, Equatable, CustomStringConvertible 
 /// Asks the server for secrets.
 package struct SecretReader: Sendable {
   private let server: ServerAccess
-  /// The time of day, for certificates.
-  private let clock: WallClock
 
-  package init(_ server: ServerAccess, clock: WallClock = .system) {
-    self.server = server
-    self.clock = clock
-  }
+  package init(_ server: ServerAccess) { self.server = server }
 
   package func fetch(_ query: SecretQuery, token: SecretBytes?) throws(SecretError) -> Secret {
-    if query.kind == .certificate, !query.destination.isEmpty,
-      let kept = CertificateFile.secret(in: query.destination, for: query, at: clock.now())
-    {
-      return kept
-    }
     do throws(APIError) {
       let client = server.client(token: token)
       switch query.kind {
@@ -66,16 +56,20 @@ package struct SecretReader: Sendable {
 
   private func list(_ query: SecretQuery, _ client: APIClient) throws(APIError) -> Secret {
     let path = APIPath(query.path, area: "metadata", mount: try Self.mount(of: query.path, client)).text
-    return try client.list(path) ?? Secret()
+    guard let secret = try client.list(path) else { return Secret() }
+    guard secret.hasEnvelope, secret.data != nil || secret.warnings != nil else {
+      throw .malformed("the response contains no list")
+    }
+    return secret
   }
 
   private func write(_ query: SecretQuery, _ client: APIClient) throws(APIError) -> Secret {
-    var body: JSONObject = [:]
-    for argument in query.arguments {
-      guard let equals = argument.firstIndex(of: "=") else { throw .malformed("not k=v pair \"\(argument)\"") }
-      body[String(argument[..<equals])] = .string(String(argument[argument.utf8.index(after: equals)...]))
+    let body = JSONObject(query.arguments.map { ($0.key, JSONValue.string($0.value)) }).sorted
+    guard query.kind == .write else {
+      guard let secret = try client.put(query.path, body), secret.data?["certificate"]?.stringValue?.isEmpty == false
+      else { throw .malformed("the response contains no certificate") }
+      return secret
     }
-    guard query.kind == .write else { return try client.put(query.path, body) ?? Secret() }
     let place = APIPath(query.path, area: "data", mount: try Self.mount(of: query.path, client))
     return try client.put(place.text, place.isVersioned ? ["data": .object(body)] : body) ?? Secret()
   }

@@ -1,4 +1,5 @@
 package import Client
+internal import Cryptography
 internal import JSONText
 package import Primitives
 internal import X509
@@ -37,8 +38,10 @@ package enum SecretValidity: Sendable, Equatable {
   /// Only for a certificate that was issued with its key. Others do not belong to this program.
   private static func certificateEnd(_ secret: Secret) -> Timestamp? {
     guard let data = secret.data, data["private_key"] != nil || data["serial_number"] != nil,
-      let text = data["certificate"]?.stringValue, let certificates = try? Certificate.all(pem: text)
+      let text = data["certificate"]?.stringValue
     else { return nil }
-    return certificates.first?.notAfter
+    // The formats `pem`, `pem_bundle` and `der`.
+    let der = PEM.all(in: text)?.first { $0.label == "CERTIFICATE" }?.bytes ?? (try? Base64.decode(text))
+    return der.flatMap { try? Certificate(der: $0) }?.notAfter
   }
 }

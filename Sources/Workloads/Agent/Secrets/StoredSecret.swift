@@ -9,7 +9,11 @@ struct StoredSecret: Sendable, Equatable {
   /// The envelope in JSON. It is parsed for each rendering, because templates can change the values that they get.
   private let json: SecretBytes
 
-  init(_ secret: Secret) {
+  /// Whether it is a certificate from the template's destination, which may lack some parts.
+  let isFromFile: Bool
+
+  init(_ secret: Secret, isFromFile: Bool = false) {
+    self.isFromFile = isFromFile
     var secret = secret
     // It differs in each response.
     secret.requestID = ""
@@ -74,31 +78,5 @@ struct TemplateWrapInfo: TemplateObject {
       TemplateField("CreationTime", .string(info.creationTime)),
       TemplateField("WrappedAccessor", .string(info.wrappedAccessor)),
     ]
-  }
-}
-
-/// What `pkiCert` returns: PEM texts that end with a line feed.
-struct TemplateCertificate: TemplateObject {
-  let fields: [TemplateField]
-
-  var typeName: String { "dependency.PemEncoded" }
-
-  init(_ secret: Secret) {
-    func pem(_ name: String) -> String { Self.line(secret.data?[name]?.stringValue ?? "") }
-    let chain = (secret.data?["ca_chain"]?.arrayValue ?? []).compactMap(\.stringValue).map(Self.line)
-    let authority = pem("issuing_ca")
-    let texts = [
-      TemplateField("Cert", .string(pem("certificate"))), TemplateField("Key", .string(pem("private_key"))),
-      TemplateField("CA", .string(authority)),
-      TemplateField("CAChain", .strings(chain.isEmpty && !authority.isEmpty ? [authority] : chain)),
-    ]
-    // Some templates use `.Data.Cert`.
-    let data = StringMap(uniqueKeysWithValues: texts.map { ($0.name, $0.value) })
-    fields = texts + [TemplateField("Data", .map(data))]
-  }
-
-  private static func line(_ text: String) -> String {
-    let trimmed = text.trimmingWhitespace()
-    return trimmed.isEmpty ? "" : trimmed + "\n"
   }
 }

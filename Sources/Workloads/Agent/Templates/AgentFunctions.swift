@@ -10,6 +10,7 @@ enum AgentFunctions {
     defineSecrets(&table, context)
     defineVariables(&table, context)
     defineFiles(&table, context)
+    AddressFunctions.define(in: &table)
     table.charge(.characters, for: "secret plugin")
     table.charge(.copying, for: "writeToFile envOrDefault")
   }
@@ -28,12 +29,8 @@ enum AgentFunctions {
   private static func defineSecrets(_ table: inout FunctionTable, _ context: RenderContext) {
     table.define("secret", rest: .string) { call throws(TemplateError) in
       guard !call.arguments.isEmpty else { return .null }
-      // An empty argument is often the result of a condition.
-      let arguments = call.arguments.indices.dropFirst().map { call.text($0) }.filter { !$0.isEmpty }
-      if let wrong = arguments.first(where: { !$0.contains("=") }) {
-        throw TemplateError("not k=v pair \"\(wrong)\"")
-      }
-      guard let query = SecretQuery(arguments.isEmpty ? .read : .write, call.text(0), arguments: arguments) else {
+      let kind: SecretQuery.Kind = call.arguments.count > 1 ? .write : .read
+      guard let query = SecretQuery(kind, call.text(0), arguments: try fields(call)) else {
         throw TemplateError("vault.read: invalid format: \"\(call.text(0))\"")
       }
       return context.answer(query) ?? .null
@@ -43,15 +40,23 @@ enum AgentFunctions {
     }
     table.define("pkiCert", rest: .string) { call throws(TemplateError) in
       guard !call.arguments.isEmpty else { return .null }
-      let arguments = call.arguments.indices.dropFirst().map { call.text($0) }.filter { !$0.isEmpty }
-      if let wrong = arguments.first(where: { !$0.contains("=") }) {
-        throw TemplateError("not k=v pair \"\(wrong)\"")
-      }
-      let query = SecretQuery(
-        .certificate, call.text(0), arguments: arguments, destination: context.destination)
+      let query = SecretQuery(.certificate, call.text(0), arguments: try fields(call), destination: context.destination)
       guard let query else { throw TemplateError("vault.pki: invalid format: \"\(call.text(0))\"") }
       return context.answer(query) ?? .null
     }
+  }
+
+  /// The arguments `NAME=VALUE` after the path. The last one of a name counts.
+  private static func fields(_ call: FunctionCall) throws(TemplateError) -> StringMap<String> {
+    var fields: StringMap<String> = [:]
+    // An empty argument is often the result of a condition.
+    for text in call.arguments.indices.dropFirst().map({ call.text($0) }) where !text.isEmpty {
+      let parts = text.utf8.split(separator: UInt8(ascii: "="), maxSplits: 1, omittingEmptySubsequences: false)
+        .map { String(decoding: $0, as: UTF8.self).trimmingWhitespace() }
+      guard parts.count == 2 else { throw TemplateError("not k=v pair \"\(text)\"") }
+      fields[parts[0]] = parts[1]
+    }
+    return fields
   }
 
   // MARK: Environment and programs

@@ -14,6 +14,8 @@ final class RenderContext: Sendable {
     var readsData = false
     /// Files that the template writes. They are written only if the rendering is complete.
     var writes: [FileWrite] = []
+    /// The certificates that came from the destination.
+    var kept: [SecretQuery: KeptCertificate] = [:]
   }
 
   private let variables: StringMap<String>
@@ -42,7 +44,10 @@ final class RenderContext: Sendable {
       if !state.queries.contains(query) { state.queries.append(query) }
       if secret == nil { state.isIncomplete = true }
     }
-    return secret?.value(for: query.kind)
+    guard let secret, secret.isFromFile else { return secret?.value(for: query.kind) }
+    let kept = requests.kept[query] ?? KeptCertificate(secret.secret)
+    state.withLock { $0.kept[query] = kept }
+    return .object(kept)
   }
 
   /// The variables of the agent's process.

@@ -11,6 +11,8 @@ struct TemplateRenderer: Sendable {
       case complete([UInt8])
       /// Some secrets are still missing.
       case incomplete
+      /// The destination lacks parts of these certificates, so new ones are needed.
+      case needsCertificates([SecretQuery])
       /// Without values of secrets.
       case failed(String)
     }
@@ -19,7 +21,13 @@ struct TemplateRenderer: Sendable {
     let requests: RenderContext.Requests
   }
 
-  private static let functions = FunctionTable.consulTemplate()
+  private static let commonFunctions = FunctionTable.consulTemplate()
+
+  fileprivate static func functions(_ context: RenderContext) -> FunctionTable {
+    var functions = commonFunctions
+    AgentFunctions.define(in: &functions, context)
+    return functions
+  }
 
   private static var limits: TemplateLimits {
     var limits = TemplateLimits.standard
@@ -38,7 +46,19 @@ struct TemplateRenderer: Sendable {
     let outcome = outcome(context)
     let requests = context.requests
     // Without all secrets, the output has no meaning, and neither has an error.
-    return Result(outcome: requests.isIncomplete ? .incomplete : outcome, requests: requests)
+    if requests.isIncomplete { return Result(outcome: .incomplete, requests: requests) }
+    let lacking = Self.insufficientCertificates(requests, outcome)
+    return Result(outcome: lacking.isEmpty ? outcome : .needsCertificates(lacking), requests: requests)
+  }
+
+  private static func insufficientCertificates(
+    _ requests: RenderContext.Requests, _ outcome: Result.Outcome
+  ) -> [SecretQuery] {
+    // A missing part can cause an error. And if two queries have found the same certificate, it belongs to only one.
+    guard case .complete = outcome,
+      StringSet(requests.kept.values.map(\.parts.certificate)).count == requests.kept.count
+    else { return Array(requests.kept.keys) }
+    return requests.kept.filter { !$0.value.wasSufficient(writesOtherFiles: !requests.writes.isEmpty) }.map(\.key)
   }
 
   private func outcome(_ context: RenderContext) -> Result.Outcome {
@@ -50,8 +70,7 @@ struct TemplateRenderer: Sendable {
         return .failed(error.description)
       }
     }
-    var functions = Self.functions
-    AgentFunctions.define(in: &functions, context)
+    var functions = Self.functions(context)
     AgentFunctions.deny(text.deniedFunctions, in: &functions)
     var options = TemplateSet.Options()
     options.leftDelimiter = text.leftDelimiter
@@ -67,5 +86,13 @@ struct TemplateRenderer: Sendable {
       // Without secrets, the whole message helps the template's author.
       return .failed("\(text.name): execute: \(context.requests.readsData ? error.redacted : error.message)")
     }
+  }
+}
+
+/// For programs that check templates without rendering them.
+package enum AgentTemplates {
+  /// All functions that a template of the agent can call, beside Go's own.
+  package static var functionNames: [String] {
+    TemplateRenderer.functions(RenderContext(secrets: [:], variables: [:], sandbox: nil, destination: "")).names
   }
 }

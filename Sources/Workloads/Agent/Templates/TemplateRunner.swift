@@ -144,6 +144,12 @@ struct TemplateRunner: Sendable {
     return true
   }
 
+  /// The answer is of no use, so another one is fetched at once.
+  mutating func discard(_ query: SecretQuery, at now: Timestamp) {
+    guard sources[query] != nil else { return }
+    sources[query] = Source(query: query, timer: SecretTimer(settings.timer, random: random, start: now))
+  }
+
   mutating func renewed(_ query: SecretQuery, ttl: TimeSpan, isRenewable: Bool, at now: Timestamp) {
     sources[query]?.timer.renewed(ttl: ttl, isRenewable: isRenewable, at: now)
   }

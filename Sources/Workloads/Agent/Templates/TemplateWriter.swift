@@ -37,9 +37,7 @@ struct TemplateWriter: Sendable {
       file.group = write.group.isEmpty ? nil : try SystemAccounts.group(write.group)
       let place = try FilePlace(write.path, followsLink: true, createsFolders: true)
       let status = place.status
-      if place.isBehindLink, status?.isRegularFile == false {
-        throw LocalFileError("write \(write.path): the symbolic link leads to no regular file")
-      }
+      if status?.isRegularFile == false { throw LocalFileError("write \(write.path): this is no regular file") }
       var content = contents[write.path] ?? additions[write.path] ?? []
       if let addition = additions[write.path], status != nil {
         let existing = try place.read()
@@ -50,7 +48,20 @@ struct TemplateWriter: Sendable {
         // Secrets are read and rendered every few minutes, and the file would grow each time.
         content = existing.bytes.contains(addition) ? existing.bytes : existing.bytes + addition
       }
-      if !file.isCurrent(content) { try file.write(content, at: place, random: random) }
+      if let status, file.owner == nil, file.group == nil, !place.mayBePlanted(status) {
+        (file.owner, file.group) = (status.st_uid, status.st_gid)
+      }
+      if !file.isCurrent(content) { try update(file, content, at: place) }
+    }
+  }
+
+  /// Replaces the file in one step where that is possible. It is not for a file that is mounted, that is in a folder
+  /// which the agent cannot change, or that has an owner to whom the agent cannot give a new one.
+  private func update(_ file: AtomicFile, _ content: [UInt8], at place: FilePlace) throws(LocalFileError) {
+    do throws(LocalFileError) { try file.write(content, at: place, random: random) } catch {
+      guard [EBUSY, EACCES, EROFS, EPERM].contains(error.code), let status = place.status, !place.mayBePlanted(status)
+      else { throw error }
+      try file.overwrite(content, at: place)
     }
   }
 

@@ -1,4 +1,5 @@
 import EngineFixture
+import Glibc
 import HTTPClientAPI
 import JSONText
 import Primitives
@@ -21,14 +22,19 @@ import Testing
     },
   ])
 
-  private func run(_ stanzas: String, _ variables: StringMap<String> = [:]) throws -> Int32 {
+  private func run(_ stanzas: String, _ variables: StringMap<String> = [:], method: String = "") throws -> Int32 {
     folder.write("token-in", "t\n")
     let settings = try configuration(
       """
       exit_after_auth = true
       vault { retry { num_retries = -1 } }
       template_config { exit_on_retry_failure = true }
-      auto_auth { method "token_file" { config = { token_file_path = "\(folder["token-in"])" } } }
+      auto_auth {
+        method "token_file" {
+          config = { token_file_path = "\(folder["token-in"])" }
+          \(method)
+        }
+      }
       \(stanzas)
       """)
     return Agent(settings, try server.environment(variables)).run()
@@ -58,6 +64,62 @@ import Testing
     #expect(folder.read("out") == "<no value>")
     #expect(try run(template(#"{{ with secret \"secret/shop\" }}{{ .Data.data.nope.deeper }}{{ end }}"#)) == 1)
     #expect(folder.read("out") == "<no value>")
+  }
+
+  @Test func equalArgumentsShareOneWrite() throws {
+    server["PUT /v1/pki/issue/web"] = { .json(JSONText(["data": $0.json] as JSONObject).string) }
+    let texts = [#"\"cn=a\" \"ttl=1h\""#, #"\"ttl=2h\" \"\" \" ttl =1h\" \"cn = a\""#]
+    let templates = texts.enumerated().map {
+      template(#"{{ with secret \"pki/issue/web\" \#($1) }}{{ toJSON .Data }}{{ end }}"#, "out\($0)")
+    }
+    #expect(try run(templates.joined()) == 0)
+    #expect(server.count("PUT /v1/pki/issue/web") == 1)
+    #expect(folder.read("out1") == #"{"cn":"a","ttl":"1h"}"#)
+  }
+
+  @Test func anEmptyArgumentMakesAWrite() throws {
+    server["PUT /v1/auth/approle/role/ci/secret-id"] = { _ in .json(#"{"data":{"secret_id":"s"}}"#) }
+    let text = #"{{ with secret \"auth/approle/role/ci/secret-id\" \"\" }}{{ .Data.secret_id }}{{ end }}"#
+    #expect(try run(template(text)) == 0)
+    #expect(folder.read("out") == "s")
+  }
+
+  @Test(arguments: ["GET /v1/sys/internal/ui/mounts/secret/shop", "GET /v1/secret/metadata/shop"], [200, 302, 404])
+  func aProxysAnswerEmptiesNoList(request: String, status: Int) throws {
+    for body in ["", "<html>Not Found</html>", #"{"message":"no route"}"#] {
+      folder.write("out", "before")
+      server[request] = { _ in .json(body, status: status) }
+      #expect(try run(template(#"{{ secrets \"secret/shop\" }}"#)) == 1)
+      #expect(folder.read("out") == "before")
+    }
+  }
+
+  @Test func theServersOwnAnswerIsAnEmptyList() throws {
+    #expect(try run(template(#"{{ secrets \"secret/shop\" }}"#)) == 0)
+    #expect(folder.read("out") == "[]")
+  }
+
+  @Test func secretsComeFromTheNamespaceOfTheLogin() throws {
+    server["GET /v1/a"] = { .json(#"{"data":{"in":"\#($0.header("X-Vault-Namespace") ?? "")"}}"#) }
+    let text = #"{{ with secret \"a\" }}{{ .Data.in }}{{ end }}"#
+    #expect(try run(template(text), method: #"namespace = "shop""#) == 0)
+    #expect(folder.read("out") == "shop")
+  }
+
+  @Test(arguments: ["command_timeout = 0", #"exec { timeout = "0s" }"#])
+  func aCommandWithoutALimitRunsOn(setting: String) throws {
+    try #require(mkfifo(folder["pipe"], 0o600) == 0)
+    let pipe = open(folder["pipe"], O_RDWR | O_CLOEXEC)
+    defer { close(pipe) }
+    let stanza = """
+      template {
+        contents = "x", destination = "\(folder["out"])", command = "sleep 0.1; echo ran > \(folder["pipe"])"
+        \(setting)
+      }
+      """
+    #expect(try run(stanza, ["PATH": "/usr/bin:/bin"]) == 0)
+    var wanted = pollfd(fd: pipe, events: Int16(POLLIN), revents: 0)
+    #expect(poll(&wanted, 1, 60_000) == 1)
   }
 
   @Test func runsAProgramWithVariables() throws {

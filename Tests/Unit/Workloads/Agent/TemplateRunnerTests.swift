@@ -9,7 +9,7 @@ import Testing
   private let settings = SecretQuery(.read, "secret/shop") ?? .placeholder
 
   @Test func differentQueriesShareNoAnswer() {
-    #expect(SecretQuery(.write, "a", arguments: ["b\0c"]) != SecretQuery(.write, "a", arguments: ["b", "c"]))
+    #expect(SecretQuery(.write, "a", arguments: ["b": "c=d"]) != SecretQuery(.write, "a", arguments: ["b=c": "d"]))
   }
 
   private func runner(

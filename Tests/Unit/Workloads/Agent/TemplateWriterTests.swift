@@ -15,6 +15,40 @@ import Testing
     try TemplateWriter(template: template, random: .system).write(writes)
   }
 
+  private func write(_ name: String, _ text: String) throws {
+    let template = TemplateConfiguration(text: TemplateText(source: .contents("")), destination: folder["main"])
+    let write = FileWrite(
+      path: folder[name], user: "", group: "", mode: 0o600, appends: false, content: Array(text.utf8))
+    try TemplateWriter(template: template, random: .system).write([write])
+  }
+
+  @Test func writingToALinkChangesItsTarget() throws {
+    folder.write("real", "old")
+    symlink("real", folder["link"])
+    try write("link", "new")
+    #expect(folder.read("real") == "new")
+  }
+
+  @Test(.enabled(if: geteuid() == 0), arguments: [(0o755, 1234), (0o1777, 0)] as [(mode_t, uid_t)])
+  func theOwnerStaysUnlessAnybodyCouldHaveMadeTheFile(folderMode: mode_t, owner: uid_t) throws {
+    chmod(folder.path, folderMode)
+    folder.write("key", "old")
+    chown(folder["key"], 1234, 1234)
+    try write("key", "new")
+    let status = try #require(try FilePlace(folder["key"], followsLink: false).status)
+    #expect(status.st_uid == owner && folder.mode("key") == 0o600 && folder.read("key") == "new")
+  }
+
+  @Test func aFileWithASecondNameIsNotOverwritten() throws {
+    folder.write("a", "longer text")
+    let (file, place) = (AtomicFile(folder["a"], mode: 0o600), try FilePlace(folder["a"], followsLink: true))
+    try file.overwrite([65], at: place)
+    #expect(folder.read("a") == "A" && folder.mode("a") == 0o600)
+    link(folder["a"], folder["b"])
+    #expect(throws: LocalFileError.self) { try file.overwrite([66], at: place) }
+    #expect(folder.read("b") == "A")
+  }
+
   @Test func renderingAgainAppendsNothingNew() throws {
     folder.write("log", "start\n")
     for _ in 0..<3 { try append("a\n", "b\n") }
@@ -81,6 +115,7 @@ import Testing
   }
 
   @Test func queriesDifferByTheirParts() {
-    #expect(SecretQuery(.write, "a", arguments: ["b=1\0c=2"]) != SecretQuery(.write, "a", arguments: ["b=1", "c=2"]))
+    let joined = SecretQuery(.write, "a", arguments: ["b": "1\0c=2"])
+    #expect(joined != SecretQuery(.write, "a", arguments: ["b": "1", "c": "2"]))
   }
 }

@@ -1,0 +1,95 @@
+import CertificateFixture
+import Client
+import EngineFixture
+import HTTPClientAPI
+import JSONText
+import Primitives
+import Testing
+
+@testable import Agent
+
+/// `pkiCert` at the first start and at later ones, with an intermediate as the issuer.
+@Suite struct CertificateTemplateTests {
+  private let folder: CertificateFolder
+  private let server = ScriptedServer(["GET /v1/auth/token/lookup-self": { _ in .json(#"{"data":{"ttl":0}}"#) }])
+  private var issued: Int { server.count("PUT /v1/pki/issue/web") }
+
+  /// The certificates must be young on the machine's clock.
+  init() throws {
+    folder = try CertificateFolder()
+    try folder.write("token", "t")
+    try folder.run(
+      """
+      new() { n=$1; shift; openssl req -x509 -newkey ed25519 -nodes -keyout $n.key -out $n.pem -subj /CN=$n "$@"; }
+      new root -addext basicConstraints=CA:true
+      new issuer -CA root.pem -CAkey root.key -addext basicConstraints=CA:true
+      new a -CA issuer.pem -CAkey issuer.key -addext basicConstraints=CA:false -addext subjectAltName=IP:10.0.0.1
+      """)
+  }
+
+  private func answer(hasRoot: Bool = true, isBundle: Bool = false) throws -> JSONObject {
+    let (key, issuer) = (try folder.text("a.key"), try folder.text("issuer.pem"))
+    let certificate = try folder.text("a.pem")
+    return [
+      "certificate": .string(isBundle ? key + certificate + issuer : certificate), "private_key": .string(key),
+      "issuing_ca": .string(issuer), "ca_chain": .strings([issuer] + (hasRoot ? [try folder.text("root.pem")] : [])),
+    ]
+  }
+
+  /// - Returns: the destination, and the file that `SIDE` writes.
+  private func start(_ text: String, arguments: String = "", _ data: JSONObject? = nil) throws -> [String] {
+    let body = JSONText(["data": .object(try data ?? answer())] as JSONObject).string
+    server["PUT /v1/pki/issue/web"] = { _ in .json(body) }
+    let text = text.replacing("SIDE", with: #"writeToFile "\#(folder.path)/side" "" "" "0644""#)
+    try folder.write("in", #"{{ with pkiCert "pki/issue/web" "common_name=a" \#(arguments) }}\#(text){{ end }}"#)
+    let settings = try configuration(
+      """
+      exit_after_auth = true
+      template_config { exit_on_retry_failure = true }
+      auto_auth { method "token_file" { config = { token_file_path = "\(folder.path)/token" } } }
+      template { source = "\(folder.path)/in", destination = "\(folder.path)/out" }
+      """)
+    #expect(Agent(settings, try server.environment()).run() == 0)
+    return [try folder.text("out"), (try? folder.text("side")) ?? ""]
+  }
+
+  @Test(arguments: [
+    ("{{ .Cert }}{{ .Key }}{{ .CA | SIDE }}", 2), ("{{ .Cert }}{{ .Key }}{{ .Data.CA | SIDE }}", 2),
+    (#"{{ .Cert }}{{ .Key }}{{ .CA }}{{ .CAChain | join "" | SIDE }}"#, 2),
+    ("{{ .Cert }}{{ .Key }}{{ toJSON . | SIDE }}", 2), ("{{ .Cert }}{{ .Key }}{{ index .CAChain 1 }}", 2),
+    ("{{ .Key }}{{ .Cert }}{{ .CA }}{{ range .CAChain }}{{ . }}{{ end }}", 1),
+    ("{{ index .CAChain 1 }}{{ .CA }}{{ .Cert }}{{ .Key }}{{ .CA | SIDE }}", 1),
+    ("{{ .Data.Cert }}{{ .Data.Key }}", 1),
+  ])
+  func aRestartGivesTheSameFiles(text: String, requests: Int) throws {
+    let first = try start(text)
+    #expect(try start(text) == first)
+    #expect(issued == requests)
+  }
+
+  @Test func aChainWithoutItsRootIsKept() throws {
+    for _ in 0..<2 {
+      _ = try start("{{ .Key }}{{ .Cert }}{{ range .CAChain }}{{ . }}{{ end }}", answer(hasRoot: false))
+    }
+    #expect(issued == 1)
+  }
+
+  @Test func otherNamesOrAnotherKeyNeedANewCertificate() throws {
+    let text = "{{ .Cert }}{{ .Key }}"
+    for _ in 0..<2 { _ = try start(text, arguments: #""ip_sans=10.0.0.1""#) }
+    #expect(issued == 1)
+    _ = try start(text, arguments: #""ip_sans=10.0.0.2""#)
+    _ = try start(text, arguments: #""alt_names=b""#)
+    try folder.run("cat a.pem root.key > out")
+    _ = try start(text)
+    #expect(issued == 4)
+  }
+
+  @Test func aBundleGivesOneCertificate() throws {
+    let bundle = try answer(isBundle: true)
+    #expect(try start("{{ .Cert }}", bundle).first == folder.text("a.pem"))
+    var secret = Secret()
+    secret.data = bundle
+    #expect(SecretValidity(secret, at: WallClock.system.now()) != .unlimited)
+  }
+}

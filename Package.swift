@@ -115,7 +115,7 @@ let sdk = Folder(
     Module("EngineAPI", imports: ["HTTPClientAPI", "StorageAPI"]),
     Module("IdentityTokens", imports: ["AccessPolicy", "Cryptography", "JOSE"]),
     Module("LoginChecks", imports: ["EngineAPI", "HTTPClientAPI"]),
-    Module("ManagedAccounts", imports: ["EngineAPI", "HTTPClientAPI", "StorageAPI"]),
+    Module("ManagedAccounts", imports: ["EngineAPI", "HTTPClientAPI", "RequestRetries", "StorageAPI"]),
     Module("NameTemplates", imports: ["Cryptography", "GoTemplate"]),
     Module("SealAPI"),
     Module("SnapshotStorageAPI"),
@@ -145,7 +145,7 @@ let plugins = Folder(
         "XMLText",
       ],
       tests: ["CertificateFixture", "EngineFixture"]),
-    .authMethod("Azure", imports: ["JOSE", "TokenIssuers"], tests: ["EngineFixture"]),
+    .authMethod("Azure", imports: ["JOSE", "ManagedAccounts", "TokenIssuers"], tests: ["EngineFixture"]),
     .authMethod("Cert", imports: ["RequestRetries", "X509"], tests: ["CertificateFixture", "EngineFixture"]),
     .authMethod(
       "GCP", imports: ["CloudCredentials", "JOSE", "ManagedAccounts", "RequestRetries", "TokenIssuers", "VaultData"],

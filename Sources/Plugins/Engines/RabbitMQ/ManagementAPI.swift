@@ -9,6 +9,8 @@ struct ManagementAPI: Sendable {
   /// For all requests of one value together, so that the number of virtual hosts does not matter.
   private static let timeLimit = TimeSpan.seconds(60)
   private static let requestTimeLimit = TimeSpan.seconds(20)
+  /// Prevents that the creation of a user changes an existing one.
+  private static let onlyIfNew = (name: "If-None-Match", value: "*")
 
   private let connection: ConnectionRecord
   private let http: any HTTPClient
@@ -16,7 +18,7 @@ struct ManagementAPI: Sendable {
 
   init(_ connection: ConnectionRecord, http: any HTTPClient) {
     self.connection = connection
-    self.http = http
+    self.http = RetryingClient(http) { request in !request.headers.contains { $0.name == Self.onlyIfNew.name } }
     end = WallClock.monotonicNanoseconds() &+ UInt64(Self.timeLimit.nanoseconds)
   }
 
@@ -28,10 +30,9 @@ struct ManagementAPI: Sendable {
 
   func createUser(_ name: String, _ password: SecretBytes, _ role: RoleRecord) throws(AccountError) {
     let text = password.withBytes { String(decoding: $0, as: UTF8.self) }
-    // The header prevents that this changes an existing user.
     try send(
       "PUT", "users/" + Self.segment(name), ["password": .string(text), "tags": .string(role.tags)],
-      headers: [(name: "If-None-Match", value: "*")])
+      headers: [Self.onlyIfNew])
     do throws(AccountError) { try permit(name, role) } catch {
       var error = error
       if error.effect == .none { error.effect = .partial }

@@ -45,7 +45,9 @@ struct Configuration: Sendable {
       server: server, credential: StoredCredential(token: token ?? (ignoresPod ? nil : pod.folder.token())))
     access.tls.authorities = authorities.isEmpty && !ignoresPod ? pod.folder.authorities() : authorities
     let end = WallClock.monotonicNanoseconds() &+ UInt64(Self.timeLimit.nanoseconds)
-    return APIServerClient(access, http: http, version: "kubernetes-secrets").limited {
+    // A request for a token stores nothing in the cluster.
+    let retrying = RetryingClient(http) { $0.method != "POST" || $0.url.hasSuffix("/token") }
+    return APIServerClient(access, http: retrying, version: "kubernetes-secrets").limited {
       let now = WallClock.monotonicNanoseconds()
       return TimeSpan(nanoseconds: now < end ? Int64(clamping: end - now) : 0)
     }

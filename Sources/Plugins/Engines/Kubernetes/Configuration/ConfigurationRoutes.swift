@@ -30,13 +30,10 @@ extension KubernetesMount {
         Fields.host.description, Fields.authorities.description, Fields.token.description,
         Fields.ignoresPod.description,
       ], summary: "The connection to the cluster's API server",
-      help: "A write replaces the whole configuration. The token is never returned.",
+      help: "A write changes only the fields that it contains. The token is never returned.",
       [
         .read: { mount, _ in try mount.configuration().map { .data($0.responseFields) } ?? .none },
-        .update: { mount, call in
-          try mount.storage.put(Configuration.key, try mount.configuration(call).bytes)
-          return .none
-        },
+        .update: { mount, call in try mount.configure(call) },
         .delete: { mount, _ in
           try mount.storage.delete(Configuration.key)
           return .none
@@ -68,23 +65,26 @@ extension KubernetesMount {
     try storage.get(Configuration.key).map { try Configuration($0.bytes) }
   }
 
-  private func configuration(_ call: Call) throws(EngineError) -> Configuration {
-    var configuration = Configuration()
-    let host = (try call[Fields.host] ?? "").trimmingWhitespace()
-    if host.isEmpty {
-      if pod.server == nil {
-        throw .invalid("kubernetes_host was unset and could not be determined from environment variables")
-      }
-    } else {
-      if ClusterAccess.serverURL(host) == nil {
-        throw .invalid("kubernetes_host must be a URL such as https://10.0.0.1:6443")
-      }
-      configuration.host = host
+  private func configure(_ call: Call) throws -> Reply {
+    // Terraform sends an empty one, also to a server that is not in a pod.
+    if !call.has(Fields.host), pod.server == nil {
+      throw EngineError.invalid("kubernetes_host was unset and could not be determined from environment variables")
     }
-    configuration.authorities = try call[Fields.authorities] ?? ""
-    let token = (try call[Fields.token] ?? "").trimmingWhitespace()
-    if !token.isEmpty { configuration.token = SecretBytes(copying: token.utf8) }
-    configuration.ignoresPod = try call[Fields.ignoresPod] ?? false
-    return configuration
+    try storage.transaction { transaction in
+      var configuration = try transaction.get(Configuration.key).map { try Configuration($0) } ?? Configuration()
+      if let host = try call[Fields.host]?.trimmingWhitespace() {
+        if !host.isEmpty, ClusterAccess.serverURL(host) == nil {
+          throw EngineError.invalid("kubernetes_host must be a URL such as https://10.0.0.1:6443")
+        }
+        configuration.host = host
+      }
+      if let value = try call[Fields.authorities] { configuration.authorities = value }
+      if let token = try call[Fields.token]?.trimmingWhitespace() {
+        configuration.token = token.isEmpty ? nil : SecretBytes(copying: token.utf8)
+      }
+      if let value = try call[Fields.ignoresPod] { configuration.ignoresPod = value }
+      transaction.put(Configuration.key, configuration.bytes)
+    }
+    return .none
   }
 }

@@ -38,7 +38,7 @@ enum RoleFields {
 extension RoleRecord {
   /// Changes the fields that the request contains, and validates the role.
   mutating func update(from call: Call) throws(EngineError) {
-    if let value = try call[RoleFields.namespaces] { namespaces = Self.sorted(value) }
+    if let value = try call[RoleFields.namespaces] { namespaces = Self.sorted(value.map { $0.lowercased() }) }
     if let value = try call[RoleFields.namespaceSelector] { namespaceSelector = value }
     if let value = try call[RoleFields.account] { existingAccount = value }
     if let value = try call[RoleFields.existingRole] { existingRole = value }

@@ -86,13 +86,13 @@ extension KubernetesMount {
 
   // MARK: Requests and limits
 
-  /// - Throws: 500 without a configuration.
+  /// - Throws: 400 if the configuration is missing or names no API server.
   private func cluster() throws -> APIServerClient {
     guard let configuration = try configuration() else {
-      throw EngineError.list(status: 500, ["could not load backend configuration: write config"])
+      throw EngineError.list(status: 400, ["could not load backend configuration: write config"])
     }
     do throws(AccountError) { return try configuration.client(pod: pod, http: context.http) } catch {
-      throw error.response
+      throw EngineError.invalid(error.message)
     }
   }
 

@@ -18,6 +18,8 @@ final class FakeCluster: Sendable {
     /// Requests are carried out, but the answer is that this took too long.
     var isSlow = false
     var tokenRequests: [JSONValue] = []
+    /// So many requests get the status 503.
+    var outages = 0
   }
 
   let state = Locked(State())
@@ -35,6 +37,10 @@ final class FakeCluster: Sendable {
   private static func answer(_ request: OutboundRequest, _ state: inout State) -> OutboundResponse {
     func status(_ code: Int, _ reason: String) -> OutboundResponse {
       .json(#"{"kind":"Status","reason":"\#(reason)","message":"\#(reason)","code":\#(code)}"#, status: code)
+    }
+    if state.outages > 0 {
+      state.outages -= 1
+      return status(503, "ServiceUnavailable")
     }
     let path = String(request.url.dropFirst("https://k8s".utf8.count))
     if !state.refused.isEmpty, path.contains(state.refused) { return status(403, "Forbidden") }
@@ -130,6 +136,41 @@ struct KubernetesSecretsTests {
     cluster.state.withLock { $0.isSlow = false }
     _ = try mount.engine.work(mount.now.withLock { $0 })
     #expect(cluster.paths == ["/api/v1/namespaces/shop"])
+  }
+
+  @Test func requestsThatAreSafeToRepeatSurviveAPassingFailure() throws {
+    let mount = try MountedFixture(
+      cluster, ["allowed_kubernetes_namespaces": "shop", "service_account_name": "deployer"])
+    cluster.state.withLock { $0.outages = 1 }
+    #expect(try mount.call(.update, "creds/app").status == 200)
+
+    try mount.call(
+      .update, "roles/new", ["allowed_kubernetes_namespaces": "shop", "kubernetes_role_name": "list-pods"])
+    var lease = try #require(try mount.call(.update, "creds/new").lease)
+    lease.issued = mount.now.withLock { $0 }
+    cluster.state.withLock { $0.outages = 1 }
+    try mount.engine.revoke(lease)
+    #expect(cluster.paths == ["/api/v1/namespaces/shop"])
+  }
+
+  @Test func anEmptyHostIsAcceptedOutsideOfAPodUntilATokenIsNeeded() throws {
+    let mount = try MountedFixture(
+      cluster, ["allowed_kubernetes_namespaces": "shop", "service_account_name": "deployer"])
+    #expect(try mount.call(.update, "config", ["disable_local_ca_jwt": true]).status == 400)
+    #expect(try mount.call(.update, "config", ["kubernetes_host": ""]).status == 204)
+    let answer = try mount.call(.update, "creds/app")
+    #expect(answer.status == 400 && answer.error.hasPrefix("kubernetes_host is not set"))
+    try mount.call(.delete, "config")
+    #expect(try mount.call(.update, "creds/app").status == 400)
+  }
+
+  @Test func aWriteOfTheConfigurationKeepsTheTokenUnlessItIsEmptied() throws {
+    let mount = try MountedFixture(
+      cluster, ["allowed_kubernetes_namespaces": "shop", "service_account_name": "deployer"])
+    try mount.call(.update, "config", ["kubernetes_host": "https://k8s"])
+    #expect(try mount.call(.read, "config/details").data?["service_account_jwt_set"] == true)
+    try mount.call(.update, "config", ["kubernetes_host": "https://k8s", "service_account_jwt": ""])
+    #expect(try mount.call(.read, "config/details").data?["service_account_jwt_set"] == false)
   }
 
   @Test func anObjectWithTheSameNameStays() throws {

@@ -15,6 +15,8 @@ final class FakeRabbitMQ: Sendable {
     var failure: HTTPClientError?
     /// Requests are carried out, but a proxy answers with this status.
     var proxyStatus: Int?
+    /// A proxy answers the next requests with these statuses and does not pass them on. Nil passes one on.
+    var refusals: [Int?] = []
   }
 
   let state = Locked(State())
@@ -34,6 +36,9 @@ final class FakeRabbitMQ: Sendable {
     OutboundResponse, HTTPClientError
   > {
     if let failure = state.failure { return .failure(failure) }
+    if !state.refusals.isEmpty, let status = state.refusals.removeFirst() {
+      return .success(OutboundResponse(status: status))
+    }
     guard request.headers.contains(where: { $0.value == "Basic " + Base64.encode(Array("admin:pw".utf8)) }) else {
       return .success(.json(#"{"error":"not_authorized","reason":"Login failed"}"#, status: 401))
     }
@@ -103,6 +108,17 @@ struct RabbitMQTests {
     #expect(server.users.count == 2)
     server.state.withLock { $0.proxyStatus = nil }
     _ = try mount.engine.work(mount.now.withLock { $0 })
+    #expect(server.users == ["admin"])
+  }
+
+  @Test func requestsThatAreSafeToRepeatSurviveAPassingFailure() throws {
+    let mount = try MountedFixture(server)
+    try mount.call(.update, "roles/app", ["vhosts": ["shop": ["read": ".*"]]])
+    server.state.withLock { $0.refusals = [429, nil, 503] }
+    var lease = try #require(try mount.call(.read, "creds/app").lease)
+    lease.issued = mount.now.withLock { $0 }
+    server.state.withLock { $0.refusals = [502] }
+    try mount.engine.revoke(lease)
     #expect(server.users == ["admin"])
   }
 

@@ -17,6 +17,7 @@ struct ConnectionRecord: Sendable, Equatable {
   var passwordPolicy = ""
   var isVerified = true
   var automatedRotationIsDisabled = false
+  var rotationPolicy = ""
   var skipsStaticRoleImportRotation = false
 
   init(pluginName: String) { self.pluginName = pluginName }
@@ -62,6 +63,7 @@ extension ConnectionRecord {
       "root_rotation_statements": .strings(rootRotationStatements), "password_policy": .string(passwordPolicy),
       "verify_connection": .bool(isVerified), "disable_automated_rotation": .bool(automatedRotationIsDisabled),
       "skip_static_role_import_rotation": .bool(skipsStaticRoleImportRotation),
+      "rotation_policy": .string(rotationPolicy),
     ]
     return JSONText(object).bytes
   }
@@ -80,6 +82,7 @@ extension ConnectionRecord {
     allowedRoles = object.strings("allowed_roles")
     rootRotationStatements = object.strings("root_rotation_statements")
     passwordPolicy = object["password_policy"]?.stringValue ?? ""
+    rotationPolicy = object["rotation_policy"]?.stringValue ?? ""
     isVerified = object["verify_connection"]?.boolValue ?? true
     automatedRotationIsDisabled = object["disable_automated_rotation"]?.boolValue ?? false
     skipsStaticRoleImportRotation = object["skip_static_role_import_rotation"]?.boolValue ?? false

@@ -12,7 +12,7 @@ extension ConnectionRecord {
       "allowed_roles": .strings(allowedRoles), "root_credentials_rotate_statements": .strings(rootRotationStatements),
       "password_policy": .string(passwordPolicy), "verify_connection": .bool(isVerified),
       "disable_automated_rotation": .bool(automatedRotationIsDisabled), "rotation_period": 0, "rotation_schedule": "",
-      "rotation_window": 0, "rotation_policy": "",
+      "rotation_window": 0, "rotation_policy": .string(rotationPolicy),
       "skip_static_role_import_rotation": .bool(skipsStaticRoleImportRotation),
     ]
   }

@@ -51,7 +51,7 @@ extension DatabaseMount {
 
   private func resetConnection(_ call: Call) throws -> Reply {
     let name = call.capture("name")
-    guard try connection(name) != nil else { throw EngineError.list(status: 500, [Self.connectionNotFound(name)]) }
+    guard try connection(name) != nil else { throw EngineError.list(status: 400, [Self.connectionNotFound(name)]) }
     databases.close(name)
     return .none.reporting(Self.event("reset", "reset/", name, dataFolder: "config/", isModified: false))
   }
@@ -141,6 +141,7 @@ extension ConnectionRecord {
     if let value = try call.value(Fields.rootRotationStatements) { rootRotationStatements = value }
     if let value = try call.value(Fields.passwordPolicy) { passwordPolicy = value }
     if let value = try call.value(Fields.disableAutomatedRotation) { automatedRotationIsDisabled = value }
+    if let value = try call.value(Fields.rotationPolicy) { rotationPolicy = value }
     if let value = try call.value(Fields.skipStaticRoleImportRotation) { skipsStaticRoleImportRotation = value }
     for member in call.fields.members where !Self.engineFields.contains(member.name) {
       if Self.secretNames.contains(member.name) {

@@ -30,7 +30,7 @@ extension DatabaseMount {
         status: 503, ["an earlier rotation was interrupted, and the database does not respond yet"])
     }
     guard let (record, stored) = try connection(name) else {
-      throw EngineError.list(status: 500, [Self.connectionNotFound(name)])
+      throw EngineError.list(status: 400, [Self.connectionNotFound(name)])
     }
     if record.rootUsername.isEmpty {
       throw EngineError.list(status: 400, ["unable to rotate root credentials: no username in configuration"])

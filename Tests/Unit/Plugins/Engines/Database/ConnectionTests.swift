@@ -52,6 +52,13 @@ import Testing
     #expect(m.database.state.withLock { $0.openCount == $0.closeCount })
   }
 
+  @Test(arguments: ["reset/absent", "rotate-root/absent"]) func anUnknownConnectionIsTheClientsMistake(path: String)
+    throws
+  {
+    let m = try DynamicRoleMount()
+    #expect { try m.call(.update, path) } throws: { ($0 as? EngineError)?.status == 400 }
+  }
+
   @Test func rolesOfOtherConnectionsAreRefused() throws {
     let m = try DynamicRoleMount()
     try m.call(.update, "config/lab", ["allowed_roles": "report-*"])

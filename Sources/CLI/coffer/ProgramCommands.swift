@@ -1,0 +1,17 @@
+internal import CommandFramework
+internal import CommandTable
+internal import Commands
+internal import Primitives
+
+extension CommandTree {
+  /// All commands of the program.
+  static var program: CommandTree {
+    .standard(
+      additional: [
+        ServerCommand(), DiagnoseCommand(), SnapshotInspectCommand(), RecoverCommand(), MigrateVaultCommand(),
+        DoctorCommand(), OperatorCommand(), TakeOverCommand(), CheckCommand(),
+        AgentCommand(.agent), AgentCommand(.proxy), ExecCommand(), InjectorCommand(), MissingAgentsCommand(),
+        VSOChartCommand(), SnapshotRestoreCommand(),
+      ])
+  }
+}

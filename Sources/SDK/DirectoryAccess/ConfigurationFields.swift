@@ -18,7 +18,7 @@ package enum ConfigurationFields {
   package static let bindPassword = Field.string(
     "bindpass", "The password of binddn. It is never returned.", secret: true
   ).asFreeText
-  static let userAttribute = Field.string("userattr", "The attribute with the name of a user, for example uid.")
+  package static let userAttribute = Field.string("userattr", "The attribute with the name of a user, for example uid.")
   static let userFilter = Field.string(
     "userfilter", "The filter of the search for a user, with {{.UserAttr}} and {{.Username}}."
   ).asFreeText

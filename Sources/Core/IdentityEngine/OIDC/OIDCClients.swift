@@ -49,8 +49,8 @@ extension IdentityEngine {
       }
       return kind
     }
-    let redirects = try call[Fields.redirectURIs].map(OIDCAccess.unique)
-    let assignments = try call[Fields.assignments].map(OIDCAccess.unique)
+    let redirects = try call[Fields.redirectURIs].map(OIDCAccess.unique)?.sorted()
+    let assignments = try call[Fields.assignments].map(OIDCAccess.unique)?.sorted()
     let idTokenTTL = try call[Fields.idTokenTTL]
     let accessTokenTTL = try call[Fields.accessTokenTTL]
     return try oidc.change { changes in

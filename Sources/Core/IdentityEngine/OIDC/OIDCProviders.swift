@@ -78,7 +78,7 @@ extension IdentityEngine {
     let name = call.capture("name")
     let issuer = try call[Fields.issuer].map(OIDCIssuer.checked)
     let allowed = try call[Fields.allowed].map(OIDCAccess.unique)
-    let scopes = try call[Fields.scopes].map(OIDCAccess.unique)
+    let scopes = try call[Fields.scopes].map(OIDCAccess.unique)?.sorted()
     return try oidc.change { changes in
       var provider = try oidc.read(OIDCProvider.self, name) ?? OIDCProvider()
       if let issuer { provider.issuer = issuer }

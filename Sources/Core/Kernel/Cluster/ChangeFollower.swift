@@ -102,7 +102,7 @@ enum FollowedData {
   private static let unfollowed = [
     "logical/", "auth/", "sys/lease/", "identity/mfa/", "raft/", "core/keyring", "core/raft/", "core/snapshots/",
     StoragePaths.auditMemory, StoragePaths.keyVerification, StoragePaths.leaseCounts, StoragePaths.lockedUsers,
-    StoragePaths.passwordPolicies, StoragePaths.versions,
+    StoragePaths.passwordEntropy, StoragePaths.passwordPolicies, StoragePaths.versions,
   ]
 
   init(_ key: String) {

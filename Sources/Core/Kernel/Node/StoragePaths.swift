@@ -28,6 +28,7 @@ enum StoragePaths {
   static let responseHeaders = "core/response-headers"
   static let emergencyAccess = "core/emergency-access"
   static let policies = "sys/policy/"
+  static let passwordEntropy = "sys/password-entropy/"
   static let passwordPolicies = "sys/password-policy/"
   static let lockedUsers = "core/locked-users/"
   static let autopilot = "core/raft/autopilot"

@@ -37,7 +37,11 @@ extension SystemEngine {
     guard let text = try state.passwordPolicies.text(name) else {
       throw EngineError.list(status: 404, ["policy does not exist"])
     }
-    guard generates else { return .data(["policy": .string(text)]) }
+    guard generates else {
+      let source = try state.passwordPolicies.entropySource(name)
+      return .data(
+        source.isEmpty ? ["policy": .string(text)] : ["entropy_source": .string(source), "policy": .string(text)])
+    }
     do {
       return .data(["password": .string(try PasswordPolicy(text: text).generate(state.random))])
     } catch {
@@ -64,7 +68,7 @@ extension SystemEngine {
     } catch {
       throw EngineError.list(status: 400, [error.description])
     }
-    try state.passwordPolicies.put(name, text: text)
+    try state.passwordPolicies.put(name, text: text, entropySource: source)
     return .none
   }
 

@@ -85,14 +85,15 @@ extension SystemEngine {
     if try call[Fields.secondaryRate] ?? 0 != 0 {
       throw EngineError.invalid("secondary rate is only valid when using entity-based grouping")
     }
-    try setScope(of: &rule, call)
+    try setScope(of: &rule, replacing: state.quotas.rule(rule.name), call)
     try state.quotas.set(rule)
     return .none
   }
 
   /// Sets the mount, path and role that the rule applies to.
-  private static func setScope(of rule: inout some ScopedRule, _ call: Call) throws {
-    rule.role = try call[Fields.role] ?? ""
+  private static func setScope<Rule: ScopedRule>(of rule: inout Rule, replacing former: Rule?, _ call: Call) throws {
+    let role = try call[Fields.role]
+    rule.role = role ?? ""
     if rule.path.isEmpty {
       guard try call[Fields.inheritable] != false else {
         throw EngineError.invalid("all global quotas must be inheritable")
@@ -108,6 +109,8 @@ extension SystemEngine {
     rule.mount = mount.entry.requestPath
     rule.suffix = rest.withoutTrailingSlash
     rule.path = rule.mount + rule.suffix
+    // A new rate alone must not extend the rule to all roles of the mount.
+    if role == nil, let former, former.path == rule.path { rule.role = former.role }
     if !rule.role.isEmpty {
       guard rule.suffix.isEmpty else {
         throw EngineError.invalid(
@@ -135,7 +138,7 @@ extension SystemEngine {
     let maxLeases = try call[Fields.maxLeases] ?? 0
     guard maxLeases > 0 else { throw EngineError.invalid("'max_leases' is invalid") }
     var rule = LeaseCount(name: call.capture("name"), path: try call[Fields.path] ?? "", maxLeases: maxLeases)
-    try setScope(of: &rule, call)
+    try setScope(of: &rule, replacing: try call.active.state.leaseCounts.rule(rule.name)?.rule, call)
     try call.active.state.leaseCounts.set(rule)
     return .none
   }

@@ -14,6 +14,7 @@ struct AzureConfiguration: Sendable {
   var environment = ""
   /// Not used. Clients such as Terraform expect to read it as they wrote it.
   var clientID = ""
+  var account = AccountSettings()
 
   init() {}
 
@@ -27,14 +28,15 @@ struct AzureConfiguration: Sendable {
     self.resource = resource
     self.environment = environment
     self.clientID = clientID
+    account = AccountSettings(record)
   }
 
   /// The stored record and the response to a read.
   var fields: JSONObject {
-    [
+    account.added(to: [
       "client_id": .string(clientID), "environment": .string(environment), "resource": .string(resource),
       "tenant_id": .string(tenantID),
-    ]
+    ])
   }
 }
 
@@ -46,14 +48,15 @@ private enum Fields {
     "environment", "The cloud: AzurePublicCloud (default), AzureChinaCloud or AzureUSGovernmentCloud.")
   static let clientID = Field.string("client_id", "Ignored. The server verifies tokens without an account in Azure.")
   static let clientSecret = Field.string("client_secret", "Ignored.", secret: true)
-  static let all = [tenantID, resource, environment, clientID, clientSecret].map(\.description)
+  static let all =
+    [tenantID, resource, environment, clientID, clientSecret].map(\.description) + AccountSettings.fields
 }
 
 extension AzureMethod {
   static let configurationRoutes: [Route<AzureMethod>] = [
     Route(
       "config", fields: Fields.all, summary: "Configure the tenant whose identities can log in",
-      help: "A write changes only the fields that it contains.",
+      help: "A write changes only the fields that it contains, but resets the retry settings and root_password_ttl.",
       exists: { engine, _ in try engine.storage.get(AzureConfiguration.key) != nil },
       [
         .read: { engine, _ in
@@ -76,6 +79,7 @@ extension AzureMethod {
       if let value = try call[Fields.resource] { configuration.resource = value }
       if let value = try call[Fields.environment] { configuration.environment = value }
       if let value = try call[Fields.clientID] { configuration.clientID = value }
+      try configuration.account.update(from: call)
       if configuration.tenantID.isEmpty { throw EngineError.invalid("tenant_id is required") }
       if configuration.resource.isEmpty { throw EngineError.invalid("resource is required") }
       // The ID becomes a part of an address. Names such as "common" would admit all tenants.

@@ -12,8 +12,9 @@ struct SettingsConverter {
 
   func convert(into report: MigrationReport) throws {
     try vault.forEach(below: "sys/password_policy/") { name, value in
-      let text = try OpenedVault.json(value, name)["policy"]?.stringValue ?? ""
-      try state.passwordPolicies.put(name, text: text)
+      let record = try OpenedVault.json(value, name)
+      try state.passwordPolicies.put(
+        name, text: record["policy"]?.stringValue ?? "", entropySource: record["entropy_source"]?.stringValue ?? "")
       report.count("password policies")
     }
     try convertCORS()

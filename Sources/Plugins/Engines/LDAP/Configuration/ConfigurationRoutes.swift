@@ -50,8 +50,10 @@ extension LDAPMount {
 
   private func configure(_ call: Call) throws -> Reply {
     try storage.transaction { transaction in
-      var configuration = try transaction.get(Configuration.key).map { try Configuration($0) } ?? Configuration()
+      let stored = try transaction.get(Configuration.key).map { try Configuration($0) }
+      var configuration = stored ?? Configuration()
       try configuration.update(from: call)
+      configuration.setUserAttribute(try call[ConfigurationFields.userAttribute], before: stored)
       transaction.put(Configuration.key, configuration.bytes)
       // It belongs to the password before.
       if call.has(ConfigurationFields.bindPassword) { transaction.delete(BindAccount.pendingPasswordKey) }
@@ -126,6 +128,17 @@ extension Configuration {
     _ = try directory.connectionSettings()
     if directory.bindName.isEmpty { throw .invalid("binddn is required: the name of the account that sets passwords") }
     if directory.account == nil { throw .invalid("bindpass is required: the password of binddn") }
+  }
+
+  /// Unlike the auth method, the engine keeps the spelling, and the default depends on the schema.
+  fileprivate mutating func setUserAttribute(_ written: String?, before stored: Configuration?) {
+    let usual =
+      switch PasswordSchema(rawValue: directory.schema) {
+      case .activeDirectory: "userPrincipalName"
+      case .racf: "racfid"
+      case .openldap, nil: "cn"
+      }
+    directory.userAttribute = written ?? stored?.directory.userAttribute ?? usual
   }
 
   func passwordChanges(to password: SecretBytes) throws(EngineError) -> [AttributeChange] {

@@ -62,7 +62,7 @@ extension LDAPMount {
       if username.isEmpty { throw EngineError.invalid("username must not be empty") }
       throw EngineError.invalid("cannot update static account username")
     }
-    if let entry = try call[StaticFields.entry], entry != existing.entry {
+    if let entry = try call[StaticFields.entry], !entry.isEmpty, entry != existing.entry {
       throw EngineError.invalid("cannot update static account distinguished name (dn)")
     }
     if call.has(StaticFields.skipsImportRotation) {

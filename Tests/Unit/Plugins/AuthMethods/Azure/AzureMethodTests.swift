@@ -16,13 +16,20 @@ private let machine = "/subscriptions/S1/resourcegroups/Shop/providers/Microsoft
 
 @Suite struct AzureMethodTests {
   private let http: ScriptedHTTPClient
+  /// So many requests for the keys fail.
+  private let outages = Locked(0)
   private let mount: MountedFixture<AzureMethod>
 
   init() throws {
     let set: JSONObject = ["keys": [.object(try JSONWebKey.publicKey(try #require(key), id: "k", algorithm: .rs256))]]
     let text = JSONText(set).string
-    http = ScriptedHTTPClient { (request: OutboundRequest) throws(HTTPClientError) in
-      request.url == "https://login.test/\(tenant)/keys" ? .json(text) : .json("{}", status: 404)
+    http = ScriptedHTTPClient { [outages] (request: OutboundRequest) throws(HTTPClientError) in
+      let isAway = outages.withLock { count in
+        defer { count = max(0, count - 1) }
+        return count > 0
+      }
+      if isAway { return .json("{}", status: 503) }
+      return request.url == "https://login.test/\(tenant)/keys" ? .json(text) : .json("{}", status: 404)
     }
     mount = MountedFixture("auth/azure/", http: http) { context in
       AzureMethod(context: context) { environment, tenant in
@@ -56,6 +63,11 @@ private let machine = "/subscriptions/S1/resourcegroups/Shop/providers/Microsoft
     #expect(try mount.renew(grant).policies == ["shop"])
     try mount.call(.update, "role/web", ["bound_service_principal_ids": "p2"])
     #expect(throws: EngineError.self) { try mount.renew(grant) }
+  }
+
+  @Test func aLoginSurvivesAPassingFailureOfAzure() throws {
+    outages.withLock { $0 = 1 }
+    #expect(try login().grant != nil)
   }
 
   @Test func otherTokensAreRefusedWithoutARequest() throws {

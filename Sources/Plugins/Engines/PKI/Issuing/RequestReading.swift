@@ -59,7 +59,7 @@ extension LeafRequest {
       names.directoryNames = []
     }
     typealias Kind = DistinguishedName.AttributeType
-    if serialNumber.isEmpty, role.serialNumberSource == "json-csr" {
+    if serialNumber.isEmpty, role.serialNumberSource != "json" {
       serialNumber = request.subject.values(of: Kind.serialNumber).last ?? ""
     }
     if userIDs.isEmpty { userIDs = request.subject.values(of: Kind.userID) }

@@ -25,7 +25,7 @@ struct Role: Sendable, Equatable {
   var requiresCommonName = true
   var usesRequestCommonName = true
   var usesRequestNames = true
-  /// `json-csr` or `json`.
+  /// `json-csr` or `json`. Empty means the first.
   var serialNumberSource = "json-csr"
   /// Without a common name, serial number and user IDs, which belong to the request.
   var subject = Subject()

@@ -36,7 +36,7 @@ extension Role {
     if commonNameValidations.count > 1, commonNameValidations.contains("disabled") {
       throw .invalid("cn_validations value incorrect: cannot specify `disabled` along with `email` or `hostname`")
     }
-    guard ["json", "json-csr"].contains(serialNumberSource) else {
+    guard ["json", "json-csr", ""].contains(serialNumberSource) else {
       throw .invalid("unknown serial_number_source \(serialNumberSource)")
     }
     for text in allowedOtherNames where text != "*" {

@@ -112,7 +112,7 @@ struct TidyOptions: Sendable, Equatable {
       guard span >= .seconds(1) else { throw .invalid(bufferError(buffer.name, span.seconds)) }
       self[buffer] = span
     }
-    if let text = try call[Self.pauseField] {
+    if let text = try call[Self.pauseField].map({ $0.isEmpty ? TidyOptions().pause : $0 }) {
       guard let span = TimeSpan(api: text), span >= .zero else {
         throw .invalid("\(pauseError): \(Coercion.durationReason(text))")
       }

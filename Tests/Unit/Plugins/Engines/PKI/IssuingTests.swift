@@ -148,3 +148,14 @@ extension MountedPKI {
     #expect(answer.status == 400, "\(bytes)")
   }
 }
+
+@Test(arguments: [
+  ("config/crl", "expiry", "1h", "72h"), ("config/crl", "ocsp_expiry", "1h", ""),
+  ("config/crl", "auto_rebuild_grace_period", "1h", ""), ("config/crl", "delta_rebuild_interval", "1h", ""),
+  ("config/auto-tidy", "pause_duration", "1s", "0s"), ("roles/web", "serial_number_source", "json", ""),
+])
+func emptySettingsAreReadAsFromVault(path: String, field: String, before: String, after: String) throws {
+  let pki = MountedPKI()
+  for text in [before, ""] { #expect(try pki.write(path, JSONObject([(field, .string(text))])).status == 200) }
+  #expect(try pki.read(path)[field] == .string(after))
+}

@@ -10,9 +10,9 @@ struct ListSettings: Sendable, Equatable {
     let text: String
     let value: TimeSpan
 
-    /// Nil if the text is not a length of time.
+    /// Nil if the text is not a length of time. An empty one is zero.
     init?(_ text: String) {
-      guard let value = TimeSpan(api: text) else { return nil }
+      guard let value = text.isEmpty ? .zero : TimeSpan(api: text) else { return nil }
       self.text = text
       self.value = value
     }

@@ -52,6 +52,7 @@ extension ListSettings {
       return span
     }
     expiry = try span(Fields.expiry, expiry)
+    if expiry.text.isEmpty { expiry = ListSettings().expiry }
     gracePeriod = try span(Fields.grace, gracePeriod)
     deltaInterval = try span(Fields.interval, deltaInterval)
     ocspExpiry = try span(Fields.ocspExpiry, ocspExpiry)

@@ -73,7 +73,7 @@ extension AppRoleMethod {
         .list: { engine, call in try engine.listSecretIDs(call) },
       ]),
     Route(
-      "role/{role_name}/custom-secret-id", fields: creationFields + [AppRoleFields.secretID.description.asIdentifier],
+      "role/{role_name}/custom-secret-id", fields: creationFields + [AppRoleFields.secretID.description],
       summary: "Create a SecretID with a given value", otherPaths: { _, call in ["role/\(name(call))/secret-id"] },
       [.update: { engine, call in try engine.createCustomSecretID(call) }]),
     Route(

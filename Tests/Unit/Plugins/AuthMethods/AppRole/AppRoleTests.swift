@@ -359,7 +359,7 @@ struct AppRoleTests {
 
   /// The kernel trims the fields that a route marks.
   @Test(arguments: [
-    "custom-secret-id", "secret-id/lookup", "secret-id/destroy", "secret-id-accessor/lookup",
+    "secret-id/lookup", "secret-id/destroy", "secret-id-accessor/lookup",
     "secret-id-accessor/destroy",
   ])
   func secretIDsAndAccessorsAreTrimmedAsAtTheLogin(_ path: String) throws {

@@ -28,7 +28,10 @@ extension JWTMethod {
     {
       return try replaceClientSecret(SecretBytes(copying: Array(secret.utf8)), call)
     }
-    let settings = try Configuration(call)
+    var settings = try Configuration(call)
+    if !call.has(ConfigurationFields.hasNamespaceInState), let stored = try? configuration() {
+      settings.hasNamespaceInState = stored.settings.hasNamespaceInState
+    }
     let candidate = ActiveConfiguration(settings, index: 0, http: context.http, now: call.now)
     try candidate.check(now: call.now) { context.log("the provider's documents cannot be used", ["reason": $0]) }
     try storage.put(Self.configurationKey, settings.encoded)

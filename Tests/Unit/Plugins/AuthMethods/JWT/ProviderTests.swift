@@ -165,4 +165,10 @@ struct ProviderTests {
   @Test func theDefaultRoleIsReturnedInLowerCase() throws {
     #expect(try People(config: ["default_role": "People"]).mount.call(.read, "config")["default_role"] == "people")
   }
+
+  @Test func namespaceInStateOutlastsAWriteWithoutIt() throws {
+    let mount = try People(config: ["namespace_in_state": false]).mount
+    try mount.expect(try mount.call(.update, "config", ["jwks_url": .string(keysURL)]))
+    #expect(try mount.call(.read, "config")["namespace_in_state"] == false)
+  }
 }

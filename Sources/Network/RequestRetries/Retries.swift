@@ -12,6 +12,7 @@ package struct Retries: Sendable {
   private let firstPause: TimeSpan
   /// No attempt begins later than this after the first one.
   private var patience: TimeSpan
+  private var repeatsTimeouts = true
   package var random = RandomSource.system
   package var pause: @Sendable (TimeSpan) -> Void = { _ = ConditionLocked(()).wait(atMost: $0) { _ in Bool?.none } }
 
@@ -24,6 +25,13 @@ package struct Retries: Sendable {
     var changed = self
     changed.attempts = Int(min(repetitions, Self.mostRepetitions)) + 1
     if changed.attempts > attempts { changed.patience = max(patience, Self.longestPause) }
+    return changed
+  }
+
+  /// The policy for logins. Many of them can wait for one silent server, and each occupies a thread.
+  package var endingAtTimeout: Retries {
+    var changed = self
+    changed.repeatsTimeouts = false
     return changed
   }
 
@@ -59,7 +67,8 @@ package struct Retries: Sendable {
       let failed: Failure? =
         switch result {
         case .success(let response): failure(response)
-        case .failure(let error): (error as? HTTPClientError).flatMap { Failure($0) }
+        case .failure(let error):
+          (error as? HTTPClientError).flatMap { $0.kind == .timeout && !repeatsTimeouts ? nil : Failure($0) }
         }
       guard let failed, isIdempotent || failed == .notBegun else { return try result.get() }
       let requested = Self.requestedPause(try? result.get())

@@ -95,17 +95,17 @@ package final class RemoteDocument<Value: Sendable>: Sendable {
   private func fetch(now: Timestamp) throws -> Copy {
     let result: Result<Value, EngineError>
     var hasTimedOut = false
-    do {
+    do throws(HTTPClientError) {
       let response = try download()
       if response.status == 200 {
         result = read(response.body).mapError { unavailable($0.reason) }
       } else {
         result = .failure(unavailable("status \(response.status)"))
       }
-    } catch let silence as Silence {
-      hasTimedOut = true
-      result = .failure(unavailable(silence.cause.description))
-    } catch { result = .failure(unavailable("\(error)")) }
+    } catch {
+      hasTimedOut = error.kind == .timeout
+      result = .failure(unavailable(error.description))
+    }
     return try state.withLock { state in
       state.version += 1
       switch result {
@@ -122,20 +122,12 @@ package final class RemoteDocument<Value: Sendable>: Sendable {
     }
   }
 
-  /// A timeout. The request is not repeated, because other logins wait for its end.
-  private struct Silence: Error { let cause: HTTPClientError }
-
-  private func download() throws -> OutboundResponse {
+  private func download() throws(HTTPClientError) -> OutboundResponse {
     // The API server of Kubernetes offers its keys only as the second type.
     let types = "application/json, application/jwk-set+json, */*"
     var request = location.request("GET", location.url, headers: [(name: "Accept", value: types)])
     request.maxRedirects = 5
-    return try Retries.brief.send {
-      do throws(HTTPClientError) { return try http.send(request) } catch {
-        if error.kind == .timeout { throw Silence(cause: error) }
-        throw error
-      }
-    }
+    return try Retries.brief.endingAtTimeout.send(request, with: http)
   }
 
   private func unavailable(_ reason: String) -> EngineError {

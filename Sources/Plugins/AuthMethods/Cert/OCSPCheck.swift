@@ -1,6 +1,7 @@
 internal import Cryptography
 internal import HTTPClientAPI
 internal import Primitives
+internal import RequestRetries
 internal import X509
 
 /// OCSP responses that are still valid, by responder and certificate. Each role has its own, since roles trust
@@ -74,7 +75,7 @@ extension CertMethod {
     return chain?.count == 2
   }
 
-  private struct OCSPFailure: Error { let description: String }
+  private struct OCSPFailure: Error, CustomStringConvertible { let description: String }
 
   private func ask(
     _ server: String, _ certificate: Certificate, _ issuer: Certificate, _ role: CertRole, _ now: Timestamp,
@@ -90,34 +91,29 @@ extension CertMethod {
       body: body)
     request.limits.connect = .seconds(5)
     request.limits.responseBytes = 1 << 20
-    var problem = "the OCSP responders did not answer in time"
-    for _ in 0...role.ocsp.maxRetries {
-      let time = WallClock.monotonicNanoseconds()
-      if time >= deadline { break }
-      request.limits.total = TimeSpan(nanoseconds: Int64(clamping: deadline - time))
-      let response: OutboundResponse
-      do throws(HTTPClientError) { response = try context.http.send(request) } catch {
-        problem = "OCSP responder \(server): \(error)"
-        continue
+    let response: OutboundResponse
+    do {
+      response = try Retries.brief.repeating(atMost: role.ocsp.maxRetries).send {
+        let time = WallClock.monotonicNanoseconds()
+        if time >= deadline { throw OCSPFailure(description: "no time is left") }
+        request.limits.total = TimeSpan(nanoseconds: Int64(clamping: deadline - time))
+        return try context.http.send(request)
       }
-      guard response.status == 200 else {
-        problem = "OCSP responder \(server) answered with status \(response.status)"
-        if response.status < 500 { break }
-        continue
-      }
-      do throws(MalformedStructure) {
-        let checked = try OCSPResponse(
-          der: response.body, for: certificate, issuer: issuer, responders: role.ocsp.authorities, at: now)
-        if role.ocsp.maxAge > .zero, checked.thisUpdate < now - role.ocsp.maxAge {
-          return .failure(OCSPFailure(description: "the OCSP response is older than ocsp_this_update_max_age"))
-        }
-        if let until = checked.nextUpdate, checked.status != .unknown {
-          let limit = role.ocsp.maxAge > .zero ? min(until, checked.thisUpdate + role.ocsp.maxAge) : until
-          role.ocspStatuses.store(checked.status, key, until: limit, capacity: capacity)
-        }
-        return .success(checked.status)
-      } catch { return .failure(OCSPFailure(description: error.description)) }
+    } catch { return .failure(OCSPFailure(description: "OCSP responder \(server): \(error)")) }
+    guard response.status == 200 else {
+      return .failure(OCSPFailure(description: "OCSP responder \(server) answered with status \(response.status)"))
     }
-    return .failure(OCSPFailure(description: problem))
+    do throws(MalformedStructure) {
+      let checked = try OCSPResponse(
+        der: response.body, for: certificate, issuer: issuer, responders: role.ocsp.authorities, at: now)
+      if role.ocsp.maxAge > .zero, checked.thisUpdate < now - role.ocsp.maxAge {
+        return .failure(OCSPFailure(description: "the OCSP response is older than ocsp_this_update_max_age"))
+      }
+      if let until = checked.nextUpdate, checked.status != .unknown {
+        let limit = role.ocsp.maxAge > .zero ? min(until, checked.thisUpdate + role.ocsp.maxAge) : until
+        role.ocspStatuses.store(checked.status, key, until: limit, capacity: capacity)
+      }
+      return .success(checked.status)
+    } catch { return .failure(OCSPFailure(description: error.description)) }
   }
 }

@@ -18,7 +18,7 @@ struct OCSPSettings: Sendable {
   private static let maxAge = Field.duration(
     "ocsp_this_update_max_age", "Refuse responses that are older than this. 0 means no limit.")
   private static let maxRetries = Field.int(
-    "ocsp_max_retries", "How often to ask a responder again that does not answer. 4 by default.")
+    "ocsp_max_retries", "How often to ask a responder again that does not answer, up to 10 times. 4 by default.")
 
   static let fields = [
     enabled.description, authorities.description, servers.description, failOpen.description, queryAll.description,

@@ -115,7 +115,9 @@ extension CertMethod {
 
   private func fetch(_ url: String, _ now: Timestamp) throws -> StoredRevocationList {
     let response: OutboundResponse
-    do { response = try Retries.brief.send { try context.http.send(OutboundRequest("GET", url)) } } catch {
+    do throws(HTTPClientError) {
+      response = try Retries.brief.send(OutboundRequest("GET", url), with: context.http)
+    } catch {
       throw EngineError.invalid("error fetching CRL from \(url): \(error)")
     }
     guard response.status == 200 else {

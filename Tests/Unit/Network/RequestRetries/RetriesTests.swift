@@ -55,6 +55,13 @@ private struct BreakingClient: HTTPClient {
     #expect(pauses.withLock { $0 } == expected)
   }
 
+  @Test(arguments: [(HTTPClientError.Kind.timeout, 0), (.interrupted, 4)])
+  func aPolicyCanEndAtATimeout(kind: HTTPClientError.Kind, repetitions: Int) {
+    let error = HTTPClientError(kind, "")
+    #expect(throws: error) { try retries.endingAtTimeout.send { throw error } }
+    #expect(pauses.withLock { $0.count } == repetitions)
+  }
+
   @Test func aBrokenDownloadGivesEachByteOnce() throws {
     var received: [UInt8] = []
     let receive: (ArraySlice<UInt8>) -> Bool = { bytes in

@@ -82,7 +82,7 @@ struct ForgeClient {
       request.headers.append(("Authorization", "Bearer " + token.withBytes { String(decoding: $0, as: UTF8.self) }))
     }
     let response: OutboundResponse
-    do { response = try Retries.brief.send { try http.send(request) } } catch {
+    do throws(HTTPClientError) { response = try Retries.brief.endingAtTimeout.send(request, with: http) } catch {
       throw ForgeError(description: "GET \(request.url): \(error)")
     }
     guard response.status == 200 else {

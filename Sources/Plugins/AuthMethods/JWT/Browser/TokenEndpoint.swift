@@ -68,7 +68,7 @@ struct TokenEndpoint {
   func beginDeviceLogin(scope: String) throws(Failure) -> JSONObject {
     // Dex reads the client only from the form, and complains about its absence only when the user has logged in.
     try send(discovery.deviceEndpoint, [("client_id", clientID), ("scope", scope)], prefersForm: true) { request in
-      try Retries.brief.send { try provider.http.send(request) }
+      try Retries.brief.endingAtTimeout.send(request, with: provider.http)
     }
   }
 
@@ -136,7 +136,7 @@ struct TokenEndpoint {
     let request = provider.location.request(
       "GET", discovery.userInfoEndpoint,
       headers: [(name: "Accept", value: "application/json"), (name: "Authorization", value: "Bearer " + accessToken)])
-    guard let response = try? Retries.brief.send({ try provider.http.send(request) }), response.status == 200,
+    guard let response = try? Retries.brief.endingAtTimeout.send(request, with: provider.http), response.status == 200,
       let claims = (try? JSONParser.parse(response.body))?.objectValue, claims["sub"]?.stringValue == subject
     else { return nil }
     return claims

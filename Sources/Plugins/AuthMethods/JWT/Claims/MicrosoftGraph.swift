@@ -57,7 +57,9 @@ struct MicrosoftGraph {
         (name: "Content-Type", value: "application/json"),
       ], body: Array(#"{"securityEnabledOnly":false}"#.utf8))
     let response: OutboundResponse?
-    do { response = try Blocking.callOut { try Retries.brief.send { try provider.http.send(request) } } } catch {
+    do {
+      response = try Blocking.callOut { try Retries.brief.endingAtTimeout.send(request, with: provider.http) }
+    } catch {
       throw Self.failure("\(error)")
     }
     guard let response else { throw Self.failure(EngineError.tooManyWaiting.description) }

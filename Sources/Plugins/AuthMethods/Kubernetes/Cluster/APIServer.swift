@@ -37,8 +37,8 @@ struct APIServer: Sendable {
     request.limits.connect = .seconds(5)
     request.limits.total = .seconds(10)
     request.limits.responseBytes = 1 << 20
-    do {
-      let response = try Retries.brief.send { try http.send(request) }
+    do throws(HTTPClientError) {
+      let response = try Retries.brief.endingAtTimeout.send(request, with: http)
       if !response.isSuccess {
         log(
           "the Kubernetes API server refused a request",
@@ -46,8 +46,8 @@ struct APIServer: Sendable {
       }
       return response
     } catch {
-      log("the Kubernetes API server did not respond", ["host": host, "error": "\(error)"])
-      throw EngineError(status: 502, messages: [Self.explanation((error as? HTTPClientError)?.kind ?? .interrupted)])
+      log("the Kubernetes API server did not respond", ["host": host, "error": error.description])
+      throw EngineError(status: 502, messages: [Self.explanation(error.kind)])
     }
   }
 

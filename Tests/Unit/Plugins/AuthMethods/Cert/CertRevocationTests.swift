@@ -146,6 +146,15 @@ struct OCSPTests {
     #expect(try cert.login("db").grant != nil)
   }
 
+  @Test func aResponderThatThrottlesIsAskedAgain() throws {
+    let http = ScriptedHTTPClient { (_: OutboundRequest) throws(HTTPClientError) in OutboundResponse(status: 429) }
+    let cert = try CertFixture(http: http)
+    try cert.folder.issue("web", "/CN=web", by: "ca", ["authorityInfoAccess=OCSP;URI:http://ocsp.example/"])
+    try cert.role("shop", "ca", ["ocsp_enabled": true, "ocsp_max_retries": 1])
+    #expect(try cert.login("web").error.hasSuffix("status 429"))
+    #expect(http.requests.count == 2)
+  }
+
   @Test func aPinnedCertificateIsCheckedToo() throws {
     let cert = try mount()
     try cert.role("web", "web", ["ocsp_enabled": true])

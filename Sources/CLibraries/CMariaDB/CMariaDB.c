@@ -98,13 +98,12 @@ static void set_options(MYSQL *connection, const struct coffer_mariadb_server *s
       connection, MARIADB_OPT_RESTRICTED_AUTH,
       "mysql_native_password,caching_sha2_password,sha256_password,client_ed25519,parsec");
   }
-  // Certificates are verified before: the fingerprint belongs to a verified one. Versions from 3.4 would use TLS and
+  // Certificates are verified before: the fingerprints belong to verified ones. Versions from 3.4 would use TLS and
   // verify by default, with other rules than before.
   lib.mysql_options(connection, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &no);
   lib.mysql_options(connection, MYSQL_OPT_SSL_ENFORCE, server->uses_tls ? &yes : &no);
   if (!server->uses_tls) return;
-  if (server->fingerprint) lib.mysql_options(connection, MARIADB_OPT_TLS_PEER_FP, server->fingerprint);
-  if (server->fingerprints) lib.mysql_options(connection, MARIADB_OPT_TLS_PEER_FP_LIST, server->fingerprints);
+  if (server->fingerprint) lib.mysql_options(connection, MARIADB_OPT_TLS_PEER_FP_LIST, server->fingerprint);
   if (server->certificate) lib.mysql_options(connection, MYSQL_OPT_SSL_CERT, server->certificate);
   if (server->key) lib.mysql_options(connection, MYSQL_OPT_SSL_KEY, server->key);
 }

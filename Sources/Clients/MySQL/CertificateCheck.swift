@@ -3,7 +3,7 @@ internal import Cryptography
 internal import Primitives
 internal import SocketStream
 
-/// Verifies a server's certificate before libmariadb connects, which then accepts only this certificate.
+/// Verifies a server's certificate before libmariadb connects, which then accepts only verified ones.
 ///
 /// libmariadb cannot look for another name than the host's, and its versions differ in what they verify. Some accept a
 /// certificate without a known authority.

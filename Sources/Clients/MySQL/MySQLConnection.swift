@@ -19,23 +19,44 @@ package final class MySQLConnection: @unchecked Sendable {
   package init(_ server: MySQLServer, timeout: TimeSpan) throws(MySQLError) {
     try MariaDBLibrary.load()
     let end = Self.end(after: timeout)
-    var fingerprint: String?
     var identity: MemoryFile?
+    var verified: TLSClientSettings?
     if case .tls(let settings) = server.encryption {
-      if !settings.skipsVerification {
-        fingerprint = try CertificateCheck.fingerprint(of: server, settings, until: end)
-      }
-      if let contents = settings.certificateAndKey {
-        identity = MemoryFile(contents)
-        if identity == nil { throw MySQLError(.usage, "cannot create a file in memory for a certificate") }
-      }
+      if !settings.skipsVerification { verified = settings }
+      if let contents = settings.certificateAndKey { identity = try Self.file(contents) }
     }
-    defer { withExtendedLifetime(identity) {} }
-    guard let handle = Self.connect(server, fingerprint, identity?.path, until: end) else {
-      throw MySQLError(.connection, "out of memory")
+    var search = CertificateSearch()
+    while true {
+      var fingerprints: MemoryFile?
+      if let verified {
+        try search.verifyMore { () throws(MySQLError) in
+          try CertificateCheck.fingerprint(of: server, verified, until: end)
+        }
+        fingerprints = try Self.file(SecretBytes(copying: search.fingerprints.map { $0 + "\n" }.joined().utf8))
+      }
+      defer { withExtendedLifetime((identity, fingerprints)) {} }
+      guard let handle = Self.connect(server, fingerprints?.path, identity?.path, until: end) else {
+        throw MySQLError(.connection, "out of memory")
+      }
+      let code = coffer_mariadb_error_code(handle)
+      if code == 0 {
+        self.handle = handle
+        return
+      }
+      let error = MySQLError(of: handle, until: end)
+      coffer_mariadb_close(handle)
+      guard verified != nil, code == Self.tlsFailure, search.mayFindMore else { throw error }
     }
-    self.handle = handle
-    if coffer_mariadb_error_code(handle) != 0 { throw MySQLError(of: handle, until: end) }
+  }
+
+  /// `CR_SSL_CONNECTION_ERROR`. The library reports an unknown certificate so, before it sends the login.
+  private static let tlsFailure: UInt32 = 2026
+
+  private static func file(_ contents: SecretBytes) throws(MySQLError) -> MemoryFile {
+    guard let file = MemoryFile(contents) else {
+      throw MySQLError(.usage, "cannot create a file in memory for a certificate")
+    }
+    return file
   }
 
   deinit { coffer_mariadb_close(handle) }
@@ -45,7 +66,7 @@ package final class MySQLConnection: @unchecked Sendable {
   }
 
   private static func connect(
-    _ server: MySQLServer, _ fingerprint: String?, _ identity: String?, until end: UInt64
+    _ server: MySQLServer, _ fingerprints: String?, _ identity: String?, until end: UInt64
   ) -> OpaquePointer? {
     var texts = CTexts()
     defer { texts.free() }
@@ -62,7 +83,7 @@ package final class MySQLConnection: @unchecked Sendable {
     settings.charset = server.charset.isEmpty ? nil : texts.copy(server.charset)
     settings.allows_cleartext_password = server.allowsCleartextPassword ? 1 : 0
     if case .tls = server.encryption { settings.uses_tls = 1 }
-    settings.fingerprint = fingerprint.map { texts.copy($0) }
+    settings.fingerprint = fingerprints.map { texts.copy($0) }
     settings.certificate = identity.map { texts.copy($0) }
     settings.key = settings.certificate
     return coffer_mariadb_connect(&settings, end)

@@ -23,11 +23,9 @@ struct coffer_mariadb_server {
   const char *charset;
   int allows_cleartext_password;
   int uses_tls;
-  /// The certificate that the server must have, as hexadecimal digits of its SHA-256 or SHA-1 hash. NULL for any.
-  const char *fingerprint;
   /// The path of a file with the certificates that the server may have: on each line the hexadecimal digits of a SHA-256
   /// or SHA-1 hash. NULL for any.
-  const char *fingerprints;
+  const char *fingerprint;
   /// Paths of the client's certificate and key.
   const char *certificate;
   const char *key;

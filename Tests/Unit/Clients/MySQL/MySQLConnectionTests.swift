@@ -50,4 +50,31 @@ import Testing
       #expect(error.description == "Too many")
     }
   }
+
+  @Test(arguments: 1...8) func serversThatTakeTurnsAreFound(_ count: Int) throws {
+    var connections = 0
+    func next() -> String {
+      connections += 1
+      return String(connections % count)
+    }
+    var search = CertificateSearch()
+    var isConnected = false
+    while !isConnected, search.mayFindMore {
+      try search.verifyMore { () throws(MySQLError) in next() }
+      isConnected = search.fingerprints.contains(next())
+    }
+    #expect(isConnected)
+  }
+
+  @Test func theSearchEndsIfThereIsOnlyOneCertificate() throws {
+    var search = CertificateSearch()
+    var connections = 0
+    while search.mayFindMore {
+      try search.verifyMore { () throws(MySQLError) in
+        connections += 1
+        return "a"
+      }
+    }
+    #expect(connections == 7 && search.fingerprints == ["a"])
+  }
 }

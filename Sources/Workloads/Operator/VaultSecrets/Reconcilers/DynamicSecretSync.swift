@@ -140,8 +140,9 @@ struct DynamicSecretSync {
   /// renewal is repeated for as long as the lease lasts.
   private func endsLease(_ failure: ServerError) -> Bool {
     switch failure {
-    case .unrecognized, .refused(429, _): lease.time + .seconds(lease.duration) <= attempt.now
-    case .refused, .absent: true
+    case .unrecognized, .absent, .refused(404, _), .refused(429, _):
+      lease.time + .seconds(lease.duration) <= attempt.now
+    case .refused: true
     case .configuration, .login, .unavailable: false
     }
   }

@@ -123,12 +123,13 @@ import VaultSecrets
     #expect(team.restart("web") == nil)
   }
 
-  @Test func aProxyThatRefusesARenewalReplacesNoLogin() throws {
+  @Test(arguments: [ServerError.unrecognized(status: 404, ""), .refused(status: 404, ""), .refused(status: 429, "")])
+  func aProxyThatRefusesARenewalReplacesNoLogin(error: ServerError) throws {
     let team = try SimulatedTeam(leaseDuration: 600)
     try create(team)
     team.simulation.run(.seconds(5))
     let username = try #require(team.field("database", "username"))
-    team.vault.proxy = { $0.path == "sys/leases/renew" ? .failure(.unrecognized(status: 404, "Code: 404")) : nil }
+    team.vault.proxy = { $0.path == "sys/leases/renew" ? .failure(error) : nil }
     team.simulation.run(.seconds(550))
     #expect(team.field("database", "username") == username)
     // The lease ends, whatever the proxy says.

@@ -1,3 +1,4 @@
+internal import Agent
 internal import Client
 internal import CommandFramework
 internal import JSONText
@@ -47,7 +48,7 @@ struct CheckCommand: Command {
     do throws(APIError) {
       let check = ManifestCheck(
         manifests, operatorNamespace: call[Self.operatorNamespace],
-        agentFunctions: nil)
+        agentFunctions: StringSet(AgentTemplates.functionNames))
       objects = try check.run { (path, body) throws(APIError) in
         guard let data = try client.post(path, body)?.data, data["admitted"]?.boolValue != nil else {
           throw .malformed("the response is not one of the server")

@@ -41,9 +41,9 @@ struct NeedsReader {
 
   private let cluster: ManifestCluster
   private let settings: VaultSecretsSettings
-  private let agentFunctions: StringSet?
+  private let agentFunctions: StringSet
 
-  init(_ objects: [KubernetesObject], operatorNamespace: String, agentFunctions: StringSet?) {
+  init(_ objects: [KubernetesObject], operatorNamespace: String, agentFunctions: StringSet) {
     self.agentFunctions = agentFunctions
     cluster = ManifestCluster(objects)
     // Nothing is delivered, so the key is never used.
@@ -136,7 +136,7 @@ struct NeedsReader {
 
   private func findings(_ template: PodTemplate) -> [ManifestFinding] {
     let subject = "the template \(template.name)"
-    let unknown = template.functions.sorted().filter { agentFunctions?.contains($0) == false }
+    let unknown = template.functions.sorted().filter { !agentFunctions.contains($0) }
     let mistakes = [template.mistake].compactMap(\.self) + unknown.map { "function \"\($0)\" not defined" }
     return mistakes.map { ManifestFinding(.failed, "the agent will refuse \(subject): \($0)") }
       + [template.gap].compactMap(\.self).map { ManifestFinding(.skipped, "\(subject) \($0)") }

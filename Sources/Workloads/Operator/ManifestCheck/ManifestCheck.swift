@@ -48,8 +48,8 @@ package struct ManifestCheck {
 
   /// - Parameters:
   ///   - operatorNamespace: where the operator runs. It holds the default VaultAuth.
-  ///   - agentFunctions: the functions that templates of the agent can call; nil to accept all.
-  package init(_ manifests: Manifests, operatorNamespace: String, agentFunctions: StringSet?) {
+  ///   - agentFunctions: the functions that templates of the agent can call.
+  package init(_ manifests: Manifests, operatorNamespace: String, agentFunctions: StringSet) {
     self.manifests = manifests
     reader = NeedsReader(manifests.objects, operatorNamespace: operatorNamespace, agentFunctions: agentFunctions)
   }

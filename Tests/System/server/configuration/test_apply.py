@@ -152,7 +152,8 @@ def test_the_first_logins_of_two_applications_create_the_same_roles_at_once(admi
     admin.run("config apply roles", says=["Success!"], variables={"PASSWORD": "first"})
     admin.run("config plan roles", says=["No changes."])
     for _ in range(3):
-        postgresql.query("DROP ROLE IF EXISTS billing_role, ledger_role")
+        for role in postgresql.query("SELECT rolname FROM pg_roles WHERE rolname ~ '^(billing|ledger)_role'"):
+            postgresql.query(f'DROP OWNED BY "{role}"; DROP ROLE "{role}"')
         with concurrent.futures.ThreadPoolExecutor(8) as pool:
             users = list(pool.map(admin.read, ["postgres/creds/billing", "postgres/creds/ledger"] * 4))
         members = postgresql.query(

@@ -19,6 +19,7 @@ struct WorkloadWarnings {
       try request.checkSettings()
       return try account(pod, request) + wrappedSecrets(annotations, request)
         + IneffectiveLimits.warnings(annotations, request.placement)
+        + (annotations.text("agent-configmap").isEmpty ? request.configuration.login.warnings : [])
     } catch {
       return ["The pods will be refused: \(error)"]
     }

@@ -26,6 +26,8 @@ import Testing
     }
     #expect(try warnings([:], account: "default") == [])
     #expect(try warnings(["agent-inject": "true", "auth-type": "cert"], account: "default") == [])
+    let cloud = try warnings(["agent-inject": "true", "role": "a", "auth-type": "aws"])
+    #expect(cloud.first?.contains("has no login with") == true)
   }
 
   @Test func warnsAboutPodsThatWillBeRefused() throws {

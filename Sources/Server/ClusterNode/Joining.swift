@@ -38,6 +38,7 @@ extension ClusterNode {
 
   package func join(_ target: JoinTarget) throws(EngineError) {
     if isRemoved { throw Self.removal }
+    try requireClustering()
     let (_, answer) = try challenge(target)
     guard let configuration = (answer["seal_configuration"]?.stringValue).flatMap({ try? Base64.decode($0) }) else {
       throw .challengeFailed

@@ -38,10 +38,14 @@ extension ClusterNode {
     guard waitForStatus({ $0.isLeading }) else { throw Self.refused("this node does not lead its cluster yet") }
   }
 
+  func requireClustering() throws(EngineError) {
+    if settings.staysAlone { throw .invalid("the node's configuration has \"disable_clustering\"") }
+  }
+
   /// The caller must hold `membership`.
   private func openLinks() throws -> Links {
     if let connected { return connected }
-    if settings.staysAlone { throw EngineError.invalid("the configuration has \"disable_clustering\"") }
+    try requireClustering()
     try RemovalMarker.makeFolder(settings.folder)
     let identity = try NodeIdentity(folder: settings.folder, random: random)
     let network = PeerNetwork(

@@ -75,13 +75,14 @@ struct MigrateKubernetesCommand: Command {
       throw .local("Nothing was written: \(error)")
     }
     migration.omit(delivery.omissions(migration.items, objects))
-    // A cluster has the values that its workloads use. A file may still need a program that fills them in.
-    if call.arguments.count > 1, !call[asIs],
-      let found = migration.items.lazy.flatMap(\.secrets).compactMap(\.unfinishedValue).first
-    {
-      throw .local(
-        "Nothing was written: \(found). Read the Secret from the cluster, leave it out with -skip, or use -as-is if "
-          + "this is its real value")
+    for found in migration.items.flatMap(\.secrets).compactMap(\.unfinishedValue) {
+      // A cluster has the values that its workloads use. A file may still need a program that fills them in.
+      guard call.arguments.count == 1 || call[asIs] else {
+        throw .local(
+          "Nothing was written: \(found). Read the Secret from the cluster, leave it out with -skip, or use -as-is if "
+            + "this is its real value")
+      }
+      call.environment.writeErrorBytes(Array("Note: \(found). It is taken as it is.\n".utf8))
     }
 
     var report = SecretMigrationReport(migration: migration, root: root)

@@ -28,7 +28,7 @@ package struct LabelSelector: Sendable, Equatable {
   /// - Throws: for anything unknown in the text. To ignore it could match more objects than intended.
   package init(_ text: String) throws(Invalid) {
     // JSON is YAML, too.
-    guard let selector = (try? YAMLReader.read(Array(text.utf8)))?.objectValue else { throw Invalid() }
+    guard let selector = (try? YAMLReader.readLiterally(Array(text.utf8)))?.value.objectValue else { throw Invalid() }
     for member in selector.members {
       switch member.name {
       case "matchLabels":

@@ -31,4 +31,9 @@ struct LabelSelectorTests {
     "", "matchLabels:", "matchLabels:\nteam: core", "matchLabels:\n  team: core\nmatchExpressions:\n  - key: x",
     "matchLabels:\n  - team", "matchLabels:\n  team: {a: b}",
   ]) func isRefused(text: String) { #expect(throws: LabelSelector.Invalid.self) { try LabelSelector(text) } }
+
+  @Test func keepsTheSpellingAndDropsNoRequirement() throws {
+    #expect(try LabelSelector("matchLabels: {y: 007}").matches(["y": "007"]))
+    #expect(throws: LabelSelector.Invalid.self) { try LabelSelector("matchLabels: {a: b}\nmatchLabels: {}") }
+  }
 }

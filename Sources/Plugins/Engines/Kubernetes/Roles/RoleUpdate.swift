@@ -82,7 +82,7 @@ extension RoleRecord {
   /// The list `rules` of a Role.
   func rules() throws(EngineError) -> JSONValue {
     // JSON is YAML, too.
-    guard let rules = (try? YAMLReader.read(Array(generatedRules.utf8)))?["rules"],
+    guard let rules = (try? YAMLReader.readLiterally(Array(generatedRules.utf8)))?.value["rules"],
       rules.arrayValue?.allSatisfy(Self.isRule) == true
     else { throw .invalid("failed to parse 'generated_role_rules' as an object with a list of rules") }
     return rules

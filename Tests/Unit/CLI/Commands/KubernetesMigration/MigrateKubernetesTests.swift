@@ -71,6 +71,7 @@ import Testing
   @Test func storesAPlaceholderOnRequest() {
     fixture.files["a.yaml"] = Array((head + "stringData: {password: '${X}'}").utf8)
     expectImport(of: "${X}", ["-as-is"])
+    #expect(fixture.errors == "Note: in the Secret shop/db, password is a placeholder. It is taken as it is.\n")
   }
 
   @Test(arguments: [

@@ -1,6 +1,7 @@
 """Good and broken certificate chains from the PKI engine."""
 
 import dataclasses
+import functools
 import subprocess
 import tempfile
 import time
@@ -57,12 +58,15 @@ class Authority:
         api.write(f"{mount}/roles/client", **role, server_flag=False, key_usage=["DigitalSignature"])
         # Most chains share these, because large RSA keys take long to generate.
         self.leaf, self.leaf_key = self.issue(NAME)
-        self.leaf_with_names, _ = self.issue(
+
+    @functools.cached_property
+    def leaf_with_names(self):
+        return self.issue(
             "a.shop.example",
             alt_names="b.shop.example,xn--kche-0ra.example",
             ip_sans="10.0.0.1,::1",
             uri_sans="spiffe://shop.example/web",
-        )
+        )[0]
 
     def issue(self, name, role="server", **fields):
         issued = self.api.write(f"{self.mount}/issue/{role}", common_name=name, **fields)

@@ -31,7 +31,7 @@ enum CSVReader {
       if at < bytes.count && bytes[at] == carriageReturn { at += 1 }
       if at < bytes.count && bytes[at] == lineFeed { at += 1 }
       line += 1
-      if row.values.contains(where: { !$0.isEmpty }) { rows.append(row) }
+      if row.values.contains(where: { !$0.trimmingWhitespace().isEmpty }) { rows.append(row) }
     }
     return rows
   }

@@ -48,7 +48,7 @@ import Testing
   @Test(arguments: [
     "Title;Password\r\nShop;\"p,;1\"\r\n;\r\n", "Title\tPassword\nShop\tp,;1",
     "sep=;\n\"Title\";\"Password\"\nShop;\"p,;1\"",
-    "name|password|notes\nShop|p,;1",
+    "name|password|notes\n  \nShop|p,;1",
   ])
   func readsWhatSpreadsheetsSave(text: String) throws {
     #expect(try PasswordTable.read(text).items == [PasswordExport.Item(name: "Shop", fields: ["password": "p,;1"])])

@@ -342,7 +342,7 @@ def other_systems():
         put(path, body)
         # Vault cannot write the virtual hosts of a role to its audit log, so it refuses to show them.
         if "vhosts" in body: continue
-        # The new server never calls Azure's API, so it lacks the settings for that.
+        # The new server never calls Azure's API, so the settings for that are not converted.
         ask(f"other systems: {path}", "GET", path, drop=["max_retries", "max_retry_delay", "retry_delay", "root_password_ttl"] if path == "auth/azure/config" else [])
 
 def identity():

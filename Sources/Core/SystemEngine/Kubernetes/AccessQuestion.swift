@@ -12,6 +12,8 @@ struct AccessQuestion {
   private let fields: [String]
   /// The path is one of a template, which can leave out `data/`.
   private let isInTemplate: Bool
+  /// Of a secret in version 2 of the KV engine; 0 for the latest.
+  private let version: Int64
 
   init(_ value: JSONValue) throws(EngineError) {
     let name = value["operation"]?.stringValue ?? "read"
@@ -24,6 +26,7 @@ struct AccessQuestion {
     if path.isEmpty { throw .invalid("a request has no path") }
     fields = value["fields"]?.arrayValue?.compactMap(\.stringValue) ?? []
     isInTemplate = value["template"] == true
+    version = value["version"]?.int64Value ?? 0
   }
 
   /// Whether something exists is told only if the role may read it. Otherwise the question would find out what exists
@@ -35,22 +38,27 @@ struct AccessQuestion {
     let request = rights.request(access)
     let isAllowed = policies.allows(request)
     var answer: JSONObject = ["path": .string(path), "allowed": .bool(isAllowed), "missing_rule": ""]
+    // No rule helps a path that does not fit its mount.
+    let mount = state.mounts.resolve(path + (operation == .list ? "/" : ""))?.mount
+    answer["mount"] = .string(mount?.entry.requestPath ?? "")
+    answer["kv_version"] = mount?.isVersionedKV == true ? 2 : mount?.entry.type == "kv" ? 1 : 0
     guard isAllowed else {
       answer["missing_rule"] = .string(policies.plainRule(for: request) ?? "")
       return answer
     }
-    let presence = try SecretPresence(operation, path, state, call)
+    let presence = try SecretPresence(operation, path, version: version, state, call)
     answer["exists"] = presence.exists.map { .bool($0) } ?? JSONValue.null
     answer["missing_fields"] = .strings(presence.exists == true ? fields.filter { !presence.has($0) } : [])
     return answer
   }
 
-  /// Agents add `data/` where version 2 of the KV engine needs it.
+  /// Agents add `data/` or `metadata/` where version 2 of the KV engine needs it.
   private func completePath(_ state: ActiveState) -> String {
-    guard isInTemplate, let (mount, rest) = state.mounts.resolve(path), mount.isVersionedKV,
-      !["data", "metadata", "subkeys"].contains(where: { rest == $0 || rest.hasPrefix($0 + "/") })
+    let areas = operation == .list ? ["metadata"] : ["data", "metadata", "subkeys"]
+    guard isInTemplate, let (mount, rest) = state.mounts.resolve(path + "/"), mount.isVersionedKV,
+      !areas.contains(where: { rest.hasPrefix($0 + "/") })
     else { return path }
-    return "\(mount.entry.requestPath)data/\(rest)"
+    return String("\(mount.entry.requestPath)\(areas[0])/\(rest)".dropLast())
   }
 }
 
@@ -69,13 +77,14 @@ private struct SecretPresence {
     "creds": "roles", "static-creds": "static-roles", "issue": "roles", "sign": "roles",
   ]
 
-  init(_ operation: EngineAPI.Operation, _ path: String, _ state: ActiveState, _ call: Call) throws {
+  init(_ operation: EngineAPI.Operation, _ path: String, version: Int64, _ state: ActiveState, _ call: Call) throws {
     guard let (mount, rest) = state.mounts.resolve(path + (operation == .list ? "/" : "")) else {
       exists = false
       return
     }
     if mount.entry.type == "kv", operation != .update {
-      let found = try state.ask(operation, path + (operation == .list ? "/" : ""), for: call)
+      let fields: JSONObject = mount.isVersionedKV && version > 0 ? ["version": .int(version)] : [:]
+      let found = try state.ask(operation, path + (operation == .list ? "/" : ""), fields, for: call)
       data = mount.isVersionedKV && operation == .read && rest.hasPrefix("data/") ? found?["data"]?.objectValue : found
       exists = data != nil
       return

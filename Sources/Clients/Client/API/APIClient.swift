@@ -86,6 +86,7 @@ package struct APIClient {
   package func secret(_ request: APIRequest, absentIsNil: Bool = false) throws(APIError) -> Secret? {
     let (response, url) = try exchange(request)
     if response.status == 404, absentIsNil {
+      if let deleted = try? Secret(body: response.body), deleted.data?["metadata"]?["version"] != nil { return deleted }
       let error = refusal(response, request, url)
       guard case .refused(let answer) = error, !answer.isRaw else { throw error }
       return answer.envelope

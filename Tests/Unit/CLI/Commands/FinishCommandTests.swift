@@ -27,7 +27,7 @@ import Testing
   }
 
   @Test func saysIfNothingWasConverted() {
-    fixture.on("GET /v1/sys/migration", 404, "{}")
+    fixture.on("GET /v1/sys/migration", 404, #"{"errors":[]}"#)
     #expect(fixture.run("migrate", "finish") == 1)
     #expect(fixture.errors.contains("not converted"))
   }

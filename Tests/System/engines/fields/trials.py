@@ -31,6 +31,8 @@ class Trials:
         self.connection, self.subject, self.values = connection, subject, dict(values)
         # Reads that contained a secret.
         self.leaks = []
+        # (field, value) of all writes, for members that vary only if the server has chosen them.
+        self.written = []
         self.path = None
         self.values["server"] = f"http://127.0.0.1:{connection.port}/"
         self.mount = self.mount_of(subject.path)
@@ -83,6 +85,7 @@ class Trials:
         return {key: read.get(key, ABSENT) for key in keys if read.get(key, ABSENT) != self.base.get(key, ABSENT)}
 
     def post(self, fields):
+        self.written += [each for each in fields.items() if each[0] in self.subject.varying]
         # An object that is named by its ID is created at the path without one.
         path = self.path or re.sub(r"(/id)?/\{\{new\}\}", "", self.subject.path)
         return self.send("POST", path, {key: value for key, value in fields.items() if value is not None})
@@ -100,9 +103,9 @@ class Trials:
             return FAILED
         if SECRET.encode() in answer.body or b"PRIVATE KEY" in answer.body:
             self.leaks.append(sorted(fields))
-        return self.members((answer.json or {}).get("data") or {}, fields)
+        return self.members((answer.json or {}).get("data") or {})
 
-    def members(self, data, written):
+    def members(self, data):
         text = json.dumps(data)
         for name, value in sorted(self.values.items(), key=lambda item: -len(item[1])):
             inside = json.dumps(value.strip())[1:-1]
@@ -115,7 +118,7 @@ class Trials:
             if key in NESTED and isinstance(value, dict):
                 members.update({f"{key}.{inner}": each for inner, each in value.items()})
             else:
-                is_generated = key in self.subject.varying and value and value != written.get(key)
+                is_generated = key in self.subject.varying and value and (key, value) not in self.written
                 members[key] = "(varies)" if is_generated else value
         return members
 

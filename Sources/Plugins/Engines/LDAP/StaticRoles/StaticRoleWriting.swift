@@ -62,18 +62,24 @@ extension LDAPMount {
       if username.isEmpty { throw EngineError.invalid("username must not be empty") }
       throw EngineError.invalid("cannot update static account username")
     }
-    if let entry = try call[StaticFields.entry], !entry.isEmpty, entry != existing.entry {
+    let entry = try call[StaticFields.entry]
+    // An empty one makes the engine search for the username.
+    if let entry, !entry.isEmpty, entry != existing.entry {
       throw EngineError.invalid("cannot update static account distinguished name (dn)")
     }
     if call.has(StaticFields.skipsImportRotation) {
       throw EngineError.invalid("skip_import_rotation has no effect on updates")
     }
-    guard let period = try Self.period(call) else { return .none }
+    let period = try Self.period(call)
+    if period == nil, entry != "" { return .none }
     try exclusively(existing.id) {
       let due = try storage.transaction { transaction -> Timestamp? in
         guard var account = try transaction.get(existing.key).map({ try ManagedAccount($0) }) else { return nil }
-        account.period = period
-        account.due = (account.lastRotation ?? call.now) + period
+        if let entry { account.entry = entry }
+        if let period {
+          account.period = period
+          account.due = (account.lastRotation ?? call.now) + period
+        }
         transaction.put(account.key, account.bytes)
         return account.newPassword == nil ? account.due : call.now
       }

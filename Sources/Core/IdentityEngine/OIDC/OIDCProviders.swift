@@ -78,13 +78,13 @@ extension IdentityEngine {
     let name = call.capture("name")
     let issuer = try call[Fields.issuer].map(OIDCIssuer.checked)
     let allowed = try call[Fields.allowed].map(OIDCAccess.unique)
-    let scopes = try call[Fields.scopes].map(OIDCAccess.unique)?.sorted()
+    let scopes = try call[Fields.scopes].map(OIDCAccess.unique)
     return try oidc.change { changes in
       var provider = try oidc.read(OIDCProvider.self, name) ?? OIDCProvider()
       if let issuer { provider.issuer = issuer }
       if let allowed { provider.allowedClientIDs = allowed }
-      if let scopes { provider.scopes = scopes }
-      let conflict = try conflict(in: provider.scopes)
+      if let scopes { provider.scopes = scopes.sorted() }
+      let conflict = try conflict(in: scopes ?? provider.scopes)
       changes.put(name, provider)
       var warnings: [String] = []
       if !provider.issuer.isEmpty { warnings.append(OIDCIssuer.setWarning) }

@@ -19,6 +19,9 @@ enum ExportShape {
     }
     try require(texts, "a text") { $0.stringValue != nil }
     try require(objects, "an object") { $0.objectValue != nil }
-    try require(lists, "a list of objects") { $0.arrayValue?.allSatisfy { $0.objectValue != nil } ?? false }
+    try require(lists, "a list") { $0.arrayValue != nil }
+    for name in lists where object[name]?.arrayValue?.contains(where: { $0.objectValue == nil }) == true {
+      throw UnreadableImport("\(place) has an unknown format: an entry of \(name) is not an object")
+    }
   }
 }

@@ -44,7 +44,7 @@ import Testing
     for object in [#"kubernetes_config "k" { kubernetes_host = "https://a" }"#, #"kubernetes_role "k" "a" {}"#] {
       fixture.files["a/x.hcl"] = Array((method + object).utf8)
       fixture.on("GET /v1/sys/auth", 200, #"{"request_id":"r","data":{"k/":{"type":"kubernetes"}}}"#)
-      #expect(fixture.run("config", "apply", "a") == 1)
+      #expect(fixture.run("config", "apply", "a") == 2)
       #expect(fixture.errors.contains("Error reading the server's configuration"), "\(fixture.errors)")
     }
     #expect(fixture.requests.allSatisfy { $0.method == "GET" })

@@ -13,7 +13,7 @@ struct PKIReissueCommand: Command {
     Works like "pki issue", with the subject, the names and the type of key of the issuer TEMPLATE.
     K=V pairs replace these values. The new authority gets its own key.
 
-        $ coffer pki reissue pki/issuer/root team/issuer/default team -issuer_name=next ttl=43800h
+        $ coffer pki reissue -issuer_name=next pki/issuer/root team/issuer/default team ttl=43800h
     """
   let arity = Arity.atLeast(0)
   let takesData = true

@@ -48,7 +48,7 @@ struct NamedCommand {
   /// The text as a reader sees it: joined where the source has a line break, and with gaps for expressions.
   private static func literal(_ source: Substring) -> Substring {
     var (rest, text) = (source, Substring())
-    while let character = rest.popFirst() {
+    while let character = rest.popFirst(), character != "\n" {
       let next = rest.drop(while: \.isWhitespace)
       let added = next.dropFirst().drop(while: \.isWhitespace)
       if "\"'".contains(character), next.first == "+" {

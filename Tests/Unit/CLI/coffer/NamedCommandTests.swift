@@ -9,13 +9,12 @@ import Testing
   /// Words after the program's name that begin no command line.
   private static let otherTexts = [["in", "Git"], ["state", "1"]]
 
-  @Test(arguments: [("Sources/CLI", 200), ("Sources/Server/WebInterface", 10), ("Sources", 240), ("Deploy", 5)])
-  func theSearchFindsCommands(folder: String, least: Int) {
-    #expect(NamedCommand.all(below: folder).count >= least)
-  }
-
   @Test func allAreAccepted() {
-    for named in ["Sources", "Deploy"].flatMap(NamedCommand.all(below:)) {
+    let all = ["Sources", "Deploy"].flatMap(NamedCommand.all(below:))
+    for (suffix, least) in [(".swift", 200), (".js", 10), (".txt", 2), (".yaml", 2)] {
+      #expect(all.count { $0.file.hasSuffix(suffix) } >= least, "the search misses commands in \(suffix)")
+    }
+    for named in all {
       guard !Self.otherTexts.contains(where: { named.words.starts(with: $0) }), let problem = problem(named) else {
         continue
       }

@@ -12,7 +12,7 @@ spec:
         - name: report
           image: localhost/pause:1
           command: [PROGRAMS/psql, -XAt, -h, 127.0.0.1, -p, "PORT", -d, postgres]
-          args: [-c, "select current_user, count(*) from billing_orders"]
+          args: [-c, "select session_user, count(*) from billing_orders"]
           env:
             - {name: PGUSER, valueFrom: {secretKeyRef: {name: database, key: username}}}
             - {name: PGPASSWORD, valueFrom: {secretKeyRef: {name: database, key: password}}}

@@ -66,13 +66,13 @@ def test_templates_and_skips(check):
         {{ secret "pki/issue/web"
            (printf "common_name=%s" (env "NAME")) }}{{ range secrets "secret/" }}{{ . }}{{ end }}"""
     status, output = check(pod(correct), "-strict")
-    assert (status, output.splitlines()[-1]) == (0, "1 object: 0 failed, 0 skipped"), output
+    assert (status, output.splitlines()[-1]) == (0, "1 object: everything is fine"), output
     status, output = check(pod('{{ secret "secret/app?version=2" }}'))
     assert status == 2 and "nothing is at secret/data/app in version 2" in output, output
 
     unknown = pod('{{ secret (env "PLACE") }}')
     status, output = check(unknown)
-    assert (status, output.splitlines()[-1]) == (0, "1 object: 0 failed, 1 skipped"), output
+    assert (status, output.splitlines()[-1]) == (0, "1 object: 1 skipped"), output
     assert check(unknown, "-strict")[0] == 2
 
 

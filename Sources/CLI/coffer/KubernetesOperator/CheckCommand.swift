@@ -62,7 +62,10 @@ struct CheckCommand: Command {
     let isFine = failures == 0 && (skips == 0 || !call[Self.strict])
     if output.isTable {
       for line in Self.lines(objects) { output.line(line) }
-      output.line("\(objects.count) object\(objects.count == 1 ? "" : "s"): \(failures) failed, \(skips) skipped")
+      // Pipelines search the output for these words, so they appear only if they apply.
+      let counts = [(failures, "failed"), (skips, "skipped")].filter { $0.0 > 0 }.map { "\($0.0) \($0.1)" }
+      let summary = counts.isEmpty ? "everything is fine" : counts.joined(separator: ", ")
+      if !objects.isEmpty { output.line("\(objects.count) object\(objects.count == 1 ? "" : "s"): \(summary)") }
     } else {
       output.structured([
         "ok": .bool(isFine), "failed": .int(failures), "skipped": .int(skips), "objects": .array(objects.map(\.json)),

@@ -103,7 +103,7 @@ static void set_options(MYSQL *connection, const struct coffer_mariadb_server *s
   lib.mysql_options(connection, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &no);
   lib.mysql_options(connection, MYSQL_OPT_SSL_ENFORCE, server->uses_tls ? &yes : &no);
   if (!server->uses_tls) return;
-  if (server->fingerprint) lib.mysql_options(connection, MARIADB_OPT_TLS_PEER_FP_LIST, server->fingerprint);
+  if (server->fingerprint_file) lib.mysql_options(connection, MARIADB_OPT_TLS_PEER_FP_LIST, server->fingerprint_file);
   if (server->certificate) lib.mysql_options(connection, MYSQL_OPT_SSL_CERT, server->certificate);
   if (server->key) lib.mysql_options(connection, MYSQL_OPT_SSL_KEY, server->key);
 }

@@ -83,7 +83,7 @@ package final class MySQLConnection: @unchecked Sendable {
     settings.charset = server.charset.isEmpty ? nil : texts.copy(server.charset)
     settings.allows_cleartext_password = server.allowsCleartextPassword ? 1 : 0
     if case .tls = server.encryption { settings.uses_tls = 1 }
-    settings.fingerprint = fingerprints.map { texts.copy($0) }
+    settings.fingerprint_file = fingerprints.map { texts.copy($0) }
     settings.certificate = identity.map { texts.copy($0) }
     settings.key = settings.certificate
     return coffer_mariadb_connect(&settings, end)

@@ -25,7 +25,7 @@ struct coffer_mariadb_server {
   int uses_tls;
   /// The path of a file with the certificates that the server may have: on each line the hexadecimal digits of a SHA-256
   /// or SHA-1 hash. NULL for any.
-  const char *fingerprint;
+  const char *fingerprint_file;
   /// Paths of the client's certificate and key.
   const char *certificate;
   const char *key;

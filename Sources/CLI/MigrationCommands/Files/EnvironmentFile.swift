@@ -140,6 +140,8 @@ struct EnvironmentFile {
         guard isAtLineEnd || isSeparated && sees("#") else { throw failure(.afterQuote) }
       } else {
         try unquoted(isSpaced: isSpaced)
+        // The last line of wrapped base64. A part of the secret would become a name.
+        if !isSpaced, value == [UInt8(ascii: "=")] { throw failure(.noAssignment) }
       }
       let text = String(decoding: value, as: UTF8.self)
       // As in a shell, the last value counts.

@@ -37,6 +37,17 @@ struct ExportedObjects {
     }
   }
 
+  /// Refuses what the API server would refuse, and what would otherwise lose values or move them to `default`.
+  private static func checkSecret(_ json: JSONObject, _ source: String) throws(FileError) {
+    let known: StringSet = ["apiVersion", "kind", "metadata", "type", "immutable", "data", "stringData"]
+    if let unknown = json.names.first(where: { !known.contains($0) }) {
+      throw FileError("\(source): a Secret has the unknown field \(PlainText.quoted(unknown))")
+    }
+    if let namespace = json["metadata"]?["namespace"], !namespace.isNull, namespace.stringValue == nil {
+      throw FileError("\(source): the namespace of a Secret is not a text. Put it in quotes")
+    }
+  }
+
   private static func isJSON(_ bytes: [UInt8]) -> Bool { bytes.first { $0 > 32 } == UInt8(ascii: "{") }
 
   private static func documents(_ bytes: [UInt8], _ source: String) throws(FileError) -> [JSONValue] {
@@ -75,6 +86,7 @@ struct ExportedObjects {
     }
     var object = KubernetesObject(json)
     if kind == "Secret", object.apiVersion.isEmpty { throw FileError("\(source): a Secret has no apiVersion") }
+    if kind == "Secret", object.apiVersion == "v1" { try Self.checkSecret(json, source) }
     if object.name.namespace.isEmpty { object.metadata["namespace"] = "default" }
     objects.append(object)
   }

@@ -103,6 +103,8 @@ class Reader {
     const isSpaced = this.#take(/[ \t]*/y) !== '';
     const quote = this.#peek(/['"]/y);
     const value = !quote ? this.#unquoted(isSpaced) : quote === "'" ? this.#singleQuoted() : this.#doubleQuoted();
+    // The last line of wrapped base64. A part of the secret would become a name.
+    if (!quote && !isSpaced && value === '=') throw this.#failure('noAssignment');
     if (quote && !this.#peek(/[ \t]+#/y)) {
       this.#take(/[ \t]*/y);
       if (!this.#isAtLineEnd) throw this.#failure('afterQuote');

@@ -198,4 +198,14 @@ import Testing
       }
     }
   }
+
+  @Test(arguments: [
+    ("metadata: {name: db, namespace: 2024}", "not a text"), ("metadata: {name: db, namespace: no}", "not a text"),
+    ("metadata: {name: db}\nstringdata: {b: x}", "unknown field"),
+  ])
+  func refusesSecretsThatTheAPIServerWouldRefuse(lines: String, cause: String) {
+    var exported = ExportedObjects()
+    let file = Array("apiVersion: v1\nkind: Secret\ndata: {a: eA==}\n\(lines)".utf8)
+    #expect { try exported.add(file, from: "file") { bytes, _ in bytes } } throws: { "\($0)".contains(cause) }
+  }
 }

@@ -47,8 +47,9 @@ def test_continues_after_the_server_was_sealed_stood_still_and_was_restarted(sit
         server.await_health(time.monotonic(), 60, {200})
 
     unseal()
-    root.write("sys/mounts/secret", type="kv")
-    root.write("secret/one", a="1")
+    # In version 1, saving begins with a read, so a pause would leave no doubt about a write.
+    root.write("sys/mounts/secret", type="kv-v2")
+    root.write("secret/data/one", data={"a": "1"})
     person.log_in(root.token, to="/ui/secrets/secret/one?edit")
     person.fill("Value of a", "2")
     root.write("sys/seal")
@@ -69,7 +70,7 @@ def test_continues_after_the_server_was_sealed_stood_still_and_was_restarted(sit
         server.process.send_signal(signal.SIGCONT)
     person.press("Save")
     person.element("Show a")
-    assert root.read("secret/one") == {"a": "2"}
+    assert root.read("secret/data/one")["data"] == {"a": "2"}
 
     server.kill()
     person.press("Operations")

@@ -148,6 +148,10 @@ package struct Controller: Sendable {
     }
     memories[key] = attempt.memory
     outOfSync.record(key, outcome.next, now: now)
+    // What appeared during the attempt could not wake an object that was not yet known as its user. Secrets are left
+    // out, because attempts create them.
+    let hasAppeared = attempt.missedObjects.contains { $0.type != .secret && cache[$0] != nil }
+    if hasAppeared { queue.add(key, at: now) }
     record(key, uses: attempt.uses)
     forgetServers(of: key)
     for login in attempt.followedLogins { followers[login.id, default: []].insert(key) }

@@ -63,6 +63,21 @@ import Testing
     }
   }
 
+  @Test func anObjectThatAppearsDuringTheFirstAttemptStartsAnother() throws {
+    var controller = controller()
+    controller.observe(WatchScope(Self.widget), .replaced([object(Self.widget, "a", version: 1)]), now: Self.start)
+    let work = try begin(&controller, Self.start)
+    let attempt = Attempt(now: Self.start, cache: { _ in nil }, search: { _, _ in [] })
+    let account = object(.serviceAccount, "shop", version: 2)
+    #expect(attempt.object(.serviceAccount, account.name) == nil)
+    controller.observe(WatchScope(.serviceAccount), .changed(account), now: Self.start)
+    controller.end(work.key, attempt, Outcome(.never), now: Self.start, random: 500)
+
+    run(&controller, try begin(&controller, Self.start), Outcome(.never), now: Self.start)
+    let next = controller.nextAttempt()
+    #expect(next == nil)
+  }
+
   @Test func onlyRelevantChangesStartAnAttempt() throws {
     var controller = controller()
     let scope = WatchScope(Self.widget)

@@ -70,7 +70,8 @@ let formats = Folder(
     Module(
       "TemplateFunctions",
       imports: ["COpenSSL", "CPKCS12", "Cryptography", "GoTemplate", "JOSE", "RegularExpression", "X509", "YAML"]),
-    Module("VaultData", imports: ["Archive", "Cryptography", "Shamir"]),
+    Module("VaultData", imports: ["Archive", "Cryptography", "Shamir", "VaultRecords"]),
+    Module("VaultRecords", imports: ["Cryptography"]),
     Module("XMLText"),
     Module("YAML", imports: ["CYAML"]),
   ], tests: ["ArchiveFixture", "GoFixture"])
@@ -138,22 +139,23 @@ let plugins = Folder(
     .auditDevice("HTTP", imports: ["Client", "HTTPClientAPI"], tests: ["HTTPClient"]),
     .auditDevice("Socket", imports: ["AuditConnection"], tests: []),
     .auditDevice("Syslog", imports: ["AuditConnection"], tests: []),
-    .authMethod("AppRole", imports: ["VaultData"], tests: ["EngineFixture"]),
+    .authMethod("AppRole", imports: ["VaultRecords"], tests: ["EngineFixture"]),
     .authMethod(
       "AWS",
       imports: [
-        "AWSClient", "AWSSignature", "CAWSCertificates", "ManagedAccounts", "RequestRetries", "VaultData", "X509",
+        "AWSClient", "AWSSignature", "CAWSCertificates", "ManagedAccounts", "RequestRetries", "VaultRecords", "X509",
         "XMLText",
       ],
       tests: ["CertificateFixture", "EngineFixture"]),
     .authMethod("Azure", imports: ["JOSE", "ManagedAccounts", "TokenIssuers"], tests: ["EngineFixture"]),
     .authMethod("Cert", imports: ["RequestRetries", "X509"], tests: ["CertificateFixture", "EngineFixture"]),
     .authMethod(
-      "GCP", imports: ["CloudCredentials", "JOSE", "ManagedAccounts", "RequestRetries", "TokenIssuers", "VaultData"],
+      "GCP",
+      imports: ["CloudCredentials", "JOSE", "ManagedAccounts", "RequestRetries", "TokenIssuers", "VaultRecords"],
       tests: ["EngineFixture"]),
     .authMethod("GitHub", imports: ["RequestRetries"], tests: ["EngineFixture"]),
     .authMethod(
-      "JWT", imports: ["IdentityTokens", "JOSE", "RequestRetries", "TokenIssuers", "VaultData"],
+      "JWT", imports: ["IdentityTokens", "JOSE", "RequestRetries", "TokenIssuers", "VaultRecords"],
       tests: ["EngineFixture"]),
     .authMethod("Kubernetes", imports: ["JOSE", "KubernetesClient", "RequestRetries"], tests: ["EngineFixture"]),
     .authMethod("LDAP", imports: ["DirectoryAccess", "LDAPClient"], tests: ["EngineFixture"]),
@@ -161,7 +163,7 @@ let plugins = Folder(
     .engine(
       "AWS",
       imports: [
-        "AWSClient", "AWSSignature", "ManagedAccounts", "NameTemplates", "RequestRetries", "VaultData", "XMLText",
+        "AWSClient", "AWSSignature", "ManagedAccounts", "NameTemplates", "RequestRetries", "VaultRecords", "XMLText",
       ],
       tests: ["EngineFixture"]),
     .engine("Cubbyhole", tests: []),
@@ -169,21 +171,21 @@ let plugins = Folder(
       "Database",
       imports: [
         "ManagedAccounts", "MongoDB", "MySQL", "NameTemplates", "PostgreSQL", "Redis", "Schedules", "SocketStream",
-        "VaultData",
+        "VaultRecords",
       ],
       tests: ["MemoryStore"]),
     .engine(
       "Kubernetes",
-      imports: ["KubernetesClient", "ManagedAccounts", "NameTemplates", "VaultData", "YAML"],
+      imports: ["KubernetesClient", "ManagedAccounts", "NameTemplates", "VaultRecords", "YAML"],
       tests: ["EngineFixture"]),
-    .engine("KV", imports: ["VaultData"], tests: ["EngineFixture"]),
+    .engine("KV", imports: ["VaultRecords"], tests: ["EngineFixture"]),
     .engine(
       "LDAP",
-      imports: ["DirectoryAccess", "LDAPClient", "ManagedAccounts", "NameTemplates", "VaultData"],
+      imports: ["DirectoryAccess", "LDAPClient", "ManagedAccounts", "NameTemplates", "VaultRecords"],
       tests: ["EngineFixture"]),
-    .engine("PKI", imports: ["ACME", "DNSClient", "VaultData", "X509"], tests: ["ACMEFixture", "EngineFixture"]),
+    .engine("PKI", imports: ["ACME", "DNSClient", "VaultRecords", "X509"], tests: ["ACMEFixture", "EngineFixture"]),
     .engine("RabbitMQ", imports: ["ManagedAccounts", "NameTemplates"], tests: ["EngineFixture"]),
-    .engine("SSH", imports: ["SSHKeys", "VaultData"], tests: ["EngineFixture"]),
+    .engine("SSH", imports: ["SSHKeys", "VaultRecords"], tests: ["EngineFixture"]),
     .engine("TOTP", imports: ["OneTimePasswords", "QRCode"], tests: ["EngineFixture"]),
     .engine("Transit", tests: ["EngineFixture"]),
     .seal("AWSKMS", imports: ["AWSClient", "HTTPClientAPI", "SealEnvelope"], tests: ["EngineFixture"]),
@@ -217,7 +219,7 @@ let core = Folder(
       "IdentityEngine",
       imports: [
         "Cryptography", "EngineAPI", "Identity", "IdentityTokens", "JOSE", "Kernel", "LoginMFA", "OneTimePasswords",
-        "QRCode", "StorageAPI", "VaultData",
+        "QRCode", "StorageAPI", "VaultRecords",
       ]),
     Module(
       "Kernel",
@@ -242,7 +244,7 @@ let core = Folder(
     Module("TokenMethod", imports: ["EngineAPI", "Identity", "Kernel", "StorageAPI", "Tokens"]),
     Module(
       "Tokens",
-      imports: ["Cryptography", "EngineAPI", "JOSE", "ServerMetrics", "StorageAPI", "VaultData"],
+      imports: ["Cryptography", "EngineAPI", "JOSE", "ServerMetrics", "StorageAPI", "VaultRecords"],
       tests: ["MemoryStore"]),
     Module("UserLockout", tests: []),
   ])
@@ -282,7 +284,7 @@ let server = Folder(
         "AccessPolicy", "AppRoleMethod", "AWSEngine", "AWSMethod", "Cryptography", "DatabaseEngine", "EngineAPI",
         "GCPMethod", "Identity", "IdentityEngine", "JWTMethod", "Kernel", "KubernetesEngine", "KVEngine", "LDAPEngine",
         "Leases", "LoginMFA", "OneTimePasswords", "PKIEngine", "SSHEngine", "StorageAPI", "TokenMethod", "Tokens",
-        "UserLockout", "VaultData",
+        "UserLockout", "VaultData", "VaultRecords",
       ],
       tests: ["CheckoutFixture", "CubbyholeEngine", "EngineFixture", "ShamirSeal", "SystemEngine"]),
     Module(
@@ -416,7 +418,7 @@ let cli = Folder(
         "ServerLogging", "ServerMetrics", "ServiceRegistration", "ShamirSeal", "SnapshotStorageAPI",
         "SocketAuditDevice", "SSHEngine", "StaticSeal", "StorageAPI", "SyslogAuditDevice", "SystemEngine",
         "TokenMethod", "TOTPEngine", "Tracing", "TransitEngine", "TransitSeal", "UserLockout", "UserpassMethod",
-        "VaultData", "VaultMigration", "VaultSecrets", "WorkloadStatus",
+        "VaultData", "VaultMigration", "VaultRecords", "VaultSecrets", "WorkloadStatus",
       ],
       tests: ["CheckoutFixture", "EngineFixture"]),
   ])

@@ -2,9 +2,10 @@ internal import Cryptography
 package import JSONText
 internal import Primitives
 package import SecretMemory
+package import VaultRecords
 
 /// The decrypted data of a Vault.
-package struct OpenedVault: Sendable {
+package struct OpenedVault: VaultEntries {
   package let source: any EntrySource
   package let keyring: VaultKeyring
 
@@ -70,14 +71,7 @@ package struct OpenedVault: Sendable {
   /// A value in JSON. Vault compresses its tables.
   package func json(_ path: String) throws -> JSONValue? {
     guard let value = try value(path) else { return nil }
-    return try Self.json(try Compression.unpack(value, at: path), path)
-  }
-
-  package static func json(_ value: [UInt8], _ path: String) throws(VaultDataError) -> JSONValue {
-    guard let json = try? JSONParser.parse(value, limits: .unlimited) else {
-      throw .damaged("the entry \(path) is damaged: it is not JSON")
-    }
-    return json
+    return try VaultJSON.parse(try Compression.unpack(value, at: path), path)
   }
 
   package func text(_ path: String) throws -> String? {

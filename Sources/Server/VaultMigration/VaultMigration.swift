@@ -8,6 +8,7 @@ internal import StorageAPI
 internal import TokenMethod
 internal import Tokens
 package import VaultData
+internal import VaultRecords
 
 /// Converts the data of a Vault into the data of a new node.
 ///
@@ -33,7 +34,7 @@ package struct VaultMigration: Sendable {
     lacking = mounts.filter { MountConverter.lacks($0, engines: engines) }
     var names: [String] = []
     try vault.forEach(below: "sys/policy/") { name, value in
-      if try OpenedVault.json(value, name)["Type"]?.int64Value == 2 { names.append(name) }
+      if try VaultJSON.parse(value, name)["Type"]?.int64Value == 2 { names.append(name) }
     }
     for registry in all where registry.entry.type == VaultMount.agentRegistry {
       var isUsed = false
@@ -115,7 +116,8 @@ package struct VaultMigration: Sendable {
         return entry
       },
       batch: TokenStore.keysForTakeover(
-        digestKey: tokens.salt, vaultKeys: VaultKeyList.encode(vault.keyring), random: random))
+        digestKey: tokens.salt, vaultKeys: VaultKeyList.encode(vault.keyring.terms.values.map { ($0.number, $0.key) }),
+        random: random))
     takeover.encryptionTerm = vault.keyring.active
     takeover.encryptionKeyInstalled = vault.keyring.terms[vault.keyring.active]?.installed
     return takeover
@@ -169,7 +171,7 @@ package struct VaultMigration: Sendable {
   ) throws {
     if let mount = mounts.first(where: { $0.entry.type == "token" }) {
       try vault.forEach(below: "sys/token/roles/") { name, value in
-        let record = try OpenedVault.json(value, "sys/token/roles/" + name).objectValue ?? [:]
+        let record = try VaultJSON.parse(value, "sys/token/roles/" + name).objectValue ?? [:]
         let (key, value) = TokenMethod.record(of: TokenRole(vault: record, name: name))
         try writer.put(mount.entry.storagePrefix + key, value)
         report.count("token roles")

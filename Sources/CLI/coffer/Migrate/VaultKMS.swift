@@ -10,6 +10,7 @@ internal import SecretMemory
 internal import ServerConfiguration
 internal import TransitSeal
 internal import VaultData
+internal import VaultRecords
 
 /// The KMS that unseals a Vault, as the new server's configuration describes it.
 struct VaultKMS: Sendable {

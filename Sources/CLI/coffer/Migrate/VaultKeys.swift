@@ -3,6 +3,7 @@ internal import Kernel
 internal import Primitives
 internal import SecretMemory
 internal import VaultData
+internal import VaultRecords
 
 /// The keys of a Vault, and what the new node needs to be unsealed as before.
 struct VaultKeys {

@@ -8,6 +8,7 @@ internal import ServerLogging
 internal import StorageAPI
 internal import VaultData
 internal import VaultMigration
+internal import VaultRecords
 
 /// Converts the data of a Vault whose volume this server got.
 final class VolumeTakeover: TakeoverSource {

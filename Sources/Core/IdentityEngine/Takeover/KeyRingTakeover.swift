@@ -4,7 +4,7 @@ internal import JOSE
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
-internal import VaultData
+internal import VaultRecords
 
 /// The public keys that verify identity tokens of a Vault, by ID.
 struct PublicKeys {

@@ -3,7 +3,7 @@ internal import IdentityTokens
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
-package import VaultData
+package import VaultRecords
 
 extension IdentityEngine {
   /// Converts the keys, roles, clients and providers for identity tokens of a Vault. Tokens that it has signed stay

@@ -1,6 +1,6 @@
 internal import EngineAPI
 internal import Primitives
-internal import VaultData
+internal import VaultRecords
 
 /// Opens the batch tokens of the Vault from which the data of this node comes. They are encrypted with the keys that
 /// Vault's barrier had when they were issued.

@@ -1,5 +1,5 @@
 internal import Primitives
-internal import VaultData
+internal import VaultRecords
 
 /// The tokens that clients of a Vault hold. Vault puts the actual token into an envelope: `hvs.`, followed by a
 /// protobuf message in base64. The envelope's signature proves nothing that the token itself does not.

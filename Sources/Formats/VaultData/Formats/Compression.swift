@@ -1,5 +1,6 @@
 internal import Archive
 internal import Primitives
+internal import VaultRecords
 
 /// Vault compresses some values. Their first byte tells how. Other values can begin with the same letters by chance, so
 /// only call this for values that Vault compresses.

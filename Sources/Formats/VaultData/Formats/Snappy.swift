@@ -1,4 +1,5 @@
 internal import Primitives
+internal import VaultRecords
 
 /// Snappy's framing format, in which Vault compresses identities.
 enum Snappy {

@@ -2,6 +2,7 @@ internal import JSONText
 internal import Primitives
 package import SecretMemory
 internal import Shamir
+package import VaultRecords
 
 /// How a Vault is unsealed. This entry is not encrypted.
 package struct SealDescription: Sendable, Equatable {

@@ -2,6 +2,7 @@ internal import Cryptography
 internal import JSONText
 package import Primitives
 package import SecretMemory
+internal import VaultRecords
 
 /// The keys of a Vault's entries: one for each term.
 package struct VaultKeyring: Sendable {
@@ -52,27 +53,5 @@ package struct VaultKeyring: Sendable {
   func open(_ record: [UInt8], path: String) -> [UInt8]? {
     guard let entry = EncryptedEntry(record), let term = terms[entry.term] else { return nil }
     return entry.open(with: term.cipher, path: path)
-  }
-}
-
-/// An entry as the barrier writes it: the term (4 bytes, big-endian), the version (1), the nonce (12), then the result
-/// of AES-256-GCM. Version 2 binds the value to its path.
-package struct EncryptedEntry {
-  let term: UInt32
-  private let version: UInt8
-  private let record: [UInt8]
-  private static let headBytes = 17
-
-  init?(_ record: [UInt8]) {
-    guard record.count >= Self.headBytes + AESGCM.tagBytes, record[4] == 1 || record[4] == 2 else { return nil }
-    term = record[..<4].reduce(0) { $0 << 8 | UInt32($1) }
-    version = record[4]
-    self.record = record
-  }
-
-  func open(with cipher: AESGCM, path: String) -> [UInt8]? {
-    try? cipher.open(
-      record[Self.headBytes...], nonce: Array(record[5..<Self.headBytes]),
-      associatedData: version == 2 ? Array(path.utf8) : [])
   }
 }

@@ -1,6 +1,7 @@
 internal import Cryptography
 internal import Primitives
 package import SecretMemory
+package import VaultRecords
 
 /// What a seal has wrapped.
 package struct WrappedKey: Sendable {

@@ -1,4 +1,5 @@
 internal import Primitives
+internal import VaultRecords
 
 /// The file `vault.db` of a stopped Raft node: a bbolt database, whose bucket `data` has the entries.
 ///

@@ -1,4 +1,5 @@
 internal import Primitives
+internal import VaultRecords
 
 /// Entries inside a file, with an index that is sorted by path. The index has eight bytes for each entry, so the memory
 /// stays small for millions of them.

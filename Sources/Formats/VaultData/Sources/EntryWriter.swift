@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Primitives
+internal import VaultRecords
 
 /// Writes the file of an `EntryFile`.
 final class EntryWriter {

@@ -1,6 +1,7 @@
 internal import Glibc
 internal import JSONText
 internal import Primitives
+internal import VaultRecords
 
 /// The folder of Vault's file storage. The path `a/b/c` is the file `a/b/_c`, which has the value in base64 inside
 /// JSON.

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Primitives
+internal import VaultRecords
 
 /// A file that is read at any position, without a shared position. So several threads can use it.
 final class PositionedFile: Sendable {

@@ -1,5 +1,6 @@
 internal import Primitives
 package import SecretMemory
+internal import VaultRecords
 
 /// The entries of a Vault without their "seal wrapping": Vault Enterprise lets its KMS encrypt the keyring and other
 /// important entries a second time. Such an entry is a protobuf message and the letter `s`.

@@ -2,6 +2,7 @@ internal import Identity
 internal import JSONText
 internal import Primitives
 internal import VaultData
+internal import VaultRecords
 
 /// Converts entities, groups and their aliases, which Vault packs into buckets.
 struct IdentityConverter {

@@ -5,6 +5,7 @@ internal import Primitives
 internal import SecretMemory
 internal import StorageAPI
 internal import VaultData
+internal import VaultRecords
 
 /// Converts second factors: methods, the logins that need them, and the keys in people's apps.
 struct MFAConverter {
@@ -39,7 +40,7 @@ struct MFAConverter {
     try vault.forEach(below: "sys/mfa/totpkeys/") { name, value in
       let ids = name.split(separator: "/")
       guard ids.count == 2, let method = methods.method(id: String(ids[0])), case .totp(let settings) = method.settings,
-        let key = try OpenedVault.json(value, name)["key"]?.stringValue, let secret = try? Base32.decode(key)
+        let key = try VaultJSON.parse(value, name)["key"]?.stringValue, let secret = try? Base32.decode(key)
       else { return report.note("a person has to enrol again for a second factor: \(name)") }
       // The app has the parameters of the time of its enrolment. Vault does not keep them elsewhere either.
       let enrolment = Enrolment(

@@ -1,6 +1,7 @@
 internal import JSONText
 internal import Primitives
 internal import VaultData
+internal import VaultRecords
 
 /// Connections and roles of the secrets engines that create accounts in other systems. They lack some settings of
 /// Vault, so a record that they refuse is left out and named in the report.

@@ -2,6 +2,7 @@ internal import EngineAPI
 internal import JSONText
 internal import Primitives
 internal import VaultData
+internal import VaultRecords
 
 /// Calls the routes of a mounted engine, so that settings that Vault stores as its API takes them need no other code.
 struct EngineCalls {

@@ -1,6 +1,7 @@
 internal import JSONText
 internal import Primitives
 internal import VaultData
+internal import VaultRecords
 
 /// Keys, roles and settings of secrets engines.
 enum EngineSettings {

@@ -1,6 +1,7 @@
 internal import JSONText
 internal import Primitives
 internal import VaultData
+internal import VaultRecords
 
 /// Users, groups, roles and connections of auth methods.
 enum LoginSettings {

@@ -14,6 +14,7 @@ internal import PKIEngine
 internal import Primitives
 internal import StorageAPI
 internal import VaultData
+internal import VaultRecords
 
 /// Converts the data of one mount.
 struct MountConverter {

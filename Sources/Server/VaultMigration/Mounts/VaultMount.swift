@@ -3,6 +3,7 @@ internal import JSONText
 package import Kernel
 internal import Primitives
 internal import VaultData
+internal import VaultRecords
 
 /// A mount in the tables of a Vault.
 package struct VaultMount: Sendable {

@@ -3,6 +3,7 @@ internal import JSONText
 internal import Kernel
 internal import Primitives
 internal import VaultData
+internal import VaultRecords
 
 /// Converts policies. A restriction that does not exist here denies what it covered, until an administrator removes it.
 struct PolicyConverter {
@@ -11,7 +12,7 @@ struct PolicyConverter {
 
   func convert(into report: MigrationReport) throws {
     try vault.forEach(below: "sys/policy/") { name, value in
-      let record = try OpenedVault.json(value, "sys/policy/" + name)
+      let record = try VaultJSON.parse(value, "sys/policy/" + name)
       guard !PolicyStore.immutable.contains(name) else { return }
       try store.put(try policy(name, record, into: report))
       report.count("policies")

@@ -2,6 +2,7 @@ internal import JSONText
 internal import Kernel
 internal import Primitives
 internal import VaultData
+internal import VaultRecords
 
 /// Converts quotas for the rate of requests.
 struct QuotaConverter {
@@ -10,7 +11,7 @@ struct QuotaConverter {
 
   func convert(into report: MigrationReport) throws {
     try vault.forEach(below: "sys/quotas/rate-limit/") { name, value in
-      let record = try OpenedVault.json(value, "sys/quotas/rate-limit/" + name)
+      let record = try VaultJSON.parse(value, "sys/quotas/rate-limit/" + name)
       func text(_ name: String) -> String { record[name]?.stringValue ?? "" }
       var rule = RateLimit(
         name: name, path: text("mount_path") + text("path_suffix"), rate: record["rate"]?.numberValue?.double ?? 0)

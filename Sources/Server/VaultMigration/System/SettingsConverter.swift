@@ -4,6 +4,7 @@ internal import Primitives
 internal import SecretMemory
 internal import UserLockout
 internal import VaultData
+internal import VaultRecords
 
 /// Converts the settings of the server itself.
 struct SettingsConverter {
@@ -12,7 +13,7 @@ struct SettingsConverter {
 
   func convert(into report: MigrationReport) throws {
     try vault.forEach(below: "sys/password_policy/") { name, value in
-      let record = try OpenedVault.json(value, name)
+      let record = try VaultJSON.parse(value, name)
       try state.passwordPolicies.put(
         name, text: record["policy"]?.stringValue ?? "", entropySource: record["entropy_source"]?.stringValue ?? "")
       report.count("password policies")

@@ -10,6 +10,7 @@ internal import PKIEngine
 internal import Primitives
 internal import SSHEngine
 internal import VaultData
+internal import VaultRecords
 
 /// Converts the leases of secrets. Those of tokens are part of the tokens.
 struct LeaseConverter {
@@ -22,7 +23,7 @@ struct LeaseConverter {
 
   func convert(into report: MigrationReport) throws {
     try tokens.vault.forEach(below: VaultTokens.leases) { id, value in
-      let record = try OpenedVault.json(value, VaultTokens.leases + id)
+      let record = try VaultJSON.parse(value, VaultTokens.leases + id)
       guard record["auth"]?.isNull ?? true, let secret = record["secret"]?.objectValue else { return }
       guard let mount = mounts.first(where: { id.hasPrefix($0.entry.requestPath) }) else {
         return report.note("the lease \(id) belongs to no mount, so it was left out")

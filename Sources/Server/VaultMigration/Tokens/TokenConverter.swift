@@ -6,6 +6,7 @@ internal import Kernel
 internal import Primitives
 internal import Tokens
 internal import VaultData
+internal import VaultRecords
 
 /// Converts stored tokens, with their ends, uses, parents and cubbyholes.
 struct TokenConverter {
@@ -18,7 +19,7 @@ struct TokenConverter {
 
   func convert(into report: MigrationReport) throws {
     try tokens.vault.forEach(below: VaultTokens.folder) { hash, value in
-      let record = try OpenedVault.json(value, VaultTokens.folder + hash).objectValue ?? [:]
+      let record = try VaultJSON.parse(value, VaultTokens.folder + hash).objectValue ?? [:]
       guard let entry = try entry(record, hash: hash) else { return }
       try writer.append(try state.tokens.takeover(of: entry))
       report.count(entry.isWrapping ? "wrapped responses" : "tokens")

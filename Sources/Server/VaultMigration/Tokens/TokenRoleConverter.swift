@@ -3,6 +3,7 @@ internal import Kernel
 internal import Primitives
 internal import Tokens
 internal import VaultData
+internal import VaultRecords
 
 extension TokenRole {
   /// A token role of a Vault. Newer settings begin with `token_`, and count where they are set.

@@ -3,6 +3,7 @@ internal import JSONText
 internal import Primitives
 internal import SecretMemory
 internal import VaultData
+internal import VaultRecords
 
 /// Finds tokens and their leases in the data of a Vault, which stores them by hashes.
 struct VaultTokens {

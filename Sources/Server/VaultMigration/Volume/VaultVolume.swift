@@ -2,6 +2,7 @@ internal import Cryptography
 internal import Glibc
 internal import Primitives
 package import VaultData
+package import VaultRecords
 
 /// The data of a Vault in the storage folder of this server, because the server got the Vault's volume.
 ///

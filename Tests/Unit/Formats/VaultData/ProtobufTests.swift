@@ -1,5 +1,6 @@
 import Primitives
 import Testing
+import VaultRecords
 
 @testable import VaultData
 

@@ -7,6 +7,7 @@ import Primitives
 import SecretMemory
 import Testing
 import VaultData
+import VaultRecords
 
 @testable import AWSMethod
 @testable import GCPMethod

@@ -4,7 +4,7 @@ package import Primitives
 internal import SecretMemory
 internal import StorageAPI
 internal import TokenParameters
-package import VaultData
+package import VaultRecords
 internal import X509
 
 extension AWSLogins {

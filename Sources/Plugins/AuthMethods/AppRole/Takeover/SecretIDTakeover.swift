@@ -3,7 +3,7 @@ package import EngineAPI
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
-package import VaultData
+package import VaultRecords
 
 extension AppRole {
   /// Converts the SecretIDs of a Vault's mount. The roles must exist already.

@@ -4,7 +4,7 @@ package import Primitives
 internal import SecretMemory
 internal import StorageAPI
 internal import TokenParameters
-package import VaultData
+package import VaultRecords
 
 extension GCPLogins {
   /// Converts the configuration and the roles of a Vault's mount. They keep the IDs by which entities are known.

@@ -3,7 +3,7 @@ internal import JSONText
 internal import Primitives
 internal import SecretMemory
 internal import StorageAPI
-package import VaultData
+package import VaultRecords
 
 extension JWT {
   /// Converts the configuration of a Vault's mount. A write by the API would ask the provider for its keys, which a

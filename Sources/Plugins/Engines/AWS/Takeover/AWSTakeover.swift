@@ -1,7 +1,7 @@
 package import JSONText
 internal import Primitives
 internal import SecretMemory
-package import VaultData
+package import VaultRecords
 
 extension AWSSecrets {
   /// Converts the static roles of a Vault's mount. Each keeps its access key and the time of its next rotation.

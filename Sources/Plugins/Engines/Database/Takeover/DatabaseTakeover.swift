@@ -4,7 +4,7 @@ internal import Primitives
 internal import Schedules
 internal import SecretMemory
 internal import StorageAPI
-package import VaultData
+package import VaultRecords
 
 extension Database {
   /// Converts connections and roles of a Vault's mount. No database is called, and no password is changed. A static

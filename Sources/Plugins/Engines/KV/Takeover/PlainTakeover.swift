@@ -1,6 +1,6 @@
 internal import JSONText
 internal import Primitives
-package import VaultData
+package import VaultRecords
 
 extension KV {
   /// Converts the secrets of a Vault's mount of version 1.

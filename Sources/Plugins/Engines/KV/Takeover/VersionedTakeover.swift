@@ -1,7 +1,7 @@
 internal import Cryptography
 internal import JSONText
 internal import Primitives
-package import VaultData
+package import VaultRecords
 
 extension KV {
   /// Converts the secrets of a Vault's mount of version 2.

@@ -2,7 +2,7 @@ package import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import SecretMemory
-package import VaultData
+package import VaultRecords
 
 extension KubernetesSecrets {
   /// Converts the connection of a Vault's mount. The route would refuse one without a host, because the conversion need

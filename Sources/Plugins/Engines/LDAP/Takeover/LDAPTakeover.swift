@@ -1,7 +1,7 @@
 package import JSONText
 package import Primitives
 internal import SecretMemory
-package import VaultData
+package import VaultRecords
 
 extension LDAPSecrets {
   /// The ID of each check-out that a Vault has made. Those of this engine are UUIDs.
@@ -50,7 +50,7 @@ extension LDAPSecrets {
   private static func libraryAccount(_ username: String, of set: String, _ folder: VaultFolder) throws -> ManagedAccount
   {
     var account = ManagedAccount(username: username, owner: .librarySet(set))
-    account.password = ManagedAccount.password(try folder.vault.json(folder.path + "password/" + username))
+    account.password = ManagedAccount.password(try folder.jsonValue("password/" + username))
     if let state = try folder.json("checkout/" + username), state["is_available"] != true {
       account.checkOut = CheckOut(id: checkOutID, entityID: state["borrower_entity_id"]?.stringValue ?? "")
     }

@@ -2,7 +2,7 @@ internal import Cryptography
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
-internal import VaultData
+internal import VaultRecords
 internal import X509
 
 extension Authorities {

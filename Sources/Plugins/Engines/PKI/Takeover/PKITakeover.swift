@@ -2,7 +2,7 @@ internal import ACME
 internal import EngineAPI
 package import JSONText
 internal import Primitives
-package import VaultData
+package import VaultRecords
 internal import X509
 
 extension PKI {

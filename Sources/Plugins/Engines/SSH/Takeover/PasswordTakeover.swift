@@ -2,7 +2,7 @@ internal import EngineAPI
 package import JSONText
 package import Primitives
 internal import StorageAPI
-package import VaultData
+package import VaultRecords
 
 extension SSH {
   /// Converts a one-time password that has not been used. Vault's leases contain them; its own records have only a

@@ -83,14 +83,14 @@ package struct ProtobufMessage: Sendable {
 }
 
 /// Reads fields one after the other.
-struct ProtobufReader {
+package struct ProtobufReader {
   private var rest: ArraySlice<UInt8>
 
-  init(_ bytes: ArraySlice<UInt8>) { rest = bytes }
+  package init(_ bytes: ArraySlice<UInt8>) { rest = bytes }
 
   private static let damaged = VaultDataError.damaged("the data is damaged: a record cannot be read")
 
-  mutating func next() throws(VaultDataError) -> (Int, ProtobufMessage.Value)? {
+  package mutating func next() throws(VaultDataError) -> (Int, ProtobufMessage.Value)? {
     if rest.isEmpty { return nil }
     guard let tag = Self.varint(&rest), tag >> 3 > 0, let number = Int(exactly: tag >> 3) else { throw Self.damaged }
     switch tag & 7 {
@@ -114,7 +114,7 @@ struct ProtobufReader {
   }
 
   /// Nil if the number is cut off or too long; then nothing is removed.
-  static func varint(_ bytes: inout ArraySlice<UInt8>) -> UInt64? {
+  package static func varint(_ bytes: inout ArraySlice<UInt8>) -> UInt64? {
     var value: UInt64 = 0
     for (index, byte) in bytes.prefix(10).enumerated() {
       value |= UInt64(byte & 0x7F) << UInt64(7 * index)

@@ -1,6 +1,6 @@
 internal import Cryptography
 internal import Primitives
-internal import SecretMemory
+package import SecretMemory
 
 /// The keys of all terms, for the batch tokens that clients still hold.
 package struct VaultKeyList: Sendable {
@@ -8,8 +8,8 @@ package struct VaultKeyList: Sendable {
   private static let entryBytes = 36
 
   /// Four bytes with the term (big-endian) and 32 with the key, for each term. The caller encrypts it.
-  package static func encode(_ keyring: VaultKeyring) -> [UInt8] {
-    keyring.terms.values.sorted { $0.number < $1.number }.flatMap { term in
+  package static func encode(_ terms: [(number: UInt32, key: SecretBytes)]) -> [UInt8] {
+    terms.sorted { $0.number < $1.number }.flatMap { term in
       withUnsafeBytes(of: term.number.bigEndian) { Array($0) } + term.key.withBytes { Array($0) }
     }
   }

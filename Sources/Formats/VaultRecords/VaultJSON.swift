@@ -3,6 +3,13 @@ package import Primitives
 
 /// How Vault writes values in JSON.
 package enum VaultJSON {
+  package static func parse(_ value: [UInt8], _ path: String) throws(VaultDataError) -> JSONValue {
+    guard let json = try? JSONParser.parse(value, limits: .unlimited) else {
+      throw .damaged("the entry \(path) is damaged: it is not JSON")
+    }
+    return json
+  }
+
   /// A time. The year 1 means never.
   package static func time(_ text: String) -> Timestamp? {
     text.hasPrefix("0001-") ? nil : Timestamp(rfc3339: text)

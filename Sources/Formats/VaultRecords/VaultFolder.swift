@@ -1,13 +1,21 @@
 package import JSONText
 internal import Primitives
 
+/// The decrypted entries of a Vault, by their paths. The module `VaultData` reads them from files.
+package protocol VaultEntries: Sendable {
+  func value(_ path: String) throws -> [UInt8]?
+  func text(_ path: String) throws -> String?
+  func json(_ path: String) throws -> JSONValue?
+  func forEach(below folder: String, _ body: (_ name: String, _ value: [UInt8]) throws -> Void) throws
+}
+
 /// The data of one mount of a Vault.
 package struct VaultFolder: Sendable {
-  package let vault: OpenedVault
+  private let vault: any VaultEntries
   /// For example `logical/UUID/`.
   package let path: String
 
-  package init(_ vault: OpenedVault, path: String) {
+  package init(_ vault: any VaultEntries, path: String) {
     self.vault = vault
     self.path = path
   }
@@ -15,7 +23,8 @@ package struct VaultFolder: Sendable {
   package func folder(_ name: String) -> VaultFolder { VaultFolder(vault, path: path + name) }
   package func value(_ name: String) throws -> [UInt8]? { try vault.value(path + name) }
   package func text(_ name: String) throws -> String? { try vault.text(path + name) }
-  package func json(_ name: String) throws -> JSONObject? { try vault.json(path + name)?.objectValue }
+  package func jsonValue(_ name: String) throws -> JSONValue? { try vault.json(path + name) }
+  package func json(_ name: String) throws -> JSONObject? { try jsonValue(name)?.objectValue }
 
   /// Visits all entries of the folder, with the rest of their path.
   package func forEach(_ body: (_ name: String, _ value: [UInt8]) throws -> Void) throws {
@@ -23,7 +32,7 @@ package struct VaultFolder: Sendable {
   }
 
   package func forEachObject(_ body: (_ name: String, _ record: JSONObject) throws -> Void) throws {
-    try forEach { name, value in try body(name, try OpenedVault.json(value, path + name).objectValue ?? [:]) }
+    try forEach { name, value in try body(name, try VaultJSON.parse(value, path + name).objectValue ?? [:]) }
   }
 }
 

@@ -203,7 +203,7 @@ struct TokenEndpoints: Engine {
       }
       return (RenewalTerms(of: entry, renewed: login), state.mounts.settings(of: mount.entry))
     } catch let error as EngineError {
-      if error.isAboutRequest { throw error }
+      if error.code == .invalidRenewalRequest { throw error }
       // A failure of the server or of another system says nothing about the token, so the client can try again.
       var failure = EngineError.list(
         status: error.status >= 500 ? error.status : 400,

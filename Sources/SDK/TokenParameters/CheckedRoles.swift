@@ -13,8 +13,7 @@ extension TokenFields {
 extension TokenParameters {
   private static let defaultMount = "kubernetes"
 
-  package mutating func updateCheckedRoles(from call: Call) throws(EngineError) {
-    guard let names = try call[TokenFields.checkedRoles] else { return }
+  static func checkedRoles(named names: [String]) throws(EngineError) -> [String] {
     var roles: [String] = []
     for name in names where !name.isEmpty {
       let parts = name.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
@@ -24,6 +23,6 @@ extension TokenParameters {
       roles.append(
         (parts.count == 1 ? Self.defaultMount : parts.dropLast().joined(separator: "/")) + "/" + role.lowercased())
     }
-    checkedRoles = StringSet(roles).sorted()
+    return StringSet(roles).sorted()
   }
 }

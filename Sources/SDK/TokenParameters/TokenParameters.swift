@@ -5,7 +5,7 @@ package import Primitives
 /// share.
 package struct TokenParameters: Sendable, Equatable {
   /// The value of `token_type`.
-  package enum Kind: String, Sendable {
+  package enum Kind: String, Choice {
     case standard = "default"
     case service, batch
     case defaultService = "default-service"
@@ -91,5 +91,6 @@ extension TokenParameters {
     package static let period = LegacyFieldNames(rawValue: 1 << 3)
     package static let numberOfUses = LegacyFieldNames(rawValue: 1 << 4)
     package static let boundCIDRs = LegacyFieldNames(rawValue: 1 << 5)
+    package static let all: LegacyFieldNames = [.policies, .ttl, .maxTTL, .period, .numberOfUses, .boundCIDRs]
   }
 }

@@ -2,6 +2,9 @@ package import JSONText
 internal import Primitives
 
 extension TokenParameters {
+  /// The error for a stored value of the wrong type.
+  package struct Damaged: Error {}
+
   /// Reads the settings for tokens from a role that a Vault has stored. Its durations are in nanoseconds, too. Where the
   /// newer members are empty, those without the prefix `token_` count, which old versions wrote.
   package init(vault role: JSONObject) throws(Damaged) {

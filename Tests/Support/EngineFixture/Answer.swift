@@ -22,7 +22,8 @@ package struct Answer: Equatable, Sendable {
 
   init(_ failure: EngineError) {
     self.init(
-      status: failure.status, error: failure.messages.joined(separator: "; "), isFailedLogin: failure.isFailedLogin)
+      status: failure.status, error: failure.messages.joined(separator: "; "),
+      isFailedLogin: failure.code == .failedLogin)
   }
 
   init(_ reply: Reply, to operation: Operation) throws {

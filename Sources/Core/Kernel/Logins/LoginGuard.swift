@@ -62,7 +62,7 @@ package final class LoginGuard: Sendable {
 
     if hasFailures { try refuseLocked(try user()) }
     let reply: Reply
-    do { reply = try login() } catch let error as EngineError where error.isFailedLogin {
+    do { reply = try login() } catch let error as EngineError where error.code == .failedLogin {
       guard let user = try? user() else { throw error }
       try refuseLocked(user)
       if let end = lockout.withLock({ $0.failed(user, by: rule, now: now) }) { storeLock(user, until: end, now: now) }

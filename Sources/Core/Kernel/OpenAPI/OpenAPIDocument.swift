@@ -141,6 +141,14 @@ package struct OpenAPIDocument {
     case .keyValues, .object: property["type"] = "object"
     case .any: break
     }
+    property["default"] = field.defaultValue.map { value in
+      field.kind == .duration ? value.numberValue.map { .string($0.text + "s") } ?? value : value
+    }
+    property["minimum"] = field.minimum.map { .int($0) }
+    property["maximum"] = field.maximum.map { .int($0) }
+    // `enum` would change the types of generated clients.
+    if !field.choices.isEmpty { property["x-coffer-choices"] = .strings(field.choices) }
+    if field.isFixed { property["x-coffer-fixed"] = true }
     if field.isDeprecated { property["deprecated"] = true }
     if field.isRefused { property["x-coffer-refused"] = true }
     if field.isSecret { property["x-vault-displayAttrs"] = ["sensitive": true] }

@@ -27,7 +27,7 @@ final class AppRoleMethod: Engine {
 
   let context: MountContext
   private let digestKey = Locked<HMACKey?>(nil)
-  let roleCache = DecodedRecords<Role>()
+  private let roleCache = DecodedRecords<Role>()
   let tidying = Locked(Tidying())
   /// A login locks the SecretID while it counts a use. Concurrent logins with the same SecretID wait for the lock
   /// instead of retrying their transactions.
@@ -36,9 +36,8 @@ final class AppRoleMethod: Engine {
   init(context: MountContext) { self.context = context }
 
   var storage: StorageView { context.storage }
+  var roles: StoredCollection<Role> { StoredCollection(storage, "role/", cache: roleCache) }
 
-  static let roles = "role/"
-  static func roleKey(_ name: String) -> String { roles + name }
   static func roleIDKey(_ digest: String) -> String { "role-id/" + digest }
   static func secretIDs(_ role: Role) -> String { "secret-id/\(role.folder)/" }
   static let accessorFolders = "accessor/"

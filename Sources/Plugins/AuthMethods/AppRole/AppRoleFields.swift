@@ -1,6 +1,5 @@
 internal import EngineAPI
 internal import Primitives
-internal import TokenParameters
 
 enum AppRoleFields {
   static let roleName = Field.string("role_name", "The name of the role. Case-insensitive.")
@@ -10,14 +9,10 @@ enum AppRoleFields {
   static let bindSecretID = Field.bool("bind_secret_id", "Whether a login needs a SecretID.")
   static let secretIDBlocks = Field.commaStrings(
     "secret_id_bound_cidrs", "The CIDR blocks of the clients that can log in.")
-  static let legacySecretIDBlocks = Field.commaStrings(
-    "bound_cidr_list", "Use secret_id_bound_cidrs.", deprecated: true
-  ).olderName(of: "secret_id_bound_cidrs")
+  static let legacySecretIDBlocks: Field<[String]> = secretIDBlocks.underOlderName("bound_cidr_list")
   static let secretIDUses = Field.int(
     "secret_id_num_uses", "The number of logins that a SecretID can be used for. 0 means no limit.")
   static let secretIDTTL = Field.duration("secret_id_ttl", "The TTL of SecretIDs. 0 means no limit.")
-  static let localSecretIDs = Field.bool(
-    "local_secret_ids", "Whether SecretIDs stay in this cluster. It can only be set when the role is created.")
   static let metadata = Field.string(
     "metadata", "A string with a JSON object of strings. Tokens and the audit log show it.")
   static let cidrList = Field.commaStrings(
@@ -27,13 +22,4 @@ enum AppRoleFields {
   static let uses = Field.int(
     "num_uses", "The number of logins that this SecretID can be used for. By default the role's secret_id_num_uses.")
   static let ttl = Field.duration("ttl", "The TTL of this SecretID. By default the role's secret_id_ttl.")
-
-  /// The legacy field names that roles accept.
-  static let legacyNames: TokenParameters.LegacyFieldNames = [.policies, .period]
-
-  static func required(_ call: Call, _ field: Field<String>) throws(EngineError) -> String {
-    let text = try call[field] ?? ""
-    if text.isEmpty { throw .invalid("missing \(field.name)") }
-    return text
-  }
 }

@@ -14,7 +14,7 @@ extension AppRoleMethod {
     let roleID = try call[AppRoleFields.roleID] ?? ""
     if roleID.isEmpty { throw EngineError.invalid("failed to determine alias name from login request") }
     guard let stored = try storage.get(Self.roleIDKey(try digest(roleID))),
-      let role = try role(named: String(decoding: stored.bytes, as: UTF8.self)), role.roleID == roleID
+      let role = try roles[String(decoding: stored.bytes, as: UTF8.self)].get(), role.roleID == roleID
     else { throw Self.invalidCredentials }
     return role
   }
@@ -43,7 +43,7 @@ extension AppRoleMethod {
 
   /// Finds the SecretID of a login and counts one use. Fails if no use is left.
   private func useSecretID(of role: Role, _ call: Call) throws -> SecretID {
-    let digest = try digest(secretID: try AppRoleFields.required(call, AppRoleFields.secretID), of: role)
+    let digest = try digest(secretID: try call.required(AppRoleFields.secretID), of: role)
     guard let found = try secretID(digest: digest, of: role, now: call.now) else { throw Self.invalidCredentials }
     // Check the client's address first: a login from a wrong address does not count as a use.
     try checkAddress(found, of: role, call)
@@ -85,7 +85,7 @@ extension AppRoleMethod {
   /// affects new logins.
   func renew(_ login: LoginGrant) throws -> LoginGrant {
     let name = login.internalData[Self.roleNameKey]?.stringValue ?? ""
-    guard let role = try role(named: name) else {
+    guard let role = try roles[name].get() else {
       throw EngineError.invalid("role \"\(name)\" does not exist during renewal")
     }
     return role.token.withCurrentTTLs(of: login)

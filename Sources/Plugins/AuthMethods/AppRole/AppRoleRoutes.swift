@@ -4,14 +4,6 @@ internal import Primitives
 internal import TokenParameters
 
 extension AppRoleMethod {
-  private static let roleFields =
-    [
-      AppRoleFields.roleName.description, AppRoleFields.bindSecretID.description,
-      AppRoleFields.secretIDBlocks.description, AppRoleFields.legacySecretIDBlocks.description,
-      AppRoleFields.secretIDUses.description, AppRoleFields.secretIDTTL.description,
-      AppRoleFields.roleID.description, AppRoleFields.localSecretIDs.description,
-    ] + TokenFields.all + [TokenFields.checkedRoles.description] + TokenFields.legacy(AppRoleFields.legacyNames)
-
   private static let creationFields = [
     AppRoleFields.roleName.description, AppRoleFields.metadata.description, AppRoleFields.cidrList.description,
     AppRoleFields.tokenBlocks.description, AppRoleFields.uses.description, AppRoleFields.ttl.description,
@@ -27,30 +19,27 @@ extension AppRoleMethod {
       loginName: { engine, call in try engine.loginRole(call).roleID },
       loginRole: { engine, call in try engine.loginRole(call).name },
       [.update: { engine, call in try engine.login(call) }]),
+    Route("role/", summary: "List the roles").listing(\.roles, paged: true),
     Route(
-      "role/", fields: ListPage.fields, summary: "List the roles",
-      [.list: { engine, call in try engine.listRoles(call) }]),
-    Route(
-      "role/{role_name}", fields: roleFields, summary: "Read, write and delete a role",
+      "role/{role_name}", fields: [AppRoleFields.roleName.description], summary: "Read, write and delete a role",
       help: "A write changes only the fields that it contains. Deleting a role deletes its SecretIDs.",
-      exists: { engine, call in try engine.role(named: name(call)) != nil },
       otherPaths: { engine, call in try engine.endpointsOfChangedFields(call) },
       [
-        .read: { engine, call in try engine.readRole(call) },
         .update: { engine, call in try engine.writeRole(call) },
         .delete: { engine, call in try engine.deleteRole(call) },
-      ]),
+      ]
+    ).storing(\.roles),
     Route(
       "role/{role_name}/role-id", fields: [AppRoleFields.roleName.description, AppRoleFields.roleID.description],
       summary: "Read or set a role's RoleID",
       otherPaths: { _, call in call.operation == .read ? [] : ["role/" + name(call)] },
       [
         .read: { engine, call in
-          guard let role = try engine.role(named: name(call)) else { return .none }
+          guard let role = try engine.roles[name(call)].get() else { return .none }
           return .data(["role_id": .string(role.roleID)])
         },
         .update: { engine, call in
-          try engine.change(call) { $0.roleID = try AppRoleFields.required(call, AppRoleFields.roleID) }
+          try engine.change(call) { $0.roleID = try call.required(AppRoleFields.roleID) }
         },
       ]),
     Route(
@@ -58,7 +47,7 @@ extension AppRoleMethod {
       summary: "Whether SecretIDs stay in this cluster", otherPaths: { _, call in ["role/" + name(call)] },
       [
         .read: { engine, call in
-          guard let role = try engine.role(named: name(call)) else { return .none }
+          guard let role = try engine.roles[name(call)].get() else { return .none }
           return .data(["local_secret_ids": .bool(role.hasLocalSecretIDs)])
         }
       ]),
@@ -110,7 +99,7 @@ extension AppRoleMethod {
 
   /// A write to an existing role does what the endpoints of its fields do.
   private func endpointsOfChangedFields(_ call: Call) throws -> [String] {
-    guard call.operation.isWrite, try role(named: Self.name(call)) != nil else { return [] }
+    guard call.operation.isWrite, try roles[Self.name(call)].get() != nil else { return [] }
     let changed = RoleFieldEndpoint.all.filter { endpoint in endpoint.fields.contains { call.fields[$0.name] != nil } }
     return (changed.map(\.path) + (call.has(AppRoleFields.roleID) ? ["role-id"] : [])).map { call.path + "/" + $0 }
   }

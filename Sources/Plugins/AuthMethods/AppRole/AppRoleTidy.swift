@@ -64,8 +64,8 @@ extension AppRoleMethod {
   /// - Returns: the number of deleted SecretIDs.
   func deleteExpiredSecretIDs(now: Timestamp) throws -> Int {
     var count = 0
-    try forEachName(in: Self.roles) { name in
-      guard let role = try role(named: name) else { return }
+    try forEachName(in: roles.folder) { name in
+      guard let role = try roles[name].get() else { return }
       try forEachName(in: Self.secretIDs(role)) { digest in
         guard let stored = try storage.get(Self.secretIDs(role) + digest),
           let secretID = try? SecretID(stored.bytes), let expires = secretID.expires, expires <= now

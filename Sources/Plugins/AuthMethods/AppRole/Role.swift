@@ -1,18 +1,15 @@
 internal import EngineAPI
 internal import JSONText
 internal import Primitives
-internal import StorageAPI
 internal import TokenParameters
 
 /// The stored record of a role.
-struct Role {
-  static let damaged = StoreError.damaged("a role's record cannot be read: restore a snapshot")
-
+struct Role: Record {
   /// In lower case.
-  let name: String
+  var name: String = ""
   /// The folder of the role's SecretIDs in the storage. If a role is deleted and created again, it has another folder.
-  let folder: String
-  var roleID: String
+  var folder: String = ""
+  var roleID: String = ""
   var bindsSecretID = true
   var secretIDBlocks: [String] = []
   var secretIDUses: Int64 = 0
@@ -23,39 +20,24 @@ struct Role {
   /// applies.
   var secretIDKey = ""
 
-  init(name: String, folder: String, roleID: String) {
-    self.name = name
-    self.folder = folder
-    self.roleID = roleID
-  }
-
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let record = try? JSONParser.parse(bytes, limits: .unlimited),
-      let name = record["name"]?.stringValue, let folder = record["folder"]?.stringValue,
-      let roleID = record["role_id"]?.stringValue, let bindsSecretID = record["bind_secret_id"]?.boolValue,
-      let blocks = record["secret_id_bound_cidrs"]?.arrayValue, let uses = record["secret_id_num_uses"]?.int64Value,
-      let ttl = record["secret_id_ttl"]?.int64Value, let isLocal = record["local_secret_ids"]?.boolValue,
-      let token = try? TokenParameters(record: record["token"])
-    else { throw Self.damaged }
-    self.init(name: name, folder: folder, roleID: roleID)
-    self.bindsSecretID = bindsSecretID
-    secretIDBlocks = blocks.compactMap(\.stringValue)
-    secretIDUses = uses
-    secretIDTTL = TimeSpan(nanoseconds: ttl)
-    hasLocalSecretIDs = isLocal
-    self.token = token
-    secretIDKey = record["secret_id_key"]?.stringValue ?? ""
-  }
-
-  var encoded: [UInt8] {
-    var record: JSONObject = [
-      "name": .string(name), "folder": .string(folder), "role_id": .string(roleID),
-      "bind_secret_id": .bool(bindsSecretID), "secret_id_bound_cidrs": .strings(secretIDBlocks),
-      "secret_id_num_uses": .int(secretIDUses), "secret_id_ttl": .int(secretIDTTL.nanoseconds),
-      "local_secret_ids": .bool(hasLocalSecretIDs), "token": .object(token.record),
-    ]
-    if !secretIDKey.isEmpty { record["secret_id_key"] = .string(secretIDKey) }
-    return JSONText(record).bytes
+  static let schema: RecordSchema<Role> = RecordSchema("a role") { role in
+    role.state(\.name, "name").essential()
+    role.state(\.folder, "folder").essential()
+    role.state(\.secretIDKey, "secret_id_key").stored(.unlessDefault)
+    role.field(
+      \.hasLocalSecretIDs, "local_secret_ids",
+      "Whether SecretIDs stay in this cluster. It can only be set when the role is created."
+    ).fixed("local_secret_ids can only be modified during role creation")
+    role.field(\.bindsSecretID, AppRoleFields.bindSecretID)
+    role.field(\.secretIDBlocks, AppRoleFields.secretIDBlocks).olderName("bound_cidr_list").nullIfEmpty()
+      .adjusted { try CIDRBlocks.validated($0) { .list(status: 400, [$0]) } }
+    role.field(\.secretIDUses, AppRoleFields.secretIDUses).atLeast(0, "secret_id_num_uses cannot be negative")
+    role.field(\.secretIDTTL, AppRoleFields.secretIDTTL)
+    role.include(
+      \.token, TokenParameters.schema(legacyNames: [.policies, .period], isRole: true, adjustsKind: true),
+      storedAs: "token")
+    role.field(\.roleID, AppRoleFields.roleID).shown(.never).essential()
+      .checked("invalid role_id supplied, or failed to generate a role_id") { !$0.isEmpty }
   }
 
   /// Rejects a role without any constraint, because its RoleID alone would be enough to log in.
@@ -63,17 +45,6 @@ struct Role {
     if !bindsSecretID, secretIDBlocks.isEmpty, token.boundCIDRs.isEmpty {
       throw .invalid("at least one constraint should be enabled on the role")
     }
-  }
-
-  /// The response to a read.
-  var responseFields: JSONObject {
-    var object = token.responseFields
-    object["bind_secret_id"] = .bool(bindsSecretID)
-    object["local_secret_ids"] = .bool(hasLocalSecretIDs)
-    object["secret_id_bound_cidrs"] = CIDRBlocks.json(secretIDBlocks)
-    object["secret_id_num_uses"] = .int(secretIDUses)
-    object["secret_id_ttl"] = .int(secretIDTTL.seconds)
-    return object.sorted
   }
 }
 

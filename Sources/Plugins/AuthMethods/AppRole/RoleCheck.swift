@@ -29,7 +29,7 @@ extension AppRoleMethod {
           found: ownerName.map { "of the role \($0)" } ?? "unknown"))
     }
     let roleName = name.isEmpty ? ownerName ?? "" : name
-    let role = try roleName.isEmpty ? nil : role(named: roleName)
+    let role = try roleName.isEmpty ? nil : roles[roleName].get()
     if !roleName.isEmpty {
       findings.append(Finding("role", role != nil, expected: roleName, found: role == nil ? "no such role" : "exists"))
     }

@@ -143,7 +143,7 @@ struct RoleFieldEndpoint: Sendable {
       otherPaths: { _, call in ["role/" + AppRoleMethod.name(call)] },
       [
         .read: { engine, call in
-          guard let role = try engine.role(named: AppRoleMethod.name(call)) else { return .none }
+          guard let role = try engine.roles[AppRoleMethod.name(call)].get() else { return .none }
           return .data(show(role), warnings: warnings)
         },
         .update: { engine, call in
@@ -159,7 +159,7 @@ struct RoleFieldEndpoint: Sendable {
           }
         },
         .delete: { engine, call in
-          if try engine.role(named: AppRoleMethod.name(call)) == nil { return .none }
+          if try engine.roles[AppRoleMethod.name(call)].get() == nil { return .none }
           return try engine.change(call) { reset(&$0) }
         },
       ])

@@ -11,12 +11,8 @@ extension AppRoleMethod {
     EngineError(status: status, messages: ["role \"\(call.spellings["role_name"] ?? "")\" does not exist"])
   }
 
-  func role(named name: String) throws -> Role? {
-    try roleCache.record(Self.roleKey(name), in: storage) { try Role($0) }
-  }
-
   func requiredRole(_ call: Call, status: Int = 404) throws -> Role {
-    guard let role = try role(named: Self.name(call)) else { throw Self.roleNotFound(call, status: status) }
+    guard let role = try roles[Self.name(call)].get() else { throw Self.roleNotFound(call, status: status) }
     return role
   }
 
@@ -25,7 +21,7 @@ extension AppRoleMethod {
   /// If the role does not exist, the status is 500. From this status and the message, Terraform's provider recognises
   /// that the SecretID was deleted together with its role, and continues.
   func roleOfSecretID(_ call: Call) throws -> Role {
-    guard let role = try role(named: Self.name(call)) else {
+    guard let role = try roles[Self.name(call)].get() else {
       throw EngineError.list(status: 500, ["role \"\(call.spellings["role_name"] ?? "")\" does not exist"])
     }
     return role
@@ -35,17 +31,10 @@ extension AppRoleMethod {
   func role(
     _ call: Call, _ transaction: inout Transaction, orThrow missing: EngineError? = nil
   ) throws -> Role {
-    guard let bytes = try transaction.get(Self.roleKey(Self.name(call))) else {
+    guard let role = try roles[Self.name(call)].get(in: &transaction) else {
       throw missing ?? Self.roleNotFound(call)
     }
-    return try Role(bytes)
-  }
-
-  func listRoles(_ call: Call) throws -> Reply { try ListPage(call).reply(Self.roles, in: storage) }
-
-  func readRole(_ call: Call) throws -> Reply {
-    guard let role = try role(named: Self.name(call)) else { return .none }
-    return .data(role.responseFields)
+    return role
   }
 
   func writeRole(_ call: Call) throws -> Reply {
@@ -55,27 +44,10 @@ extension AppRoleMethod {
     }
     let newRole = Role(name: name, folder: context.random.uuid(), roleID: context.random.uuid())
     return try storage.transaction { transaction in
-      let stored = try transaction.get(Self.roleKey(name)).map { try Role($0) }
+      let stored = try roles[name].get(in: &transaction)
       var role = stored ?? newRole
-      if let isLocal = try call[AppRoleFields.localSecretIDs] {
-        if stored != nil {
-          throw EngineError.invalid("local_secret_ids can only be modified during role creation")
-        }
-        role.hasLocalSecretIDs = isLocal
-      }
-      if let value = try call[AppRoleFields.bindSecretID] { role.bindsSecretID = value }
-      if let value = try call[AppRoleFields.secretIDBlocks] ?? call[AppRoleFields.legacySecretIDBlocks] {
-        role.secretIDBlocks = try CIDRBlocks.validated(value, error: { .list(status: 400, [$0]) })
-      }
-      if let value = try call[AppRoleFields.secretIDUses] { role.secretIDUses = try Self.validatedUses(value) }
-      if let value = try call[AppRoleFields.secretIDTTL] { role.secretIDTTL = value }
-      try role.token.update(from: call, legacyNames: AppRoleFields.legacyNames, adjustingKind: true)
-      try role.token.updateCheckedRoles(from: call)
+      try role.update(from: call, isNew: stored == nil)
       if call.has(TokenFields.legacyPeriod) { try checkPeriod(role) }
-      if let value = try call[AppRoleFields.roleID] {
-        if value.isEmpty { throw EngineError.invalid("invalid role_id supplied, or failed to generate a role_id") }
-        role.roleID = value
-      }
       try role.checkConstraints()
       try save(role, replacing: stored, &transaction)
       return try reply(to: role, call)
@@ -92,10 +64,7 @@ extension AppRoleMethod {
         "token_max_ttl is greater than the backend mount's maximum TTL value; issued tokens' max TTL value will be "
           + "truncated")
     }
-    guard !warnings.isEmpty else { return .none }
-    var reply = Reply(.data(.null))
-    reply.warnings = warnings
-    return reply
+    return .warnings(warnings)
   }
 
   func checkPeriod(_ role: Role) throws(EngineError) {
@@ -117,15 +86,14 @@ extension AppRoleMethod {
     if let stored, stored.roleID != role.roleID {
       transaction.delete(Self.roleIDKey(try digest(stored.roleID)))
     }
-    transaction.put(Self.roleKey(role.name), role.encoded)
+    roles[role.name].put(role, in: &transaction)
   }
 
   func deleteRole(_ call: Call) throws -> Reply {
     let name = Self.name(call)
     try storage.transaction { transaction in
-      guard let bytes = try transaction.get(Self.roleKey(name)) else { return }
-      let role = try Role(bytes)
-      transaction.delete(Self.roleKey(name))
+      guard let role = try roles[name].get(in: &transaction) else { return }
+      transaction.delete(roles[name].key)
       transaction.delete(Self.roleIDKey(try digest(role.roleID)))
       transaction.deletePrefix(Self.secretIDs(role))
       transaction.deletePrefix(Self.accessors(role))

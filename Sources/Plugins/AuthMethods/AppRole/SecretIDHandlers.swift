@@ -10,7 +10,7 @@ extension AppRoleMethod {
   func createSecretID(_ call: Call) throws -> Reply { try create(context.random.uuid(), call) }
 
   func createCustomSecretID(_ call: Call) throws -> Reply {
-    try create(try AppRoleFields.required(call, AppRoleFields.secretID), call)
+    try create(try call.required(AppRoleFields.secretID), call)
   }
 
   private func create(_ text: String, _ call: Call) throws -> Reply {
@@ -72,7 +72,7 @@ extension AppRoleMethod {
   }
 
   func lookUpSecretID(_ call: Call) throws -> Reply {
-    let text = try AppRoleFields.required(call, AppRoleFields.secretID)
+    let text = try call.required(AppRoleFields.secretID)
     let role = try roleOfSecretID(call)
     guard let secretID = try secretID(digest: try digest(secretID: text, of: role), of: role, now: call.now) else {
       return .none
@@ -81,14 +81,14 @@ extension AppRoleMethod {
   }
 
   func destroySecretID(_ call: Call) throws -> Reply {
-    let text = try AppRoleFields.required(call, AppRoleFields.secretID)
+    let text = try call.required(AppRoleFields.secretID)
     let role = try requiredRole(call)
     try destroy(digest: try digest(secretID: text, of: role), of: role)
     return .none
   }
 
   func lookUpAccessor(_ call: Call) throws -> Reply {
-    let accessor = try AppRoleFields.required(call, AppRoleFields.accessor)
+    let accessor = try call.required(AppRoleFields.accessor)
     let role = try roleOfSecretID(call)
     guard let digest = try digest(accessor: accessor, of: role),
       let secretID = try secretID(digest: digest, of: role, now: call.now)
@@ -103,7 +103,7 @@ extension AppRoleMethod {
   }
 
   func destroyAccessor(_ call: Call) throws -> Reply {
-    let accessor = try AppRoleFields.required(call, AppRoleFields.accessor)
+    let accessor = try call.required(AppRoleFields.accessor)
     let role = try requiredRole(call)
     guard let digest = try digest(accessor: accessor, of: role) else {
       if try belongsToOtherRole(accessor: accessor) { throw EngineError.denied("invalid secret id accessor") }

@@ -52,7 +52,7 @@ extension CertMethod {
     }
     let match: RoleMatch
     do { match = try self.match(call, name, checksOCSP: true) } catch var error as EngineError {
-      error.isAboutRequest = true
+      error.code = .invalidRenewalRequest
       throw error
     }
     guard ClientIdentity(match.certificate).matches(login.internalData) else {

@@ -71,10 +71,7 @@ struct DatabaseMount: Engine {
   /// The stored connection. Nil if it does not exist.
   func connection(_ name: String) throws -> (record: ConnectionRecord, stored: StoredValue)? {
     guard let stored = try storage.get(Folder.connections + name) else { return nil }
-    guard let record = ConnectionRecord(bytes: stored.bytes) else {
-      throw StoreError.damaged("the database connection \(name) cannot be read; restore a snapshot")
-    }
-    return (record, stored)
+    return (try ConnectionRecord(encoded: stored.bytes), stored)
   }
 
   static func connectionNotFound(_ name: String) -> String {

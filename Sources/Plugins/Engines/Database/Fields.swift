@@ -7,26 +7,9 @@ extension DatabaseMount {
   enum Fields {
     static let name = Field.string("name", "The name.")
     static let pluginName = Field.string("plugin_name", "The kind of database, such as postgresql-database-plugin.")
-    static let pluginVersion = Field.string("plugin_version", "Must be empty: plugins are built in.")
-    static let verifyConnection = Field.bool(
-      "verify_connection", "Whether to test the login before the connection is stored.")
-    static let allowedRoles = Field.commaStrings(
-      "allowed_roles", "Names of the roles that may use the connection. * matches any characters.")
     static let rootRotationStatements = Field.strings(
       "root_rotation_statements", "Statements that set a new password for the engine's own user."
     ).asFreeText
-    static let passwordPolicy = Field.string("password_policy", "The password policy for generated passwords.")
-    static let rotationPeriod = Field.duration("rotation_period", "Must be 0: automated rotation is not supported.")
-    static let rotationSchedule = Field.string(
-      "rotation_schedule", "Must be empty: automated rotation is not supported."
-    ).asFreeText
-    static let rotationWindow = Field.duration("rotation_window", "Must be 0: automated rotation is not supported.")
-    static let rotationPolicy = Field.string("rotation_policy", "Ignored.")
-    static let disableAutomatedRotation = Field.bool(
-      "disable_automated_rotation", "Stored and returned, without effect.")
-    static let skipStaticRoleImportRotation = Field.bool(
-      "skip_static_role_import_rotation",
-      "Whether new static roles of this connection keep the user's current password.")
 
     static let connection = Field.string("db_name", "The name of the role's connection.", required: true)
     static let creationStatements = statements(
@@ -56,10 +39,6 @@ extension DatabaseMount {
 extension Call {
   /// The field's value. For this engine, Vault sends validation errors without the usual prefix.
   func value<Value>(_ field: Field<Value>) throws(EngineError) -> Value? {
-    do { return try self[field] } catch {
-      let prefix = "Field validation failed: "
-      guard let message = error.messages.first, message.hasPrefix(prefix) else { throw error }
-      throw EngineError.invalid(String(message.dropFirst(prefix.utf8.count)))
-    }
+    do { return try self[field] } catch { throw error.withoutFieldPrefix }
   }
 }

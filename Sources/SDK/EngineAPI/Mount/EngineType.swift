@@ -85,7 +85,7 @@ package final class MountedEngine: Sendable {
           throw route.traits.contains(.errorsWithoutMessage)
             ? EngineError(status: 405, messages: []) : EngineError.unsupportedOperation
         }
-        if let error = Self.typeError(in: call, route) { throw EngineError.invalid(EngineError.fieldPrefix + error) }
+        if let error = Self.typeError(in: call, route) { throw EngineError.invalidField(error) }
         return try handler(engine, call)
       }
       if let check = route.exists {

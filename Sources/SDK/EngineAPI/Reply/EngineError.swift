@@ -8,16 +8,23 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
   package let messages: [String]
   /// A `data` member beside `errors`. Few endpoints have one.
   package var data: JSONText?
-  /// A login with wrong credentials, for example a wrong password. It counts towards the user's lockout.
-  package var isFailedLogin = false
-  /// The request to renew a token lacks something, such as a client certificate. The message appears without "failed to
-  /// renew entry: " before it.
-  package var isAboutRequest = false
+  package var code: Code?
   /// The delay in seconds after which the client may retry (`Retry-After`, RFC 9110); nil for no such header.
   package var retryAfterSeconds: Int?
 
   /// Replaces the usual JSON object with the errors, for protocols that have an error format of their own.
   package var body: Body?
+
+  /// The kinds of errors that other code acts on. Messages are only for clients.
+  package enum Code: Sendable, Equatable {
+    /// A login with wrong credentials, for example a wrong password. It counts towards the user's lockout.
+    case failedLogin
+    /// The request to renew a token lacks something, such as a client certificate. The message appears without "failed
+    /// to renew entry: " before it.
+    case invalidRenewalRequest
+    /// A value does not have the type of its field.
+    case invalidField(reason: String)
+  }
 
   package struct Body: Sendable, Equatable {
     package var contentType: String
@@ -31,10 +38,11 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
 
   package var description: String { messages.isEmpty ? "status \(status)" : messages.joined(separator: "; ") }
 
-  package init(status: Int, messages: [String], data: JSONText? = nil) {
+  package init(status: Int, messages: [String], data: JSONText? = nil, code: Code? = nil) {
     self.status = status
     self.messages = messages
     self.data = data
+    self.code = code
   }
 
   /// 400 with this message.
@@ -49,9 +57,7 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
   package static let tooManyWaiting = busy("too many requests are waiting for other systems; try again")
   /// 400 for a login with wrong credentials.
   package static func failedLogin(_ message: String) -> EngineError {
-    var error = invalid(message)
-    error.isFailedLogin = true
-    return error
+    EngineError(status: 400, messages: [message], code: .failedLogin)
   }
   /// 404 with an empty list of errors.
   package static let notFound = EngineError(status: 404, messages: [])
@@ -62,17 +68,13 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
   package static let unsupportedPath = list(status: 404, ["unsupported path"])
   package static let unsupportedOperation = list(status: 405, ["unsupported operation"])
 
-  /// On most routes, errors about a field's value begin with this text.
-  static let fieldPrefix = "Field validation failed: "
+  package static func invalidField(_ reason: String) -> EngineError {
+    EngineError(status: 400, messages: ["Field validation failed: " + reason], code: .invalidField(reason: reason))
+  }
 
+  /// On some routes, Vault sends only the reason of an `invalidField`.
   package var withoutFieldPrefix: EngineError {
-    guard messages.contains(where: { $0.hasPrefix(Self.fieldPrefix) }) else { return self }
-    let short = messages.map { text in
-      text.hasPrefix(Self.fieldPrefix) ? String(text.dropFirst(Self.fieldPrefix.utf8.count)) : text
-    }
-    var error = EngineError(status: status, messages: short, data: data)
-    error.isFailedLogin = isFailedLogin
-    return error
+    if case .invalidField(let reason) = code { .invalid(reason) } else { self }
   }
 
   /// Vault's format for a list of errors: a count, then one line for each error.

@@ -85,6 +85,9 @@ package struct Reply: Sendable {
     return reply
   }
 
+  /// The response to a write that has no data: none without warnings.
+  package static func warnings(_ texts: [String]) -> Reply { texts.isEmpty ? .none : .data(.null, warnings: texts) }
+
   /// Only a warning: an envelope with `data: null`.
   package static func warning(_ text: String, status: Int? = nil) -> Reply {
     Reply(.data(.null), warnings: [text], status: status)

@@ -87,6 +87,12 @@ package final class Call: Sendable {
     }
   }
 
+  /// The text of a field that must not be missing or empty.
+  package func required(_ field: Field<String>, _ message: String? = nil) throws(EngineError) -> String {
+    guard let text = try self[field], !text.isEmpty else { throw .invalid(message ?? "missing \(field.name)") }
+    return text
+  }
+
   /// True if the request has the field, with any value.
   package func has<Value>(_ field: Field<Value>) -> Bool { captures[field.name] != nil || fields[field.name] != nil }
 }

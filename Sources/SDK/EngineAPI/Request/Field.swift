@@ -32,6 +32,19 @@ package struct Field<Value: Sendable>: Sendable {
     return field
   }
 
+  /// A deprecated field that sets the same thing as this one.
+  package func underOlderName(_ older: String, help: String? = nil) -> Field {
+    Field(older, kind: description.kind, help: help ?? "Use \(name).", deprecated: true, reader: reader)
+      .olderName(of: name)
+  }
+
+  /// See `FieldDescription.choices`. It checks nothing.
+  package func offering(_ choices: [String]) -> Field {
+    var field: Field = self
+    field.description.choices = choices
+    return field
+  }
+
   /// See `FieldDescription.isFreeText`.
   package var asFreeText: Field {
     var field = self
@@ -62,7 +75,7 @@ package struct Field<Value: Sendable>: Sendable {
 
   package func decode(_ raw: JSONValue) throws(EngineError) -> Value {
     do throws(FieldMismatch) { return try reader(raw) } catch {
-      throw .invalid(EngineError.fieldPrefix + error.description(of: name))
+      throw .invalidField(error.description(of: name))
     }
   }
 }

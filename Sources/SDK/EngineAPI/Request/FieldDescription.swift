@@ -32,6 +32,19 @@ package struct FieldDescription: Sendable {
   /// The field exists only to refuse a restriction that Coffer cannot enforce.
   package var isRefused = false
 
+  // What the schema of a record adds.
+
+  /// Nil if the default is empty, zero or false.
+  package var defaultValue: JSONValue?
+  /// The member of a read's response that has the value. Nil if there is none.
+  package var responseName: String?
+  /// Only the write that creates the object can set it.
+  package var isFixed: Bool = false
+  /// The texts to choose from. Empty for any text.
+  package var choices: [String] = []
+  package var minimum: Int64?
+  package var maximum: Int64?
+
   /// The same field for a route on which it names an existing object. Stored values keep their white space.
   package var asIdentifier: FieldDescription {
     var identifier = self
@@ -39,16 +52,23 @@ package struct FieldDescription: Sendable {
     return identifier
   }
 
+  /// The name of an object in a route's path.
+  package static func name(_ help: String) -> FieldDescription { Field.string("name", help).description }
+
   /// A field of Vault that Coffer cannot act on, and must not ignore. Tools send all fields that they know, so an empty
   /// value, zero and false are accepted.
   package static func refused(_ name: String, _ kind: FieldKind, because reason: String) -> FieldDescription {
     FieldDescription(
       name: name, kind: kind, help: "Not supported: \(reason).",
       typeError: { raw in
-        let unset: [JSONValue] = ["", false, .int(0), .array([]), .object([:])]
-        return kind.converted(raw).map(unset.contains) == true ? nil : "\"\(name)\" is not supported: \(reason)"
+        kind.converted(raw)?.isUnset == true ? nil : "\"\(name)\" is not supported: \(reason)"
       }, isRefused: true)
   }
+}
+
+extension JSONValue {
+  /// Null, empty, zero or false.
+  var isUnset: Bool { [.null, "", false, .int(0), .array([]), .object([:])].contains(self) }
 }
 
 extension FieldKind {

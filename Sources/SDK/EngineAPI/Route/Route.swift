@@ -91,13 +91,13 @@ package struct Route<E: Engine>: Sendable {
   /// change nothing.
   package var otherPaths: OtherPaths?
   package let traits: RouteTraits
-  package let fields: [FieldDescription]
+  package internal(set) var fields: [FieldDescription]
   /// One line without a full stop.
   package let summary: String
   package let help: String
-  package let handlers: [Operation: Handler]
+  package internal(set) var handlers: [Operation: Handler]
   /// Distinguishes a create from an update. Without it, every write is an update.
-  package let exists: ExistenceCheck?
+  package internal(set) var exists: ExistenceCheck?
   /// For logins that are open to guessing: the canonical user name, which is the name of the entity's alias. The kernel
   /// counts failed logins by this name and locks users out. It calls this before the handler.
   package let loginName: LoginName?
@@ -116,7 +116,7 @@ package struct Route<E: Engine>: Sendable {
     outbound outboundOperations: Set<Operation> = [], fields: [FieldDescription] = [],
     summary: String, help: String = "", exists: ExistenceCheck? = nil, loginName: LoginName? = nil,
     loginRole: LoginName? = nil, otherPaths: OtherPaths? = nil,
-    _ handlers: [Operation: Handler]
+    _ handlers: [Operation: Handler] = [:]
   ) {
     self.pattern = pattern
     self.names = names

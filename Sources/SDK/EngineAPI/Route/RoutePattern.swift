@@ -81,6 +81,15 @@ package struct RoutePattern: Sendable, Equatable, ExpressibleByStringLiteral, Cu
   /// The first segment if it is a literal.
   var firstLiteral: String? { if case .literal(let text)? = segments.first { text } else { nil } }
 
+  var lastCapture: String? {
+    segments.reversed().lazy.compactMap { segment -> String? in
+      switch segment {
+      case .literal: nil
+      case .name(let name), .any(let name), .rest(let name, _): name
+      }
+    }.first
+  }
+
   /// The path that has these values in the places of the captures.
   package func path(with captures: StringMap<String>) -> String {
     segments.map { segment in

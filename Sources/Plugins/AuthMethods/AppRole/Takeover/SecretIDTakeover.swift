@@ -14,11 +14,11 @@ extension AppRole {
   ) throws {
     let engine = AppRoleMethod(context: context)
     try folder.folder("role/").forEachObject { name, record in
-      guard var role = try engine.role(named: name.lowercased()), let key = record["hmac_key"]?.stringValue,
+      guard var role = try engine.roles[name.lowercased()].get(), let key = record["hmac_key"]?.stringValue,
         !key.isEmpty
       else { return }
       role.secretIDKey = key
-      try context.storage.put(AppRoleMethod.roleKey(role.name), role.encoded)
+      try engine.roles[role.name].put(role)
 
       let hmac = HMACKey(SecretBytes(copying: key.utf8))
       // Vault has hashed the name in lower case only since it stores it so.

@@ -67,7 +67,7 @@ extension LDAPMethod {
     let configuration = try configuration()
     let current: LoginGrant
     do { current = try grant(username, SecretBytes(copying: password.utf8), configuration) } catch let error
-      as EngineError where error.isFailedLogin
+      as EngineError where error.code == .failedLogin
     {
       // As an error of the renewal.
       throw EngineError(status: error.status, messages: error.messages)

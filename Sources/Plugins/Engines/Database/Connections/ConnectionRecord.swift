@@ -5,7 +5,7 @@ internal import SecretMemory
 
 /// The stored settings of a connection: its plugin, the plugin's settings, and the roles that may use it.
 struct ConnectionRecord: Sendable, Equatable {
-  var pluginName: String
+  var pluginName: String = ""
   var pluginVersion = ""
   /// The plugin's own fields as they were sent, without secrets.
   var details: JSONObject = [:]
@@ -19,8 +19,6 @@ struct ConnectionRecord: Sendable, Equatable {
   var automatedRotationIsDisabled = false
   var rotationPolicy = ""
   var skipsStaticRoleImportRotation = false
-
-  init(pluginName: String) { self.pluginName = pluginName }
 
   /// Fields that are stored separately and never returned.
   static let secretNames: StringSet = ["password", "private_key", "service_account_json", "tls_certificate_key"]
@@ -49,42 +47,5 @@ struct ConnectionRecord: Sendable, Equatable {
   /// Whether the role may use this connection.
   func allows(role: String) -> Bool {
     allowedRoles.contains { $0 == role || Glob.matches($0, role) }
-  }
-}
-
-extension ConnectionRecord {
-  var bytes: [UInt8] {
-    let texts = secrets.sorted { $0.key < $1.key }.map { name, secret in
-      (name, JSONValue.string(secret.withBytes { String(decoding: $0, as: UTF8.self) }))
-    }
-    let object: JSONObject = [
-      "plugin_name": .string(pluginName), "plugin_version": .string(pluginVersion), "details": .object(details),
-      "secrets": .object(JSONObject(texts)), "allowed_roles": .strings(allowedRoles),
-      "root_rotation_statements": .strings(rootRotationStatements), "password_policy": .string(passwordPolicy),
-      "verify_connection": .bool(isVerified), "disable_automated_rotation": .bool(automatedRotationIsDisabled),
-      "skip_static_role_import_rotation": .bool(skipsStaticRoleImportRotation),
-      "rotation_policy": .string(rotationPolicy),
-    ]
-    return JSONText(object).bytes
-  }
-
-  /// Nil if the bytes are not a valid record.
-  init?(bytes: [UInt8]) {
-    guard let object = (try? JSONText(trusted: bytes).parsed())?.objectValue,
-      let pluginName = object["plugin_name"]?.stringValue
-    else { return nil }
-    self.init(pluginName: pluginName)
-    pluginVersion = object["plugin_version"]?.stringValue ?? ""
-    details = object["details"]?.objectValue ?? [:]
-    for member in object["secrets"]?.objectValue?.members ?? [] {
-      if let text = member.value.stringValue { secrets[member.name] = SecretBytes(copying: text.utf8) }
-    }
-    allowedRoles = object.strings("allowed_roles")
-    rootRotationStatements = object.strings("root_rotation_statements")
-    passwordPolicy = object["password_policy"]?.stringValue ?? ""
-    rotationPolicy = object["rotation_policy"]?.stringValue ?? ""
-    isVerified = object["verify_connection"]?.boolValue ?? true
-    automatedRotationIsDisabled = object["disable_automated_rotation"]?.boolValue ?? false
-    skipsStaticRoleImportRotation = object["skip_static_role_import_rotation"]?.boolValue ?? false
   }
 }

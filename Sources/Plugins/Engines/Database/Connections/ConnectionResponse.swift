@@ -1,3 +1,4 @@
+internal import EngineAPI
 internal import JSONText
 internal import Primitives
 
@@ -6,15 +7,9 @@ extension ConnectionRecord {
   func responseData(_ format: ConnectionURLFormat) -> JSONObject {
     var masked = details
     if let url = details["connection_url"]?.stringValue { masked["connection_url"] = .string(format.masked(url)) }
-    return [
-      "plugin_name": .string(pluginName), "plugin_version": .string(pluginVersion),
-      "connection_details": .object(masked),
-      "allowed_roles": .strings(allowedRoles), "root_credentials_rotate_statements": .strings(rootRotationStatements),
-      "password_policy": .string(passwordPolicy), "verify_connection": .bool(isVerified),
-      "disable_automated_rotation": .bool(automatedRotationIsDisabled), "rotation_period": 0, "rotation_schedule": "",
-      "rotation_window": 0, "rotation_policy": .string(rotationPolicy),
-      "skip_static_role_import_rotation": .bool(skipsStaticRoleImportRotation),
-    ]
+    var fields: JSONObject = responseFields
+    fields["connection_details"] = .object(masked)
+    return fields
   }
 
   /// Whether the URL contains a plaintext password.

@@ -1,32 +1,23 @@
 internal import EngineAPI
 internal import JSONText
 internal import Primitives
-internal import SecretMemory
 internal import StorageAPI
 
 extension DatabaseMount {
-  private static let settingFields: [FieldDescription] = [
-    Fields.name.description, Fields.pluginName.description, Fields.pluginVersion.description,
-    Fields.verifyConnection.description, Fields.allowedRoles.description, Fields.rootRotationStatements.description,
-    Fields.passwordPolicy.description, Fields.rotationPeriod.description, Fields.rotationSchedule.description,
-    Fields.rotationWindow.description, Fields.rotationPolicy.description,
-    Fields.disableAutomatedRotation.description, Fields.skipStaticRoleImportRotation.description,
-  ]
+  var connections: StoredCollection<ConnectionRecord> { StoredCollection(storage, Folder.connections) }
 
   static let connectionRoutes: [Route<DatabaseMount>] = [
+    Route("config/", summary: "The names of all connections").listing(\.connections),
     Route(
-      "config/", summary: "The names of all connections",
-      [.list: { mount, _ in .keys(try mount.storage.list(Folder.connections)) }]),
-    Route(
-      "config/{name}", outbound: [.update], fields: settingFields + PluginFields.all,
+      "config/{name}", outbound: [.update], fields: [Fields.name.description] + PluginFields.all,
       summary: "A connection to a database",
       help: "All other fields belong to the plugin: connection_url, username, password, username_template and so on.",
-      exists: { mount, call in try mount.storage.get(Folder.connections + call.capture("name")) != nil },
       [
         .read: { mount, call in try mount.readConnection(call) },
         .update: { mount, call in try mount.writeConnection(call) },
         .delete: { mount, call in try mount.deleteConnection(call) },
-      ]),
+      ]
+    ).storing(\.connections),
     Route(
       "reset/{name}", fields: [Fields.name.description],
       summary: "Closes a connection. The next use opens it again",
@@ -69,12 +60,8 @@ extension DatabaseMount {
   private func writeConnection(_ call: Call) throws -> Reply {
     let name = call.capture("name")
     let existing = try connection(name)
-    let pluginName = try call.value(Fields.pluginName) ?? existing?.record.pluginName ?? ""
-    if pluginName.isEmpty { throw EngineError.invalid("empty plugin name") }
-    var record = existing?.record ?? ConnectionRecord(pluginName: pluginName)
-    record.pluginName = pluginName
-    try Self.checkRotation(call)
-    try record.apply(call)
+    var record: ConnectionRecord = existing?.record ?? ConnectionRecord()
+    try record.update(from: call)
 
     do {
       let database = try open(record)
@@ -90,7 +77,7 @@ extension DatabaseMount {
     }
 
     var batch = WriteBatch()
-    batch.put(Folder.connections + name, record.bytes)
+    batch.put(Folder.connections + name, record.encoded)
     // An interrupted rotation of the previous password is obsolete once the operator sets a new one.
     if call.fields["password"] != nil { batch.delete(Folder.rootRotations + name) }
     // Of two concurrent writes, one fails: it was computed from a record that the other one has replaced.
@@ -109,55 +96,4 @@ extension DatabaseMount {
 
   private static let rootRotationStatements = StatementsField(
     field: Fields.rootRotationStatements, placeholders: [.name, .username, .password])
-
-  /// Automated rotation of the root password is not supported. Requests for it are refused.
-  private static func checkRotation(_ call: Call) throws {
-    let period = try call.value(Fields.rotationPeriod) ?? .zero
-    let schedule = try call.value(Fields.rotationSchedule) ?? ""
-    let window = try call.value(Fields.rotationWindow) ?? .zero
-    if period > .zero && !schedule.isEmpty {
-      throw EngineError.invalid(
-        "mutually exclusive fields rotation_schedule and rotation_period were both specified; only one of them can be "
-          + "provided")
-    }
-    if window > .zero && schedule.isEmpty {
-      throw EngineError.invalid(
-        period > .zero
-          ? "rotation_window does not apply to period" : "cannot use rotation_window without rotation_schedule")
-    }
-    if period > .zero || !schedule.isEmpty {
-      throw EngineError.invalid("rotation manager capabilities not supported: rotate with rotate-root")
-    }
-  }
-}
-
-extension ConnectionRecord {
-  /// Applies the fields that the request contains. Other settings keep their values.
-  fileprivate mutating func apply(_ call: Call) throws {
-    typealias Fields = DatabaseMount.Fields
-    if let value = try call.value(Fields.pluginVersion) { pluginVersion = value }
-    if let value = try call.value(Fields.verifyConnection) { isVerified = value }
-    if let value = try call.value(Fields.allowedRoles) { allowedRoles = value }
-    if let value = try call.value(Fields.rootRotationStatements) { rootRotationStatements = value }
-    if let value = try call.value(Fields.passwordPolicy) { passwordPolicy = value }
-    if let value = try call.value(Fields.disableAutomatedRotation) { automatedRotationIsDisabled = value }
-    if let value = try call.value(Fields.rotationPolicy) { rotationPolicy = value }
-    if let value = try call.value(Fields.skipStaticRoleImportRotation) { skipsStaticRoleImportRotation = value }
-    for member in call.fields.members where !Self.engineFields.contains(member.name) {
-      if Self.secretNames.contains(member.name) {
-        guard let text = try? Coercion.string(member.value) else {
-          throw EngineError.invalid("error creating database object: \(member.name) must be a string")
-        }
-        secrets[member.name] = SecretBytes(copying: text.utf8)
-      } else {
-        details[member.name] = member.value
-      }
-    }
-  }
-
-  private static let engineFields: StringSet = [
-    "name", "plugin_name", "plugin_version", "verify_connection", "allowed_roles", "root_rotation_statements",
-    "password_policy", "rotation_period", "rotation_schedule", "rotation_window", "rotation_policy",
-    "disable_automated_rotation", "skip_static_role_import_rotation",
-  ]
 }

@@ -62,10 +62,9 @@ extension DatabaseMount {
   /// Stores the new password in the connection and deletes the record of the rotation.
   private func store(_ password: SecretBytes, for name: String) throws {
     try storage.transaction { transaction in
-      guard let bytes = try transaction.get(Folder.connections + name), var record = ConnectionRecord(bytes: bytes)
-      else { return }
+      guard var record = try connections[name].get(in: &transaction) else { return }
       record.setLogin(password: password, urlFormat(record))
-      transaction.put(Folder.connections + name, record.bytes)
+      connections[name].put(record, in: &transaction)
       transaction.delete(Folder.rootRotations + name)
     }
     databases.close(name)

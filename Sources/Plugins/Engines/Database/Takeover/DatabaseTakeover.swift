@@ -16,7 +16,7 @@ extension Database {
         converted.note(
           "the connection \(name) needs the plugin \(connection.pluginName), which this program does not have")
       }
-      try converted.put(DatabaseMount.Folder.connections + name, connection.bytes)
+      try converted.put(DatabaseMount.Folder.connections + name, connection.encoded)
       converted.count("database connections")
     }
     try folder.folder("role/").forEachObject { name, record in

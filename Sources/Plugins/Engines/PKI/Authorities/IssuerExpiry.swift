@@ -38,8 +38,8 @@ extension PKIMount {
   /// The longest TTL that roles set, by the ID of their issuer.
   private func longestTTLs(_ authorities: Authorities) throws -> StringMap<TimeSpan> {
     var longest: StringMap<TimeSpan> = [:]
-    for name in try storage.list(Self.rolesFolder) {
-      guard let role = try role(named: name), let issuer = authorities.findIssuer(role.issuer) else { continue }
+    for name in try roles.names() {
+      guard let role = try roles[name].get(), let issuer = authorities.findIssuer(role.issuer) else { continue }
       longest[issuer.id] = max(longest[issuer.id] ?? .zero, role.ttl, role.maxTTL)
     }
     return longest

@@ -25,7 +25,7 @@ extension PKIMount {
     if let reference = call.captures["issuer_ref"] { return try paths(ofIssuer: reference, "/" + path) + [path] }
     // Policies often deny all issuers, so that only roles choose them. No issuer can be reached by the name `-`.
     if !name.isEmpty, try call.origin.denies(.update, call.mountPoint + "issuer/-/" + path) { return [path] }
-    let issuer = name.isEmpty ? nil : try role(named: name)?.issuer
+    let issuer = name.isEmpty ? nil : try roles[name].get()?.issuer
     return try paths(ofIssuer: issuer ?? "default", "/" + path) + [path]
   }
 

@@ -2,7 +2,7 @@ internal import JSONText
 internal import Primitives
 internal import X509
 
-/// What certificates may contain, and for how long they are valid. `RoleMember` names the fields of the API.
+/// What certificates may contain, and for how long they are valid.
 struct Role: Sendable, Equatable {
   // Lifetime. Zero means the mount's value.
   var ttl = TimeSpan.zero

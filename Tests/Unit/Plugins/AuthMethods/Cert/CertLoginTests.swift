@@ -120,7 +120,7 @@ struct CertWeaknessTests {
     #expect(try cert.renew(login, with: "new").period == .hours(1))
     func missing(_ text: String) -> EngineError {
       var error = EngineError.failedLogin(text)
-      error.isAboutRequest = true
+      error.code = .invalidRenewalRequest
       return error
     }
     let other = "client identity during renewal not matching client identity used during login"

@@ -16,9 +16,9 @@ import Testing
     record.rootRotationStatements = ["x"]
     record.passwordPolicy = "strong"
     record.isVerified = false
-    #expect(ConnectionRecord(bytes: record.bytes) == record)
-    #expect(ConnectionRecord(bytes: []) == nil)
-    #expect(ConnectionRecord(bytes: Array("{}".utf8)) == nil)
+    #expect(try ConnectionRecord(encoded: record.encoded) == record)
+    #expect(throws: (any Error).self) { try ConnectionRecord(encoded: []) }
+    #expect(throws: (any Error).self) { try ConnectionRecord(encoded: Array("{}".utf8)) }
   }
 
   @Test func secretsAreNeverShown() throws {
@@ -82,7 +82,9 @@ import Testing
 @Suite struct RootRotationTests {
   private func storedPassword(_ m: DynamicRoleMount) throws -> String? {
     let stored = try m.storage.get("connections/lab")?.bytes ?? []
-    return ConnectionRecord(bytes: stored)?.secrets["password"]?.withBytes { String(decoding: $0, as: UTF8.self) }
+    return (try? ConnectionRecord(encoded: stored))?.secrets["password"]?.withBytes {
+      String(decoding: $0, as: UTF8.self)
+    }
   }
 
   private func actualPassword(_ m: DynamicRoleMount) -> String? { m.database.state.withLock { $0.passwords["root"] } }

@@ -124,7 +124,7 @@ final class StaticRoleMount: Sendable {
     var connection = ConnectionRecord(pluginName: "pretended")
     connection.allowedRoles = ["*"]
     connection.details = ["username": "root"]
-    try mount.storage.put(DatabaseMount.Folder.connections + "lab", connection.bytes)
+    try mount.storage.put(DatabaseMount.Folder.connections + "lab", connection.encoded)
   }
 
   var mount: DatabaseMount {

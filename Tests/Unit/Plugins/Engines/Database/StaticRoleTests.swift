@@ -183,7 +183,7 @@ import Testing
     let (stored, _) = try #require(try mounted.mount.connection("lab"))
     var connection = stored
     connection.allowedRoles = ["other"]
-    try mounted.mount.storage.put(DatabaseMount.Folder.connections + "lab", connection.bytes)
+    try mounted.mount.storage.put(DatabaseMount.Folder.connections + "lab", connection.encoded)
     #expect(
       try mounted.errorMessage(.read, "static-creds/app") == "1 error occurred:\n\t* \"app\" is not an allowed role\n\n"
     )

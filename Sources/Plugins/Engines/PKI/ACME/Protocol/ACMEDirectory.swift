@@ -62,7 +62,7 @@ extension PKIMount {
       case .role(let role): name = role
       }
     }
-    guard let role = try role(named: name) else { throw ACMEProblem(.malformed, "there is no role \(name)") }
+    guard let role = try roles[name].get() else { throw ACMEProblem(.malformed, "there is no role \(name)") }
     guard settings.allows(role: name) else {
       throw ACMEProblem(.malformed, "the settings do not allow ACME for this role")
     }

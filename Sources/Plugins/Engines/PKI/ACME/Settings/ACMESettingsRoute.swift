@@ -80,7 +80,7 @@ extension PKIMount {
 
   /// Why a role cannot be used for ACME; nil if it can.
   private func acmeProblem(ofRole name: String) throws -> String? {
-    guard let role = try role(named: name) else { return "The request message was malformed: role does not exist" }
+    guard let role = try roles[name].get() else { return "The request message was malformed: role does not exist" }
     return !role.isNotStored
       ? nil : "The server experienced an internal error: role can not be used as NoStore is set to true"
   }

@@ -1,4 +1,3 @@
-package import EngineAPI
 internal import Primitives
 
 /// The part of a long list that a request asks for.

@@ -1,0 +1,58 @@
+package import JSONText
+internal import Primitives
+internal import StorageAPI
+
+/// The declarations of a `Record`. Threads share it, because nothing changes a declaration after `init`.
+package final class RecordSchema<R: Record>: @unchecked Sendable {
+  package let fields: [FieldDescription]
+  let damaged: StoreError
+  private let parts: [SchemaPart<R>]
+
+  /// - Parameters:
+  ///   - subject: such as `a role`, for the error about a damaged record.
+  ///   - durations: how durations are stored. Responses always have seconds.
+  ///   - times: how times are stored. Responses always have RFC 3339.
+  ///   - declare: a write sets the fields and runs the rules in this order.
+  package init(
+    _ subject: String, durations: StoredUnits.Durations = .nanoseconds, times: StoredUnits.Times = .nanoseconds,
+    _ declare: (SchemaBuilder<R>) -> Void
+  ) {
+    let builder: SchemaBuilder<R> = SchemaBuilder(StoredUnits(durations: durations, times: times))
+    declare(builder)
+    parts = builder.parts
+    fields = parts.flatMap { $0.fields?() ?? [] }
+    damaged = .damaged("the record of \(subject) cannot be read: restore a snapshot")
+    assert(StringSet(fields.map(\.name)).count == fields.count, "\(subject) has two fields with the same name")
+  }
+
+  package func update(_ record: inout R, from call: Call, isNew: Bool) throws {
+    for part in parts { try part.update?(&record, call, isNew) }
+  }
+
+  package func shown(_ record: R) -> JSONObject {
+    var object: JSONObject = [:]
+    for part in parts { part.show?(record, &object) }
+    return object.sorted
+  }
+
+  package func stored(_ record: R) -> JSONObject {
+    var object: JSONObject = [:]
+    for part in parts { part.store?(record, &object) }
+    return object
+  }
+
+  /// False if a value has the wrong type. To use its default instead could lift a restriction.
+  package func read(_ object: JSONObject, into record: inout R) -> Bool {
+    for part in parts where part.read?(object, &record) == false { return false }
+    return true
+  }
+}
+
+/// What one declaration adds to each job of a schema.
+struct SchemaPart<R> {
+  var fields: (() -> [FieldDescription])?
+  var update: ((inout R, Call, _ isNew: Bool) throws -> Void)?
+  var show: ((R, inout JSONObject) -> Void)?
+  var store: ((R, inout JSONObject) -> Void)?
+  var read: ((JSONObject, inout R) -> Bool)?
+}

@@ -1,0 +1,99 @@
+package import JSONText
+internal import Primitives
+
+/// Collects the declarations of a `RecordSchema`. Each is a statement of its own, so the compiler checks it alone.
+package final class SchemaBuilder<R: Record> {
+  private let defaults: R = R()
+  private let units: StoredUnits
+  private(set) var parts: [SchemaPart<R>] = []
+
+  init(_ units: StoredUnits) { self.units = units }
+
+  /// A value that requests set, responses show and the storage keeps. The property gives its type and default.
+  @discardableResult
+  package func field<Value: RequestValue>(
+    _ path: WritableKeyPath<R, Value>, _ name: String, _ help: String
+  ) -> FieldDeclaration<Value, Value.Sent> {
+    field(path, Value.field(name, help))
+  }
+
+  /// The same with a `Field` that other routes share, or that reads requests in its own way.
+  @discardableResult
+  package func field<Value: RequestValue>(
+    _ path: WritableKeyPath<R, Value>, _ field: Field<Value.Sent>
+  ) -> FieldDeclaration<Value, Value.Sent> {
+    self.field(path, field) { try Value.parsed($0, of: field.name) }
+  }
+
+  /// The same for a value of any type that `parse` can make of the request's.
+  @discardableResult
+  package func field<Value: RecordValue, Sent>(
+    _ path: WritableKeyPath<R, Value>, _ field: Field<Sent>, parse: @escaping (Sent) throws -> Value
+  ) -> FieldDeclaration<Value, Sent> {
+    let declaration: FieldDeclaration<Value, Sent> = FieldDeclaration(field, defaults[keyPath: path], units, parse)
+    var part: SchemaPart<R> = Self.part(path, declaration)
+    part.fields = { declaration.descriptions }
+    part.update = { record, call, isNew in try declaration.update(&record[keyPath: path], from: call, isNew: isNew) }
+    parts.append(part)
+    return declaration
+  }
+
+  /// A value that only the engine sets. It is stored, and responses lack it unless it is `shown`.
+  @discardableResult
+  package func state<Value: RecordValue>(_ path: WritableKeyPath<R, Value>, _ name: String) -> ValueDeclaration<Value> {
+    let declaration: ValueDeclaration<Value> = ValueDeclaration(name, defaults[keyPath: path], units)
+    parts.append(Self.part(path, declaration))
+    return declaration.shown(.never)
+  }
+
+  /// The declarations of another record. In requests and responses, its fields stand beside the others.
+  /// - Parameter name: stores it as an object with this name. Without one, it is stored beside the others, too.
+  package func include<Inner: Record>(
+    _ path: WritableKeyPath<R, Inner>, _ schema: RecordSchema<Inner> = Inner.schema, storedAs name: String? = nil
+  ) {
+    var part: SchemaPart<R> = SchemaPart(fields: { schema.fields })
+    part.update = { record, call, isNew in try schema.update(&record[keyPath: path], from: call, isNew: isNew) }
+    part.show = { record, object in object.merge(schema.shown(record[keyPath: path])) }
+    part.store = { record, object in
+      let inner: JSONObject = schema.stored(record[keyPath: path])
+      if let name { object[name] = .object(inner) } else { object.merge(inner) }
+    }
+    part.read = { object, record in
+      guard let inner = name.map({ object[$0]?.objectValue }) ?? object else { return false }
+      return schema.read(inner, into: &record[keyPath: path])
+    }
+    parts.append(part)
+  }
+
+  /// Runs in each write, after the fields above it are set. It checks several fields together, or derives a value.
+  /// - Parameter fields: those that only this rule reads from the request.
+  package func rule(reading fields: [FieldDescription] = [], _ apply: @escaping (inout R, Call) throws -> Void) {
+    parts.append(SchemaPart(fields: { fields }, update: { record, call, _ in try apply(&record, call) }))
+  }
+
+  /// A member of responses that is not stored. `Optional.none` leaves it out.
+  package func show(_ name: String, _ value: @escaping (R) -> JSONValue?) {
+    parts.append(SchemaPart(show: { record, object in object[name] = value(record) }))
+  }
+
+  /// See `FieldDescription.refused`.
+  /// - Parameter shown: what responses have under this name, for clients that expect it.
+  package func refuse(_ name: String, _ kind: FieldKind, because reason: String, shown: JSONValue? = .none) {
+    parts.append(SchemaPart(fields: { [.refused(name, kind, because: reason)] }, show: { $1[name] = shown }))
+  }
+
+  private static func part<Value>(
+    _ path: WritableKeyPath<R, Value>, _ declaration: ValueDeclaration<Value>
+  ) -> SchemaPart<R> {
+    SchemaPart(
+      show: { record, object in declaration.show(record[keyPath: path], in: &object) },
+      store: { record, object in declaration.store(record[keyPath: path], in: &object) },
+      read: { object, record in declaration.read(object, into: &record[keyPath: path]) })
+  }
+}
+
+extension JSONObject {
+  fileprivate mutating func merge(_ other: JSONObject) {
+    for member in other.members { self[member.name] = member.value }
+  }
+}

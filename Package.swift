@@ -124,7 +124,7 @@ let sdk = Folder(
     Module("StorageAPI"),
     Module("TokenIssuers", imports: ["Cryptography", "EngineAPI", "HTTPClientAPI", "JOSE", "RequestRetries"]),
     Module("TokenParameters", imports: ["EngineAPI"]),
-  ], tests: ["EngineFixture"])
+  ], tests: ["EngineFixture", "ExampleEngine"])
 
 /// Secrets engines, auth methods, seals, audit devices and places for snapshots.
 let plugins = Folder(
@@ -431,6 +431,7 @@ let fixtures: [Target] = [
   fixture("CheckoutFixture"),
   fixture("ClusterFixture", imports: ["KubernetesClient", "Reconciliation"]),
   fixture("EngineFixture", imports: ["EngineAPI", "HTTPClientAPI", "MemoryStore", "StorageAPI"]),
+  fixture("ExampleEngine", imports: ["EngineAPI", "HTTPClientAPI", "ManagedAccounts"]),
   fixture("FiberFixture", imports: ["CSystem"]),
   fixture("GnuPGFixture"),
   fixture("GoFixture", imports: ["GoTemplate"], excluding: ["recorded"]),

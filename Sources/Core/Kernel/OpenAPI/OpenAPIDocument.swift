@@ -148,6 +148,7 @@ package struct OpenAPIDocument {
     property["maximum"] = field.maximum.map { .int($0) }
     // `enum` would change the types of generated clients.
     if !field.choices.isEmpty { property["x-coffer-choices"] = .strings(field.choices) }
+    property["x-coffer-read-as"] = field.responseName.map { .string($0) }
     if field.isFixed { property["x-coffer-fixed"] = true }
     if field.isDeprecated { property["deprecated"] = true }
     if field.isRefused { property["x-coffer-refused"] = true }

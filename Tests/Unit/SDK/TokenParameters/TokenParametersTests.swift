@@ -1,6 +1,7 @@
 import EngineAPI
 import JSONText
 import Primitives
+import StorageAPI
 import Testing
 
 @testable import TokenParameters
@@ -18,7 +19,7 @@ private func parameters(_ fields: JSONObject, legacyNames old: TokenParameters.L
   -> TokenParameters
 {
   var made = TokenParameters()
-  try made.update(from: call(fields), legacyNames: old)
+  try TokenParameters.schema(legacyNames: old).update(&made, from: call(fields), isNew: true)
   return made
 }
 
@@ -48,8 +49,7 @@ struct TokenParametersTests {
       TokenParameters(), try parameters(everything),
       try parameters(["policies": "a", "num_uses": 2], legacyNames: old),
     ] {
-      let bytes = JSONText(made.record).bytes
-      #expect(try TokenParameters(record: JSONParser.parse(bytes)) == made)
+      #expect(try TokenParameters(encoded: made.encoded) == made)
     }
   }
 
@@ -59,7 +59,7 @@ struct TokenParametersTests {
       ["type": "other"], ["num_uses": "5"],
     ]
     for record in bad {
-      #expect(throws: TokenParameters.Damaged.self) { try TokenParameters(record: record) }
+      #expect(throws: StoreError.self) { try TokenParameters(encoded: JSONText(record).bytes) }
     }
   }
 

@@ -34,8 +34,8 @@ extension Call {
   /// The stored identities and the mounts to which aliases refer.
   var identity: (store: IdentityStore, mounts: MountTable) {
     get throws {
-      let state = try active.state
-      return (state.identity, state.mounts)
+      let namespace: Namespace = try namespace
+      return (namespace.identity, namespace.mounts)
     }
   }
 }

@@ -97,6 +97,7 @@ struct TokenEndpoints: Engine {
 
   private func create(_ call: Call, isOrphanPath: Bool) throws -> Reply {
     let (session, state) = try call.active
+    let namespace: Namespace = try call.namespace
     guard let parent = session.token else { throw EngineError.denied }
     let path = call.mountPoint + call.path
     let settings = context.settings()
@@ -108,12 +109,12 @@ struct TokenEndpoints: Engine {
     let issueContext = TokenIssueContext(
       hasSudo: try state.hasSudo(parent, path: path), defaultTTL: settings.defaultTTL, maxTTL: settings.maxTTL,
       // A policy that exists but cannot be read counts as existing.
-      policyExists: { name in (try? state.policies.exists(name)) ?? true },
+      policyExists: { name in (try? namespace.policies.exists(name)) ?? true },
       entity: { [accessor = context.accessor] alias in
-        let login = try state.identity.login(
+        let login = try namespace.identity.login(
           mountAccessor: accessor, name: alias, metadata: [:], groupAliases: [], now: call.now)
         if login.entity.isDisabled { throw EngineError.denied("entity from given entity alias is disabled") }
-        return AliasedEntity(id: login.entity.id, policies: state.identity.policies(of: login.entity.id))
+        return AliasedEntity(id: login.entity.id, policies: namespace.identity.policies(of: login.entity.id))
       })
     let request = try TokenEndpointFields.request(call, path: path, isOrphanPath: isOrphanPath)
     let issued = try state.tokens.create(
@@ -171,7 +172,7 @@ struct TokenEndpoints: Engine {
 
   private func renew(_ entry: TokenEntry, text: String, _ call: Call) throws -> Reply {
     let state = try call.active.state
-    let (terms, settings) = try terms(entry, state, call)
+    let (terms, settings) = try terms(entry, state.namespace(of: entry), call)
     let renewed = try state.tokens.renew(
       entry, increment: try call[TokenEndpointFields.increment] ?? .zero, terms: terms, defaultTTL: settings.defaultTTL,
       maxTTL: settings.maxTTL, now: call.now)
@@ -180,7 +181,8 @@ struct TokenEndpoints: Engine {
   }
 
   /// The current terms for a renewal: from the token's role, or from the auth method that issued it.
-  private func terms(_ entry: TokenEntry, _ state: ActiveState, _ call: Call) throws -> (RenewalTerms?, MountSettings) {
+  private func terms(_ entry: TokenEntry, _ namespace: Namespace, _ call: Call) throws -> (RenewalTerms?, MountSettings)
+  {
     // A token that is not renewable gets the usual error, even if its role no longer exists.
     guard entry.type == .service, entry.renewable, entry.expireTime != nil else { return (nil, context.settings()) }
     if !entry.role.isEmpty {
@@ -190,18 +192,18 @@ struct TokenEndpoints: Engine {
       }
       return (RenewalTerms(of: entry, role: role, isRenewal: true), context.settings())
     }
-    if entry.path.hasPrefix(context.path()) || !entry.path.hasPrefix("auth/") { return (nil, context.settings()) }
-    guard let mount = state.mounts.resolve(entry.path)?.mount else {
+    if entry.path.hasPrefix(context.path()) || !entry.isFromAuthMethod { return (nil, context.settings()) }
+    guard let mount = namespace.mounts.resolve(entry.path)?.mount else {
       throw EngineError.invalid("failed to renew entry: the auth method that issued the token no longer exists")
     }
     do {
       let login = try mount.engine.renewLogin(entry.login, for: call)
-      if !login.aliasName.isEmpty, let entity = state.identity.entity(ofTokens: entry.entityID) {
-        try state.identity.updateExternalGroups(
+      if !login.aliasName.isEmpty, let entity = namespace.identity.entity(ofTokens: entry.entityID) {
+        try namespace.identity.updateExternalGroups(
           of: entity.id, mountAccessor: mount.entry.accessor, groupAliases: login.groupAliases,
           now: context.clock.now())
       }
-      return (RenewalTerms(of: entry, renewed: login), state.mounts.settings(of: mount.entry))
+      return (RenewalTerms(of: entry, renewed: login), namespace.mounts.settings(of: mount.entry))
     } catch let error as EngineError {
       if error.code == .invalidRenewalRequest { throw error }
       // A failure of the server or of another system says nothing about the token, so the client can try again.

@@ -127,7 +127,7 @@ package struct HTTPGateway: HTTPHandler {
   /// Whether the path is one of a route with the trait `dataInPath`, such as an OCSP request in base64.
   private func endsWithData(_ target: String) -> Bool {
     guard target.hasPrefix(Self.apiPrefix), let path = try? Self.path(target, .read),
-      let (mount, rest) = node.state?.mounts.resolve(path)
+      let (mount, rest) = node.state?.rootNamespace.mounts.resolve(path)
     else { return false }
     return (try? mount.engine.match(rest, isList: false))?.route.traits.contains(.dataInPath) ?? false
   }

@@ -71,14 +71,15 @@ package struct VaultMigration: Sendable {
       let writer = BatchWriter(state.barrier)
       progress("settings")
       try continueRotation(state)
-      try PolicyConverter(vault: vault, store: state.policies).convert(into: report)
+      try PolicyConverter(vault: vault, store: state.rootNamespace.policies).convert(into: report)
       try SettingsConverter(vault: vault, state: state).convert(into: report)
 
       progress("identities")
       let identities = VaultFolder(vault, path: identity.folder)
-      try IdentityConverter(folder: identities, store: state.identity).convert(into: report)
+      try IdentityConverter(folder: identities, store: state.rootNamespace.identity).convert(into: report)
       try MFAConverter(
-        vault: vault, methods: state.secondFactors.configuration, enrolments: EnrolmentStore(store: state.barrier)
+        vault: vault, methods: state.rootNamespace.secondFactors.configuration,
+        enrolments: EnrolmentStore(store: state.barrier)
       ).convert(into: report)
       try IdentityEngine.takeOverTokens(
         identities, context: MountContext(converting: identity.entry, in: state),

@@ -60,7 +60,7 @@ extension IdentityEngine {
     let state = try call.active.state
     let key = OneTimePasswordKey(
       secret: SecretBytes(count: Int(settings.keySize), fill: state.random.fill), parameters: settings.parameters)
-    let isNew = try state.secondFactors.enrolments.add(
+    let isNew = try call.namespace.secondFactors.enrolments.add(
       Enrolment(key: key), entityID: entity.id, methodID: method.id)
     guard isNew else {
       return .warning("Entity already has a secret for MFA method \"\(method.name)\"")

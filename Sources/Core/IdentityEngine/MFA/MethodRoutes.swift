@@ -149,6 +149,6 @@ extension IdentityEngine {
 extension Call {
   /// The MFA configuration and the enrolments.
   var mfa: SecondFactors {
-    get throws { try active.state.secondFactors }
+    get throws { try namespace.secondFactors }
   }
 }

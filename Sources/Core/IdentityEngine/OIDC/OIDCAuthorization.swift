@@ -176,7 +176,7 @@ extension IdentityEngine {
 
   /// The claims of the scopes for an entity.
   func claims(of entityID: String, scopes: [String], _ call: Call) throws -> JSONObject {
-    guard let subject = try call.active.state.templateSubject(entityID) else { return [:] }
+    guard let subject = try call.namespace.templateSubject(entityID) else { return [:] }
     var claims: JSONObject = [:]
     for template in try templates(of: scopes) {
       for member in template.claims(for: subject, now: call.now).members { claims[member.name] = member.value }

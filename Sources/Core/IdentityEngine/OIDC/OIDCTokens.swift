@@ -44,7 +44,7 @@ extension IdentityEngine {
       throw EngineError.invalid("role \"\(name)\" not found")
     }
     guard let entityID = call.principal?.entityID, !entityID.isEmpty,
-      let subject = try call.active.state.templateSubject(entityID)
+      let subject = try call.namespace.templateSubject(entityID)
     else { throw EngineError.invalid("no entity associated with the request's token") }
     guard let key = try oidc.read(NamedKey.self, role.key) else {
       throw EngineError.invalid("key \"\(role.key)\" not found")

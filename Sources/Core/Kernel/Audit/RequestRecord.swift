@@ -103,7 +103,7 @@ struct RequestRecord {
     guard let token = exchange.token, !exchange.ignoresToken else { return true }
     if token.isWrapping { return refusal != nil || exchange.isOpen || exchange.request.body.count > 1024 }
     return refusal != nil && !token.entityID.isEmpty
-      && state.identity.entity(ofTokens: token.entityID)?.isDisabled != false
+      && state.namespace(of: token).identity.entity(ofTokens: token.entityID)?.isDisabled != false
   }
 
   private var mount: AuditMount? {

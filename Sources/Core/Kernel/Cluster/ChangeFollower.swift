@@ -6,10 +6,12 @@ internal import Tokens
 /// Keeps what a standby has in memory in agreement with the leader's changes. The store reports each change after it
 /// became visible, and before the standby confirms any read that must see it.
 final class ChangeFollower: Sendable {
+  private typealias Change = (key: String, data: FollowedData)
+
   private struct Progress {
     /// Nil until `connect`. Changes are collected until then.
     var state: ActiveState?
-    var earlyChanges: [String] = []
+    var earlyChanges: [Change] = []
     /// The last change that is taken into account.
     var index: CommitIndex
     /// Increases with each change that can concern the rights of a request that is running.
@@ -44,12 +46,12 @@ final class ChangeFollower: Sendable {
 
   /// Applies the changes that came while the state was created.
   func connect(_ state: ActiveState) {
-    let early = progress.withLock { progress -> [String] in
+    let early = progress.withLock { progress -> [Change] in
       progress.state = state
       defer { progress.earlyChanges = [] }
       return progress.earlyChanges
     }
-    for key in early { apply(key, to: state) }
+    for change in early { apply(change, to: state) }
   }
 
   func follow(_ change: StoreChange) {
@@ -60,7 +62,7 @@ final class ChangeFollower: Sendable {
         switch write {
         case .put(let key, _), .delete(let key): changed(key)
         case .deletePrefix(let prefix):
-          if FollowedData(prefix) != .none { progress.withLock { $0.isOutdated = true } }
+          if FollowedData(StorageKeyClass(prefix)) != nil { progress.withLock { $0.isOutdated = true } }
         }
       }
       progress.withLock { $0.index = max($0.index, index) }
@@ -68,54 +70,44 @@ final class ChangeFollower: Sendable {
   }
 
   private func changed(_ key: String) {
-    if FollowedData(key) == .none { return }
+    guard let data: FollowedData = FollowedData(StorageKeyClass(key)) else { return }
     let state = progress.withLock { progress -> ActiveState? in
-      if progress.state == nil { progress.earlyChanges.append(key) }
+      if progress.state == nil { progress.earlyChanges.append((key, data)) }
       return progress.state
     }
-    if let state { apply(key, to: state) }
+    if let state { apply((key, data), to: state) }
   }
 
-  private func apply(_ key: String, to state: ActiveState) {
+  private func apply(_ change: Change, to state: ActiveState) {
     var concernsRights = true
-    switch FollowedData(key) {
-    case .none: return
-    case .token: concernsRights = state.tokens.forget(storageKey: key)
-    case .policy: state.policies.invalidateCache()
-    case .identity: state.identity.invalidate(storageKey: key)
-    case .other: progress.withLock { $0.isOutdated = true }
+    switch change.data {
+    case .token: concernsRights = state.tokens.forget(storageKey: change.key)
+    case .policy: state.rootNamespace.policies.invalidateCache()
+    case .identity: state.rootNamespace.identity.invalidate(storageKey: change.key)
+    case .everything: progress.withLock { $0.isOutdated = true }
     }
     if concernsRights { progress.withLock { $0.rights &+= 1 } }
   }
 }
 
-/// The part of a node's memory that a storage key belongs to.
+/// The part of a standby's memory that a change concerns.
 enum FollowedData {
-  /// Nothing that a read on a standby needs is in memory. Engines compare the commit index of stored values.
-  case none
   case token
   case policy
   case identity
   /// Changes are rare, and the state is created again.
-  case other
+  case everything
 
-  private static let unfollowed = [
-    "logical/", "auth/", "sys/lease/", "identity/mfa/", "raft/", "core/keyring", "core/raft/", "core/snapshots/",
-    StoragePaths.auditMemory, StoragePaths.keyVerification, StoragePaths.leaseCounts, StoragePaths.lockedUsers,
-    StoragePaths.passwordEntropy, StoragePaths.passwordPolicies, StoragePaths.versions,
-  ]
-
-  init(_ key: String) {
-    if Self.unfollowed.contains(where: key.hasPrefix) {
-      self = .none
-    } else if key.hasPrefix("sys/token/") {
-      self = .token
-    } else if key.hasPrefix(StoragePaths.policies) {
-      self = .policy
-    } else if key.hasPrefix("identity/entity/") || key.hasPrefix("identity/group/") {
-      self = .identity
-    } else {
-      self = .other
+  /// Nil if nothing that a read on a standby needs is in memory. Engines compare the commit index of stored values.
+  init?(_ keyClass: StorageKeyClass) {
+    switch keyClass {
+    case .token: self = .token
+    case .policy: self = .policy
+    case .identity: self = .identity
+    case .mountTable, .seal, .other: self = .everything
+    case .mountData, .passwordPolicy, .secondFactor, .lockout, .lease, .leaseQuota, .keyring, .snapshotSchedule,
+      .consensus, .history:
+      return nil
     }
   }
 }

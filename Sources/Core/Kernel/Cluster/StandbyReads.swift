@@ -32,7 +32,7 @@ struct StandbyReads: Sendable {
   func begin() throws -> Mark? {
     try cluster.confirmStandbyReads()
     guard let change = follower.mark() else { return nil }
-    try state.identity.reloadInvalidated()
+    try state.rootNamespace.identity.reloadInvalidated()
     return Mark(change: change, refusals: store.refusals)
   }
 

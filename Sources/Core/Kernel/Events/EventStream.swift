@@ -85,8 +85,7 @@ package final class EventStream: MessageStream {
 
   private func currentToken() throws -> TokenEntry? {
     guard let entry = try state.tokens.revalidated(token, now: state.clock.now()) else { return nil }
-    if !entry.entityID.isEmpty, state.identity.entity(ofTokens: entry.entityID)?.isDisabled != false { return nil }
-    return entry
+    return state.hasUsableEntity(entry) ? entry : nil
   }
 
   private func currentAccess() throws -> EventAccess? { try currentToken().map { try EventAccess($0, state) } }

@@ -95,7 +95,7 @@ package final class LoginGuard: Sendable {
   }
 
   /// The mount's settings override the rules of the configuration.
-  func rule(for mount: MountEntry) -> LockoutRule {
+  package func rule(for mount: MountEntry) -> LockoutRule {
     var rule = rules[mount.type] ?? rules[Self.allTypes] ?? LockoutRule()
     guard let overrides = mount.configuration.userLockout else { return rule }
     func value<Value>(_ name: String, _ read: (JSONValue) throws(FieldMismatch) -> Value) -> Value? {
@@ -131,7 +131,7 @@ package final class LoginGuard: Sendable {
   }
 
   /// Stores a lock, which applies from the next start on.
-  func store(_ user: LoginUser, until end: Timestamp) throws {
+  package func store(_ user: LoginUser, until end: Timestamp) throws {
     let record: JSONObject = ["name": .string(user.name), "until": .int(end.nanoseconds)]
     var batch = WriteBatch()
     batch.put(Self.key(user), JSONText(record).bytes)

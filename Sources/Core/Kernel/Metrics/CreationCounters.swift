@@ -24,7 +24,7 @@ extension Exchange {
     // The response to a renewal contains an older token.
     guard let entry = outcome.issued?.entry, entry.creationTime == request.received else { return }
     let metrics = node.composition.metrics
-    let issuer = state.mounts.resolve(entry.path)?.mount.entry
+    let issuer = namespace.mounts.resolve(entry.path)?.mount.entry
     let origin = [
       ("auth_method", issuer?.type ?? ""), ("mount_point", issuer?.requestPath ?? ""), ("namespace", "root"),
     ]

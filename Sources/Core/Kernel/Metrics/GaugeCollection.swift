@@ -49,7 +49,7 @@ final class GaugeCollection: Sendable {
     countEntities(active, metrics)
     metrics.setGauges(
       "vault.policy.configured.count",
-      [(labels: [("policy_type", "acl")], value: Double(try active.policies.names().count))])
+      [(labels: [("policy_type", "acl")], value: Double(try active.rootNamespace.policies.names().count))])
     try countSecrets(active, metrics, now: now)
     try countExpiringIssuers(active, metrics, now: now)
   }
@@ -67,7 +67,7 @@ final class GaugeCollection: Sendable {
   }
 
   private func countMounts(_ active: ActiveState, _ metrics: MetricsRegistry) {
-    let mounts = active.mounts.all(.secret) + active.mounts.all(.auth)
+    let mounts = active.rootNamespace.mounts.all(.secret) + active.rootNamespace.mounts.all(.auth)
     var values: [(labels: [(String, String)], value: Double)] = []
     for (mountClass, type) in [(MountClass.secret, "logical"), (.auth, "auth")] {
       for isLocal in [false, true] {
@@ -85,7 +85,7 @@ final class GaugeCollection: Sendable {
     try active.tokens.forEachStored { entry in
       if entry.isRoot || entry.isWrapping { return }
       total += 1
-      let method = methods[entry.path] ?? active.mounts.resolve(entry.path)?.mount.entry.type ?? ""
+      let method = methods[entry.path] ?? active.rootNamespace.mounts.resolve(entry.path)?.mount.entry.type ?? ""
       if methods.count < 1000 { methods[entry.path] = method }
       byMethod.add(method)
       byTTL.add(TTLBucket.name(entry.creationTTL))
@@ -98,14 +98,14 @@ final class GaugeCollection: Sendable {
   }
 
   private func countEntities(_ active: ActiveState, _ metrics: MetricsRegistry) {
-    let entities = active.identity.entities
+    let entities = active.rootNamespace.identity.entities
     var aliases = Tally()
     for alias in entities.flatMap(\.aliases) { aliases.add(alias.mountAccessor) }
     metrics.setGauges("vault.identity.entity.count", [(labels: [("namespace", "root")], value: Double(entities.count))])
     metrics.setGauges(
       "vault.identity.entity.alias.count",
       aliases.counts.map { accessor, count in
-        let mount = active.mounts.mount(accessor: accessor)?.entry
+        let mount = active.rootNamespace.mounts.mount(accessor: accessor)?.entry
         let labels = [
           ("auth_method", mount?.type ?? ""), ("mount_point", mount?.requestPath ?? ""), ("namespace", "root"),
         ]
@@ -117,13 +117,13 @@ final class GaugeCollection: Sendable {
     var counts: [(labels: [(String, String)], value: Double)] = []
     var overdue: [(labels: [(String, String)], value: Double)] = []
     var totalOverdue = 0
-    for mount in active.mounts.all(.secret).map(\.entry) where mount.type == "kv" {
+    for mount in active.rootNamespace.mounts.all(.secret).map(\.entry) where mount.type == "kv" {
       let labels = [("mount_point", mount.requestPath), ("namespace", "root")]
       guard mount.options?["version"] == "2" else {
         counts.append((labels: labels, value: Double(try countKeys(active, below: mount.requestPath, now: now))))
         continue
       }
-      guard let list = try active.ask(.list, mount.requestPath + "rotation/", now: now) else { continue }
+      guard let list = try active.rootNamespace.ask(.list, mount.requestPath + "rotation/", now: now) else { continue }
       let late = list["keys"]?.arrayValue?.count ?? 0
       counts.append((labels: labels, value: Double(list["secrets"]?.int64Value ?? 0)))
       overdue.append((labels: labels, value: Double(late)))
@@ -138,8 +138,8 @@ final class GaugeCollection: Sendable {
   private func countExpiringIssuers(_ active: ActiveState, _ metrics: MetricsRegistry, now: Timestamp) throws {
     var counts: [(labels: [(String, String)], value: Double)] = []
     var total = 0
-    for mount in active.mounts.all(.secret).map(\.entry) where mount.type == "pki" {
-      let answer = try active.ask(.read, mount.requestPath + "issuers/expiring", now: now)
+    for mount in active.rootNamespace.mounts.all(.secret).map(\.entry) where mount.type == "pki" {
+      let answer = try active.rootNamespace.ask(.read, mount.requestPath + "issuers/expiring", now: now)
       let count = answer?["issuers"]?.arrayValue?.count ?? 0
       counts.append((labels: [("mount_point", mount.requestPath), ("namespace", "root")], value: Double(count)))
       total += count
@@ -153,7 +153,7 @@ final class GaugeCollection: Sendable {
     var folders = [root]
     var count = 0
     while let folder = folders.popLast() {
-      let names = try active.ask(.list, folder, now: now)?["keys"]?.arrayValue ?? []
+      let names = try active.rootNamespace.ask(.list, folder, now: now)?["keys"]?.arrayValue ?? []
       for name in names.compactMap(\.stringValue) {
         if name.hasSuffix("/") { folders.append(folder + name) } else { count += 1 }
       }

@@ -57,10 +57,10 @@ package struct MountEntry: Sendable, Equatable {
   }
 
   /// The path in requests, which begins with `auth/` for auth methods.
-  package var requestPath: String { mountClass == .auth ? "auth/" + path : path }
+  package var requestPath: String { mountClass.pathPrefix + path }
 
   /// The prefix of the mount's storage keys. It does not change when the mount moves.
-  package var storagePrefix: String { (mountClass == .auth ? "auth/" : "logical/") + uuid + "/" }
+  package var storagePrefix: String { mountClass.storageFolder + uuid + "/" }
 
   package var unconvertedPrefix: String { storagePrefix + "unconverted/" }
 

@@ -4,7 +4,7 @@ import Leases
 package import Primitives
 import StorageAPI
 
-/// All mounts of the node by path. Mounts are never nested, so a path belongs to at most one mount.
+/// All mounts of a namespace by path. Mounts are never nested, so a path belongs to at most one mount.
 package final class MountTable: Sendable {
   /// Each change replaces the whole value, so requests hold the lock only briefly.
   private struct Snapshot: Sendable {
@@ -49,7 +49,7 @@ package final class MountTable: Sendable {
   }
 
   package func mount(_ mountClass: MountClass, _ path: String) -> Mount? {
-    snapshot.withLock { $0.byPath[(mountClass == .auth ? "auth/" : "") + path] }
+    snapshot.withLock { $0.byPath[mountClass.pathPrefix + path] }
   }
 
   /// All mounts of a class, by path.

@@ -1,8 +1,6 @@
-package import AccessPolicy
 package import Barrier
 import EngineAPI
 import Events
-package import Identity
 package import JSONText
 package import Leases
 package import Primitives
@@ -13,16 +11,12 @@ package import Tokens
 /// begins the background work. A standby reads from a value that is never started (`StandbyReads`).
 package final class ActiveState: Sendable {
   package let barrier: Barrier
-  package let mounts: MountTable
-  package let policies: PolicyStore
-  package let passwordPolicies: PasswordPolicies
+  /// For the node's own work. Code that serves a request uses `Call.namespace`.
+  package let rootNamespace: Namespace
   package let tokens: TokenStore
   package let wrapping: Wrapping
   package let leases: LeaseStore
   package let audit: AuditTable
-  package let identity: IdentityStore
-  package let logins: LoginGuard
-  package let secondFactors: SecondFactors
   package let cluster: ClusterIdentity
   package let rootGeneration: RootGenerationAccess
   package let emergencyAccess: EmergencyAccess
@@ -38,7 +32,6 @@ package final class ActiveState: Sendable {
   /// The unknown fields that the log has named, each list after its mount and route.
   let loggedFields = Locked(Set<[ByteKey]>())
   package let events: EventPublisher
-  package let migrations: MountMigrations
   package let since: Timestamp
   /// The time by which tokens and leases expire.
   package let clock: WallClock
@@ -61,26 +54,12 @@ package final class ActiveState: Sendable {
     let mountLog = node.log.named("mount")
     let events = EventPublisher(node: node)
     self.events = events
-    let passwordPolicies = PasswordPolicies(store: barrier)
-    self.passwordPolicies = passwordPolicies
-    let random = random
     mountWork = MountWork(clock: calendar, isPaused: { time.isAhead }) { mountLog.error("\($0)", $1) }
-    mounts = MountTable(
-      types: node.composition.engineTypes,
-      dependencies: EngineDependencies(
-        store: barrier, clock: calendar, random: random, systemDefaultTTL: node.settings.defaultLeaseTTL,
-        systemMaxTTL: node.settings.maxLeaseTTL,
-        log: { path, message, details in
-          mountLog.info("\(message)", [("path", path)] + details.sorted { $0.key < $1.key }.map { ($0.key, $0.value) })
-        },
-        password: { try passwordPolicies.generate($0, random: random) }, work: mountWork,
-        http: node.composition.http, report: { events.publish($0, from: $1) },
-        hasOtherNodes: { node.composition.cluster?.hasOtherNodes ?? false }))
-    try mounts.load()
+    rootNamespace = try Namespace(store: barrier, node: node, work: mountWork, events: events)
+    let mounts: MountTable = rootNamespace.mounts
     guard let cubbyhole = mounts.mount(.secret, "cubbyhole/") else {
       throw StoreError.damaged("the mount table does not contain cubbyhole/; restore a snapshot")
     }
-    policies = PolicyStore(store: barrier, metrics: node.composition.metrics)
     let tokenLog = node.log.named("token")
     tokens = TokenStore(
       store: barrier, cubbyholePrefix: cubbyhole.entry.storagePrefix, clock: settled, random: random,
@@ -88,15 +67,7 @@ package final class ActiveState: Sendable {
     wrapping = Wrapping(
       store: barrier, tokens: tokens, cubbyholePrefix: cubbyhole.entry.storagePrefix,
       address: node.settings.apiAddress, random: random)
-    identity = IdentityStore(store: barrier, random: random)
-    try identity.load()
-    logins = LoginGuard(store: barrier, rules: node.settings.userLockout)
-    try logins.load(now: settled.now())
-    secondFactors = SecondFactors(
-      store: barrier, identity: identity, mounts: mounts, calendar: calendar, random: random)
-    try secondFactors.configuration.load()
     let leaseLog = node.log.named("lease")
-    let mounts = mounts
     let leaseCounts = LeaseCounts(store: barrier, mounts: mounts)
     self.leaseCounts = leaseCounts
     leases = LeaseStore(
@@ -110,22 +81,27 @@ package final class ActiveState: Sendable {
     cluster = try ClusterIdentity.load(from: barrier)
     rootGeneration = try RootGenerationAccess(
       in: barrier, configured: node.settings.allowsUnauthenticatedRootGeneration)
-    emergencyAccess = try EmergencyAccess(store: barrier, identity: identity, random: random)
+    emergencyAccess = try EmergencyAccess(store: barrier, identity: rootNamespace.identity, random: random)
     cors = try StoredObject(StoragePaths.cors, in: barrier)
     responseHeaders = try StoredObject(StoragePaths.responseHeaders, in: barrier)
     quotas = try Quotas(store: barrier)
     autopilot = try StoredObject(StoragePaths.autopilot, in: barrier)
-    migrations = MountMigrations()
     audit = try AuditTable(store: barrier, node: node)
     tokens.onRevoked({ _ in [] }, committed: { events.bus.recheck(holder: $0.accessor) })
   }
+
+  /// The namespace that a request addresses. The root is the only one.
+  func namespace(of request: InboundRequest) -> Namespace { rootNamespace }
+
+  /// The namespace that has issued a token, and has its policies and its entity.
+  package func namespace(of token: TokenEntry) -> Namespace { rootNamespace }
 
   /// Connects the lease-count quotas to leases and tokens. Tokens of auth methods and tokens created by other tokens
   /// count as leases. Tokens without an expiry and wrapping tokens do not count.
   private func countLeases() throws {
     let (leases, tokens, counts) = (leases, tokens, leaseCounts)
     @Sendable func isCounted(_ entry: TokenEntry) -> Bool {
-      entry.type == .service && entry.expireTime != nil && entry.path.hasPrefix("auth/") && !entry.isWrapping
+      entry.type == .service && entry.expireTime != nil && entry.isFromAuthMethod && !entry.isWrapping
     }
     try counts.load { [weak leases, weak tokens] body in
       try leases?.forEachStored { id in body(id, id, "") }
@@ -141,12 +117,13 @@ package final class ActiveState: Sendable {
 
   func start() throws {
     try countLeases()
-    try policies.prepare()
+    try rootNamespace.policies.prepare()
     try recordVersion()
     // The process that applied the first configuration may have ended before it could do this.
     if try node.awaitsFirstConfiguration { try tokens.revokeInitializationTokens() }
     try audit.load()
     try audit.apply(node.auditDevices)
+    let mounts: MountTable = rootNamespace.mounts
     for mount in mounts.all(.secret) + mounts.all(.auth) where !mount.hasEngine {
       node.log.error(
         "this program does not contain the engine of a mount; its data is kept, but not available",
@@ -154,7 +131,6 @@ package final class ActiveState: Sendable {
     }
     tokens.startExpiry()
     leases.start()
-    let mounts = mounts
     mountWork.start { try mounts.work($0, now: $1) }
     takeSnapshotsRegularly()
   }
@@ -165,7 +141,7 @@ package final class ActiveState: Sendable {
     leases.stop()
     mountWork.stop()
     snapshotTimer.stop()
-    mounts.close()
+    rootNamespace.mounts.close()
     tokens.stopExpiry()
     audit.close()
     barrier.seal()
@@ -199,71 +175,5 @@ package final class ActiveState: Sendable {
     }.sorted {
       ($0.value["timestamp_installed"]?.stringValue ?? "") < ($1.value["timestamp_installed"]?.stringValue ?? "")
     }
-  }
-
-  /// True if the token is valid for more than unwrapping, and this address may use it. This counts no use.
-  package func isValid(token: String, from address: String) -> Bool {
-    guard let entry = try? tokens.identify(token, now: clock.now(), remoteAddress: address) else {
-      return false
-    }
-    return !entry.isWrapping
-      && (entry.entityID.isEmpty || identity.entity(ofTokens: entry.entityID)?.isDisabled == false)
-  }
-
-  /// The policies that the token's entity and its groups currently add.
-  package func identityPolicies(of token: TokenEntry) -> [String] {
-    token.entityID.isEmpty ? [] : identity.policies(of: token.entityID)
-  }
-
-  /// The compiled policies of a token.
-  package func acl(for token: TokenEntry) throws -> CompiledACL {
-    if token.entityID.isEmpty { return try policies.acl(token.policies) }
-    let generation = identity.generation
-    let subject = PolicyStore.Subject(
-      id: token.entityID, generation: generation, allPolicies: { self.policyNames(of: token) },
-      fields: { self.templateSubject(token.entityID) })
-    return try policies.acl(token.policies, for: subject)
-  }
-
-  /// The names of all policies of a token, including those of its entity.
-  package func policyNames(of token: TokenEntry) -> [String] {
-    token.entityID.isEmpty ? token.policies : StringSet(token.policies + identity.policies(of: token.entityID)).sorted()
-  }
-
-  /// The policies that a token with these names and this entity would have, with the source of each rule.
-  /// - Parameter entityID: empty for none.
-  package func policySet(_ names: [String], entityID: String) throws -> PolicySet {
-    try policySet(names, subject: entityID.isEmpty ? nil : templateSubject(entityID))
-  }
-
-  /// - Parameter subject: the values for templates.
-  package func policySet(_ names: [String], subject: TemplateSubject?) throws -> PolicySet {
-    var policies: [Policy] = []
-    var absent: [String] = []
-    for name in names {
-      if name == Policy.rootName {
-        policies.append(.root)
-      } else if let policy = try self.policies.policy(name) {
-        policies.append(policy)
-      } else {
-        absent.append(name)
-      }
-    }
-    return PolicySet(policies, absent: absent, subject: subject)
-  }
-
-  /// The values of an entity for policy templates; nil if it does not exist.
-  package func templateSubject(_ entityID: String) -> TemplateSubject? {
-    guard let entity = identity.entity(ofTokens: entityID) else { return nil }
-    return TemplateSubject(
-      entityID: entity.id, entityName: entity.name, metadata: entity.metadata ?? [:],
-      aliases: entity.aliases.map {
-        TemplateSubject.Alias(
-          mountAccessor: $0.mountAccessor, id: $0.id, name: $0.name, metadata: $0.metadata ?? [:],
-          customMetadata: $0.customMetadata ?? [:])
-      },
-      groups: identity.groups(of: entity.id).map {
-        TemplateSubject.Group(id: $0.id, name: $0.name, metadata: $0.metadata ?? [:])
-      })
   }
 }

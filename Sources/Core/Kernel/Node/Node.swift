@@ -99,8 +99,8 @@ package final class Node: Sendable {
   /// The audit devices that this node writes to, also as a standby. Nil if it writes no entries now.
   package var audit: AuditTable? { state?.audit ?? standbyReads?.state.audit }
 
-  /// The mounts, also on a standby that serves reads.
-  package var knownMounts: MountTable? { state?.mounts ?? standbyReads?.state.mounts }
+  /// The mounts of the root namespace, also on a standby that serves reads.
+  package var knownMounts: MountTable? { (state ?? standbyReads?.state)?.rootNamespace.mounts }
 
   /// See `ActiveState.isValid`. Nil if this node knows no tokens now.
   package func isValid(token: String, from address: String) -> Bool? {

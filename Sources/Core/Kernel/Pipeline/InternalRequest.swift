@@ -2,7 +2,7 @@ package import EngineAPI
 package import JSONText
 internal import Primitives
 
-extension ActiveState {
+extension Namespace {
   /// Asks a mount for something that the server itself needs to answer a request.
   ///
   /// No policy is checked and nothing is recorded, so pass on only what the caller may know. Ask only for things that

@@ -29,7 +29,7 @@ extension Exchange {
       role: grant.role ?? namedRole,
       wrapTTL: request.wrapTTL, wrapsAsJWT: request.wrapsAsJWT)
     guard !grant.aliasName.isEmpty else { return login }
-    let found = try state.identity.login(
+    let found = try namespace.identity.login(
       mountAccessor: mount.entry.accessor, isLocal: mount.entry.local, name: grant.aliasName,
       isExact: grant.isAliasExact,
       metadata: grant.aliasMetadata, customMetadata: grant.customAliasMetadata, groupAliases: grant.groupAliases,
@@ -44,18 +44,18 @@ extension Exchange {
   func issue(_ login: Login) throws -> IssuedToken {
     // A login that waited for its second factor continues with a request to another mount.
     let loginMount =
-      mount?.entry.accessor == login.mountAccessor ? mount : state.mounts.mount(accessor: login.mountAccessor)
+      mount?.entry.accessor == login.mountAccessor ? mount : namespace.mounts.mount(accessor: login.mountAccessor)
     guard let loginMount, loginMount === mount || loginMount.enter() else { throw EngineError.denied }
     defer { if loginMount !== mount { loginMount.leave() } }
     let entry = loginMount.entry
     // Moving or removing a mount finds its tokens by their path.
     guard login.path.hasPrefix(entry.requestPath) else { throw EngineError.denied }
-    let settings = state.mounts.settings(of: entry)
+    let settings = namespace.mounts.settings(of: entry)
     return try state.tokens.issue(
       login: login.grant, mountPath: entry.requestPath, mountTokenType: entry.configuration.tokenType,
       defaultTTL: settings.defaultTTL, maxTTL: settings.maxTTL, now: request.received, path: login.path,
       entityID: login.entityID,
-      identityPolicies: login.entityID.isEmpty ? [] : state.identity.policies(of: login.entityID),
+      identityPolicies: login.entityID.isEmpty ? [] : namespace.identity.policies(of: login.entityID),
       loginRole: login.role)
   }
 }

@@ -34,12 +34,13 @@ package struct PathRights: Sendable {
 
   /// - Parameter acl: the policies that the question is about.
   package init(
-    _ operation: Operation, path: String, parameters: JSONObject = [:], acl: CompiledACL? = nil, node: Node,
-    state: ActiveState
+    _ operation: Operation, path: String, parameters: JSONObject = [:], acl: CompiledACL? = nil, in session: Session
   ) {
     self.path = operation == .list && !path.hasSuffix("/") ? path + "/" : path
     self.parameters = parameters
-    guard let (mount, rest) = state.mounts.resolve(self.path), mount.enter() else { return }
+    guard let state: ActiveState = session.state, let namespace: Namespace = session.namespace,
+      let (mount, rest) = namespace.mounts.resolve(self.path), mount.enter()
+    else { return }
     defer { mount.leave() }
     isMounted = true
     guard let match = try? mount.engine.match(rest, isList: operation == .list) else { return }
@@ -47,7 +48,7 @@ package struct PathRights: Sendable {
     hasRoute = true
     hasOtherPaths = route.otherPaths != nil
     if self.path.hasPrefix(mountPoint) { self.path = mountPoint + match.path }
-    isOpen = route.isOpen(node.settings, state)
+    isOpen = route.isOpen(session.node.settings, state)
     isForAnyToken = route.traits.contains(.noPolicy)
     needsSudo = route.needsSudo(operation)
     distinguishesCreate = route.exists != nil
@@ -57,7 +58,8 @@ package struct PathRights: Sendable {
     let call = Call(
       id: "", operation: operation, mountPoint: mountPoint, path: match.path, captures: match.captures,
       fields: parameters, rawBody: [], headers: [:], remoteAddress: "", now: inbound.received, principal: nil,
-      wrapTTL: nil, origin: Session(node: node, state: state, inbound: inbound, token: nil, acl: acl))
+      wrapTTL: nil,
+      origin: Session(node: session.node, state: state, namespace: namespace, inbound: inbound, token: nil, acl: acl))
     meaning.otherPaths = (try? match.otherPaths(of: call, in: mount.engine)) ?? []
   }
 

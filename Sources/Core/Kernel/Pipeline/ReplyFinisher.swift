@@ -27,7 +27,7 @@ extension Exchange {
     do {
       reservation = try state.leaseCounts.reserve(path: path)
       made = try state.leases.register(
-        secret, path: path, mountAccessor: mount.entry.accessor, settings: state.mounts.settings(of: mount.entry),
+        secret, path: path, mountAccessor: mount.entry.accessor, settings: namespace.mounts.settings(of: mount.entry),
         token: token, isRevoked: isLastUse || mount.isLeaving, now: now)
       if let reservation { state.leaseCounts.settle(reservation, id: made.lease.id) }
     } catch {
@@ -74,7 +74,7 @@ extension Exchange {
       return Self.outcome(wrapped, headers: reply.headers)
     case .login(let grant):
       let login = try login(grant)
-      if let requirement = try state.secondFactors.requirement(
+      if let requirement = try namespace.secondFactors.requirement(
         for: login, headers: request.headers.values("x-vault-mfa"), now: request.received)
       {
         reply.content = .auth(requirement)

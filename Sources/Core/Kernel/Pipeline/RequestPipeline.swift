@@ -31,6 +31,7 @@ package struct RequestPipeline: Sendable {
 final class Exchange {
   let node: Node
   let state: ActiveState
+  let namespace: Namespace
   private(set) var request: InboundRequest
   /// The start time on the monotonic clock, in nanoseconds.
   let started = WallClock.monotonicNanoseconds()
@@ -63,6 +64,7 @@ final class Exchange {
   init(node: Node, state: ActiveState, request: InboundRequest) {
     self.node = node
     self.state = state
+    namespace = state.namespace(of: request)
     self.request = request
     operation = request.operation
     path = request.path
@@ -161,7 +163,7 @@ final class Exchange {
     guard request.acceptsUnprintablePaths || !path.containsByte(where: { $0 < 0x20 || $0 == 0x7F }) else {
       throw EngineError(status: 400, messages: [])
     }
-    if let (mount, rest) = state.mounts.enter(path) {
+    if let (mount, rest) = namespace.mounts.enter(path) {
       self.mount = mount
       self.rest = rest
       let snapshot = mount.snapshot
@@ -233,7 +235,7 @@ final class Exchange {
       throw EngineError.denied
     }
     if isOpen {
-      ignoresToken = cachedToken.map { !hasUsableEntity($0) } ?? false
+      ignoresToken = cachedToken.map { !state.hasUsableEntity($0.entry) } ?? false
       return
     }
     guard let cachedToken, !exceedsStrangersBudget else {
@@ -254,14 +256,9 @@ final class Exchange {
     isLastUse = isLast
   }
 
-  /// A token is invalid if its entity was deleted or is disabled.
-  private func hasUsableEntity(_ token: CachedToken) -> Bool {
-    token.entry.entityID.isEmpty || state.identity.entity(ofTokens: token.entry.entityID)?.isDisabled == false
-  }
-
   private func checkEntity(of token: CachedToken) throws {
     guard !token.entry.entityID.isEmpty else { return }
-    guard hasUsableEntity(token) else {
+    guard state.hasUsableEntity(token.entry) else {
       denial = .entityUnusable
       throw EngineError.denied
     }
@@ -333,7 +330,7 @@ final class Exchange {
         id: request.id, time: request.received, operation: operation, path: short(path),
         remoteAddress: request.remoteAddress, cause: denial ?? .engine, needsSudo: needsSudo, wrapTTL: request.wrapTTL,
         displayName: short(token?.displayName ?? ""), accessor: token?.accessor ?? "", entityID: token?.entityID ?? "",
-        policies: token.map { state.policyNames(of: $0) } ?? [], policyGeneration: state.policies.generation))
+        policies: token.map { state.policyNames(of: $0) } ?? [], policyGeneration: namespace.policies.generation))
   }
 
   // MARK: Perform
@@ -351,13 +348,15 @@ final class Exchange {
       remoteAddress: request.remoteAddress, clientCertificates: request.clientCertificates, now: timeOfCall,
       principal: caller?.principal,
       wrapTTL: request.wrapTTL, identity: identityOfCaller,
-      origin: Session(node: node, state: state, inbound: request, token: caller))
+      origin: Session(node: node, state: state, namespace: namespace, inbound: request, token: caller))
   }
 
   /// Evaluated only when an engine calls it, because few do.
   private var identityOfCaller: @Sendable (_ selector: String) -> String? {
-    guard !ignoresToken, let entityID = cachedToken?.entry.entityID, !entityID.isEmpty else { return { _ in nil } }
-    return { [state] selector in state.templateSubject(entityID)?.value(of: selector) }
+    guard !ignoresToken, let cachedToken, !cachedToken.entry.entityID.isEmpty else { return { _ in nil } }
+    return { [state] selector in
+      state.namespace(of: cachedToken.entry).templateSubject(cachedToken.entry.entityID)?.value(of: selector)
+    }
   }
 
   private var passedHeaders: StringMap<[String]> {
@@ -392,7 +391,7 @@ final class Exchange {
       throw EngineError(status: 405, messages: ["unsupported operation"])
     }
     guard let loginName = route.loginName else { return try run(route) }
-    return try state.logins.guarded(
+    return try namespace.logins.guarded(
       mount.entry, now: min(request.received, node.time.settled), name: { try loginName(call) },
       login: { try run(route) })
   }

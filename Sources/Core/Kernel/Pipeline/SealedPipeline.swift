@@ -22,7 +22,7 @@ struct SealedPipeline {
         captures: captures, fields: route.traits.contains(.rawBody) ? [:] : try RequestFields.read(request),
         rawBody: route.traits.contains(.rawBody) ? request.body : [], headers: [:],
         remoteAddress: request.remoteAddress, now: request.received, principal: nil, wrapTTL: nil,
-        origin: Session(node: node, state: nil, inbound: request, token: nil))
+        origin: Session(node: node, state: nil, namespace: nil, inbound: request, token: nil))
       let reply = try route.run(call, bodyBytes: request.body.count)
       switch reply.content {
       case .none:

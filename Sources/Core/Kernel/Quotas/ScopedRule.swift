@@ -1,3 +1,4 @@
+internal import EngineAPI
 internal import Primitives
 
 /// A quota that applies to a part of all requests.
@@ -27,7 +28,7 @@ extension ScopedRule {
     guard self.mount == mount else { return false }
     if !suffix.isEmpty {
       // The names of users, roles and entities are in lower case in a request's path.
-      let hasCaselessNames = mount.hasPrefix("auth/") || mount == "identity/" || mount == "sys/"
+      let hasCaselessNames = MountClass(ofPath: mount) == .auth || mount == "identity/" || mount == "sys/"
       return Self.matches(rest, suffix) || (hasCaselessNames && Self.matches(rest.lowercased(), suffix.lowercased()))
     }
     return role.isEmpty || role.trimmingWhitespace().lowercased() == requestRole().trimmingWhitespace().lowercased()

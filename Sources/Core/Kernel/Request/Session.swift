@@ -1,13 +1,16 @@
-package import AccessPolicy
+internal import AccessPolicy
 package import EngineAPI
 internal import Primitives
 package import Tokens
 
-/// The context of a call for the kernel's own engines: the node, its active state and the caller's token.
+/// The context of a call for the kernel's own engines: the node, its active state, the namespace of the request and
+/// the caller's token.
 package final class Session: CallOrigin {
   package let node: Node
   /// Nil while the node is sealed.
   package let state: ActiveState?
+  /// Nil while the node is sealed.
+  let namespace: Namespace?
   package let inbound: InboundRequest
   private let cachedToken: CachedToken?
   /// The caller's token; nil if the request has no valid token.
@@ -16,10 +19,14 @@ package final class Session: CallOrigin {
   /// For a question about policies, which has no token.
   private let acl: CompiledACL?
 
-  package init(node: Node, state: ActiveState?, inbound: InboundRequest, token: CachedToken?, acl: CompiledACL? = nil) {
+  init(
+    node: Node, state: ActiveState?, namespace: Namespace?, inbound: InboundRequest, token: CachedToken?,
+    acl: CompiledACL? = nil
+  ) {
     self.acl = acl
     self.node = node
     self.state = state
+    self.namespace = namespace
     self.inbound = inbound
     cachedToken = token
   }
@@ -44,8 +51,16 @@ extension Call {
   package var active: (session: Session, state: ActiveState) {
     get throws(EngineError) {
       let session = try session
-      guard let state = session.state else { throw EngineError(status: 503, messages: ["Vault is sealed"]) }
+      guard let state = session.state else { throw Failures.sealed }
       return (session, state)
+    }
+  }
+
+  /// The namespace that the request addresses.
+  package var namespace: Namespace {
+    get throws(EngineError) {
+      guard let namespace: Namespace = try session.namespace else { throw Failures.sealed }
+      return namespace
     }
   }
 }

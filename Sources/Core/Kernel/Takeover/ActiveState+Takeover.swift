@@ -1,9 +1,8 @@
 internal import AuditTrail
 internal import JSONText
-package import Primitives
+internal import Primitives
 package import SecretMemory
 internal import StorageAPI
-package import UserLockout
 
 /// Values of another server that no API can set.
 extension ActiveState {
@@ -15,9 +14,4 @@ extension ActiveState {
     batch.put(entry.storageKey, record.json.bytes)
     _ = try barrier.commit(batch)
   }
-
-  package func takeOver(lockOf user: LoginUser, until end: Timestamp) throws { try logins.store(user, until: end) }
-
-  /// When failed logins lock a user of this mount out, and for how long.
-  package func lockoutRule(for mount: MountEntry) -> LockoutRule { logins.rule(for: mount) }
 }

@@ -73,7 +73,7 @@ extension Node {
     try ClusterIdentity(name: takeover.clusterName, id: takeover.clusterID).write(to: barrier)
     try RootGenerationAccess.protect(in: barrier)
     let state = try ActiveState(barrier: barrier, node: self)
-    defer { state.mounts.close() }
+    defer { state.rootNamespace.mounts.close() }
     try body(state)
     try barrier.maintain(now: composition.clock.now())
 

@@ -145,7 +145,7 @@ extension Node {
     guard let state else { return }
     state.tokens.timeHasChanged()
     state.leases.timeHasChanged()
-    state.mounts.requestAllWork()
+    state.rootNamespace.mounts.requestAllWork()
     state.snapshotTimer.wake()
   }
 }

@@ -58,7 +58,7 @@ extension SystemEngine {
 
   /// The entries of one class (`auth`, `database` or `secret`), sorted by name. Empty for other classes.
   private static func entries(_ call: Call, _ pluginClass: String) throws -> [Entry] {
-    let types = try call.active.state.mounts.engineTypes
+    let types = try call.namespace.mounts.engineTypes
     let entries =
       pluginClass == "database"
       ? types.flatMap { type in
@@ -116,7 +116,7 @@ extension SystemEngine {
     }
     if plugin.isEmpty && mounts.isEmpty { throw EngineError.invalid("plugin or mounts must be provided") }
     if !plugin.isEmpty { return try reloaded(call, isUsed: isMounted(call, plugin, "unknown")) }
-    let table = try call.active.state.mounts
+    let table = try call.namespace.mounts
     let missing = mounts.map { path in
       MountPath.normalized(path.hasPrefix("sys/auth/") ? String(path.dropFirst(4)) : path)
     }.filter { table.resolve($0) == nil }
@@ -135,7 +135,7 @@ extension SystemEngine {
   /// Whether a mount uses the plugin. Every database mount counts as a user of all database plugins, because only the
   /// mount itself knows which ones it uses.
   private static func isMounted(_ call: Call, _ plugin: String, _ type: String) throws -> Bool {
-    let table = try call.active.state.mounts
+    let table = try call.namespace.mounts
     let classes = [MountClass.secret, .auth].filter { type == "unknown" || type == $0.rawValue }
     if classes.contains(where: { table.all($0).contains { $0.entry.type == plugin } }) { return true }
     guard type == "unknown" || type == "database" else { return false }

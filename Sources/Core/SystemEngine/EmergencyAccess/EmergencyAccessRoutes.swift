@@ -40,6 +40,7 @@ extension SystemEngine {
 
   private static func create(_ call: Call) throws -> Reply {
     let (session, state) = try call.active
+    let namespace: Namespace = try call.namespace
     let name = call.capture("name")
     guard isValid(name) else {
       throw EngineError.invalid("the name must have 1 to 64 letters, digits, dots, dashes and underscores")
@@ -53,7 +54,7 @@ extension SystemEngine {
       guard token.isRoot || held.contains(policy) else {
         throw EngineError.denied("your token does not have the policy \(policy), so the access cannot have it, either")
       }
-      guard try state.policies.exists(policy) else { throw EngineError.invalid("there is no policy \(policy)") }
+      guard try namespace.policies.exists(policy) else { throw EngineError.invalid("there is no policy \(policy)") }
     }
     let ttl = try call[Fields.ttl] ?? EmergencyAccess.maximumTTL
     guard ttl > .zero, ttl <= EmergencyAccess.maximumTTL else {

@@ -16,7 +16,8 @@ extension SystemEngine {
   ]
 
   private static func router(_ call: Call) throws -> Reply {
-    let (session, state) = try call.active
+    let session: Session = try call.active.session
+    let namespace: Namespace = try call.namespace
     guard session.node.settings.introspectionEndpoint else { throw EngineError.invalid("introspection is not enabled") }
     let tag = call.capture("tag")
     let key: (MountEntry) -> String
@@ -27,7 +28,7 @@ extension SystemEngine {
     case "storage": key = { $0.storagePrefix }
     default: throw EngineError.unsupportedPath
     }
-    let entries = (state.mounts.all(.secret) + state.mounts.all(.auth)).map(\.entry)
+    let entries = (namespace.mounts.all(.secret) + namespace.mounts.all(.auth)).map(\.entry)
     let records = entries.sorted { key($0) < key($1) }.map { entry -> JSONValue in
       [
         "accessor": .string(entry.accessor), "mount_namespace": "", "mount_path": .string(entry.path),

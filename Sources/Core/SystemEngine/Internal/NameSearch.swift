@@ -25,6 +25,7 @@ extension SystemEngine {
 
   private static func searchNames(_ call: Call) throws -> Reply {
     let state = try call.active.state
+    let namespace: Namespace = try call.namespace
     guard let token = try call.session.token else { throw EngineError.denied }
     let query = (try call[Fields.query] ?? "").lowercased()
     guard !query.isEmpty else { throw EngineError.invalid("missing query") }
@@ -35,7 +36,7 @@ extension SystemEngine {
     var search = NameSearch(
       query: query, limit: limit, access: token.isRoot ? nil : try state.acl(for: token),
       deadline: WallClock.monotonicNanoseconds() &+ UInt64(searchTime.nanoseconds))
-    for mount in state.mounts.all(.secret) where ["kv", "generic"].contains(mount.entry.type) {
+    for mount in namespace.mounts.all(.secret) where ["kv", "generic"].contains(mount.entry.type) {
       let folder = SecretFolder(mount.entry)
       if start.isEmpty || folder.path.hasPrefix(start) {
         search.add(folder)
@@ -45,7 +46,7 @@ extension SystemEngine {
     }
     try search.run { path, after in
       let fields: JSONObject = ["after": .string(after), "limit": .int(NameSearch.pageSize)]
-      return try state.ask(.list, path, fields, for: call)?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
+      return try namespace.ask(.list, path, fields, for: call)?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
     }
     return .data(["keys": .strings(search.results), "complete": .bool(search.isComplete)])
   }

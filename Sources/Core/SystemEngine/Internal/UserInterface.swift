@@ -52,13 +52,14 @@ extension SystemEngine {
 
   private static func visibleMounts(_ call: Call) throws -> Reply {
     let state = try call.active.state
+    let namespace: Namespace = try call.namespace
     let token = try call.session.token
     func section(_ mountClass: MountClass) throws -> JSONValue {
       var section = JSONObject()
-      for mount in state.mounts.all(mountClass) {
+      for mount in namespace.mounts.all(mountClass) {
         let entry = mount.entry
         switch try visibility(of: mount, token, state) {
-        case .full: section[entry.path] = .object(MountInfo.object(mount, in: state.mounts, resolved: true))
+        case .full: section[entry.path] = .object(MountInfo.object(mount, in: namespace.mounts, resolved: true))
         case .summary:
           section[entry.path] = [
             "description": .string(entry.description), "options": MountInfo.options(entry), "type": .string(entry.type),
@@ -73,13 +74,14 @@ extension SystemEngine {
 
   private static func mount(_ call: Call) throws -> Reply {
     let state = try call.active.state
+    let namespace: Namespace = try call.namespace
     guard let token = try call.session.token else { throw EngineError.denied }
     let path = MountPath.normalized(call.capture("path"))
-    guard let (mount, _) = state.mounts.resolve(path), try hasAccess(token, mount, state) else {
+    guard let (mount, _) = namespace.mounts.resolve(path), try hasAccess(token, mount, state) else {
       throw EngineError.denied(
         "preflight capability check returned 403, please ensure client's policies grant access to path \"\(path)\"")
     }
-    var info = MountInfo.object(mount, in: state.mounts, resolved: true)
+    var info = MountInfo.object(mount, in: namespace.mounts, resolved: true)
     info["path"] = .string(mount.entry.requestPath)
     return .data(info)
   }

@@ -32,30 +32,31 @@ struct AccessQuestion {
   /// Whether something exists is told only if the role may read it. Otherwise the question would find out what exists
   /// anywhere.
   func answer(_ policies: PolicySet, _ call: Call) throws -> JSONObject {
-    let (session, state) = try call.active
-    let path = completePath(state)
-    let rights = PathRights(operation, path: path, acl: policies.acl, node: session.node, state: state)
+    let session: Session = try call.active.session
+    let namespace: Namespace = try call.namespace
+    let path = completePath(namespace)
+    let rights = PathRights(operation, path: path, acl: policies.acl, in: session)
     let request = rights.request(access)
     let isAllowed = policies.allows(request)
     var answer: JSONObject = ["path": .string(path), "allowed": .bool(isAllowed), "missing_rule": ""]
     // No rule helps a path that does not fit its mount.
-    let mount = state.mounts.resolve(path + (operation == .list ? "/" : ""))?.mount
+    let mount = namespace.mounts.resolve(path + (operation == .list ? "/" : ""))?.mount
     answer["mount"] = .string(mount?.entry.requestPath ?? "")
     answer["kv_version"] = mount?.isVersionedKV == true ? 2 : mount?.entry.type == "kv" ? 1 : 0
     guard isAllowed else {
       answer["missing_rule"] = .string(policies.plainRule(for: request) ?? "")
       return answer
     }
-    let presence = try SecretPresence(operation, path, version: version, state, call)
+    let presence = try SecretPresence(operation, path, version: version, namespace, call)
     answer["exists"] = presence.exists.map { .bool($0) } ?? JSONValue.null
     answer["missing_fields"] = .strings(presence.exists == true ? fields.filter { !presence.has($0) } : [])
     return answer
   }
 
   /// Agents add `data/` or `metadata/` where version 2 of the KV engine needs it.
-  private func completePath(_ state: ActiveState) -> String {
+  private func completePath(_ namespace: Namespace) -> String {
     let areas = operation == .list ? ["metadata"] : ["data", "metadata", "subkeys"]
-    guard isInTemplate, let (mount, rest) = state.mounts.resolve(path + "/"), mount.isVersionedKV,
+    guard isInTemplate, let (mount, rest) = namespace.mounts.resolve(path + "/"), mount.isVersionedKV,
       !areas.contains(where: { rest.hasPrefix($0 + "/") })
     else { return path }
     return String("\(mount.entry.requestPath)\(areas[0])/\(rest)".dropLast())
@@ -77,14 +78,14 @@ private struct SecretPresence {
     "creds": "roles", "static-creds": "static-roles", "issue": "roles", "sign": "roles",
   ]
 
-  init(_ operation: EngineAPI.Operation, _ path: String, version: Int64, _ state: ActiveState, _ call: Call) throws {
-    guard let (mount, rest) = state.mounts.resolve(path + (operation == .list ? "/" : "")) else {
+  init(_ operation: EngineAPI.Operation, _ path: String, version: Int64, _ namespace: Namespace, _ call: Call) throws {
+    guard let (mount, rest) = namespace.mounts.resolve(path + (operation == .list ? "/" : "")) else {
       exists = false
       return
     }
     if mount.entry.type == "kv", operation != .update {
       let fields: JSONObject = mount.isVersionedKV && version > 0 ? ["version": .int(version)] : [:]
-      let found = try state.ask(operation, path + (operation == .list ? "/" : ""), fields, for: call)
+      let found = try namespace.ask(operation, path + (operation == .list ? "/" : ""), fields, for: call)
       data = mount.isVersionedKV && operation == .read && rest.hasPrefix("data/") ? found?["data"]?.objectValue : found
       exists = data != nil
       return
@@ -93,7 +94,7 @@ private struct SecretPresence {
     guard segments.count >= 2, let folder = Self.roleFolders[segments[segments.count - 2]] else { return }
     let role = "\(mount.entry.requestPath)\(folder)/\(segments[segments.count - 1])"
     guard try mount.engine.match("\(folder)/\(segments[segments.count - 1])", isList: false) != nil else { return }
-    exists = try state.ask(.read, role, for: call) != nil
+    exists = try namespace.ask(.read, role, for: call) != nil
   }
 
   /// A name with dots can also be a path into a value in JSON.

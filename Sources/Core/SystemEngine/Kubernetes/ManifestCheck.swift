@@ -41,7 +41,7 @@ extension SystemEngine {
   ]
 
   private static func checkManifest(_ call: Call) throws -> Reply {
-    let state = try call.active.state
+    let namespace: Namespace = try call.namespace
     let mountPath = (try call[Fields.mount] ?? "").split(separator: "/").joined(separator: "/")
     let role = (try call[Fields.role] ?? "").lowercased()
     guard !mountPath.isEmpty, !role.isEmpty, !role.contains("/") else {
@@ -59,11 +59,11 @@ extension SystemEngine {
       throw EngineError.invalid("more than \(maxRequests) requests: divide them")
     }
     let questions = try requests.map { try AccessQuestion($0) }
-    let mount = state.mounts.mount(.auth, mountPath + "/")
+    let mount = namespace.mounts.mount(.auth, mountPath + "/")
     guard let mount, mount.entry.type == "kubernetes" else {
       return refused("there is no auth method of the type kubernetes at \(mountPath)/")
     }
-    let admission = try state.ask(
+    let admission = try namespace.ask(
       .update, "auth/\(mountPath)/role/\(role)/admission",
       [
         "service_account_name": .string(try call[Fields.account] ?? ""),
@@ -74,8 +74,8 @@ extension SystemEngine {
     var answers: [JSONValue] = []
     // The caller chooses the account. Its name in templates and the policies of its entity could open any path.
     if admission["admitted"] == true {
-      let login = ExpectedLogin(admission, accessor: mount.entry.accessor, state)
-      let policies = try state.policySet(login.policies, subject: login.subject)
+      let login = ExpectedLogin(admission, accessor: mount.entry.accessor, namespace)
+      let policies = try namespace.policySet(login.policies, subject: login.subject)
       answers = try questions.map { .object(try $0.answer(policies, call)) }
     }
     return .data([
@@ -92,14 +92,15 @@ extension SystemEngine {
   private static func mayAsk(about role: String, _ call: Call) throws -> Bool {
     let (session, state) = try call.active
     guard let token = session.token else { return false }
+    let namespace: Namespace = state.namespace(of: token)
     if token.isRoot { return true }
-    let own = try state.policySet(
+    let own = try namespace.policySet(
       state.policyNames(of: token).filter { $0 != Policy.rootName }, entityID: token.entityID)
     if own.allows(AccessRequest(.update, path: call.mountPoint + call.path, needsSudo: true)) { return true }
     guard !token.loginRole.isEmpty, !token.loginRole.contains("/"),
-      let mount = state.mounts.resolve(token.path)?.mount, mount.entry.mountClass == .auth
+      let mount = namespace.mounts.resolve(token.path)?.mount, mount.entry.mountClass == .auth
     else { return false }
-    let fields = try state.ask(.read, "\(mount.entry.requestPath)role/\(token.loginRole)", for: call)
+    let fields = try namespace.ask(.read, "\(mount.entry.requestPath)role/\(token.loginRole)", for: call)
     let listed = fields?[TokenFields.checkedRoles.name]?.arrayValue ?? []
     return listed.contains { $0.stringValue.map { $0 == role } ?? false }
   }
@@ -111,7 +112,7 @@ private struct ExpectedLogin {
   /// For templates in policies.
   let subject: TemplateSubject
 
-  init(_ admission: JSONObject, accessor: String, _ state: ActiveState) {
+  init(_ admission: JSONObject, accessor: String, _ namespace: Namespace) {
     var metadata: StringMap<String> = [:]
     for member in admission["alias_metadata"]?.objectValue?.members ?? [] {
       metadata[member.name] = member.value.stringValue
@@ -119,14 +120,14 @@ private struct ExpectedLogin {
     let aliasName = admission["alias_name"]?.stringValue ?? ""
     let entity =
       aliasName.isEmpty
-      ? state.identity.entity(mountAccessor: accessor, aliasMetadata: metadata)
-      : state.identity.entity(mountAccessor: accessor, alias: aliasName)
+      ? namespace.identity.entity(mountAccessor: accessor, aliasMetadata: metadata)
+      : namespace.identity.entity(mountAccessor: accessor, alias: aliasName)
     var names = admission["token_policies"]?.arrayValue?.compactMap { $0.stringValue?.lowercased() } ?? []
     if admission["token_no_default_policy"] != true { names.append("default") }
-    if let entity { names += state.identity.policies(of: entity.id) }
+    if let entity { names += namespace.identity.policies(of: entity.id) }
     policies = StringSet(names).subtracting([""]).sorted()
     subject =
-      entity.flatMap { state.templateSubject($0.id) }
+      entity.flatMap { namespace.templateSubject($0.id) }
       ?? TemplateSubject(
         entityID: "", entityName: "",
         aliases: [TemplateSubject.Alias(mountAccessor: accessor, id: "", name: aliasName, metadata: metadata)])

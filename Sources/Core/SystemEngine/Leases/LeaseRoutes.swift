@@ -130,7 +130,7 @@ extension SystemEngine {
   /// The path of a token has the user's name as it was typed, so one name can have several prefixes.
   private static func prefixes(_ call: Call) throws -> [String] {
     let (session, state) = try call.active
-    func rights(_ path: String) -> PathRights { PathRights(.update, path: path, node: session.node, state: state) }
+    func rights(_ path: String) -> PathRights { PathRights(.update, path: path, in: session) }
     let prefix = call.capture("prefix")
     let wanted = rights(prefix)
     guard !wanted.meaning.caselessSegments.isEmpty, let slash = prefix.utf8.lastIndex(of: UInt8(ascii: "/")) else {

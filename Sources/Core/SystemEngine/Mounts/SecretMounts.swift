@@ -61,7 +61,7 @@ extension SystemEngine {
   /// A read finds a mount by any path below it, and auth methods are also below `mounts/auth/`.
   private static func otherPaths(_ mountClass: MountClass, _ call: Call) throws -> [String] {
     let path = MountPath.tuned(call, mountClass)
-    let found = try call.active.state.mounts.resolve(path)?.mount.entry.requestPath
+    let found = try call.namespace.mounts.resolve(path)?.mount.entry.requestPath
     return routes(ofMount: found ?? path).map { $0 + (call.path.hasSuffix("/tune") ? "/tune" : "") }
   }
 
@@ -77,14 +77,14 @@ extension SystemEngine {
   // MARK: Read
 
   private static func list(_ mountClass: MountClass, _ call: Call) throws -> Reply {
-    let table = try call.active.state.mounts
+    let table = try call.namespace.mounts
     return .data(
       JSONObject(table.all(mountClass).map { ($0.entry.path, .object(MountInfo.object($0, in: table))) }))
   }
 
   private static func read(_ mountClass: MountClass, _ call: Call) throws -> Reply {
     if call.path.hasSuffix("/tune") { return try tuning(mountClass, call) }
-    let table = try call.active.state.mounts
+    let table = try call.namespace.mounts
     let path = MountPath.normalized(call.capture("path"))
     // Any path below a secrets engine's mount finds the engine, but an auth method needs its exact path.
     guard let mount = mountClass == .auth ? table.mount(.auth, path) : table.resolve(path)?.mount else {
@@ -95,7 +95,7 @@ extension SystemEngine {
   }
 
   private static func tuning(_ mountClass: MountClass, _ call: Call) throws -> Reply {
-    let table = try call.active.state.mounts
+    let table = try call.namespace.mounts
     let path = MountPath.tuned(call, mountClass)
     guard let mount = table.resolve(path)?.mount else {
       throw EngineError.invalid("cannot fetch sysview for path \"\(path)\"")
@@ -111,6 +111,7 @@ extension SystemEngine {
 
   private static func enable(_ mountClass: MountClass, _ call: Call) throws -> Reply {
     let (session, state) = try call.active
+    let namespace: Namespace = try call.namespace
     let path = MountPath.normalized(call.capture("path"))
     var name = try call[Fields.type] ?? ""
     guard !name.isEmpty else { throw EngineError.invalid("backend type must be specified as a string") }
@@ -128,7 +129,7 @@ extension SystemEngine {
     if mountClass == .secret, ["cubbyhole", "identity", "system", "token"].contains(name) {
       throw EngineError.invalid("mount type of \"\(name)\" is not mountable")
     }
-    guard let found = state.mounts.type(name, mountClass) else {
+    guard let found = namespace.mounts.type(name, mountClass) else {
       throw EngineError.invalid(
         "plugin not found in the catalog: \(name)\(UnsupportedTypes.explanation(name, mountClass))")
     }
@@ -171,7 +172,7 @@ extension SystemEngine {
     if configuration.maxTTL == .zero && configuration.defaultTTL > systemMaximum {
       throw EngineError.invalid("given default lease TTL greater than system max lease TTL of \(systemMaximum.seconds)")
     }
-    try state.mounts.add(entry, type)
+    try namespace.mounts.add(entry, type)
     session.node.log.info("enabled", [("path", entry.requestPath), ("type", entry.type)])
     return .none
   }
@@ -179,20 +180,20 @@ extension SystemEngine {
   // MARK: Tune
 
   private static func tune(_ mountClass: MountClass, _ call: Call) throws -> Reply {
-    let (_, state) = try call.active
+    let namespace: Namespace = try call.namespace
     let path = MountPath.tuned(call, mountClass)
     if BuiltinMounts.untunable.contains(where: path.hasPrefix) {
       throw EngineError.invalid("cannot tune \"\(path)\"")
     }
     // A read accepts any path below the mount, but a write needs the mount's exact path.
-    guard let mount = state.mounts.resolve(path)?.mount, mount.entry.requestPath == path else {
+    guard let mount = namespace.mounts.resolve(path)?.mount, mount.entry.requestPath == path else {
       throw EngineError.invalid("tune of path \"\(path)\" failed: no mount entry found")
     }
     let config = call.fields[Fields.config.name]?.objectValue ?? [:]
     try MountTuning.refuseLimits(in: config, belonging: "outside of \"config\" when a mount is tuned")
     var upgrade: String?
     let changedOptions = try call[MountTuning.options]
-    try state.mounts.change(mount) { entry in
+    try namespace.mounts.change(mount) { entry in
       try MountTuning.tune(with: call.fields, &entry)
       if let description = try call[MountTuning.description] { entry.description = description }
       if let requested = try call[MountTuning.pluginVersion] {
@@ -237,6 +238,7 @@ extension SystemEngine {
   private static func disable(_ mountClass: MountClass, _ call: Call) throws -> Reply {
     if call.path.hasSuffix("/tune") { throw EngineError.unsupportedOperation }
     let (session, state) = try call.active
+    let namespace: Namespace = try call.namespace
     let path = MountPath.normalized(call.capture("path"))
     if mountClass == .secret && BuiltinMounts.reserved.contains(where: path.hasPrefix) {
       throw EngineError.invalid("cannot unmount \"\(path)\"")
@@ -244,8 +246,8 @@ extension SystemEngine {
     if mountClass == .auth && path == "token/" {
       throw EngineError.invalid("token credential backend cannot be disabled")
     }
-    guard let mount = state.mounts.mount(mountClass, path) else { return .none }
-    try state.mounts.remove(mount) {
+    guard let mount = namespace.mounts.mount(mountClass, path) else { return .none }
+    try namespace.mounts.remove(mount) {
       let (path, now) = (mount.entry.requestPath, state.clock.now())
       // Without the engine, Coffer cannot revoke its secrets, so it only deletes the leases.
       if mount.hasEngine {
@@ -260,6 +262,7 @@ extension SystemEngine {
 
   private static func remount(_ call: Call) throws -> Reply {
     let (session, state) = try call.active
+    let namespace: Namespace = try call.namespace
     let (source, target) = (try call[Fields.from] ?? "", try call[Fields.to] ?? "")
     guard !source.isEmpty && !target.isEmpty else {
       throw EngineError.invalid("both 'from' and 'to' path must be specified as a string")
@@ -284,10 +287,10 @@ extension SystemEngine {
       }
     }
     let mountClass: MountClass = MountPath.auth(from) == nil ? .secret : .auth
-    guard let mount = state.mounts.mount(mountClass, MountPath.auth(from) ?? from) else {
+    guard let mount = namespace.mounts.mount(mountClass, MountPath.auth(from) ?? from) else {
       throw EngineError.invalid("no matching mount at \"\(from)\"")
     }
-    if let existing = from == to ? mount.entry : state.mounts.conflict(with: to, moving: mount) {
+    if let existing = from == to ? mount.entry : namespace.mounts.conflict(with: to, moving: mount) {
       throw EngineError.invalid("path already in use at \"\(existing.requestPath)\"")
     }
     let id = state.random.uuid()
@@ -295,7 +298,7 @@ extension SystemEngine {
     // If leases cannot be revoked, the request succeeds, and the status of the migration reports the failure.
     var revocationError: EngineError?
     do {
-      try state.mounts.move(mount, to: MountPath.auth(to) ?? to) {
+      try namespace.mounts.move(mount, to: MountPath.auth(to) ?? to) {
         do { try state.leases.revokePrefix(from, now: state.clock.now()) } catch {
           revocationError = error as? EngineError
           throw error
@@ -309,7 +312,7 @@ extension SystemEngine {
         "failed to move a mount", details + [("error", revocationError.messages.joined(separator: "; "))])
     }
     let status = revocationError == nil ? "success" : "failure"
-    state.migrations.record(id, .init(source: from, target: to, status: status))
+    namespace.migrations.record(id, .init(source: from, target: to, status: status))
     return .data(
       ["migration_id": .string(id)],
       warnings: [
@@ -319,7 +322,7 @@ extension SystemEngine {
 
   private static func migration(_ call: Call) throws -> Reply {
     let id = call.capture("id")
-    guard let migration = try call.active.state.migrations[id] else { return .none }
+    guard let migration = try call.namespace.migrations[id] else { return .none }
     return .data([
       "migration_id": .string(id),
       "migration_info": [
@@ -363,7 +366,9 @@ enum MountPath {
   }
 
   /// The part of the path after `auth/`, or nil if it does not start with `auth/`.
-  static func auth(_ path: String) -> String? { path.hasPrefix("auth/") ? String(path.dropFirst(5)) : nil }
+  static func auth(_ path: String) -> String? {
+    MountClass(ofPath: path) == .auth ? String(path.dropFirst(MountClass.auth.pathPrefix.count)) : nil
+  }
 
   static func check(_ path: String) throws(EngineError) {
     for segment in path.dropLast().split(separator: "/", omittingEmptySubsequences: false) {

@@ -42,7 +42,7 @@ extension SystemEngine {
   private static func name(_ call: Call) -> String { call.capture("name") }
 
   private static func names(_ call: Call, isLegacyPath: Bool) throws -> Reply {
-    let names = try call.active.state.policies.names() + ["root"]
+    let names = try call.namespace.policies.names() + ["root"]
     if isLegacyPath { return .data(["keys": .strings(names), "policies": .strings(names)]) }
     return .keys(names)
   }
@@ -50,7 +50,7 @@ extension SystemEngine {
   private static func read(_ call: Call, field: String) throws -> Reply {
     let name = name(call)
     if name == "root" { return .data(["name": "root", field: ""]) }
-    guard let policy = try call.active.state.policies.policy(name) else { return .none }
+    guard let policy = try call.namespace.policies.policy(name) else { return .none }
     return .data(["name": .string(name), field: .string(policy.text)])
   }
 
@@ -73,7 +73,7 @@ extension SystemEngine {
     }
     if name.contains("..") { throw EngineError.invalid("relative paths not supported") }
     if PolicyStore.immutable.contains(name) { throw EngineError.invalid("cannot update \"\(name)\" policy") }
-    try call.active.state.policies.put(policy)
+    try call.namespace.policies.put(policy)
     warnings += policy.warnings
     guard !warnings.isEmpty else { return .none }
     return Reply(.data(.null), warnings: warnings)
@@ -94,7 +94,7 @@ extension SystemEngine {
     let name = name(call)
     if PolicyStore.immutable.contains(name) { throw EngineError.invalid("cannot delete \"\(name)\" policy") }
     if name == "default" { throw EngineError.invalid("cannot delete default policy") }
-    try call.active.state.policies.delete(name)
+    try call.namespace.policies.delete(name)
     return .none
   }
 }

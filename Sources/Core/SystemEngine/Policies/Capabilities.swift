@@ -74,10 +74,10 @@ extension SystemEngine {
     for path in paths {
       guard !path.isEmpty else { throw EngineError.list(status: 400, ["missing path"]) }
       let relativePath = path.hasPrefix("/") ? String(path.dropFirst()) : path
-      var rights = PathRights(.read, path: relativePath, acl: acl, node: session.node, state: state)
+      var rights = PathRights(.read, path: relativePath, acl: acl, in: session)
       // A mount's path often ends with a slash. Elsewhere, that asks about a list.
       if path.hasSuffix("/"), !rights.meaning.slashIsOptional {
-        rights = PathRights(.list, path: relativePath, acl: acl, node: session.node, state: state)
+        rights = PathRights(.list, path: relativePath, acl: acl, in: session)
       }
       result[path] = .strings(acl?.capabilities(rights.path, meaning: rights.meaning) ?? ["root"])
     }

@@ -43,6 +43,7 @@ extension SystemEngine {
 
   private static func explain(_ call: Call) throws -> Reply {
     let state = try call.active.state
+    let namespace: Namespace = try call.namespace
     let names = try call[Fields.policies] ?? []
     let text = try call[Fields.token] ?? ""
     let accessor = try call[Fields.accessor] ?? ""
@@ -50,7 +51,7 @@ extension SystemEngine {
       throw EngineError.invalid("exactly one of \"token\", \"accessor\" and \"policies\" must be given")
     }
     if !names.isEmpty {
-      let set = try state.policySet(
+      let set = try namespace.policySet(
         names.map(PolicyNames.normalized), entityID: try call[Fields.entity] ?? "")
       return try answer(call, set, token: nil)
     }
@@ -70,7 +71,7 @@ extension SystemEngine {
   private static func policySet(of token: TokenEntry, _ state: ActiveState) throws -> PolicySet {
     // Only a root token has the policy `root`. An entity cannot add it.
     let names = token.isRoot ? [Policy.rootName] : state.policyNames(of: token).filter { $0 != Policy.rootName }
-    return try state.policySet(names, entityID: token.entityID)
+    return try state.namespace(of: token).policySet(names, entityID: token.entityID)
   }
 
   private static func operation(_ call: Call) throws -> (access: AccessOperation, route: EngineAPI.Operation) {
@@ -89,8 +90,7 @@ extension SystemEngine {
     let path = String((try call[Fields.path] ?? "").drop { $0 == "/" })
     guard !path.isEmpty else { throw EngineError.invalid("missing path") }
     let rights = PathRights(
-      operation, path: path, parameters: try call[Fields.parameters] ?? [:], acl: set.acl, node: session.node,
-      state: state)
+      operation, path: path, parameters: try call[Fields.parameters] ?? [:], acl: set.acl, in: session)
     let explanation = set.explain(rights.request(access, wrapTTL: try call[Fields.wrapTTL]))
     var data = explanation.json
     if let token {
@@ -123,7 +123,7 @@ extension SystemEngine {
   /// The reason why the token is not usable, independent of policies. Nil if it is usable.
   private static func unusableReason(_ token: TokenEntry, _ state: ActiveState) -> String? {
     guard !token.entityID.isEmpty else { return nil }
-    guard let entity = state.identity.entity(ofTokens: token.entityID), !entity.isDisabled else {
+    guard state.hasUsableEntity(token) else {
       return Denial.Cause.entityUnusable.description
     }
     return nil
@@ -165,6 +165,7 @@ extension SystemEngine {
 
   private static func denial(_ call: Call) throws -> Reply {
     let state = try call.active.state
+    let namespace: Namespace = try call.namespace
     guard let denial = state.denials.denial(call.capture("request_id")) else {
       throw EngineError.notFound("no denied request with this ID is stored: it was not denied, or is too old")
     }
@@ -175,7 +176,7 @@ extension SystemEngine {
       "accessor": .string(denial.accessor), "entity_id": .string(denial.entityID),
       "policies": .strings(denial.policies), "reason": .string(denial.cause.description),
     ]
-    let hasChanged = denial.policyGeneration != state.policies.generation
+    let hasChanged = denial.policyGeneration != namespace.policies.generation
     data["policies_changed"] = .bool(hasChanged)
     data["explanation"] = .null
     var refusal: DenialReason?
@@ -185,9 +186,9 @@ extension SystemEngine {
     default: return .data(data)
     }
     guard let access = AccessOperation(rawValue: denial.operation.rawValue) else { return .data(data) }
-    let question = PathRights(denial.operation, path: denial.path, node: try call.session.node, state: state).request(
+    let question = PathRights(denial.operation, path: denial.path, in: try call.session).request(
       access, wrapTTL: denial.wrapTTL)
-    let set = try state.policySet(denial.policies.filter { $0 != Policy.rootName }, entityID: denial.entityID)
+    let set = try namespace.policySet(denial.policies.filter { $0 != Policy.rootName }, entityID: denial.entityID)
     // The denial does not store the parameters of the request, so reuse the recorded refusal. After a change of
     // policies, it may be outdated.
     data["explanation"] = .object(set.explain(question, refusal: hasChanged ? nil : refusal).json)

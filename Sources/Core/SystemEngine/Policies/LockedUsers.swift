@@ -23,7 +23,7 @@ extension SystemEngine {
       [
         .update: { _, call in
           for name in spellings(call) {
-            try call.active.state.logins.unlock(LoginUser(mountAccessor: call.capture("mount_accessor"), name: name))
+            try call.namespace.logins.unlock(LoginUser(mountAccessor: call.capture("mount_accessor"), name: name))
           }
           return .none
         }
@@ -37,7 +37,7 @@ extension SystemEngine {
 
   private static func lockedUsers(_ call: Call) throws -> Reply {
     let accessor = try call[Fields.accessor] ?? ""
-    var mounts = try call.active.state.logins.lockedUsers(accessor: accessor.isEmpty ? nil : accessor, now: call.now)
+    var mounts = try call.namespace.logins.lockedUsers(accessor: accessor.isEmpty ? nil : accessor, now: call.now)
     // If the request contains an accessor, the response always contains its mount, even if it does not exist.
     if mounts.isEmpty, !accessor.isEmpty { mounts = [(accessor, [])] }
     mounts.sort { $0.names.count > $1.names.count }

@@ -26,19 +26,20 @@ extension SystemEngine {
   private static let generate = "/generate"
 
   private static func passwordNames(_ call: Call) throws -> Reply {
-    .keys(try call.active.state.passwordPolicies.names())
+    .keys(try call.namespace.passwordPolicies.names())
   }
 
   private static func readPasswordPolicy(_ call: Call) throws -> Reply {
     let state = try call.active.state
+    let namespace: Namespace = try call.namespace
     var name = call.capture("name")
     let generates = name.hasSuffix(generate)
     if generates { name = String(name.dropLast(generate.utf8.count)) }
-    guard let text = try state.passwordPolicies.text(name) else {
+    guard let text = try namespace.passwordPolicies.text(name) else {
       throw EngineError.list(status: 404, ["policy does not exist"])
     }
     guard generates else {
-      let source = try state.passwordPolicies.entropySource(name)
+      let source = try namespace.passwordPolicies.entropySource(name)
       return .data(
         source.isEmpty ? ["policy": .string(text)] : ["entropy_source": .string(source), "policy": .string(text)])
     }
@@ -51,6 +52,7 @@ extension SystemEngine {
 
   private static func writePasswordPolicy(_ call: Call) throws -> Reply {
     let state = try call.active.state
+    let namespace: Namespace = try call.namespace
     let name = call.capture("name")
     guard !name.hasSuffix(generate) else { throw EngineError.unsupportedOperation }
     guard let input = try call[Fields.policy], !input.isEmpty else {
@@ -68,14 +70,14 @@ extension SystemEngine {
     } catch {
       throw EngineError.list(status: 400, [error.description])
     }
-    try state.passwordPolicies.put(name, text: text, entropySource: source)
+    try namespace.passwordPolicies.put(name, text: text, entropySource: source)
     return .none
   }
 
   private static func deletePasswordPolicy(_ call: Call) throws -> Reply {
     let name = call.capture("name")
     guard !name.hasSuffix(generate) else { throw EngineError.unsupportedOperation }
-    try call.active.state.passwordPolicies.delete(name)
+    try call.namespace.passwordPolicies.delete(name)
     return .none
   }
 }

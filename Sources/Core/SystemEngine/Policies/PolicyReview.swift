@@ -13,12 +13,13 @@ extension SystemEngine {
   ]
 
   private static func review(_ call: Call) throws -> Reply {
-    let (session, state) = try call.active
-    let policies = try state.policies.names().compactMap { try state.policies.policy($0) }
-    let subjects = state.identity.entities.compactMap { state.templateSubject($0.id) }
+    let session: Session = try call.active.session
+    let namespace: Namespace = try call.namespace
+    let policies = try namespace.policies.names().compactMap { try namespace.policies.policy($0) }
+    let subjects = namespace.identity.entities.compactMap { namespace.templateSubject($0.id) }
     let findings = policies.flatMap { policy in
       policy.findings(subjects: subjects) { path in
-        let rights = PathRights(.read, path: path, node: session.node, state: state)
+        let rights = PathRights(.read, path: path, in: session)
         return (rights.path, rights.meaning, rights.hasOtherPaths)
       }.map { finding -> JSONValue in
         [

@@ -103,7 +103,7 @@ extension SystemEngine {
       return
     }
     let path = MountPath.normalized(rule.path)
-    guard let (mount, rest) = try call.active.state.mounts.resolve(path) else {
+    guard let (mount, rest) = try call.namespace.mounts.resolve(path) else {
       throw EngineError.invalid("invalid mount path \"\(path)\"")
     }
     rule.mount = mount.entry.requestPath

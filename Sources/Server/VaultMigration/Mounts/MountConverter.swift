@@ -115,6 +115,6 @@ extension MountContext {
     self.init(
       path: { entry.requestPath }, accessor: entry.accessor, uuid: entry.uuid, type: entry.type,
       storage: StorageView(state.barrier, prefix: entry.storagePrefix), clock: state.clock, random: state.random,
-      settings: { state.mounts.settings(of: entry) }, log: { _, _ in })
+      settings: { state.rootNamespace.mounts.settings(of: entry) }, log: { _, _ in })
   }
 }

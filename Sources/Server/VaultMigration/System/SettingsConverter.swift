@@ -14,7 +14,7 @@ struct SettingsConverter {
   func convert(into report: MigrationReport) throws {
     try vault.forEach(below: "sys/password_policy/") { name, value in
       let record = try VaultJSON.parse(value, name)
-      try state.passwordPolicies.put(
+      try state.rootNamespace.passwordPolicies.put(
         name, text: record["policy"]?.stringValue ?? "", entropySource: record["entropy_source"]?.stringValue ?? "")
       report.count("password policies")
     }
@@ -77,10 +77,10 @@ struct SettingsConverter {
     try vault.forEach(below: folder) { name, _ in
       guard let slash = name.firstIndex(of: "/"), let start = try vault.json(folder + name)?.int64Value else { return }
       let accessor = String(name[..<slash])
-      guard let mount = state.mounts.mount(accessor: accessor)?.entry else { return }
-      let end = Timestamp(seconds: start) + state.lockoutRule(for: mount).duration
-      try state.takeOver(
-        lockOf: LoginUser(mountAccessor: accessor, name: String(name[name.utf8.index(after: slash)...])), until: end)
+      guard let mount = state.rootNamespace.mounts.mount(accessor: accessor)?.entry else { return }
+      let end = Timestamp(seconds: start) + state.rootNamespace.logins.rule(for: mount).duration
+      try state.rootNamespace.logins.store(
+        LoginUser(mountAccessor: accessor, name: String(name[name.utf8.index(after: slash)...])), until: end)
       report.count("locked users")
     }
   }

@@ -39,7 +39,7 @@ struct AbsentEngineTests {
     server.enable("lent", "lender", options: #"{"colour":"blue"}"#)
     #expect(server.send(.update, "sys/auth/badge", #"{"type":"badge"}"#).status == 204)
     let lease = try #require(server.send(.read, "lent/lease").json["lease_id"]?.stringValue)
-    let prefix = try #require(server.node.state?.mounts.mount(.secret, "lent/")).entry.storagePrefix
+    let prefix = try #require(server.node.state?.rootNamespace.mounts.mount(.secret, "lent/")).entry.storagePrefix
     try server.restart(engines: TestServer.engines.filter { $0.name != "badge" })
     return (server, prefix, lease)
   }

@@ -60,11 +60,11 @@ private final class DrainFixture {
     server = try TestServer()
     try server.restart(engines: TestServer.engines + [BlockingWriter.type(state)])
     server.enable("held", "held")
-    mount = try #require(server.node.state?.mounts.mount(.secret, "held/"))
+    mount = try #require(server.node.state?.rootNamespace.mounts.mount(.secret, "held/"))
     prefix = mount.entry.storagePrefix
   }
 
-  var table: MountTable { get throws { try #require(server.node.state).mounts } }
+  var table: MountTable { get throws { try #require(server.node.state).rootNamespace.mounts } }
 
   func background(_ body: @escaping @Sendable () -> Void) throws {
     threads.append(try #require(BackgroundThread(body)))
@@ -181,7 +181,7 @@ struct MountDrainTests {
     let pipeline = RequestPipeline(node: server.node)
     for round in 0..<20 {
       server.enable("fast", "kv")
-      let prefix = try #require(server.node.state?.mounts.mount(.secret, "fast/")).entry.storagePrefix
+      let prefix = try #require(server.node.state?.rootNamespace.mounts.mount(.secret, "fast/")).entry.storagePrefix
       let begun = ConditionLocked(0)
       var threads: [BackgroundThread] = []
       for writer in 0..<3 {

@@ -9,7 +9,7 @@ import Testing
 
 struct MountTests {
   private func prefix(_ server: TestServer, _ path: String) throws -> String {
-    try #require(server.node.state?.mounts.mount(.secret, path)).entry.storagePrefix
+    try #require(server.node.state?.rootNamespace.mounts.mount(.secret, path)).entry.storagePrefix
   }
 
   @Test func nestedMountsAreRefused() throws {

@@ -94,7 +94,7 @@ struct OIDCTests {
     let old = try keyID(identityToken(server, person))
     server.clock.advance(.minutes(61))
     func work() throws {
-      let identity = try #require(server.node.state?.mounts.mount(.secret, "identity/"))
+      let identity = try #require(server.node.state?.rootNamespace.mounts.mount(.secret, "identity/"))
       let now = server.clock.now
       while let next = try identity.engine.work(now), next <= now {}
     }

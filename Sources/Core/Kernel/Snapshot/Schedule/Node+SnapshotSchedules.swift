@@ -127,7 +127,7 @@ extension Node {
       status.consecutiveErrors += 1
       composition.metrics.counter("vault.autosnapshots.save.errors").increment()
       log.error("a scheduled snapshot failed; will retry", [("schedule", name), ("error", status.error)])
-      if let system = state.mounts.resolve("sys/")?.mount.entry {
+      if let system = state.rootNamespace.mounts.resolve("sys/")?.mount.entry {
         state.events.remind(ofFailedSnapshot: name, lastSuccess: previous.last?.start, in: system, now: start)
       }
     }

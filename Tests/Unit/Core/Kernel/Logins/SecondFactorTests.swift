@@ -208,7 +208,7 @@ struct SecondFactorTests {
     try fixture.enrol("ada")
     let entity = try fixture.entity("ada")
     #expect(fixture.server.send(.delete, "identity/entity/id/\(entity)").status == 204)
-    let enrolments = try #require(fixture.server.node.state?.secondFactors.enrolments)
+    let enrolments = try #require(fixture.server.node.state?.rootNamespace.secondFactors.enrolments)
     #expect(try enrolments.existing(entityID: entity, methodID: fixture.method) == nil)
     #expect(try fixture.loginInTwoSteps("ada", fixture.code("ada")).status == 403)
   }

@@ -10,7 +10,7 @@ import Testing
   @Test func leasesCanChangeDuringCounting() throws {
     let server = try TestServer()
     let state = try #require(server.node.state)
-    let counts = LeaseCounts(store: state.barrier, mounts: state.mounts)
+    let counts = LeaseCounts(store: state.barrier, mounts: state.rootNamespace.mounts)
     let stored = Locked(["a", "b", "c"])
     let meanwhile = Locked<@Sendable () throws -> Void>({})
     try counts.load { body in
@@ -45,7 +45,7 @@ import Testing
     struct Unreadable: Error {}
     let server = try TestServer()
     let state = try #require(server.node.state)
-    let counts = LeaseCounts(store: state.barrier, mounts: state.mounts)
+    let counts = LeaseCounts(store: state.barrier, mounts: state.rootNamespace.mounts)
     let fails = Locked(false)
     let enumeration: LeaseCounts.Enumeration = { body in
       body("a", "auth/x/login", "")
@@ -57,7 +57,7 @@ import Testing
     #expect(throws: Unreadable.self) { try counts.set(rule("old", 1)) }
     #expect(counts.rule("old")?.rule.maxLeases == 5)
     #expect(counts.rule("old")?.count == 1)
-    let reloaded = LeaseCounts(store: state.barrier, mounts: state.mounts)
+    let reloaded = LeaseCounts(store: state.barrier, mounts: state.rootNamespace.mounts)
     fails.withLock { $0 = false }
     try reloaded.load(enumeration)
     #expect(reloaded.rules.map(\.maxLeases) == [5])

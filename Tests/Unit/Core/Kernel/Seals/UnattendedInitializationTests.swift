@@ -88,7 +88,7 @@ extension TestServer {
       server.disk.failAfter(commits: nil)
       try start()
       #expect(try server.accessors.isEmpty && !server.node.awaitsFirstConfiguration)
-      #expect(try server.node.state?.policies.policy("admin") != nil)
+      #expect(try server.node.state?.rootNamespace.policies.policy("admin") != nil)
     }
     Issue.record("never finished")
   }

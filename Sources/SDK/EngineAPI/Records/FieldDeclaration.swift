@@ -11,6 +11,7 @@ package final class FieldDeclaration<Value: RecordValue, Sent: Sendable>: ValueD
   private var emptyError: String?
   private var changeError: String?
   private var resetsIfMissing: Bool = false
+  private var ignoresEmpty: Bool = false
 
   init(_ field: Field<Sent>, _ defaultValue: Value, _ units: StoredUnits, _ parse: @escaping (Sent) throws -> Value) {
     self.field = field
@@ -58,6 +59,12 @@ package final class FieldDeclaration<Value: RecordValue, Sent: Sendable>: ValueD
     return self
   }
 
+  /// A value that is empty, zero or false changes nothing.
+  @discardableResult package func ignoredIfEmpty() -> Self {
+    ignoresEmpty = true
+    return self
+  }
+
   /// Replaces the way in which the type reads what was sent.
   @discardableResult package func parsed(_ parse: @escaping (Sent) throws -> Value) -> Self {
     self.parse = parse
@@ -93,7 +100,8 @@ package final class FieldDeclaration<Value: RecordValue, Sent: Sendable>: ValueD
   func update(_ value: inout Value, from call: Call, isNew: Bool) throws {
     if let sent = try sent(in: call) {
       if let changeError, !isNew { throw EngineError.invalid(changeError) }
-      value = try adjustments.reduce(try parse(sent)) { try $1($0) }
+      let parsed: Value = try parse(sent)
+      if !ignoresEmpty || !isEmpty(parsed) { value = try adjustments.reduce(parsed) { try $1($0) } }
     } else if resetsIfMissing {
       value = defaultValue
     }
@@ -137,6 +145,19 @@ extension FieldDeclaration where Sent == [String] {
   /// For lists such as `a,,b`.
   @discardableResult package func withoutEmptyItems() -> Self {
     parsed { [parse] items in try parse(items.filter { !$0.isEmpty }) }
+  }
+
+  /// See `distinctItems`.
+  @discardableResult package func distinct() -> Self {
+    parsed { [parse] items in try parse(items.distinctItems) }
+  }
+}
+
+extension [String] {
+  /// Without empty texts and duplicates, in the same order.
+  package var distinctItems: [String] {
+    var seen: StringSet = []
+    return filter { !$0.isEmpty && seen.insert($0).inserted }
   }
 }
 

@@ -44,6 +44,13 @@ extension Int: RecordValue {
   package var shown: JSONValue { .int(self) }
 }
 
+extension Double: RecordValue {
+  package static func decoded(_ json: JSONValue, _ units: StoredUnits) -> Double? { json.numberValue?.double }
+  package var shown: JSONValue {
+    self == rounded() && magnitude < 1e15 ? .int(Int64(self)) : .number(JSONNumber(text: "\(self)"))
+  }
+}
+
 extension JSONObject: RecordValue {
   package static func decoded(_ json: JSONValue, _ units: StoredUnits) -> JSONObject? { json.objectValue }
   package var shown: JSONValue { .object(self) }
@@ -78,13 +85,22 @@ extension Timestamp: RecordValue {
   package var shown: JSONValue { .string(rfc3339) }
 }
 
-/// A secret text. Other bytes need `stored(encode:decode:)`.
+/// A secret text. Other bytes need `storedAsHex`.
 extension SecretBytes: RecordValue {
   package static func decoded(_ json: JSONValue, _ units: StoredUnits) -> SecretBytes? {
     json.stringValue.map { SecretBytes(copying: $0.utf8) }
   }
   package func stored(_ units: StoredUnits) -> JSONValue { .string(withBytes { String(decoding: $0, as: UTF8.self) }) }
   package var shown: JSONValue { .null }
+}
+
+extension ValueDeclaration where Value == SecretBytes {
+  /// For a secret that need not be a text.
+  @discardableResult package func storedAsHex() -> Self {
+    stored(
+      encode: { secret in .string(secret.withBytes { Hex.encode($0) }) },
+      decode: { json in json.stringValue.flatMap(Hex.decode).map { SecretBytes(copying: $0) } })
+  }
 }
 
 extension Optional: RecordValue where Wrapped: RecordValue {

@@ -29,6 +29,10 @@ extension Int64: RequestValue {
   package static func field(_ name: String, _ help: String) -> Field<Int64> { .int(name, help) }
 }
 
+extension Double: RequestValue {
+  package static func field(_ name: String, _ help: String) -> Field<Double> { .double(name, help) }
+}
+
 extension TimeSpan: RequestValue {
   package static func field(_ name: String, _ help: String) -> Field<TimeSpan> { .duration(name, help) }
 }

@@ -71,6 +71,11 @@ package final class SchemaBuilder<R: Record> {
     parts.append(SchemaPart(fields: { fields }, update: { record, call, _ in try apply(&record, call) }))
   }
 
+  /// Refuses to read a stored record in which the values above do not fit together.
+  package func damaged(if isDamaged: @escaping (R) -> Bool) {
+    parts.append(SchemaPart(read: { _, record in !isDamaged(record) }))
+  }
+
   /// A member of responses that is not stored. `Optional.none` leaves it out.
   package func show(_ name: String, _ value: @escaping (R) -> JSONValue?) {
     parts.append(SchemaPart(show: { record, object in object[name] = value(record) }))

@@ -21,10 +21,11 @@ package enum JWT {
 /// - `config`: the configuration;
 /// - `role/NAME`: a role. The name is in lower case.
 final class JWTMethod: Engine {
+  static let names: NameForm = .lowercased
   static let configurationKey = "config"
 
   let context: MountContext
-  let roleCache = DecodedRecords<JWTRole>()
+  let roles: StoredCollection<JWTRole>
   private let active = Locked<ActiveConfiguration?>(nil)
   let logins = Locked(BrowserLogins())
 
@@ -32,7 +33,10 @@ final class JWTMethod: Engine {
     loginRoutes + authorizationRoutes + callbackRoutes + pollingRoutes + configurationRoutes + checkRoutes
     + roleRoutes
 
-  init(context: MountContext) { self.context = context }
+  init(context: MountContext) {
+    self.context = context
+    roles = StoredCollection(context.storage, "role/", cache: DecodedRecords())
+  }
 
   var storage: StorageView { context.storage }
 
@@ -41,16 +45,12 @@ final class JWTMethod: Engine {
     guard let stored = try storage.get(Self.configurationKey) else { return nil }
     if let current = active.withLock({ $0 }), current.index == stored.index { return current }
     let new = ActiveConfiguration(
-      try Configuration(stored.bytes), index: stored.index, http: context.http, now: context.clock.now())
+      try Configuration(encoded: stored.bytes), index: stored.index, http: context.http, now: context.clock.now())
     return active.withLock { current in
       // Concurrent requests share the first one, and with it the limit on fetches.
       if let current, current.index == stored.index { return current }
       current = new
       return new
     }
-  }
-
-  func role(named name: String) throws -> JWTRole? {
-    try roleCache.record(Self.roleKey(name), in: storage) { try JWTRole($0) }
   }
 }

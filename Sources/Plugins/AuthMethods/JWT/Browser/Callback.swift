@@ -81,7 +81,7 @@ extension JWTMethod {
 
   /// The role of a login that has begun earlier. It may have changed since then.
   func role(of login: BrowserLogin, _ call: Call) throws -> JWTRole {
-    guard let role = try role(named: login.role) else {
+    guard let role = try roles[login.role].get() else {
       throw EngineError.invalid("role \"\(login.role)\" could not be found")
     }
     guard role.token.admits(call.remoteAddress) else { throw EngineError.denied }

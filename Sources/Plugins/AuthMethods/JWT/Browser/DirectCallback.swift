@@ -16,7 +16,7 @@ extension JWTMethod {
       logins.withLock { $0.update(state, login) }
     }
     do {
-      guard let role = try role(named: login.role) else {
+      guard let role = try roles[login.role].get() else {
         throw EngineError.invalid("role \"\(login.role)\" could not be found")
       }
       if response.code.isEmpty, response.idToken.isEmpty {

@@ -25,7 +25,7 @@ extension JWTMethod {
     }
     let text = try call[Self.token] ?? ""
     let roleName = try roleName(call, CheckRoute.role)
-    let role = try role(named: roleName)
+    let role = try roles[roleName].get()
     if role == nil, !roleName.isEmpty { throw EngineError.invalid("role \"\(roleName)\" could not be found") }
     if role == nil, !text.isEmpty { throw EngineError.invalid("missing role") }
 

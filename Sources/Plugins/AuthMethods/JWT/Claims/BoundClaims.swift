@@ -6,7 +6,7 @@ internal import TokenParameters
 /// The values that a role requires of claims. For each claim, one of the values must match, and if the claim is a list,
 /// one of its elements.
 struct BoundClaims: Sendable, Equatable {
-  enum Matching: String, Sendable {
+  enum Matching: String, Choice {
     /// The values are equal and of the same type.
     case string
     /// `*` stands for any characters.

@@ -14,19 +14,16 @@ final class ActiveConfiguration: Sendable {
   let provider: OpenIDProvider?
   let publicKeys: [VerificationKey]
   let keySets: [RemoteKeySet]
+  /// The algorithms of tokens that programs log in with.
+  let algorithms: [SignatureAlgorithm]
 
   init(_ settings: Configuration, index: CommitIndex, http: any HTTPClient, now: Timestamp) {
     self.settings = settings
     self.index = index
     publicKeys = settings.publicKeys.flatMap { (try? PublicKeyText.keys(in: $0)) ?? [] }
-    let locations = settings.keySet.url.isEmpty ? settings.keySets : [settings.keySet]
-    keySets = locations.map { .keySet(at: $0, http: http, now: now) }
+    algorithms = settings.algorithms.isEmpty ? SignatureAlgorithm.allCases : settings.algorithms
+    keySets = settings.keySetLocations.map { .keySet(at: $0, http: http, now: now) }
     provider = settings.provider.url.isEmpty ? nil : OpenIDProvider(settings.provider, http: http, now: now)
-  }
-
-  /// The algorithms of tokens that programs log in with.
-  var algorithms: [SignatureAlgorithm] {
-    settings.algorithms.isEmpty ? SignatureAlgorithm.allCases : settings.algorithms
   }
 
   /// Whether many keys may have to verify the token, because it does not name one.

@@ -45,7 +45,7 @@ extension JWTMethod {
     }
     try storage.transaction { transaction in
       guard let stored = try transaction.get(Self.configurationKey) else { return }
-      var latest = try Configuration(stored)
+      var latest = try Configuration(encoded: stored)
       guard latest.clientID == settings.clientID else {
         throw EngineError.invalid("the client has changed at the same time; try again")
       }

@@ -40,7 +40,7 @@ extension JWTMethod {
   func loginRole(_ call: Call, _ field: Field<String>) throws -> JWTRole {
     let name = try roleName(call, field)
     if name.isEmpty { throw EngineError.invalid("missing role") }
-    guard let role = try role(named: name) else { throw EngineError.invalid("role \"\(name)\" could not be found") }
+    guard let role = try roles[name].get() else { throw EngineError.invalid("role \"\(name)\" could not be found") }
     guard role.token.admits(call.remoteAddress) else { throw EngineError.denied }
     return role
   }
@@ -49,8 +49,7 @@ extension JWTMethod {
     guard let configuration = try configuration() else { throw EngineError.invalid("could not load configuration") }
     let role = try loginRole(call, Fields.role)
     if role.kind == .oidc { throw EngineError.invalid("role with oidc role_type is not allowed") }
-    let text = try call[Fields.token] ?? ""
-    if text.isEmpty { throw EngineError.invalid("missing token") }
+    let text: String = try call.required(Fields.token, "missing token")
     var claims = try verifiedClaims(text, configuration, role, now: call.now)
     if let dialect = configuration.settings.dialect, let provider = configuration.provider {
       claims = try dialect.normalize(
@@ -126,7 +125,7 @@ extension JWTMethod {
   /// Renews a token as long as its role exists. The token keeps its policies.
   func renew(_ login: LoginGrant) throws -> LoginGrant {
     let name = login.internalData[Self.roleNameKey]?.stringValue ?? ""
-    guard let role = try role(named: name) else {
+    guard let role = try roles[name].get() else {
       throw EngineError.invalid("role \(name) does not exist during renewal")
     }
     return role.token.withCurrentTTLs(of: login)

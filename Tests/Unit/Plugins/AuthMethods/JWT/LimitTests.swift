@@ -20,6 +20,6 @@ struct LimitTests {
   @Test func keysOfOtherProvidersAreNeverShown() throws {
     var configuration = Configuration()
     configuration.providerSettings = ["provider": "gsuite", "gsuite_service_account": "key"]
-    #expect(try Configuration(configuration.encoded).providerSettings.isEmpty)
+    #expect(try Configuration(encoded: configuration.encoded).providerSettings.isEmpty)
   }
 }

@@ -16,13 +16,14 @@ package enum Kubernetes {
 /// - `config`: the connection to the API server;
 /// - `role/NAME`: a role. The name is in lower case.
 final class KubernetesMethod: Engine {
+  static let names: NameForm = .lowercased
   static let routes = loginRoutes + configurationRoutes + checkRoutes + roleRoutes + admissionRoutes
   static let configurationKey = "config"
 
   let context: MountContext
   let pod: PodFolder
   let keys = ClusterKeyCache()
-  private let roleCache = DecodedRecords<KubernetesRole>()
+  let roles: StoredCollection<KubernetesRole>
   private let currentConfiguration = Locked<StoredConfiguration?>(nil)
   private let parsedKeys = Locked<(configuration: CommitIndex, keys: [VerificationKey])?>(nil)
 
@@ -30,13 +31,10 @@ final class KubernetesMethod: Engine {
   init(context: MountContext, pod: PodFolder = .standard) {
     self.context = context
     self.pod = pod
+    roles = StoredCollection(context.storage, "role/", cache: DecodedRecords())
   }
 
   var storage: StorageView { context.storage }
-
-  func role(named name: String) throws -> KubernetesRole? {
-    try roleCache.record(Self.roleKey(name), in: storage) { try KubernetesRole($0) }
-  }
 
   /// The index changes with each write.
   typealias StoredConfiguration = (value: Configuration, index: CommitIndex)
@@ -47,7 +45,7 @@ final class KubernetesMethod: Engine {
       return nil
     }
     if let current = currentConfiguration.withLock({ $0 }), current.index == stored.index { return current }
-    let configuration = (try Configuration(stored.bytes), stored.index)
+    let configuration = (try Configuration(encoded: stored.bytes), stored.index)
     currentConfiguration.withLock { $0 = configuration }
     return configuration
   }

@@ -26,7 +26,8 @@ struct KubernetesMount: Engine {
   let context: MountContext
   let pod: PodEnvironment
   let creations: AccountCreations
-  var storage: StorageView { context.storage }
+  var configuration: StoredRecord<Configuration> { StoredRecord(context.storage, Configuration.key) }
+  var roles: StoredCollection<RoleRecord> { StoredCollection(context.storage, "roles/") }
 
   init(context: MountContext, pod: PodEnvironment = .current) {
     self.context = context

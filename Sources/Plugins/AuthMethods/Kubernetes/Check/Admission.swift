@@ -22,11 +22,9 @@ extension KubernetesMethod {
   ]
 
   private func admission(_ call: Call) throws -> Reply {
-    let account = ServiceAccount(
-      namespace: try call[Self.namespace] ?? "", name: try call[Self.account] ?? "", uid: "")
-    if account.name.isEmpty { throw EngineError.invalid("missing service_account_name") }
-    if account.namespace.isEmpty { throw EngineError.invalid("missing service_account_namespace") }
-    guard let role = try role(named: call.capture("name")) else { return .none }
+    let name: String = try call.required(Self.account)
+    let account: ServiceAccount = ServiceAccount(namespace: try call.required(Self.namespace), name: name, uid: "")
+    guard let role = try roles[call.capture("name")].get() else { return .none }
     let objection = try objection(to: account, audiences: call[Self.audiences] ?? [], role)
     let aliasName = role.aliasSource == .uid ? "" : account.namespace + "/" + account.name
     return .data([

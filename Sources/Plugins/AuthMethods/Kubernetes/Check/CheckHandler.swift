@@ -24,7 +24,7 @@ extension KubernetesMethod {
     }
     let text = try call[Self.token] ?? ""
     let roleName = try call[CheckRoute.role] ?? ""
-    let role = try role(named: roleName.lowercased())
+    let role = try roles[roleName.lowercased()].get()
     if role == nil, !roleName.isEmpty { throw EngineError.invalid("invalid role name \"\(roleName)\"") }
     if role == nil, !text.isEmpty { throw EngineError.invalid("missing role") }
 

@@ -23,11 +23,9 @@ extension KubernetesMethod {
   ]
 
   private func login(_ call: Call) throws -> Reply {
-    let roleName = try call[Self.roleField] ?? ""
-    if roleName.isEmpty { throw EngineError.invalid("missing role") }
-    let text = try call[Self.token] ?? ""
-    if text.isEmpty { throw EngineError.invalid("missing jwt") }
-    guard let role = try role(named: roleName.lowercased()) else {
+    let roleName: String = try call.required(Self.roleField)
+    let text: String = try call.required(Self.token)
+    guard let role = try roles[roleName.lowercased()].get() else {
       throw EngineError.invalid("invalid role name \"\(roleName)\"")
     }
     guard role.token.admits(call.remoteAddress) else { throw EngineError.denied }
@@ -66,8 +64,7 @@ extension KubernetesMethod {
   }
 
   private static func statedName(_ call: Call) throws(EngineError) -> String {
-    let name = try call[username] ?? ""
-    if name.isEmpty { throw .invalid("missing username: people share the ServiceAccount of this role") }
+    let name: String = try call.required(username, "missing username: people share the ServiceAccount of this role")
     guard name.utf8.count <= maxUsernameBytes, name.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else {
       throw .invalid("username must have at most \(maxUsernameBytes) bytes, and no control characters")
     }
@@ -160,7 +157,7 @@ extension KubernetesMethod {
   /// Renews a token while its role and its ServiceAccount exist. Changed policies count from the next login on.
   func renew(_ login: LoginGrant) throws -> LoginGrant {
     let name = login.internalData[Self.roleNameKey]?.stringValue ?? ""
-    guard let role = try role(named: name) else {
+    guard let role = try roles[name].get() else {
       throw EngineError.invalid("role \(name) does not exist during renewal")
     }
     // The token that logged in is not kept, so only a credential of the server can ask.

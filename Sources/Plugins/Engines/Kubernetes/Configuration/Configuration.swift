@@ -5,10 +5,9 @@ internal import KubernetesClient
 internal import ManagedAccounts
 internal import Primitives
 internal import SecretMemory
-internal import StorageAPI
 
 /// The stored connection to the API server. Empty values mean those of the pod in which the server runs.
-struct Configuration: Sendable {
+struct Configuration: Record {
   static let key = "config"
   /// For all requests of one operation together.
   private static let timeLimit = TimeSpan.seconds(60)
@@ -20,11 +19,30 @@ struct Configuration: Sendable {
   /// Do not use the token and the authorities of the pod.
   var ignoresPod = false
 
-  var responseFields: JSONObject {
-    [
-      "disable_local_ca_jwt": .bool(ignoresPod), "kubernetes_ca_cert": .string(authorities),
-      "kubernetes_host": .string(host),
-    ]
+  static let hostField: Field<String> = .string(
+    "kubernetes_host", "The URL of the API server. Default: that of the cluster in which the server runs.")
+
+  static let schema: RecordSchema<Configuration> = RecordSchema("the connection to Kubernetes") { config in
+    config.field(\.host, hostField).freeText().essential().adjusted { $0.trimmingWhitespace() }
+      .checked("kubernetes_host must be a URL such as https://10.0.0.1:6443") {
+        $0.isEmpty || ClusterAccess.serverURL($0) != nil
+      }
+    config.field(
+      \.authorities, "kubernetes_ca_cert",
+      "The authority of the API server's certificate in PEM. Default: the pod's own ca.crt if the server runs in a "
+        + "pod, otherwise the system's authorities."
+    ).freeText()
+    config.field(
+      \.token, "service_account_jwt",
+      "The ServiceAccount token with which the server logs in. Default: the pod's own, which Kubernetes renews."
+    ).parsed(credential)
+    config.field(
+      \.ignoresPod, "disable_local_ca_jwt", "Do not use the token and ca.crt of the pod in which the server runs.")
+  }
+
+  static func credential(_ text: String) -> SecretBytes? {
+    let token: String = text.trimmingWhitespace()
+    return token.isEmpty ? nil : SecretBytes(copying: token.utf8)
   }
 
   var details: JSONObject {
@@ -32,8 +50,6 @@ struct Configuration: Sendable {
     object["service_account_jwt_set"] = .bool(token != nil)
     return object
   }
-
-  init() {}
 
   func client(
     pod: PodEnvironment, http: any HTTPClient
@@ -51,25 +67,5 @@ struct Configuration: Sendable {
       let now = WallClock.monotonicNanoseconds()
       return TimeSpan(nanoseconds: now < end ? Int64(clamping: end - now) : 0)
     }
-  }
-
-  // MARK: Storage
-
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let record = (try? JSONText(trusted: bytes).parsed())?.objectValue,
-      let host = record["kubernetes_host"]?.stringValue
-    else {
-      throw StoreError.damaged("the connection to Kubernetes cannot be read: write it again or restore a snapshot")
-    }
-    self.host = host
-    authorities = record["kubernetes_ca_cert"]?.stringValue ?? ""
-    token = record["service_account_jwt"]?.stringValue.map { SecretBytes(copying: $0.utf8) }
-    ignoresPod = record["disable_local_ca_jwt"]?.boolValue ?? false
-  }
-
-  var bytes: [UInt8] {
-    var record = responseFields
-    if let token { record["service_account_jwt"] = .string(token.withBytes { String(decoding: $0, as: UTF8.self) }) }
-    return JSONText(record).bytes
   }
 }

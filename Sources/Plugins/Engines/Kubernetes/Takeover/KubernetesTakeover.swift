@@ -1,3 +1,4 @@
+internal import EngineAPI
 package import JSONText
 internal import KubernetesClient
 internal import Primitives
@@ -13,10 +14,9 @@ extension KubernetesSecrets {
     var configuration = Configuration()
     configuration.host = text("kubernetes_host").trimmingWhitespace()
     configuration.authorities = text("kubernetes_ca_cert")
-    let token = text("service_account_jwt").trimmingWhitespace()
-    if !token.isEmpty { configuration.token = SecretBytes(copying: token.utf8) }
+    configuration.token = Configuration.credential(text("service_account_jwt"))
     configuration.ignoresPod = record["disable_local_ca_jwt"] == true
-    try converted.put(Configuration.key, configuration.bytes)
+    try converted.put(Configuration.key, configuration.encoded)
     converted.count("configurations")
   }
 

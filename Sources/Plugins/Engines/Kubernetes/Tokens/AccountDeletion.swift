@@ -28,7 +28,7 @@ extension AccountObjects {
 extension KubernetesMount {
   /// Deletes a ServiceAccount that the engine has created, with its rights.
   func deleteAccount(_ owner: JSONObject) throws {
-    guard let configuration = try configuration() else {
+    guard let configuration = try configuration.get() else {
       throw AccountError("the connection to Kubernetes is not configured: write config", isUnavailable: true)
     }
     try AccountObjects.delete(owner, in: try configuration.client(pod: pod, http: context.http))

@@ -30,9 +30,9 @@ extension KubernetesMount {
 
   private func issue(_ call: Call) throws -> Reply {
     let name = call.capture(Self.name.name)
-    guard let role = try role(name) else { throw EngineError.invalid("role '\(name)' does not exist") }
+    guard let role = try roles[name].get() else { throw EngineError.invalid("role '\(name)' does not exist") }
     let isClusterWide = try call[Fields.isClusterWide] ?? false
-    if isClusterWide && !role.isClusterRole {
+    if isClusterWide && role.kind != .clusterRole {
       throw EngineError.invalid("a ClusterRoleBinding cannot ref a Role")
     }
     let namespace = try namespace(try call[Fields.namespace] ?? "", role)
@@ -88,7 +88,7 @@ extension KubernetesMount {
 
   /// - Throws: 400 if the configuration is missing or names no API server.
   private func cluster() throws -> APIServerClient {
-    guard let configuration = try configuration() else {
+    guard let configuration = try configuration.get() else {
       throw EngineError.list(status: 400, ["could not load backend configuration: write config"])
     }
     do throws(AccountError) { return try configuration.client(pod: pod, http: context.http) } catch {

@@ -6,66 +6,70 @@ internal import QRCode
 internal import SecretMemory
 
 /// A request to create or import a key.
-struct KeyRequest {
-  private let call: Call
-  private let parameters: OneTimePasswordParameters
-  private let issuer: String
-  private let accountName: String
-
+struct KeyRequest: Record {
   static let maximumKeyBytes = 512
-  static let maximumTextBytes = 512
   static let maximumImage = 2048
 
-  /// - Throws: a validation error with the message that clients expect.
-  init(_ call: Call) throws(EngineError) {
-    self.call = call
-    issuer = try Self.text(call, Fields.issuer)
-    accountName = try Self.text(call, Fields.accountName)
-    parameters = try Self.parameters(call)
+  private var settings: KeyRecord = KeyRecord()
+  private var generates: Bool = false
+  private var isExported: Bool = true
+  private var keySize: Int64 = 20
+  private var qrSize: Int64 = 200
+  private var url: String = ""
+  private var keyText: String = ""
+
+  static let schema: RecordSchema<KeyRequest> = RecordSchema("a request for a TOTP key") { request in
+    request.include(\.settings)
+    request.field(\.generates, "generate", "Whether to generate the key.").shown(.never)
+    request.field(\.isExported, "exported", "Whether the response contains a generated key. The default is true.")
+      .shown(.never)
+    // The sizes must be valid even if the key is imported and they are not needed.
+    request.field(\.keySize, "key_size", "The length of a generated key in bytes. The default is 20.")
+      .atLeast(1, "the key_size value must be greater than zero").shown(.never)
+    request.field(\.qrSize, "qr_size", "The width of the QR code in pixels. The default is 200. 0 for no QR code.")
+      .atLeast(0, "the qr_size value must be greater than or equal to zero").shown(.never)
+    request.field(\.url, "url", "An existing key as an otpauth:// URL.").secret().freeText()
+    request.field(\.keyText, "key", "An existing key in base32.").secret()
   }
 
   /// The key to store and the response.
   func outcome(random: RandomSource) throws(EngineError) -> (key: KeyURI, reply: Reply) {
-    // Validate the sizes even if the key is imported and they are not needed.
-    let keySize = try call[Fields.keySize] ?? 20
-    guard keySize > 0 else { throw .invalid("the key_size value must be greater than zero") }
-    let size = try call[Fields.qrSize] ?? 200
-    guard size >= 0 else { throw .invalid("the qr_size value must be greater than or equal to zero") }
-    guard try call[Fields.generate] ?? false else { return (try imported(), .none) }
-    let key = try generated(random, size: keySize)
-    guard size <= Self.maximumImage else { throw .invalid("the qr_size value can only be up to \(Self.maximumImage)") }
-    guard try call[Fields.exported] ?? true else { return (key, .none) }
+    guard generates else { return (try imported(), .none) }
+    let key = try generated(random)
+    if qrSize > Self.maximumImage { throw .invalid("the qr_size value can only be up to \(Self.maximumImage)") }
+    guard isExported else { return (key, .none) }
     var data: JSONObject = ["url": .string(key.text)]
-    if size > 0 { data["barcode"] = .string(Base64.encode(try Self.barcode(of: key, pixels: Int(size)))) }
+    if qrSize > 0 { data["barcode"] = .string(Base64.encode(try Self.barcode(of: key, pixels: Int(qrSize)))) }
     return (key, .data(data))
   }
 
-  private func generated(_ random: RandomSource, size: Int64) throws(EngineError) -> KeyURI {
-    guard size <= Self.maximumKeyBytes else {
+  private func uri(with secret: SecretBytes) throws(EngineError) -> KeyURI {
+    let key: OneTimePasswordKey = OneTimePasswordKey(secret: secret, parameters: try settings.parameters())
+    return KeyURI(issuer: settings.issuer, accountName: settings.accountName, key: key)
+  }
+
+  private func generated(_ random: RandomSource) throws(EngineError) -> KeyURI {
+    guard keySize <= Self.maximumKeyBytes else {
       throw .invalid("the key_size value can only be up to \(Self.maximumKeyBytes)")
     }
-    if try !(call[Fields.secret] ?? "").isEmpty { throw .invalid("a key should not be passed if generate is true") }
-    if try !(call[Fields.url] ?? "").isEmpty { throw .invalid("a url should not be passed if generate is true") }
-    if accountName.isEmpty { throw .invalid("the account_name value is required for generated keys") }
-    if issuer.isEmpty { throw .invalid("the issuer value is required for generated keys") }
-    let secret = SecretBytes(count: Int(size)) { random.fill($0) }
-    return KeyURI(
-      issuer: issuer, accountName: accountName, key: OneTimePasswordKey(secret: secret, parameters: parameters))
+    if !keyText.isEmpty { throw .invalid("a key should not be passed if generate is true") }
+    if !url.isEmpty { throw .invalid("a url should not be passed if generate is true") }
+    if settings.accountName.isEmpty { throw .invalid("the account_name value is required for generated keys") }
+    if settings.issuer.isEmpty { throw .invalid("the issuer value is required for generated keys") }
+    return try uri(with: SecretBytes(count: Int(keySize)) { random.fill($0) })
   }
 
   private func imported() throws(EngineError) -> KeyURI {
-    let url = Self.trimmed(try call[Fields.url] ?? "")
+    let url = Self.trimmed(url)
     if !url.isEmpty { return try imported(url: url) }
-    let letters = try (call[Fields.secret] ?? "").withoutWhitespace
+    let letters = keyText.withoutWhitespace
     if letters.isEmpty { throw .invalid("the key value is required") }
     let secret: [UInt8]
     do { secret = try Base32.decode(letters) } catch { throw Self.badKey(error) }
     guard (1...Self.maximumKeyBytes).contains(secret.count) else {
       throw .invalid("invalid key value: must have 1 to \(Self.maximumKeyBytes) bytes")
     }
-    return KeyURI(
-      issuer: issuer, accountName: accountName,
-      key: OneTimePasswordKey(secret: SecretBytes(copying: secret), parameters: parameters))
+    return try uri(with: SecretBytes(copying: secret))
   }
 
   /// Trims whitespace, for example a newline from a file.
@@ -81,19 +85,17 @@ struct KeyRequest {
     .invalid("invalid key value: illegal base32 data at input byte \(error.offset)")
   }
 
-  private static let noPeriod = EngineError.invalid("the period value must be greater than zero")
-  private static let periodTooLong = EngineError.invalid("the period value can only be up to a day")
-
   /// Values that the URL does not contain come from the other fields.
   private func imported(url: String) throws(EngineError) -> KeyURI {
+    let parameters: OneTimePasswordParameters = try settings.parameters()
     var key: KeyURI
     do throws(KeyURIError) { key = try KeyURI(parsing: url, defaults: parameters) } catch {
       throw Self.engineError(error)
     }
-    if key.issuer.isEmpty { key.issuer = issuer }
-    if key.accountName.isEmpty { key.accountName = accountName }
-    guard key.key.secret.count <= Self.maximumKeyBytes, key.issuer.utf8.count <= Self.maximumTextBytes,
-      key.accountName.utf8.count <= Self.maximumTextBytes
+    if key.issuer.isEmpty { key.issuer = settings.issuer }
+    if key.accountName.isEmpty { key.accountName = settings.accountName }
+    guard key.key.secret.count <= Self.maximumKeyBytes, key.issuer.utf8.count <= KeyRecord.maximumTextBytes,
+      key.accountName.utf8.count <= KeyRecord.maximumTextBytes
     else { throw Self.engineError(.tooLong) }
     return key
   }
@@ -107,35 +109,10 @@ struct KeyRequest {
     case .algorithm: .invalid("the algorithm value is not valid")
     case .digits: .invalid("the digits value can only be 6 or 8")
     case .digitsNotANumber: .invalid("an error occurred while parsing digits value in url")
-    case .period: noPeriod
-    case .periodTooLong: periodTooLong
+    case .period: .invalid(KeyRecord.noPeriod)
+    case .periodTooLong: .invalid(KeyRecord.periodTooLong)
     case .periodNotANumber: .invalid("an error occurred while parsing period value in url")
     }
-  }
-
-  private static func parameters(_ call: Call) throws(EngineError) -> OneTimePasswordParameters {
-    let period = try call[Fields.period] ?? .seconds(30)
-    guard period.seconds > 0 else { throw noPeriod }
-    guard period.seconds <= OneTimePasswordParameters.maximumPeriodSeconds else { throw periodTooLong }
-    let name = try call[Fields.algorithm] ?? "SHA1"
-    guard let algorithm = OneTimePasswordParameters.Algorithm(rawValue: name) else {
-      throw .invalid("the algorithm value is not valid")
-    }
-    guard let digits = OneTimePasswordParameters.Digits(rawValue: Int(clamping: try call[Fields.digits] ?? 6)) else {
-      throw .invalid("the digits value can only be 6 or 8")
-    }
-    guard let skew = OneTimePasswordParameters.Skew(rawValue: Int(clamping: try call[Fields.skew] ?? 1)) else {
-      throw .invalid("the skew value must be 0 or 1")
-    }
-    return OneTimePasswordParameters(algorithm: algorithm, digits: digits, period: period, skew: skew)
-  }
-
-  private static func text(_ call: Call, _ field: Field<String>) throws(EngineError) -> String {
-    let text = try call[field] ?? ""
-    guard text.utf8.count <= maximumTextBytes else {
-      throw .invalid("the \(field.name) value is longer than \(maximumTextBytes) bytes")
-    }
-    return text
   }
 
   private static func barcode(of key: KeyURI, pixels: Int) throws(EngineError) -> [UInt8] {

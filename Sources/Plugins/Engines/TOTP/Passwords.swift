@@ -10,19 +10,18 @@ extension String {
 extension TOTPEngine {
   func password(_ call: Call) throws -> Reply {
     let name = call.capture("name")
-    guard let stored = try storage.get(Self.keys + name) else { throw Self.unknown(name) }
-    return .data(["code": .string(try KeyRecord.decode(stored.bytes).key.password(at: call.now))])
+    guard let key = try keys[name].get()?.key() else { throw Self.unknown(name) }
+    return .data(["code": .string(key.password(at: call.now))])
   }
 
   /// Verifies a password. Its use is stored before it is accepted, so it cannot be used twice, even with concurrent
   /// requests, after a restart or with a full disk. A wrong password writes nothing.
   func check(_ call: Call) throws -> Reply {
     let name = call.capture("name")
-    let code = try (call[Fields.code] ?? "").withoutWhitespace
+    let code = try (call[Self.code] ?? "").withoutWhitespace
     if code.isEmpty { throw EngineError.invalid("the code value is required") }
     let isValid = try storage.transaction { transaction in
-      guard let stored = try transaction.get(Self.keys + name) else { throw Self.unknown(name) }
-      let key = try KeyRecord.decode(stored).key
+      guard let key = try keys[name].get(in: &transaction)?.key() else { throw Self.unknown(name) }
       let counters = key.counters(of: code, at: call.now)
       if counters.isEmpty { return false }
       var used = try transaction.get(Self.used + name).map { try UsedCounters(record: $0) } ?? UsedCounters()

@@ -16,27 +16,28 @@ struct TOTPEngine: Engine {
 
   let context: MountContext
   var storage: StorageView { context.storage }
+  var keys: StoredCollection<KeyRecord> { StoredCollection(storage, "key/") }
 
-  static let keys = "key/"
   static let used = "used/"
+  static let code: Field<String> = .string("code", "The password to check.", secret: true)
+  private static let name: FieldDescription = .name("The key's name.")
 
   static let routes: [Route<TOTPEngine>] = [
+    Route("keys/", summary: "List the keys").listing(\.keys, paged: true),
     Route(
-      "keys/", fields: [Fields.after.description, Fields.limit.description], summary: "List the keys",
-      [.list: { engine, call in try engine.list(call) }]),
-    Route(
-      "keys/{name:any}", fields: [Fields.name.description] + Fields.key, summary: "Create, read and delete a key",
+      "keys/{name:any}", fields: [name] + KeyRequest.fields, summary: "Create, read and delete a key",
       help: """
         `generate` creates a key and returns it once, as a URL and as a QR code for authenticator apps. \
         Otherwise, `url` or `key` must contain a key from another service. A write replaces an existing key.
         """,
       [
-        .read: { engine, call in try engine.read(call) },
+        .read: { engine, call in try engine.keys[call.capture("name")].get().map { .data($0.responseFields) } ?? .none
+        },
         .update: { engine, call in try engine.write(call) },
         .delete: { engine, call in try engine.delete(call) },
       ]),
     Route(
-      "code/{name:any}", fields: [Fields.name.description, Fields.code.description],
+      "code/{name:any}", fields: [name, code.description],
       summary: "Generate the current password, or verify a password",
       help: "A read returns the current password. A write verifies a password, which is accepted only once.",
       [
@@ -45,23 +46,11 @@ struct TOTPEngine: Engine {
       ]),
   ]
 
-  private func list(_ call: Call) throws -> Reply {
-    let after = try call[Fields.after] ?? ""
-    let limit = try call[Fields.limit] ?? 0
-    return .keys(
-      try storage.list(Self.keys, after: after.isEmpty ? nil : after, limit: limit > 0 ? Int(clamping: limit) : .max))
-  }
-
-  private func read(_ call: Call) throws -> Reply {
-    guard let stored = try storage.get(Self.keys + call.capture("name")) else { return .none }
-    return .data(try KeyRecord.decode(stored.bytes).responseData)
-  }
-
   private func write(_ call: Call) throws -> Reply {
-    let (uri, reply) = try KeyRequest(call).outcome(random: context.random)
+    let (uri, reply) = try KeyRequest(from: call).outcome(random: context.random)
     let name = call.capture("name")
     try storage.transaction { transaction in
-      transaction.put(Self.keys + name, uri.record)
+      keys[name].put(KeyRecord(uri), in: &transaction)
       // Used passwords of the previous key do not apply to the new one.
       transaction.delete(Self.used + name)
     }
@@ -71,7 +60,7 @@ struct TOTPEngine: Engine {
   private func delete(_ call: Call) throws -> Reply {
     let name = call.capture("name")
     try storage.transaction { transaction in
-      transaction.delete(Self.keys + name)
+      transaction.delete(keys[name].key)
       transaction.delete(Self.used + name)
     }
     return .none

@@ -1,44 +1,24 @@
 internal import Cryptography
-internal import JSONText
+internal import EngineAPI
 internal import Primitives
-internal import StorageAPI
 
 /// The stored record of an unused one-time password.
-struct OneTimePassword {
+struct OneTimePassword: Record {
   /// The kind of the passwords' leases.
   static let leaseKind = "otp"
 
-  let username: String
-  let address: String
-  let roleName: String
+  var username: String = ""
+  var address: String = ""
+  var roleName: String = ""
   /// The end of its lease. After that, the password is invalid, even if the lease is not revoked yet.
-  let expires: Timestamp
+  var expires: Timestamp = Timestamp(seconds: 0)
 
-  init(username: String, address: String, roleName: String, expires: Timestamp) {
-    self.username = username
-    self.address = address
-    self.roleName = roleName
-    self.expires = expires
-  }
-
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let record = try? JSONParser.parse(bytes, limits: .unlimited),
-      let username = record["username"]?.stringValue, let address = record["ip"]?.stringValue,
-      let roleName = record["role_name"]?.stringValue, let expires = record["expires"]?.int64Value
-    else { throw .damaged("the record of a one-time password cannot be read: restore a snapshot") }
-    self.init(
-      username: username, address: address, roleName: roleName, expires: Timestamp(nanoseconds: expires))
-  }
-
-  var encoded: [UInt8] {
-    var record = members
-    record["expires"] = .int(expires.nanoseconds)
-    return JSONText(record).bytes
-  }
-
-  /// The response to a successful verification.
-  var members: JSONObject {
-    ["ip": .string(address), "role_name": .string(roleName), "username": .string(username)]
+  /// Its response is that to a successful verification.
+  static let schema: RecordSchema<OneTimePassword> = RecordSchema("a one-time password") { password in
+    password.state(\.username, "username").shown().essential()
+    password.state(\.address, "ip").shown().essential()
+    password.state(\.roleName, "role_name").shown().essential()
+    password.state(\.expires, "expires").essential()
   }
 
   /// The storage key of a password, because storage keys are not secret. Passwords are too random to find them by brute

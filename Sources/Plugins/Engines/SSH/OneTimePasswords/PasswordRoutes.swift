@@ -15,7 +15,7 @@ extension SSHMount {
   static let passwordRoutes: [Route<SSHMount>] = [
     Route(
       "creds/{role:any}",
-      fields: [RoleFields.role.description, Fields.username.description, Fields.address.description],
+      fields: [Role.nameField, Fields.username.description, Fields.address.description],
       summary: "Create a one-time password", help: "The password is valid until it is used or its lease ends.",
       [.update: { engine, call in try engine.makePassword(call) }]),
     Route(
@@ -81,7 +81,7 @@ extension SSHMount {
       throw EngineError.invalid("role \"\(name)\" is not of key type otp")
     }
     let username = try Self.username(call, role)
-    if try !isZeroAddress(name), !role.covers(address) {
+    if try !isZeroAddress(name), !role.machines.include(address) {
       throw EngineError.invalid("Error validating IP: IP does not belong to role")
     }
 
@@ -101,25 +101,24 @@ extension SSHMount {
   }
 
   private static func address(_ call: Call) throws(EngineError) -> String {
-    let text = try call[Fields.address] ?? ""
-    if text.isEmpty { throw .invalid("Missing ip") }
+    let text: String = try call.required(Fields.address, "Missing ip")
     guard !text.contains("/"), AddressBlock(text) != nil else { throw .invalid("Invalid IP \"\(text)\"") }
     return text
   }
 
   private static func username(_ call: Call, _ role: PasswordRole) throws(EngineError) -> String {
-    let defaultUser = try NameList.name(role.defaultUser, isTemplate: role.defaultUserTemplate, call)
+    let defaultUser = try NameList.name(role.users.defaultName, isTemplate: role.users.defaultIsTemplate, call)
     let requested = try call[Fields.username] ?? ""
     if requested.isEmpty || NameList.areSame(requested, defaultUser) { return defaultUser }
     guard requested.utf8.count <= 256, requested.utf8.allSatisfy({ $0 > 0x20 && $0 != 0x7F }) else {
       throw .invalid("username is too long, or contains spaces or control characters")
     }
-    let list = NameList.trimmed(role.allowedUsers[...])
+    let list = NameList.trimmed(role.users.allowed[...])
     if list.isEmpty {
       throw .invalid("Username has to be either in allowed users list or has to be a default username")
     }
     if list == "*" { return requested }
-    let allowed = try NameList.allowed(list, isTemplate: role.allowedUsersTemplate, call)
+    let allowed = try NameList.allowed(list, isTemplate: role.users.allowedIsTemplate, call)
     guard allowed.contains(where: { NameList.areSame($0, requested) }) else {
       throw .invalid("Username is not present is allowed users list")
     }
@@ -140,10 +139,10 @@ extension SSHMount {
     let found = try storage.transaction { transaction -> OneTimePassword? in
       guard let bytes = try transaction.get(key) else { return nil }
       transaction.delete(key)
-      return try OneTimePassword(bytes)
+      return try OneTimePassword(encoded: bytes)
     }
     guard let found, call.now < found.expires else { throw EngineError.invalid("OTP not found") }
-    return .data(found.members)
+    return .data(found.responseFields)
   }
 
   private func lookUp(_ call: Call) throws -> Reply {
@@ -153,7 +152,7 @@ extension SSHMount {
     for name in try storage.list(Self.roles) {
       if zeroAddressRoles.contains(name) {
         names.append(name)
-      } else if case .password(let role) = try role(named: name), role.covers(address) {
+      } else if case .password(let role) = try role(named: name), role.machines.include(address) {
         names.append(name)
       }
     }

@@ -1,16 +1,12 @@
 internal import EngineAPI
-internal import JSONText
 internal import Primitives
 internal import SSHKeys
 
 /// A role with `key_type=ca`, which signs certificates. It stores lists as the request contained them.
-struct CertificateRole {
-  var allowedUsers = ""
-  var allowedUsersTemplate = false
+struct CertificateRole: Record {
+  var users: RoleUsers = RoleUsers()
   var allowedDomains = ""
   var allowedDomainsTemplate = false
-  var defaultUser = ""
-  var defaultUserTemplate = false
   var ttl = TimeSpan.zero
   var maxTTL = TimeSpan.zero
   var allowedCriticalOptions = ""
@@ -26,17 +22,16 @@ struct CertificateRole {
   var keyIDFormat = ""
   var allowedKeyLengths = KeyLengths()
   var algorithmSigner = CertificateRole.defaultSigner
-  var notBeforeDuration = CertificateRole.defaultNotBefore
+  var notBeforeDuration: TimeSpan = .seconds(30)
   var allowsEmptyPrincipals = false
 
   static let defaultSigner = "default"
-  static let defaultNotBefore = TimeSpan.seconds(30)
   private static let signers: StringSet = ["default", "ssh-rsa", "rsa-sha2-256", "rsa-sha2-512"]
 
   /// Nil for the default algorithm of the authority's key.
   var signatureAlgorithm: SignatureAlgorithm? { SignatureAlgorithm(rawValue: algorithmSigner) }
 
-  func check() throws(EngineError) {
+  private func check() throws(EngineError) {
     if !allowsUserCertificates && !allowsHostCertificates {
       throw .invalid("Either 'allow_user_certificates' or 'allow_host_certificates' must be set to 'true'")
     }
@@ -46,8 +41,8 @@ struct CertificateRole {
     guard Self.signers.contains(algorithmSigner) else {
       throw .list(status: 400, ["unknown algorithm signer \"\(algorithmSigner)\""])
     }
-    if defaultUserTemplate { try Self.checkTemplates([defaultUser], of: "default_user") }
-    if allowedUsersTemplate { try Self.checkTemplates(NameList.split(allowedUsers), of: "allowed_users") }
+    if users.defaultIsTemplate { try Self.checkTemplates([users.defaultName], of: "default_user") }
+    if users.allowedIsTemplate { try Self.checkTemplates(NameList.split(users.allowed), of: "allowed_users") }
     if allowedDomainsTemplate { try Self.checkTemplates(NameList.split(allowedDomains), of: "allowed_domains") }
     if defaultExtensionsTemplate { try Self.checkTemplates(Array(defaultExtensions.values), of: "default_extensions") }
     try CertificateOptions.check(defaultCriticalOptions)
@@ -62,60 +57,50 @@ struct CertificateRole {
 }
 
 extension CertificateRole {
-  /// The fields for responses and for the stored record, without `key_type`.
-  var members: JSONObject {
-    [
-      "allow_bare_domains": .bool(allowsBareDomains), "allow_empty_principals": .bool(allowsEmptyPrincipals),
-      "allow_host_certificates": .bool(allowsHostCertificates), "allow_subdomains": .bool(allowsSubdomains),
-      "allow_user_certificates": .bool(allowsUserCertificates), "allow_user_key_ids": .bool(allowsKeyIDs),
-      "allowed_critical_options": .string(allowedCriticalOptions), "allowed_domains": .string(allowedDomains),
-      "allowed_domains_template": .bool(allowedDomainsTemplate), "allowed_extensions": .string(allowedExtensions),
-      "allowed_user_key_lengths": allowedKeyLengths.json, "allowed_users": .string(allowedUsers),
-      "allowed_users_template": .bool(allowedUsersTemplate), "algorithm_signer": .string(algorithmSigner),
-      "default_critical_options": Self.json(defaultCriticalOptions),
-      "default_extensions": Self.json(defaultExtensions),
-      "default_extensions_template": .bool(defaultExtensionsTemplate), "default_user": .string(defaultUser),
-      "default_user_template": .bool(defaultUserTemplate), "key_id_format": .string(keyIDFormat),
-      "max_ttl": .int(maxTTL.seconds), "not_before_duration": .int(notBeforeDuration.seconds),
-      "ttl": .int(ttl.seconds),
-    ]
-  }
-
-  init(members record: JSONValue) {
-    func text(_ name: String) -> String { record[name]?.stringValue ?? "" }
-    func flag(_ name: String) -> Bool { record[name]?.boolValue ?? false }
-    func duration(_ name: String) -> TimeSpan { .seconds(record[name]?.int64Value ?? 0) }
-    func map(_ name: String) -> StringMap<String> {
-      var texts: StringMap<String> = [:]
-      for member in record[name]?.objectValue?.members ?? [] { texts[member.name] = member.value.stringValue }
-      return texts
-    }
-    allowedUsers = text("allowed_users")
-    allowedUsersTemplate = flag("allowed_users_template")
-    allowedDomains = text("allowed_domains")
-    allowedDomainsTemplate = flag("allowed_domains_template")
-    defaultUser = text("default_user")
-    defaultUserTemplate = flag("default_user_template")
-    ttl = duration("ttl")
-    maxTTL = duration("max_ttl")
-    allowedCriticalOptions = text("allowed_critical_options")
-    allowedExtensions = text("allowed_extensions")
-    defaultCriticalOptions = map("default_critical_options")
-    defaultExtensions = map("default_extensions")
-    defaultExtensionsTemplate = flag("default_extensions_template")
-    allowsUserCertificates = flag("allow_user_certificates")
-    allowsHostCertificates = flag("allow_host_certificates")
-    allowsBareDomains = flag("allow_bare_domains")
-    allowsSubdomains = flag("allow_subdomains")
-    allowsKeyIDs = flag("allow_user_key_ids")
-    keyIDFormat = text("key_id_format")
-    allowedKeyLengths = KeyLengths(json: record["allowed_user_key_lengths"])
-    algorithmSigner = text("algorithm_signer")
-    notBeforeDuration = duration("not_before_duration")
-    allowsEmptyPrincipals = flag("allow_empty_principals")
-  }
-
-  private static func json(_ texts: StringMap<String>) -> JSONValue {
-    .object(JSONObject(texts.sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) }))
+  static let schema: RecordSchema<CertificateRole> = RecordSchema("an SSH role", durations: .seconds) { role in
+    // Certificates ignore these lists, but an invalid list is still an error of the caller.
+    role.rule { _, call in _ = try Machines(from: call) }
+    role.include(\.users)
+    role.field(
+      \.allowedDomains, "allowed_domains",
+      "ca: the allowed domains of host certificates, separated by commas, or * for all.")
+    role.field(
+      \.allowedDomainsTemplate, "allowed_domains_template", "ca: whether allowed_domains contains identity templates.")
+    role.field(\.ttl, "ttl", "ca: the TTL of certificates if the request contains none.")
+    role.field(\.maxTTL, "max_ttl", "ca: the maximum TTL of certificates.")
+    role.field(
+      \.allowedCriticalOptions, "allowed_critical_options",
+      "ca: the critical options that requests can set, separated by commas. If empty, requests can set all.")
+    role.field(
+      \.allowedExtensions, "allowed_extensions",
+      "ca: the extensions that requests can set, separated by commas, or * for all.")
+    role.field(
+      \.defaultCriticalOptions, "default_critical_options", "ca: the critical options if the request contains none.")
+    role.field(\.defaultExtensions, "default_extensions", "ca: the extensions if the request contains none.")
+    role.field(
+      \.defaultExtensionsTemplate, "default_extensions_template",
+      "ca: whether the values of default_extensions contain identity templates.")
+    role.field(\.allowsUserCertificates, "allow_user_certificates", "ca: whether to sign user certificates.")
+    role.field(\.allowsHostCertificates, "allow_host_certificates", "ca: whether to sign host certificates.")
+    role.field(
+      \.allowsBareDomains, "allow_bare_domains", "ca: whether a host name can be one of allowed_domains itself.")
+    role.field(\.allowsSubdomains, "allow_subdomains", "ca: whether a host name can be a subdomain of allowed_domains.")
+    role.field(\.allowsKeyIDs, "allow_user_key_ids", "ca: whether requests can set the key ID.")
+    role.field(
+      \.keyIDFormat, "key_id_format",
+      "ca: a template for the key ID, with the variables {{token_display_name}}, {{role_name}} and {{public_key_hash}}."
+    ).freeText()
+    role.field(\.allowedKeyLengths, "allowed_user_key_lengths", "ca: a map from key types to their allowed lengths.")
+    role.field(
+      \.algorithmSigner, "algorithm_signer",
+      "ca: the signature algorithm of an RSA key: default, rsa-sha2-256, rsa-sha2-512 or ssh-rsa."
+    ).adjusted { $0.isEmpty ? defaultSigner : $0 }
+    role.field(
+      \.notBeforeDuration, "not_before_duration",
+      "ca: how long before their creation certificates become valid. 30s by default.")
+    role.field(
+      \.allowsEmptyPrincipals, "allow_empty_principals",
+      "ca: whether to sign certificates without principals. Some programs accept such a certificate for every user.")
+    role.rule { role, _ in try role.check() }
   }
 }

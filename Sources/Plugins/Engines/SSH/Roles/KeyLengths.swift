@@ -4,10 +4,10 @@ internal import Primitives
 internal import SSHKeys
 
 /// The key types and key lengths that a role allows. Empty means all.
-struct KeyLengths: Equatable {
+struct KeyLengths: RequestValue {
   private(set) var byType: StringMap<[Int64]> = [:]
 
-  init() {}
+  init(_ byType: StringMap<[Int64]> = [:]) { self.byType = byType }
 
   /// Parses the field: a map from key types to a length, a list of lengths, or a string of lengths with commas.
   init(field: JSONValue) throws(FieldMismatch) {
@@ -25,16 +25,15 @@ struct KeyLengths: Equatable {
     }
   }
 
-  init(json: JSONValue?) {
-    for member in json?.objectValue?.members ?? [] {
-      byType[member.name] = member.value.arrayValue?.compactMap(\.int64Value) ?? []
-    }
+  static func field(_ name: String, _ help: String) -> Field<KeyLengths> {
+    Field(name, kind: .object, help: help) { (raw) throws(FieldMismatch) in try KeyLengths(field: raw) }
   }
 
-  var json: JSONValue {
-    .object(
-      JSONObject(byType.sorted { $0.key < $1.key }.map { ($0.key, .array($0.value.map { .int($0) })) }))
+  static func decoded(_ json: JSONValue, _ units: StoredUnits) -> KeyLengths? {
+    StringMap<[Int64]>.decoded(json, units).map { KeyLengths($0) }
   }
+
+  var shown: JSONValue { byType.shown }
 
   /// The reason for rejecting a key.
   enum Violation: Error {

@@ -1,33 +1,49 @@
 internal import EngineAPI
-internal import JSONText
 internal import Primitives
 
 /// A role with `key_type=otp`, which creates one-time passwords. It stores lists as the request contained them.
-struct PasswordRole {
-  var defaultUser = ""
-  var defaultUserTemplate = false
-  var allowedUsers = ""
-  var allowedUsersTemplate = false
-  var blocks = ""
-  var excludedBlocks = ""
-  var port = PasswordRole.defaultPort
+struct PasswordRole: Record {
+  private static let defaultPort: Int64 = 22
 
-  static let defaultPort: Int64 = 22
+  var users: RoleUsers = RoleUsers()
+  var machines: Machines = Machines()
+  var port: Int64 = defaultPort
 
-  func check() throws(EngineError) {
-    if defaultUser.isEmpty { throw .invalid("missing default user") }
-    try Self.check(blocks: blocks, excluded: excludedBlocks)
-    guard (1...65535).contains(port) else { throw .invalid("port must be from 1 to 65535") }
+  static let schema: RecordSchema<PasswordRole> = RecordSchema("an SSH role") { role in
+    // Clients do not expect the flags in roles without templates.
+    role.include(\.users, RoleUsers.schema(templateFlags: .unlessDefault))
+    role.rule { role, _ in
+      if role.users.defaultName.isEmpty { throw EngineError.invalid("missing default user") }
+    }
+    role.include(\.machines)
+    // Clients that always send all fields send 0 for the default.
+    role.field(\.port, "port", "otp: the SSH port that responses contain. 22 by default.")
+      .adjusted { $0 == 0 ? defaultPort : $0 }.checked("port must be from 1 to 65535") { (1...65535).contains($0) }
+    role.rule { role, _ in try role.checkTemplates() }
+  }
+
+  private func checkTemplates() throws(EngineError) {
     let templates =
-      (defaultUserTemplate ? [defaultUser] : []) + (allowedUsersTemplate ? NameList.split(allowedUsers) : [])
+      (users.defaultIsTemplate ? [users.defaultName] : [])
+      + (users.allowedIsTemplate ? NameList.split(users.allowed) : [])
     for text in templates where TextTemplate(text) == nil {
       throw .invalid("default_user or allowed_users contains a template with unbalanced braces")
     }
   }
+}
 
-  static func check(blocks: String, excluded: String) throws(EngineError) {
-    try checkBlocks(blocks, of: "cidr_list")
-    try checkBlocks(excluded, of: "exclude_cidr_list entry")
+/// The machines for which a role creates passwords.
+struct Machines: Record {
+  var blocks: String = ""
+  var excludedBlocks: String = ""
+
+  static let schema: RecordSchema<Machines> = RecordSchema("an SSH role") { machines in
+    machines.field(\.blocks, "cidr_list", "otp: the CIDR blocks of the machines, separated by commas.")
+    machines.field(\.excludedBlocks, "exclude_cidr_list", "otp: the CIDR blocks to exclude from cidr_list.")
+    machines.rule { machines, _ in
+      try checkBlocks(machines.blocks, of: "cidr_list")
+      try checkBlocks(machines.excludedBlocks, of: "exclude_cidr_list entry")
+    }
   }
 
   private static func checkBlocks(_ list: String, of field: String) throws(EngineError) {
@@ -37,35 +53,11 @@ struct PasswordRole {
   }
 
   /// Whether the role's CIDR lists allow passwords for the address.
-  func covers(_ address: String) -> Bool {
+  func include(_ address: String) -> Bool {
     Self.contain(blocks, address) && !Self.contain(excludedBlocks, address)
   }
 
   private static func contain(_ list: String, _ address: String) -> Bool {
     NameList.split(list).contains { AddressBlock($0)?.contains(address) ?? false }
-  }
-}
-
-extension PasswordRole {
-  /// The fields for responses and for the stored record, without `key_type`.
-  var members: JSONObject {
-    var members: JSONObject = [
-      "allowed_users": .string(allowedUsers), "cidr_list": .string(blocks), "default_user": .string(defaultUser),
-      "exclude_cidr_list": .string(excludedBlocks), "port": .int(port),
-    ]
-    // Clients do not expect these fields in roles without templates.
-    if allowedUsersTemplate { members["allowed_users_template"] = true }
-    if defaultUserTemplate { members["default_user_template"] = true }
-    return members
-  }
-
-  init(members record: JSONValue) {
-    defaultUser = record["default_user"]?.stringValue ?? ""
-    defaultUserTemplate = record["default_user_template"]?.boolValue ?? false
-    allowedUsers = record["allowed_users"]?.stringValue ?? ""
-    allowedUsersTemplate = record["allowed_users_template"]?.boolValue ?? false
-    blocks = record["cidr_list"]?.stringValue ?? ""
-    excludedBlocks = record["exclude_cidr_list"]?.stringValue ?? ""
-    port = record["port"]?.int64Value ?? Self.defaultPort
   }
 }

@@ -6,16 +6,13 @@ internal import StorageAPI
 extension SSHMount {
   static let roleRoutes: [Route<SSHMount>] = [
     Route(
-      "roles/", fields: [RoleFields.after.description, RoleFields.limit.description], summary: "List the roles",
+      "roles/", fields: ListPage.fields, summary: "List the roles",
       [.list: { engine, call in try engine.listRoles(call) }]),
     Route(
-      "roles/{role:any}", fields: RoleFields.all, summary: "Read, write and delete a role",
+      "roles/{role:any}", fields: Role.fields, summary: "Read, write and delete a role",
       help: "A write replaces the complete role. Fields that the request does not contain get their defaults.",
       [
-        .read: { engine, call in
-          guard let role = try engine.role(named: SSHMount.roleName(call)) else { return .none }
-          return .data(role.members)
-        },
+        .read: { engine, call in try engine.role(named: roleName(call)).map { .data($0.responseFields) } ?? .none },
         .update: { engine, call in try engine.writeRole(call) },
         .delete: { engine, call in try engine.deleteRole(call) },
       ]),
@@ -47,10 +44,8 @@ extension SSHMount {
   }
 
   private func listRoles(_ call: Call) throws -> Reply {
-    let after = try call[RoleFields.after] ?? ""
-    let limit = try call[RoleFields.limit] ?? 0
-    let names = try storage.list(
-      Self.roles, after: after.isEmpty ? nil : after, limit: limit > 0 ? Int(clamping: limit) : .max)
+    let page: ListPage = try ListPage(call)
+    let names: [String] = try storage.list(Self.roles, after: page.after, limit: page.limit)
     let info = try names.compactMap { name in
       try role(named: name).map { (name, ["key_type": .string($0.kind)] as JSONValue) }
     }
@@ -59,15 +54,7 @@ extension SSHMount {
 
   private func writeRole(_ call: Call) throws -> Reply {
     let name = try Self.roleName(call)
-    let role: Role
-    switch try call[RoleFields.keyType] ?? "" {
-    case "ca": role = .certificate(try CertificateRole(call))
-    case "otp": role = .password(try PasswordRole(call))
-    case "": throw EngineError.invalid("missing key type")
-    case "dynamic": throw EngineError.invalid("dynamic key type roles are no longer supported")
-    default: throw EngineError.invalid("invalid key type")
-    }
-    try storage.put(Self.roleKey(name), JSONText(role.members).bytes)
+    try storage.put(Self.roleKey(name), Role(from: call).encoded)
     return .none
   }
 

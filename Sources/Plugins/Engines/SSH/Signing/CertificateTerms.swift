@@ -15,7 +15,7 @@ enum CertificateFields {
   static let extensions = Field.keyValues("extensions", "Extensions. By default those of the role.")
 
   static let all = [
-    RoleFields.role.description, ttl.description, principals.description, kind.description, keyID.description,
+    Role.nameField, ttl.description, principals.description, kind.description, keyID.description,
     criticalOptions.description, extensions.description,
   ]
 }

@@ -8,16 +8,16 @@ enum Principals {
 
   static func users(_ requested: String?, _ role: CertificateRole, _ call: Call) throws(EngineError) -> [String] {
     var names = try validated(NameList.split(requested ?? ""))
-    if names.isEmpty, !role.defaultUser.isEmpty {
+    if names.isEmpty, !role.users.defaultName.isEmpty {
       // Split the list before rendering its templates, so that the name of an entity cannot add another name.
-      for name in NameList.split(role.defaultUser) {
-        let name = try NameList.name(name, isTemplate: role.defaultUserTemplate, call)
+      for name in NameList.split(role.users.defaultName) {
+        let name = try NameList.name(name, isTemplate: role.users.defaultIsTemplate, call)
         if !names.contains(name) { names.append(name) }
       }
       names = try validated(names)
     }
     return try allowed(
-      names, by: role.allowedUsers, isTemplate: role.allowedUsersTemplate, role, call, NameList.areSame)
+      names, by: role.users.allowed, isTemplate: role.users.allowedIsTemplate, role, call, NameList.areSame)
   }
 
   static func hosts(_ requested: String?, _ role: CertificateRole, _ call: Call) throws(EngineError) -> [String] {

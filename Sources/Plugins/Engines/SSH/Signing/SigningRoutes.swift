@@ -27,8 +27,7 @@ extension SSHMount {
 
   private func sign(_ call: Call) throws -> Reply {
     let (name, role) = try certificateRole(call)
-    let text = try call[Fields.publicKey] ?? ""
-    if text.isEmpty { throw EngineError.invalid("missing public_key") }
+    let text: String = try call.required(Fields.publicKey)
     let key: PublicKey
     do throws(SSHKeyError) { key = try PublicKey(line: text) } catch {
       throw EngineError.invalid("failed to parse public_key as SSH key: \(error)")

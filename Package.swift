@@ -31,10 +31,11 @@ let cLibraries: [Target] = [
   cLibrary("CZlib", links: ["z"]),
 ]
 
-/// Strings, time, fibers, secret memory, JSON, logs and metrics.
+/// Strings, time, fibers, secret memory, files, JSON, logs and metrics.
 let base = Folder(
   "Base",
   [
+    Module("Files", imports: ["Primitives", "SecretMemory"]),
     Module("JSONText", imports: ["Primitives"]),
     Module("MemoryFiles", imports: ["CMemoryFile", "Primitives", "SecretMemory"]),
     Module("Primitives", imports: ["CHeldLocks", "CSystem"]),
@@ -537,7 +538,7 @@ struct Module {
 }
 
 /// What every module above Base may import.
-func essentials() -> [String] { ["JSONText", "Primitives", "SecretMemory"] }
+func essentials() -> [String] { ["Files", "JSONText", "Primitives", "SecretMemory"] }
 
 func cLibrary(_ name: String, links: [String] = [], settings: [CSetting] = [], excluding: [String] = []) -> Target {
   .target(

@@ -108,3 +108,11 @@ extension StringSet: Collection {
   @inlinable
   public subscript(position: Index) -> String { storage[position.base].string }
 }
+
+extension Sequence<String> {
+  /// Keeps the first of equal strings, and the order.
+  package func withoutDuplicates() -> [String] {
+    var seen: StringSet = []
+    return filter { seen.insert($0).inserted }
+  }
+}

@@ -11,10 +11,28 @@ extension String {
 // swift-format-ignore: AllPublicDeclarationsHaveDocumentation
 extension Substring {
   public func trimmingWhitespace() -> String {
-    let scalars = unicodeScalars
-    guard let first = scalars.firstIndex(where: { !$0.properties.isWhitespace }),
-      let last = scalars.lastIndex(where: { !$0.properties.isWhitespace })
-    else { return "" }
-    return String(scalars[first...last])
+    String(unicodeScalars.trimming { $0.properties.isWhitespace })
+  }
+}
+
+extension BidirectionalCollection {
+  /// Without the matching elements at both ends.
+  @inlinable
+  public func trimming(while isTrimmed: (Element) -> Bool) -> SubSequence {
+    var rest: SubSequence = drop(while: isTrimmed)
+    while let last: Element = rest.last, isTrimmed(last) { rest.removeLast() }
+    return rest
+  }
+}
+
+extension StringProtocol where SubSequence == Substring {
+  /// Without this character at both ends.
+  package func trimming(_ character: Unicode.Scalar) -> String {
+    String(self[...].unicodeScalars.trimming { $0 == character })
+  }
+
+  /// For formats in which other white space belongs to the value.
+  package func trimmingASCIIWhitespace() -> String {
+    String(Substring(self[...].utf8.trimming { $0.isASCIIWhitespace }))
   }
 }

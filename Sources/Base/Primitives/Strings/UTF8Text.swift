@@ -10,4 +10,14 @@ extension String {
       self.init(validating: bytes, as: UTF8.self)
     }
   }
+
+  /// The text that a C function has written to a buffer.
+  package init(nullTerminated buffer: [CChar]) {
+    self.init(decoding: buffer.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
+  }
+}
+
+extension Collection<UInt8> {
+  /// Some editors begin files in UTF-8 with this mark.
+  package var withoutByteOrderMark: SubSequence { dropFirst(starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0) }
 }

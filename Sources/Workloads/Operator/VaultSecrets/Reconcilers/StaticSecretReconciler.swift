@@ -130,13 +130,3 @@ package struct StaticSecretReconciler: Reconciler {
         + (cause ?? "correct the path, or write the secret"))
   }
 }
-
-extension String {
-  /// Without this character at both ends.
-  func trimming(_ character: Character) -> String {
-    var text = self[...]
-    while text.first == character { text.removeFirst() }
-    while text.last == character { text.removeLast() }
-    return String(text)
-  }
-}

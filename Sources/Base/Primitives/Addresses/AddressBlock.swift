@@ -1,5 +1,3 @@
-internal import Glibc
-
 /// A range of network addresses in CIDR notation (RFC 4632, RFC 4291), or a single address.
 package struct AddressBlock: Sendable, Hashable, CustomStringConvertible {
   private let bytes: [UInt8]
@@ -8,7 +6,7 @@ package struct AddressBlock: Sendable, Hashable, CustomStringConvertible {
   /// Parses `192.0.2.0/24`, `2001:db8::/32` or a single address. Nil for anything else.
   package init?(_ text: String) {
     let parts = text.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
-    guard let first = parts.first, let bytes = Self.bytes(String(first)) else { return nil }
+    guard let first = parts.first, let bytes = IPAddress.unmappedBytes(String(first)) else { return nil }
     self.bytes = bytes
     if parts.count == 2 {
       guard let length = Int(parts[1]), length >= 0, length <= bytes.count * 8 else { return nil }
@@ -20,7 +18,7 @@ package struct AddressBlock: Sendable, Hashable, CustomStringConvertible {
 
   /// Whether the range contains `address`, an address without port. IPv4 addresses in IPv6 form count as IPv4.
   package func contains(_ address: String) -> Bool {
-    Self.bytes(address).map { contains(bytes: $0) } ?? false
+    IPAddress.unmappedBytes(address).map { contains(bytes: $0) } ?? false
   }
 
   private func contains(bytes other: [UInt8]) -> Bool {
@@ -40,20 +38,7 @@ package struct AddressBlock: Sendable, Hashable, CustomStringConvertible {
 
   /// The canonical form (RFC 5952), with the prefix length if the range has more than one address.
   package var description: String {
-    let family = bytes.count == 4 ? AF_INET : AF_INET6
-    var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
-    guard inet_ntop(family, bytes, &text, socklen_t(text.count)) != nil else { return "" }
-    let address = String(decoding: text.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)
+    let address: String = IPAddress.text(bytes)
     return prefixLength == bytes.count * 8 ? address : "\(address)/\(prefixLength)"
-  }
-
-  private static func bytes(_ text: String) -> [UInt8]? {
-    var v4 = in_addr()
-    if inet_pton(AF_INET, text, &v4) == 1 { return withUnsafeBytes(of: &v4) { Array($0.prefix(4)) } }
-    var v6 = in6_addr()
-    guard inet_pton(AF_INET6, text, &v6) == 1 else { return nil }
-    let bytes = withUnsafeBytes(of: &v6) { Array($0.prefix(16)) }
-    let mapped = bytes.prefix(10).allSatisfy { $0 == 0 } && bytes[10] == 0xFF && bytes[11] == 0xFF
-    return mapped ? Array(bytes.suffix(4)) : bytes
   }
 }

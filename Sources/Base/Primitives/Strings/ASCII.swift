@@ -1,0 +1,15 @@
+// swift-format-ignore: AllPublicDeclarationsHaveDocumentation
+extension UInt8 {
+  @inlinable
+  public var isASCIIDigit: Bool { self >= 0x30 && self <= 0x39 }
+  @inlinable
+  public var isASCIILetter: Bool { self | 0x20 >= 0x61 && self | 0x20 <= 0x7A }
+  @inlinable
+  public var isASCIIAlphanumeric: Bool { isASCIIDigit || isASCIILetter }
+  /// Space, tab, line feed, vertical tab, form feed or carriage return.
+  @inlinable
+  public var isASCIIWhitespace: Bool { self == 0x20 || (self >= 9 && self <= 13) }
+  /// Printable, and not a space.
+  @inlinable
+  public var isASCIIGraphic: Bool { self > 0x20 && self < 0x7F }
+}

@@ -1,9 +1,5 @@
-internal import Cryptography
 package import EngineAPI
-internal import JSONText
 internal import Primitives
-internal import StorageAPI
-internal import X509
 
 /// Logins with TLS client certificates.
 package enum Cert {
@@ -16,25 +12,25 @@ package enum Cert {
 struct CertMethod: Engine {
   static let names: NameForm = .lowercased
 
-  static let roles = "role/"
   static let revocationLists = "crl/"
-  static let configurationKey = "config"
 
   let context: MountContext
   let decodedRoles = DecodedRecords<CertRole>()
   let decodedLists = DecodedRecords<StoredRevocationList>()
   var storage: StorageView { context.storage }
+  var roles: StoredCollection<CertRole> { StoredCollection(storage, "role/", cache: decodedRoles) }
+  var storedConfiguration: StoredRecord<CertConfiguration> { StoredRecord(storage, "config") }
 
   static func name(_ call: Call) -> String { call.capture("name") }
 
   func role(_ name: String) throws -> CertRole? {
-    let key = Self.roles + name
-    return try decodedRoles.record(key, in: storage) { bytes in
-      var role = try CertRole(bytes)
-      if role.displayName.isEmpty { role.displayName = name }
-      return role
-    }
+    guard var role = try roles[name].get() else { return nil }
+    // Older versions could store an empty one.
+    if role.displayName.isEmpty { role.displayName = name }
+    return role
   }
+
+  func configuration() throws -> CertConfiguration { try storedConfiguration.get() ?? CertConfiguration() }
 
   func work(now: Timestamp) throws -> Timestamp? { try refreshRevocationLists(now) }
 }

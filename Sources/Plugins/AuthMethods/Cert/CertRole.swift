@@ -1,19 +1,16 @@
 internal import EngineAPI
-internal import JSONText
 internal import Primitives
-internal import StorageAPI
 internal import TokenParameters
 internal import X509
 
 /// The stored record of a role: the certificates that may log in, and the parameters of their tokens.
-struct CertRole: Sendable {
-  static let damaged = StoreError.damaged("a role of certificates cannot be read: write it again or restore a snapshot")
+struct CertRole: Record {
+  private static let lease: Field<TimeSpan> = TokenFields.ttl.underOlderName("lease")
+  private static let malformed: String = "failed to parse certificate"
 
-  /// As the request contained it.
-  var certificateText: String
-  /// The certificates of the text, at least one.
-  var certificates: [Certificate]
-  var displayName: String
+  /// At least one.
+  var trusted: PEMCertificates = PEMCertificates()
+  var displayName: String = ""
   var constraints = CertificateConstraints()
   /// Object identifiers of extensions whose values become metadata; nil if the role never had any.
   var metadataExtensions: [String]?
@@ -21,47 +18,47 @@ struct CertRole: Sendable {
   var token = TokenParameters()
   let ocspStatuses = OCSPStatusCache()
 
+  var certificates: [Certificate] { trusted.all }
+
   /// Such a role accepts exactly this certificate. Other roles accept what their authorities issue.
   var pinned: Certificate? { certificates.first.flatMap { $0.isAuthority ? nil : $0 } }
 
-  init(certificateText: String, certificates: [Certificate], displayName: String) {
-    self.certificateText = certificateText
-    self.certificates = certificates
-    self.displayName = displayName
-  }
-
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let record = try? JSONParser.parse(bytes, limits: .unlimited), let text = record["certificate"]?.stringValue,
-      let certificates = try? Certificate.all(pem: text), !certificates.isEmpty,
-      let displayName = record["display_name"]?.stringValue,
-      let constraints = CertificateConstraints(record: record["constraints"]),
-      let ocsp = OCSPSettings(record: record["ocsp"]), let token = try? TokenParameters(record: record["token"])
-    else { throw Self.damaged }
-    self.init(certificateText: text, certificates: certificates, displayName: displayName)
-    self.constraints = constraints
-    metadataExtensions = record["metadata_extensions"]?.arrayValue?.compactMap(\.stringValue)
-    self.ocsp = ocsp
-    self.token = token
-  }
-
-  var encoded: [UInt8] {
-    var record: JSONObject = [
-      "certificate": .string(certificateText), "display_name": .string(displayName),
-      "constraints": .object(constraints.record), "ocsp": .object(ocsp.record), "token": .object(token.record),
-    ]
-    if let metadataExtensions { record["metadata_extensions"] = .strings(metadataExtensions) }
-    return JSONText(record).bytes
-  }
-
-  /// The response to a read.
-  var responseFields: JSONObject {
-    var object = token.responseFields
-    object["certificate"] = .string(certificateText)
-    object["display_name"] = .string(displayName)
-    object["allowed_metadata_extensions"] = metadataExtensions.map { .strings($0) } ?? .null
-    for member in constraints.responseFields.members + ocsp.responseFields.members {
-      object[member.name] = member.value
+  static let schema: RecordSchema<CertRole> = RecordSchema("a role") { role in
+    let certificate: Field<String> = .string(
+      "certificate", "PEM certificates of the authorities whose clients may log in, or the certificate of one client.")
+    role.field(\.trusted, certificate, parse: validated).freeText().required(malformed)
+    role.damaged { $0.certificates.isEmpty }
+    role.field(\.displayName, "display_name", "The display name of the tokens. The role's name by default.").freeText()
+    role.rule { role, call in
+      if role.displayName.isEmpty { role.displayName = CertMethod.name(call) }
     }
-    return object.sorted
+    role.field(
+      \.metadataExtensions, "allowed_metadata_extensions",
+      "Object identifiers of extensions whose text becomes metadata of the token."
+    ).stored(as: "metadata_extensions")
+    // The lists are stored together, so that one of an unknown kind is noticed.
+    role.state(\.constraints, "constraints").essential()
+    for kind in CertificateConstraints.Kind.allCases {
+      role.field(\.constraints[kind], kind.rawValue, kind.help).stored(.never)
+    }
+    role.include(\.ocsp, storedAs: "ocsp")
+    role.include(
+      \.token, TokenParameters.schema(legacyNames: [.policies, .ttl, .maxTTL, .period, .boundCIDRs]), storedAs: "token")
+    role.rule(reading: [lease.description]) { role, call in
+      guard let ttl = try call[lease], !call.has(TokenFields.ttl), !call.has(TokenFields.legacyTTL) else { return }
+      role.token.ttl = ttl
+      role.token.legacyNames.insert(.ttl)
+      try role.token.check()
+    }
+  }
+
+  private static func validated(_ text: String) throws -> PEMCertificates {
+    guard let certificates = PEMCertificates.parsed(text), let first = certificates.all.first else {
+      throw EngineError.invalid(malformed)
+    }
+    guard first.isAuthority || first.allows(ExtendedKeyUsage.clientAuthentication) else {
+      throw EngineError.invalid("nonCA certificates should have TLS client authentication set as an extended key usage")
+    }
+    return certificates
   }
 }

@@ -1,12 +1,8 @@
 internal import EngineAPI
-internal import JSONText
 internal import Primitives
 internal import TokenParameters
 
 extension CertMethod {
-  private static let nameField = Field.string("name", "The name of the role. Case-insensitive.")
-  private static let listNameField = Field.string("name", "The name of the revocation list. Case-insensitive.")
-
   static let routes: [Route<CertMethod>] = [
     Route(
       "login", traits: .login, outbound: [.update], fields: [loginRoleField.description],
@@ -17,27 +13,23 @@ extension CertMethod {
         """,
       loginRole: { engine, call in try engine.match(call, requestedRole(call)).name },
       [.update: { engine, call in try engine.login(call) }]),
+    Route("certs/", summary: "List the roles").listing(\.roles, paged: true),
     Route(
-      "certs/", fields: ListPage.fields, summary: "List the roles",
-      [.list: { engine, call in try ListPage(call).reply(roles, in: engine.storage) }]),
-    Route(
-      "certs/{name}", fields: [nameField.description] + roleFields,
+      "certs/{name}", fields: [.name("The name of the role. Case-insensitive.")],
       summary: "Read, write and delete a role",
       help: """
         A role accepts the certificates that its authorities issued, or exactly one certificate. A write changes only \
         the fields that it contains.
         """,
-      [
-        .read: { engine, call in try engine.readRole(call) },
-        .update: { engine, call in try engine.writeRole(call) },
-        .delete: { engine, call in try engine.deleteRole(call) },
-      ]),
+      [.read: { engine, call in try engine.role(name(call)).map { .data($0.responseFields) } ?? .none }]
+    ).storing(\.roles, [.read, .update, .delete]) { engine, role, _ in .warnings(engine.warnings(about: role.token)) },
     Route(
       "crls/", fields: ListPage.fields, summary: "List the revocation lists",
       [.list: { engine, call in try ListPage(call).reply(revocationLists, in: engine.storage) }]),
     Route(
       "crls/{name}", outbound: [.create, .update],
-      fields: [listNameField.description] + revocationListFields, summary: "Read, write and delete a revocation list",
+      fields: [.name("The name of the revocation list. Case-insensitive.")] + revocationListFields,
+      summary: "Read, write and delete a revocation list",
       help: "Certificates on any of the lists cannot log in. Lists with a URL are fetched again regularly.",
       [
         .read: { engine, call in try engine.readRevocationList(call) },
@@ -45,11 +37,24 @@ extension CertMethod {
         .delete: { engine, call in try engine.deleteRevocationList(call) },
       ]),
     Route(
-      "config", fields: CertConfiguration.fields, summary: "Read and write the settings of the auth method",
-      [
-        .read: { engine, _ in .data(try engine.configuration().object) },
-        .update: { engine, call in try engine.writeConfiguration(call) },
-      ]),
+      "config", summary: "Read and write the settings of the auth method",
+      [.read: { engine, _ in .data(try engine.configuration().responseFields) }]
+    ).storing(one: \.storedConfiguration, [.read, .update]),
     checkRoute,
   ]
+
+  /// The mount limits the tokens anyway, but the operator should know.
+  private func warnings(about token: TokenParameters) -> [String] {
+    let settings = context.settings()
+    var warnings: [String] = []
+    func check(_ name: String, _ value: TimeSpan, _ limit: TimeSpan, _ description: String) {
+      guard value > limit else { return }
+      warnings.append(
+        "Given \(name) of \(value.seconds) seconds is greater than \(description) of \(limit.seconds) seconds")
+    }
+    check("ttl", token.ttl, settings.defaultTTL, "current mount/system default")
+    check("max_ttl", token.maxTTL, settings.maxTTL, "current mount/system default")
+    check("period", token.period, settings.maxTTL, "the backend's maximum TTL")
+    return warnings
+  }
 }

@@ -29,7 +29,7 @@ extension CertMethod {
       client = own
     }
     let requested = try (call[CheckRoute.role] ?? "").lowercased()
-    let names = requested.isEmpty ? try storage.list(Self.roles) : [requested]
+    let names = requested.isEmpty ? try roles.names() : [requested]
     let check = CertificateCheck(client: client, lists: try storedRevocationLists(), now: call.now)
     var findings = check.findings()
     var isAccepted = false

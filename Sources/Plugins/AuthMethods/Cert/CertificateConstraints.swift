@@ -5,7 +5,7 @@ internal import Primitives
 internal import X509
 
 /// What a certificate must contain, beside a trusted signature. `*` in a pattern matches any characters.
-struct CertificateConstraints: Sendable, Equatable {
+struct CertificateConstraints: RecordValue {
   /// One list of patterns. A certificate must have a value that matches one of them.
   enum Kind: String, CaseIterable {
     case names = "allowed_names"
@@ -18,9 +18,7 @@ struct CertificateConstraints: Sendable, Equatable {
     /// `OID:PATTERN` for text values or `hex:OID:PATTERN` for the value in DER. Here, all elements must match.
     case extensions = "required_extensions"
 
-    var field: Field<[String]> { .commaStrings(rawValue, help) }
-
-    private var help: String {
+    var help: String {
       switch self {
       case .names: "Patterns for the common name, DNS names and email addresses. One match is enough."
       case .commonNames: "Patterns for the common name."
@@ -38,43 +36,24 @@ struct CertificateConstraints: Sendable, Equatable {
   /// Lists that were never written are absent; the response shows them as null.
   private var lists: StringMap<[String]> = [:]
 
-  init() {}
-
-  init?(record: JSONValue?) {
-    guard let object = record?.objectValue else { return nil }
-    for member in object.members {
-      guard Kind(rawValue: member.name) != nil, let values = member.value.arrayValue else { return nil }
-      let texts = values.compactMap(\.stringValue)
-      // A constraint that was lost would let more certificates in.
-      guard texts.count == values.count else { return nil }
-      lists[member.name] = texts
-    }
+  subscript(kind: Kind) -> [String]? {
+    get { lists[kind.rawValue] }
+    set { lists[kind.rawValue] = newValue }
   }
 
-  var record: JSONObject {
-    JSONObject(
-      members: Kind.allCases.compactMap { kind in
-        lists[kind.rawValue].map { JSONObject.Member(name: kind.rawValue, value: .strings($0)) }
-      })
+  static func decoded(_ json: JSONValue, _ units: StoredUnits) -> CertificateConstraints? {
+    // To skip an unknown constraint would let more certificates in.
+    guard let lists = StringMap<[String]>.decoded(json, units), lists.allSatisfy({ Kind(rawValue: $0.key) != nil })
+    else { return nil }
+    return CertificateConstraints(lists: lists)
   }
 
-  var responseFields: JSONObject {
-    JSONObject(
-      members: Kind.allCases.map { kind in
-        JSONObject.Member(name: kind.rawValue, value: lists[kind.rawValue].map { .strings($0) } ?? .null)
-      })
-  }
-
-  mutating func update(from call: Call) throws(EngineError) {
-    for kind in Kind.allCases {
-      if let patterns = try call[kind.field] { lists[kind.rawValue] = patterns }
-    }
-  }
+  var shown: JSONValue { lists.shown }
 
   func match(_ certificate: Certificate) -> Bool { Kind.allCases.allSatisfy { matches($0, certificate) } }
 
   private func matches(_ kind: Kind, _ certificate: Certificate) -> Bool {
-    let patterns = lists[kind.rawValue] ?? []
+    let patterns = self[kind] ?? []
     if patterns.isEmpty { return true }
     if kind == .extensions { return patterns.allSatisfy { Self.matches(extension: $0, certificate) } }
     let values = Self.values(kind, of: certificate)
@@ -84,7 +63,7 @@ struct CertificateConstraints: Sendable, Equatable {
   /// One for each list.
   func findings(_ certificate: Certificate) -> [Finding] {
     Kind.allCases.compactMap { kind in
-      guard let patterns = lists[kind.rawValue], !patterns.isEmpty else { return nil }
+      guard let patterns = self[kind], !patterns.isEmpty else { return nil }
       let values =
         kind == .extensions
         ? certificate.extensions.map { "\($0.type):\($0.text ?? "…")" } : Self.values(kind, of: certificate)

@@ -43,7 +43,7 @@ extension CertMethod {
     } else {
       // The role trusts only this certificate. The client or the role can have its issuer.
       if servers.isEmpty { return nil }
-      let candidates = client.intermediates + settings.authorities
+      let candidates = client.intermediates + settings.authorities.all
       guard let found = candidates.first(where: { Self.issued($0, certificate, now) }) else {
         return settings.failsOpen ? nil : "the issuer of the certificate is unknown, so OCSP cannot check it"
       }
@@ -105,7 +105,7 @@ extension CertMethod {
     }
     do throws(MalformedStructure) {
       let checked = try OCSPResponse(
-        der: response.body, for: certificate, issuer: issuer, responders: role.ocsp.authorities, at: now)
+        der: response.body, for: certificate, issuer: issuer, responders: role.ocsp.authorities.all, at: now)
       if role.ocsp.maxAge > .zero, checked.thisUpdate < now - role.ocsp.maxAge {
         return .failure(OCSPFailure(description: "the OCSP response is older than ocsp_this_update_max_age"))
       }

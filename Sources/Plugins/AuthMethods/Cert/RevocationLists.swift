@@ -9,7 +9,6 @@ internal import X509
 /// A revocation list as stored, with the URL that it came from.
 struct StoredRevocationList: Sendable {
   let list: RevocationList
-  let der: [UInt8]
   /// Nil for lists that a request contained.
   let url: String?
   let fetched: Timestamp
@@ -17,9 +16,8 @@ struct StoredRevocationList: Sendable {
   /// Issuers publish lists early, for example after an urgent revocation.
   private static let longestInterval = TimeSpan.hours(1)
 
-  init(list: RevocationList, der: [UInt8], url: String?, fetched: Timestamp) {
+  init(list: RevocationList, url: String?, fetched: Timestamp) {
     self.list = list
-    self.der = der
     self.url = url
     self.fetched = fetched
   }
@@ -29,11 +27,11 @@ struct StoredRevocationList: Sendable {
       let der = try? Base64.decode(text), let list = try? RevocationList(der: der),
       let fetched = record["fetched"]?.int64Value
     else { throw .damaged("a revocation list cannot be read: write it again or restore a snapshot") }
-    self.init(list: list, der: der, url: record["url"]?.stringValue, fetched: Timestamp(nanoseconds: fetched))
+    self.init(list: list, url: record["url"]?.stringValue, fetched: Timestamp(nanoseconds: fetched))
   }
 
   var encoded: [UInt8] {
-    var record: JSONObject = ["crl": .string(Base64.encode(der)), "fetched": .int(fetched.nanoseconds)]
+    var record: JSONObject = ["crl": .string(Base64.encode(list.der)), "fetched": .int(fetched.nanoseconds)]
     if let url { record["url"] = .string(url) }
     return JSONText(record).bytes
   }
@@ -108,8 +106,7 @@ extension CertMethod {
     -> StoredRevocationList
   {
     do throws(MalformedStructure) {
-      let list = try RevocationList(pemOrDER: bytes)
-      return StoredRevocationList(list: list, der: list.der, url: url, fetched: now)
+      return StoredRevocationList(list: try RevocationList(pemOrDER: bytes), url: url, fetched: now)
     } catch { throw .invalid("failed to parse CRL: \(error)") }
   }
 
@@ -130,7 +127,7 @@ extension CertMethod {
 
   /// Lists usually come over plain HTTP. Somebody on the way could replace a list by one without revocations.
   private func checkSignature(_ list: RevocationList, _ url: String) throws {
-    let issuers = try storage.list(Self.roles).compactMap { try role($0) }.flatMap(\.certificates)
+    let issuers = try roles.names().compactMap { try role($0) }.flatMap(\.certificates)
       .filter { $0.isAuthority && $0.subject == list.issuer }
     guard issuers.isEmpty || issuers.contains(where: { list.isSigned(by: $0) }) else {
       throw EngineError.invalid("the CRL from \(url) is not signed by its issuer")

@@ -52,7 +52,7 @@ extension CertMethod {
     let certificate = client.certificate
     var pinned: [(name: String, role: CertRole)] = []
     var others: [(name: String, role: CertRole)] = []
-    for name in requested.isEmpty ? try storage.list(Self.roles) : [requested] {
+    for name in requested.isEmpty ? try roles.names() : [requested] {
       guard let role = try role(name) else { continue }
       if role.pinned == nil { others.append((name, role)) } else { pinned.append((name, role)) }
     }
@@ -96,9 +96,9 @@ private struct RoleSearch {
       guard pinned == client.certificate else { return nil }
       return verified([pinned])
     }
-    if let chain = known[role.certificateText] { return chain }
+    if let chain = known[role.trusted.text] { return chain }
     let chain = verified(role.certificates)
-    known[role.certificateText] = .some(chain)
+    known[role.trusted.text] = .some(chain)
     return chain
   }
 

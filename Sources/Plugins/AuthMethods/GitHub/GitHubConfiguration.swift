@@ -1,16 +1,12 @@
 internal import EngineAPI
-internal import JSONText
 internal import Primitives
-internal import StorageAPI
 internal import TokenParameters
 
 /// The settings of a mount.
-struct GitHubConfiguration {
-  static let key = "config"
-  static let damaged = StoreError.damaged("the configuration cannot be read: write it again or restore a snapshot")
-  static let legacyNames: TokenParameters.LegacyFieldNames = [.ttl, .maxTTL]
+struct GitHubConfiguration: Record {
+  static let idField: Field<Int64> = .int(
+    "organization_id", "The identifier of the organization. Without it, the server asks the forge.")
 
-  /// The name of the organization to which users must belong.
   var organization = ""
   /// Names can change hands, so the identifier decides.
   var organizationID: Int64 = 0
@@ -18,32 +14,18 @@ struct GitHubConfiguration {
   var baseURL = ""
   var token = TokenParameters()
 
-  init() {}
-
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let record = try? JSONParser.parse(bytes, limits: .unlimited),
-      let organization = record["organization"]?.stringValue, let id = record["organization_id"]?.int64Value,
-      let baseURL = record["base_url"]?.stringValue, let token = try? TokenParameters(record: record["token"])
-    else { throw Self.damaged }
-    self.organization = organization
-    organizationID = id
-    self.baseURL = baseURL
-    self.token = token
-  }
-
-  var encoded: [UInt8] {
-    var record = ownFields
-    record["token"] = .object(token.record)
-    return JSONText(record).bytes
-  }
-
-  private var ownFields: JSONObject {
-    ["organization": .string(organization), "organization_id": .int(organizationID), "base_url": .string(baseURL)]
-  }
-
-  var responseFields: JSONObject {
-    var object = ownFields
-    for member in token.responseFields.members { object[member.name] = member.value }
-    return object.sorted
+  static let schema: RecordSchema<GitHubConfiguration> = RecordSchema("the configuration") { config in
+    config.field(\.organization, "organization", "The organization to which users must belong.")
+      .required("organization is a required parameter").essential()
+    config.field(\.organizationID, idField).essential()
+    config.field(
+      \.baseURL, "base_url", "The address of the API, for example https://git.example.com/api/v1/. GitHub's by default."
+    )
+    .freeText().essential()
+    .adjusted { $0.isEmpty || $0.hasSuffix("/") ? $0 : $0 + "/" }
+    .checked("error parsing given base_url: it must begin with https:// or http://") {
+      $0.isEmpty || ForgeClient.isValid($0)
+    }
+    config.include(\.token, TokenParameters.schema(legacyNames: [.ttl, .maxTTL]), storedAs: "token")
   }
 }

@@ -15,7 +15,7 @@ extension GitHubMethod {
       [
         .update: { engine, call in
           let token = SecretBytes(copying: (try call[tokenField] ?? "").utf8)
-          guard let configuration = try engine.configuration() else {
+          guard let configuration = try engine.storedConfiguration.get() else {
             throw EngineError.invalid("configuration has not been set")
           }
           guard configuration.token.admits(call.remoteAddress) else { throw EngineError.denied }
@@ -26,7 +26,8 @@ extension GitHubMethod {
 
   /// Asks the forge again, so that a revoked token and other teams end the login.
   func renew(_ login: LoginGrant) throws -> LoginGrant {
-    guard let token = login.internalData[Self.tokenField.name]?.stringValue, let configuration = try configuration()
+    guard let token = login.internalData[Self.tokenField.name]?.stringValue,
+      let configuration = try storedConfiguration.get()
     else { throw EngineError.invalid("the login cannot be repeated") }
     let current = try grant(SecretBytes(copying: token.utf8), configuration)
     var parameters = configuration.token

@@ -1,48 +1,47 @@
 internal import EngineAPI
 internal import JSONText
 internal import Primitives
-internal import StorageAPI
 
 /// Teams and users that get policies.
 extension GitHubMethod {
-  enum Kind: String {
-    case teams, users
+  enum Kind: String { case teams, users }
 
-    /// - Parameter name: in lower case.
-    func key(_ name: String) -> String { "map/\(rawValue)/\(name)" }
+  private struct Mapping: Record {
+    var policies: String = ""
+
+    static let schema: RecordSchema<Mapping> = RecordSchema("a user or team") { mapping in
+      mapping.field(\.policies, "value", "The names of the policies, separated by commas.").essential()
+    }
   }
 
   /// The name whose policies everyone gets.
   private static let everyone = "default"
   private static let name = Field.string("key", "The name. Case-insensitive. The policies of \"default\" are for all.")
-  private static let value = Field.string("value", "The names of the policies, separated by commas.")
 
   static let mappingRoutes: [Route<GitHubMethod>] = mappings(.teams) + mappings(.users)
 
   private static func mappings(_ kind: Kind) -> [Route<GitHubMethod>] {
     let folder = "map/\(kind.rawValue)/"
-    let list: Route<GitHubMethod>.Handler = { engine, _ in .keys(try engine.storage.list(folder)) }
+    let list: Route<GitHubMethod>.Handler = { engine, _ in .keys(try engine.stored(kind).names()) }
     return [
       Route(
         RoutePattern(stringLiteral: folder), summary: "List the \(kind.rawValue) with policies",
         [.list: list, .read: list]),
       Route(
-        RoutePattern(stringLiteral: folder + "{key:any}"), fields: [name.description, value.description],
+        RoutePattern(stringLiteral: folder + "{key:any}"), fields: [name.description] + Mapping.fields,
         summary: "Read, write and delete the policies of \(kind.rawValue)",
         [
           .read: { engine, call in
             let key = try mappedName(call)
-            guard let value = try engine.value(kind, key) else { return .data(JSONText.null) }
+            guard let value = try engine.stored(kind)[key].get()?.policies else { return .data(JSONText.null) }
             return .data(["key": .string(call.spellings[name.name] ?? key), "value": .string(value)])
           },
           .update: { engine, call in
-            let text = try call[value] ?? ""
-            let record: JSONObject = ["value": .string(text)]
-            try engine.storage.put(kind.key(try mappedName(call)), JSONText(record).bytes)
+            try engine.stored(kind)[mappedName(call)].put(Mapping(from: call))
             return .none
           },
           .delete: { engine, call in
-            try engine.storage.delete(kind.key(try mappedName(call)))
+            try engine.stored(kind)[mappedName(call)].delete()
             return .none
           },
         ]),
@@ -59,17 +58,12 @@ extension GitHubMethod {
     return text
   }
 
-  private func value(_ kind: Kind, _ name: String) throws -> String? {
-    guard let stored = try storage.get(kind.key(name)) else { return nil }
-    guard let value = (try? JSONParser.parse(stored.bytes, limits: .unlimited))?["value"]?.stringValue else {
-      throw StoreError.damaged("the policies of a user or team cannot be read: write them again or restore a snapshot")
-    }
-    return value
-  }
+  /// The names are in lower case.
+  private func stored(_ kind: Kind) -> StoredCollection<Mapping> { StoredCollection(storage, "map/\(kind.rawValue)/") }
 
   func mappedPolicies(_ kind: Kind, _ names: [String]) throws -> [String] {
     try StringSet([Self.everyone] + names.map { $0.lowercased() }).sorted().flatMap { name in
-      (try value(kind, name) ?? "").split(separator: ",").map { $0.trimmingWhitespace() }
+      (try stored(kind)[name].get()?.policies ?? "").split(separator: ",").map { $0.trimmingWhitespace() }
     }
   }
 }

@@ -1,35 +1,30 @@
-internal import Cryptography
-internal import EngineAPI
-internal import JSONText
+package import Cryptography
+package import EngineAPI
+package import JSONText
 internal import Primitives
 internal import SecretMemory
-internal import StorageAPI
 internal import TokenParameters
 
 /// The stored record of a user.
-struct User {
-  static let damaged = StoreError.damaged("a user's record cannot be read: write the user again or restore a snapshot")
+struct User: Record {
+  /// Nil only while a user is created.
+  var hash: PasswordHash?
+  var token: TokenParameters = TokenParameters()
 
-  var hash: PasswordHash
-  var token: TokenParameters
-
-  init(hash: PasswordHash, token: TokenParameters) {
-    self.hash = hash
-    self.token = token
+  static let schema: RecordSchema<User> = RecordSchema("a user") { user in
+    user.state(\.hash, "hash")
+    user.damaged { $0.hash == nil }
+    user.include(
+      \.token, TokenParameters.schema(legacyNames: [.policies, .ttl, .maxTTL, .boundCIDRs]), storedAs: "token")
   }
+}
 
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let record = try? JSONParser.parse(bytes, limits: .unlimited),
-      let hash = record["hash"]?.stringValue.flatMap({ PasswordHash($0) }),
-      let token = try? TokenParameters(record: record["token"])
-    else { throw Self.damaged }
-    self.init(hash: hash, token: token)
+extension PasswordHash: RecordValue {
+  package static func decoded(_ json: JSONValue, _ units: StoredUnits) -> PasswordHash? {
+    json.stringValue.flatMap { PasswordHash($0) }
   }
-
-  var encoded: [UInt8] {
-    let record: JSONObject = ["hash": .string(hash.text), "token": .object(token.record)]
-    return JSONText(record).bytes
-  }
+  package func stored(_ units: StoredUnits) -> JSONValue { .string(text) }
+  package var shown: JSONValue { .null }
 }
 
 /// The fields of a request that set a password: the password itself or its hash.

@@ -12,7 +12,7 @@ extension UserpassMethod {
   private func check(_ call: Call) throws -> Reply {
     let name = try (call[CheckRoute.username] ?? "").lowercased()
     if name.isEmpty { throw EngineError.invalid("missing username") }
-    let user = try user(name)
+    let user = try users[name].get()
     var findings = [Finding("user", user != nil, expected: name, found: user == nil ? "no such user" : "exists")]
     if let user {
       findings.append(.address("client address", try CheckRoute.address(call), in: user.token.boundCIDRs))

@@ -14,7 +14,7 @@ extension UserpassMethod {
     let name = Self.username(call)
     let password = try call[PasswordInput.password] ?? ""
     if password.isEmpty { throw EngineError.invalid("invalid credentials") }
-    let user = try user(name)
+    let user = try users[name].get()
     guard let hash = user?.hash ?? Self.dummyHash else { throw EngineError.denied }
     let isCorrect: Bool
     do throws(PasswordHashError) {
@@ -32,7 +32,7 @@ extension UserpassMethod {
 
   /// Renews a token only if its user still exists and has the same policies.
   func renew(_ login: LoginGrant) throws -> LoginGrant {
-    guard let name = login.internalData[Self.usernameKey]?.stringValue, let user = try user(name) else {
+    guard let name = login.internalData[Self.usernameKey]?.stringValue, let user = try users[name].get() else {
       throw EngineError.invalid("the user no longer exists")
     }
     return try user.token.renew(login)

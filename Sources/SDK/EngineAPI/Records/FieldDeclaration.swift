@@ -126,6 +126,10 @@ extension FieldDeclaration where Value == Int64 {
     description.maximum = maximum
     return checked(message ?? "\(field.name) must be at most \(maximum)") { $0 <= maximum }
   }
+
+  @discardableResult package func within(_ range: ClosedRange<Int64>, _ message: String? = nil) -> Self {
+    atLeast(range.lowerBound, message).atMost(range.upperBound, message)
+  }
 }
 
 extension FieldDeclaration where Value: Choice {

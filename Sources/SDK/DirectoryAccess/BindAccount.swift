@@ -16,7 +16,7 @@ package final class BindAccount: Sendable {
   package static let lastRotationMember = "last_bind_password_rotation"
 
   private let context: MountContext
-  /// The storage key of the configuration. The record has the members of `LDAPConfiguration.record`.
+  /// The storage key of the configuration. The record has the members of `LDAPConfiguration`.
   private let configurationKey: String
   /// Allows one rotation at a time.
   private let rotation = TurnLock(())
@@ -86,12 +86,7 @@ package final class BindAccount: Sendable {
   // MARK: Storage
 
   private func currentAccount() -> DirectoryAccount? {
-    guard let stored = try? context.storage.get(configurationKey) else { return nil }
-    return Self.record(stored.bytes).flatMap { LDAPConfiguration(record: $0).account }
-  }
-
-  private static func record(_ bytes: [UInt8]) -> JSONObject? {
-    (try? JSONParser.parse(bytes, limits: .unlimited))?.objectValue
+    try? StoredRecord<LDAPConfiguration>(context.storage, configurationKey).get()?.account
   }
 
   private func pendingPassword() throws(LDAPError) -> SecretBytes? {
@@ -113,10 +108,12 @@ package final class BindAccount: Sendable {
   /// Makes a password the configured one, unless the configuration has changed.
   private func promote(_ password: SecretBytes, for account: DirectoryAccount) throws {
     try context.storage.transaction { transaction in
-      guard let stored = try transaction.get(configurationKey), var record = Self.record(stored) else { return }
-      let current = LDAPConfiguration(record: record).account
+      guard let stored = try transaction.get(configurationKey),
+        var record = try? JSONText(trusted: stored).parsed().objectValue
+      else { return }
+      let current = try LDAPConfiguration(storedFields: record).account
       guard current?.name == account.name, current?.password == account.password else { return }
-      record[ConfigurationFields.bindPassword.name] = .string(
+      record[LDAPConfiguration.bindPasswordField.name] = .string(
         password.withBytes { String(decoding: $0, as: UTF8.self) })
       record[Self.lastRotationMember] = .string(context.clock.now().rfc3339)
       transaction.put(configurationKey, JSONText(record).bytes)

@@ -1,5 +1,3 @@
-internal import EngineAPI
-package import JSONText
 internal import LDAPClient
 package import Primitives
 package import SecretMemory
@@ -24,7 +22,7 @@ package struct LDAPConfiguration: Sendable {
   package var requestTimeout = TimeSpan.seconds(90)
   package var dereferencing = "never"
   package var pageSize: Int64 = 0
-  package var schema = "openldap"
+  package var passwordSchema = "openldap"
 
   // The account that searches.
   package var bindName = ""
@@ -62,60 +60,7 @@ package struct LDAPConfiguration: Sendable {
     return DirectoryAccount(name: bindName, password: bindPassword)
   }
 
-  // MARK: Storage
-
   package init() {}
-
-  /// Reads the members of a record that belong to the directory.
-  package init(record: JSONObject) {
-    for (field, path) in Self.texts {
-      guard let value = record[field.name]?.stringValue else { continue }
-      self[keyPath: path] = value
-    }
-    for (field, path) in Self.flags {
-      guard let value = record[field.name]?.boolValue else { continue }
-      self[keyPath: path] = value
-    }
-    for (field, path) in Self.spans {
-      guard let value = record[field.name]?.int64Value else { continue }
-      self[keyPath: path] = .seconds(value)
-    }
-    pageSize = record[ConfigurationFields.pageSize.name]?.int64Value ?? 0
-    for (field, path) in Self.secrets {
-      self[keyPath: path] = record[field.name]?.stringValue.map { SecretBytes(copying: $0.utf8) }
-    }
-    clientCertificate = record[ConfigurationFields.clientCertificate.name]?.stringValue ?? ""
-  }
-
-  /// With passwords and keys.
-  package var record: JSONObject {
-    var record = fields
-    for (field, path) in Self.secrets {
-      record[field.name] = self[keyPath: path].map { secret in
-        secret.withBytes { JSONValue.string(String(decoding: $0, as: UTF8.self)) }
-      }
-    }
-    record[ConfigurationFields.clientCertificate.name] = .string(clientCertificate)
-    return record
-  }
-
-  private var fields: JSONObject {
-    var object = JSONObject()
-    for (field, path) in Self.texts { object[field.name] = .string(self[keyPath: path]) }
-    for (field, path) in Self.flags { object[field.name] = .bool(self[keyPath: path]) }
-    for (field, path) in Self.spans { object[field.name] = .int(self[keyPath: path].seconds) }
-    object[ConfigurationFields.pageSize.name] = .int(pageSize)
-    return object
-  }
-
-  /// The members of a response to a read.
-  package var responseFields: JSONObject {
-    var object = fields
-    // The schedule of rotations, which does not exist yet.
-    object["rotation_schedule"] = ""
-    for name in ["rotation_period", "rotation_window"] { object[name] = 0 }
-    return object
-  }
 }
 
 /// The name and password of an entry.

@@ -6,11 +6,11 @@ internal import Primitives
 extension LDAPConfiguration {
   /// Refuses filters in the request with which nobody could log in.
   package func checkFilters(in call: Call) throws(EngineError) {
-    if call.has(ConfigurationFields.userFilter), !userFilter.isEmpty {
+    if call.has(Self.userFilterField), !userFilter.isEmpty {
       let filter = try Self.example(userFilter, "userfilter", ["UserAttr": "cn", "Username": "mona"])
       if let reason = FilterSyntax.problem(in: filter) { throw .invalid("invalid userfilter: \(reason)") }
     }
-    if call.has(ConfigurationFields.groupFilter) { _ = try groupExample() }
+    if call.has(Self.groupFilterField) { _ = try groupExample() }
   }
 
   /// Why no directory understands the filter for groups. Vault stores such a filter with 204, so this is no refusal.

@@ -30,6 +30,9 @@ struct LDAPMount: Engine {
   let rotations = PasswordRotations()
   let creations: AccountCreations
   var storage: StorageView { context.storage }
+  var accounts: StoredCollection<ManagedAccount> { StoredCollection(storage, Folder.accounts) }
+  var library: StoredCollection<LibrarySet> { StoredCollection(storage, Folder.library) }
+  var dynamicRoles: StoredCollection<DynamicRole> { StoredCollection(storage, Folder.dynamicRoles) }
 
   init(context: MountContext, connect: @escaping Connect) {
     self.context = context
@@ -81,17 +84,18 @@ struct LDAPMount: Engine {
 
   /// Deletes what an interrupted request has left.
   private func cleanUp(_ account: JSONObject) throws {
-    try CheckOut(account) != nil ? endCheckOut(account) : undoCreation(account, isBackground: true)
+    let isCheckOut: Bool = (try? CheckOut(storedFields: account)) != nil
+    try isCheckOut ? endCheckOut(account) : undoCreation(account, isBackground: true)
   }
 
   func renew(_ lease: LeaseRequest, increment: TimeSpan) throws -> LeaseRequest {
     var renewed = lease
     let name = lease.internalData[Self.roleMember]?.stringValue ?? ""
     if lease.kind == LeaseKind.checkOut {
-      guard let set = try librarySet(name) else { throw EngineError.invalid("unable to renew: set does not exist") }
+      guard let set = try library[name].get() else { throw EngineError.invalid("unable to renew: set does not exist") }
       (renewed.ttl, renewed.maxTTL) = (set.ttl, set.maxTTL)
     } else {
-      guard let role = try dynamicRole(name) else {
+      guard let role = try dynamicRoles[name].get() else {
         throw EngineError.invalid("unable to renew: role does not exist")
       }
       (renewed.ttl, renewed.maxTTL) = (role.defaultTTL, role.maxTTL)

@@ -30,14 +30,7 @@ extension LDAPMethod {
         session = try connect(settings)
         return "connected"
       })
-    if let session {
-      let login = DirectoryLogin(
-        configuration: configuration.directory, session: session,
-        bindAccount: { (account) throws(LDAPError) in _ = try self.account.bind(session, as: account) },
-        now: context.clock.now(),
-        random: context.random)
-      findings += try userFindings(username, login, configuration)
-    }
+    if let session { findings += try userFindings(username, directoryLogin(session, configuration), configuration) }
     return CheckRoute.reply(
       findings, lockoutName: username.isEmpty ? nil : Self.normalized(username), accessor: context.accessor)
   }

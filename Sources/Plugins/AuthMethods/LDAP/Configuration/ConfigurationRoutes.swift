@@ -1,16 +1,13 @@
 internal import DirectoryAccess
 internal import EngineAPI
-internal import JSONText
 internal import LDAPClient
 internal import Primitives
 internal import SecretMemory
-internal import StorageAPI
-internal import TokenParameters
 
 extension LDAPMethod {
   static let configurationRoutes: [Route<LDAPMethod>] = [
     Route(
-      "config", fields: ConfigurationFields.all + TokenFields.all, summary: "Configure the directory and the tokens",
+      "config", fields: MethodConfiguration.fields, summary: "Configure the directory and the tokens",
       help: "A write changes only the fields that it contains.",
       [
         .read: { engine, _ in
@@ -25,23 +22,20 @@ extension LDAPMethod {
       [.update: { engine, call in try engine.rotatePassword(call) }]),
   ]
 
+  private var storedConfiguration: StoredRecord<MethodConfiguration> { StoredRecord(storage, MethodConfiguration.key) }
+
   /// The defaults if nothing is stored.
-  func configuration() throws -> MethodConfiguration {
-    try storage.get(MethodConfiguration.key).map { try MethodConfiguration($0.bytes) } ?? MethodConfiguration()
-  }
+  func configuration() throws -> MethodConfiguration { try storedConfiguration.get() ?? MethodConfiguration() }
 
   private func configure(_ call: Call) throws -> Reply {
-    let warnings = try storage.transaction { transaction in
-      var configuration =
-        try transaction.get(MethodConfiguration.key).map { try MethodConfiguration($0) }
-        ?? MethodConfiguration()
+    try storage.transaction { transaction in
+      var configuration: MethodConfiguration = try storedConfiguration.get(in: &transaction) ?? MethodConfiguration()
       try configuration.update(from: call)
-      transaction.put(MethodConfiguration.key, configuration.encoded)
+      storedConfiguration.put(configuration, in: &transaction)
       // It belongs to the password before.
-      if call.has(ConfigurationFields.bindPassword) { transaction.delete(BindAccount.pendingPasswordKey) }
-      return configuration.warnings
+      if call.has(LDAPConfiguration.bindPasswordField) { transaction.delete(BindAccount.pendingPasswordKey) }
+      return .warnings(configuration.warnings)
     }
-    return warnings.isEmpty ? .none : Reply(.data(.null), warnings: warnings)
   }
 
   private func rotatePassword(_ call: Call) throws -> Reply {
@@ -65,9 +59,10 @@ extension LDAPMethod {
     guard let account = configuration.account else {
       throw EngineError.invalid("auth is not using authenticated search, no root to rotate")
     }
-    guard let schema = PasswordSchema(rawValue: configuration.schema.isEmpty ? "openldap" : configuration.schema),
-      schema != .racf
-    else { throw EngineError.invalid("unsupported schema type for password rotation: \(configuration.schema)") }
+    let name: String = configuration.passwordSchema
+    guard let schema = PasswordSchema(rawValue: name.isEmpty ? "openldap" : name), schema != .racf else {
+      throw EngineError.invalid("unsupported schema type for password rotation: \(name)")
+    }
     let policy = configuration.passwordPolicy
     let password =
       policy.isEmpty ? SecretBytes(copying: context.random.base62(64).utf8) : try context.password(policy)

@@ -128,8 +128,7 @@ struct DirectoryLogin {
     }
     let entries = configuration.usesTokenGroups ? try tokenGroups(of: entry) : try foundGroups(of: entry, username)
     let names = GroupNames(isOld: configuration.usesOldGroupNames)
-    var known: StringSet = []
-    return entries.flatMap(names.names).filter { !$0.isEmpty && known.insert($0).inserted }
+    return entries.flatMap(names.names).distinctItems
   }
 
   private func foundGroups(of entry: String, _ username: String) throws(DirectoryLoginError) -> [DirectoryEntry] {

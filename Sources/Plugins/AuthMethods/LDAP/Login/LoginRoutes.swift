@@ -101,6 +101,13 @@ extension LDAPMethod {
 
   static let unavailable = EngineError(status: 500, messages: ["the directory is not available; see the server's log"])
 
+  func directoryLogin(_ session: any DirectorySession, _ configuration: MethodConfiguration) -> DirectoryLogin {
+    DirectoryLogin(
+      configuration: configuration.directory, session: session,
+      bindAccount: { (account) throws(LDAPError) in try self.account.bind(session, as: account) },
+      now: context.clock.now(), random: context.random)
+  }
+
   private func authenticate(
     _ username: String, _ password: SecretBytes, _ configuration: MethodConfiguration
   ) throws -> DirectoryUser {
@@ -110,12 +117,7 @@ extension LDAPMethod {
       do throws(LDAPError) { session = try connect(settings) } catch {
         throw DirectoryLoginError.failed(error)
       }
-      let login = DirectoryLogin(
-        configuration: configuration.directory, session: session,
-        bindAccount: { (account) throws(LDAPError) in try self.account.bind(session, as: account) },
-        now: context.clock.now(),
-        random: context.random)
-      return try login.authenticate(username, password)
+      return try directoryLogin(session, configuration).authenticate(username, password)
     } catch {
       switch error {
       case .refused: throw EngineError.failedLogin("invalid credentials")

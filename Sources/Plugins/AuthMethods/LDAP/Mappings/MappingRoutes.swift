@@ -1,20 +1,25 @@
 internal import EngineAPI
 internal import JSONText
 internal import Primitives
-internal import StorageAPI
 internal import TokenParameters
+
+/// What a mount adds to a user or a group of the directory.
+private struct Mapping: Record {
+  var policies: [String] = []
+  /// Further groups. Only for users.
+  var groups: [String] = []
+
+  static let schema: RecordSchema<Mapping> = RecordSchema("a user or group") { mapping in
+    mapping.field(\.policies, "policies", "The policies of the tokens.").adjusted(TokenParameters.sanitized).essential()
+    mapping.state(\.groups, "groups").essential()
+  }
+}
 
 /// Users and groups that get policies.
 extension LDAPMethod {
-  private enum Kind: String {
-    case users, groups
-
-    /// Names can contain slashes, but lists show them whole.
-    func key(_ name: String) -> String { "\(rawValue)/" + PercentEncoding.encode(name, keeping: " @+,=&'()") }
-  }
+  private enum Kind: String { case users, groups }
 
   private static let name = Field.string("name", "The name in the directory.")
-  private static let policies = Field.commaStrings("policies", "The policies of the tokens.")
   private static let groups = Field.commaStrings("groups", "Groups to which the user belongs in addition.")
 
   static let mappingRoutes: [Route<LDAPMethod>] = mappings(.users, "user") + mappings(.groups, "group")
@@ -28,24 +33,23 @@ extension LDAPMethod {
       Route(
         RoutePattern(stringLiteral: "\(kind.rawValue)/{name...}"), names: .lowercased,
         keepsCase: { try $0.configuration().isCaseSensitive },
-        fields: [name.description, policies.description] + (isUser ? [groups.description] : []),
+        fields: [name.description] + Mapping.fields + (isUser ? [groups.description] : []),
         summary: "Read, write and delete the policies of a \(noun)", help: "A write replaces all values.",
         [
           .read: { engine, call in
-            guard let mapping = try engine.mapping(kind, call.capture(name.name)) else { return .none }
-            var data: JSONObject = ["policies": .strings(mapping.policies)]
+            guard let mapping = try engine.mapping(kind, call.capture(name.name)).get() else { return .none }
+            var data: JSONObject = mapping.responseFields
             if isUser { data["groups"] = .string(mapping.groups.joined(separator: ",")) }
             return .data(data)
           },
           .update: { engine, call in
-            var mapping = Mapping()
-            mapping.policies = TokenParameters.sanitized(try call[policies] ?? [])
+            var mapping: Mapping = try Mapping(from: call)
             if isUser { mapping.groups = try engine.groups(call) }
-            try engine.storage.put(kind.key(call.capture(name.name)), mapping.encoded)
+            try engine.mapping(kind, call.capture(name.name)).put(mapping)
             return .none
           },
           .delete: { engine, call in
-            try engine.storage.delete(kind.key(call.capture(name.name)))
+            try engine.mapping(kind, call.capture(name.name)).delete()
             return .none
           },
         ]),
@@ -62,8 +66,9 @@ extension LDAPMethod {
     .keys(try storage.list(kind.rawValue + "/").map { PercentEncoding.decode($0.utf8) ?? $0 })
   }
 
-  private func mapping(_ kind: Kind, _ name: String) throws -> Mapping? {
-    try storage.get(kind.key(name)).map { try Mapping($0.bytes) }
+  /// Names can contain slashes, but lists show them whole.
+  private func mapping(_ kind: Kind, _ name: String) -> StoredRecord<Mapping> {
+    StoredRecord(storage, "\(kind.rawValue)/" + PercentEncoding.encode(name, keeping: " @+,=&'()"))
   }
 
   /// The policies of a user and of all their groups, and these groups: those of the directory and those of `users/`.
@@ -71,10 +76,12 @@ extension LDAPMethod {
     username: String, groups: [String], _ configuration: MethodConfiguration
   ) throws -> (policies: [String], groups: [String]) {
     func stored(_ name: String) -> String { configuration.isCaseSensitive ? name : name.lowercased() }
-    let user = try mapping(.users, stored(username.trimmingWhitespace())) ?? Mapping()
+    let user = try mapping(.users, stored(username.trimmingWhitespace())).get() ?? Mapping()
     let allGroups = groups + user.groups.filter { !groups.contains($0) }
     var policies = user.policies
-    for name in StringSet(allGroups.map(stored)).sorted() { policies += try mapping(.groups, name)?.policies ?? [] }
+    for name in StringSet(allGroups.map(stored)).sorted() {
+      policies += try mapping(.groups, name).get()?.policies ?? []
+    }
     return (policies, allGroups)
   }
 }

@@ -10,9 +10,7 @@ extension LDAPMount {
   /// How long a request waits for another one that changes the same account.
   private static let timeout = TimeSpan.seconds(30)
 
-  func account(_ id: String) throws -> ManagedAccount? {
-    try storage.get(Folder.accounts + id).map { try ManagedAccount($0.bytes) }
-  }
+  func account(_ id: String) throws -> ManagedAccount? { try accounts[id].get() }
 
   /// Runs `body` with exclusive access to an account.
   func exclusively<R>(_ id: String, _ body: () throws -> R) throws -> R {
@@ -68,9 +66,9 @@ extension LDAPMount {
   @discardableResult
   private func update(_ id: String, _ change: (inout ManagedAccount) -> Void) throws -> Timestamp? {
     try storage.transaction { transaction in
-      guard var account = try transaction.get(Folder.accounts + id).map({ try ManagedAccount($0) }) else { return nil }
+      guard var account = try accounts[id].get(in: &transaction) else { return nil }
       change(&account)
-      transaction.put(account.key, account.bytes)
+      accounts[id].put(account, in: &transaction)
       return account.due
     }
   }
@@ -111,7 +109,7 @@ extension LDAPMount {
 
   private func fillQueue(_ now: Timestamp) throws {
     var times: StringMap<Timestamp> = [:]
-    for id in try storage.list(Folder.accounts) {
+    for id in try accounts.names() {
       do {
         guard let account = try account(id) else { continue }
         times[id] = account.newPassword == nil ? account.due(at: now) : now

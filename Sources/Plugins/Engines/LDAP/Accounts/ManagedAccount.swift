@@ -1,21 +1,21 @@
 internal import Cryptography
-internal import JSONText
+internal import EngineAPI
 internal import Primitives
 internal import SecretMemory
-internal import StorageAPI
 
 /// An existing account of the directory whose password the engine sets. It belongs to one static role or to one set of
 /// the library.
-struct ManagedAccount: Sendable, Equatable {
-  enum Owner: Sendable, Equatable {
-    case staticRole(String)
-    case librarySet(String)
-  }
+struct ManagedAccount: Record {
+  static let entryField: Field<String> = .string(
+    "dn", "The name of its entry. Default: the entry below userdn whose userattr is the username.")
+  static let periodField: Field<TimeSpan> = .duration(
+    "rotation_period", "The time between rotations, at least 5 seconds.")
 
-  var username: String
+  var username: String = ""
   /// Empty if the entry is found by its username.
   var entry = ""
-  var owner: Owner
+  var staticRole: String?
+  var librarySet: String?
   /// Nil until the first rotation.
   var password: SecretBytes?
   var previousPassword: SecretBytes?
@@ -30,9 +30,24 @@ struct ManagedAccount: Sendable, Equatable {
   /// Who has borrowed the account. Nil if it is available.
   var checkOut: CheckOut?
 
-  init(username: String, owner: Owner) {
-    self.username = username
-    self.owner = owner
+  /// Requests and responses are those of static roles.
+  static let schema: RecordSchema<ManagedAccount> = RecordSchema("a managed account") { account in
+    account.field(\.username, "username", "The name of an existing account.").essential()
+      .checked("username must not be empty") { !$0.isEmpty }
+      .required("username is a required field to manage a static account")
+    account.field(\.entry, entryField).freeText()
+    account.field(\.period, periodField)
+      .checked("rotation_period must be 5 seconds or more") { ($0 ?? .zero) >= .seconds(5) }
+      .required("rotation_period is required to create static accounts")
+    account.state(\.staticRole, "static_role")
+    account.state(\.librarySet, "library_set")
+    account.damaged { $0.staticRole == nil && $0.librarySet == nil }
+    account.state(\.password, "password")
+    account.state(\.previousPassword, "last_password")
+    account.state(\.newPassword, "new_password")
+    account.state(\.lastRotation, "last_rotation").shown(.unlessDefault, as: "last_vault_rotation")
+    account.state(\.due, "due")
+    account.state(\.checkOut, "check_out")
   }
 
   /// Directories ignore case in names, so two spellings are the same account. Names can be longer than storage keys.
@@ -55,48 +70,5 @@ struct ManagedAccount: Sendable, Equatable {
   func due(at now: Timestamp) -> Timestamp? {
     guard let due, let period else { return due }
     return due.isAhead(of: now + period) ? now : due
-  }
-}
-
-// MARK: Storage
-
-extension ManagedAccount {
-  var bytes: [UInt8] {
-    var object: JSONObject = ["username": .string(username), "dn": .string(entry)]
-    switch owner {
-    case .staticRole(let name): object["static_role"] = .string(name)
-    case .librarySet(let name): object["library_set"] = .string(name)
-    }
-    func text(_ password: SecretBytes) -> JSONValue {
-      .string(password.withBytes { String(decoding: $0, as: UTF8.self) })
-    }
-    if let password { object["password"] = text(password) }
-    if let previousPassword { object["last_password"] = text(previousPassword) }
-    if let newPassword { object["new_password"] = text(newPassword) }
-    if let lastRotation { object["last_rotation"] = .int(lastRotation.nanoseconds) }
-    if let period { object["rotation_period"] = .int(period.nanoseconds) }
-    if let due { object["due"] = .int(due.nanoseconds) }
-    if let checkOut { object["check_out"] = .object(checkOut.object) }
-    return JSONText(object).bytes
-  }
-
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let object = (try? JSONText(trusted: bytes).parsed())?.objectValue,
-      let username = object["username"]?.stringValue,
-      let owner = object["static_role"]?.stringValue.map({ Owner.staticRole($0) })
-        ?? object["library_set"]?.stringValue.map({ Owner.librarySet($0) })
-    else { throw StoreError.damaged("the record of a managed account cannot be read; restore a snapshot") }
-    func secret(_ name: String) -> SecretBytes? {
-      object[name]?.stringValue.map { SecretBytes(copying: $0.utf8) }
-    }
-    self.init(username: username, owner: owner)
-    entry = object["dn"]?.stringValue ?? ""
-    password = secret("password")
-    previousPassword = secret("last_password")
-    newPassword = secret("new_password")
-    lastRotation = object["last_rotation"]?.int64Value.map { Timestamp(nanoseconds: $0) }
-    period = object["rotation_period"]?.int64Value.map { TimeSpan(nanoseconds: $0) }
-    due = object["due"]?.int64Value.map { Timestamp(nanoseconds: $0) }
-    checkOut = object["check_out"]?.objectValue.flatMap { CheckOut($0) }
   }
 }

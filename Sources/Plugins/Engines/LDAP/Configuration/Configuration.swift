@@ -1,57 +1,79 @@
 internal import DirectoryAccess
 internal import EngineAPI
-internal import JSONText
+internal import LDAPClient
 internal import Primitives
-internal import StorageAPI
+internal import SecretMemory
 
 /// The stored settings of a mount.
-struct Configuration: Sendable {
+struct Configuration: Record {
   static let key = "config"
+  private static let lengths: ClosedRange<Int64> = 8...512
 
-  enum CredentialType: String, Sendable { case password, phrase }
+  enum CredentialType: String, Choice { case password, phrase }
 
   var directory = LDAPConfiguration()
   /// A password phrase is a longer password in RACF.
   var credentialType = CredentialType.password
-  /// New static roles keep the account's password.
   var skipsImportRotation = false
   /// The length of passwords without a policy. 0 for the default.
   var passwordLength: Int64 = 0
   /// RFC 3339. Empty if the password of `binddn` was never rotated.
   var lastRotation = ""
 
-  init() {}
-
-  private var fields: JSONObject {
-    var object: JSONObject = [
-      "credential_type": .string(credentialType.rawValue),
-      "skip_static_role_import_rotation": .bool(skipsImportRotation),
-    ]
-    if passwordLength > 0 { object["length"] = .int(passwordLength) }
-    if !lastRotation.isEmpty { object[BindAccount.lastRotationMember] = .string(lastRotation) }
-    return object
-  }
-
-  var responseFields: JSONObject {
-    var object = directory.responseFields
-    for member in fields.members { object[member.name] = member.value }
-    return object.sorted
-  }
-
-  var bytes: [UInt8] {
-    var record = directory.record
-    for member in fields.members { record[member.name] = member.value }
-    return JSONText(record).bytes
-  }
-
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let record = (try? JSONParser.parse(bytes, limits: .unlimited))?.objectValue else {
-      throw StoreError.damaged("the configuration cannot be read: write it again or restore a snapshot")
+  static let schema: RecordSchema<Configuration> = RecordSchema("the configuration") { config in
+    config.include(\.directory)
+    LDAPConfiguration.refuseSchedule(in: config, rotationPath: "rotate-root")
+    config.rule { config, _ in try config.checkPasswordSchema() }
+    config.field(\.credentialType, "credential_type", "password, or phrase for RACF.")
+      .unknownChoice { "invalid credential_type \"\($0)\"" }
+    config.field(
+      \.skipsImportRotation, "skip_static_role_import_rotation",
+      "Whether new static roles keep the account's current password.")
+    let length: Field<Int64> = .int("length", "The length of passwords. Use password_policy instead.", deprecated: true)
+    config.field(\.passwordLength, length).stored(.unlessDefault).shown(.unlessDefault)
+    config.rule { config, call in
+      if call.has(length) { try config.checkLength() }
+      try config.checkConnection()
     }
-    directory = LDAPConfiguration(record: record)
-    credentialType = record["credential_type"]?.stringValue.flatMap { CredentialType(rawValue: $0) } ?? .password
-    skipsImportRotation = record["skip_static_role_import_rotation"]?.boolValue ?? false
-    passwordLength = record["length"]?.int64Value ?? 0
-    lastRotation = record[BindAccount.lastRotationMember]?.stringValue ?? ""
+    config.state(\.lastRotation, BindAccount.lastRotationMember).stored(.unlessDefault).shown(.unlessDefault)
+  }
+
+  private func checkPasswordSchema() throws(EngineError) {
+    if directory.passwordSchema.isEmpty { throw .invalid("schema is required") }
+    if PasswordSchema(rawValue: directory.passwordSchema) == nil {
+      let names: String = PasswordSchema.allCases.map(\.rawValue).joined(separator: " ")
+      throw .invalid("unsupported schema type \"\(directory.passwordSchema)\": must be one of [\(names)]")
+    }
+  }
+
+  private func checkLength() throws(EngineError) {
+    if passwordLength > 0, !directory.passwordPolicy.isEmpty {
+      throw .invalid("cannot set both 'password_policy' and 'length'")
+    }
+    if passwordLength != 0, !Self.lengths.contains(passwordLength) {
+      throw .invalid("length must be between \(Self.lengths.lowerBound) and \(Self.lengths.upperBound)")
+    }
+  }
+
+  private func checkConnection() throws(EngineError) {
+    _ = try directory.connectionSettings()
+    if directory.bindName.isEmpty { throw .invalid("binddn is required: the name of the account that sets passwords") }
+    if directory.account == nil { throw .invalid("bindpass is required: the password of binddn") }
+  }
+
+  /// Unlike in the auth method, the default depends on the kind of directory.
+  var defaultUserAttribute: String {
+    switch PasswordSchema(rawValue: directory.passwordSchema) {
+    case .activeDirectory: "userPrincipalName"
+    case .racf: "racfid"
+    case .openldap, nil: "cn"
+    }
+  }
+
+  func passwordChanges(to password: SecretBytes) throws(EngineError) -> [AttributeChange] {
+    guard let schema = PasswordSchema(rawValue: directory.passwordSchema) else {
+      throw .invalid("unsupported schema type \"\(directory.passwordSchema)\"")
+    }
+    return schema.changes(to: password, isPhrase: credentialType == .phrase)
   }
 }

@@ -16,9 +16,21 @@ extension LDAPMount {
     static let entries = "entries"
   }
 
-  func createAccount(_ call: Call) throws -> Reply {
+  static let dynamicRoleRoutes: [Route<LDAPMount>] = [
+    Route("role/", summary: "The names of all roles").listing(\.dynamicRoles),
+    Route(
+      "role/{name...}", fields: [name.description], summary: "A role: how accounts are created on demand",
+      [.list: { mount, call in try mount.list(Folder.dynamicRoles, call) }]
+    ).storing(\.dynamicRoles),
+    Route(
+      "creds/{name...}", outbound: [.read], fields: [name.description],
+      summary: "Create an account and return its credentials, with a lease",
+      [.read: { mount, call in try mount.createAccount(call) }]),
+  ]
+
+  private func createAccount(_ call: Call) throws -> Reply {
     let name = Self.nameInPath(call)
-    guard let role = try dynamicRole(name) else { return .none }
+    guard let role = try dynamicRoles[name].get() else { return .none }
     let configuration = try requiredConfiguration()
     let displayName = NewAccount.sanitized(call.principal?.displayName ?? "")
     let account = NewAccount(

@@ -1,11 +1,9 @@
 internal import EngineAPI
-internal import JSONText
 internal import NameTemplates
 internal import Primitives
-internal import StorageAPI
 
 /// How accounts are created on demand.
-struct DynamicRole: Sendable, Equatable {
+struct DynamicRole: Record {
   private static let standardTemplate = "v_{{.DisplayName}}_{{.RoleName}}_{{random 10}}_{{unix_time}}"
 
   // LDIF templates.
@@ -18,26 +16,34 @@ struct DynamicRole: Sendable, Equatable {
   var defaultTTL = TimeSpan.zero
   var maxTTL = TimeSpan.zero
 
-  init() {}
-
-  var object: JSONObject {
-    [
-      "creation_ldif": .string(creation), "default_ttl": .int(defaultTTL.seconds), "deletion_ldif": .string(deletion),
-      "max_ttl": .int(maxTTL.seconds), "rollback_ldif": .string(rollback),
-      "username_template": .string(usernameTemplate),
-    ]
+  static let schema: RecordSchema<DynamicRole> = RecordSchema("an LDAP role", durations: .seconds) { role in
+    role.field(
+      \.creation, "creation_ldif",
+      "LDIF that creates the account, with {{.Username}} and {{.Password}}. Can be in base64."
+    ).freeText().adjusted(LDIFTemplate.decoded).required().essential()
+    role.field(\.deletion, "deletion_ldif", "LDIF that deletes the account at the end of its lease.")
+      .freeText().adjusted(LDIFTemplate.decoded).required().essential()
+    role.field(\.rollback, "rollback_ldif", "LDIF that cleans up after a failed creation. Default: deletion_ldif.")
+      .freeText().adjusted(LDIFTemplate.decoded)
+    role.field(
+      \.usernameTemplate, "username_template", "The names of new accounts, with {{.DisplayName}} and {{.RoleName}}."
+    ).freeText()
+    role.field(\.defaultTTL, "default_ttl", "The initial duration of a lease.")
+    role.field(\.maxTTL, "max_ttl", "The maximum duration of a lease, including renewals.")
+    role.rule { role, call in try role.checkTemplates(now: call.now) }
   }
 
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let object = (try? JSONText(trusted: bytes).parsed())?.objectValue,
-      let creation = object["creation_ldif"]?.stringValue, let deletion = object["deletion_ldif"]?.stringValue
-    else { throw StoreError.damaged("an LDAP role cannot be read: write it again or restore a snapshot") }
-    self.creation = creation
-    self.deletion = deletion
-    rollback = object["rollback_ldif"]?.stringValue ?? ""
-    usernameTemplate = object["username_template"]?.stringValue ?? ""
-    defaultTTL = .seconds(object["default_ttl"]?.int64Value ?? 0)
-    maxTTL = .seconds(object["max_ttl"]?.int64Value ?? 0)
+  private func checkTemplates(now: Timestamp) throws(EngineError) {
+    let templates = [("creation_ldif", creation), ("deletion_ldif", deletion), ("rollback_ldif", rollback)]
+    for (name, template) in templates where !template.isEmpty {
+      do throws(LDIFTemplate.Invalid) { try LDIFTemplate.check(template) } catch {
+        throw .invalid("invalid \(name): \(error.reason)")
+      }
+    }
+    // Errors in fields and arguments appear only when the template is rendered.
+    if try username(displayName: "token", role: "role", now: now, random: .seeded(1)).isEmpty {
+      throw .invalid("invalid username_template: it generates empty names")
+    }
   }
 
   func username(displayName: String, role: String, now: Timestamp, random: RandomSource) throws(EngineError) -> String {

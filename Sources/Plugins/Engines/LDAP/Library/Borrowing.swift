@@ -3,7 +3,6 @@ internal import JSONText
 internal import ManagedAccounts
 internal import Primitives
 internal import SecretMemory
-internal import StorageAPI
 
 /// Lends accounts of the library, and takes them back.
 extension LDAPMount {
@@ -16,7 +15,7 @@ extension LDAPMount {
 
   private func lendAny(of name: String, _ call: Call) throws -> Reply {
     let set = try requiredSet(name)
-    let requested = try call[LibraryFields.ttl] ?? .zero
+    let requested = try call[LibrarySet.ttlField] ?? .zero
     let ttl = requested > .zero && (set.ttl == .zero || requested < set.ttl) ? requested : set.ttl
     let checkOut = CheckOut(id: context.random.uuid(), borrower: call.principal)
     for username in set.usernames {
@@ -39,7 +38,7 @@ extension LDAPMount {
   }
 
   static func leaseData(of checkOut: CheckOut, username: String, set: String) -> JSONObject {
-    var data = checkOut.object
+    var data = checkOut.storedFields
     data[usernameMember] = .string(username)
     data[roleMember] = .string(set)
     return data
@@ -50,12 +49,11 @@ extension LDAPMount {
 
   private func lend(_ username: String, to checkOut: CheckOut) throws -> SecretBytes {
     try storage.transaction { transaction in
-      let key = Folder.accounts + ManagedAccount.id(username)
-      guard var account = try transaction.get(key).map({ try ManagedAccount($0) }), account.isAvailable,
-        let password = account.password
+      let stored: StoredRecord<ManagedAccount> = accounts[ManagedAccount.id(username)]
+      guard var account = try stored.get(in: &transaction), account.isAvailable, let password = account.password
       else { throw AlreadyLent() }
       account.checkOut = checkOut
-      transaction.put(key, account.bytes)
+      stored.put(account, in: &transaction)
       return password
     }
   }
@@ -64,7 +62,9 @@ extension LDAPMount {
 
   /// The end of a lease returns the account, unless somebody has returned it before.
   func endCheckOut(_ data: JSONObject) throws {
-    guard let checkOut = CheckOut(data), let username = data[Self.usernameMember]?.stringValue else { return }
+    guard let checkOut = try? CheckOut(storedFields: data), let username = data[Self.usernameMember]?.stringValue else {
+      return
+    }
     try takeBack(username, checkOut)
   }
 
@@ -80,7 +80,7 @@ extension LDAPMount {
   /// - Parameter isOperator: the caller can return accounts of others.
   func checkIn(_ name: String, _ call: Call, isOperator: Bool) throws -> Reply {
     let set = try requiredSet(name)
-    let named = try call[LibraryFields.returned] ?? []
+    let named = try call[Self.returnedAccounts] ?? []
     var accounts: [(username: String, checkOut: CheckOut)] = []
     for username in named.isEmpty ? set.usernames : named {
       guard set.usernames.contains(username), let account = try account(ManagedAccount.id(username)) else {

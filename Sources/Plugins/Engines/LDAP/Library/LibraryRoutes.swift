@@ -1,29 +1,16 @@
 internal import EngineAPI
 internal import JSONText
 internal import Primitives
-internal import StorageAPI
-
-enum LibraryFields {
-  static let usernames = Field.commaStrings(
-    "service_account_names", "The usernames of the accounts.", required: true)
-  static let ttl = Field.duration("ttl", "How long an account is lent. Default: 24 hours.")
-  static let maxTTL = Field.duration("max_ttl", "The maximum duration, including renewals. Default: 24 hours.")
-  static let anyoneReturns = Field.bool(
-    "disable_check_in_enforcement", "Whether others than the borrower can return an account.")
-  static let returned = Field.commaStrings(
-    "service_account_names", "The accounts to return. Optional if the caller has borrowed only one.")
-}
 
 extension LDAPMount {
+  static let returnedAccounts: Field<[String]> = .commaStrings(
+    "service_account_names", "The accounts to return. Optional if the caller has borrowed only one.")
   private static let actions = ["/status", "/check-out", "/check-in"]
 
   static let libraryRoutes: [Route<LDAPMount>] = [
+    Route("library/", summary: "The names of all sets").listing(\.library),
     Route(
-      "library/", summary: "The names of all sets",
-      [.list: { mount, call in try mount.list(Folder.library, call) }]),
-    Route(
-      "library/manage/{name...}", outbound: [.update],
-      fields: [name.description, LibraryFields.returned.description],
+      "library/manage/{name...}", outbound: [.update], fields: [name.description, returnedAccounts.description],
       summary: "Return accounts of a set for anybody (library/manage/NAME/check-in)",
       [
         .update: { mount, call in
@@ -36,31 +23,27 @@ extension LDAPMount {
       "library/{name}/status", fields: [name.description], summary: "Which accounts of a set are available",
       [.read: { mount, call in try mount.status(call.capture(name.name)) }]),
     Route(
-      "library/{name}/check-out", fields: [name.description, LibraryFields.ttl.description],
+      "library/{name}/check-out", fields: [name.description, LibrarySet.ttlField.description],
       summary: "Borrow an account, with a lease",
       [.update: { mount, call in try mount.checkOut(call.capture(name.name), call) }]),
     Route(
-      "library/{name}/check-in", outbound: [.update],
-      fields: [name.description, LibraryFields.returned.description],
+      "library/{name}/check-in", outbound: [.update], fields: [name.description, returnedAccounts.description],
       summary: "Return borrowed accounts. Their passwords are changed",
       [.update: { mount, call in try mount.checkIn(call.capture(name.name), call, isOperator: false) }]),
     Route(
-      "library/{name...}", outbound: [.update, .create],
-      fields: [
-        name.description, LibraryFields.usernames.description, LibraryFields.ttl.description,
-        LibraryFields.maxTTL.description, LibraryFields.anyoneReturns.description,
-      ], summary: "A set of accounts that clients can borrow",
+      "library/{name...}", outbound: [.update, .create], fields: [name.description] + LibrarySet.fields,
+      summary: "A set of accounts that clients can borrow",
       help: "The passwords of all accounts are changed when they are added. An account belongs to one set.",
       exists: { mount, call in
         let name = nameInPath(call)
-        return try action(name) != nil || mount.storage.get(Folder.library + name) != nil
+        return try action(name) != nil || mount.library[name].exists()
       },
       [
         .list: { mount, call in try mount.list(Folder.library, call) },
         .read: { mount, call in
           let name = nameInPath(call)
           if case (let set, "/status")? = action(name) { return try mount.status(set) }
-          return try mount.librarySet(name).map { .data($0.object) } ?? .none
+          return try mount.library[name].get().map { .data($0.responseFields) } ?? .none
         },
         .update: { mount, call in
           let name = nameInPath(call)
@@ -79,13 +62,8 @@ extension LDAPMount {
     actions.first { path.hasSuffix($0) }.map { (String(path.dropLast($0.utf8.count)), $0) }
   }
 
-  /// Nil if it does not exist.
-  func librarySet(_ name: String) throws -> LibrarySet? {
-    try storage.get(Folder.library + name).map { try LibrarySet($0.bytes) }
-  }
-
   func requiredSet(_ name: String) throws -> LibrarySet {
-    guard let set = try librarySet(name) else { throw EngineError.invalid("\"\(name)\" doesn't exist") }
+    guard let set = try library[name].get() else { throw EngineError.invalid("\"\(name)\" doesn't exist") }
     return set
   }
 

@@ -1,18 +1,13 @@
 internal import EngineAPI
-internal import JSONText
 internal import ManagedAccounts
 internal import Primitives
-internal import StorageAPI
 
 extension LDAPMount {
-  private static func stillLent(_ username: String) -> EngineError {
-    .invalid("\"\(username)\" can't be deleted because it is currently checked out")
-  }
-
   func writeLibrarySet(_ name: String, _ call: Call) throws -> Reply {
     _ = try requiredConfiguration("config must exist to create a library")
-    let existing = try librarySet(name)
-    let set = try Self.set(call, existing)
+    let existing = try library[name].get()
+    var set: LibrarySet = existing ?? LibrarySet()
+    try set.update(from: call)
     let added = set.usernames.filter { existing?.usernames.contains($0) != true }
     for username in added where try account(ManagedAccount.id(username)) != nil {
       throw Self.alreadyManaged(username)
@@ -26,19 +21,17 @@ extension LDAPMount {
       } catch let error as AccountError { throw error.response }
     }
     try storage.transaction { transaction in
-      let current = try transaction.get(Folder.library + name).map { try LibrarySet($0) }
+      let current = try library[name].get(in: &transaction)
       if current != existing { throw EngineError.invalid("another request has changed this set; try again") }
       for username in existing?.usernames ?? [] where !set.usernames.contains(username) {
-        let key = Folder.accounts + ManagedAccount.id(username)
-        if try transaction.get(key).map({ try ManagedAccount($0) })?.checkOut != nil { throw Self.stillLent(username) }
-        transaction.delete(key)
+        try deleteUnlessLent(username, &transaction)
       }
       for username in added {
-        let account = ManagedAccount(username: username, owner: .librarySet(name))
+        let account = ManagedAccount(username: username, librarySet: name)
         if try transaction.get(account.key) != nil { throw Self.alreadyManaged(username) }
-        transaction.put(account.key, account.bytes)
+        transaction.put(account.key, account.encoded)
       }
-      transaction.put(Folder.library + name, JSONText(set.object).bytes)
+      library[name].put(set, in: &transaction)
     }
     try rotateAdded(added, to: name)
     return .none
@@ -62,43 +55,30 @@ extension LDAPMount {
 
   private func remove(_ usernames: [String], from name: String) throws {
     try storage.transaction { transaction in
-      guard var set = try transaction.get(Folder.library + name).map({ try LibrarySet($0) }) else { return }
+      guard var set = try library[name].get(in: &transaction) else { return }
       set.usernames.removeAll { usernames.contains($0) }
       for username in usernames { transaction.delete(Folder.accounts + ManagedAccount.id(username)) }
       if set.usernames.isEmpty {
         transaction.delete(Folder.library + name)
       } else {
-        transaction.put(Folder.library + name, JSONText(set.object).bytes)
+        library[name].put(set, in: &transaction)
       }
     }
   }
 
-  private static func set(_ call: Call, _ existing: LibrarySet?) throws(EngineError) -> LibrarySet {
-    var set = existing ?? LibrarySet()
-    if let names = try call[LibraryFields.usernames] {
-      var found: StringSet = []
-      set.usernames = names.filter { !$0.isEmpty && found.insert($0.lowercased()).inserted }
-      if set.usernames.isEmpty { throw .invalid("at least one service account must be configured") }
+  private func deleteUnlessLent(_ username: String, _ transaction: inout Transaction) throws {
+    let stored: StoredRecord<ManagedAccount> = accounts[ManagedAccount.id(username)]
+    if try stored.get(in: &transaction)?.checkOut != nil {
+      throw EngineError.invalid("\"\(username)\" can't be deleted because it is currently checked out")
     }
-    if set.usernames.isEmpty { throw .invalid("\"service_account_names\" must be provided") }
-    if let value = try call[LibraryFields.ttl] { set.ttl = value }
-    if let value = try call[LibraryFields.maxTTL] { set.maxTTL = value }
-    if let value = try call[LibraryFields.anyoneReturns] { set.anyoneReturns = value }
-    if set.maxTTL > .zero, set.maxTTL < set.ttl {
-      throw .invalid("max_ttl (\(set.maxTTL.goDescription)) may not be less than ttl (\(set.ttl.goDescription))")
-    }
-    return set
+    transaction.delete(stored.key)
   }
 
   func deleteLibrarySet(_ name: String) throws -> Reply {
     var usernames: [String] = []
     try storage.transaction { transaction in
-      usernames = try transaction.get(Folder.library + name).map { try LibrarySet($0) }?.usernames ?? []
-      for username in usernames {
-        let key = Folder.accounts + ManagedAccount.id(username)
-        if try transaction.get(key).map({ try ManagedAccount($0) })?.checkOut != nil { throw Self.stillLent(username) }
-        transaction.delete(key)
-      }
+      usernames = try library[name].get(in: &transaction)?.usernames ?? []
+      for username in usernames { try deleteUnlessLent(username, &transaction) }
       transaction.delete(Folder.library + name)
     }
     for username in usernames { schedule(ManagedAccount.id(username), at: nil) }

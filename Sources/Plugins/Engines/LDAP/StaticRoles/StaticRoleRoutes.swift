@@ -6,16 +6,8 @@ internal import SecretMemory
 internal import StorageAPI
 
 extension LDAPMount {
-  enum StaticFields {
-    static let username = Field.string("username", "The name of an existing account.", required: true)
-    static let entry = Field.string(
-      "dn", "The name of its entry. Default: the entry below userdn whose userattr is the username."
-    ).asFreeText
-    static let period = Field.duration(
-      "rotation_period", "The time between rotations, at least 5 seconds.")
-    static let skipsImportRotation = Field.bool(
-      "skip_import_rotation", "Whether the account keeps its current password when the role is created.")
-  }
+  static let skipsImportRotation: Field<Bool> = .bool(
+    "skip_import_rotation", "Whether the account keeps its current password when the role is created.")
 
   static let staticRoleRoutes: [Route<LDAPMount>] = [
     Route(
@@ -23,10 +15,8 @@ extension LDAPMount {
       [.list: { mount, call in try mount.list(Folder.staticRoles, call) }]),
     Route(
       "static-role/{name...}", outbound: [.update, .create],
-      fields: [
-        name.description, StaticFields.username.description, StaticFields.entry.description,
-        StaticFields.period.description, StaticFields.skipsImportRotation.description,
-      ], summary: "A static role: an existing account whose password is rotated",
+      fields: [name.description, skipsImportRotation.description] + ManagedAccount.fields,
+      summary: "A static role: an existing account whose password is rotated",
       help: """
         The password is rotated when the role is created, unless skip_import_rotation is set, and then after each \
         rotation_period. Deleting the role leaves the account as it is.
@@ -34,7 +24,7 @@ extension LDAPMount {
       exists: { mount, call in try mount.storage.get(Folder.staticRoles + nameInPath(call)) != nil },
       [
         .list: { mount, call in try mount.list(Folder.staticRoles, call) },
-        .read: { mount, call in try mount.staticRole(nameInPath(call)).map { .data($0.roleData) } ?? .none },
+        .read: { mount, call in try mount.staticRole(nameInPath(call)).map { .data($0.responseFields) } ?? .none },
         .create: { mount, call in try mount.createStaticRole(nameInPath(call), call) },
         .update: { mount, call in try mount.updateStaticRole(nameInPath(call), call) },
         .delete: { mount, call in try mount.deleteStaticRole(nameInPath(call)) },
@@ -87,19 +77,11 @@ extension LDAPMount {
 // MARK: Answers
 
 extension ManagedAccount {
-  fileprivate var roleData: JSONObject {
-    var object: JSONObject = [
-      "dn": .string(entry), "rotation_period": .int((period ?? .zero).seconds), "username": .string(username),
-    ]
-    if let lastRotation { object["last_vault_rotation"] = .string(lastRotation.rfc3339) }
-    return object
-  }
-
   fileprivate func credentials(now: Timestamp) -> JSONObject {
     func text(_ password: SecretBytes?) -> JSONValue {
       .string(password?.withBytes { String(decoding: $0, as: UTF8.self) } ?? "")
     }
-    var object = roleData
+    var object = responseFields
     object["password"] = text(password)
     object["last_password"] = text(previousPassword)
     object["ttl"] = .int(max(0, due.map { ($0 - now).seconds } ?? 0))

@@ -1,3 +1,4 @@
+internal import EngineAPI
 package import JSONText
 package import Primitives
 internal import SecretMemory
@@ -17,7 +18,7 @@ extension LDAPSecrets {
         converted.note("the account \(account.username) of \(path) was left out: another role or set manages it")
         return false
       }
-      try converted.put(account.key, account.bytes)
+      try converted.put(account.key, account.encoded)
       return true
     }
     try folder.folder("static-role/").forEachObject { name, record in
@@ -42,14 +43,14 @@ extension LDAPSecrets {
             "a token without an entity has borrowed \(username), and cannot check it in: revoke its lease instead")
         }
       }
-      try converted.put(LDAPMount.Folder.library + name, JSONText(set.object).bytes)
+      try converted.put(LDAPMount.Folder.library + name, set.encoded)
       converted.count("sets of LDAP accounts")
     }
   }
 
   private static func libraryAccount(_ username: String, of set: String, _ folder: VaultFolder) throws -> ManagedAccount
   {
-    var account = ManagedAccount(username: username, owner: .librarySet(set))
+    var account = ManagedAccount(username: username, librarySet: set)
     account.password = ManagedAccount.password(try folder.jsonValue("password/" + username))
     if let state = try folder.json("checkout/" + username), state["is_available"] != true {
       account.checkOut = CheckOut(id: checkOutID, entityID: state["borrower_entity_id"]?.stringValue ?? "")
@@ -86,7 +87,7 @@ extension ManagedAccount {
   fileprivate init?(vault record: JSONValue, role: String) {
     let period = record["rotation_period"]?.vaultSpan ?? .zero
     guard let username = record["username"]?.stringValue, period > .zero else { return nil }
-    self.init(username: username, owner: .staticRole(role))
+    self.init(username: username, staticRole: role)
     entry = record["dn"]?.stringValue ?? ""
     password = Self.password(record["password"])
     previousPassword = Self.password(record["last_password"])

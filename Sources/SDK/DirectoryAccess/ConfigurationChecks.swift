@@ -1,39 +1,40 @@
 internal import Cryptography
 package import EngineAPI
+internal import JSONText
 internal import LDAPClient
 internal import Primitives
 internal import SecretMemory
 
 extension LDAPConfiguration {
-  /// Applies the fields of a request, and then validates all settings together.
-  /// - Parameter rotationPath: the path for rotations by hand, for the error if the request contains a schedule.
-  package mutating func update(from call: Call, rotationPath: String) throws(EngineError) {
-    for (field, path) in Self.texts { if let value = try call[field] { self[keyPath: path] = value } }
-    for (field, path) in Self.flags { if let value = try call[field] { self[keyPath: path] = value } }
-    for (field, path) in Self.spans { if let value = try call[field] { self[keyPath: path] = value } }
-    for (field, path) in Self.secrets {
-      if let value = try call[field] { self[keyPath: path] = SecretBytes(copying: value.utf8) }
-    }
-    if let value = try call[ConfigurationFields.clientCertificate] { clientCertificate = value }
-    if let value = try call[ConfigurationFields.pageSize] { pageSize = value }
-    url = url.lowercased()
-    userAttribute = userAttribute.lowercased()
-    try check()
-    let period = try call[ConfigurationFields.rotationPeriod] ?? .zero
-    let schedule = try call[ConfigurationFields.rotationSchedule] ?? ""
-    let window = try call[ConfigurationFields.rotationWindow] ?? .zero
-    if period > .zero && !schedule.isEmpty {
-      throw .invalid(
-        "mutually exclusive fields rotation_schedule and rotation_period were both specified; only one of them can be "
-          + "provided")
-    }
-    if window > .zero && schedule.isEmpty { throw .invalid("cannot use rotation_window without rotation_schedule") }
-    if period > .zero || !schedule.isEmpty {
-      throw .invalid("scheduled rotation is not supported; use \(rotationPath)")
+  /// Declares the fields for a schedule of rotations, which does not exist yet.
+  /// - Parameter rotationPath: the path for rotations by hand, for the error if a request contains a schedule.
+  package static func refuseSchedule<R>(in schema: SchemaBuilder<R>, rotationPath: String) {
+    let help: String = "Not supported yet. Use \(rotationPath)."
+    let period: Field<TimeSpan> = .duration("rotation_period", help)
+    let schedule: Field<String> = .string("rotation_schedule", help).asFreeText
+    let window: Field<TimeSpan> = .duration("rotation_window", help)
+    schema.show(period.name) { _ in .int(0) }
+    schema.show(schedule.name) { _ in .string("") }
+    schema.show(window.name) { _ in .int(0) }
+    schema.rule(reading: [period.description, schedule.description, window.description]) { _, call in
+      let hasPeriod: Bool = try (call[period] ?? .zero) > .zero
+      let hasSchedule: Bool = try !(call[schedule] ?? "").isEmpty
+      if hasPeriod && hasSchedule {
+        throw EngineError.invalid(
+          "mutually exclusive fields rotation_schedule and rotation_period were both specified; only one of them can "
+            + "be provided")
+      }
+      if try (call[window] ?? .zero) > .zero, !hasSchedule {
+        throw EngineError.invalid("cannot use rotation_window without rotation_schedule")
+      }
+      if hasPeriod || hasSchedule {
+        throw EngineError.invalid("scheduled rotation is not supported; use \(rotationPath)")
+      }
     }
   }
 
-  private func check() throws(EngineError) {
+  /// Validates all settings together.
+  func check() throws(EngineError) {
     if let reason = FilterTemplate.syntaxError(userFilter) { throw .invalid("invalid userfilter: \(reason)") }
     if let reason = FilterTemplate.syntaxError(groupFilter) { throw .invalid("invalid groupfilter: \(reason)") }
     guard let min = LDAPTLS.Version(rawValue: minTLSVersion) else { throw .invalid("invalid 'tls_min_version'") }
@@ -48,7 +49,6 @@ extension LDAPConfiguration {
     if !clientCertificate.isEmpty, let reason = Self.certificateError(clientCertificate) {
       throw .invalid("failed to parse client X509 key pair: \(reason)")
     }
-    if pageSize < -1 || pageSize > Int64(Int32.max) { throw .invalid("invalid 'max_page_size'") }
   }
 
   /// Why the text does not consist of PEM certificates; nil if it does.

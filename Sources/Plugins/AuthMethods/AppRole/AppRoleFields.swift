@@ -9,7 +9,6 @@ enum AppRoleFields {
   static let bindSecretID = Field.bool("bind_secret_id", "Whether a login needs a SecretID.")
   static let secretIDBlocks = Field.commaStrings(
     "secret_id_bound_cidrs", "The CIDR blocks of the clients that can log in.")
-  static let legacySecretIDBlocks: Field<[String]> = secretIDBlocks.underOlderName("bound_cidr_list")
   static let secretIDUses = Field.int(
     "secret_id_num_uses", "The number of logins that a SecretID can be used for. 0 means no limit.")
   static let secretIDTTL = Field.duration("secret_id_ttl", "The TTL of SecretIDs. 0 means no limit.")

@@ -1,5 +1,4 @@
 internal import EngineAPI
-internal import JSONText
 internal import Primitives
 internal import TokenParameters
 
@@ -50,9 +49,6 @@ struct Role: Record {
 
 /// Lists of CIDR blocks, which are stored as the request contained them.
 enum CIDRBlocks {
-  /// The JSON value of a list in a role's response: null if the list is empty.
-  static func json(_ blocks: [String]) -> JSONValue { blocks.isEmpty ? .null : .strings(blocks) }
-
   /// - Parameter error: creates the error from the message about the first invalid block.
   static func validated(
     _ texts: [String], of kind: String = "CIDR", error: (String) -> EngineError

@@ -7,115 +7,92 @@ internal import TokenParameters
 struct RoleFieldEndpoint: Sendable {
   let path: String
   let fields: [FieldDescription]
-  let summary: String
-  let show: @Sendable (Role) -> JSONObject
+  private let summary: String
+  private var show: @Sendable (Role) -> JSONObject
   /// Returns false if the request does not contain the field.
-  let write: @Sendable (inout Role, Call) throws -> Bool
-  let reset: @Sendable (inout Role) -> Void
+  private let write: @Sendable (inout Role, Call) throws -> Bool
+  private var reset: @Sendable (inout Role) -> Void
   private var warnings: [String] = []
 
-  private init<Value>(
-    _ path: String, _ field: Field<Value>, _ summary: String, show: @escaping @Sendable (Role) -> JSONValue,
-    write: @escaping @Sendable (inout Role, Value) throws -> Void, reset: @escaping @Sendable (inout Role) -> Void
+  /// - Parameters:
+  ///   - legacy: if a request writes the field by this name, reads show both names.
+  ///   - parse: the checks and their errors differ from those of a write to the whole role.
+  private init<Value, Sent>(
+    _ path: String, _ property: any WritableKeyPath<Role, Value> & Sendable, _ field: Field<Sent>, _ summary: String,
+    legacy: (field: Field<Sent>, name: TokenParameters.LegacyFieldNames)? = nil,
+    parse: @escaping @Sendable (Sent) throws -> Value
   ) {
     self.path = path
-    fields = [field.description]
     self.summary = summary
-    self.show = { [field.name: show($0)] }
-    self.write = { role, call in
-      guard let value = try call[field] else { return false }
-      try write(&role, value)
+    fields = [field, legacy?.field].compactMap { $0?.description }
+    let names: StringSet = StringSet(fields.map(\.name))
+    show = { role in JSONObject(members: role.responseFields.members.filter { names.contains($0.name) }) }
+    write = { role, call in
+      var sent: Sent? = try call[field]
+      if let legacy { sent = try role.token.value(call, field, legacy.field, legacy.name, legacy.name) }
+      guard let sent else { return false }
+      role[keyPath: property] = try parse(sent)
       return true
     }
-    self.reset = reset
-  }
-
-  /// A field with a legacy name. If a request writes it by the legacy name, reads show both names.
-  private init<Value>(
-    _ path: String, _ field: Field<Value>, old: Field<Value>, _ oldName: TokenParameters.LegacyFieldNames,
-    _ summary: String,
-    show: @escaping @Sendable (Role) -> JSONValue, write: @escaping @Sendable (inout Role, Value) -> Void,
-    reset: @escaping @Sendable (inout Role) -> Void
-  ) {
-    self.path = path
-    fields = [field.description, old.description]
-    self.summary = summary
-    self.show = { role in
-      var object: JSONObject = [field.name: show(role)]
-      if let value = role.token.responseFields[old.name] { object[old.name] = value }
-      return object
-    }
-    self.write = { role, call in
-      guard let value = try role.token.value(call, field, old, oldName, oldName) else { return false }
-      write(&role, value)
-      return true
-    }
-    self.reset = { role in
-      role.token.legacyNames.remove(oldName)
-      reset(&role)
+    reset = { role in
+      if let legacy { role.token.legacyNames.remove(legacy.name) }
+      role[keyPath: property] = Role()[keyPath: property]
     }
   }
 
   static let all: [RoleFieldEndpoint] = [
-    RoleFieldEndpoint(
-      "policies", TokenFields.policies, old: TokenFields.legacyPolicies, .policies, "The policies of the tokens",
-      show: { .strings($0.token.policies) }, write: { $0.token.policies = TokenParameters.sanitized($1) },
-      reset: { $0.token.policies = [] }),
-    RoleFieldEndpoint(
-      "secret-id-num-uses", AppRoleFields.secretIDUses, "The number of logins that a SecretID can be used for",
-      show: { .int($0.secretIDUses) }, write: { $0.secretIDUses = try AppRoleMethod.validatedUses($1) },
-      reset: { $0.secretIDUses = 0 }),
-    RoleFieldEndpoint(
-      "secret-id-ttl", AppRoleFields.secretIDTTL, "The TTL of SecretIDs",
-      show: { .int($0.secretIDTTL.seconds) }, write: { $0.secretIDTTL = $1 }, reset: { $0.secretIDTTL = .zero }),
-    RoleFieldEndpoint(
-      "token-num-uses", TokenFields.numberOfUses, "The number of requests a token can be used for",
-      show: { .int($0.token.numberOfUses) }, write: { $0.token.numberOfUses = $1 },
-      reset: { $0.token.numberOfUses = 0 }),
-    RoleFieldEndpoint(
-      "token-ttl", TokenFields.ttl, "The initial TTL of tokens",
-      show: { .int($0.token.ttl.seconds) }, write: { $0.token.ttl = $1 }, reset: { $0.token.ttl = .zero }),
-    RoleFieldEndpoint(
-      "token-max-ttl", TokenFields.maxTTL, "The maximum TTL of tokens, including renewals",
-      show: { .int($0.token.maxTTL.seconds) }, write: { $0.token.maxTTL = $1 }, reset: { $0.token.maxTTL = .zero }),
-    RoleFieldEndpoint(
-      "period", TokenFields.period, old: TokenFields.legacyPeriod, .period, "The period of periodic tokens",
-      show: { .int($0.token.period.seconds) }, write: { $0.token.period = $1 }, reset: { $0.token.period = .zero }),
-    RoleFieldEndpoint(
-      "bind-secret-id", AppRoleFields.bindSecretID, "Whether a login needs a SecretID",
-      show: { .bool($0.bindsSecretID) }, write: { $0.bindsSecretID = $1 }, reset: { $0.bindsSecretID = true }),
-    RoleFieldEndpoint(
-      "secret-id-bound-cidrs", AppRoleFields.secretIDBlocks, "The CIDR blocks of the clients that can log in",
-      show: { CIDRBlocks.json($0.secretIDBlocks) }, write: { $0.secretIDBlocks = try blocks($1) },
-      reset: { $0.secretIDBlocks = [] }),
-    RoleFieldEndpoint(
-      // A write sets secret_id_bound_cidrs. A read shows nothing and a delete changes nothing: a script that cleans up
-      // deprecated fields must not remove a restriction.
-      "bound-cidr-list", AppRoleFields.legacySecretIDBlocks, "The old name of secret-id-bound-cidrs",
-      show: { _ in .null }, write: { $0.secretIDBlocks = try blocks($1) }, reset: { _ in }
-    ).warning(
-      "The \"bound_cidr_list\" field is deprecated and will be removed. Please use \"secret_id_bound_cidrs\" instead."
-    ),
-    RoleFieldEndpoint(
-      "token-bound-cidrs", TokenFields.boundCIDRs, "The CIDR blocks of the clients that can use the tokens",
-      show: { CIDRBlocks.json($0.token.boundCIDRs.map(\.description)) },
-      write: { role, texts in
-        do throws(EngineError) { role.token.boundCIDRs = try TokenParameters.blocks(texts) } catch {
-          throw EngineError.invalid("failed to parse token_bound_cidrs: " + error.messages.joined())
-        }
-      }, reset: { $0.token.boundCIDRs = [] }),
+    Self(
+      "policies", \.token.policies, TokenFields.policies, "The policies of the tokens",
+      legacy: (TokenFields.legacyPolicies, .policies), parse: TokenParameters.sanitized),
+    Self(
+      "secret-id-num-uses", \.secretIDUses, AppRoleFields.secretIDUses,
+      "The number of logins that a SecretID can be used for", parse: AppRoleMethod.validatedUses),
+    Self("secret-id-ttl", \.secretIDTTL, AppRoleFields.secretIDTTL, "The TTL of SecretIDs") { $0 },
+    Self("token-num-uses", \.token.numberOfUses, TokenFields.numberOfUses, "How often a token can be used") { $0 },
+    Self("token-ttl", \.token.ttl, TokenFields.ttl, "The initial TTL of tokens") { $0 },
+    Self("token-max-ttl", \.token.maxTTL, TokenFields.maxTTL, "The maximum TTL of tokens, including renewals") { $0 },
+    Self(
+      "period", \.token.period, TokenFields.period, "The period of periodic tokens",
+      legacy: (TokenFields.legacyPeriod, .period)
+    ) { $0 },
+    Self("bind-secret-id", \.bindsSecretID, AppRoleFields.bindSecretID, "Whether a login needs a SecretID") { $0 },
+    Self(
+      "secret-id-bound-cidrs", \.secretIDBlocks, AppRoleFields.secretIDBlocks,
+      "The CIDR blocks of the clients that can log in", parse: blocks),
+    legacySecretIDBlocks, tokenBlocks,
   ]
+
+  /// A write sets secret_id_bound_cidrs. A read shows nothing and a delete changes nothing: a script that cleans up
+  /// deprecated fields must not remove a restriction.
+  private static var legacySecretIDBlocks: Self {
+    let field: Field<[String]> = AppRoleFields.secretIDBlocks.underOlderName("bound_cidr_list")
+    var endpoint: Self = Self(
+      "bound-cidr-list", \.secretIDBlocks, field, "The old name of secret-id-bound-cidrs", parse: blocks)
+    endpoint.show = { _ in [field.name: .null] }
+    endpoint.reset = { _ in }
+    endpoint.warnings = [
+      "The \"bound_cidr_list\" field is deprecated and will be removed. Please use \"secret_id_bound_cidrs\" instead."
+    ]
+    return endpoint
+  }
+
+  /// Unlike the role, it shows an empty list as null.
+  private static var tokenBlocks: Self {
+    let field: Field<[String]> = TokenFields.boundCIDRs
+    var endpoint: Self = Self(
+      "token-bound-cidrs", \.token.boundCIDRs, field, "The CIDR blocks of the clients that can use the tokens"
+    ) { texts in
+      do throws(EngineError) { return try TokenParameters.blocks(texts) } catch {
+        throw EngineError.invalid("failed to parse token_bound_cidrs: " + error.messages.joined())
+      }
+    }
+    endpoint.show = { [field.name: $0.token.boundCIDRs.isEmpty ? .null : $0.token.boundCIDRs.shown] }
+    return endpoint
+  }
 
   private static func blocks(_ texts: [String]) throws(EngineError) -> [String] {
     guard !texts.isEmpty else { throw .invalid("missing bound_cidr_list") }
     return try CIDRBlocks.validated(texts, error: EngineError.invalid)
-  }
-
-  /// Adds a warning to each response to a read.
-  private func warning(_ text: String) -> RoleFieldEndpoint {
-    var endpoint = self
-    endpoint.warnings = [text]
-    return endpoint
   }
 
   /// The field name in the error for a write without the field, or nil if such a write succeeds and changes nothing.

@@ -100,8 +100,9 @@ package final class FieldDeclaration<Value: RecordValue, Sent: Sendable>: ValueD
   func update(_ value: inout Value, from call: Call, isNew: Bool) throws {
     if let sent = try sent(in: call) {
       if let changeError, !isNew { throw EngineError.invalid(changeError) }
-      let parsed: Value = try parse(sent)
-      if !ignoresEmpty || !isEmpty(parsed) { value = try adjustments.reduce(parsed) { try $1($0) } }
+      // An empty text need not be valid for the type.
+      let parsed: Value? = ignoresEmpty && (sent as? String)?.isEmpty == true ? .none : .some(try parse(sent))
+      if let parsed, !ignoresEmpty || !isEmpty(parsed) { value = try adjustments.reduce(parsed) { try $1($0) } }
     } else if resetsIfMissing {
       value = defaultValue
     }

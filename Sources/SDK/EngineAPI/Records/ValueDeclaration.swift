@@ -13,6 +13,7 @@ package class ValueDeclaration<Value: RecordValue> {
   private var storedPresence: Presence = .always
   private var storedDefault: JSONValue
   private var isEssential: Bool = false
+  private var valueIfNotStored: Value?
   private var encode: (Value) -> JSONValue
   private var decode: (JSONValue) -> Value?
   private(set) var shownName: String
@@ -48,6 +49,12 @@ package class ValueDeclaration<Value: RecordValue> {
     return self
   }
 
+  /// For records of older versions, if the default of a new record would change what they mean.
+  @discardableResult package func ifNotStored(_ value: Value) -> Self {
+    valueIfNotStored = value
+    return self
+  }
+
   /// - Parameter display: another form than that of the type.
   @discardableResult package func shown(
     _ presence: Presence = .always, as name: String? = nil, display: ((Value) -> JSONValue)? = nil
@@ -75,12 +82,14 @@ package class ValueDeclaration<Value: RecordValue> {
   func store(_ value: Value, in object: inout JSONObject) {
     if storedPresence == .never { return }
     let json: JSONValue = encode(value)
-    if storedPresence == .unlessDefault || json.isNull, json == storedDefault, !isEssential { return }
+    let isImplied: Bool = !isEssential && valueIfNotStored == nil
+    if storedPresence == .unlessDefault || json.isNull, json == storedDefault, isImplied { return }
     object[storedName] = json
   }
 
   /// False if the stored value is damaged.
   func read(_ object: JSONObject, into value: inout Value) -> Bool {
+    if let valueIfNotStored { value = valueIfNotStored }
     guard storedPresence != .never, let json = object[storedName] else { return !isEssential }
     guard let decoded = decode(json) else { return json.isNull && !isEssential }
     value = decoded

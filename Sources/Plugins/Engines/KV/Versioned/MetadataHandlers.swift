@@ -18,7 +18,7 @@ extension VersionedSecrets {
   func writeConfiguration(_ call: Call) throws -> Reply {
     let limit = try Self.validated(maxVersions: call[Fields.maxVersions])
     let casRequired = try call[Fields.casRequired]
-    let duration = Self.isPresent(call, Fields.mountDeleteVersionAfter) ? try call[Fields.mountDeleteVersionAfter] : nil
+    let duration = try call[Fields.mountDeleteVersionAfter]
     if limit == nil && casRequired == nil && duration == nil { return .none }
     try storage.transaction { transaction in
       var mount = try configuration(&transaction)
@@ -150,8 +150,7 @@ extension VersionedSecrets {
     init(_ call: Call) throws {
       maxVersions = try validated(maxVersions: field(call, Fields.maxVersions))
       casRequired = try field(call, Fields.casRequired)
-      deleteVersionAfter =
-        isPresent(call, Fields.deleteVersionAfter) ? try field(call, Fields.deleteVersionAfter) : nil
+      deleteVersionAfter = try field(call, Fields.deleteVersionAfter)
       isAnyPresent =
         call.has(Fields.maxVersions) || call.has(Fields.casRequired) || call.has(Fields.deleteVersionAfter)
     }
@@ -173,12 +172,6 @@ extension VersionedSecrets {
       throw EngineError.invalid("max_versions must be a number from 0 to \(UInt32.max)")
     }
     return limit
-  }
-
-  /// Whether the request contains a value other than null. For durations, null means that the field is not set. For
-  /// numbers and booleans, null means zero.
-  private static func isPresent<Value>(_ call: Call, _ field: Field<Value>) -> Bool {
-    !(call.fields[field.name]?.isNull ?? true)
   }
 
   private static func describe(_ author: Attribution?, to writer: inout JSONWriter) {

@@ -73,12 +73,7 @@ struct VersionedSecrets: Engine {
   /// Reads a field. For writes to routes with an existence check, Vault's errors have no prefix.
   static func field<Value>(_ call: Call, _ field: Field<Value>) throws -> Value? {
     if !call.operation.isWrite { return try call[field] }
-    do throws(EngineError) { return try call[field] } catch {
-      let prefix = "Field validation failed: "
-      throw EngineError(
-        status: error.status,
-        messages: error.messages.map { $0.hasPrefix(prefix) ? String($0.dropFirst(prefix.count)) : $0 })
-    }
+    do throws(EngineError) { return try call[field] } catch { throw error.withoutFieldPrefix }
   }
 
   static func author(_ call: Call, operation: String? = nil) -> Attribution? {

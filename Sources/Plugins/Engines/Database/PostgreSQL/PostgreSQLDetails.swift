@@ -23,7 +23,12 @@ struct PostgreSQLDetails: Sendable {
     usernameTemplate = try details.text("username_template")
     let password = dependencies.secrets["password"].flatMap { $0.count > 0 ? $0 : nil }
     try Self.checkSelfManaged(details, hasUser: !username.isEmpty || password != nil)
-    if url.contains("{{username}}") && username.isEmpty || url.contains("{{password}}") && password == nil {
+    let lacksPassword: Bool = url.contains("{{password}}") && password == nil
+    // The URL can name the file of a certificate, too.
+    let hasCertificate: Bool =
+      try !details.text("tls_certificate").isEmpty || (try? ConnectionSettings(text: url))?["sslcert"]?.isEmpty == false
+    let logsInByCertificate: Bool = hasCertificate && !username.isEmpty
+    if url.contains("{{username}}") && username.isEmpty || lacksPassword && !logsInByCertificate {
       throw DatabaseError("must either provide username/password or set self-managed to 'true'")
     }
     switch try details.text("password_authentication") {
@@ -101,8 +106,9 @@ extension ConnectionSettings {
     for (keyword, value) in parameters where value.contains("{{username}}") {
       self[keyword] = value.split(separator: "{{username}}", omittingEmptySubsequences: false).joined(separator: name)
     }
-    guard let password, let template = self.password, template.withBytes({ $0.elementsEqual("{{password}}".utf8) })
-    else {
+    guard self.password?.withBytes({ $0.elementsEqual("{{password}}".utf8) }) == true else { return name }
+    guard let password else {
+      self.password = nil
       return name
     }
     var bytes = try plain(password.withBytes { Array($0) })

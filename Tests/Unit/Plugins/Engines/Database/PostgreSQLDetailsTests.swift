@@ -39,6 +39,17 @@ import Testing
     }
   }
 
+  @Test func aClientCertificateNeedsNoPassword() throws {
+    var fields: JSONObject = ["connection_url": .string(Self.url), "username": "a"]
+    #expect(throws: DatabaseError.self) { try details(fields, password: nil) }
+    fields["tls_certificate"] = "certificate"
+    let read = try PostgreSQLDetails(
+      PluginDependencies(details: fields, secrets: ["private_key": SecretBytes(copying: "k".utf8)], random: .seeded(1)))
+    #expect(read.settings["user"] == "a" && password(read) == nil)
+    fields = ["connection_url": .string(Self.url + "&sslcert=a.pem"), "username": "a"]
+    #expect(password(try details(fields, password: nil)) == nil)
+  }
+
   @Test func pairs() throws {
     let read = try details(
       ["connection_url": "host=db user='{{username}}' password='{{password}}'", "username": "it's"], password: "a b'\\")

@@ -98,7 +98,8 @@ extension DatabaseMount {
     since begun: Timestamp, _ user: NewUser, _ role: RoleRecord, _ database: any DatabasePlugin
   ) throws {
     guard context.clock.now() - begun > CreationRecord.timeLimit else { return }
-    try database.deleteUser(user.name, statements: role.revocationStatements)
+    // If this fails, the creation record has to stay for the cleanup.
+    try? database.deleteUser(user.name, statements: role.revocationStatements)
     throw EngineError(status: 503, messages: ["the database took too long to create the user: try again"])
   }
 

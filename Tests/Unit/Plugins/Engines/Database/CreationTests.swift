@@ -85,6 +85,16 @@ import Testing
     #expect(try m.creations.isEmpty)
   }
 
+  @Test func aLateUserIsDeletedWhenTheDatabaseIsBack() throws {
+    let m = try DynamicRoleMount()
+    m.database.state.withLock { $0.whileCreating = { m.step(.minutes(3)) } }
+    m.database.fail(nil, .unavailable)
+    #expect(throws: EngineError.self) { try m.call(.read, "creds/app") }
+    #expect(m.database.users.count == 1)
+    try m.finishCleanup()
+    #expect(m.database.users.isEmpty)
+  }
+
   @Test func aLeaseThatCannotBeStoredIsRevoked() throws {
     let m = try DynamicRoleMount()
     let lease = try #require(try m.call(.read, "creds/app").lease)

@@ -19,6 +19,7 @@ final class FakeDatabase: Sendable {
     var openCount = 0
     var closeCount = 0
     var deletedWith: [[String]] = []
+    var whileCreating: @Sendable () -> Void = {}
   }
 
   let state = Locked(State())
@@ -58,6 +59,8 @@ final class FakeDatabase: Sendable {
       "v-\(subject.displayName)-\(database.state.withLock { $0.users.count + $0.deletedWith.count })"
     }
     func createUser(_ user: NewUser) throws(DatabaseError) {
+      let whileCreating = database.state.withLock { $0.whileCreating }
+      whileCreating()
       try act { $0.users[user.name] = user.expiration }
     }
     func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {

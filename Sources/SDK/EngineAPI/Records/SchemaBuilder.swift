@@ -46,6 +46,21 @@ package final class SchemaBuilder<R: Record> {
     return declaration.shown(.never)
   }
 
+  /// The same for a value that writes its own members beside the others, such as an enum with associated values.
+  /// - Parameter decode: gets the whole stored record, and returns nil if the value is missing or damaged.
+  package func state<Value>(
+    _ path: WritableKeyPath<R, Value>, members: @escaping (Value) -> JSONObject,
+    decode: @escaping (JSONObject) -> Value?
+  ) {
+    var part: SchemaPart<R> = SchemaPart(store: { record, object in object.merge(members(record[keyPath: path])) })
+    part.read = { object, record in
+      guard let value = decode(object) else { return false }
+      record[keyPath: path] = value
+      return true
+    }
+    parts.append(part)
+  }
+
   /// The declarations of another record. In requests and responses, its fields stand beside the others.
   /// - Parameter name: stores it as an object with this name. Without one, it is stored beside the others, too.
   package func include<Inner: Record>(

@@ -20,8 +20,8 @@ extension Authorities {
       let text = TextTemplate(url)?.filled { placeholder in
         switch placeholder {
         case "issuer_id": issuerID
-        case "cluster_path": clusterPath.isEmpty ? nil : clusterPath
-        case "cluster_aia_path": clusterAIAPath.isEmpty ? nil : clusterAIAPath
+        case "cluster_path": cluster.path.isEmpty ? nil : cluster.path
+        case "cluster_aia_path": cluster.aiaPath.isEmpty ? nil : cluster.aiaPath
         default: "{{\(placeholder)}}"
         }
       }
@@ -36,20 +36,5 @@ extension Authorities {
       resolved.append(text)
     }
     return resolved
-  }
-}
-
-extension AuthorityAddresses {
-  /// - Throws: if a URL is invalid, and is not a template.
-  func check() throws(EngineError) {
-    let lists = [
-      ("issuing_certificates", issuingCertificates), ("crl_distribution_points", crlDistributionPoints),
-      ("delta_crl_distribution_points", deltaCRLDistributionPoints), ("ocsp_servers", ocspServers),
-    ]
-    for (field, urls) in lists {
-      for url in urls where areTemplates ? TextTemplate(url) == nil : !URLText.isURL(url) {
-        throw .invalid("invalid URL found in Authority Information Access (AIA) parameter \(field): \(url)")
-      }
-    }
   }
 }

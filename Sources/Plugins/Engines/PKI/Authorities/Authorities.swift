@@ -17,9 +17,7 @@ struct Authorities: Sendable {
   /// Whether a new issuer becomes the default.
   var defaultFollowsLatest = false
   var addresses = AuthorityAddresses()
-  /// The URL of this mount for clients, and the one for certificates. They replace placeholders in `addresses`.
-  var clusterPath = ""
-  var clusterAIAPath = ""
+  var cluster: ClusterAddresses = ClusterAddresses()
   /// When the record changed, for clients that have a copy of a certificate.
   var changed = Timestamp(seconds: 0)
   /// The chains of issuers, by ID. Empty until `authorities()` has computed them.
@@ -71,11 +69,11 @@ struct Authorities: Sendable {
 
 /// The public part of a key pair. The private part is a record of its own.
 struct AuthorityKey: Sendable {
-  let id: String
+  var id: String = ""
   /// Empty if it has none.
   var name = ""
   /// The SubjectPublicKeyInfo in DER.
-  let publicKey: [UInt8]
+  var publicKey: [UInt8] = []
 }
 
 extension IssuerUsage {
@@ -91,7 +89,7 @@ extension PKIMount {
   func authorities() throws -> Authorities {
     guard let stored = try storage.get(Self.authoritiesKey) else { return Authorities() }
     if let cached = cachedAuthorities.withLock({ $0 }), cached.index == stored.index { return cached }
-    var authorities = try Authorities(record: stored.bytes)
+    var authorities = try Authorities(encoded: stored.bytes)
     authorities.index = stored.index
     for issuer in authorities.issuers { authorities.chains[issuer.id] = authorities.computedChain(of: issuer) }
     cachedAuthorities.withLock { [authorities] in $0 = authorities }
@@ -102,12 +100,13 @@ extension PKIMount {
   @discardableResult
   func changeAuthorities<R>(_ body: (inout Authorities, inout Transaction) throws -> R) throws -> R {
     try storage.transaction { transaction in
-      let stored = try transaction.get(Self.authoritiesKey)
-      var authorities = try stored.map { try Authorities(record: $0) } ?? Authorities()
+      let stored: Authorities? = try transaction.get(Self.authoritiesKey).map { try Authorities(encoded: $0) }
+      var authorities: Authorities = stored ?? Authorities()
       let result = try body(&authorities, &transaction)
-      if authorities.record != stored {
+      // Other versions store the members in another order, so the stored bytes would always differ.
+      if authorities.encoded != stored?.encoded {
         authorities.changed = context.clock.now()
-        transaction.put(Self.authoritiesKey, authorities.record)
+        transaction.put(Self.authoritiesKey, authorities.encoded)
       }
       return result
     }

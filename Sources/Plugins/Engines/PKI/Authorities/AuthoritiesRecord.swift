@@ -1,67 +1,51 @@
+internal import Cryptography
+internal import EngineAPI
 internal import JSONText
 internal import Primitives
-internal import StorageAPI
 internal import X509
 
 /// The stored form of `Authorities`.
-extension Authorities {
-  static let damaged = StoreError.damaged("the record of the PKI issuers cannot be read: restore a snapshot")
-
-  var record: [UInt8] {
-    JSONText(
-      [
-        "issuers": .array(issuers.map { .object($0.members) }), "keys": .array(keys.map { .object($0.members) }),
-        "default_issuer": .string(defaultIssuer), "default_key": .string(defaultKey),
-        "default_follows_latest_issuer": .bool(defaultFollowsLatest), "urls": .object(addresses.members),
-        "cluster_path": .string(clusterPath), "cluster_aia_path": .string(clusterAIAPath),
-        "changed": .string(changed.rfc3339),
-      ] as JSONObject
-    ).bytes
-  }
-
-  init(record bytes: [UInt8]) throws(StoreError) {
-    guard let record = try? JSONParser.parse(bytes, limits: .unlimited), let issuers = record["issuers"]?.arrayValue,
-      let keys = record["keys"]?.arrayValue
-    else { throw Self.damaged }
-    for member in issuers {
-      guard let issuer = Issuer(members: member) else { throw Self.damaged }
-      self.issuers.append(issuer)
-    }
-    for member in keys {
-      guard let id = member["id"]?.stringValue, let text = member["public_key"]?.stringValue,
-        let publicKey = try? Base64.decode(text)
-      else { throw Self.damaged }
-      self.keys.append(AuthorityKey(id: id, name: member["name"]?.stringValue ?? "", publicKey: publicKey))
-    }
-    defaultIssuer = record["default_issuer"]?.stringValue ?? ""
-    defaultKey = record["default_key"]?.stringValue ?? ""
-    defaultFollowsLatest = record["default_follows_latest_issuer"]?.boolValue ?? false
-    addresses = AuthorityAddresses(members: record["urls"] ?? .null)
-    changed = record["changed"]?.stringValue.flatMap { Timestamp(rfc3339: $0) } ?? changed
-    clusterPath = record["cluster_path"]?.stringValue ?? ""
-    clusterAIAPath = record["cluster_aia_path"]?.stringValue ?? ""
+extension Authorities: Record {
+  static let schema: RecordSchema<Authorities> = RecordSchema("the PKI issuers", times: .rfc3339) { authorities in
+    authorities.state(\.issuers, "issuers").essential()
+    authorities.state(\.keys, "keys").essential()
+    authorities.state(\.defaultIssuer, "default_issuer")
+    authorities.state(\.defaultKey, "default_key")
+    authorities.state(\.defaultFollowsLatest, "default_follows_latest_issuer")
+    authorities.state(\.addresses, "urls")
+    authorities.include(\.cluster)
+    authorities.state(\.changed, "changed")
   }
 }
 
-extension AuthorityKey {
-  fileprivate var members: JSONObject {
-    ["id": .string(id), "name": .string(name), "public_key": .string(Base64.encode(publicKey))]
+extension AuthorityKey: Record {
+  static let schema: RecordSchema<AuthorityKey> = RecordSchema("a PKI key") { key in
+    key.state(\.id, "id").essential().shown(as: "key_id")
+    key.state(\.name, "name").shown(as: "key_name")
+    key.state(
+      \.publicKey, members: { ["public_key": .string(Base64.encode($0))] },
+      decode: { $0["public_key"]?.stringValue.flatMap { try? Base64.decode($0) } })
+    key.show("key_type") { .string((try? AsymmetricKey(subjectPublicKeyInfo: $0.publicKey).kind.typeName) ?? "") }
+    key.show("subject_key_id") { .string(Hex.pairs(Certificate.keyID(ofPublicKey: $0.publicKey), separator: ":")) }
   }
 }
 
-extension Issuer {
-  fileprivate var members: JSONObject {
+/// Not a `Record`, because a certificate has no default.
+extension Issuer: RecordValue {
+  static func decoded(_ json: JSONValue, _ units: StoredUnits) -> Issuer? { Issuer(members: json) }
+
+  var shown: JSONValue {
     var members: JSONObject = [
       "id": .string(id), "name": .string(name), "certificate": .string(Base64.encode(certificate.der)),
       "key_id": .string(keyID), "usage": .int(usage.rawValue), "leaf_not_after": .string(leafNotAfter.rawValue),
       "revocation_algorithm": .string(revocationAlgorithm?.name ?? ""), "manual_chain": .strings(manualChain),
     ]
-    if let addresses { members["urls"] = .object(addresses.members) }
+    if let addresses { members["urls"] = .object(addresses.storedFields) }
     if let revoked { members["revoked"] = .string(revoked.rfc3339) }
-    return members
+    return .object(members)
   }
 
-  fileprivate init?(members: JSONValue) {
+  private init?(members: JSONValue) {
     guard let id = members["id"]?.stringValue, let text = members["certificate"]?.stringValue,
       let der = try? Base64.decode(text), let certificate = try? Certificate(der: der)
     else { return nil }
@@ -72,27 +56,10 @@ extension Issuer {
     leafNotAfter = LeafNotAfterBehavior(rawValue: members["leaf_not_after"]?.stringValue ?? "") ?? .err
     revocationAlgorithm = SignatureAlgorithm(name: members["revocation_algorithm"]?.stringValue ?? "")
     manualChain = members["manual_chain"]?.arrayValue?.compactMap(\.stringValue) ?? []
-    addresses = members["urls"].map { AuthorityAddresses(members: $0) }
+    if let urls = members["urls"]?.objectValue {
+      guard let own = try? AuthorityAddresses(storedFields: urls) else { return nil }
+      addresses = own
+    }
     revoked = members["revoked"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
-  }
-}
-
-extension AuthorityAddresses {
-  /// The fields of `config/urls`, which are also those of the stored record.
-  var members: JSONObject {
-    [
-      "crl_distribution_points": .strings(crlDistributionPoints),
-      "delta_crl_distribution_points": .strings(deltaCRLDistributionPoints), "enable_templating": .bool(areTemplates),
-      "issuing_certificates": .strings(issuingCertificates), "ocsp_servers": .strings(ocspServers),
-    ]
-  }
-
-  init(members: JSONValue) {
-    func list(_ name: String) -> [String] { members[name]?.arrayValue?.compactMap(\.stringValue) ?? [] }
-    issuingCertificates = list("issuing_certificates")
-    crlDistributionPoints = list("crl_distribution_points")
-    deltaCRLDistributionPoints = list("delta_crl_distribution_points")
-    ocspServers = list("ocsp_servers")
-    areTemplates = members["enable_templating"]?.boolValue ?? false
   }
 }

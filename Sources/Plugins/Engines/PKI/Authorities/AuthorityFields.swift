@@ -16,14 +16,6 @@ enum AuthorityFields {
   static let managedName = Field.string("managed_key_name", "Not supported.")
   static let managedID = Field.string("managed_key_id", "Not supported.")
 
-  static let organizationalUnit = Field.commaStrings("ou", "The subject's organizational unit (OU).")
-  static let organization = Field.commaStrings("organization", "The subject's organization (O).")
-  static let country = Field.commaStrings("country", "The subject's country (C).")
-  static let locality = Field.commaStrings("locality", "The subject's locality (L).")
-  static let province = Field.commaStrings("province", "The subject's state or province (ST).")
-  static let streetAddress = Field.commaStrings("street_address", "The subject's street address.")
-  static let postalCode = Field.commaStrings("postal_code", "The subject's postal code.")
-
   static let notBefore = Field.duration("not_before_duration", "How long before now the certificate begins.")
   static let pathLength = Field.int(
     "max_path_length", "How many authorities may follow this one. By default one less than the issuer, or any number.")
@@ -47,10 +39,8 @@ enum AuthorityFields {
     [
       IssueFields.commonName, IssueFields.names, IssueFields.serialNumber,
     ].map(\.description)
-    + [
-      IssueFields.ipAddresses, IssueFields.uris, IssueFields.otherNames, organizationalUnit, organization, country,
-      locality, province, streetAddress, postalCode,
-    ].map(\.description) + [IssueFields.excludesCommonName.description]
+    + [IssueFields.ipAddresses, IssueFields.uris, IssueFields.otherNames].map(\.description) + Subject.fields
+    + [IssueFields.excludesCommonName.description]
   static let output = [IssueFields.format.description, IssueFields.keyFormat.description]
   static let certificate =
     [

@@ -14,17 +14,11 @@ struct AuthorityRequest: Sendable {
   var notBefore = TimeSpan.seconds(30)
 
   /// - Parameter commonName: counts if the request has none.
-  init(_ call: Call, commonName: String = "") throws(EngineError) {
+  init(_ call: Call, commonName: String = "") throws {
     subject.commonName = try call[IssueFields.commonName] ?? ""
     if subject.commonName.isEmpty { subject.commonName = commonName }
     subject.serialNumber = try call[IssueFields.serialNumber] ?? ""
-    subject.country = try call[AuthorityFields.country] ?? []
-    subject.province = try call[AuthorityFields.province] ?? []
-    subject.locality = try call[AuthorityFields.locality] ?? []
-    subject.streetAddress = try call[AuthorityFields.streetAddress] ?? []
-    subject.postalCode = try call[AuthorityFields.postalCode] ?? []
-    subject.organization = try call[AuthorityFields.organization] ?? []
-    subject.organizationalUnit = try call[AuthorityFields.organizationalUnit] ?? []
+    try subject.update(from: call)
 
     try names.addNames(of: call)
     if !(try call[IssueFields.excludesCommonName] ?? false) { try names.add(commonName: subject.commonName) }

@@ -61,18 +61,3 @@ enum LeafNotAfterBehavior: String, Sendable {
   /// The request fails, also for intermediates.
   case alwaysEnforceErr = "always_enforce_err"
 }
-
-/// The URLs in certificates: of their issuer, of revocation lists and of OCSP responders.
-struct AuthorityAddresses: Sendable, Equatable {
-  var issuingCertificates: [String] = []
-  var crlDistributionPoints: [String] = []
-  var deltaCRLDistributionPoints: [String] = []
-  var ocspServers: [String] = []
-  /// Whether the URLs contain placeholders such as `{{issuer_id}}`.
-  var areTemplates = false
-
-  var isEmpty: Bool {
-    issuingCertificates.isEmpty && crlDistributionPoints.isEmpty && deltaCRLDistributionPoints.isEmpty
-      && ocspServers.isEmpty
-  }
-}

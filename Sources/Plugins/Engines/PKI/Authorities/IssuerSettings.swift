@@ -3,28 +3,16 @@ internal import EngineAPI
 internal import Primitives
 internal import X509
 
-extension AuthorityAddresses {
-  /// Changes the fields that the request contains.
-  mutating func apply(_ call: Call, templating: Field<Bool>) throws(EngineError) {
-    issuingCertificates = try call[AddressFields.issuers] ?? issuingCertificates
-    crlDistributionPoints = try call[AddressFields.revocationLists] ?? crlDistributionPoints
-    deltaCRLDistributionPoints = try call[AddressFields.deltas] ?? deltaCRLDistributionPoints
-    ocspServers = try call[AddressFields.responders] ?? ocspServers
-    areTemplates = try call[templating] ?? areTemplates
-    try check()
-  }
-}
-
 extension Issuer {
   /// Changes the settings that the request contains.
-  mutating func apply(_ call: Call, _ authorities: Authorities) throws(EngineError) {
+  mutating func apply(_ call: Call, _ authorities: Authorities) throws {
     if let name = try call[AuthorityFields.issuerName] {
       try authorities.checkNew(issuerName: name, for: id)
       self.name = name
     }
     if let text = try call[IssuerFields.leafNotAfter], !text.isEmpty {
       guard let behavior = LeafNotAfterBehavior(rawValue: text) else {
-        throw .invalid(
+        throw EngineError.invalid(
           "Unknown value for field `leaf_not_after_behavior`. Possible values are `err`, `truncate`, and `permit`.")
       }
       leafNotAfter = behavior
@@ -33,7 +21,7 @@ extension Issuer {
     if let text = try call[IssuerFields.revocationAlgorithm] { try apply(revocationAlgorithm: text) }
     if let references = try call[IssuerFields.manualChain] { try apply(chain: references, authorities) }
     var own = addresses ?? AuthorityAddresses()
-    try own.apply(call, templating: IssuerFields.templating)
+    try AuthorityAddresses.issuerSchema.update(&own, from: call, isNew: false)
     addresses = own.isEmpty ? nil : own
   }
 

@@ -2,7 +2,6 @@ internal import Cryptography
 internal import EngineAPI
 internal import JSONText
 internal import Primitives
-internal import X509
 
 private enum Fields {
   static let key = Field.string("key_ref", "The key: an ID, a name, or default.")
@@ -37,7 +36,7 @@ extension PKIMount {
         summary: "Read, rename and delete a key", help: "Private keys are never returned. A key in use stays.",
         otherPaths: { engine, call in try engine.paths(ofKey: call.capture("key_ref")) },
         [
-          .read: { engine, call in .data(try engine.authorities().key(call.capture("key_ref")).members) },
+          .read: { engine, call in .data(try engine.authorities().key(call.capture("key_ref")).responseFields) },
           .update: { engine, call in
             let name = try call[AuthorityFields.keyName] ?? ""
             return .data(
@@ -46,7 +45,7 @@ extension PKIMount {
                 guard let index = authorities.keys.firstIndex(where: { $0.id == id }) else { return JSONObject() }
                 if authorities.keys[index].name != name { try authorities.checkNew(keyName: name) }
                 authorities.keys[index].name = name
-                return authorities.keys[index].members
+                return authorities.keys[index].responseFields
               })
           },
           .delete: { engine, call in
@@ -106,15 +105,5 @@ extension PKIMount {
       transaction.delete(Self.privateKeyKey(key.id))
     }
     cachedKeys.withLock { $0 = [:] }
-  }
-}
-
-extension AuthorityKey {
-  fileprivate var members: JSONObject {
-    [
-      "key_id": .string(id), "key_name": .string(name),
-      "key_type": .string((try? AsymmetricKey(subjectPublicKeyInfo: publicKey).kind.typeName) ?? ""),
-      "subject_key_id": .string(Hex.pairs(Certificate.keyID(ofPublicKey: publicKey), separator: ":")),
-    ]
   }
 }

@@ -45,3 +45,16 @@ struct Subject: Sendable, Equatable {
   /// Whether the name has no attributes. Then the alternative names must be critical (RFC 5280, section 4.2.1.6).
   var isEmpty: Bool { der.count == 2 }
 }
+
+extension Subject: Record {
+  /// The parts that roles and the requests for authorities have in common.
+  static let schema: RecordSchema<Subject> = RecordSchema("a subject") { subject in
+    subject.field(\.country, "country", "The subject's country (C).")
+    subject.field(\.province, "province", "The subject's state or province (ST).")
+    subject.field(\.locality, "locality", "The subject's locality (L).")
+    subject.field(\.streetAddress, "street_address", "The subject's street address.")
+    subject.field(\.postalCode, "postal_code", "The subject's postal code.")
+    subject.field(\.organization, "organization", "The subject's organization (O).")
+    subject.field(\.organizationalUnit, "ou", "The subject's organizational unit (OU).")
+  }
+}

@@ -1,51 +1,33 @@
 internal import EngineAPI
-internal import JSONText
 internal import Primitives
 internal import StorageAPI
 internal import X509
 
 /// When a certificate was revoked, and whose revocation list names it.
-struct Revocation: Sendable, Equatable {
-  var time: Timestamp
+struct Revocation: Record, Equatable {
+  var time: Timestamp = Timestamp(seconds: 0)
   /// The ID of the issuer; empty if it was not in the mount.
-  var issuerID: String
+  var issuerID: String = ""
   /// The `AuthorityFolder` of the issuer.
-  var folder: String
+  var folder: String = ""
   /// When the certificate ends. The certificate itself may not be stored any more.
-  var certificateEnds: Timestamp
+  var certificateEnds: Timestamp = Timestamp(seconds: 0)
 
-  fileprivate var record: [UInt8] {
-    JSONText(
-      [
-        "time": .string(time.rfc3339), "issuer": .string(issuerID), "folder": .string(folder),
-        "not_after": .string(certificateEnds.rfc3339),
-      ] as JSONObject
-    ).bytes
+  static let schema: RecordSchema<Revocation> = RecordSchema("a revoked certificate", times: .rfc3339) { revocation in
+    revocation.state(\.time, "time").essential()
+    revocation.state(\.issuerID, "issuer")
+    revocation.state(\.folder, "folder")
+    revocation.state(\.certificateEnds, "not_after").essential()
   }
+}
 
+extension Revocation {
   /// - Parameter issuer: nil if it is not in the mount any more.
   fileprivate init(of certificate: Certificate, issuer: Issuer?, at time: Timestamp) {
     self.init(
       time: time, issuerID: issuer?.id ?? "",
       folder: issuer.map { AuthorityFolder.of($0.certificate) } ?? AuthorityFolder.ofMissingIssuer(certificate),
       certificateEnds: certificate.notAfter)
-  }
-
-  fileprivate init(time: Timestamp, issuerID: String, folder: String, certificateEnds: Timestamp) {
-    self.time = time
-    self.issuerID = issuerID
-    self.folder = folder
-    self.certificateEnds = certificateEnds
-  }
-
-  init(record: [UInt8]) throws(StoreError) {
-    guard let record = try? JSONParser.parse(record), let text = record["time"]?.stringValue,
-      let time = Timestamp(rfc3339: text),
-      let end = record["not_after"]?.stringValue.flatMap({ Timestamp(rfc3339: $0) })
-    else { throw .damaged("the record of a revoked certificate cannot be read: restore a snapshot") }
-    self.init(
-      time: time, issuerID: record["issuer"]?.stringValue ?? "", folder: record["folder"]?.stringValue ?? "",
-      certificateEnds: end)
   }
 }
 
@@ -55,7 +37,7 @@ extension PKIMount {
 
   /// Nil if the certificate is not revoked.
   func revocation(of serial: SerialNumber) throws -> Revocation? {
-    try storage.get(Self.revokedKey(serial)).map { try Revocation(record: $0.bytes) }
+    try storage.get(Self.revokedKey(serial)).map { try Revocation(encoded: $0.bytes) }
   }
 
   /// Revokes a certificate of this mount, with one commit. Returns the first revocation if it already is revoked.
@@ -68,7 +50,7 @@ extension PKIMount {
     let serial = certificate.serialNumber
     let revocation = Revocation(of: certificate, issuer: issuer, at: now)
     let stored = try storage.transaction { transaction in
-      if let earlier = try transaction.get(Self.revokedKey(serial)) { return try Revocation(record: earlier) }
+      if let earlier = try transaction.get(Self.revokedKey(serial)) { return try Revocation(encoded: earlier) }
       for (key, value) in Self.records(of: revocation, certificate) { transaction.put(key, value) }
       if storesCertificate { transaction.put(Self.certificateKey(serial), certificate.der) }
       return revocation
@@ -90,7 +72,7 @@ extension PKIMount {
     let serial = certificate.serialNumber
     let entry = RevokedEntry(serial: serial, revoked: revocation.time, notAfter: certificate.notAfter)
     return [
-      (revokedKey(serial), revocation.record),
+      (revokedKey(serial), revocation.encoded),
       (revocation.folder + RevocationIndex.newFolder + serial.hyphenHex, entry.encoded),
     ]
   }

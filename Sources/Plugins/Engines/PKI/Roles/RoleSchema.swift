@@ -39,15 +39,7 @@ extension Role: Record {
     role.field(
       \.serialNumberSource, "serial_number_source",
       "Where the subject's serial number comes from: json, or json-csr to look in the certificate request, too.")
-
-    // Subject.
-    role.field(\.subject.country, "country", "The subject's country (C).")
-    role.field(\.subject.province, "province", "The subject's state or province (ST).")
-    role.field(\.subject.locality, "locality", "The subject's locality (L).")
-    role.field(\.subject.streetAddress, "street_address", "The subject's street address.")
-    role.field(\.subject.postalCode, "postal_code", "The subject's postal code.")
-    role.field(\.subject.organization, "organization", "The subject's organization (O).")
-    role.field(\.subject.organizationalUnit, "ou", "The subject's organizational unit (OU).")
+    role.include(\.subject)
 
     // Keys.
     role.field(\.keyType, "key_type", "The type of keys: rsa (the default), ec, ed25519, or any to sign requests only.")

@@ -1,4 +1,5 @@
 internal import Cryptography
+internal import EngineAPI
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
@@ -27,10 +28,10 @@ extension Authorities {
     defaultIssuer = defaults?["default"]?.stringValue ?? ""
     defaultFollowsLatest = defaults?["default_follows_latest_issuer"] == true
     defaultKey = try folder.json("config/keys")?["default"]?.stringValue ?? ""
-    if let urls = try folder.json("urls") { addresses = AuthorityAddresses(members: .object(urls)) }
-    let cluster = try folder.json("config/cluster")
-    clusterPath = cluster?["path"]?.stringValue ?? ""
-    clusterAIAPath = cluster?["aia_path"]?.stringValue ?? ""
+    if let urls = try folder.json("urls") { addresses = try AuthorityAddresses(storedFields: urls) }
+    let paths: JSONObject? = try folder.json("config/cluster")
+    cluster.path = paths?["path"]?.stringValue ?? ""
+    cluster.aiaPath = paths?["aia_path"]?.stringValue ?? ""
   }
 }
 
@@ -48,7 +49,7 @@ extension Issuer {
     if behaviours.indices.contains(behaviour) { leafNotAfter = behaviours[behaviour] }
     revocationAlgorithm = Self.algorithm(record["revocation_signature_algorithm"]?.int64Value ?? 0)
     manualChain = record["manual_chain"]?.strings ?? []
-    if let urls = record["aia_uris"], !urls.isNull { addresses = AuthorityAddresses(members: urls) }
+    if let urls = record["aia_uris"]?.objectValue { addresses = try AuthorityAddresses(storedFields: urls) }
     if record["revoked"] == true {
       revoked =
         record["revocation_time_utc"]?.vaultTime

@@ -14,7 +14,7 @@ extension PKI {
     }
     authorities.changed = Timestamp(seconds: 0)
     if authorities.issuers.isEmpty && authorities.keys.isEmpty && authorities.addresses.isEmpty { return }
-    try converted.put(PKIMount.authoritiesKey, authorities.record)
+    try converted.put(PKIMount.authoritiesKey, authorities.encoded)
     converted.count("issuers", authorities.issuers.count)
 
     try folder.folder("certs/").forEach { name, der in

@@ -1,22 +1,8 @@
 internal import EngineAPI
-internal import JSONText
 internal import Primitives
-internal import StorageAPI
-
-private enum Fields {
-  static let enabled = Field.bool("enabled", "Whether to tidy regularly.")
-  static let interval = Field<TimeSpan>.duration("interval_duration", "The time between two runs, 12h by default.")
-  static let least = Field<TimeSpan>.duration(
-    "min_startup_backoff_duration", "The shortest delay after the server's start.")
-  static let most = Field<TimeSpan>.duration(
-    "max_startup_backoff_duration", "The longest delay after the server's start.")
-  static let counts = Field.bool(
-    "maintain_stored_certificate_counts", "Whether tidy-status has the number of certificates.")
-  static let metrics = Field.bool("publish_stored_certificate_count_metrics", "Accepted, and does nothing.")
-}
 
 /// When to tidy without a request, and what (`config/auto-tidy`).
-struct AutomaticTidy: Sendable {
+struct AutomaticTidy: Record {
   var isEnabled = false
   var interval = TimeSpan.hours(12)
   var shortestDelay = TimeSpan.minutes(5)
@@ -25,50 +11,22 @@ struct AutomaticTidy: Sendable {
   private var publishesCounts = false
   var options = TidyOptions()
 
-  static let fields =
-    [
-      Fields.enabled.description, Fields.interval.description, Fields.least.description, Fields.most.description,
-      Fields.counts.description, Fields.metrics.description,
-    ] + TidyOptions.fields
-
-  init() {}
-
-  /// Also the stored record.
-  var members: JSONObject {
-    var members = options.members
-    members["enabled"] = .bool(isEnabled)
-    members["interval_duration"] = .int(interval.seconds)
-    members["min_startup_backoff_duration"] = .int(shortestDelay.seconds)
-    members["max_startup_backoff_duration"] = .int(longestDelay.seconds)
-    members["maintain_stored_certificate_counts"] = .bool(countsCertificates)
-    members["publish_stored_certificate_count_metrics"] = .bool(publishesCounts)
-    return members
-  }
-
-  fileprivate init(record: [UInt8]) throws(StoreError) {
-    guard let record = try? JSONParser.parse(record) else {
-      throw .damaged("the settings for tidying cannot be read: restore a snapshot")
-    }
-    func span(_ name: String, _ usual: TimeSpan) -> TimeSpan { record[name]?.int64Value.map { .seconds($0) } ?? usual }
-    options = TidyOptions(record: record)
-    isEnabled = record["enabled"]?.boolValue ?? false
-    interval = span("interval_duration", interval)
-    shortestDelay = span("min_startup_backoff_duration", shortestDelay)
-    longestDelay = span("max_startup_backoff_duration", longestDelay)
-    countsCertificates = record["maintain_stored_certificate_counts"]?.boolValue ?? false
-    publishesCounts = record["publish_stored_certificate_count_metrics"]?.boolValue ?? false
-  }
-
-  mutating func change(_ call: Call) throws(EngineError) {
-    isEnabled = try call[Fields.enabled] ?? isEnabled
-    interval = try call[Fields.interval] ?? interval
-    shortestDelay = try call[Fields.least] ?? shortestDelay
-    longestDelay = try call[Fields.most] ?? longestDelay
-    countsCertificates = try call[Fields.counts] ?? countsCertificates
-    publishesCounts = try call[Fields.metrics] ?? publishesCounts
-    try options.change(
-      call, bufferError: { name, seconds in "given \(name) must be at least one second; got: \(seconds)" },
+  static let schema: RecordSchema<AutomaticTidy> = RecordSchema("automatic tidying", durations: .seconds) { tidy in
+    tidy.field(\.isEnabled, "enabled", "Whether to tidy regularly.")
+    tidy.field(\.interval, "interval_duration", "The time between two runs, 12h by default.")
+    tidy.field(\.shortestDelay, "min_startup_backoff_duration", "The shortest delay after the server's start.")
+    tidy.field(\.longestDelay, "max_startup_backoff_duration", "The longest delay after the server's start.")
+    tidy.field(
+      \.countsCertificates, "maintain_stored_certificate_counts", "Whether tidy-status has the number of certificates.")
+    tidy.field(\.publishesCounts, "publish_stored_certificate_count_metrics", "Accepted, and does nothing.")
+    let options: RecordSchema<TidyOptions> = TidyOptions.schema(
+      bufferError: { name, seconds in "given \(name) must be at least one second; got: \(seconds)" },
       pauseError: "unable to parse given pause_duration")
+    tidy.include(\.options, options)
+    tidy.rule { settings, _ in try settings.check() }
+  }
+
+  private func check() throws(EngineError) {
     guard longestDelay >= shortestDelay else {
       throw .invalid(
         "max_startup_backoff_duration \(longestDelay.goDescription) must be greater or equal to "
@@ -115,21 +73,9 @@ struct TidyTimer: Sendable {
 }
 
 extension PKIMount {
-  private static let automaticTidyKey = "config/auto-tidy"
+  var storedAutomaticTidy: StoredRecord<AutomaticTidy> { StoredRecord(storage, "config/auto-tidy") }
 
-  func automaticTidy() throws -> AutomaticTidy {
-    try storage.get(Self.automaticTidyKey).map { try AutomaticTidy(record: $0.bytes) } ?? AutomaticTidy()
-  }
-
-  func changeAutomaticTidy(_ body: (inout AutomaticTidy) throws -> Void) throws -> AutomaticTidy {
-    try storage.transaction { transaction in
-      var settings =
-        try transaction.get(Self.automaticTidyKey).map { try AutomaticTidy(record: $0) } ?? AutomaticTidy()
-      try body(&settings)
-      transaction.put(Self.automaticTidyKey, JSONText(settings.members).bytes)
-      return settings
-    }
-  }
+  func automaticTidy() throws -> AutomaticTidy { try storedAutomaticTidy.get() ?? AutomaticTidy() }
 
   /// Starts an automatic run if one is due.
   /// - Returns: when to ask again.

@@ -1,5 +1,4 @@
 internal import EngineAPI
-internal import JSONText
 internal import Primitives
 
 /// What tidying removes, and how long after its end.
@@ -19,71 +18,70 @@ struct TidyOptions: Sendable, Equatable {
     case cmpNonces = "tidy_cmpv2_nonce_store"
   }
 
-  /// After the end of a certificate.
-  static let safetyBuffer = Buffer(name: "safety_buffer", usual: .hours(72))
-  /// After the end of an issuer.
-  static let issuerBuffer = Buffer(name: "issuer_safety_buffer", usual: .hours(8760))
-  /// After the last use of an ACME account.
-  static let accountBuffer = Buffer(name: "acme_account_safety_buffer", usual: .hours(720))
-  static let queueBuffer = Buffer(name: "revocation_queue_safety_buffer", usual: .hours(48))
-  static let buffers = [safetyBuffer, issuerBuffer, accountBuffer, queueBuffer]
-
-  struct Buffer: Sendable {
-    let name: String
-    let usual: TimeSpan
-  }
-
   var operations: Set<Operation> = []
-  private var changedBuffers: StringMap<TimeSpan> = [:]
+  /// After the end of a certificate.
+  var safetyBuffer: TimeSpan = .hours(72)
+  /// After the end of an issuer.
+  var issuerBuffer: TimeSpan = .hours(8760)
+  /// After the last use of an ACME account.
+  var accountBuffer: TimeSpan = .hours(720)
+  var queueBuffer: TimeSpan = .hours(48)
   /// The pause after each batch of certificates, in the notation of the request.
   var pause = "0s"
-
-  init() {}
-
-  subscript(buffer: Buffer) -> TimeSpan {
-    get { changedBuffers[buffer.name] ?? buffer.usual }
-    set { changedBuffers[buffer.name] = newValue }
-  }
 
   var pauseSpan: TimeSpan { TimeSpan(api: pause) ?? .zero }
 
   static let hint =
     "Enable at least one tidy operation to be run ("
     + Operation.allCases.map(\.rawValue).joined(separator: " / ") + ")."
+}
 
-  /// The members of the API's responses, which are also those of the stored record.
-  var members: JSONObject {
-    var members: JSONObject = ["pause_duration": .string(pause)]
-    for operation in Operation.allCases { members[operation.rawValue] = .bool(operations.contains(operation)) }
-    for buffer in Self.buffers { members[buffer.name] = .int(self[buffer].seconds) }
-    return members
-  }
+extension TidyOptions: Record {
+  static let schema: RecordSchema<TidyOptions> = schema(
+    bufferError: { name, _ in "\(name) must be greater than zero" }, pauseError: "Error parsing pause_duration")
 
-  init(record: JSONValue) {
-    operations = Set(Operation.allCases.filter { record[$0.rawValue]?.boolValue == true })
-    for buffer in Self.buffers {
-      if let seconds = record[buffer.name]?.int64Value { self[buffer] = .seconds(seconds) }
+  /// - Parameters:
+  ///   - bufferError: the message for a length of time below one second.
+  ///   - pauseError: the beginning of the message for an invalid pause.
+  static func schema(
+    bufferError: @escaping (_ name: String, _ seconds: Int64) -> String, pauseError: String
+  ) -> RecordSchema<TidyOptions> {
+    RecordSchema("the options for tidying", durations: .seconds) { options in
+      func buffer(_ path: WritableKeyPath<TidyOptions, TimeSpan>, _ name: String, _ help: String) {
+        options.field(path, .signedDuration(name, help)).adjusted { span in
+          guard span >= .seconds(1) else { throw EngineError.invalid(bufferError(name, span.seconds)) }
+          return span
+        }
+      }
+
+      for operation in Operation.allCases { options.field(\.[runs: operation], operation.rawValue, help(operation)) }
+      options.rule(reading: [oldRevocationField.description]) { options, call in
+        if try call[oldRevocationField] == true { options.operations.insert(.revokedCertificates) }
+      }
+      buffer(\.safetyBuffer, "safety_buffer", "How long expired certificates are kept, 72h by default.")
+      buffer(\.issuerBuffer, "issuer_safety_buffer", "How long expired issuers are kept, 8760h by default.")
+      buffer(\.accountBuffer, "acme_account_safety_buffer", "How long unused ACME accounts are kept, 720h by default.")
+      buffer(\.queueBuffer, "revocation_queue_safety_buffer", "Accepted, and does nothing.")
+      options.field(\.pause, pauseField).adjusted { text in
+        if text.isEmpty { return TidyOptions().pause }
+        guard let span = TimeSpan(api: text), span >= .zero else {
+          throw EngineError.invalid("\(pauseError): \(Coercion.durationReason(text))")
+        }
+        return text
+      }
     }
-    pause = record["pause_duration"]?.stringValue ?? pause
   }
 
-  // MARK: Requests
-
-  private static let operationFields = Operation.allCases.map { operation in
-    (operation, Field.bool(operation.rawValue, help(operation)))
+  private subscript(runs operation: Operation) -> Bool {
+    get { operations.contains(operation) }
+    set { if newValue { operations.insert(operation) } else { operations.remove(operation) } }
   }
+
   private static let oldRevocationField = Field.bool(
     "tidy_revocation_list", "The same as tidy_revoked_certs.", deprecated: true
   ).olderName(of: "tidy_revoked_certs")
-  private static let bufferFields = buffers.map { buffer in
-    (buffer, Field.signedDuration(buffer.name, "How long expired objects are kept: \(buffer.usual.goDescription)."))
-  }
   private static let pauseField = Field.durationText(
     "pause_duration", "A pause after each 100 certificates, so that other requests get more of the processor.")
-
-  static let fields =
-    operationFields.map(\.1.description) + bufferFields.map(\.1.description)
-    + [oldRevocationField.description, pauseField.description]
 
   private static func help(_ operation: Operation) -> String {
     switch operation {
@@ -92,31 +90,6 @@ struct TidyOptions: Sendable, Equatable {
     case .expiredIssuers: "Remove expired issuers, except the default one. Their keys stay."
     case .acme: "Remove old orders and accounts of ACME."
     default: "Accepted, and does nothing."
-    }
-  }
-
-  /// Applies the fields of a request.
-  /// - Parameters:
-  ///   - bufferError: the message for a length of time below one second.
-  ///   - pauseError: the beginning of the message for an invalid pause.
-  mutating func change(
-    _ call: Call, bufferError: (_ name: String, _ seconds: Int64) -> String, pauseError: String
-  ) throws(EngineError) {
-    for (operation, field) in Self.operationFields {
-      guard let isOn = try call[field] else { continue }
-      if isOn { operations.insert(operation) } else { operations.remove(operation) }
-    }
-    if try call[Self.oldRevocationField] == true { operations.insert(.revokedCertificates) }
-    for (buffer, field) in Self.bufferFields {
-      guard let span = try call[field] else { continue }
-      guard span >= .seconds(1) else { throw .invalid(bufferError(buffer.name, span.seconds)) }
-      self[buffer] = span
-    }
-    if let text = try call[Self.pauseField].map({ $0.isEmpty ? TidyOptions().pause : $0 }) {
-      guard let span = TimeSpan(api: text), span >= .zero else {
-        throw .invalid("\(pauseError): \(Coercion.durationReason(text))")
-      }
-      pause = text
     }
   }
 }

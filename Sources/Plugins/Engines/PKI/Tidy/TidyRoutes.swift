@@ -13,19 +13,20 @@ extension PKIMount {
     Route(
       "config/auto-tidy", fields: AutomaticTidy.fields, summary: "The schedule for tidying",
       [
-        .read: { engine, _ in .data(try engine.automaticTidy().members) },
+        .read: { engine, _ in .data(try engine.automaticTidy().responseFields) },
         .update: { engine, call in
-          let settings = try engine.changeAutomaticTidy { try $0.change(call) }
+          let fields: JSONObject = try engine.storedAutomaticTidy.change { settings, _ in
+            try settings.update(from: call)
+            return settings.responseFields
+          }
           engine.context.requestWork(call.now)
-          return .data(settings.members)
+          return .data(fields)
         },
       ]),
   ]
 
   private func tidy(_ call: Call) throws -> Reply {
-    var options = TidyOptions()
-    try options.change(
-      call, bufferError: { name, _ in "\(name) must be greater than zero" }, pauseError: "Error parsing pause_duration")
+    let options: TidyOptions = try TidyOptions(from: call)
     if options.operations.isEmpty {
       return .warning("Manual tidy requested but no tidy operations were set. \(TidyOptions.hint)", status: 202)
     }

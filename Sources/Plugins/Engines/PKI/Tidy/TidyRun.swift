@@ -30,7 +30,7 @@ extension PKIMount {
 
   private func runTidy(_ options: TidyOptions) throws {
     let now = context.clock.now()
-    let expired = now - options[TidyOptions.safetyBuffer]
+    let expired = now - options.safetyBuffer
     if options.operations.contains(.certificates) {
       try tidyPages(options, Self.certificatesFolder, .certificates) { bytes in
         // What cannot be read is kept for people to look at.
@@ -39,15 +39,15 @@ extension PKIMount {
     }
     if options.operations.contains(.revokedCertificates) {
       try tidyPages(options, Self.revokedFolder, .revokedCertificates) { bytes in
-        (try? Revocation(record: bytes)).map { $0.certificateEnds < expired } ?? false
+        (try? Revocation(encoded: bytes)).map { $0.certificateEnds < expired } ?? false
       }
       try tidyLists(expired)
     }
     if options.operations.contains(.acme) {
       try tidyACME(
-        expired: expired, unused: now - options[TidyOptions.accountBuffer], now: now, mustStop: { tidyMustStop })
+        expired: expired, unused: now - options.accountBuffer, now: now, mustStop: { tidyMustStop })
     }
-    if options.operations.contains(.expiredIssuers) { try tidyIssuers(now - options[TidyOptions.issuerBuffer]) }
+    if options.operations.contains(.expiredIssuers) { try tidyIssuers(now - options.issuerBuffer) }
   }
 
   /// Removes records of a folder, some at a time, so that others get their turn.

@@ -1,3 +1,4 @@
+internal import EngineAPI
 internal import JSONText
 internal import Primitives
 
@@ -64,14 +65,12 @@ struct TidyStatus: Sendable {
   }
 
   var members: JSONObject {
-    func time(_ time: Timestamp?) -> JSONValue { time.map { .string($0.rfc3339) } ?? .null }
-    func text(_ text: String?) -> JSONValue { text.map { .string($0) } ?? .null }
     var members: JSONObject = [
-      "state": .string(state.rawValue), "error": text(error), "message": text(message), "time_started": time(started),
-      "time_finished": time(finished),
+      "state": .string(state.rawValue), "error": error.shown, "message": message.shown, "time_started": started.shown,
+      "time_finished": finished.shown,
     ]
-    for member in TidyOptions().members.members { members[member.name] = JSONValue.null }
-    for member in options?.members.members ?? [] { members[member.name] = member.value }
+    for member in TidyOptions().responseFields.members { members[member.name] = JSONValue.null }
+    for member in options?.responseFields.members ?? [] { members[member.name] = member.value }
     for count in Count.allCases {
       members[count.rawValue] = options == nil ? JSONValue.null : .int(counts[count] ?? 0)
     }

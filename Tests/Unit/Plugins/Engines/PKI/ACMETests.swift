@@ -49,7 +49,7 @@ private final class ACMEMount {
           random: context.random, settings: { mountSettings }, log: { _, _ in }), network: network)
     }
     try pki.addIssuer("shop")
-    try pki.method.changeAuthorities { authorities, _ in authorities.clusterPath = String(Self.base.dropLast()) }
+    try pki.method.changeAuthorities { authorities, _ in authorities.cluster.path = String(Self.base.dropLast()) }
     var fields = settings
     fields["enabled"] = true
     #expect(try pki.write("config/acme", fields).status == 200)

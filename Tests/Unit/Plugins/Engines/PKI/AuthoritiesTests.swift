@@ -33,8 +33,8 @@ private func selfSigned(_ name: String, _ key: AsymmetricKey) throws -> Certific
   authorities.defaultIssuer = "i1"
   authorities.defaultFollowsLatest = true
 
-  let read = try Authorities(record: authorities.record)
-  #expect(read.record == authorities.record)
+  let read = try Authorities(encoded: authorities.encoded)
+  #expect(read.encoded == authorities.encoded)
   let found = try read.issuer("default")
   #expect(found.certificate.subject.commonName == "Shop")
   #expect(found.usage == [.crlSigning] && found.leafNotAfter == .truncate && found.manualChain == ["i1", "i2"])

@@ -24,7 +24,7 @@ extension PKIMount {
   func acmeDirectory(_ call: Call) throws -> ACMEDirectory {
     let settings = try acmeSettings()
     let authorities = try authorities()
-    guard settings.isEnabled, !authorities.clusterPath.isEmpty else { throw EngineError.notFound }
+    guard settings.isEnabled, !authorities.cluster.path.isEmpty else { throw EngineError.notFound }
     let roleName = call.capture("role")
     let issuer = call.capture("issuer_ref")
     var path = "acme/"
@@ -45,7 +45,7 @@ extension PKIMount {
     }
     guard isAllowed else { throw ACMEProblem(.malformed, "the settings do not allow ACME for this issuer") }
     return ACMEDirectory(
-      path: path, url: authorities.clusterPath + "/" + path, role: role, issuer: issuer.isEmpty ? nil : issuer)
+      path: path, url: authorities.cluster.path + "/" + path, role: role, issuer: issuer.isEmpty ? nil : issuer)
   }
 
   private func acmeRole(_ name: String, _ settings: ACMESettings) throws -> Role {

@@ -1,7 +1,6 @@
 internal import EngineAPI
 internal import JSONText
 internal import Primitives
-internal import StorageAPI
 
 /// How revocation lists and OCSP responses are made (`config/crl`).
 struct ListSettings: Sendable, Equatable {
@@ -38,50 +37,86 @@ struct ListSettings: Sendable, Equatable {
   var maxEntries: Int64 = 100_000
   var isOCSPDisabled = false
   var ocspExpiry = Span.hours(12)
+}
 
-  /// Also the stored record.
-  var members: JSONObject {
-    [
-      "auto_rebuild": .bool(isRebuiltBeforeExpiry), "auto_rebuild_grace_period": .string(gracePeriod.text),
-      "cross_cluster_revocation": false, "delta_rebuild_interval": .string(deltaInterval.text),
-      "disable": .bool(isDisabled), "enable_delta": .bool(hasDeltas), "expiry": .string(expiry.text),
-      "max_crl_entries": .int(maxEntries), "ocsp_disable": .bool(isOCSPDisabled),
-      "ocsp_expiry": .string(ocspExpiry.text), "unified_crl": false, "unified_crl_on_existing_paths": false,
-    ]
+extension ListSettings.Span: RequestValue {
+  static func decoded(_ json: JSONValue, _ units: StoredUnits) -> Self? { json.stringValue.flatMap { Self($0) } }
+  var shown: JSONValue { .string(text) }
+  static func field(_ name: String, _ help: String) -> Field<String> { .durationText(name, help) }
+
+  static func parsed(_ text: String, of name: String) throws -> Self {
+    if let span = Self(text) { return span }
+    throw EngineError.invalid("given \(name) could not be decoded: \(Coercion.durationReason(text))")
+  }
+}
+
+extension ListSettings: Record {
+  static let schema: RecordSchema<ListSettings> = RecordSchema("the settings of revocation lists") { lists in
+    func unsupported(_ name: String, _ reason: String = "is not supported") {
+      let field: Field<Bool> = .bool(name, "Not supported.")
+      lists.rule(reading: [field.description]) { _, call in
+        if try call[field] == true { throw EngineError.invalid("\(name) \(reason)") }
+      }
+      lists.show(name) { _ in false }
+    }
+
+    lists.field(\.expiry, "expiry", "How long a revocation list is valid, 72h by default.")
+      .adjusted { $0.text.isEmpty ? ListSettings().expiry : $0 }
+    lists.field(\.isDisabled, "disable", "Publish empty lists.")
+    lists.field(
+      \.isRebuiltBeforeExpiry, "auto_rebuild",
+      "Make a new list only before the old one expires, and not after each revocation.")
+    lists.field(
+      \.gracePeriod, "auto_rebuild_grace_period", "How long before its end a list is replaced, 12h by default.")
+    lists.field(\.hasDeltas, "enable_delta", "Publish lists of the changes between two complete lists.")
+    lists.field(\.deltaInterval, "delta_rebuild_interval", "How often a list of changes is replaced, 15m by default.")
+    lists.field(
+      \.maxEntries, "max_crl_entries", "A list with more entries causes a warning in the log. -1 for no warning."
+    ).ignoredIfEmpty()
+    lists.field(\.isOCSPDisabled, "ocsp_disable", "Answer no OCSP requests.")
+    lists.field(
+      \.ocspExpiry, "ocsp_expiry",
+      "How long clients may use an OCSP response, 12h by default. 0 if they must always ask again.")
+    lists.rule { settings, _ in try settings.check() }
+    unsupported("cross_cluster_revocation")
+    unsupported("unified_crl")
+    unsupported("unified_crl_on_existing_paths", "cannot be enabled if unified_crl is disabled")
   }
 
-  init() {}
-
-  fileprivate init(record: [UInt8]) throws(StoreError) {
-    guard let record = try? JSONParser.parse(record) else {
-      throw .damaged("the settings of the revocation lists cannot be read: restore a snapshot")
+  private func check() throws(EngineError) {
+    guard expiry.value > .zero else { throw .invalid("expiry must be greater than 0 got: \(expiry.text)") }
+    guard ocspExpiry.value >= .zero else {
+      throw .invalid("ocsp_expiry must be greater than or equal to 0 got: \(ocspExpiry.value.goDescription)")
     }
-    func span(_ name: String, _ usual: Span) -> Span { record[name]?.stringValue.flatMap { Span($0) } ?? usual }
-    expiry = span("expiry", expiry)
-    gracePeriod = span("auto_rebuild_grace_period", gracePeriod)
-    deltaInterval = span("delta_rebuild_interval", deltaInterval)
-    ocspExpiry = span("ocsp_expiry", ocspExpiry)
-    isDisabled = record["disable"]?.boolValue ?? false
-    isRebuiltBeforeExpiry = record["auto_rebuild"]?.boolValue ?? false
-    hasDeltas = record["enable_delta"]?.boolValue ?? false
-    isOCSPDisabled = record["ocsp_disable"]?.boolValue ?? false
-    maxEntries = record["max_crl_entries"]?.int64Value ?? maxEntries
+    if isRebuiltBeforeExpiry, gracePeriod.value >= expiry.value {
+      throw .invalid(
+        "CRL auto-rebuilding grace period (\(gracePeriod.text)) must be strictly shorter than CRL expiry "
+          + "(\(expiry.text)) value when auto-rebuilding of CRLs is enabled")
+    }
+    guard hasDeltas else { return }
+    guard isRebuiltBeforeExpiry else {
+      throw .invalid(
+        "Delta CRLs cannot be enabled when auto rebuilding is disabled as the complete CRL is always regenerated!")
+    }
+    guard deltaInterval.value < expiry.value else {
+      throw .invalid(
+        "CRL delta rebuild window (\(deltaInterval.text)) must be strictly shorter than CRL expiry (\(expiry.text)) "
+          + "value when delta CRLs are enabled")
+    }
   }
 }
 
 extension PKIMount {
-  private static let listSettingsKey = "config/crl"
+  static let listSettingsRoutes: [Route<PKIMount>] = [
+    Route(
+      "config/crl", summary: "Settings of revocation lists and OCSP",
+      [.read: { engine, _ in .data(try engine.listSettings().responseFields) }]
+    ).storing(one: \.storedListSettings, [.update]) { _, settings, _ in .data(settings.responseFields) }
+  ]
 
-  func listSettings() throws -> ListSettings {
-    try cachedListSettings.record(Self.listSettingsKey, in: storage) { try ListSettings(record: $0) } ?? ListSettings()
+  private var storedListSettings: StoredRecord<ListSettings> {
+    StoredRecord(storage, "config/crl", cache: cachedListSettings)
   }
 
-  func changeListSettings(_ body: (inout ListSettings) throws -> Void) throws -> ListSettings {
-    try storage.transaction { transaction in
-      var settings = try transaction.get(Self.listSettingsKey).map { try ListSettings(record: $0) } ?? ListSettings()
-      try body(&settings)
-      transaction.put(Self.listSettingsKey, JSONText(settings.members).bytes)
-      return settings
-    }
-  }
+  func listSettings() throws -> ListSettings { try storedListSettings.get() ?? ListSettings() }
 }

@@ -25,11 +25,12 @@ package final class AccountCreations: Sendable {
 
   /// Creates an account and its lease.
   /// - Parameters:
-  ///   - account: what `delete` needs. It becomes the data of the lease.
+  ///   - account: what `delete` needs.
+  ///   - leaseData: the data of the lease, if it differs from `account`.
   ///   - create: creates the account and returns the response with a lease.
   /// - Throws: an `EngineError` with the message of `create`.
   package func create(
-    _ account: JSONObject, now: Timestamp, delete: Deletion, _ create: () throws -> Reply
+    _ account: JSONObject, leaseData: JSONObject? = nil, now: Timestamp, delete: Deletion, _ create: () throws -> Reply
   ) throws -> Reply {
     let id = context.random.uuid()
     let key = Self.folder + id
@@ -46,13 +47,13 @@ package final class AccountCreations: Sendable {
       }
     } catch {
       abandon(id, account, after: error, delete)
-      throw (error as? AccountError)?.response ?? error
+      throw (error as? any AccountFailure)?.response ?? error
     }
     let end = context.clock.now()
     running.withLock { $0.finishHandler(id, end) }
     context.requestWork(end + RunningCreations.timeout)
 
-    var data = account
+    var data: JSONObject = leaseData ?? account
     data[Self.idMember] = .string(id)
     reply.lease?.internalData = data
     var writes = WriteBatch()
@@ -65,7 +66,7 @@ package final class AccountCreations: Sendable {
 
   /// Cleans up after a failed creation: at once if the other system responds, otherwise in the background.
   private func abandon(_ id: String, _ account: JSONObject, after error: any Error, _ delete: Deletion) {
-    if let error = error as? AccountError {
+    if let error = error as? any AccountFailure {
       let isAbsent = error.effect == .none || (error.effect == .partial && (try? delete(account)) != nil)
       if isAbsent, (try? context.storage.delete(Self.folder + id)) != nil {
         return running.withLock { $0.remove(id) }
@@ -79,7 +80,7 @@ package final class AccountCreations: Sendable {
   /// - Throws: the error for the kernel.
   package func revoke(_ lease: LeaseRequest, delete: Deletion) throws {
     let id = lease.internalData[Self.idMember]?.stringValue ?? ""
-    do { try delete(lease.internalData) } catch let error as AccountError {
+    do { try delete(lease.internalData) } catch let error as any AccountFailure {
       // Without a lease, the cleanup finds the account by its record.
       if lease.issued == nil {
         running.withLock { $0.remove(id) }

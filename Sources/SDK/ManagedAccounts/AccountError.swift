@@ -3,7 +3,7 @@ package import HTTPClientAPI
 internal import Primitives
 
 /// Why another system did not create, change or delete an account. Messages never contain a password.
-package struct AccountError: Error, Sendable, Equatable {
+package struct AccountError: AccountFailure, Equatable {
   /// What the failed operation has changed in the other system.
   package enum Effect: Sendable {
     case none
@@ -39,6 +39,17 @@ package struct AccountError: Error, Sendable, Equatable {
 
   /// The error response to a request.
   package var response: EngineError { isUnavailable ? .list(status: 500, [message]) : .invalid(message) }
+}
+
+/// What `AccountCreations` needs of an error. See `AccountError`, which most engines use.
+package protocol AccountFailure: Error {
+  var message: String { get }
+  var effect: AccountError.Effect { get }
+  var isUnavailable: Bool { get }
+  var response: EngineError { get }
+}
+
+extension AccountFailure {
   /// The error for a lease that could not be renewed or revoked. The kernel retries without limit after status 503.
   package var leaseFailure: EngineError { EngineError(status: isUnavailable ? 503 : 400, messages: [message]) }
 }

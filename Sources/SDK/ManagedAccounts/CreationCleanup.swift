@@ -8,16 +8,21 @@ extension AccountCreations {
   private static let pauseAfterRefusal = TimeSpan.minutes(5)
 
   /// Deletes the accounts of interrupted creations. Returns when to check again.
-  package func cleanUp(now: Timestamp, delete: Deletion) throws -> Timestamp? {
+  /// - Parameters:
+  ///   - systemMember: the member of an account that names its system, if the mount has several.
+  ///   - loggedMembers: those that identify an account in the log.
+  package func cleanUp(
+    now: Timestamp, systemMember: String? = nil, loggedMembers: [String] = [], delete: Deletion
+  ) throws -> Timestamp? {
     let ids = try context.storage.list(Self.folder)
     running.withLock { $0.removeExpired(StringSet(ids), now) }
     var times: [Timestamp] = []
-    // After a system was unreachable, skip the other accounts. Each attempt would run into a timeout.
-    var isUnavailable = false
+    // After a system was unreachable, skip its other accounts. Each attempt would run into a timeout.
+    var unavailable: StringSet = []
     for id in ids {
       if let nextCheck = running.withLock({ $0.nextCheck(id, now) }) {
         times.append(nextCheck)
-      } else if let pause = try cleanUp(id, now, &isUnavailable, delete) {
+      } else if let pause = try cleanUp(id, now, systemMember, loggedMembers, &unavailable, delete) {
         times.append(now + pause)
       }
     }
@@ -26,7 +31,8 @@ extension AccountCreations {
 
   /// - Returns: nil if the account is deleted, otherwise the time until the next attempt.
   private func cleanUp(
-    _ id: String, _ now: Timestamp, _ isUnavailable: inout Bool, _ delete: Deletion
+    _ id: String, _ now: Timestamp, _ systemMember: String?, _ loggedMembers: [String], _ unavailable: inout StringSet,
+    _ delete: Deletion
   ) throws -> TimeSpan? {
     let key = Self.folder + id
     guard let stored = try context.storage.get(key) else { return nil }
@@ -36,7 +42,8 @@ extension AccountCreations {
     // A former leader may still be creating the account.
     let remaining: TimeSpan = record.startedAt + Self.ownTime - now
     if !record.isAbandoned, remaining > .zero, context.hasOtherNodes() { return remaining }
-    if isUnavailable { return Self.pauseWhileUnavailable }
+    let system: String = systemMember.flatMap { record.account[$0]?.stringValue } ?? ""
+    if unavailable.contains(system) { return Self.pauseWhileUnavailable }
     if !record.isAbandoned {
       // After this commit, no lease can be created for the account.
       record.isAbandoned = true
@@ -48,11 +55,11 @@ extension AccountCreations {
         throw error
       }
     }
-    do { try delete(record.account) } catch let error as AccountError {
-      isUnavailable = error.isUnavailable
-      context.log(
-        "an account of an interrupted creation could not be deleted; the deletion will be retried",
-        ["error": error.message])
+    do { try delete(record.account) } catch let error as any AccountFailure {
+      if error.isUnavailable { unavailable.insert(system) }
+      var details: StringMap<String> = ["error": error.message]
+      for name in loggedMembers { details[name] = record.account[name]?.stringValue }
+      context.log("an account of an interrupted creation could not be deleted; the deletion will be retried", details)
       return error.isUnavailable ? Self.pauseWhileUnavailable : Self.pauseAfterRefusal
     }
     // The other system may still execute an interrupted request to create the account. Then delete it again.

@@ -1,21 +1,19 @@
-package import Primitives
+internal import Primitives
 
 /// Creations by requests that are running in this process. The cleanup skips their records.
-package struct RunningCreations: Sendable {
+struct RunningCreations: Sendable {
   /// How long after the handler's end the kernel has to create the lease.
-  package static let timeout = TimeSpan.minutes(1)
+  static let timeout = TimeSpan.minutes(1)
 
   /// When the handler ended, by record id. Nil while the handler is running.
   private var running: StringMap<Timestamp?> = [:]
 
-  package init() {}
-
-  package mutating func begin(_ id: String) { running[id] = .some(nil) }
-  package mutating func finishHandler(_ id: String, _ now: Timestamp) { running[id] = .some(now) }
-  package mutating func remove(_ id: String) { running[id] = nil }
+  mutating func begin(_ id: String) { running[id] = .some(nil) }
+  mutating func finishHandler(_ id: String, _ now: Timestamp) { running[id] = .some(now) }
+  mutating func remove(_ id: String) { running[id] = nil }
 
   /// When to check the record again. Nil if no request is working on it.
-  package func nextCheck(_ id: String, _ now: Timestamp) -> Timestamp? {
+  func nextCheck(_ id: String, _ now: Timestamp) -> Timestamp? {
     guard let ended = running[id] else { return nil }
     guard let ended else { return now + Self.timeout }
     let due = ended + Self.timeout
@@ -23,7 +21,7 @@ package struct RunningCreations: Sendable {
   }
 
   /// Removes expired entries that have no record any more.
-  package mutating func removeExpired(_ ids: StringSet, _ now: Timestamp) {
+  mutating func removeExpired(_ ids: StringSet, _ now: Timestamp) {
     running = running.filter { id, ended in
       guard let ended else { return true }
       return ids.contains(id) || ended + Self.timeout > now

@@ -22,8 +22,7 @@ struct DatabaseMount: Engine {
   let context: MountContext
   let plugins: [DatabasePluginType]
   let databases = OpenDatabases()
-  /// Users that requests of this process are creating, by the id of their record.
-  let creations = Locked(RunningCreations())
+  let creations: AccountCreations
   /// Schedules the rotations of static roles, and prevents concurrent rotations of the same role.
   let rotations = PasswordRotations()
   /// Names of connections whose root password is being rotated by a request.
@@ -33,6 +32,7 @@ struct DatabaseMount: Engine {
   init(context: MountContext, plugins: [DatabasePluginType]) {
     self.context = context
     self.plugins = plugins
+    creations = AccountCreations(context)
   }
 
   /// Prefixes of storage keys.
@@ -40,8 +40,6 @@ struct DatabaseMount: Engine {
     static let connections = "connections/"
     static let roles = "roles/"
     static let staticRoles = "static-roles/"
-    /// A `CreationRecord` for each user that has no lease yet.
-    static let creations = "creations/"
     /// The new password of each unfinished root rotation, by connection name.
     static let rootRotations = "root-rotations/"
     /// A `RotationIntent` for each unfinished rotation of a static role, by role name.
@@ -72,6 +70,17 @@ struct DatabaseMount: Engine {
   func connection(_ name: String) throws -> (record: ConnectionRecord, stored: StoredValue)? {
     guard let stored = try storage.get(Folder.connections + name) else { return nil }
     return (try ConnectionRecord(encoded: stored.bytes), stored)
+  }
+
+  /// A role's connection. Throws if the role may not use it.
+  func connection(_ name: String, forRole role: String) throws -> ConnectionRecord {
+    guard let connection = try connections[name].get() else {
+      throw EngineError.list(status: 500, [Self.connectionNotFound(name)])
+    }
+    guard connection.allows(role: role) else {
+      throw EngineError.list(status: 500, ["\"\(role)\" is not an allowed role"])
+    }
+    return connection
   }
 
   static func connectionNotFound(_ name: String) -> String {

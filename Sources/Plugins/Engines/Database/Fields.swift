@@ -3,7 +3,7 @@ internal import JSONText
 internal import Primitives
 
 extension DatabaseMount {
-  /// The fields of all routes except those of static roles.
+  /// Fields that several routes or checks share.
   enum Fields {
     static let name = Field.string("name", "The name.")
     static let pluginName = Field.string("plugin_name", "The kind of database, such as postgresql-database-plugin.")
@@ -19,11 +19,6 @@ extension DatabaseMount {
       "rollback_statements", "Statements to run after a failed creation: {{name}}.")
     static let renewStatements = statements(
       "renew_statements", "Statements that extend the user's validity: {{name}}, {{expiration}}.")
-    static let defaultTTL = Field.duration("default_ttl", "The initial duration of a lease.")
-    static let maxTTL = Field.duration("max_ttl", "The maximum duration of a lease, including renewals.")
-    static let credentialType = Field.string(
-      "credential_type", "password, rsa_private_key or client_certificate.")
-    static let credentialConfig = Field.keyValues("credential_config", "Options for credentials of this type.")
 
     /// A list of statements. A string is a list of one statement, also if it contains a list in JSON: what this means
     /// depends on the database. An empty string is an empty list.
@@ -33,12 +28,5 @@ extension DatabaseMount {
         return try Coercion.strings(raw, splitting: false).filter { !$0.isEmpty }
       }.asFreeText
     }
-  }
-}
-
-extension Call {
-  /// The field's value. For this engine, Vault sends validation errors without the usual prefix.
-  func value<Value>(_ field: Field<Value>) throws(EngineError) -> Value? {
-    do { return try self[field] } catch { throw error.withoutFieldPrefix }
   }
 }

@@ -46,6 +46,6 @@ struct ConnectionRecord: Sendable, Equatable {
 
   /// Whether the role may use this connection.
   func allows(role: String) -> Bool {
-    allowedRoles.contains { $0 == role || Glob.matches($0, role) }
+    allowedRoles.contains { $0 == role || EdgeGlob.matches($0, role) }
   }
 }

@@ -57,9 +57,9 @@ extension ConnectionRecord: Record {
 
   /// Automated rotation of the root password is not supported. Requests for it are refused.
   private static func checkRotation(_ call: Call) throws {
-    let period = try call.value(rotationPeriod) ?? .zero
-    let schedule = try call.value(rotationSchedule) ?? ""
-    let window = try call.value(rotationWindow) ?? .zero
+    let period = try call[rotationPeriod] ?? .zero
+    let schedule = try call[rotationSchedule] ?? ""
+    let window = try call[rotationWindow] ?? .zero
     if period > .zero && !schedule.isEmpty {
       throw EngineError.invalid(
         "mutually exclusive fields rotation_schedule and rotation_period were both specified; only one of them can be "

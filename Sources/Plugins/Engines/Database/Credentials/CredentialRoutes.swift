@@ -3,7 +3,6 @@ internal import JSONText
 internal import ManagedAccounts
 internal import Primitives
 internal import SecretMemory
-internal import StorageAPI
 
 extension DatabaseMount {
   static let credentialRoutes: [Route<DatabaseMount>] = [
@@ -18,13 +17,8 @@ extension DatabaseMount {
 
   private func issue(_ call: Call) throws -> Reply {
     let name = call.capture("name")
-    guard let role = try role(name) else { throw EngineError.invalid("unknown role: \(name)") }
-    guard let (connection, _) = try connection(role.connection) else {
-      throw EngineError.list(status: 500, [Self.connectionNotFound(role.connection)])
-    }
-    guard connection.allows(role: name) else {
-      throw EngineError.list(status: 500, ["\"\(name)\" is not an allowed role"])
-    }
+    guard let role = try roles[name].get() else { throw EngineError.invalid("unknown role: \(name)") }
+    let connection: ConnectionRecord = try connection(role.connection, forRole: name)
     let type = type(connection)
     guard type?.credentialTypes.contains(role.credential.type) == true else {
       throw EngineError.invalid("unsupported credential_type: \"\(role.credential.type.rawValue)\"")
@@ -61,52 +55,27 @@ extension DatabaseMount {
     _ user: NewUser, role: RoleRecord, named name: String, in database: any DatabasePlugin,
     credential: IssuedCredential, now: Timestamp
   ) throws -> Reply {
-    let id = context.random.uuid()
-    let key = Folder.creations + id
-    let record = CreationRecord(
-      connection: role.connection, role: name, username: user.name, revocationStatements: role.revocationStatements,
-      startedAt: now)
-    creations.withLock { $0.begin(id) }
-    var batch = WriteBatch()
-    batch.put(key, record.bytes)
-    let index: CommitIndex
-    do {
-      index = try storage.commit(batch)
+    let leased: LeasedUser = LeasedUser(
+      username: user.name, role: name, connection: role.connection, revocationStatements: role.revocationStatements)
+    let account: JSONObject = LeasedUser.creationSchema.stored(leased)
+    return try creations.create(account, leaseData: leased.storedFields, now: now, delete: deleteNewUser) {
       try database.createUser(user)
       try checkTime(since: now, user, role, database)
-    } catch {
-      abandon(id, outcomeIsKnown: (error as? DatabaseError)?.isOutcomeUnknown == false)
-      throw error
+      var reply: Reply = .data(credential.responseData)
+      reply.lease = LeaseRequest(
+        kind: Self.leaseKind, internalData: [:], ttl: role.defaultTTL, maxTTL: role.maxTTL,
+        renewable: credential.isRenewable)
+      return reply.reporting(Self.event("creds-create", "creds/", name, isModified: false))
     }
-    creations.withLock { $0.finishHandler(id, context.clock.now()) }
-    context.requestWork(context.clock.now() + RunningCreations.timeout)
-
-    var lease = LeaseRequest(
-      kind: Self.leaseKind, internalData: LeasedUser(role: role, named: name, username: user.name, creation: id).data,
-      ttl: role.defaultTTL, maxTTL: role.maxTTL, renewable: credential.isRenewable)
-    var writesWithLease = WriteBatch()
-    writesWithLease.delete(key)
-    writesWithLease.preconditions = [.unchanged(key: key, since: index)]
-    lease.writesWithLease = storage.absolute(writesWithLease)
-    var reply = Reply.data(credential.responseData)
-    reply.lease = lease
-    return reply.reporting(Self.event("creds-create", "creds/", name, isModified: false))
   }
 
   /// A process that stood still may have lost its records to another node, which then knows nothing of the user.
   private func checkTime(
     since begun: Timestamp, _ user: NewUser, _ role: RoleRecord, _ database: any DatabasePlugin
   ) throws {
-    guard context.clock.now() - begun > CreationRecord.timeLimit else { return }
+    guard context.clock.now() - begun > AccountCreations.timeLimit else { return }
     // If this fails, the creation record has to stay for the cleanup.
     try? database.deleteUser(user.name, statements: role.revocationStatements)
     throw EngineError(status: 503, messages: ["the database took too long to create the user: try again"])
-  }
-
-  /// Cleans up after a failed creation: at once if the user certainly does not exist, otherwise in the background.
-  private func abandon(_ id: String, outcomeIsKnown: Bool) {
-    creations.withLock { $0.remove(id) }
-    if outcomeIsKnown, (try? storage.delete(Folder.creations + id)) != nil { return }
-    context.requestWork(context.clock.now())
   }
 }

@@ -1,39 +1,29 @@
 internal import EngineAPI
 internal import JSONText
+internal import ManagedAccounts
 internal import Primitives
 internal import StorageAPI
 
 /// The user's data in a lease. It is sufficient to delete the user after its role or connection has changed.
-struct LeasedUser: Sendable, Equatable {
-  var username: String
-  var role: String
-  var connection: String
-  var revocationStatements: [String]
-  /// The id of the `CreationRecord` that the lease replaced.
-  var creation: String
+struct LeasedUser: Record {
+  var username: String = ""
+  var role: String = ""
+  var connection: String = ""
+  var revocationStatements: [String] = []
 
-  init(role: RoleRecord, named name: String, username: String, creation: String) {
-    self.username = username
-    self.role = name
-    connection = role.connection
-    revocationStatements = role.revocationStatements
-    self.creation = creation
-  }
+  static let schema: RecordSchema<LeasedUser> = schema(connectionName: "db_name")
+  /// For the record of a user that has no lease yet.
+  static let creationSchema: RecordSchema<LeasedUser> = schema(connectionName: "connection")
 
-  var data: JSONObject {
-    [
-      "username": .string(username), "role": .string(role), "db_name": .string(connection),
-      "revocation_statements": .strings(revocationStatements), "creation": .string(creation),
-    ]
-  }
-
-  init?(_ data: JSONObject) {
-    guard let username = data["username"]?.stringValue, let role = data["role"]?.stringValue else { return nil }
-    self.username = username
-    self.role = role
-    connection = data["db_name"]?.stringValue ?? ""
-    revocationStatements = data.strings("revocation_statements")
-    creation = data["creation"]?.stringValue ?? ""
+  private static func schema(connectionName: String) -> RecordSchema<LeasedUser> {
+    RecordSchema("a database user") { user in
+      user.state(\.username, "username").essential()
+      user.state(\.role, "role").essential()
+      user.state(\.connection, connectionName)
+      // A lease of Vault must not be lost because of this member.
+      user.state(\.revocationStatements, "revocation_statements")
+        .stored(encode: { .strings($0) }, decode: { $0.arrayValue?.compactMap(\.stringValue) ?? [] })
+    }
   }
 }
 
@@ -41,26 +31,38 @@ extension DatabaseMount {
   static let leaseKind = "creds"
 
   func revoke(_ lease: LeaseRequest) throws {
-    guard let user = LeasedUser(lease.internalData) else { throw EngineError.invalid("the lease contains no username") }
+    let user: LeasedUser = try user(of: lease)
     // Use the role's current statements. If the role was deleted, use those of the lease.
-    let role = try role(user.role)
-    do {
+    let role = try roles[user.role].get()
+    try creations.revoke(lease) { _ in
       try database(user.connection).deleteUser(
         user.username, statements: role?.revocationStatements ?? user.revocationStatements)
-    } catch let error as DatabaseError {
-      // Without a lease, the cleanup finds the user by its creation record.
-      if lease.issued == nil {
-        creations.withLock { $0.remove(user.creation) }
-        context.requestWork(context.clock.now())
-      }
-      throw error.leaseFailure
     }
-    if lease.issued == nil { try storage.delete(Folder.creations + user.creation) }
+  }
+
+  /// Deletes the users of interrupted creations. Returns when to check again.
+  func cleanUpCreations(now: Timestamp) throws -> Timestamp? {
+    try creations.cleanUp(
+      now: now, systemMember: "connection", loggedMembers: ["connection", "username"], delete: deleteNewUser)
+  }
+
+  func deleteNewUser(_ account: JSONObject) throws {
+    var user: LeasedUser = LeasedUser()
+    guard LeasedUser.creationSchema.read(account, into: &user) else {
+      throw StoreError.damaged("the record of a new database user cannot be read; restore a snapshot")
+    }
+    try database(user.connection).deleteUser(user.username, statements: user.revocationStatements)
+  }
+
+  private func user(of lease: LeaseRequest) throws(EngineError) -> LeasedUser {
+    do { return try LeasedUser(storedFields: lease.internalData) } catch {
+      throw .invalid("the lease contains no username")
+    }
   }
 
   func renew(_ lease: LeaseRequest, increment: TimeSpan) throws -> LeaseRequest {
-    guard let user = LeasedUser(lease.internalData) else { throw EngineError.invalid("the lease contains no username") }
-    guard let role = try role(user.role) else {
+    let user: LeasedUser = try user(of: lease)
+    guard let role = try roles[user.role].get() else {
       throw EngineError.invalid("error during renew: could not find role with name \"\(user.role)\"")
     }
     var renewed = lease

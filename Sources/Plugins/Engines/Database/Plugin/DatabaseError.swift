@@ -1,8 +1,9 @@
 internal import EngineAPI
+internal import ManagedAccounts
 internal import Primitives
 
 /// Why a database operation failed. Messages never contain a password.
-struct DatabaseError: Error, Sendable, Equatable {
+struct DatabaseError: AccountFailure, Equatable {
   let message: String
   /// The database is unreachable or does not respond. A retry may succeed.
   var isUnavailable = false
@@ -26,6 +27,5 @@ struct DatabaseError: Error, Sendable, Equatable {
 
   /// The error response to a request.
   var response: EngineError { .list(status: 500, [message]) }
-  /// The error for a lease that could not be renewed or revoked.
-  var leaseFailure: EngineError { EngineError(status: isUnavailable ? 503 : 400, messages: [message]) }
+  var effect: AccountError.Effect { isOutcomeUnknown ? .unknown : .none }
 }

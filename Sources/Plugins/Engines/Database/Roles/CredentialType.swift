@@ -8,11 +8,6 @@ enum CredentialType: String, Sendable {
   case rsaPrivateKey = "rsa_private_key"
   case clientCertificate = "client_certificate"
 
-  init(field text: String) throws(EngineError) {
-    guard let type = CredentialType(rawValue: text) else { throw .invalid("invalid credential_type \"\(text)\"") }
-    self = type
-  }
-
   /// The error for static roles with a type other than `password`.
   static func unsupported(_ type: CredentialType) -> EngineError {
     .list(status: 500, ["unsupported credential_type: \"\(type.rawValue)\""])
@@ -70,5 +65,38 @@ enum CredentialSettings: Sendable, Equatable {
   static let secretMembers: StringSet = ["ca_private_key"]
 
   /// The `credential_config` in responses. Empty if there is nothing to return.
-  var responseData: JSONObject { JSONObject(members: config.members.filter { !Self.secretMembers.contains($0.name) }) }
+  var shownConfig: JSONObject { JSONObject(members: config.members.filter { !Self.secretMembers.contains($0.name) }) }
+}
+
+extension CredentialSettings: Record {
+  init() { self = .password(policy: "") }
+
+  static let schema: RecordSchema<CredentialSettings> = RecordSchema("the settings of credentials") { settings in
+    settings.rule(reading: [typeField.description, configField.description]) { try $0.apply($1) }
+    settings.show(typeField.name) { .string($0.type.rawValue) }
+    settings.show(configField.name) { $0.shownConfig.isEmpty ? .none : .some(.object($0.shownConfig)) }
+    settings.state(\.self) {
+      [typeField.name: .string($0.type.rawValue), configField.name: .object($0.config)]
+    } decode: { object in
+      guard let type = object[typeField.name]?.stringValue.flatMap(CredentialType.init) else { return nil }
+      return try? CredentialSettings(type, config: Coercion.keyValues(object[configField.name] ?? .null))
+    }
+  }
+
+  private static let typeField: Field<String> = .string(
+    "credential_type", "password, rsa_private_key or client_certificate.")
+  private static let configField: Field<StringMap<String>> = .keyValues(
+    "credential_config", "Options for credentials of this type.")
+
+  static func areSet(by call: Call) -> Bool { call.has(typeField) || call.has(configField) }
+
+  /// The options stay unless the request has new ones, or another type.
+  private mutating func apply(_ call: Call) throws(EngineError) {
+    let text: String = try call[Self.typeField] ?? type.rawValue
+    guard let chosen = text.isEmpty ? .password : CredentialType(rawValue: text) else {
+      throw .invalid("invalid credential_type \"\(text)\"")
+    }
+    let options: StringMap<String>? = try call[Self.configField]
+    if options != nil || chosen != type { self = try CredentialSettings(chosen, config: options ?? [:]) }
+  }
 }

@@ -1,11 +1,10 @@
 internal import EngineAPI
-internal import JSONText
 internal import Primitives
 
 /// The stored settings of a role: how the engine creates users.
-struct RoleRecord: Sendable, Equatable {
+struct RoleRecord: Record, Equatable {
   /// The name of its connection, which may not exist.
-  var connection: String
+  var connection: String = ""
   /// Statements as they were sent. `StatementText` parses them.
   var creationStatements: [String] = []
   var revocationStatements: [String] = []
@@ -16,50 +15,20 @@ struct RoleRecord: Sendable, Equatable {
   var maxTTL = TimeSpan.zero
   var credential = CredentialSettings.password(policy: "")
 
-  init(connection: String) { self.connection = connection }
-}
-
-extension RoleRecord {
-  /// The `data` of a response to a read.
-  var responseData: JSONObject {
-    var object: JSONObject = [
-      "db_name": .string(connection), "creation_statements": .strings(creationStatements),
-      "revocation_statements": .strings(revocationStatements), "rollback_statements": .strings(rollbackStatements),
-      "renew_statements": .strings(renewStatements), "default_ttl": .int(defaultTTL.seconds),
-      "max_ttl": .int(maxTTL.seconds), "credential_type": .string(credential.type.rawValue),
-    ]
-    if !credential.responseData.isEmpty { object["credential_config"] = .object(credential.responseData) }
-    return object
+  static let schema: RecordSchema<RoleRecord> = RecordSchema("a database role") { role in
+    typealias Fields = DatabaseMount.Fields
+    role.field(\.connection, Fields.connection).required("database name is required").essential()
+    role.field(\.creationStatements, Fields.creationStatements)
+    role.field(\.revocationStatements, Fields.revocationStatements)
+    role.field(\.rollbackStatements, Fields.rollbackStatements)
+    role.field(\.renewStatements, Fields.renewStatements)
+    role.field(\.defaultTTL, "default_ttl", "The initial duration of a lease.")
+    role.field(\.maxTTL, "max_ttl", "The maximum duration of a lease, including renewals.")
+    role.include(\.credential)
+    role.rule { role, call in
+      if CredentialSettings.areSet(by: call), case .clientCertificate(let settings) = role.credential {
+        try settings.check()
+      }
+    }
   }
-
-  var bytes: [UInt8] {
-    var object = responseData
-    object["default_ttl"] = .int(defaultTTL.nanoseconds)
-    object["max_ttl"] = .int(maxTTL.nanoseconds)
-    object["credential_config"] = .object(credential.config)
-    return JSONText(object).bytes
-  }
-
-  /// Nil if the bytes are not a valid record.
-  init?(bytes: [UInt8]) {
-    guard let object = (try? JSONText(trusted: bytes).parsed())?.objectValue,
-      let connection = object["db_name"]?.stringValue,
-      let type = object["credential_type"]?.stringValue.flatMap(CredentialType.init(rawValue:))
-    else { return nil }
-    self.init(connection: connection)
-    creationStatements = object.strings("creation_statements")
-    revocationStatements = object.strings("revocation_statements")
-    rollbackStatements = object.strings("rollback_statements")
-    renewStatements = object.strings("renew_statements")
-    defaultTTL = TimeSpan(nanoseconds: object["default_ttl"]?.int64Value ?? 0)
-    maxTTL = TimeSpan(nanoseconds: object["max_ttl"]?.int64Value ?? 0)
-    let config = (try? Coercion.keyValues(object["credential_config"] ?? .null)) ?? [:]
-    guard let credential = try? CredentialSettings(type, config: config) else { return nil }
-    self.credential = credential
-  }
-}
-
-extension JSONObject {
-  /// The strings in a list. Empty if the member is not a list.
-  func strings(_ name: String) -> [String] { self[name]?.arrayValue?.compactMap(\.stringValue) ?? [] }
 }

@@ -10,7 +10,7 @@ struct StatementsField {
   /// become the name or the password of every user.
   func warning(_ call: Call) throws -> String? {
     var unknown: [String] = []
-    for statement in StatementText.statements(try call.value(field) ?? []) {
+    for statement in StatementText.statements(try call[field] ?? []) {
       for case .placeholder(let identifier, let source) in Placeholder.pieces(statement)
       where Placeholder(identifier: identifier).map(placeholders.contains) != true {
         let text = String(decoding: source, as: UTF8.self)

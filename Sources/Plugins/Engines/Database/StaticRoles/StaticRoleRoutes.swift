@@ -12,14 +12,6 @@ extension DatabaseMount {
     static let selfManagedPassword = Field.string(
       "self_managed_password", "The user's current password. Rotations log in with it as this user.",
       secret: true)
-    static let rotationPeriod = Field.duration(
-      "rotation_period", "The time between rotations, at least 5 seconds. Not together with rotation_schedule.")
-    static let rotationSchedule = Field.string(
-      "rotation_schedule",
-      "When to rotate the password: a cron expression with five fields, in UTC. Not together with rotation_period."
-    ).asFreeText
-    static let rotationWindow = Field.duration(
-      "rotation_window", "How long after a scheduled time the rotation may still start, at least an hour.")
     static let rotationStatements = Fields.statements(
       "rotation_statements", "Statements that change the password: {{name}}, {{password}}.")
     static let skipImportRotation = Field.bool(
@@ -30,32 +22,22 @@ extension DatabaseMount {
   private static let timeout = TimeSpan.seconds(30)
 
   static let staticRoleRoutes: [Route<DatabaseMount>] = [
-    Route(
-      "static-roles/", summary: "The names of all static roles",
-      [.list: { mount, _ in .keys(try mount.storage.list(Folder.staticRoles)) }]),
+    Route("static-roles/", summary: "The names of all static roles").listing(\.staticRoles),
     Route(
       "static-roles/{name}", outbound: [.update, .delete],
       fields: [
-        Fields.name.description, Fields.connection.description, StaticFields.username.description,
-        StaticFields.password.description, StaticFields.selfManagedPassword.description,
-        StaticFields.rotationPeriod.description, StaticFields.rotationSchedule.description,
-        StaticFields.rotationWindow.description, StaticFields.rotationStatements.description,
-        StaticFields.skipImportRotation.description, Fields.credentialType.description,
-        Fields.credentialConfig.description,
-      ], summary: "A static role: an existing database user whose password is rotated",
+        Fields.name.description, StaticFields.password.description, StaticFields.skipImportRotation.description,
+      ],
+      summary: "A static role: an existing database user whose password is rotated",
       help: """
         The password is rotated when the role is created, unless skip_import_rotation is set, and then after each \
         rotation_period or by the rotation_schedule. Deleting the role leaves the user as it is.
         """,
-      exists: { mount, call in try mount.storage.get(Folder.staticRoles + call.capture("name")) != nil },
       [
-        .read: { mount, call in
-          guard let role = try mount.staticRole(call.capture("name")) else { return .none }
-          return .data(role.responseData)
-        },
         .update: { mount, call in try mount.exclusively(call) { try mount.writeStaticRole(call) } },
         .delete: { mount, call in try mount.exclusively(call) { try mount.deleteStaticRole(call.capture("name")) } },
-      ]),
+      ]
+    ).storing(\.staticRoles),
     Route(
       "static-creds/{name}", fields: [Fields.name.description], summary: "The current password of a static role",
       [.read: { mount, call in try mount.readStaticCredentials(call) }]),
@@ -83,14 +65,14 @@ extension DatabaseMount {
 
   private func readStaticCredentials(_ call: Call) throws -> Reply {
     let name = call.capture("name")
-    guard let role = try staticRole(name) else { throw EngineError.invalid("unknown role: \(name)") }
-    _ = try connectionForRotation(of: name, role)
+    guard let role = try staticRoles[name].get() else { throw EngineError.invalid("unknown role: \(name)") }
+    _ = try connection(role.connection, forRole: name)
     return .data(role.credentials(now: call.now))
       .reporting(Self.event("static-creds-create", "static-creds/", name, isModified: false))
   }
 
   private func rotateNow(_ name: String) throws -> Reply {
-    guard try staticRole(name) != nil else { throw EngineError.invalid("no static role found for role name") }
+    guard try staticRoles[name].get() != nil else { throw EngineError.invalid("no static role found for role name") }
     try rotateForRequest(name)
     return .none
   }

@@ -7,16 +7,7 @@ extension DatabaseMount {
   /// The maximum number of rotations before other background tasks of the mount run.
   private static let batchSize = 32
 
-  func staticRole(_ name: String) throws -> StaticRoleRecord? {
-    try storage.get(Folder.staticRoles + name).map { try Self.staticRole(name, $0.bytes) }
-  }
-
-  static func staticRole(_ name: String, _ bytes: [UInt8]) throws -> StaticRoleRecord {
-    guard let role = StaticRoleRecord(bytes: bytes) else {
-      throw StoreError.damaged("the static database role \(name) cannot be read; restore a snapshot")
-    }
-    return role
-  }
+  var staticRoles: StoredCollection<StaticRoleRecord> { StoredCollection(storage, Folder.staticRoles) }
 
   /// Rotates the passwords that are due. Returns when the next rotation is due.
   func rotateStaticRoles(now: Timestamp) throws -> Timestamp? {
@@ -35,10 +26,10 @@ extension DatabaseMount {
 
   private func fillQueue(_ now: Timestamp) throws {
     var times: StringMap<Timestamp> = [:]
-    for name in try storage.list(Folder.staticRoles) {
-      do { times[name] = try staticRole(name).map { $0.timing.corrected($0.due, now: now) } } catch StoreError.damaged(
-        let reason)
-      {
+    for name in try staticRoles.names() {
+      do {
+        times[name] = try staticRoles[name].get().map { $0.timing.corrected($0.due, now: now) }
+      } catch StoreError.damaged(let reason) {
         context.log(
           "the password of a static role is not rotated, because its record cannot be read",
           ["role": name, "error": reason])
@@ -53,7 +44,7 @@ extension DatabaseMount {
     var connection = ""
     do {
       let isInterrupted = try storage.get(Folder.staticRotations + name) != nil
-      if let role = try staticRole(name) {
+      if let role = try staticRoles[name].get() {
         connection = role.connection
         if !isInterrupted, try scheduleIfNotDue(name, role, now: now) { return }
       } else if !isInterrupted {
@@ -85,10 +76,9 @@ extension DatabaseMount {
         context.log("a password was not rotated within its window", ["role": name, "next": time.rfc3339])
       }
       try storage.transaction { transaction in
-        guard let bytes = try transaction.get(Folder.staticRoles + name) else { return }
-        var role = try Self.staticRole(name, bytes)
+        guard var role = try staticRoles[name].get(in: &transaction) else { return }
         role.due = time
-        transaction.put(Folder.staticRoles + name, role.bytes)
+        staticRoles[name].put(role, in: &transaction)
       }
     }
     rotations.queue.withLock { $0.schedule(name, at: time) }

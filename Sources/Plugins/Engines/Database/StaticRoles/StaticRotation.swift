@@ -19,9 +19,9 @@ extension DatabaseMount {
   /// - Throws: `RotationFailure` if the database failed, `EngineError` if the rotation did not start.
   func rotate(_ name: String, creating newRole: StaticRoleRecord? = nil) throws {
     let key = Folder.staticRotations + name
-    let pending = try storage.get(key).map { try Self.intent(name, $0.bytes) }
-    guard let role = try newRole ?? staticRole(name) ?? pending?.role else { return }
-    let connection = try connectionForRotation(of: name, role)
+    let pending = try storage.get(key).map { try RotationIntent(encoded: $0.bytes) }
+    guard let role = try newRole ?? staticRoles[name].get() ?? pending?.role else { return }
+    let connection = try connection(role.connection, forRole: name)
     let isRetry =
       pending.map { $0.role.username == role.username && $0.role.connection == role.connection } ?? false
     let intent: RotationIntent
@@ -34,7 +34,7 @@ extension DatabaseMount {
       intent = RotationIntent(password: try newPassword(policy: policy, connection: connection), role: role)
     }
     var batch = WriteBatch()
-    batch.put(key, intent.bytes)
+    batch.put(key, intent.encoded)
     // A new role's name must not be in use, neither by a static role nor by a dynamic one.
     if newRole != nil {
       batch.preconditions = [.absent(key: Folder.staticRoles + name), .absent(key: Folder.roles + name)]
@@ -48,7 +48,7 @@ extension DatabaseMount {
       if isRejected { try storage.delete(key) }
       // An earlier attempt may have succeeded, and databases with a history refuse a password that the user has. Only
       // another password then leaves no doubt about which one works.
-      if isRejected, isRetry, try staticRole(name) != nil { return try rotate(name) }
+      if isRejected, isRetry, try staticRoles[name].get() != nil { return try rotate(name) }
       context.report(
         Self.event("rotate-fail", "rotate-role/", name, dataFolder: "static-creds/", isModified: false))
       var message = error.message
@@ -98,33 +98,18 @@ extension DatabaseMount {
   private func finish(_ name: String, _ intent: RotationIntent, isNew: Bool) throws {
     let due = try storage.transaction { transaction -> Timestamp? in
       transaction.delete(Folder.staticRotations + name)
-      let stored = try transaction.get(Folder.staticRoles + name).map { try Self.staticRole(name, $0) }
+      let stored = try staticRoles[name].get(in: &transaction)
       guard var role = stored ?? (isNew ? intent.role : nil) else { return nil }
       role.rotated(to: intent.password, at: context.clock.now())
-      transaction.put(Folder.staticRoles + name, role.bytes)
+      staticRoles[name].put(role, in: &transaction)
       return role.due
     }
-    guard let due else { return }
+    if let due { enqueue(name, at: due) }
+  }
+
+  func enqueue(_ name: String, at due: Timestamp) {
     rotations.queue.withLock { $0.schedule(name, at: due) }
     rotations.queue.withLock { $0.noteClock(context.clock.now()) }
     context.requestWork(due)
-  }
-
-  /// The role's connection. Throws if the role may not use it.
-  func connectionForRotation(of name: String, _ role: StaticRoleRecord) throws -> ConnectionRecord {
-    guard let (connection, _) = try connection(role.connection) else {
-      throw EngineError.list(status: 500, [Self.connectionNotFound(role.connection)])
-    }
-    guard connection.allows(role: name) else {
-      throw EngineError.list(status: 500, ["\"\(name)\" is not an allowed role"])
-    }
-    return connection
-  }
-
-  private static func intent(_ name: String, _ bytes: [UInt8]) throws -> RotationIntent {
-    guard let intent = RotationIntent(bytes: bytes) else {
-      throw StoreError.damaged("a rotation of the static database role \(name) cannot be read; restore a snapshot")
-    }
-    return intent
   }
 }

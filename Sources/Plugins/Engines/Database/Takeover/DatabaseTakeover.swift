@@ -20,21 +20,21 @@ extension Database {
       converted.count("database connections")
     }
     try folder.folder("role/").forEachObject { name, record in
-      try converted.put(DatabaseMount.Folder.roles + name, try RoleRecord(vault: record).bytes)
+      try converted.put(DatabaseMount.Folder.roles + name, try RoleRecord(vault: record).encoded)
       converted.count("database roles")
     }
     try folder.folder("static-role/").forEachObject { name, record in
       guard let role = try StaticRoleRecord(vault: record) else {
         return converted.note("the static role \(name) has no schedule that can be read: write it again")
       }
-      try converted.put(DatabaseMount.Folder.staticRoles + name, role.bytes)
+      try converted.put(DatabaseMount.Folder.staticRoles + name, role.encoded)
       converted.count("static database roles")
     }
   }
 
   /// The kind and the data of a lease for a user that Vault has created.
   package static func lease(vault data: JSONObject) -> (kind: String, data: JSONObject)? {
-    LeasedUser(data).map { (DatabaseMount.leaseKind, $0.data) }
+    (try? LeasedUser(storedFields: data)).map { (DatabaseMount.leaseKind, $0.storedFields) }
   }
 }
 

@@ -154,5 +154,5 @@ final class DynamicRoleMount: Sendable {
     }
   }
 
-  var creations: [String] { get throws { try storage.list(DatabaseMount.Folder.creations) } }
+  var creations: [String] { get throws { try storage.list("creations/") } }
 }

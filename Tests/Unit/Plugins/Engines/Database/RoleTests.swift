@@ -22,9 +22,9 @@ import Testing
       .password(policy: ""), .password(policy: "p"), .rsaPrivateKey(bits: 3072), .clientCertificate(certificates),
     ] {
       role.credential = settings
-      #expect(RoleRecord(bytes: role.bytes) == role)
+      #expect(try RoleRecord(encoded: role.encoded) == role)
     }
-    #expect(RoleRecord(bytes: Array("[]".utf8)) == nil)
+    #expect((try? RoleRecord(encoded: Array("[]".utf8))) == nil)
   }
 
   @Test func fieldsThatAreNotSentKeepTheirValues() throws {
@@ -82,7 +82,7 @@ import Testing
 
   @Test func theAuthoritysKeyIsNotReturned() throws {
     let settings = try ClientCertificateSettings(["key_type": "ed25519", "ca_cert": "c", "ca_private_key": "k"])
-    let shown = CredentialSettings.clientCertificate(settings).responseData
+    let shown = CredentialSettings.clientCertificate(settings).shownConfig
     #expect(shown == ["key_type": "ed25519", "signature_bits": 256, "ca_cert": "c"])
     #expect(!"\(settings)".contains("k\""))
   }
@@ -100,6 +100,6 @@ import Testing
   @Test func aStoredRoleWithoutAnAuthorityIsRead() throws {
     var role = RoleRecord(connection: "lab")
     role.credential = .clientCertificate(try ClientCertificateSettings(["key_type": "ec"]))
-    #expect(RoleRecord(bytes: role.bytes) == role)
+    #expect(try RoleRecord(encoded: role.encoded) == role)
   }
 }

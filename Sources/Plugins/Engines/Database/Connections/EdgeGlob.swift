@@ -1,7 +1,7 @@
 internal import Primitives
 
-/// Patterns in which `*` at the start or the end matches any characters.
-enum Glob {
+/// Patterns in which `*` at the start or the end matches any characters. Unlike in a `Glob`, any other `*` is literal.
+enum EdgeGlob {
   static func matches(_ pattern: String, _ text: String) -> Bool {
     let openStart = pattern.utf8.first == UInt8(ascii: "*")
     let openEnd = pattern.utf8.last == UInt8(ascii: "*")

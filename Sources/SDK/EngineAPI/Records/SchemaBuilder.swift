@@ -62,9 +62,12 @@ package final class SchemaBuilder<R: Record> {
   }
 
   /// The declarations of another record. In requests and responses, its fields stand beside the others.
-  /// - Parameter name: stores it as an object with this name. Without one, it is stored beside the others, too.
+  /// - Parameters:
+  ///   - name: stores it as an object with this name. Without one, it is stored beside the others, too.
+  ///   - isEssential: whether a stored record without that object is damaged.
   package func include<Inner: Record>(
-    _ path: WritableKeyPath<R, Inner>, _ schema: RecordSchema<Inner> = Inner.schema, storedAs name: String? = nil
+    _ path: WritableKeyPath<R, Inner>, _ schema: RecordSchema<Inner> = Inner.schema, storedAs name: String? = nil,
+    isEssential: Bool = true
   ) {
     var part: SchemaPart<R> = SchemaPart(fields: { schema.fields })
     part.update = { record, call, isNew in try schema.update(&record[keyPath: path], from: call, isNew: isNew) }
@@ -74,6 +77,7 @@ package final class SchemaBuilder<R: Record> {
       if let name { object[name] = .object(inner) } else { object.merge(inner) }
     }
     part.read = { object, record in
+      if let name, object[name] == .none { return !isEssential }
       guard let inner = name.map({ object[$0]?.objectValue }) ?? object else { return false }
       return schema.read(inner, into: &record[keyPath: path])
     }
@@ -94,6 +98,13 @@ package final class SchemaBuilder<R: Record> {
   /// A member of responses that is not stored. `Optional.none` leaves it out.
   package func show(_ name: String, _ value: @escaping (R) -> JSONValue?) {
     parts.append(SchemaPart(show: { record, object in object[name] = value(record) }))
+  }
+
+  /// Leaves fields above out of the responses for some records, such as roles of another type.
+  package func hide(_ names: [String], if isHidden: @escaping (R) -> Bool) {
+    for name in names {
+      parts.append(SchemaPart(show: { record, object in if isHidden(record) { object[name] = .none } }))
+    }
   }
 
   /// See `FieldDescription.refused`.

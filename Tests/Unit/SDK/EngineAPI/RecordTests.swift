@@ -35,6 +35,21 @@ private struct Sample: Record {
   }
 }
 
+private struct Extended: Record {
+  var mode = Sample.Mode.strict
+  var isOpen = true
+  var lists = NamedLists<Sample.Mode>()
+  var limits = Limits()
+
+  static let schema = RecordSchema<Extended>("an extended record") { record in
+    record.field(\.mode, "mode", "Help.").ignoredIfEmpty()
+    record.field(\.isOpen, "open", "Help.").ifNotStored(false)
+    record.state(\.lists, "lists")
+    record.include(\.limits, storedAs: "limits", isEssential: false)
+    record.hide(["uses"]) { $0.mode == .lax }
+  }
+}
+
 private struct Samples: Engine {
   static let names = NameForm.exact
   static let routes: [Route<Samples>] = [
@@ -43,11 +58,13 @@ private struct Samples: Engine {
       if sample.ttl > .hours(1) { throw EngineError.invalid("too long") }
       return .none
     },
+    Route("extended", summary: "Extended").storing(one: \.extended),
     Route("limits", summary: "Limits").storing(one: \.limits, [.read, .update], writes: .whole),
   ]
 
   let context: MountContext
   var samples: StoredCollection<Sample> { StoredCollection(context.storage, "s/") }
+  var extended: StoredRecord<Extended> { StoredRecord(context.storage, "extended") }
   var limits: StoredRecord<Limits> { StoredRecord(context.storage, "limits") }
 }
 
@@ -78,7 +95,7 @@ struct RecordTests {
     try mount.call(.update, "limits")
     #expect(try mount.call(.read, "limits")["uses"] == 3)
     #expect(try mount.call(.delete, "limits").status == 405)
-    #expect(Samples.routes.map { $0.exists != nil } == [false, true, false])
+    #expect(Samples.routes.map { $0.exists != nil } == [false, true, true, false])
   }
 
   static let refusals: [(JSONObject, String)] = [
@@ -109,6 +126,19 @@ struct RecordTests {
       record[damage.name] = damage.value
       #expect(throws: StoreError.self) { try Sample(storedFields: record) }
     }
+  }
+
+  @Test func olderRecordsKeepTheirMeaning() throws {
+    let old = try Extended(storedFields: ["lists": ["lax": ["x"]]])
+    #expect(!old.isOpen && old.lists[.lax] == ["x"])
+    #expect(throws: StoreError.self) { try Extended(storedFields: ["lists": ["unknown": ["x"]]]) }
+  }
+
+  @Test func ignoresAndHidesFields() throws {
+    try mount.call(.update, "extended", ["mode": "lax"])
+    #expect(try mount.call(.update, "extended", ["mode": ""]).status == 204)
+    let shown: JSONValue = ["mode": "lax", "open": true]
+    #expect(try mount.call(.read, "extended").data == shown)
   }
 
   @Test func descriptionsFollowFromTheDeclarations() {

@@ -1,28 +1,31 @@
 internal import EngineAPI
-internal import JSONText
 internal import NameTemplates
 internal import Primitives
 internal import SecretMemory
-internal import StorageAPI
 
 /// The stored connection to the management API, with the rules for new users.
-struct ConnectionRecord: Sendable {
-  static let key = "config/connection"
+struct ConnectionRecord: Record {
   private static let standardTemplate = "{{.DisplayName}}-{{uuid}}"
 
   /// Without a slash at its end.
-  var url: String
-  var username: String
-  var password: SecretBytes
+  var url: String = ""
+  var username: String = ""
+  var password: SecretBytes = SecretBytes(copying: [])
   /// Empty for 36 letters and digits.
   var passwordPolicy = ""
   /// Empty for `standardTemplate`.
   var usernameTemplate = ""
 
-  init(url: String, username: String, password: SecretBytes) {
-    self.url = url
-    self.username = username
-    self.password = password
+  static let schema: RecordSchema<Self> = RecordSchema("the connection to RabbitMQ") { connection in
+    connection.field(
+      \.url, "connection_uri", "The URL of the management API, for example https://rabbitmq.example.com:15671."
+    ).freeText().ignoredIfEmpty().adjusted(validated).required().essential()
+    connection.field(\.username, "username", "A user with the tag administrator.").required().essential()
+    connection.field(\.password, "password", "The password of this user.").freeText().required().essential()
+    connection.field(\.passwordPolicy, "password_policy", "The password policy for new users.")
+    connection.field(
+      \.usernameTemplate, "username_template", "The names of new users, with {{.DisplayName}} and {{.RoleName}}."
+    ).freeText()
   }
 
   func newUsername(
@@ -34,31 +37,15 @@ struct ConnectionRecord: Sendable {
     } catch { throw .invalid("invalid username_template: \(error.reason)") }
   }
 
-  var responseFields: JSONObject {
-    [
-      "connection_uri": .string(url), "password_policy": .string(passwordPolicy), "username": .string(username),
-      "username_template": .string(usernameTemplate),
-    ]
-  }
-
-  // MARK: Storage
-
-  private static let damaged = StoreError.damaged(
-    "the connection to RabbitMQ cannot be read: write it again or restore a snapshot")
-
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let record = (try? JSONText(trusted: bytes).parsed())?.objectValue,
-      let url = record["connection_uri"]?.stringValue, let username = record["username"]?.stringValue,
-      let password = record["password"]?.stringValue
-    else { throw Self.damaged }
-    self.init(url: url, username: username, password: SecretBytes(copying: password.utf8))
-    passwordPolicy = record["password_policy"]?.stringValue ?? ""
-    usernameTemplate = record["username_template"]?.stringValue ?? ""
-  }
-
-  var bytes: [UInt8] {
-    var record = responseFields
-    record["password"] = .string(password.withBytes { String(decoding: $0, as: UTF8.self) })
-    return JSONText(record).bytes
+  private static func validated(url: String) throws(EngineError) -> String {
+    var url = url.trimmingWhitespace()
+    while url.hasSuffix("/") { url.removeLast() }
+    let prefix = ["http://", "https://"].first { url.lowercased().hasPrefix($0) } ?? ""
+    let rest = url.dropFirst(prefix.utf8.count)
+    guard !prefix.isEmpty, !rest.isEmpty, rest.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F && !"?#@".utf8.contains($0) })
+    else {
+      throw .invalid("connection_uri must be the URL of the management API, such as http://rabbitmq.example.com:15672")
+    }
+    return url
   }
 }

@@ -16,8 +16,8 @@ extension RabbitMQMount {
 
   private func issue(_ call: Call) throws -> Reply {
     let name = call.capture(Self.name.name)
-    guard let role = try role(name) else { throw EngineError.invalid("unknown role: \(name)") }
-    guard let connection = try connection() else {
+    guard let role = try roles[name].get() else { throw EngineError.invalid("unknown role: \(name)") }
+    guard let connection = try connection.get() else {
       throw EngineError.invalid("the connection to RabbitMQ is not configured: write config/connection")
     }
     let password =
@@ -25,7 +25,7 @@ extension RabbitMQMount {
       ? SecretBytes(copying: context.random.base62(36).utf8) : try context.password(connection.passwordPolicy)
     let username = try connection.newUsername(
       displayName: call.principal?.displayName ?? "", role: name, now: call.now, random: context.random)
-    let settings = try leaseSettings() ?? LeaseSettings()
+    let settings = try leaseSettings.get() ?? LeaseSettings()
     return try creations.create([Self.username: .string(username)], now: call.now, delete: deleteUser) {
       try ManagementAPI(connection, http: context.http).createUser(username, password, role)
       let text = password.withBytes { String(decoding: $0, as: UTF8.self) }
@@ -44,7 +44,7 @@ extension RabbitMQMount {
   func revoke(_ lease: LeaseRequest) throws { try creations.revoke(lease, delete: deleteUser) }
 
   func renew(_ lease: LeaseRequest, increment: TimeSpan) throws -> LeaseRequest {
-    let settings = try leaseSettings() ?? LeaseSettings()
+    let settings = try leaseSettings.get() ?? LeaseSettings()
     var renewed = lease
     renewed.ttl = increment > .zero ? increment : settings.ttl
     renewed.maxTTL = settings.maxTTL

@@ -25,6 +25,9 @@ struct RabbitMQMount: Engine {
   let context: MountContext
   let creations: AccountCreations
   var storage: StorageView { context.storage }
+  var connection: StoredRecord<ConnectionRecord> { StoredRecord(storage, "config/connection") }
+  var leaseSettings: StoredRecord<LeaseSettings> { StoredRecord(storage, "config/lease") }
+  var roles: StoredCollection<RoleRecord> { StoredCollection(storage, "roles/") }
 
   init(context: MountContext) {
     self.context = context
@@ -36,7 +39,7 @@ struct RabbitMQMount: Engine {
   /// The management API of the configured server.
   /// - Throws: `AccountError` if none is configured.
   func api() throws -> ManagementAPI {
-    guard let connection = try connection() else {
+    guard let connection = try connection.get() else {
       throw AccountError("the connection to RabbitMQ is not configured: write config/connection", isUnavailable: true)
     }
     return ManagementAPI(connection, http: context.http)

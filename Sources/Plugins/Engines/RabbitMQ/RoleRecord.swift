@@ -1,48 +1,58 @@
 internal import EngineAPI
 internal import JSONText
 internal import Primitives
-internal import StorageAPI
+
+private enum Fields {
+  static let tags: Field<String> = Field(
+    "tags", kind: .strings, help: "Tags of the users, separated by commas, for example management."
+  ) { (raw) throws(FieldMismatch) in
+    guard raw.arrayValue != nil else { return try Coercion.string(raw) }
+    return try Coercion.strings(raw, splitting: false).joined(separator: ",")
+  }
+  static let hosts: Field<JSONValue> = json(
+    "vhosts", #"Permissions by virtual host, for example {"/":{"configure":"","write":".*","read":".*"}}."#)
+  static let topics: Field<JSONValue> = json(
+    "vhost_topics", #"Permissions by virtual host and exchange, for example {"/":{"amq.topic":{"read":".*"}}}."#)
+
+  /// JSON, or a text that contains it.
+  private static func json(_ name: String, _ help: String) -> Field<JSONValue> {
+    Field(name, kind: .string, help: help) { (raw) throws(FieldMismatch) in raw }.asFreeText
+  }
+}
 
 /// What the users of a role may do. Each permission consists of regular expressions for the names of resources, as in
 /// requests to the management API. An empty expression permits nothing.
-struct RoleRecord: Sendable, Equatable {
+struct RoleRecord: Record {
   /// Separated by commas.
-  var tags: String
+  var tags: String = ""
   /// `{"configure": …, "read": …, "write": …}` by virtual host.
-  var hosts: JSONObject
+  var hosts: JSONObject = [:]
   /// `{"read": …, "write": …}` by virtual host and exchange. Nil if the client has not sent any.
   var topics: JSONObject?
 
-  var object: JSONObject {
-    [
-      "tags": .string(tags), "vhost_topics": topics.map { JSONValue.object($0) } ?? JSONValue.null,
-      "vhosts": .object(hosts),
-    ]
-  }
-
-  init(tags: String, hosts: JSONObject, topics: JSONObject?) {
-    self.tags = tags
-    self.hosts = hosts
-    self.topics = topics
-  }
-
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let record = (try? JSONText(trusted: bytes).parsed())?.objectValue, let tags = record["tags"]?.stringValue,
-      let hosts = record["vhosts"]?.objectValue
-    else { throw StoreError.damaged("a RabbitMQ role cannot be read: write it again or restore a snapshot") }
-    self.init(tags: tags, hosts: hosts, topics: record["vhost_topics"]?.objectValue)
+  static let schema: RecordSchema<Self> = RecordSchema("a RabbitMQ role") { role in
+    role.field(\.tags, Fields.tags).essential()
+    role.field(\.hosts, Fields.hosts) { isEmpty($0) ? [:] : try hosts($0) }.essential()
+    role.rule { role, call in
+      if role.tags.isEmpty, isEmpty(try call[Fields.hosts] ?? .null) {
+        throw EngineError.invalid("both tags and vhosts not specified")
+      }
+    }
+    role.field(\.topics, Fields.topics) { isEmpty($0) ? nil : try topics($0) }
   }
 
   // MARK: Permissions of a request
 
+  private static func isEmpty(_ value: JSONValue) -> Bool { value.isNull || value == "" }
+
   /// - Parameter value: an object, or a text that contains one.
-  static func hosts(_ value: JSONValue) throws(EngineError) -> JSONObject {
+  private static func hosts(_ value: JSONValue) throws(EngineError) -> JSONObject {
     try each(in: try object(value, "vhosts"), "vhosts") { (host) throws(EngineError) in
       try permission(host, ["configure", "read", "write"], "vhosts")
     }
   }
 
-  static func topics(_ value: JSONValue) throws(EngineError) -> JSONObject {
+  private static func topics(_ value: JSONValue) throws(EngineError) -> JSONObject {
     try each(in: try object(value, "vhost_topics"), "vhost_topics") { (host) throws(EngineError) in
       try each(in: host, "vhost_topics") { (exchange) throws(EngineError) in
         try permission(exchange, ["read", "write"], "vhost_topics")
@@ -86,4 +96,16 @@ struct RoleRecord: Sendable, Equatable {
     }
     return permission
   }
+}
+
+extension RabbitMQMount {
+  static let name = Field.string("name", "The role's name.")
+
+  static let roleRoutes: [Route<RabbitMQMount>] = [
+    Route("roles/", summary: "The names of all roles").listing(\.roles),
+    Route(
+      "roles/{name}", fields: [name.description], summary: "A role: what its users may do",
+      help: "A write replaces the whole role. It needs tags or vhosts. Existing users keep their permissions."
+    ).storing(\.roles, [.read, .update, .delete], writes: .whole),
+  ]
 }

@@ -1,9 +1,7 @@
 package import AWSClient
 package import EngineAPI
-internal import JSONText
 internal import Primitives
 internal import StorageAPI
-internal import TokenParameters
 
 /// The auth method for users, roles and machines of AWS.
 ///
@@ -28,8 +26,9 @@ package enum AWSLogins {
 /// - `identity-accesslist/ID`: an `AccessEntry` for each machine that has logged in;
 /// - `roletag-denylist/TAG`: a `DeniedTag`. The tag is encoded in base64 for URLs.
 final class AWSMethod: Engine {
+  static let names: NameForm = .lowercased
   static let routes: [Route<AWSMethod>] =
-    loginRoutes + clientRoutes + identityRoutes + certificateRoutes + accountRoutes + roleRoutes + otherRoleRoutes
+    loginRoutes + clientRoutes + identityRoutes + certificateRoutes + accountRoutes + roleRoutes
     + tagRoutes + accessListRoutes + tidyRoutes
 
   let context: MountContext
@@ -49,26 +48,24 @@ final class AWSMethod: Engine {
   }
 
   var storage: StorageView { context.storage }
-
-  func role(named name: String) throws -> AWSRole? {
-    try roleCache.record(Self.roleKey(name), in: storage) { try AWSRole($0) }
-  }
-
-  func certificate(named name: String) throws -> CertificateRecord? {
-    try certificateCache.record(CertificateRecord.folder + name, in: storage) { try CertificateRecord($0) }
+  var client: StoredRecord<ClientConfiguration> { StoredRecord(storage, ClientConfiguration.key) }
+  var identity: StoredRecord<IdentityConfiguration> { StoredRecord(storage, IdentityConfiguration.key) }
+  var accountRoles: StoredCollection<AccountRole> { StoredCollection(storage, AccountRole.folder) }
+  var roles: StoredCollection<AWSRole> { StoredCollection(storage, AWSRole.folder, cache: roleCache) }
+  var accessList: StoredCollection<AccessEntry> { StoredCollection(storage, AccessEntry.folder) }
+  var addedCertificates: StoredCollection<CertificateRecord> {
+    StoredCollection(storage, CertificateRecord.folder, cache: certificateCache)
   }
 
   func clientConfiguration() throws -> ClientConfiguration { try serverAccess().configuration }
 
-  func identityConfiguration() throws -> IdentityConfiguration {
-    try storage.get(IdentityConfiguration.key).map { try IdentityConfiguration($0.bytes) } ?? IdentityConfiguration()
-  }
+  func identityConfiguration() throws -> IdentityConfiguration { try identity.get() ?? IdentityConfiguration() }
 
   /// The stored configuration, with the credentials that belong to it.
   func serverAccess() throws -> ServerAccess {
     let stored = try storage.get(ClientConfiguration.key)
     if let access = access.withLock({ $0 }), access.index == stored?.index { return access }
-    let configuration = try stored.map { try ClientConfiguration($0.bytes) } ?? ClientConfiguration()
+    let configuration = try stored.map { try ClientConfiguration(encoded: $0.bytes) } ?? ClientConfiguration()
     let new = ServerAccess(
       configuration, index: stored?.index, context: context, address: address, ownCredentials: ownCredentials)
     access.withLock { $0 = new }

@@ -28,11 +28,9 @@ extension AzureMethod {
   ]
 
   private func logIn(_ call: Call) throws -> Reply {
-    let text = try call[Fields.token] ?? ""
-    if text.isEmpty { throw EngineError.invalid("jwt is required") }
-    let name = try call[Fields.role] ?? ""
-    if name.isEmpty { throw EngineError.invalid("role is required") }
-    guard let role = try role(named: name.lowercased()) else {
+    let text: String = try call.required(Fields.token, "jwt is required")
+    let name: String = try call.required(Fields.role, "role is required")
+    guard let role = try roles[name.lowercased()].get() else {
       throw EngineError.invalid("invalid role name \"\(name)\"")
     }
     guard role.token.admits(call.remoteAddress) else { throw EngineError.denied }
@@ -76,10 +74,10 @@ extension AzureMethod {
   /// Renews a token while its role exists and still admits the identity.
   func renew(_ login: LoginGrant) throws -> LoginGrant {
     let name = login.internalData[Self.roleNameKey]?.stringValue ?? ""
-    guard let role = try role(named: name) else {
+    guard let role = try roles[name].get() else {
       throw EngineError.invalid("role \(name) does not exist during renewal")
     }
-    let principals = role[.principals]
+    let principals = role.bounds[.principals]
     let objectID = login.internalData[Self.objectIDKey]?.stringValue ?? ""
     guard principals.isEmpty || principals == ["*"] || principals.contains(objectID) else {
       throw EngineError.invalid("role \(name) no longer admits the identity")

@@ -1,9 +1,7 @@
 package import EngineAPI
-internal import JSONText
 internal import Primitives
 internal import StorageAPI
 internal import TokenIssuers
-internal import TokenParameters
 
 /// The auth method for managed identities of Azure. A machine gets a token from Azure, and the server verifies it with
 /// the public keys of the tenant.
@@ -36,6 +34,7 @@ package enum AzureLogins {
 final class AzureMethod: Engine {
   typealias FindAuthority = @Sendable (_ environment: String, _ tenantID: String) -> AzureLogins.Authority?
 
+  static let names: NameForm = .lowercased
   static let routes = loginRoutes + configurationRoutes + roleRoutes
 
   /// A stored configuration with the cached keys of its tenant.
@@ -57,18 +56,16 @@ final class AzureMethod: Engine {
   }
 
   var storage: StorageView { context.storage }
-
-  func role(named name: String) throws -> AzureRole? {
-    try roleCache.record(Self.roleKey(name), in: storage) { try AzureRole($0) }
-  }
+  var configuration: StoredRecord<AzureConfiguration> { StoredRecord(storage, AzureConfiguration.key) }
+  var roles: StoredCollection<AzureRole> { StoredCollection(storage, "role/", cache: roleCache) }
 
   /// Nil if the mount is not configured.
   func tenant() throws -> Tenant? {
     guard let stored = try storage.get(AzureConfiguration.key) else { return nil }
     if let tenant = active.withLock({ $0 }), tenant.index == stored.index { return tenant }
-    let configuration = try AzureConfiguration(stored.bytes)
+    let configuration = try AzureConfiguration(encoded: stored.bytes)
     guard let authority = authority(configuration.environment, configuration.tenantID) else {
-      throw AzureConfiguration.damaged
+      throw StoreError.damaged("the configuration cannot be read: write it again or restore a snapshot")
     }
     let location = RemoteLocation(url: authority.keys)
     let new = Tenant(

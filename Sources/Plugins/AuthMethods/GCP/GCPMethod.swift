@@ -1,9 +1,7 @@
 package import EngineAPI
-internal import JSONText
 internal import Primitives
 internal import StorageAPI
 internal import TokenIssuers
-internal import TokenParameters
 
 /// The auth method for service accounts and machines of Google Cloud.
 ///
@@ -23,7 +21,8 @@ package enum GCPLogins {
 /// - `config`: a `GCPConfiguration`;
 /// - `role/NAME`: a `GCPRole`. The name is in lower case.
 final class GCPMethod: Engine {
-  static let routes = loginRoutes + configurationRoutes + roleRoutes + otherRoleRoutes
+  static let names: NameForm = .lowercased
+  static let routes = loginRoutes + configurationRoutes + roleRoutes
   /// Accounts whose keys are cached.
   private static let maximumAccounts = 1000
 
@@ -39,18 +38,14 @@ final class GCPMethod: Engine {
   }
 
   var storage: StorageView { context.storage }
-
-  func role(named name: String) throws -> GCPRole? {
-    try roleCache.record(Self.roleKey(name), in: storage) { try GCPRole($0) }
-  }
-
-  func configuration() throws -> GCPConfiguration { try cloudAccount().configuration }
+  var configuration: StoredRecord<GCPConfiguration> { StoredRecord(storage, GCPConfiguration.key) }
+  var roles: StoredCollection<GCPRole> { StoredCollection(storage, GCPRole.folder, cache: roleCache) }
 
   /// The stored configuration, with the access tokens that the server got for it.
   func cloudAccount() throws -> CloudAccount {
     let stored = try storage.get(GCPConfiguration.key)
     if let account = account.withLock({ $0 }), account.index == stored?.index { return account }
-    let configuration = try stored.map { try GCPConfiguration($0.bytes) } ?? GCPConfiguration()
+    let configuration = try stored.map { try GCPConfiguration(encoded: $0.bytes) } ?? GCPConfiguration()
     let new = CloudAccount(configuration, index: stored?.index, cloud: cloud, http: context.http)
     account.withLock { $0 = new }
     return new

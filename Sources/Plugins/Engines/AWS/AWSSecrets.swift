@@ -34,6 +34,10 @@ struct AWSMount: Engine {
   let creations: AccountCreations
   let rotations = PasswordRotations()
   var storage: StorageView { context.storage }
+  var rootConfiguration: StoredRecord<RootConfiguration> { StoredRecord(storage, "config/root") }
+  var leaseSettings: StoredRecord<LeaseSettings> { StoredRecord(storage, "config/lease") }
+  var roles: StoredCollection<RoleRecord> { StoredCollection(storage, "roles/") }
+  var staticRoles: StoredCollection<StaticRole> { StoredCollection(storage, StaticRole.folder) }
 
   init(context: MountContext, aws: AWSAccess) {
     self.context = context
@@ -63,7 +67,7 @@ struct AWSMount: Engine {
   }
 
   func renew(_ lease: LeaseRequest, increment: TimeSpan) throws -> LeaseRequest {
-    let settings = try leaseSettings() ?? LeaseSettings()
+    let settings = try leaseSettings.get() ?? LeaseSettings()
     var renewed = lease
     renewed.ttl = increment > .zero ? increment : settings.ttl
     renewed.maxTTL = settings.maxTTL

@@ -1,5 +1,6 @@
 import CheckoutFixture
 import CloudCredentials
+import EngineAPI
 import EngineFixture
 import Glibc
 import JSONText
@@ -58,7 +59,7 @@ import VaultRecords
     #expect(inferred["inferred_entity_type"] == "ec2_instance" && inferred["bound_subnet_id"] == ["subnet-1"])
 
     let tag = facts["role_tag"]?.stringValue ?? ""
-    let secret = try #require(try mount.method.role(named: "tagged")?.tag?.secret)
+    let secret = try #require(try mount.method.roles["tagged"].get()?.tag?.secret)
     #expect(RoleTag(tag, secret: secret)?.policies == ["dev"])
     #expect(try mount.call(.list, "roletag-denylist/")["keys"]?.arrayValue?.count == 1)
     let entry = try mount.call(.read, "identity-accesslist/i-0web")

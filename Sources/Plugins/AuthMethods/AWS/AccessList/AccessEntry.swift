@@ -2,67 +2,35 @@ internal import EngineAPI
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
-internal import StorageAPI
 
 /// The stored record of a machine that has logged in.
 ///
 /// Every program on the machine can read its identity document, and the document never expires. So the first login
 /// decides who can log in again: the one who knows its nonce.
-struct AccessEntry: Sendable, Equatable {
+struct AccessEntry: Record {
   static let folder = "identity-accesslist/"
   static let maximumNonceBytes = 128
 
   /// The role of the first login.
-  let role: String
+  var role: String = ""
   /// Nil if the machine cannot log in again.
   var nonce: SecretBytes?
-  let created: Timestamp
-  var updated: Timestamp
+  var created: Timestamp = Timestamp(seconds: 0)
+  var updated: Timestamp = Timestamp(seconds: 0)
   /// No token of the machine is valid after this.
-  var expires: Timestamp
+  var expires: Timestamp = Timestamp(seconds: 0)
   /// The time in the document of the last login.
-  var started: Timestamp
+  var started: Timestamp = Timestamp(seconds: 0)
 
-  init(role: String, nonce: SecretBytes?, created: Timestamp, started: Timestamp) {
-    self.role = role
-    self.nonce = nonce
-    self.created = created
-    updated = created
-    expires = created
-    self.started = started
-  }
-
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    let record = try? JSONParser.parse(bytes)
-    func time(_ name: String) -> Timestamp? { record?[name]?.stringValue.flatMap { Timestamp(rfc3339: $0) } }
-    guard let role = record?["role"]?.stringValue, let created = time("created"), let updated = time("updated"),
-      let expires = time("expires"), let started = time("started")
-    else { throw StoreError.damaged("an entry of identity-accesslist cannot be read: delete it") }
-    self.role = role
-    nonce = record?["nonce"]?.stringValue.map { SecretBytes(copying: $0.utf8) }
-    self.created = created
-    self.updated = updated
-    self.expires = expires
-    self.started = started
-  }
-
-  var encoded: [UInt8] {
-    var record: JSONObject = [
-      "role": .string(role), "created": .string(created.rfc3339), "updated": .string(updated.rfc3339),
-      "expires": .string(expires.rfc3339), "started": .string(started.rfc3339),
-    ]
-    if let nonceText { record["nonce"] = .string(nonceText) }
-    return JSONText(record).bytes
-  }
-
-  private var nonceText: String? { nonce?.withBytes { String(decoding: $0, as: UTF8.self) } }
-
-  var responseFields: JSONObject {
-    [
-      "role": .string(role), "client_nonce": .string(nonceText ?? ""), "creation_time": .string(created.rfc3339),
-      "disallow_reauthentication": .bool(nonce == nil), "pending_time": .string(started.rfc3339),
-      "expiration_time": .string(expires.rfc3339), "last_updated_time": .string(updated.rfc3339),
-    ]
+  static let schema: RecordSchema<Self> = RecordSchema("a machine in identity-accesslist", times: .rfc3339) { entry in
+    entry.state(\.role, "role").essential().shown()
+    entry.state(\.nonce, "nonce")
+      .shown(as: "client_nonce") { nonce in .string(nonce?.withBytes { String(decoding: $0, as: UTF8.self) } ?? "") }
+    entry.show("disallow_reauthentication") { .bool($0.nonce == nil) }
+    entry.state(\.created, "created").essential().shown(as: "creation_time")
+    entry.state(\.updated, "updated").essential().shown(as: "last_updated_time")
+    entry.state(\.expires, "expires").essential().shown(as: "expiration_time")
+    entry.state(\.started, "started").essential().shown(as: "pending_time")
   }
 
   /// Checks a further login of the machine.
@@ -84,4 +52,17 @@ struct AccessEntry: Sendable, Equatable {
     }
     self.started = started
   }
+}
+
+extension AWSMethod {
+  static let accessListRoutes: [Route<AWSMethod>] = [
+    Route("identity-accesslist/", otherNames: ["identity-whitelist/"], summary: "List the machines that have logged in")
+      .listing(\.accessList, paged: true),
+    Route(
+      "identity-accesslist/{instance_id}", names: .exact, otherNames: ["identity-whitelist/{instance_id}"],
+      fields: [Field.string("instance_id", "The ID of the machine.").description],
+      summary: "Read or delete the entry of a machine that has logged in",
+      help: "After its entry is deleted, a machine can log in without the nonce of its first login."
+    ).storing(\.accessList, [.read, .delete]),
+  ]
 }

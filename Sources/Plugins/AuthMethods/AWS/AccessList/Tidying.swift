@@ -16,38 +16,30 @@ enum ExpiringList: String, CaseIterable, Sendable {
 
   func expiry(_ bytes: [UInt8]) throws(StoreError) -> Timestamp {
     switch self {
-    case .machines: try AccessEntry(bytes).expires
-    case .deniedTags: try DeniedTag(bytes).expires
+    case .machines: try AccessEntry(encoded: bytes).expires
+    case .deniedTags: try DeniedTag(encoded: bytes).expires
     }
   }
 }
 
 /// When the entries of a list are deleted.
-struct TidySettings: Sendable, Equatable {
-  var buffer: TimeSpan
-  var isPeriodic = true
+struct TidySettings: Record {
+  static let bufferField: Field<TimeSpan> = .duration(
+    "safety_buffer", "How long entries remain after they have expired.")
+
+  /// Nil for the standard buffer of the list. Stored settings always have one.
+  var buffer: TimeSpan?
+  var isDisabled: Bool = false
 
   static func key(_ list: ExpiringList) -> String { "config/tidy/" + list.rawValue }
 
-  init(buffer: TimeSpan) { self.buffer = buffer }
-
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let record = try? JSONParser.parse(bytes), let buffer = record["buffer"]?.int64Value,
-      let isPeriodic = record["periodic"]?.boolValue
-    else { throw StoreError.damaged("config/tidy cannot be read: write it again") }
-    self.buffer = .seconds(buffer)
-    self.isPeriodic = isPeriodic
+  static let schema: RecordSchema<Self> = RecordSchema("config/tidy", durations: .seconds) { settings in
+    settings.field(\.buffer, bufferField).stored(as: "buffer").essential()
+    settings.field(
+      \.isDisabled, "disable_periodic_tidy",
+      "Whether expired entries are only deleted on request, and not once an hour."
+    ).stored(as: "periodic").stored(encode: { .bool(!$0) }, decode: { $0.boolValue.map(!) }).essential()
   }
-
-  var encoded: [UInt8] {
-    JSONText(["buffer": .int(buffer.seconds), "periodic": .bool(isPeriodic)] as JSONObject).bytes
-  }
-}
-
-private enum Fields {
-  static let buffer = Field.duration("safety_buffer", "How long entries remain after they have expired.")
-  static let isDisabled = Field.bool(
-    "disable_periodic_tidy", "Whether expired entries are only deleted on request, and not once an hour.")
 }
 
 extension AWSMethod {
@@ -60,11 +52,11 @@ extension AWSMethod {
       Route(
         RoutePattern(stringLiteral: "tidy/" + list.rawValue),
         otherNames: [RoutePattern(stringLiteral: "tidy/" + list.formerName)], traits: .deletesByAge,
-        fields: [Fields.buffer.description],
+        fields: [TidySettings.bufferField.description],
         summary: "Delete expired entries of \(list.rawValue)",
         [
           .update: { engine, call in
-            let buffer = try call[Fields.buffer] ?? list.standardBuffer
+            let buffer = try call[TidySettings.bufferField] ?? list.standardBuffer
             try engine.deleteExpired(list, now: call.now, buffer: buffer)
             return .none
           }
@@ -76,43 +68,25 @@ extension AWSMethod {
     Route(
       RoutePattern(stringLiteral: "config/tidy/" + name),
       otherNames: [RoutePattern(stringLiteral: "config/tidy/" + other)],
-      fields: [Fields.buffer.description, Fields.isDisabled.description],
-      summary: "Configure when expired entries of \(list.rawValue) are deleted",
-      exists: { engine, _ in try engine.storage.get(TidySettings.key(list)) != nil },
-      [
-        .read: { engine, _ in
-          guard let stored = try engine.storage.get(TidySettings.key(list)) else { return .none }
-          let settings = try TidySettings(stored.bytes)
-          return .data([
-            "safety_buffer": .int(settings.buffer.seconds), "disable_periodic_tidy": .bool(!settings.isPeriodic),
-          ])
-        },
-        .update: { engine, call in
-          try engine.storage.transaction { transaction in
-            let key = TidySettings.key(list)
-            var settings =
-              try transaction.get(key).map { try TidySettings($0) } ?? TidySettings(buffer: list.standardBuffer)
-            if let value = try call[Fields.buffer] { settings.buffer = value }
-            if let value = try call[Fields.isDisabled] { settings.isPeriodic = !value }
-            transaction.put(key, settings.encoded)
-          }
-          return .none
-        },
-        .delete: { engine, _ in
-          try engine.storage.delete(TidySettings.key(list))
-          return .none
-        },
-      ])
+      summary: "Configure when expired entries of \(list.rawValue) are deleted"
+    ).storing(
+      one: { engine in engine.tidySettings(list) },
+      check: { _, settings, _ in
+        if settings.buffer == nil { settings.buffer = list.standardBuffer }
+        return .none
+      })
+  }
+
+  private func tidySettings(_ list: ExpiringList) -> StoredRecord<TidySettings> {
+    StoredRecord(storage, TidySettings.key(list))
   }
 
   /// - Returns: when to call it again. Nil if there are no entries; then the next one schedules the work.
   func tidyIfDue(now: Timestamp) throws -> Timestamp? {
     var hasEntries = false
     for list in ExpiringList.allCases {
-      let settings =
-        try storage.get(TidySettings.key(list)).map { try TidySettings($0.bytes) }
-        ?? TidySettings(buffer: list.standardBuffer)
-      if settings.isPeriodic { try deleteExpired(list, now: now, buffer: settings.buffer) }
+      let settings: TidySettings = try tidySettings(list).get() ?? TidySettings()
+      if !settings.isDisabled { try deleteExpired(list, now: now, buffer: settings.buffer ?? list.standardBuffer) }
       if try !storage.list(list.folder, limit: 1).isEmpty { hasEntries = true }
     }
     return hasEntries ? now + Self.interval : nil

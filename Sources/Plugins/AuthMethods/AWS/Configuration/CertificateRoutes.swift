@@ -1,41 +1,41 @@
 internal import EngineAPI
-internal import JSONText
 internal import Primitives
-internal import StorageAPI
-internal import TokenParameters
 internal import X509
 
 /// A certificate of AWS that an operator has added to the published ones.
-struct CertificateRecord: Sendable {
+struct CertificateRecord: Record {
   static let folder = "config/certificate/"
 
   /// What the key of the certificate signs.
-  enum Kind: String, Sendable {
+  enum Kind: String, Choice {
     /// Documents that are a signed message: `pkcs7` and `rsa2048` of the machine's metadata.
     case pkcs7
     /// Documents whose signature is beside them: `document` and `signature`.
     case identity
   }
 
-  let certificate: Certificate
-  let kind: Kind
+  /// Nil only until the record is written.
+  var certificate: Certificate?
+  var kind: Kind = .pkcs7
 
-  init(_ certificate: Certificate, _ kind: Kind) {
-    self.certificate = certificate
-    self.kind = kind
+  private var pem: String {
+    get { certificate?.pem ?? "" }
+    set { certificate = try? Certificate.all(pem: newValue).first }
   }
 
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let record = try? JSONParser.parse(bytes),
-      let certificate = try? Certificate.all(pem: record["certificate"]?.stringValue ?? "").first,
-      let kind = record["type"]?.stringValue.flatMap(Kind.init)
-    else { throw StoreError.damaged("a certificate in config/certificate cannot be read: write it again") }
-    self.certificate = certificate
-    self.kind = kind
-  }
-
-  var encoded: [UInt8] {
-    JSONText(["certificate": .string(certificate.pem), "type": .string(kind.rawValue)] as JSONObject).bytes
+  static let schema: RecordSchema<Self> = RecordSchema("a certificate in config/certificate") { record in
+    record.field(
+      \.pem, "aws_public_cert", "The certificate that AWS publishes for a region, in PEM, or that in base64."
+    )
+    .freeText().resetIfMissing().required().stored(as: "certificate")
+    .adjusted { $0.isEmpty ? "" : try certificate($0).pem }
+    record.damaged { $0.certificate == nil }
+    record.field(
+      \.kind, "type", "What it verifies: pkcs7 for the login field pkcs7, or identity for identity and signature."
+    ).essential().ignoredIfEmpty().parsed { name in
+      if let kind = Kind(rawValue: name.lowercased()) { return kind }
+      throw EngineError.invalid("invalid certificate type \"\(name)\"")
+    }
   }
 
   /// - Parameter text: one certificate in PEM, or that in base64.
@@ -48,59 +48,21 @@ struct CertificateRecord: Sendable {
   }
 }
 
-private enum Fields {
-  static let name = Field.string("cert_name", "The name of the certificate.")
-  static let certificate = Field.string(
-    "aws_public_cert", "The certificate that AWS publishes for a region, in PEM, or that in base64.", required: true
-  ).asFreeText
-  static let kind = Field.string(
-    "type", "What it verifies: pkcs7 (the default) for the login field pkcs7, or identity for identity and signature.")
-  static let all = [name.description, certificate.description, kind.description]
-}
-
 extension AWSMethod {
   /// The published certificates and the added ones of this kind.
   func certificates(_ kind: CertificateRecord.Kind) throws -> [Certificate] {
-    let names = try storage.list(CertificateRecord.folder)
-    let added = try names.compactMap { try certificate(named: $0) }.filter { $0.kind == kind }
-    return added.map(\.certificate) + PublishedCertificates.all
+    let added: [CertificateRecord] = try addedCertificates.names().compactMap { try addedCertificates[$0].get() }
+    return added.filter { $0.kind == kind }.compactMap(\.certificate) + PublishedCertificates.all
   }
 
   static let certificateRoutes: [Route<AWSMethod>] = [
+    Route("config/certificates/", summary: "List the added certificates of AWS")
+      .listing(\.addedCertificates, paged: true),
     Route(
-      "config/certificates/", fields: ListPage.fields, summary: "List the added certificates of AWS",
-      [.list: { engine, call in try ListPage(call).reply(CertificateRecord.folder, in: engine.storage) }]),
-    Route(
-      "config/certificate/{cert_name}", names: .exact, fields: Fields.all,
+      "config/certificate/{cert_name}", names: .exact,
+      fields: [Field.string("cert_name", "The name of the certificate.").description],
       summary: "Add a certificate with which AWS signs the identity documents of machines",
-      help: "Most of them are known. AWS lists them in the user guide of EC2.",
-      exists: { engine, call in try engine.certificate(named: call.capture("cert_name")) != nil },
-      [
-        .read: { engine, call in
-          guard let record = try engine.certificate(named: call.capture("cert_name")) else { return .none }
-          return .data(["aws_public_cert": .string(record.certificate.pem), "type": .string(record.kind.rawValue)])
-        },
-        .update: { engine, call in
-          let key = CertificateRecord.folder + call.capture("cert_name")
-          let text = try call[Fields.certificate] ?? ""
-          if text.isEmpty { throw EngineError.invalid("missing aws_public_cert") }
-          let certificate = try CertificateRecord.certificate(text)
-          try engine.storage.transaction { transaction in
-            var kind = try transaction.get(key).map { try CertificateRecord($0).kind } ?? .pkcs7
-            if let name = try call[Fields.kind], !name.isEmpty {
-              guard let new = CertificateRecord.Kind(rawValue: name.lowercased()) else {
-                throw EngineError.invalid("invalid certificate type \"\(name)\"")
-              }
-              kind = new
-            }
-            transaction.put(key, CertificateRecord(certificate, kind).encoded)
-          }
-          return .none
-        },
-        .delete: { engine, call in
-          try engine.storage.delete(CertificateRecord.folder + call.capture("cert_name"))
-          return .none
-        },
-      ]),
+      help: "Most of them are known. AWS lists them in the user guide of EC2."
+    ).storing(\.addedCertificates),
   ]
 }

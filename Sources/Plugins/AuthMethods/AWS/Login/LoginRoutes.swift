@@ -78,7 +78,7 @@ extension AWSMethod {
 
   /// The role of a login.
   func loginRole(_ name: String, _ kind: AWSRole.Kind, _ call: Call) throws -> AWSRole {
-    guard let role = try role(named: name.lowercased()) else {
+    guard let role = try roles[name.lowercased()].get() else {
       throw EngineError.invalid("entry for role \(name) not found")
     }
     guard role.token.admits(call.remoteAddress) else { throw EngineError.denied }
@@ -91,7 +91,7 @@ extension AWSMethod {
   /// Renews a token while its role exists and still admits its owner.
   func renew(_ login: LoginGrant) throws -> LoginGrant {
     let name = login.internalData[Self.roleNameKey]?.stringValue ?? ""
-    guard let role = try role(named: name) else {
+    guard let role = try roles[name].get() else {
       throw EngineError.invalid("role \(name) does not exist during renewal")
     }
     switch role.kind {

@@ -2,7 +2,6 @@ internal import EngineAPI
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
-internal import StorageAPI
 internal import TokenParameters
 
 /// Logins of machines with their identity document, the type `ec2`.
@@ -59,7 +58,7 @@ extension AWSMethod {
     guard tag.machine.isEmpty || tag.machine == machine.id else {
       throw EngineError.invalid("role tag is being used by an unauthorized instance")
     }
-    if try deniedTag(value) != nil { throw EngineError.invalid("role tag is deny listed") }
+    if try deniedTag(value).exists() { throw EngineError.invalid("role tag is deny listed") }
     guard role.permits(tag) else {
       throw EngineError.invalid("policies on the role tag must be subset of policies on the role")
     }
@@ -73,24 +72,20 @@ extension AWSMethod {
   ) throws -> Bool {
     // An empty nonce means that the client wants no other login.
     let isDisallowed = role.reauthentication.isDisallowed || tag?.disallowsReauthentication == true || nonce.isEmpty
-    let key = AccessEntry.folder + document.machine
     // No token lives longer, so the entry outlives all of them.
     let lifetime = max(context.settings().maxTTL, role.token.maxTTL, role.token.explicitMaxTTL)
     // Of two first logins at the same time, one counts as the second.
-    let isLast = try storage.transaction { transaction in
+    let isLast: Bool = try accessList[document.machine].change { entry, isNew in
       let secret = SecretBytes(copying: nonce.utf8)
-      var entry: AccessEntry
-      if let stored = try transaction.get(key).map({ try AccessEntry($0) }) {
-        entry = stored
+      if isNew {
+        entry = AccessEntry(role: name.lowercased(), nonce: secret, created: call.now, started: document.started)
+      } else {
         try entry.admit(
           nonce: secret, started: document.started, allowsMigration: role.reauthentication.allowsMigration)
-      } else {
-        entry = AccessEntry(role: name.lowercased(), nonce: secret, created: call.now, started: document.started)
       }
       if isDisallowed { entry.nonce = nil }
       entry.updated = call.now
       entry.expires = call.now + lifetime
-      transaction.put(key, entry.encoded)
       return entry.nonce == nil
     }
     requestTidying(now: call.now)
@@ -146,13 +141,10 @@ extension AWSMethod {
     try check(try machine(id, region: text(Self.regionKey), account: text(Self.accountKey)), role, named: name)
     let now = context.clock.now()
     let lifetime = max(context.settings().maxTTL, role.token.maxTTL, role.token.explicitMaxTTL)
-    try storage.transaction { transaction in
-      guard var entry = try transaction.get(AccessEntry.folder + id).map({ try AccessEntry($0) }) else {
-        throw EngineError.invalid("the entry of \(id) in identity-accesslist was deleted: log in again")
-      }
+    try accessList[id].change { entry, isNew in
+      if isNew { throw EngineError.invalid("the entry of \(id) in identity-accesslist was deleted: log in again") }
       entry.updated = now
       entry.expires = now + lifetime
-      transaction.put(AccessEntry.folder + id, entry.encoded)
     }
     var renewed = role.token.withCurrentTTLs(of: login)
     Self.limit(&renewed, by: .seconds(login.internalData[Self.tagTTLKey]?.int64Value ?? 0))

@@ -1,9 +1,8 @@
-internal import JSONText
+internal import EngineAPI
 internal import Primitives
-internal import StorageAPI
 
 /// The stored record of a role tag that no machine can use any more.
-struct DeniedTag: Sendable, Equatable {
+struct DeniedTag: Record {
   static let folder = "roletag-denylist/"
 
   /// The alphabet for URLs has no slash, which would separate folders.
@@ -13,24 +12,12 @@ struct DeniedTag: Sendable, Equatable {
     (try? Base64.decode(name, alphabet: .url, padded: false)).flatMap { String(validating: $0, as: UTF8.self) }
   }
 
-  let created: Timestamp
+  var created: Timestamp = Timestamp(seconds: 0)
   /// Nobody can have the tag after this.
-  let expires: Timestamp
+  var expires: Timestamp = Timestamp(seconds: 0)
 
-  init(created: Timestamp, expires: Timestamp) {
-    self.created = created
-    self.expires = expires
-  }
-
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let record = try? JSONParser.parse(bytes), let created = record["created"]?.stringValue,
-      let expires = record["expires"]?.stringValue, let createdTime = Timestamp(rfc3339: created),
-      let expiryTime = Timestamp(rfc3339: expires)
-    else { throw StoreError.damaged("an entry of roletag-denylist cannot be read: write it again") }
-    self.init(created: createdTime, expires: expiryTime)
-  }
-
-  var encoded: [UInt8] {
-    JSONText(["created": .string(created.rfc3339), "expires": .string(expires.rfc3339)] as JSONObject).bytes
+  static let schema: RecordSchema<Self> = RecordSchema("a denied role tag", times: .rfc3339) { tag in
+    tag.state(\.created, "created").essential().shown(as: "creation_time")
+    tag.state(\.expires, "expires").essential().shown(as: "expiration_time")
   }
 }

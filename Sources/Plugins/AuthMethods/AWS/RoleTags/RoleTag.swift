@@ -1,28 +1,17 @@
 internal import Cryptography
-internal import JSONText
+internal import EngineAPI
 internal import Primitives
 internal import SecretMemory
 
 /// The tag of machines that a role reads, and the key that signs its values.
-struct TagSettings: Sendable {
-  var key: String
-  let secret: SecretBytes
+struct TagSettings: Record {
+  var key: String = ""
+  var secret: SecretBytes = SecretBytes(copying: [])
 
-  init(key: String, secret: SecretBytes) {
-    self.key = key
-    self.secret = secret
-  }
-
-  init?(_ record: JSONValue) {
-    guard let key = record["key"]?.stringValue, let secret = record["secret"]?.stringValue, !secret.isEmpty else {
-      return nil
-    }
-    self.key = key
-    self.secret = SecretBytes(copying: secret.utf8)
-  }
-
-  var record: JSONObject {
-    ["key": .string(key), "secret": .string(secret.withBytes { String(decoding: $0, as: UTF8.self) })]
+  static let schema: RecordSchema<Self> = RecordSchema("a role tag") { tag in
+    tag.state(\.key, "key").essential()
+    tag.state(\.secret, "secret")
+    tag.damaged { $0.secret.count == 0 }
   }
 }
 

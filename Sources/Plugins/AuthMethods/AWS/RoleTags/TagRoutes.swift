@@ -47,15 +47,10 @@ extension AWSMethod {
         [tag(of: call), Base64.encode(Array(tag(of: call).utf8))].map { "roletag-denylist/" + $0 }
       },
       [
-        .read: { engine, call in
-          guard let denied = try engine.deniedTag(tag(of: call)) else { return .none }
-          return .data([
-            "creation_time": .string(denied.created.rfc3339), "expiration_time": .string(denied.expires.rfc3339),
-          ])
-        },
+        .read: { engine, call in try engine.deniedTag(tag(of: call)).get().map { .data($0.responseFields) } ?? .none },
         .update: { engine, call in try engine.deny(tag(of: call), now: call.now) },
         .delete: { engine, call in
-          try engine.storage.delete(DeniedTag.key(tag(of: call)))
+          try engine.deniedTag(tag(of: call)).delete()
           return .none
         },
       ]),
@@ -66,13 +61,11 @@ extension AWSMethod {
     return (try? Base64.decode(text)).flatMap { String(validating: $0, as: UTF8.self) } ?? text
   }
 
-  func deniedTag(_ tag: String) throws -> DeniedTag? {
-    try storage.get(DeniedTag.key(tag)).map { try DeniedTag($0.bytes) }
-  }
+  func deniedTag(_ tag: String) -> StoredRecord<DeniedTag> { StoredRecord(storage, DeniedTag.key(tag)) }
 
   private func createTag(_ call: Call) throws -> Reply {
     let name = call.capture("name")
-    guard let role = try role(named: name) else { throw EngineError.invalid("entry not found for role \(name)") }
+    guard let role = try roles[name].get() else { throw EngineError.invalid("entry not found for role \(name)") }
     guard let settings = role.tag else { throw EngineError.invalid("tag creation is not enabled for this role") }
     var tag = RoleTag(role: name)
     tag.machine = try (call[Fields.machine] ?? "").lowercased()
@@ -99,14 +92,13 @@ extension AWSMethod {
   }
 
   private func deny(_ value: String, now: Timestamp) throws -> Reply {
-    guard let name = RoleTag.role(in: value), let role = try role(named: name.lowercased()),
+    guard let name = RoleTag.role(in: value), let role = try roles[name.lowercased()].get(),
       let secret = role.tag?.secret, let tag = RoleTag(value, secret: secret)
     else { throw EngineError.invalid("role_tag is not a tag of a role") }
     let lifetime = max(tag.maxTTL, role.token.maxTTL, context.settings().maxTTL)
-    try storage.transaction { transaction in
-      let key = DeniedTag.key(value)
-      let created = try transaction.get(key).map { try DeniedTag($0).created } ?? now
-      transaction.put(key, DeniedTag(created: created, expires: now + lifetime).encoded)
+    try deniedTag(value).change { denied, isNew in
+      if isNew { denied.created = now }
+      denied.expires = now + lifetime
     }
     requestTidying(now: now)
     return .none

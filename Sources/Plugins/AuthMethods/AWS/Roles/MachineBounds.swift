@@ -1,45 +1,24 @@
-internal import JSONText
+internal import EngineAPI
 internal import Primitives
 
 /// The restrictions of a role that only apply to machines. A machine must fulfil all that are set.
-struct MachineBounds: Sendable {
-  enum Bound: String, Sendable, CaseIterable {
-    case image = "bound_ami_id"
-    case machine = "bound_ec2_instance_id"
-    case profile = "bound_iam_instance_profile_arn"
-    case role = "bound_iam_role_arn"
-    case region = "bound_region"
-    case subnet = "bound_subnet_id"
-    case vpc = "bound_vpc_id"
-  }
+enum MachineBound: String, Sendable, CaseIterable {
+  case image = "bound_ami_id"
+  case machine = "bound_ec2_instance_id"
+  case profile = "bound_iam_instance_profile_arn"
+  case role = "bound_iam_role_arn"
+  case region = "bound_region"
+  case subnet = "bound_subnet_id"
+  case vpc = "bound_vpc_id"
+}
 
-  private var values: StringMap<[String]> = [:]
-
-  init() {}
-
-  /// Nil if a value is unknown or has another type. To skip it could lift a restriction.
-  init?(_ record: JSONValue) {
-    guard let members = record.objectValue?.members else { return nil }
-    for member in members {
-      guard Bound(rawValue: member.name) != nil, let values = member.value.arrayValue,
-        values.allSatisfy({ $0.stringValue != nil })
-      else { return nil }
-      self.values[member.name] = values.compactMap(\.stringValue)
-    }
-  }
-
-  var record: JSONObject { JSONObject(values.sorted { $0.key < $1.key }.map { ($0.key, .strings($0.value)) }) }
-  var isEmpty: Bool { values.isEmpty }
-
-  subscript(bound: Bound) -> [String] {
-    get { values[bound.rawValue] ?? [] }
-    set { values[bound.rawValue] = newValue.isEmpty ? nil : newValue }
-  }
-
+extension NamedLists<MachineBound> {
   /// The first restriction that the machine does not fulfil. Nil if it fulfils all.
   /// - Parameter roleOfProfile: asks IAM, so it is only called if a restriction needs it.
-  func violation<E: Error>(by machine: Machine, roleOfProfile: (String) throws(E) -> String) throws(E) -> Bound? {
-    for bound in Bound.allCases where !self[bound].isEmpty {
+  func violation<E: Error>(
+    by machine: Machine, roleOfProfile: (String) throws(E) -> String
+  ) throws(E) -> MachineBound? {
+    for bound in MachineBound.allCases where !self[bound].isEmpty {
       let actual: String?
       switch bound {
       case .image: actual = machine.image
@@ -56,7 +35,7 @@ struct MachineBounds: Sendable {
   }
 
   /// An asterisk at the end of an ARN matches any characters.
-  private static func matches(_ pattern: String, _ value: String, _ bound: Bound) -> Bool {
+  private static func matches(_ pattern: String, _ value: String, _ bound: MachineBound) -> Bool {
     if pattern == value { return true }
     return (bound == .profile || bound == .role) && pattern.hasSuffix("*")
       && value.hasPrefix(String(pattern.dropLast()))

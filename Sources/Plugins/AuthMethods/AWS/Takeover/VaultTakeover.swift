@@ -26,7 +26,8 @@ extension AWSLogins {
         return converted.note("the certificate \(name) cannot be read: write it again")
       }
       let kind = record["type"]?.stringValue.flatMap(CertificateRecord.Kind.init) ?? .pkcs7
-      try converted.put(CertificateRecord.folder + name, CertificateRecord(certificate, kind).encoded)
+      try converted.put(
+        CertificateRecord.folder + name, CertificateRecord(certificate: certificate, kind: kind).encoded)
     }
     try folder.folder("config/sts/").forEachObject { account, record in
       let role = AccountRole(
@@ -37,7 +38,7 @@ extension AWSLogins {
       guard let role = AWSRole(vault: record, newID: context.random.uuid()) else {
         return converted.note("the role \(name) cannot be read: write it again")
       }
-      try converted.put(AWSMethod.roleKey(name.lowercased()), role.encoded)
+      try converted.put(AWSRole.folder + name.lowercased(), role.encoded)
       converted.count("roles for AWS")
     }
     try takeOverLists(folder, into: converted)
@@ -48,7 +49,7 @@ extension AWSLogins {
       guard let record = try folder.json("config/tidy/" + list.formerName) else { continue }
       // In contrast to other durations, this is in seconds.
       var settings = TidySettings(buffer: .seconds(record["safety_buffer"]?.int64Value ?? 0))
-      settings.isPeriodic = record["disable_periodic_tidy"] != true
+      settings.isDisabled = record["disable_periodic_tidy"] == true
       try converted.put(TidySettings.key(list), settings.encoded)
     }
     try folder.folder("whitelist/identity/").forEachObject { machine, record in
@@ -147,7 +148,7 @@ extension AWSRole {
     principalIDs = ids
     self.accounts = accounts
     resolvesIDs = record["resolve_aws_unique_ids"] == true
-    for bound in MachineBounds.Bound.allCases {
+    for bound in MachineBound.allCases {
       guard let values = texts(bound.rawValue) else { return nil }
       // Until version 2, these matched the beginning of an ARN.
       let isPrefix = version < 2 && (bound == .profile || bound == .role)

@@ -23,12 +23,10 @@ extension GCPMethod {
   ]
 
   private func logIn(_ call: Call) throws -> Reply {
-    let name = try call[Fields.role] ?? ""
-    if name.isEmpty { throw EngineError.invalid("role is required") }
-    guard let role = try role(named: name.lowercased()) else { throw EngineError.invalid("role \"\(name)\" not found") }
+    let name: String = try call.required(Fields.role, "role is required")
+    guard let role = try roles[name.lowercased()].get() else { throw EngineError.invalid("role \"\(name)\" not found") }
     guard role.token.admits(call.remoteAddress) else { throw EngineError.denied }
-    let text = try call[Fields.token] ?? ""
-    if text.isEmpty { throw EngineError.invalid("jwt argument is required") }
+    let text: String = try call.required(Fields.token, "jwt argument is required")
     var identity = try identity(in: text, role, named: name, now: call.now)
     try check(&identity, role, named: name)
     return Reply(.login(try grant(identity, role, named: name)))
@@ -94,7 +92,7 @@ extension GCPMethod {
   /// Renews a token while its role exists and still admits the account or machine.
   func renew(_ login: LoginGrant) throws -> LoginGrant {
     let name = login.internalData[Self.roleNameKey]?.stringValue ?? ""
-    guard let role = try role(named: name) else {
+    guard let role = try roles[name].get() else {
       throw EngineError.invalid("role \(name) does not exist during renewal")
     }
     var identity = CloudIdentity(record: login.internalData)

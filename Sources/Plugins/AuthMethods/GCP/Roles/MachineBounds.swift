@@ -1,8 +1,9 @@
+internal import EngineAPI
 internal import JSONText
 internal import Primitives
 
 /// The restrictions of a role that only apply to machines. A machine must fulfil all that are set.
-struct MachineBounds: Sendable, Equatable {
+struct MachineBounds: Record {
   var zones: [String] = []
   /// Without effect if there are zones.
   var regions: [String] = []
@@ -13,41 +14,41 @@ struct MachineBounds: Sendable, Equatable {
   /// Whether only Google Cloud can tell if a machine fulfils them.
   var needsCloud: Bool { !instanceGroups.isEmpty || !labels.isEmpty }
 
-  init() {}
+  static let schema: RecordSchema<Self> = RecordSchema("a role") { bounds in
+    bounds.restriction(
+      \.zones, "bound_zones", olderName: "bound_zone", "For gce: the zones, one of which must contain the machine."
+    ).stored(.unlessDefault, as: "zones")
+    bounds.restriction(
+      \.regions, "bound_regions", olderName: "bound_region",
+      "For gce: the same for regions. Without effect if bound_zones is set."
+    ).stored(.unlessDefault, as: "regions")
+    bounds.restriction(
+      \.instanceGroups, "bound_instance_groups", olderName: "bound_instance_group",
+      "For gce: the instance groups, one of which must contain the machine. Needs bound_zones or bound_regions, and an "
+        + "account of the server that may read them."
+    ).stored(.unlessDefault, as: "instance_groups")
+    let labels: Field<StringMap<String>> = labelsField(
+      "bound_labels",
+      "For gce: the labels that the machine must have, as KEY:VALUE. Needs an account of the server that may read "
+        + "machines.")
+    bounds.field(\.labels, labels).stored(.unlessDefault, as: "labels").shown(.unlessDefault)
+  }
 
-  /// Nil if a member has another type. To skip it could lift a restriction.
-  init?(_ record: JSONValue) {
-    func strings(_ name: String) -> [String]? {
-      guard let value = record[name] else { return [] }
-      guard let values = value.arrayValue, values.allSatisfy({ $0.stringValue != nil }) else { return nil }
-      return values.compactMap(\.stringValue)
-    }
-    guard let zones = strings("zones"), let regions = strings("regions"),
-      let instanceGroups = strings("instance_groups")
-    else { return nil }
-    self.zones = zones
-    self.regions = regions
-    self.instanceGroups = instanceGroups
-    if let value = record["labels"] {
-      guard let labels = value.objectValue else { return nil }
-      for member in labels.members {
-        guard let text = member.value.stringValue else { return nil }
-        self.labels[member.name] = text
+  /// The names of the fields that are set.
+  var fieldNames: [String] { Self.fields.map(\.name).filter { responseFields[$0] != .none } }
+
+  static func labelsField(_ name: String, _ help: String) -> Field<StringMap<String>> {
+    Field(name, kind: .strings, help: help) { (raw: JSONValue) throws(FieldMismatch) -> StringMap<String> in
+      // Responses have an object.
+      if raw.objectValue != nil { return try Coercion.keyValues(raw) }
+      var labels: StringMap<String> = [:]
+      for text in try Coercion.strings(raw, splitting: true) where !text.isEmpty {
+        let parts = text.utf8.split(separator: UInt8(ascii: ":"), omittingEmptySubsequences: false)
+        guard parts.count == 2, !parts[0].isEmpty else { throw FieldMismatch("\"\(text)\" is not KEY:VALUE") }
+        labels[String(decoding: parts[0], as: UTF8.self)] = String(decoding: parts[1], as: UTF8.self)
       }
+      return labels
     }
-  }
-
-  var record: JSONObject {
-    var record = JSONObject()
-    if !zones.isEmpty { record["zones"] = .strings(zones) }
-    if !regions.isEmpty { record["regions"] = .strings(regions) }
-    if !instanceGroups.isEmpty { record["instance_groups"] = .strings(instanceGroups) }
-    if !labels.isEmpty { record["labels"] = labelsObject }
-    return record
-  }
-
-  var labelsObject: JSONValue {
-    .object(JSONObject(labels.sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) }))
   }
 
   /// Why the machine's place does not fulfil them. Nil if it does.

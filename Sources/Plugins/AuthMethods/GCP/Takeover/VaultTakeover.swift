@@ -23,7 +23,7 @@ extension GCPLogins {
       if role.accounts == ["*"], role.projects.isEmpty {
         converted.note("the role \(name) admits nobody until its bound_projects is set, because * would mean everybody")
       }
-      try converted.put(GCPMethod.roleKey(name.lowercased()), role.encoded)
+      try converted.put(GCPRole.folder + name.lowercased(), role.encoded)
       converted.count("roles for Google Cloud")
     }
   }

@@ -1,14 +1,15 @@
+internal import AWSClient
+internal import AWSSignature
 internal import EngineAPI
 internal import JSONText
 internal import ManagedAccounts
 internal import NameTemplates
 internal import Primitives
 internal import SecretMemory
-internal import StorageAPI
 
 /// The stored access key of the engine, and the services that it uses.
-struct RootConfiguration: Sendable {
-  static let key = "config/root"
+struct RootConfiguration: Record {
+  private static let maximumFallbacks = 8
   private static let standardTemplate =
     #"{{printf "coffer-%s-%s" .DisplayName .PolicyName | truncate 32}}-{{unix_time}}-{{random 16}}"#
 
@@ -28,7 +29,47 @@ struct RootConfiguration: Sendable {
   /// Empty for `standardTemplate`.
   var usernameTemplate = ""
 
-  init() {}
+  static let schema: RecordSchema<Self> = RecordSchema("config/root") { config in
+    let accessKey: Field<String> = .string(
+      "access_key", "The ID of the access key that the engine uses. Empty for the server's own credentials.")
+    config.rule { config, call in
+      if let id = try call[accessKey], id != config.accessKeyID { config.secretKey = nil }
+    }
+    config.field(\.accessKeyID, accessKey)
+    config.field(\.secretKey, "secret_key", "The secret part of the access key.").nilIfEmpty()
+    config.field(\.region, "region", "The region. Default: us-east-1.")
+    config.field(\.usersEndpoint, "iam_endpoint", "Another URL for IAM.")
+      .freeText().checked("iam_endpoint must be a URL", AWSEndpoint.isValid)
+    config.field(\.tokensEndpoint, "sts_endpoint", "Another URL for STS.")
+      .freeText().checked("sts_endpoint must be a URL", AWSEndpoint.isValid)
+    config.field(\.tokensRegion, "sts_region", "The region of STS. Default: region.")
+    config.field(
+      \.fallbackEndpoints, "sts_fallback_endpoints",
+      "Further URLs for STS, which are asked in turn while it is unavailable."
+    ).withoutEmptyItems().checked("sts_fallback_endpoints must be a URL") { $0.allSatisfy(AWSEndpoint.isValid) }
+    config.field(\.fallbackRegions, "sts_fallback_regions", "The regions of these URLs.").withoutEmptyItems()
+    config.field(
+      \.maxRetries, "max_retries", "How often a failed request to AWS is repeated, at most 10 times. -1 for twice.")
+    // As in Vault, a write without a template restores the default.
+    config.field(
+      \.usernameTemplate, "username_template", "The names of new IAM users, with {{.DisplayName}} and {{.PolicyName}}."
+    ).freeText().resetIfMissing().shown { .string($0.isEmpty ? standardTemplate : $0) }
+    config.include(\.details)
+    config.refuse("role_arn", .string, because: OwnCredentialSettings.noFederation, shown: "")
+    config.rule { config, call in try config.check(now: call.now) }
+  }
+
+  private func check(now: Timestamp) throws(EngineError) {
+    if accessKeyID.isEmpty != (secretKey == nil) { throw .invalid("access_key and secret_key must be set together") }
+    guard ([region, tokensRegion] + fallbackRegions).allSatisfy(AWSPartition.isRegion) else {
+      throw .invalid("a region must be like us-east-1")
+    }
+    if max(fallbackEndpoints.count, fallbackRegions.count) > Self.maximumFallbacks {
+      throw .invalid("STS can have at most \(Self.maximumFallbacks) fallbacks")
+    }
+    // Errors in fields and arguments appear only when the template is rendered.
+    _ = try username(displayName: "token", role: "role", now: now, random: .seeded(1))
+  }
 
   func username(displayName: String, role: String, now: Timestamp, random: RandomSource) throws(EngineError) -> String {
     do throws(TemplateError) {
@@ -50,58 +91,22 @@ struct RootConfiguration: Sendable {
         }
       }, as: UTF8.self)
   }
-
-  var responseFields: JSONObject {
-    details.added(to: [
-      "access_key": .string(accessKeyID), "iam_endpoint": .string(usersEndpoint), "max_retries": .int(maxRetries),
-      "region": .string(region), "sts_endpoint": .string(tokensEndpoint), "sts_region": .string(tokensRegion),
-      "role_arn": "", "sts_fallback_endpoints": .strings(fallbackEndpoints),
-      "sts_fallback_regions": .strings(fallbackRegions),
-      "username_template": .string(usernameTemplate.isEmpty ? Self.standardTemplate : usernameTemplate),
-    ])
-  }
-
-  var bytes: [UInt8] {
-    var record = responseFields
-    record["username_template"] = .string(usernameTemplate)
-    if let secretKey { record["secret_key"] = .string(secretKey.withBytes { String(decoding: $0, as: UTF8.self) }) }
-    return JSONText(record).bytes
-  }
-
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let record = (try? JSONText(trusted: bytes).parsed())?.objectValue else {
-      throw StoreError.damaged("config/root cannot be read: write it again or restore a snapshot")
-    }
-    func text(_ name: String) -> String { record[name]?.stringValue ?? "" }
-    accessKeyID = text("access_key")
-    secretKey = record["secret_key"]?.stringValue.map { SecretBytes(copying: $0.utf8) }
-    region = text("region")
-    usersEndpoint = text("iam_endpoint")
-    tokensEndpoint = text("sts_endpoint")
-    tokensRegion = text("sts_region")
-    fallbackEndpoints = record["sts_fallback_endpoints"]?.arrayValue?.compactMap(\.stringValue) ?? []
-    fallbackRegions = record["sts_fallback_regions"]?.arrayValue?.compactMap(\.stringValue) ?? []
-    details = OwnCredentialSettings(.object(record))
-    maxRetries = record["max_retries"]?.int64Value ?? -1
-    usernameTemplate = text("username_template")
-  }
 }
 
 /// The durations of the leases of IAM users. Zero for the mount's.
-struct LeaseSettings: Sendable {
-  static let key = "config/lease"
+struct LeaseSettings: Record {
   var ttl = TimeSpan.zero
   var maxTTL = TimeSpan.zero
 
-  init() {}
-
-  var bytes: [UInt8] { JSONText(["lease": .int(ttl.seconds), "lease_max": .int(maxTTL.seconds)] as JSONObject).bytes }
-
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let record = (try? JSONText(trusted: bytes).parsed())?.objectValue else {
-      throw StoreError.damaged("config/lease cannot be read: write it again or restore a snapshot")
+  static let schema: RecordSchema<Self> = RecordSchema("config/lease", durations: .seconds) { settings in
+    /// A write must contain the field, but it can be zero.
+    func duration(_ path: WritableKeyPath<Self, TimeSpan>, _ field: Field<TimeSpan>) {
+      settings.field(path, field).shown { .string($0.goDescription) }
+      settings.rule { _, call in
+        if try call[field] == nil { throw EngineError.invalid("'\(field.name)' is a required parameter") }
+      }
     }
-    ttl = .seconds(record["lease"]?.int64Value ?? 0)
-    maxTTL = .seconds(record["lease_max"]?.int64Value ?? 0)
+    duration(\.ttl, .duration("lease", "The initial duration of the leases of IAM users."))
+    duration(\.maxTTL, .duration("lease_max", "Their maximum duration, including renewals."))
   }
 }

@@ -10,7 +10,7 @@ extension AWSMount {
 
   /// - Throws: `AccountError` if there is no configuration.
   func service(_ kind: QueryService.Kind) throws -> QueryService {
-    guard let configuration = try rootConfiguration() else {
+    guard let configuration = try rootConfiguration.get() else {
       throw AccountError(Self.unconfigured, isUnavailable: true)
     }
     func text(_ value: String?, or standard: String) -> String { value.flatMap { $0.isEmpty ? nil : $0 } ?? standard }

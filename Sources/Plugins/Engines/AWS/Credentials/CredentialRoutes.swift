@@ -34,7 +34,7 @@ extension AWSMount {
 
   private func issue(_ call: Call, _ prefersUser: Bool) throws -> Reply {
     let name = call.capture(Self.name.name)
-    guard let role = try role(name) else { throw EngineError.invalid("Role \"\(name)\" not found") }
+    guard let role = try roles[name].get() else { throw EngineError.invalid("Role \"\(name)\" not found") }
     do {
       // AWS takes no code for new users and federation tokens, so it checks the code in a request of its own.
       if !role.mfaDevice.isEmpty, role.type != .assumedRole, role.type != .sessionToken {

@@ -73,12 +73,12 @@ extension AWSMount {
   static func account(_ name: String) -> JSONObject { [username: .string(name)] }
 
   func createUser(_ name: String, _ role: RoleRecord, _ call: Call) throws -> Reply {
-    guard let configuration = try rootConfiguration() else {
+    guard let configuration = try rootConfiguration.get() else {
       throw EngineError.invalid(Self.unconfigured)
     }
     let username = try configuration.username(
       displayName: call.principal?.displayName ?? "", role: name, now: call.now, random: context.random)
-    let settings = try leaseSettings() ?? LeaseSettings()
+    let settings = try leaseSettings.get() ?? LeaseSettings()
     return try creations.create(Self.account(username), now: call.now, delete: deleteUser) {
       let key = try service(.users).createUser(username, role)
       var reply = Reply.data([

@@ -1,10 +1,10 @@
+internal import EngineAPI
 internal import JSONText
 internal import Primitives
-internal import StorageAPI
 
 /// The stored settings of a role: which kind of credentials it issues, and with which rights.
-struct RoleRecord: Sendable, Equatable {
-  enum CredentialType: String, Sendable {
+struct RoleRecord: Record, Equatable {
+  enum CredentialType: String, Choice {
     case user = "iam_user"
     case assumedRole = "assumed_role"
     case federationToken = "federation_token"
@@ -13,7 +13,7 @@ struct RoleRecord: Sendable, Equatable {
     case userOrFederationToken = "iam_user,federation_token"
   }
 
-  var type: CredentialType
+  var type: CredentialType = .user
   /// ARNs.
   var roles: [String] = []
   var policies: [String] = []
@@ -29,47 +29,60 @@ struct RoleRecord: Sendable, Equatable {
   var defaultTTL = TimeSpan.zero
   var maxTTL = TimeSpan.zero
 
-  init(_ type: CredentialType) { self.type = type }
+  static let typeField: Field<String> = Field.string("credential_type", "The kind of the credentials.", required: true)
+    .offering(CredentialType.allCases.filter { $0 != .userOrFederationToken }.map(\.rawValue))
 
-  var object: JSONObject {
-    func list(_ values: [String]) -> JSONValue { values.isEmpty ? .null : .strings(values) }
-    func map(_ values: StringMap<String>) -> JSONValue {
-      if values.isEmpty { return .null }
-      return .object(JSONObject(values.map { ($0.key, JSONValue.string($0.value)) }).sorted)
+  static let schema: RecordSchema<Self> = RecordSchema("an AWS role", durations: .seconds) { role in
+    role.field(\.type, typeField).essential().ignoredIfEmpty().parsed { name in
+      guard let type = CredentialType(rawValue: name) else { throw invalid("unrecognized credential type: \(name)") }
+      return type
     }
-    return [
-      "credential_type": .string(type.rawValue), "default_sts_ttl": .int(defaultTTL.seconds),
-      "external_id": .string(externalID), "iam_groups": list(groups), "iam_tags": map(userTags),
-      "max_sts_ttl": .int(maxTTL.seconds), "mfa_serial_number": .string(mfaDevice),
-      "permissions_boundary_arn": .string(permissionsBoundary), "policy_arns": list(policies),
-      "policy_document": .string(policyDocument), "role_arns": list(roles), "session_tags": map(sessionTags),
-      "user_path": .string(userPath),
-    ]
+    role.field(\.roles, "role_arns", "The roles that clients can assume.").withoutEmptyItems().nullIfEmpty()
+    role.field(\.policies, "policy_arns", "Policies for the credentials.").withoutEmptyItems().nullIfEmpty()
+    role.field(\.policyDocument, "policy_document", "A policy in JSON for the credentials.")
+      .freeText().adjusted(document)
+    role.field(\.groups, "iam_groups", "The groups of new IAM users. Their policies limit temporary credentials.")
+      .withoutEmptyItems().nullIfEmpty()
+    role.field(\.userTags, "iam_tags", "The tags of new IAM users.").nullIfEmpty()
+    role.field(\.sessionTags, "session_tags", "The tags of sessions with an assumed role.").nullIfEmpty()
+    role.field(\.externalID, "external_id", "The external ID that the assumed role requires.")
+    role.field(\.permissionsBoundary, "permissions_boundary_arn", "The permissions boundary of new IAM users.")
+    role.field(\.userPath, "user_path", "The path of new IAM users. Default: /.")
+    role.field(\.mfaDevice, "mfa_serial_number", "An MFA device of the engine's user. Requests then need its code.")
+    role.field(\.defaultTTL, "default_sts_ttl", "How long temporary credentials last by default.")
+    role.field(\.maxTTL, "max_sts_ttl", "How long they last at most.")
+    role.rule { role, _ in try role.check() }
   }
 
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let object = (try? JSONText(trusted: bytes).parsed())?.objectValue,
-      let type = object["credential_type"]?.stringValue.flatMap({ CredentialType(rawValue: $0) })
-    else { throw StoreError.damaged("an AWS role cannot be read: write it again or restore a snapshot") }
-    func text(_ name: String) -> String { object[name]?.stringValue ?? "" }
-    func list(_ name: String) -> [String] { object[name]?.arrayValue?.compactMap(\.stringValue) ?? [] }
-    func map(_ name: String) -> StringMap<String> {
-      StringMap(
-        (object[name]?.objectValue?.members ?? []).map { ($0.name, $0.value.stringValue ?? "") },
-        uniquingKeysWith: { $1 })
+  /// The policy without white space.
+  static func document(_ text: String) throws(EngineError) -> String {
+    if text.isEmpty { return "" }
+    guard let document = try? JSONParser.parse(text), document.objectValue != nil else {
+      throw .invalid("cannot parse policy document: \"\(text)\"")
     }
-    self.type = type
-    roles = list("role_arns")
-    policies = list("policy_arns")
-    policyDocument = text("policy_document")
-    groups = list("iam_groups")
-    userTags = map("iam_tags")
-    sessionTags = map("session_tags")
-    externalID = text("external_id")
-    permissionsBoundary = text("permissions_boundary_arn")
-    userPath = text("user_path")
-    mfaDevice = text("mfa_serial_number")
-    defaultTTL = .seconds(object["default_sts_ttl"]?.int64Value ?? 0)
-    maxTTL = .seconds(object["max_sts_ttl"]?.int64Value ?? 0)
+    return JSONText(document).string
+  }
+
+  static func invalid(_ reason: String) -> EngineError {
+    .invalid(#"error(s) validating supplied role data: "1 error occurred:\n\t* \#(reason)\n\n""#)
+  }
+
+  private func check() throws(EngineError) {
+    if maxTTL > .zero, defaultTTL > maxTTL {
+      throw Self.invalid("\"default_sts_ttl\" value must be less than or equal to \"max_sts_ttl\" value")
+    }
+    let withoutEffect: [(String, Bool)] = [
+      ("iam_groups", type == .sessionToken && !groups.isEmpty),
+      ("permissions_boundary_arn", type != .user && !permissionsBoundary.isEmpty),
+      ("max_sts_ttl", [.user, .userOrFederationToken].contains(type) && maxTTL > .zero),
+      ("policy_arns", type == .sessionToken && !policies.isEmpty),
+      ("policy_document", type == .sessionToken && !policyDocument.isEmpty),
+    ]
+    for (field, isSet) in withoutEffect where isSet {
+      throw Self.invalid("\(field) does not apply to \(type.rawValue)")
+    }
+    if !userPath.isEmpty, !userPath.hasPrefix("/") || !userPath.hasSuffix("/") {
+      throw Self.invalid("user_path must begin and end with /")
+    }
   }
 }

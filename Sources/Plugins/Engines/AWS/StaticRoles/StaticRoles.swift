@@ -3,30 +3,37 @@ internal import JSONText
 internal import ManagedAccounts
 internal import Primitives
 internal import SecretMemory
-internal import StorageAPI
 internal import XMLText
 
 /// An existing IAM user whose access key is rotated.
-struct StaticRole: Sendable {
-  var username: String
-  var period: TimeSpan
+struct StaticRole: Record {
+  static let folder: String = "static-roles/"
+
+  var username: String = ""
+  var period: TimeSpan = .zero
   var keyID = ""
   /// The key before the current one. It works until the next rotation, because IAM and clients need time to change.
   var previousKeyID = ""
   var secret = SecretBytes(copying: [])
-  var due: Timestamp
+  var due: Timestamp = Timestamp(seconds: 0)
 
-  init(username: String, period: TimeSpan, due: Timestamp) {
-    self.username = username
-    self.period = period
-    self.due = due
+  static let schema: RecordSchema<Self> = RecordSchema("a static AWS role", durations: .seconds) { role in
+    role.field(\.username, "username", "An existing IAM user.").required().essential()
+    role.field(\.period, "rotation_period", "The time between rotations, at least one minute.")
+    role.rule { role, _ in
+      if role.period < .minutes(1) { throw EngineError.invalid("rotation_period must be at least one minute") }
+    }
+    role.state(\.keyID, "access_key")
+    role.state(\.previousKeyID, "previous_access_key")
+    role.state(\.secret, "secret_key")
+    role.state(\.due, "due").essential()
   }
 
   /// After a rotation while the clock was ahead, the next one is due now.
   func due(at now: Timestamp) -> Timestamp { due.isAhead(of: now + period) ? now : due }
 
   func object(name: String) -> JSONObject {
-    ["name": .string(name), "rotation_period": .int(period.seconds), "username": .string(username)]
+    JSONObject(members: [JSONObject.Member(name: "name", value: .string(name))] + responseFields.members)
   }
 
   /// The agent and the operator know when to read again by the same three fields as for rotated passwords:
@@ -41,50 +48,21 @@ struct StaticRole: Sendable {
       "ttl": .int(max(0, remaining.seconds)),
     ]
   }
-
-  var bytes: [UInt8] {
-    var record: JSONObject = ["rotation_period": .int(period.seconds), "username": .string(username)]
-    record["previous_access_key"] = .string(previousKeyID)
-    record["access_key"] = .string(keyID)
-    record["secret_key"] = .string(secret.withBytes { String(decoding: $0, as: UTF8.self) })
-    record["due"] = .int(due.nanoseconds)
-    return JSONText(record).bytes
-  }
-
-  init(_ bytes: [UInt8]) throws(StoreError) {
-    guard let record = (try? JSONText(trusted: bytes).parsed())?.objectValue,
-      let username = record["username"]?.stringValue, let due = record["due"]?.int64Value
-    else { throw StoreError.damaged("a static AWS role cannot be read; restore a snapshot") }
-    self.init(
-      username: username, period: .seconds(record["rotation_period"]?.int64Value ?? 0),
-      due: Timestamp(nanoseconds: due))
-    keyID = record["access_key"]?.stringValue ?? ""
-    previousKeyID = record["previous_access_key"]?.stringValue ?? ""
-    secret = SecretBytes(copying: (record["secret_key"]?.stringValue ?? "").utf8)
-  }
 }
 
 extension AWSMount {
-  private static let username = Field.string("username", "An existing IAM user.", required: true)
-  private static let period = Field.duration(
-    "rotation_period", "The time between rotations, at least one minute.")
-  static let staticRoleFolder = "static-roles/"
-  private static let shortestPeriod = TimeSpan.minutes(1)
   private static let timeout = TimeSpan.seconds(30)
 
   static let staticRoleRoutes: [Route<AWSMount>] = [
+    Route("static-roles/", summary: "The names of all static roles").listing(\.staticRoles),
     Route(
-      "static-roles/", summary: "The names of all static roles",
-      [.list: { mount, _ in .keys(try mount.storage.list(staticRoleFolder)) }]),
-    Route(
-      "static-roles/{name}", outbound: [.update, .delete],
-      fields: [name.description, username.description, period.description],
+      "static-roles/{name}", outbound: [.update, .delete], fields: [name.description] + StaticRole.fields,
       summary: "A static role: an existing IAM user whose access key is rotated",
       help: "The user gets a new key at once. If it has two keys already, the older one is deleted. "
         + "Deleting the role deletes the keys that it has made.",
       [
         .read: { mount, call in
-          guard let role = try mount.staticRole(call.capture(name.name)) else { return .none }
+          guard let role = try mount.staticRoles[call.capture(name.name)].get() else { return .none }
           return .data(role.object(name: call.capture(name.name)))
         },
         .update: { mount, call in try mount.writeStaticRole(call) },
@@ -94,15 +72,11 @@ extension AWSMount {
       "static-creds/{name}", fields: [name.description], summary: "The current access key of a static role",
       [
         .read: { mount, call in
-          guard let role = try mount.staticRole(call.capture(name.name)) else { return .none }
+          guard let role = try mount.staticRoles[call.capture(name.name)].get() else { return .none }
           return .data(role.credentials(now: call.now))
         }
       ]),
   ]
-
-  private func staticRole(_ name: String) throws -> StaticRole? {
-    try storage.get(Self.staticRoleFolder + name).map { try StaticRole($0.bytes) }
-  }
 
   /// A rotation that runs at the same time would store a deleted role again.
   private func exclusively(_ name: String, _ body: () throws -> Reply) throws -> Reply {
@@ -114,14 +88,14 @@ extension AWSMount {
 
   private func deleteStaticRole(_ name: String) throws -> Reply {
     try exclusively(name) {
-      guard let role = try staticRole(name) else { return .none }
+      guard let role = try staticRoles[name].get() else { return .none }
       // The role stays until its keys are gone. Otherwise, nothing would know of a key that still works.
       do {
         for key in [role.previousKeyID, role.keyID] where !key.isEmpty {
           try service(.users).deleteKey(key, of: role.username)
         }
       } catch let error as AccountError { throw error.response }
-      try storage.delete(Self.staticRoleFolder + name)
+      try staticRoles[name].delete()
       rotations.queue.withLock { $0.cancel(name) }
       return .none
     }
@@ -130,23 +104,17 @@ extension AWSMount {
   private func writeStaticRole(_ call: Call) throws -> Reply {
     let name = call.capture(Self.name.name)
     return try exclusively(name) {
-      let existing = try staticRole(name)
-      let username = try call[Self.username] ?? existing?.username ?? ""
-      let period = try call[Self.period] ?? existing?.period ?? .zero
-      if username.isEmpty { throw EngineError.invalid("missing username") }
-      if let existing, existing.username != username { throw EngineError.invalid("the username cannot be changed") }
-      if period < Self.shortestPeriod { throw EngineError.invalid("rotation_period must be at least one minute") }
-      if existing == nil { try checkIsFree(username) }
-      var role = existing ?? StaticRole(username: username, period: period, due: call.now)
-      role.due = existing.map { $0.due + period - $0.period } ?? call.now + period
-      role.period = period
-      do {
-        if existing == nil {
-          try rotate(&role, name)
-        } else {
-          try storage.put(Self.staticRoleFolder + name, role.bytes)
-        }
-      } catch let error as AccountError { throw error.response }
+      let existing = try staticRoles[name].get()
+      var role: StaticRole = existing ?? StaticRole()
+      try role.update(from: call, isNew: existing == nil)
+      if let existing {
+        if existing.username != role.username { throw EngineError.invalid("the username cannot be changed") }
+        role.due = existing.due + role.period - existing.period
+        try staticRoles[name].put(role)
+      } else {
+        try checkIsFree(role.username)
+        do { try rotate(&role, name) } catch let error as AccountError { throw error.response }
+      }
       schedule(name, role.due)
       return .data(role.object(name: name))
     }
@@ -154,8 +122,8 @@ extension AWSMount {
 
   /// A user has at most two keys, so two roles would delete each other's.
   private func checkIsFree(_ username: String) throws {
-    for name in try storage.list(Self.staticRoleFolder) {
-      guard try staticRole(name)?.username.lowercased() == username.lowercased() else { continue }
+    for name in try staticRoles.names() {
+      guard try staticRoles[name].get()?.username.lowercased() == username.lowercased() else { continue }
       throw EngineError.invalid("the static role \"\(name)\" rotates the access key of this user already")
     }
   }
@@ -179,7 +147,7 @@ extension AWSMount {
     role.keyID = key.id
     role.secret = key.secret
     role.due = context.clock.now() + role.period
-    try storage.put(Self.staticRoleFolder + name, role.bytes)
+    try staticRoles[name].put(role)
   }
 
   /// IAM lists keys in no particular order.
@@ -203,7 +171,7 @@ extension AWSMount {
   func rotateDueKeys(now: Timestamp) throws -> Timestamp? {
     if !rotations.queue.withLock({ $0.isFilled }) {
       var times: StringMap<Timestamp> = [:]
-      for name in try storage.list(Self.staticRoleFolder) { times[name] = try staticRole(name)?.due(at: now) }
+      for name in try staticRoles.names() { times[name] = try staticRoles[name].get()?.due(at: now) }
       let filled = times
       rotations.queue.withLock { $0.fill(filled) }
     }
@@ -217,7 +185,7 @@ extension AWSMount {
 
   private func rotateIfDue(_ name: String, _ now: Timestamp) {
     do {
-      guard var role = try staticRole(name) else { return }
+      guard var role = try staticRoles[name].get() else { return }
       if role.due(at: now) <= now { try rotate(&role, name) }
       let due = role.due
       rotations.queue.withLock { $0.schedule(name, at: due) }

@@ -1,3 +1,4 @@
+internal import EngineAPI
 package import JSONText
 internal import Primitives
 internal import SecretMemory
@@ -19,7 +20,7 @@ extension AWSSecrets {
         username: username, period: period, due: key?["expiration"]?.vaultTime ?? Timestamp(seconds: 0))
       role.keyID = key?["access_key"]?.stringValue ?? ""
       role.secret = SecretBytes(copying: (key?["secret_key"]?.stringValue ?? "").utf8)
-      try converted.put(AWSMount.staticRoleFolder + name, role.bytes)
+      try converted.put(StaticRole.folder + name, role.encoded)
       converted.count("static AWS roles")
     }
   }

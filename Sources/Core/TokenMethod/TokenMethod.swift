@@ -12,7 +12,7 @@ package enum TokenMethod {
 
   /// The storage key and the value of a role of another server.
   package static func record(of role: TokenRole) -> (key: String, value: [UInt8]) {
-    (TokenEndpoints.roleFolder + role.name, JSONText(role.record).bytes)
+    (TokenEndpoints.roleFolder + role.name, role.encoded)
   }
 }
 
@@ -20,6 +20,7 @@ struct TokenEndpoints: Engine {
   static let names: NameForm = .exact
 
   let context: MountContext
+  let decodedRoles: DecodedRecords<TokenRole> = DecodedRecords()
 
   static let routes: [Route<TokenEndpoints>] =
     [
@@ -88,7 +89,7 @@ struct TokenEndpoints: Engine {
         [.update: { engine, call in try engine.create(call, isOrphanPath: true) }]),
       Route(
         "create/{role_name}", traits: .nonBlocking,
-        fields: TokenEndpointFields.creation + [TokenRoleFields.name.description],
+        fields: TokenEndpointFields.creation + [roleName],
         summary: "Create a token with a role", help: "The role's fields limit what the request can set.",
         [.update: { engine, call in try engine.create(call, isOrphanPath: false) }]),
     ] + roleRoutes + [inheritedEntitiesRoute]

@@ -5,7 +5,7 @@ package import Primitives
 /// A named set of rules for new tokens.
 package struct TokenRole: Sendable, Equatable {
   /// The type of new tokens. With `service` and `batch`, a request cannot choose another one.
-  package enum Kind: String, Sendable {
+  package enum Kind: String, Choice {
     case service, batch
     case defaultService = "default-service"
     case defaultBatch = "default-batch"
@@ -29,7 +29,8 @@ package struct TokenRole: Sendable, Equatable {
     }
   }
 
-  package let name: String
+  /// Part of the storage key, and not of the record.
+  package var name: String
   /// All lists of names are in lower case, sorted and without duplicates.
   package var allowedPolicies: [String] = []
   package var allowedPoliciesGlob: [String] = []

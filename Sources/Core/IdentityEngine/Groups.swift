@@ -118,8 +118,7 @@ extension IdentityEngine {
   }
 
   private static func checked(entities: [String], _ store: IdentityStore) throws(EngineError) -> [String] {
-    var seen: StringSet = []
-    let ids = entities.filter { !$0.isEmpty && seen.insert($0).inserted }
+    let ids = entities.distinctItems
     for id in ids where store.entity(id: id) == nil { throw .list(status: 400, ["invalid entity ID \"\(id)\""]) }
     return ids
   }
@@ -127,8 +126,7 @@ extension IdentityEngine {
   private static func checked(
     groups: [String], of group: String, _ store: IdentityStore
   ) throws(EngineError) -> [String] {
-    var seen: StringSet = []
-    let ids = groups.filter { !$0.isEmpty && seen.insert($0).inserted }
+    let ids = groups.distinctItems
     for id in ids {
       if id == group {
         throw .list(status: 400, ["member group ID \"\(id)\" is same as the ID of the group"])

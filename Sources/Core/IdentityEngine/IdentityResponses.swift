@@ -9,20 +9,15 @@ struct IdentityResponses {
   let store: IdentityStore
   let mounts: MountTable
 
-  static func jsonMap(_ map: StringMap<String>?) -> JSONValue {
-    guard let map else { return .null }
-    return .object(JSONObject(map.sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) }))
-  }
-
   /// - Parameter isWhole: whether to include the fields that only a read of the alias itself returns.
   func alias(_ alias: Alias, isWhole: Bool = false) -> JSONObject {
     let mount = mounts.mount(accessor: alias.mountAccessor)?.entry
     var object: JSONObject = [
       "canonical_id": .string(alias.canonicalID), "creation_time": .string(alias.created.rfc3339),
-      "custom_metadata": Self.jsonMap(alias.customMetadata), "id": .string(alias.id),
+      "custom_metadata": alias.customMetadata.shown, "id": .string(alias.id),
       "last_update_time": .string(alias.updated.rfc3339), "local": .bool(alias.local),
-      "merged_from_canonical_ids": alias.mergedFrom.map { .strings($0) } ?? .null,
-      "metadata": Self.jsonMap(alias.metadata), "mount_accessor": .string(alias.mountAccessor),
+      "merged_from_canonical_ids": alias.mergedFrom.shown,
+      "metadata": alias.metadata.shown, "mount_accessor": .string(alias.mountAccessor),
       "mount_path": .string(mount?.requestPath ?? ""), "mount_type": .string(mount?.type ?? ""),
       "name": .string(alias.name),
     ]
@@ -51,7 +46,7 @@ struct IdentityResponses {
       "direct_group_ids": .strings(direct), "disabled": .bool(entity.isDisabled),
       "group_ids": .strings(direct + inherited), "id": .string(entity.id), "inherited_group_ids": .strings(inherited),
       "last_update_time": .string(entity.updated.rfc3339),
-      "merged_entity_ids": entity.mergedIDs.map { .strings($0) } ?? .null, "metadata": Self.jsonMap(entity.metadata),
+      "merged_entity_ids": entity.mergedIDs.shown, "metadata": entity.metadata.shown,
       "name": .string(entity.name), "namespace_id": "root", "policies": .strings(entity.policies),
     ]
   }
@@ -68,7 +63,7 @@ struct IdentityResponses {
       "alias": .object(alias), "creation_time": .string(group.created.rfc3339),
       "id": .string(group.id), "last_update_time": .string(group.updated.rfc3339),
       "member_entity_ids": list(group.memberEntityIDs, .memberEntities), "member_group_ids": list(group.memberGroupIDs),
-      "metadata": Self.jsonMap(group.metadata), "modify_index": .int(group.modifyIndex), "name": .string(group.name),
+      "metadata": group.metadata.shown, "modify_index": .int(group.modifyIndex), "name": .string(group.name),
       "namespace_id": "root", "parent_group_ids": list(store.parentIDs(of: group.id)),
       "policies": list(group.policies, .policies), "type": .string(group.kind.rawValue),
     ]
@@ -81,8 +76,8 @@ struct IdentityResponses {
         var info = brief(alias)
         info["id"] = nil
         info["canonical_id"] = .string(alias.canonicalID)
-        info["metadata"] = Self.jsonMap(alias.metadata)
-        info["custom_metadata"] = Self.jsonMap(alias.customMetadata)
+        info["metadata"] = alias.metadata.shown
+        info["custom_metadata"] = alias.customMetadata.shown
         info["local"] = .bool(alias.local)
         return (alias.id, .object(info))
       })

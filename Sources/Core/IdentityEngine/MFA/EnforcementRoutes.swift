@@ -5,28 +5,14 @@ internal import Kernel
 internal import LoginMFA
 internal import Primitives
 
-private enum Fields {
-  static let name = Field.string("name", "The name of the login enforcement.")
-  static let methodIDs = Field.commaStrings(
-    "mfa_method_ids", "The ids of MFA methods. One of them is sufficient.", required: true)
-  static let accessors = Field.commaStrings("auth_method_accessors", "Accessors of auth methods.")
-  static let types = Field.commaStrings("auth_method_types", "Types of auth methods, such as userpass.")
-  static let groupIDs = Field.commaStrings("identity_group_ids", "Ids of groups.")
-  static let entityIDs = Field.commaStrings("identity_entity_ids", "Ids of entities.")
-
-  static let all = [
-    name.description, methodIDs.description, accessors.description, types.description, groupIDs.description,
-    entityIDs.description,
-  ]
-}
-
 extension IdentityEngine {
   static let enforcementRoutes: [Route<IdentityEngine>] = [
     Route(
       "mfa/login-enforcement/", summary: "The names of all login enforcements",
       [.list: { try listEnforcements($1) }]),
     Route(
-      "mfa/login-enforcement/{name}", fields: Fields.all,
+      "mfa/login-enforcement/{name}",
+      fields: [.name("The name of the login enforcement.")] + LoginEnforcement.fields,
       summary: "A rule that requires a second factor for certain logins",
       help:
         "It applies to logins with the listed auth methods or types, and to the listed entities and members of groups.",
@@ -41,12 +27,12 @@ extension IdentityEngine {
 
   private static func readEnforcement(_ call: Call) throws -> Reply {
     guard let enforcement = try call.mfa.configuration.enforcement(name: call.capture("name")) else { return .none }
-    return .data(responseData(enforcement))
+    return .data(enforcement.responseFields)
   }
 
   private static func listEnforcements(_ call: Call) throws -> Reply {
     let enforcements = try call.mfa.configuration.enforcements
-    return .keys(enforcements.map(\.name), info: JSONObject(enforcements.map { ($0.name, .object(responseData($0))) }))
+    return .keys(enforcements.map(\.name), info: JSONObject(enforcements.map { ($0.name, $0.shown) }))
   }
 
   private static func writeEnforcement(_ call: Call) throws -> Reply {
@@ -55,12 +41,7 @@ extension IdentityEngine {
     guard name.utf8.count <= 256 else { throw EngineError.invalid("a name can have at most 256 bytes") }
     let existing = configuration.enforcement(name: name)
     var rule = try existing ?? LoginEnforcement(id: call.identity.store.newID(), name: name)
-    if let value = try call[Fields.methodIDs] { rule.methodIDs = distinct(value) }
-    if let value = try call[Fields.accessors] { rule.mountAccessors = distinct(value) }
-    if let value = try call[Fields.types] { rule.mountTypes = distinct(value) }
-    if let value = try call[Fields.groupIDs] { rule.groupIDs = distinct(value) }
-    if let value = try call[Fields.entityIDs] { rule.entityIDs = distinct(value) }
-    guard !rule.methodIDs.isEmpty else { throw EngineError.invalid("missing method ids") }
+    try rule.update(from: call)
     for id in rule.methodIDs where configuration.method(id: id) == nil {
       throw EngineError.invalid("one of the provided method ids doesn't exist")
     }
@@ -92,19 +73,5 @@ extension IdentityEngine {
     for id in rule.entityIDs where store.entity(id: id) == nil {
       throw EngineError.invalid("one of the provided entity ids doesn't exist")
     }
-  }
-
-  private static func distinct(_ ids: [String]) -> [String] {
-    var seen: StringSet = []
-    return ids.filter { !$0.isEmpty && seen.insert($0).inserted }
-  }
-
-  private static func responseData(_ rule: LoginEnforcement) -> JSONObject {
-    [
-      "auth_method_accessors": .strings(rule.mountAccessors), "auth_method_types": .strings(rule.mountTypes),
-      "id": .string(rule.id), "identity_entity_ids": .strings(rule.entityIDs),
-      "identity_group_ids": .strings(rule.groupIDs), "mfa_method_ids": .strings(rule.methodIDs),
-      "name": .string(rule.name), "namespace_id": "root", "namespace_path": "",
-    ]
   }
 }

@@ -4,13 +4,19 @@ internal import Kernel
 internal import LoginMFA
 internal import Primitives
 
+/// The fields that all types of MFA methods have.
+enum MethodFields {
+  static let methodID = Field.string("method_id", "The id of the method.")
+  static let name = Field.string("method_name", "A unique name, which clients can use instead of the id.")
+}
+
 extension IdentityEngine {
   static let mfaRoutes: [Route<IdentityEngine>] =
     enrolmentRoutes + MFAMethod.Kind.allCases.flatMap(mfaMethodRoutes) + anyMFAMethodRoutes + enforcementRoutes
 
   private static func mfaMethodRoutes(_ kind: MFAMethod.Kind) -> [Route<IdentityEngine>] {
     let path = "mfa/method/\(kind.rawValue)/"
-    let fields = MethodFields.all(kind)
+    let fields: [FieldDescription] = [MethodFields.methodID.description, MethodFields.name.description] + kind.fields
     return [
       Route(
         RoutePattern(stringLiteral: path), fields: fields,
@@ -70,12 +76,12 @@ extension IdentityEngine {
     if let kind, method.kind != kind {
       throw EngineError.invalid("failed to find the method ID under MFA type \(kind.rawValue).")
     }
-    return .data(responseData(method))
+    return .data(method.responseFields)
   }
 
   private static func listMethods(_ call: Call, _ kind: MFAMethod.Kind?) throws -> Reply {
     let methods = try call.mfa.configuration.methods.filter { kind == nil || $0.kind == kind }
-    return .keys(methods.map(\.id), info: JSONObject(methods.map { ($0.id, .object(responseData($0))) }))
+    return .keys(methods.map(\.id), info: JSONObject(methods.map { ($0.id, .object($0.responseFields)) }))
   }
 
   private static func writeMethod(_ call: Call, _ kind: MFAMethod.Kind) throws -> Reply {
@@ -94,7 +100,7 @@ extension IdentityEngine {
       // In the header `X-Vault-MFA`, a colon follows the name.
       throw EngineError.invalid("method_name can have at most 256 bytes, without colons, spaces and control characters")
     }
-    let settings = try MethodFields.settings(kind, call, replacing: existing?.settings)
+    let settings = try kind.settings(in: call, replacing: existing?.settings)
     let method = MFAMethod(id: try existing?.id ?? call.identity.store.newID(), name: name, settings: settings)
     try call.mfa.configuration.put(method)
     return hasID ? .none : .data(["method_id": .string(method.id)])
@@ -104,45 +110,6 @@ extension IdentityEngine {
     guard let method = try method(call, kind) else { return .none }
     try call.mfa.configuration.deleteMethod(id: method.id)
     return .none
-  }
-
-  /// The method in responses, without secrets.
-  private static func responseData(_ method: MFAMethod) -> JSONObject {
-    var object: JSONObject = [
-      "id": .string(method.id), "name": .string(method.name), "namespace_id": "root", "namespace_path": "",
-      "type": .string(method.kind.rawValue),
-    ]
-    if method.kind != .totp { object["mount_accessor"] = "" }
-    switch method.settings {
-    case .totp(let totp):
-      object["algorithm"] = .string(totp.parameters.algorithm.rawValue)
-      object["digits"] = .int(totp.parameters.digits.rawValue)
-      object["issuer"] = .string(totp.issuer)
-      object["key_size"] = .int(totp.keySize)
-      object["max_validation_attempts"] = .int(totp.maxAttempts)
-      object["period"] = .int(totp.parameters.period.seconds)
-      object["qr_size"] = .int(totp.qrSize)
-      object["skew"] = .int(totp.parameters.skew.rawValue)
-    case .duo(let duo):
-      object["api_hostname"] = .string(duo.hostname)
-      object["integration_key"] = .string(duo.integrationKey)
-      object["pushinfo"] = .string(duo.pushInfo)
-      object["use_passcode"] = .bool(duo.usesPasscode)
-      object["username_format"] = .string(duo.usernameFormat)
-    case .okta(let okta):
-      object["base_url"] = .string(okta.baseURL)
-      object["org_name"] = .string(okta.organisation)
-      object["primary_email"] = .bool(okta.primaryEmail)
-      object["username_format"] = .string(okta.usernameFormat)
-    case .pingID(let ping):
-      let properties = ping.properties
-      for name in ["admin_url", "authenticator_url", "idp_url", "org_alias"] {
-        object[name] = .string(properties[name] ?? "")
-      }
-      object["use_signature"] = .bool(properties["use_signature"] == "true")
-      object["username_format"] = .string(ping.usernameFormat)
-    }
-    return object
   }
 }
 

@@ -1,16 +1,25 @@
 internal import Cryptography
+internal import EngineAPI
 internal import IdentityTokens
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
 
 /// The permission in an access token: to read a user's claims at one provider.
-struct UserInfoGrant: Sendable, Equatable {
-  var provider: String
-  var clientID: String
-  var entityID: String
-  var scopes: [String]
-  var expires: Timestamp
+struct UserInfoGrant: Record {
+  var provider: String = ""
+  var clientID: String = ""
+  var entityID: String = ""
+  var scopes: [String] = []
+  var expires: Timestamp = Timestamp(seconds: 0)
+
+  static let schema: RecordSchema<UserInfoGrant> = RecordSchema("an access token") { grant in
+    grant.state(\.provider, "provider").essential()
+    grant.state(\.clientID, "client").essential()
+    grant.state(\.entityID, "entity").essential()
+    grant.state(\.scopes, "scopes")
+    grant.state(\.expires, "expires").essential()
+  }
 }
 
 /// Creates and opens access tokens. A token contains its encrypted grant, so nothing needs to be stored. Only the
@@ -30,13 +39,8 @@ struct AccessTokens: Sendable {
   }
 
   func seal(_ grant: UserInfoGrant) throws(CryptographyError) -> String {
-    let record: JSONObject = [
-      "provider": .string(grant.provider), "client": .string(grant.clientID), "entity": .string(grant.entityID),
-      "scopes": .strings(grant.scopes), "expires": .int(grant.expires.nanoseconds),
-    ]
     let salt = random.bytes(Self.saltBytes)
-    let sealed = try cipher(salt).seal(
-      JSONText(record).bytes, after: salt, nonce: Self.nonce, associatedData: Self.associated)
+    let sealed = try cipher(salt).seal(grant.encoded, after: salt, nonce: Self.nonce, associatedData: Self.associated)
     return Self.prefix + Base64.encode(sealed, alphabet: .url, padded: false)
   }
 
@@ -46,15 +50,9 @@ struct AccessTokens: Sendable {
       let bytes = try? Base64.decode(String(text.dropFirst(Self.prefix.count)), alphabet: .url, padded: false),
       bytes.count > Self.saltBytes, let cipher = try? cipher(Array(bytes[..<Self.saltBytes])),
       let opened = try? cipher.open(bytes[Self.saltBytes...], nonce: Self.nonce, associatedData: Self.associated),
-      let record = try? JSONParser.parse(opened, limits: .unlimited), let provider = record["provider"]?.stringValue,
-      let client = record["client"]?.stringValue, let entity = record["entity"]?.stringValue,
-      let expires = record["expires"]?.int64Value
+      let grant = try? UserInfoGrant(encoded: opened), now < grant.expires
     else { return nil }
-    let end = Timestamp(nanoseconds: expires)
-    guard now < end else { return nil }
-    return UserInfoGrant(
-      provider: provider, clientID: client, entityID: entity, scopes: OIDCAccess.strings(record["scopes"]), expires: end
-    )
+    return grant
   }
 
   /// Each token has its own key, derived from 192 random bits, so the nonce can be constant.

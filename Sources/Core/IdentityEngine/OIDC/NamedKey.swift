@@ -14,46 +14,37 @@ struct NamedKey: OIDCRecord {
   var rules = KeyRing.Rules(rotationPeriod: .hours(24), verificationTTL: .hours(24))
   var allowedClientIDs: [String] = []
 
-  init(allowedClientIDs: [String] = []) { self.allowedClientIDs = allowedClientIDs }
-
   func allows(clientID: String) -> Bool { OIDCAccess.allows(allowedClientIDs, clientID) }
 
-  var record: JSONObject {
-    [
-      "algorithm": .string(algorithm.rawValue), "rotation": .int(rules.rotationPeriod.nanoseconds),
-      "verification": .int(rules.verificationTTL.nanoseconds), "clients": .strings(allowedClientIDs),
-    ]
+  static let verificationTTL: Field<TimeSpan> = .duration(
+    "verification_ttl", "How long a key remains published after its last use for signing.")
+  private static let algorithm: Field<String> = Field.string("algorithm", "The algorithm of the signatures.")
+    .offering(SignatureAlgorithm.forSigning.map(\.rawValue))
+
+  static let schema: RecordSchema<NamedKey> = RecordSchema("a key for identity tokens") { key in
+    key.field(\.rules.rotationPeriod, "rotation_period", "How often the signing key changes.")
+      .stored(as: "rotation").essential()
+    key.field(\.rules.verificationTTL, verificationTTL).stored(as: "verification").essential()
+    key.field(\.algorithm, algorithm, parse: signingAlgorithm).essential()
+    key.field(
+      \.allowedClientIDs, "allowed_client_ids",
+      "The client ids of roles and clients that can use the key. `*` allows all."
+    ).distinct().stored(as: "clients")
   }
 
-  init?(record: JSONObject) {
-    guard let algorithm = record["algorithm"]?.stringValue.flatMap(SignatureAlgorithm.init(rawValue:)),
-      let rotation = record["rotation"]?.int64Value, let verification = record["verification"]?.int64Value
-    else { return nil }
-    self.algorithm = algorithm
-    rules = KeyRing.Rules(
-      rotationPeriod: TimeSpan(nanoseconds: rotation), verificationTTL: TimeSpan(nanoseconds: verification))
-    allowedClientIDs = OIDCAccess.strings(record["clients"])
-  }
-
-  var responseData: JSONObject {
-    [
-      "algorithm": .string(algorithm.rawValue), "allowed_client_ids": .strings(allowedClientIDs),
-      "rotation_period": .int(rules.rotationPeriod.seconds), "verification_ttl": .int(rules.verificationTTL.seconds),
-    ]
+  private static func signingAlgorithm(_ name: String) throws -> SignatureAlgorithm {
+    guard let algorithm = SignatureAlgorithm.forSigning.first(where: { $0.rawValue == name }) else {
+      throw EngineError.invalid("unknown signing algorithm \"\(name)\"")
+    }
+    return algorithm
   }
 }
+
+extension SignatureAlgorithm: Choice {}
 
 /// Lists of ids, in which `*` matches all.
 enum OIDCAccess {
   static let wildcard = "*"
 
   static func allows(_ list: [String], _ id: String) -> Bool { list.contains(wildcard) || list.contains(id) }
-
-  /// Removes empty strings and duplicates, and keeps the order.
-  static func unique(_ list: [String]) -> [String] {
-    var seen: StringSet = []
-    return list.filter { !$0.isEmpty && seen.insert($0).inserted }
-  }
-
-  static func strings(_ value: JSONValue?) -> [String] { value?.arrayValue?.compactMap(\.stringValue) ?? [] }
 }

@@ -14,31 +14,18 @@ struct OIDCAssignment: OIDCRecord {
   var entityIDs: [String] = []
   var groupIDs: [String] = []
 
-  init(entityIDs: [String] = [], groupIDs: [String] = []) {
-    self.entityIDs = entityIDs
-    self.groupIDs = groupIDs
-  }
-
-  var record: JSONObject { ["entities": .strings(entityIDs), "groups": .strings(groupIDs)] }
-
-  init?(record: JSONObject) {
-    entityIDs = OIDCAccess.strings(record["entities"])
-    groupIDs = OIDCAccess.strings(record["groups"])
+  static let schema: RecordSchema<OIDCAssignment> = RecordSchema("an OIDC assignment") { assignment in
+    assignment.field(\.entityIDs, "entity_ids", "The ids of entities.").adjusted(normalized).stored(as: "entities")
+    assignment.field(\.groupIDs, "group_ids", "The ids of groups.").adjusted(normalized).stored(as: "groups")
   }
 
   /// Ids are in lower case, so another spelling would match nobody.
-  static func normalized(_ ids: [String]) -> [String] { OIDCAccess.unique(ids.map { $0.lowercased() }).sorted() }
+  private static func normalized(_ ids: [String]) -> [String] { ids.map { $0.lowercased() }.distinctItems.sorted() }
 
   /// - Parameter groups: the ids of all groups of the entity, direct and inherited.
   func includes(entityID: String, groups: [String]) -> Bool {
     OIDCAccess.allows(entityIDs, entityID) || groups.contains { OIDCAccess.allows(groupIDs, $0) }
   }
-}
-
-private enum Fields {
-  static let name = Field.string("name", "The name of the assignment.")
-  static let entities = Field.commaStrings("entity_ids", "The ids of entities.")
-  static let groups = Field.commaStrings("group_ids", "The ids of groups.")
 }
 
 extension IdentityEngine {
@@ -47,14 +34,11 @@ extension IdentityEngine {
       "oidc/assignment/", summary: "The names of all assignments",
       [.list: { engine, _ in .keys(try engine.oidc.names(OIDCAssignment.self)) }]),
     Route(
-      "oidc/assignment/{name}",
-      fields: [Fields.name.description, Fields.entities.description, Fields.groups.description],
+      "oidc/assignment/{name}", fields: [.name("The name of the assignment.")] + OIDCAssignment.fields,
       summary: "The entities and groups that can log in to a client",
       [
-        .read: { engine, call in
-          guard let assignment = try engine.oidc.read(OIDCAssignment.self, call.capture("name")) else { return .none }
-          return .data(["entity_ids": .strings(assignment.entityIDs), "group_ids": .strings(assignment.groupIDs)])
-        }, .update: { try $0.writeAssignment($1) }, .delete: { try $0.deleteAssignment($1) },
+        .read: { try $0.oidc.response(OIDCAssignment.self, $1) }, .update: { try $0.writeAssignment($1) },
+        .delete: { try $0.deleteAssignment($1) },
       ]),
   ]
 
@@ -63,15 +47,8 @@ extension IdentityEngine {
     if name == OIDCAssignment.allowAll {
       throw EngineError.invalid("modification of assignment \"\(name)\" not allowed")
     }
-    let entities = try call[Fields.entities].map(OIDCAssignment.normalized)
-    let groups = try call[Fields.groups].map(OIDCAssignment.normalized)
-    return try oidc.change { changes in
-      var assignment = try oidc.read(OIDCAssignment.self, name) ?? OIDCAssignment()
-      if let entities { assignment.entityIDs = entities }
-      if let groups { assignment.groupIDs = groups }
-      changes.put(name, assignment)
-      return .none
-    }
+    try oidc.change { $0.put(name, try oidc.updated(by: call) as OIDCAssignment) }
+    return .none
   }
 
   private func deleteAssignment(_ call: Call) throws -> Reply {

@@ -105,7 +105,7 @@ extension IdentityEngine {
     guard requested.contains(OIDCScope.openID) else {
       throw OAuthError(.invalidRequest, "scope parameter must contain the \"\(OIDCScope.openID)\" value")
     }
-    let scopes = OIDCAccess.unique(requested).filter(provider.scopes.contains)
+    let scopes = requested.distinctItems.filter(provider.scopes.contains)
     _ = try templates(of: scopes)
     return scopes
   }

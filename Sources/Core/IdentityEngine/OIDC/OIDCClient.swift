@@ -1,3 +1,4 @@
+internal import EngineAPI
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
@@ -6,18 +7,18 @@ internal import SecretMemory
 struct OIDCClient: OIDCRecord {
   static let folder = "client/"
 
-  enum Kind: String, Sendable {
+  enum Kind: String, Choice {
     /// A client that can keep a secret.
     case confidential
     /// A client without a secret. It uses PKCE to prove that it started the authorisation.
     case `public`
   }
 
-  let clientID: String
-  let kind: Kind
+  var clientID: String = ""
+  var kind: Kind = .confidential
   /// Nil for a public client.
-  let secret: SecretBytes?
-  let key: String
+  var secret: SecretBytes?
+  var key: String = NamedKey.defaultName
   var redirectURIs: [String] = []
   var assignments: [String] = []
   var idTokenTTL = TimeSpan.hours(24)
@@ -27,11 +28,8 @@ struct OIDCClient: OIDCRecord {
   private static let secretPrefix = "hvo_secret_"
   private static let secretCharacters = 64
 
-  /// Creates a new client.
-  init(key: String, kind: Kind, random: RandomSource) {
+  mutating func generateCredentials(_ random: RandomSource) {
     clientID = random.base62(Self.idCharacters)
-    self.kind = kind
-    self.key = key
     secret =
       kind == .confidential
       ? SecretBytes(copying: Array((Self.secretPrefix + random.base62(Self.secretCharacters)).utf8)) : nil
@@ -50,46 +48,34 @@ struct OIDCClient: OIDCRecord {
       }
   }
 
-  private var secretText: String? { secret.map { $0.withBytes { String(decoding: $0, as: UTF8.self) } } }
-
-  var record: JSONObject {
-    var object: JSONObject = [
-      "id": .string(clientID), "kind": .string(kind.rawValue), "key": .string(key),
-      "redirects": .strings(redirectURIs), "assignments": .strings(assignments),
-      "id_token": .int(idTokenTTL.nanoseconds), "access_token": .int(accessTokenTTL.nanoseconds),
-    ]
-    if let secretText { object["secret"] = .string(secretText) }
-    return object
+  static let schema: RecordSchema<OIDCClient> = RecordSchema("an OIDC client") { client in
+    client.field(\.key, "key", "The key that signs the client's ID tokens. It cannot be changed later.").essential()
+    client.field(
+      \.redirectURIs, "redirect_uris",
+      "The allowed redirect URLs. A request must contain exactly one of these, "
+        + "except that loopback addresses can have any port."
+    ).distinct().adjusted { $0.sorted() }.stored(as: "redirects")
+    client.field(\.assignments, "assignments", "The assignments that define who can log in. Without any, nobody can.")
+      .distinct().adjusted { $0.sorted() }
+    client.field(\.idTokenTTL, "id_token_ttl", "How long ID tokens are valid.").stored(as: "id_token").essential()
+    client.field(\.accessTokenTTL, "access_token_ttl", "How long access tokens are valid.")
+      .stored(as: "access_token").essential()
+    client.field(\.kind, "client_type", "`confidential` or `public`. It cannot be changed later.")
+      .parsed(kind(named:)).stored(as: "kind").essential()
+    client.state(\.clientID, "id").essential().shown(as: "client_id")
+    client.state(\.secret, "secret")
+    client.damaged { $0.kind == .confidential && $0.secret == nil }
   }
 
-  init?(record: JSONObject) {
-    guard let id = record["id"]?.stringValue, let kind = record["kind"]?.stringValue.flatMap(Kind.init(rawValue:)),
-      let key = record["key"]?.stringValue, let idToken = record["id_token"]?.int64Value,
-      let accessToken = record["access_token"]?.int64Value
-    else { return nil }
-    clientID = id
-    self.kind = kind
-    self.key = key
-    secret = record["secret"]?.stringValue.map { SecretBytes(copying: Array($0.utf8)) }
-    if kind == .confidential && secret == nil { return nil }
-    redirectURIs = OIDCAccess.strings(record["redirects"])
-    assignments = OIDCAccess.strings(record["assignments"])
-    idTokenTTL = TimeSpan(nanoseconds: idToken)
-    accessTokenTTL = TimeSpan(nanoseconds: accessToken)
+  private static func kind(named name: String) throws -> Kind {
+    guard let kind = Kind(rawValue: name) else { throw EngineError.invalid("invalid client_type \"\(name)\"") }
+    return kind
   }
 
-  /// The client in lists, without its secret.
-  var listData: JSONObject {
-    [
-      "access_token_ttl": .int(accessTokenTTL.seconds), "assignments": .strings(assignments),
-      "client_id": .string(clientID), "client_type": .string(kind.rawValue),
-      "id_token_ttl": .int(idTokenTTL.seconds), "key": .string(key), "redirect_uris": .strings(redirectURIs),
-    ]
-  }
-
-  var responseData: JSONObject {
-    var object = listData
-    if let secretText { object["client_secret"] = .string(secretText) }
+  /// A read returns the secret, but a list does not.
+  var responseWithSecret: JSONObject {
+    var object: JSONObject = responseFields
+    if let secret { object["client_secret"] = .string(secret.withBytes { String(decoding: $0, as: UTF8.self) }) }
     return object
   }
 }

@@ -4,58 +4,28 @@ internal import JOSE
 internal import JSONText
 internal import Primitives
 
-private enum Fields {
-  static let name = Field.string("name", "The name of the key.")
-  static let rotationPeriod = Field.duration(
-    "rotation_period", "How often the signing key changes. The default is 24h.")
-  static let verificationTTL = Field.duration(
-    "verification_ttl", "How long a key remains published after its last use for signing. The default is 24h.")
-  static let algorithm = Field.string(
-    "algorithm", "RS256 (default), RS384, RS512, ES256, ES384, ES512 or EdDSA.")
-  static let allowed = Field.commaStrings(
-    "allowed_client_ids", "The client ids of roles and clients that can use the key. `*` allows all.")
-}
-
 extension IdentityEngine {
   static let oidcKeyRoutes: [Route<IdentityEngine>] = [
     Route(
       "oidc/key/", summary: "The names of all keys",
       [.list: { engine, _ in .keys(try engine.oidc.names(NamedKey.self)) }]),
     Route(
-      "oidc/key/{name}",
-      fields: [
-        Fields.name.description, Fields.rotationPeriod.description, Fields.verificationTTL.description,
-        Fields.algorithm.description, Fields.allowed.description,
-      ], summary: "A key that signs identity tokens",
+      "oidc/key/{name}", fields: [.name("The name of the key.")] + NamedKey.fields,
+      summary: "A key that signs identity tokens",
       [
-        .read: { engine, call in
-          guard let key = try engine.oidc.read(NamedKey.self, call.capture("name")) else { return .none }
-          return .data(key.responseData)
-        }, .update: { try $0.writeKey($1) }, .delete: { try $0.deleteKey($1) },
+        .read: { try $0.oidc.response(NamedKey.self, $1) }, .update: { try $0.writeKey($1) },
+        .delete: { try $0.deleteKey($1) },
       ]),
     Route(
-      "oidc/key/{name}/rotate", fields: [Fields.name.description, Fields.verificationTTL.description],
+      "oidc/key/{name}/rotate", fields: [.name("The name of the key."), NamedKey.verificationTTL.description],
       summary: "Rotates the key: the next signing key is used from now on", [.update: { try $0.rotateKey($1) }]),
   ]
 
   private func writeKey(_ call: Call) throws -> Reply {
     let name = call.capture("name")
-    let period = try call[Fields.rotationPeriod]
-    let verification = try call[Fields.verificationTTL]
-    let algorithm = try call[Fields.algorithm]
-    let allowed = try call[Fields.allowed]
     return try oidc.change { changes in
       let existing = try oidc.read(NamedKey.self, name)
-      var key = existing ?? NamedKey()
-      if let period { key.rules.rotationPeriod = period }
-      if let verification { key.rules.verificationTTL = verification }
-      if let allowed { key.allowedClientIDs = OIDCAccess.unique(allowed) }
-      if let algorithm {
-        guard let parsed = SignatureAlgorithm.forSigning.first(where: { $0.rawValue == algorithm }) else {
-          throw EngineError.invalid("unknown signing algorithm \"\(algorithm)\"")
-        }
-        key.algorithm = parsed
-      }
+      let key: NamedKey = try oidc.updated(by: call)
       try check(key, name)
       changes.put(name, key)
       guard let existing, var ring = try oidc.loadRing(name) else { return .none }
@@ -97,7 +67,7 @@ extension IdentityEngine {
 
   private func rotateKey(_ call: Call) throws -> Reply {
     let name = call.capture("name")
-    let override = try call[Fields.verificationTTL]
+    let override = try call[NamedKey.verificationTTL]
     return try oidc.change { changes in
       guard let key = try oidc.read(NamedKey.self, name) else {
         throw EngineError.invalid("no named key found at \"\(name)\"")

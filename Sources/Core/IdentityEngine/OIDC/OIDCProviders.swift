@@ -14,28 +14,20 @@ struct OIDCProvider: OIDCRecord {
   var allowedClientIDs: [String] = []
   var scopes: [String] = []
 
-  init(allowedClientIDs: [String] = []) { self.allowedClientIDs = allowedClientIDs }
-
   func allows(clientID: String) -> Bool { OIDCAccess.allows(allowedClientIDs, clientID) }
 
-  var record: JSONObject {
-    ["issuer": .string(issuer), "clients": .strings(allowedClientIDs), "scopes": .strings(scopes)]
-  }
-
-  init?(record: JSONObject) {
-    guard let issuer = record["issuer"]?.stringValue else { return nil }
-    self.issuer = issuer
-    allowedClientIDs = OIDCAccess.strings(record["clients"])
-    scopes = OIDCAccess.strings(record["scopes"])
+  static let schema: RecordSchema<OIDCProvider> = RecordSchema("an OIDC provider") { provider in
+    provider.field(
+      \.issuer, "issuer", "Scheme, host and port of the issuer's URL. The default is the server's own address."
+    ).adjusted(OIDCIssuer.checked).essential()
+    provider.field(
+      \.allowedClientIDs, "allowed_client_ids", "The ids of the clients that can use the provider. `*` allows all."
+    ).distinct().stored(as: "clients")
+    provider.field(\.scopes, Fields.scopes).distinct().adjusted { $0.sorted() }.stored(as: "scopes")
   }
 }
 
 private enum Fields {
-  static let name = Field.string("name", "The name of the provider.")
-  static let issuer = Field.string(
-    "issuer", "Scheme, host and port of the issuer's URL. The default is the server's own address.")
-  static let allowed = Field.commaStrings(
-    "allowed_client_ids", "The ids of the clients that can use the provider. `*` allows all.")
   static let scopes = Field.commaStrings(
     "scopes_supported", "The scopes that clients can request in addition to `openid`.")
   static let allowedClient = Field.string("allowed_client_id", "List only providers that this client can use.")
@@ -47,10 +39,8 @@ extension IdentityEngine {
       "oidc/provider/", fields: [Fields.allowedClient.description], summary: "All providers",
       [.list: { try $0.listProviders($1) }]),
     Route(
-      "oidc/provider/{name}",
-      fields: [
-        Fields.name.description, Fields.issuer.description, Fields.allowed.description, Fields.scopes.description,
-      ], summary: "An OpenID provider",
+      "oidc/provider/{name}", fields: [.name("The name of the provider.")] + OIDCProvider.fields,
+      summary: "An OpenID provider",
       [
         .read: { engine, call in
           let name = call.capture("name")
@@ -61,10 +51,9 @@ extension IdentityEngine {
   ]
 
   private static func responseData(_ provider: OIDCProvider, _ name: String, _ call: Call) throws -> JSONObject {
-    [
-      "allowed_client_ids": .strings(provider.allowedClientIDs),
-      "issuer": .string(try OIDCIssuer.provider(name, provider, call)), "scopes_supported": .strings(provider.scopes),
-    ]
+    var data: JSONObject = provider.responseFields
+    data["issuer"] = .string(try OIDCIssuer.provider(name, provider, call))
+    return data
   }
 
   private func listProviders(_ call: Call) throws -> Reply {
@@ -76,15 +65,10 @@ extension IdentityEngine {
 
   private func writeProvider(_ call: Call) throws -> Reply {
     let name = call.capture("name")
-    let issuer = try call[Fields.issuer].map(OIDCIssuer.checked)
-    let allowed = try call[Fields.allowed].map(OIDCAccess.unique)
-    let scopes = try call[Fields.scopes].map(OIDCAccess.unique)
     return try oidc.change { changes in
-      var provider = try oidc.read(OIDCProvider.self, name) ?? OIDCProvider()
-      if let issuer { provider.issuer = issuer }
-      if let allowed { provider.allowedClientIDs = allowed }
-      if let scopes { provider.scopes = scopes.sorted() }
-      let conflict = try conflict(in: scopes ?? provider.scopes)
+      let provider: OIDCProvider = try oidc.updated(by: call)
+      // The warning depends on the order of the scopes in the request.
+      let conflict = try conflict(in: call[Fields.scopes]?.distinctItems ?? provider.scopes)
       changes.put(name, provider)
       var warnings: [String] = []
       if !provider.issuer.isEmpty { warnings.append(OIDCIssuer.setWarning) }
@@ -94,10 +78,7 @@ extension IdentityEngine {
             + "\(conflict.scopes.map { "\"\($0)\"" }.joined(separator: ", ")). This may result in an error if the "
             + "scopes are requested in an OIDC Authentication Request.")
       }
-      if warnings.isEmpty { return .none }
-      var reply = Reply(.data(.null))
-      reply.warnings = warnings
-      return reply
+      return warnings.isEmpty ? .none : Reply(.data(.null), warnings: warnings)
     }
   }
 

@@ -7,40 +7,20 @@ internal import Primitives
 struct OIDCRole: OIDCRecord {
   static let folder = "role/"
 
-  var key: String
-  var clientID: String
+  var key: String = ""
+  var clientID: String = ""
   var template = ""
   var ttl = TimeSpan.hours(24)
 
-  init(key: String, clientID: String) {
-    self.key = key
-    self.clientID = clientID
+  static let schema: RecordSchema<OIDCRole> = RecordSchema("a role for identity tokens") { role in
+    role.field(\.key, "key", "The key that signs the role's tokens.")
+      .ignoredIfEmpty().required("the key parameter is required").essential()
+    role.field(\.template, "template", "A JSON template with additional claims, as plain text or in base64.")
+      .adjusted(OIDCTemplate.checked).essential()
+    role.field(\.clientID, "client_id", "The audience of the tokens. Generated if not set.")
+      .ignoredIfEmpty().essential()
+    role.field(\.ttl, "ttl", "How long tokens are valid.").essential()
   }
-
-  var record: JSONObject {
-    [
-      "key": .string(key), "client_id": .string(clientID), "template": .string(template),
-      "ttl": .int(ttl.nanoseconds),
-    ]
-  }
-
-  init?(record: JSONObject) {
-    guard let key = record["key"]?.stringValue, let clientID = record["client_id"]?.stringValue,
-      let template = record["template"]?.stringValue, let ttl = record["ttl"]?.int64Value
-    else { return nil }
-    self.init(key: key, clientID: clientID)
-    self.template = template
-    self.ttl = TimeSpan(nanoseconds: ttl)
-  }
-}
-
-private enum Fields {
-  static let name = Field.string("name", "The name of the role.")
-  static let key = Field.string("key", "The key that signs the role's tokens.", required: true)
-  static let template = Field.string(
-    "template", "A JSON template with additional claims, as plain text or in base64.")
-  static let clientID = Field.string("client_id", "The audience of the tokens. Generated if not set.")
-  static let ttl = Field.duration("ttl", "How long tokens are valid. The default is 24h.")
 }
 
 extension IdentityEngine {
@@ -49,19 +29,10 @@ extension IdentityEngine {
       "oidc/role/", summary: "The names of all roles",
       [.list: { engine, _ in .keys(try engine.oidc.names(OIDCRole.self)) }]),
     Route(
-      "oidc/role/{name}",
-      fields: [
-        Fields.name.description, Fields.key.description, Fields.template.description, Fields.clientID.description,
-        Fields.ttl.description,
-      ], summary: "The settings for a kind of identity token",
+      "oidc/role/{name}", fields: [.name("The name of the role.")] + OIDCRole.fields,
+      summary: "The settings for a kind of identity token",
       [
-        .read: { engine, call in
-          guard let role = try engine.oidc.read(OIDCRole.self, call.capture("name")) else { return .none }
-          return .data([
-            "client_id": .string(role.clientID), "key": .string(role.key), "template": .string(role.template),
-            "ttl": .int(role.ttl.seconds),
-          ])
-        }, .update: { try $0.writeRole($1) },
+        .read: { try $0.oidc.response(OIDCRole.self, $1) }, .update: { try $0.writeRole($1) },
         .delete: { engine, call in
           try engine.oidc.change { $0.delete(OIDCRole.self, call.capture("name")) }
           return .none
@@ -73,18 +44,9 @@ extension IdentityEngine {
 
   private func writeRole(_ call: Call) throws -> Reply {
     let name = call.capture("name")
-    let keyName = try call[Fields.key] ?? ""
-    let template = try call[Fields.template].map(OIDCTemplate.checked)
-    let clientID = try call[Fields.clientID] ?? ""
-    let ttl = try call[Fields.ttl]
     return try oidc.change { changes in
-      let existing = try oidc.read(OIDCRole.self, name)
-      guard existing != nil || !keyName.isEmpty else { throw EngineError.invalid("the key parameter is required") }
-      var role = existing ?? OIDCRole(key: keyName, clientID: oidc.random.base62(Self.clientIDCharacters))
-      if !keyName.isEmpty { role.key = keyName }
-      if let template { role.template = template }
-      if !clientID.isEmpty { role.clientID = clientID }
-      if let ttl { role.ttl = ttl }
+      var role: OIDCRole = try oidc.updated(by: call)
+      if role.clientID.isEmpty { role.clientID = oidc.random.base62(Self.clientIDCharacters) }
       guard let key = try oidc.read(NamedKey.self, role.key) else {
         throw EngineError.invalid("cannot find key \"\(role.key)\"")
       }

@@ -12,22 +12,11 @@ struct OIDCScope: OIDCRecord {
   var template = ""
   var description = ""
 
-  init() {}
-
-  var record: JSONObject { ["template": .string(template), "description": .string(description)] }
-
-  init?(record: JSONObject) {
-    guard let template = record["template"]?.stringValue, let description = record["description"]?.stringValue
-    else { return nil }
-    self.template = template
-    self.description = description
+  static let schema: RecordSchema<OIDCScope> = RecordSchema("an OIDC scope") { scope in
+    scope.field(\.template, "template", "A JSON template with the claims, as plain text or in base64.")
+      .adjusted(OIDCTemplate.checked).essential()
+    scope.field(\.description, "description", "A description of the scope.").essential()
   }
-}
-
-private enum Fields {
-  static let name = Field.string("name", "The name of the scope.")
-  static let template = Field.string("template", "A JSON template with the claims, as plain text or in base64.")
-  static let description = Field.string("description", "A description of the scope.")
 }
 
 extension IdentityEngine {
@@ -36,14 +25,11 @@ extension IdentityEngine {
       "oidc/scope/", summary: "The names of all scopes",
       [.list: { engine, _ in .keys(try engine.oidc.names(OIDCScope.self)) }]),
     Route(
-      "oidc/scope/{name}",
-      fields: [Fields.name.description, Fields.template.description, Fields.description.description],
+      "oidc/scope/{name}", fields: [.name("The name of the scope.")] + OIDCScope.fields,
       summary: "A set of claims that clients can request",
       [
-        .read: { engine, call in
-          guard let scope = try engine.oidc.read(OIDCScope.self, call.capture("name")) else { return .none }
-          return .data(["description": .string(scope.description), "template": .string(scope.template)])
-        }, .update: { try $0.writeScope($1) }, .delete: { try $0.deleteScope($1) },
+        .read: { try $0.oidc.response(OIDCScope.self, $1) }, .update: { try $0.writeScope($1) },
+        .delete: { try $0.deleteScope($1) },
       ]),
   ]
 
@@ -52,15 +38,8 @@ extension IdentityEngine {
     guard name != OIDCScope.openID else {
       throw EngineError.invalid("the \"\(OIDCScope.openID)\" scope name is reserved")
     }
-    let template = try call[Fields.template].map(OIDCTemplate.checked)
-    let description = try call[Fields.description]
-    return try oidc.change { changes in
-      var scope = try oidc.read(OIDCScope.self, name) ?? OIDCScope()
-      if let template { scope.template = template }
-      if let description { scope.description = description }
-      changes.put(name, scope)
-      return .none
-    }
+    try oidc.change { $0.put(name, try oidc.updated(by: call) as OIDCScope) }
+    return .none
   }
 
   private func deleteScope(_ call: Call) throws -> Reply {

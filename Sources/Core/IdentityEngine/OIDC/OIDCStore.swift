@@ -6,13 +6,11 @@ internal import Primitives
 internal import StorageAPI
 
 /// A named configuration object of the OIDC provider.
-protocol OIDCRecord: Sendable {
+protocol OIDCRecord: Record {
   /// The prefix of its storage keys, ending with "/".
   static var folder: String { get }
   /// The built-in objects, which exist without having been written.
   static var builtin: StringMap<Self> { get }
-  var record: JSONObject { get }
-  init?(record: JSONObject)
 }
 
 extension OIDCRecord {
@@ -40,8 +38,19 @@ final class OIDCStore: Sendable {
   // MARK: Reading
 
   func read<R: OIDCRecord>(_ type: R.Type, _ name: String) throws -> R? {
-    guard let stored = try storage.get(R.folder + name) else { return R.builtin[name] }
-    return try Self.parse(type, stored.bytes)
+    try StoredRecord<R>(storage, R.folder + name).get() ?? R.builtin[name]
+  }
+
+  /// The response to a read of the record that the path names.
+  func response<R: OIDCRecord>(_ type: R.Type, _ call: Call) throws -> Reply {
+    try read(type, call.capture("name")).map { .data($0.responseFields) } ?? .none
+  }
+
+  /// The record that the path names, or a new one, with the fields of the request. It is not stored yet.
+  func updated<R: OIDCRecord>(by call: Call) throws -> R {
+    guard var record = try read(R.self, call.capture("name")) else { return try R(from: call) }
+    try record.update(from: call)
+    return record
   }
 
   func names<R: OIDCRecord>(_ type: R.Type) throws -> [String] {
@@ -68,12 +77,6 @@ final class OIDCStore: Sendable {
     }
   }
 
-  private static func parse<R: OIDCRecord>(_ type: R.Type, _ bytes: [UInt8]) throws -> R {
-    guard let object = try? JSONParser.parse(bytes, limits: .unlimited).objectValue, let value = R(record: object)
-    else { throw StoreError.damaged("a record of the OIDC provider cannot be read; restore a snapshot") }
-    return value
-  }
-
   private static let configuration = "config"
   private static let clientIDs = "client-id/"
   private static let ringFolder = "ring/"
@@ -86,9 +89,7 @@ final class OIDCStore: Sendable {
     fileprivate var batch = WriteBatch()
     fileprivate var rings: StringMap<KeyRing?> = [:]
 
-    mutating func put<R: OIDCRecord>(_ name: String, _ value: R) {
-      batch.put(R.folder + name, JSONText(value.record).bytes)
-    }
+    mutating func put<R: OIDCRecord>(_ name: String, _ value: R) { batch.put(R.folder + name, value.encoded) }
     mutating func delete<R: OIDCRecord>(_ type: R.Type, _ name: String) { batch.delete(R.folder + name) }
     mutating func put(_ name: String, ring: KeyRing) throws {
       batch.put(OIDCStore.ringFolder + name, JSONText(try ring.record).bytes)

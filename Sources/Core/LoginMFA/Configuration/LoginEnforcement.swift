@@ -1,3 +1,4 @@
+package import EngineAPI
 internal import JSONText
 package import Primitives
 
@@ -25,8 +26,8 @@ package struct LoginSubject: Sendable, Equatable {
 
 /// A rule that requires a second factor for certain logins. One of its methods is sufficient.
 package struct LoginEnforcement: Sendable, Equatable {
-  package let id: String
-  package let name: String
+  package private(set) var id: String
+  package private(set) var name: String
   package var methodIDs: [String] = []
   package var mountAccessors: [String] = []
   package var mountTypes: [String] = []
@@ -52,27 +53,21 @@ package struct LoginEnforcement: Sendable, Equatable {
   }
 }
 
-extension LoginEnforcement {
-  var bytes: [UInt8] {
-    JSONText(
-      [
-        "id": .string(id), "name": .string(name), "methods": .strings(methodIDs),
-        "mount_accessors": .strings(mountAccessors), "mount_types": .strings(mountTypes),
-        "groups": .strings(groupIDs), "entities": .strings(entityIDs),
-      ] as JSONObject
-    ).bytes
-  }
+extension LoginEnforcement: Record {
+  package init() { self.init(id: "", name: "") }
 
-  init?(bytes: [UInt8]) {
-    guard let record = try? JSONParser.parse(bytes, limits: .unlimited), let id = record["id"]?.stringValue,
-      let name = record["name"]?.stringValue
-    else { return nil }
-    func list(_ name: String) -> [String] { record[name]?.arrayValue?.compactMap(\.stringValue) ?? [] }
-    self.init(id: id, name: name)
-    methodIDs = list("methods")
-    mountAccessors = list("mount_accessors")
-    mountTypes = list("mount_types")
-    groupIDs = list("groups")
-    entityIDs = list("entities")
+  package static let schema: RecordSchema<LoginEnforcement> = RecordSchema("a login enforcement") { rule in
+    rule.state(\.id, "id").essential().shown()
+    rule.state(\.name, "name").essential().shown()
+    rule.field(\.methodIDs, "mfa_method_ids", "The ids of MFA methods. One of them is sufficient.")
+      .distinct().required("missing method ids").stored(as: "methods")
+    rule.field(\.mountAccessors, "auth_method_accessors", "Accessors of auth methods.")
+      .distinct().stored(as: "mount_accessors")
+    rule.field(\.mountTypes, "auth_method_types", "Types of auth methods, such as userpass.")
+      .distinct().stored(as: "mount_types")
+    rule.field(\.groupIDs, "identity_group_ids", "Ids of groups.").distinct().stored(as: "groups")
+    rule.field(\.entityIDs, "identity_entity_ids", "Ids of entities.").distinct().stored(as: "entities")
+    rule.show("namespace_id") { _ in "root" }
+    rule.show("namespace_path") { _ in "" }
   }
 }

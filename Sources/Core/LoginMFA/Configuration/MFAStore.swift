@@ -26,16 +26,12 @@ package final class MFAStore: Sendable {
     var loaded = Table()
     for name in try store.list(Self.methodFolder, after: nil, limit: .max) {
       guard let stored = try store.get(Self.methodFolder + name) else { continue }
-      guard let method = MFAMethod(bytes: stored.bytes) else {
-        throw StoreError.damaged("an MFA method cannot be read; restore a snapshot")
-      }
+      let method: MFAMethod = try MFAMethod(encoded: stored.bytes)
       loaded.methods[method.id] = method
     }
     for name in try store.list(Self.enforcementFolder, after: nil, limit: .max) {
       guard let stored = try store.get(Self.enforcementFolder + name) else { continue }
-      guard let enforcement = LoginEnforcement(bytes: stored.bytes) else {
-        throw StoreError.damaged("a login enforcement cannot be read; restore a snapshot")
-      }
+      let enforcement: LoginEnforcement = try LoginEnforcement(encoded: stored.bytes)
       loaded.enforcements[enforcement.name] = enforcement
     }
     table.withLock { $0 = loaded }
@@ -72,7 +68,7 @@ package final class MFAStore: Sendable {
           status: 400, ["a login MFA method configuration with the method name \(method.name) already exists"])
       }
       var batch = WriteBatch()
-      batch.put(Self.methodFolder + method.id, method.bytes)
+      batch.put(Self.methodFolder + method.id, method.encoded)
       _ = try store.commit(batch)
       table.withLock { $0.methods[method.id] = method }
     }
@@ -102,7 +98,7 @@ package final class MFAStore: Sendable {
         throw EngineError.invalid("there is no MFA method with the id \"\(id)\"")
       }
       var batch = WriteBatch()
-      batch.put(Self.enforcementFolder + enforcement.id, enforcement.bytes)
+      batch.put(Self.enforcementFolder + enforcement.id, enforcement.encoded)
       _ = try store.commit(batch)
       table.withLock { $0.enforcements[enforcement.name] = enforcement }
     }
@@ -115,7 +111,7 @@ package final class MFAStore: Sendable {
       var changed: [LoginEnforcement] = []
       for var enforcement in enforcements where enforcement.entityIDs.contains(where: { merged.contains($0) }) {
         enforcement.entityIDs = enforcement.entityIDs.filter { $0 != target && !merged.contains($0) } + [target]
-        batch.put(Self.enforcementFolder + enforcement.id, enforcement.bytes)
+        batch.put(Self.enforcementFolder + enforcement.id, enforcement.encoded)
         changed.append(enforcement)
       }
       if changed.isEmpty { return }

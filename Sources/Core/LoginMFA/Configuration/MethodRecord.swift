@@ -1,53 +1,76 @@
-internal import JSONText
-internal import OneTimePasswords
+package import EngineAPI
+package import JSONText
 internal import Primitives
+internal import StorageAPI
 
+/// A method is stored and shown as the record of its settings, together with its id, name and type.
 extension MFAMethod {
   /// The stored record, including secrets.
-  var bytes: [UInt8] {
-    var object: JSONObject = ["id": .string(id), "name": .string(name), "type": .string(kind.rawValue)]
-    switch settings {
-    case .totp(let totp):
-      object["issuer"] = .string(totp.issuer)
-      object["period"] = .int(totp.parameters.period.seconds)
-      object["key_size"] = .int(totp.keySize)
-      object["qr_size"] = .int(totp.qrSize)
-      object["algorithm"] = .string(totp.parameters.algorithm.rawValue)
-      object["digits"] = .int(totp.parameters.digits.rawValue)
-      object["skew"] = .int(totp.parameters.skew.rawValue)
-      object["max_validation_attempts"] = .int(totp.maxAttempts)
-    case .duo(let duo): duo.write(to: &object)
-    case .okta(let okta): okta.write(to: &object)
-    case .pingID(let ping): ping.write(to: &object)
-    }
-    return JSONText(object).bytes
+  var encoded: [UInt8] { JSONText(identifying(settings.record.storedFields)).bytes }
+
+  /// The method in responses, without secrets.
+  package var responseFields: JSONObject {
+    var object: JSONObject = identifying(settings.record.responseFields)
+    object["namespace_id"] = "root"
+    object["namespace_path"] = ""
+    return object
   }
 
-  init?(bytes: [UInt8]) {
-    guard let record = try? JSONParser.parse(bytes, limits: .unlimited), let id = record["id"]?.stringValue,
-      let kind = record["type"]?.stringValue.flatMap(Kind.init(rawValue:))
-    else { return nil }
-    func text(_ name: String) -> String { record[name]?.stringValue ?? "" }
-    func number(_ name: String, _ defaultValue: Int64) -> Int64 { record[name]?.int64Value ?? defaultValue }
-    let settings: Settings
-    switch kind {
-    case .totp:
-      var totp = TOTPSettings()
-      totp.issuer = text("issuer")
-      guard let algorithm = OneTimePasswordParameters.Algorithm(rawValue: text("algorithm")),
-        let digits = OneTimePasswordParameters.Digits(rawValue: Int(number("digits", 6))),
-        let skew = OneTimePasswordParameters.Skew(rawValue: Int(number("skew", 1)))
-      else { return nil }
-      totp.parameters = OneTimePasswordParameters(
-        algorithm: algorithm, digits: digits, period: .seconds(number("period", 30)), skew: skew)
-      totp.keySize = number("key_size", totp.keySize)
-      totp.qrSize = number("qr_size", totp.qrSize)
-      totp.maxAttempts = number("max_validation_attempts", totp.maxAttempts)
-      settings = .totp(totp)
-    case .duo: settings = .duo(DuoSettings(record: record))
-    case .okta: settings = .okta(OktaSettings(record: record))
-    case .pingid: settings = .pingID(PingIDSettings(record: record))
+  private func identifying(_ fields: JSONObject) -> JSONObject {
+    let own: JSONObject = ["id": .string(id), "name": .string(name), "type": .string(kind.rawValue)]
+    return JSONObject(members: own.members + fields.members)
+  }
+
+  init(encoded: [UInt8]) throws {
+    guard let record = try? JSONParser.parse(encoded, limits: .unlimited).objectValue,
+      let id = record["id"]?.stringValue, let kind = record["type"]?.stringValue.flatMap(Kind.init(rawValue:))
+    else { throw StoreError.damaged("an MFA method cannot be read; restore a snapshot") }
+    let settings: Settings =
+      switch kind {
+      case .totp: .totp(try TOTPSettings(storedFields: record))
+      case .duo: .duo(try DuoSettings(storedFields: record))
+      case .okta: .okta(try OktaSettings(storedFields: record))
+      case .pingid: .pingID(try PingIDSettings(storedFields: record))
+      }
+    self.init(id: id, name: record["name"]?.stringValue ?? "", settings: settings)
+  }
+}
+
+extension MFAMethod.Kind {
+  package var fields: [FieldDescription] {
+    switch self {
+    case .totp: TOTPSettings.fields
+    case .duo: DuoSettings.fields
+    case .okta: OktaSettings.fields
+    case .pingid: PingIDSettings.fields
     }
-    self.init(id: id, name: text("name"), settings: settings)
+  }
+
+  /// The settings in a request. Fields that are not sent get their default again, so the same request always gives the
+  /// same settings. Only the username format is kept.
+  package func settings(in call: Call, replacing existing: MFAMethod.Settings?) throws -> MFAMethod.Settings {
+    func service<Service: ServiceSettings>() throws -> Service {
+      var service: Service = Service()
+      service.usernameFormat = (existing?.record as? Service)?.usernameFormat ?? ""
+      try service.update(from: call)
+      return service
+    }
+    return switch self {
+    case .totp: .totp(try TOTPSettings(from: call))
+    case .duo: .duo(try service())
+    case .okta: .okta(try service())
+    case .pingid: .pingID(try service())
+    }
+  }
+}
+
+extension MFAMethod.Settings {
+  fileprivate var record: any Record {
+    switch self {
+    case .totp(let totp): totp
+    case .duo(let duo): duo
+    case .okta(let okta): okta
+    case .pingID(let ping): ping
+    }
   }
 }

@@ -1,4 +1,4 @@
-package import JSONText
+package import EngineAPI
 internal import Primitives
 
 /// A quota for the number of leases. Tokens count as leases of the path that created them.
@@ -17,35 +17,11 @@ package struct LeaseCount: ScopedRule {
     self.maxLeases = maxLeases
   }
 
-  /// The response of `sys/quotas/lease-count/NAME`.
-  package func shown(counter: Int) -> JSONObject {
-    var shown = members
-    shown["counter"] = .int(Int64(counter))
-    return shown
-  }
+  package init() { self.init(name: "", path: "", maxLeases: 0) }
 
-  private var members: JSONObject {
-    [
-      "inheritable": .bool(isInheritable), "max_leases": .int(maxLeases), "name": .string(name),
-      "path": .string(path), "role": .string(role), "type": "lease-count",
-    ]
-  }
-
-  var record: JSONObject {
-    var record = members
-    record["mount"] = .string(mount)
-    record["suffix"] = .string(suffix)
-    return record
-  }
-
-  init?(record: JSONValue) {
-    guard let name = record["name"]?.stringValue, let path = record["path"]?.stringValue,
-      let maxLeases = record["max_leases"]?.int64Value
-    else { return nil }
-    self.init(name: name, path: path, maxLeases: maxLeases)
-    mount = record["mount"]?.stringValue ?? ""
-    suffix = record["suffix"]?.stringValue ?? ""
-    role = record["role"]?.stringValue ?? ""
-    isInheritable = record["inheritable"] == true
+  package static let schema: RecordSchema<LeaseCount> = RecordSchema("a lease-count quota") { quota in
+    quota.scope(type: "lease-count")
+    quota.field(\.maxLeases, "max_leases", "The maximum number of leases and tokens at the same time.")
+      .atLeast(1, "'max_leases' is invalid").required("'max_leases' is invalid").essential()
   }
 }

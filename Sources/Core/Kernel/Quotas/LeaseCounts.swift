@@ -1,5 +1,4 @@
 internal import EngineAPI
-internal import JSONText
 internal import Primitives
 internal import StorageAPI
 internal import Synchronization
@@ -35,10 +34,7 @@ package final class LeaseCounts: Sendable {
       var rules: [LeaseCount] = []
       for name in try store.list(StoragePaths.leaseCounts, after: nil, limit: .max) {
         guard let stored = try store.get(StoragePaths.leaseCounts + name) else { continue }
-        guard let rule = (try? JSONParser.parse(stored.bytes)).flatMap({ LeaseCount(record: $0) }) else {
-          throw StoreError.damaged("a lease-count quota's record cannot be read")
-        }
-        rules.append(rule)
+        rules.append(try LeaseCount(encoded: stored.bytes))
       }
       try replace(by: rules, enumeration)
     }
@@ -65,7 +61,7 @@ package final class LeaseCounts: Sendable {
         throw EngineError.invalid("quota rule with similar properties exists under the name \"\(existing.name)\"")
       }
       var batch = WriteBatch()
-      batch.put(StoragePaths.leaseCounts + rule.name, JSONText(rule.record).bytes)
+      batch.put(StoragePaths.leaseCounts + rule.name, rule.encoded)
       try replace(by: rules.filter { $0.name != rule.name } + [rule], enumeration, storing: batch)
     }
   }

@@ -1,5 +1,4 @@
-internal import EngineAPI
-package import JSONText
+package import EngineAPI
 internal import Primitives
 package import StorageAPI
 internal import Synchronization
@@ -7,7 +6,7 @@ internal import Synchronization
 /// The rate-limit quotas. Without any quota, a request only costs reading a flag.
 package final class Quotas: Sendable {
   /// The settings of `sys/quotas/config`.
-  package struct Configuration: Sendable, Equatable {
+  package struct Configuration: Record, Equatable {
     package var exemptPaths = Configuration.defaultExemptPaths
     package var absoluteExemptPaths: [String]?
     package var auditsRefusals = false
@@ -20,20 +19,16 @@ package final class Quotas: Sendable {
 
     package init() {}
 
-    package var shown: JSONObject {
-      [
-        "absolute_rate_limit_exempt_paths": absoluteExemptPaths.map { .strings($0) } ?? .null,
-        "enable_rate_limit_audit_logging": .bool(auditsRefusals),
-        "enable_rate_limit_response_headers": .bool(showsHeaders), "rate_limit_exempt_paths": .strings(exemptPaths),
-      ]
-    }
-
-    init(record: JSONObject) {
-      self.init()
-      if let paths = record["rate_limit_exempt_paths"]?.arrayValue { exemptPaths = paths.compactMap(\.stringValue) }
-      absoluteExemptPaths = record["absolute_rate_limit_exempt_paths"]?.arrayValue.map { $0.compactMap(\.stringValue) }
-      auditsRefusals = record["enable_rate_limit_audit_logging"] == true
-      showsHeaders = record["enable_rate_limit_response_headers"] == true
+    package static let schema: RecordSchema<Configuration> = RecordSchema("the settings for quotas") { settings in
+      settings.field(\.exemptPaths, .strings("rate_limit_exempt_paths", "Paths without rate limits."))
+      settings.field(
+        \.absoluteExemptPaths,
+        .strings("absolute_rate_limit_exempt_paths", "Paths without rate limits, relative to the root namespace."))
+      settings.field(
+        \.auditsRefusals, "enable_rate_limit_audit_logging", "Whether the audit log contains rejected requests.")
+      settings.field(
+        \.showsHeaders, "enable_rate_limit_response_headers",
+        "Whether responses contain headers with the remaining quota.")
     }
 
     func exempts(_ path: String) -> Bool {
@@ -81,15 +76,10 @@ package final class Quotas: Sendable {
     var published = Published()
     for name in try store.list(StoragePaths.quotas, after: nil, limit: .max) {
       guard let stored = try store.get(StoragePaths.quotas + name) else { continue }
-      guard let record = try? JSONParser.parse(stored.bytes), let rule = RateLimit(record: record) else {
-        throw StoreError.damaged("a rate limit's record cannot be read")
-      }
-      published.limiters.append(Limiter(rule))
+      published.limiters.append(Limiter(try RateLimit(encoded: stored.bytes)))
     }
-    if let stored = try store.get(StoragePaths.quotaConfiguration),
-      let record = try JSONParser.parse(stored.bytes).objectValue
-    {
-      published.configuration = Configuration(record: record)
+    if let stored = try store.get(StoragePaths.quotaConfiguration) {
+      published.configuration = try Configuration(encoded: stored.bytes)
     }
     published.limiters.sort { $0.rule.rank > $1.rule.rank }
     hasRules.store(!published.limiters.isEmpty, ordering: .releasing)
@@ -115,7 +105,7 @@ package final class Quotas: Sendable {
         throw EngineError.invalid("quota rule with similar properties exists under the name \"\(existing.name)\"")
       }
       var batch = WriteBatch()
-      batch.put(StoragePaths.quotas + rule.name, JSONText(rule.record).bytes)
+      batch.put(StoragePaths.quotas + rule.name, rule.encoded)
       _ = try store.commit(batch)
       publish { limiters in
         limiters.removeAll { $0.rule.name == rule.name }
@@ -147,7 +137,7 @@ package final class Quotas: Sendable {
       var next = configuration
       edit(&next)
       var batch = WriteBatch()
-      batch.put(StoragePaths.quotaConfiguration, JSONText(next.shown).bytes)
+      batch.put(StoragePaths.quotaConfiguration, next.encoded)
       _ = try store.commit(batch)
       published.withLock { $0.configuration = next }
     }

@@ -1,9 +1,10 @@
-package import JSONText
+package import EngineAPI
+internal import JSONText
 package import Primitives
 
 /// A quota for the rate of requests.
 package struct RateLimit: ScopedRule {
-  package enum Grouping: String, Sendable {
+  package enum Grouping: String, Choice {
     /// Each client address has its own counter.
     case address = "ip"
     /// All requests share one counter.
@@ -32,37 +33,25 @@ package struct RateLimit: ScopedRule {
     self.rate = rate
   }
 
-  /// The response of `sys/quotas/rate-limit/NAME`.
-  package var shown: JSONObject {
-    [
-      "block_interval": .int(blockInterval.seconds), "group_by": .string(grouping.rawValue),
-      "inheritable": .bool(isInheritable), "interval": .int(interval.seconds), "name": .string(name),
-      "path": .string(path),
-      "rate": rate == rate.rounded() && rate < 1e15 ? .int(Int64(rate)) : .number(JSONNumber(text: "\(rate)")),
-      "role": .string(role), "secondary_rate": 0, "type": "rate-limit",
-    ]
-  }
+  package init() { self.init(name: "", path: "", rate: 0) }
 
-  var record: JSONObject {
-    var record = shown
-    record["mount"] = .string(mount)
-    record["suffix"] = .string(suffix)
-    return record
-  }
+  package static let schema: RecordSchema<RateLimit> = RecordSchema("a rate limit", durations: .seconds) { quota in
+    quota.scope(type: "rate-limit")
+    quota.field(\.rate, "rate", "The maximum number of requests per interval.")
+      .checked("'rate' is invalid") { $0 > 0 && $0.isFinite }.required("'rate' is invalid").essential()
+    quota.field(\.interval, "interval", "The interval.").adjusted { $0 == .zero ? .seconds(1) : $0 }.essential()
+    quota.field(\.blockInterval, "block_interval", "How long to block a client after it exceeded the rate.").essential()
+    quota.field(
+      \.grouping, "group_by", "`ip` counts the requests of each address separately, `none` counts all together."
+    ).unknownChoice { "invalid grouping mode \"\($0)\"" }
 
-  init?(record: JSONValue) {
-    guard let name = record["name"]?.stringValue, let path = record["path"]?.stringValue,
-      case .number(let rate)? = record["rate"], let interval = record["interval"]?.int64Value,
-      let block = record["block_interval"]?.int64Value
-    else { return nil }
-    self.init(name: name, path: path, rate: rate.double)
-    mount = record["mount"]?.stringValue ?? ""
-    suffix = record["suffix"]?.stringValue ?? ""
-    role = record["role"]?.stringValue ?? ""
-    isInheritable = record["inheritable"] == true
-    grouping = record["group_by"]?.stringValue.flatMap { Grouping(rawValue: $0) } ?? .address
-    self.interval = .seconds(interval)
-    blockInterval = .seconds(block)
+    let secondaryRate: Field<Double> = .double("secondary_rate", "Must be 0: other groupings are not supported.")
+    quota.rule(reading: [secondaryRate.description]) { _, call in
+      if try call[secondaryRate] ?? 0 != 0 {
+        throw EngineError.invalid("secondary rate is only valid when using entity-based grouping")
+      }
+    }
+    quota.show(secondaryRate.name) { _ in 0 }
   }
 
   // MARK: Counting

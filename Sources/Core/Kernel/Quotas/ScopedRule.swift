@@ -1,9 +1,10 @@
-internal import EngineAPI
+package import EngineAPI
+internal import JSONText
 internal import Primitives
 
 /// A quota that applies to a part of all requests.
-package protocol ScopedRule: Sendable, Equatable {
-  var name: String { get }
+package protocol ScopedRule: Record, Equatable {
+  var name: String { get set }
   /// The mount and the path below it; empty for all requests.
   var path: String { get set }
   /// For example `secret/` or `auth/userpass/`; empty for all mounts.
@@ -13,6 +14,27 @@ package protocol ScopedRule: Sendable, Equatable {
   /// The rule applies only to logins with this role; empty for all requests.
   var role: String { get set }
   var isInheritable: Bool { get set }
+}
+
+/// The fields of a scope for which it matters whether a request contains them.
+package enum ScopeFields {
+  package static let role: Field<String> = .string("role", "Apply the quota only to logins with this role.")
+  package static let inheritable: Field<Bool> = .bool(
+    "inheritable", "Whether the quota also applies to child namespaces.")
+}
+
+extension SchemaBuilder where R: ScopedRule {
+  /// Declares what all quotas have.
+  func scope(type: String) {
+    field(\.name, "name", "The name of the quota.").essential()
+    field(\.path, "path", "The mount, or a path below it, that the quota applies to. Empty means all requests.")
+      .essential()
+    field(\.role, ScopeFields.role)
+    field(\.isInheritable, ScopeFields.inheritable)
+    state(\.mount, "mount")
+    state(\.suffix, "suffix")
+    show("type") { _ in .string(type) }
+  }
 }
 
 extension ScopedRule {

@@ -3,48 +3,22 @@ internal import JSONText
 internal import Kernel
 internal import Primitives
 
-private enum Fields {
-  static let name = Field.string("name", "The name of the quota.")
-  static let path = Field.string(
-    "path", "The mount, or a path below it, that the quota applies to. Empty means all requests.")
-  static let rate = Field.double("rate", "The maximum number of requests per interval.")
-  static let interval = Field.duration("interval", "The interval. One second by default.")
-  static let block = Field.duration(
-    "block_interval", "How long to block a client after it exceeded the rate.")
-  static let role = Field.string("role", "Apply the quota only to logins with this role.")
-  static let inheritable = Field.bool("inheritable", "Whether the quota also applies to child namespaces.")
-  static let grouping = Field.string(
-    "group_by", "`ip` counts the requests of each address separately, `none` counts all together.")
-  static let secondaryRate = Field.double("secondary_rate", "Must be 0: other groupings are not supported.")
-  static let maxLeases = Field.int("max_leases", "The maximum number of leases and tokens at the same time.")
-  static let type = Field.string("type", "`rate-limit` or `lease-count`.")
-  static let exempt = Field.strings("rate_limit_exempt_paths", "Paths without rate limits.")
-  static let absolute = Field.strings(
-    "absolute_rate_limit_exempt_paths", "Paths without rate limits, relative to the root namespace.")
-  static let audits = Field.bool(
-    "enable_rate_limit_audit_logging", "Whether the audit log contains rejected requests.")
-  static let headers = Field.bool(
-    "enable_rate_limit_response_headers", "Whether responses contain headers with the remaining quota.")
-}
-
 extension SystemEngine {
+  private static let quotaType: FieldDescription = Field.string("type", "`rate-limit` or `lease-count`.").description
+
   static let quotaRoutes: [Route<SystemEngine>] = [
     Route(
-      "quotas/config",
-      fields: [
-        Fields.exempt.description, Fields.absolute.description, Fields.audits.description, Fields.headers.description,
-      ], summary: "The settings for all rate limits",
-      [.read: { .data(try $1.active.state.quotas.configuration.shown) }, .update: { try configureQuotas($1) }]),
+      "quotas/config", fields: Quotas.Configuration.fields, summary: "The settings for all rate limits",
+      [
+        .read: { .data(try $1.active.state.quotas.configuration.responseFields) },
+        .update: { try configureQuotas($1) },
+      ]),
     Route(
       "quotas/rate-limit/", summary: "List the rate limits",
       [.list: { .keys(try $1.active.state.quotas.rules.map(\.name)) }]),
     Route(
-      "quotas/rate-limit/{name}",
-      fields: [
-        Fields.name.description, Fields.path.description, Fields.rate.description, Fields.interval.description,
-        Fields.block.description, Fields.role.description, Fields.inheritable.description, Fields.grouping.description,
-        Fields.secondaryRate.description, Fields.type.description,
-      ], summary: "Read, write and delete a rate limit",
+      "quotas/rate-limit/{name}", fields: RateLimit.fields + [quotaType],
+      summary: "Read, write and delete a rate limit",
       [
         .read: { try rateLimit($1) }, .update: { try setRateLimit($1) }, .delete: { try removeRateLimit($1) },
       ]),
@@ -52,11 +26,8 @@ extension SystemEngine {
       "quotas/lease-count/", summary: "List the lease-count quotas",
       [.list: { .keys(try $1.active.state.leaseCounts.rules.map(\.name)) }]),
     Route(
-      "quotas/lease-count/{name}",
-      fields: [
-        Fields.name.description, Fields.path.description, Fields.maxLeases.description, Fields.role.description,
-        Fields.inheritable.description, Fields.type.description,
-      ], summary: "Read, write and delete a lease-count quota",
+      "quotas/lease-count/{name}", fields: LeaseCount.fields + [quotaType],
+      summary: "Read, write and delete a lease-count quota",
       [
         .read: { try leaseCount($1) }, .update: { try setLeaseCount($1) }, .delete: { try removeLeaseCount($1) },
       ]),
@@ -64,27 +35,12 @@ extension SystemEngine {
 
   private static func rateLimit(_ call: Call) throws -> Reply {
     guard let rule = try call.active.state.quotas.rule(call.capture("name")) else { return .none }
-    return .data(rule.shown)
+    return .data(rule.responseFields)
   }
 
   private static func setRateLimit(_ call: Call) throws -> Reply {
     let state = try call.active.state
-    let rate = try call[Fields.rate] ?? 0
-    guard rate > 0, rate.isFinite else { throw EngineError.invalid("'rate' is invalid") }
-    let interval = try call[Fields.interval] ?? .zero
-    let block = try call[Fields.block] ?? .zero
-    var rule = RateLimit(name: call.capture("name"), path: try call[Fields.path] ?? "", rate: rate)
-    rule.interval = interval == .zero ? .seconds(1) : interval
-    rule.blockInterval = block
-    if let text = try call[Fields.grouping], !text.isEmpty {
-      guard let grouping = RateLimit.Grouping(rawValue: text) else {
-        throw EngineError.invalid("invalid grouping mode \"\(text)\"")
-      }
-      rule.grouping = grouping
-    }
-    if try call[Fields.secondaryRate] ?? 0 != 0 {
-      throw EngineError.invalid("secondary rate is only valid when using entity-based grouping")
-    }
+    var rule: RateLimit = try RateLimit(from: call)
     try setScope(of: &rule, replacing: state.quotas.rule(rule.name), call)
     try state.quotas.set(rule)
     return .none
@@ -92,10 +48,8 @@ extension SystemEngine {
 
   /// Sets the mount, path and role that the rule applies to.
   private static func setScope<Rule: ScopedRule>(of rule: inout Rule, replacing former: Rule?, _ call: Call) throws {
-    let role = try call[Fields.role]
-    rule.role = role ?? ""
     if rule.path.isEmpty {
-      guard try call[Fields.inheritable] != false else {
+      guard try call[ScopeFields.inheritable] != false else {
         throw EngineError.invalid("all global quotas must be inheritable")
       }
       guard rule.role.isEmpty else { throw EngineError.invalid("a quota with a role needs the path of an auth mount") }
@@ -110,7 +64,7 @@ extension SystemEngine {
     rule.suffix = rest.withoutTrailingSlash
     rule.path = rule.mount + rule.suffix
     // A new rate alone must not extend the rule to all roles of the mount.
-    if role == nil, let former, former.path == rule.path { rule.role = former.role }
+    if !call.has(ScopeFields.role), let former, former.path == rule.path { rule.role = former.role }
     if !rule.role.isEmpty {
       guard rule.suffix.isEmpty else {
         throw EngineError.invalid(
@@ -123,21 +77,20 @@ extension SystemEngine {
         )
       }
     }
-    guard try call[Fields.inheritable] != true else {
+    guard try call[ScopeFields.inheritable] != true else {
       throw EngineError.invalid("only namespace quotas can be configured as inheritable")
     }
-    rule.isInheritable = false
   }
 
   private static func leaseCount(_ call: Call) throws -> Reply {
     guard let (rule, count) = try call.active.state.leaseCounts.rule(call.capture("name")) else { return .none }
-    return .data(rule.shown(counter: count))
+    var data: JSONObject = rule.responseFields
+    data["counter"] = .int(count)
+    return .data(data)
   }
 
   private static func setLeaseCount(_ call: Call) throws -> Reply {
-    let maxLeases = try call[Fields.maxLeases] ?? 0
-    guard maxLeases > 0 else { throw EngineError.invalid("'max_leases' is invalid") }
-    var rule = LeaseCount(name: call.capture("name"), path: try call[Fields.path] ?? "", maxLeases: maxLeases)
+    var rule: LeaseCount = try LeaseCount(from: call)
     try setScope(of: &rule, replacing: try call.active.state.leaseCounts.rule(rule.name)?.rule, call)
     try call.active.state.leaseCounts.set(rule)
     return .none
@@ -155,16 +108,10 @@ extension SystemEngine {
 
   private static func configureQuotas(_ call: Call) throws -> Reply {
     // A write replaces all settings. Fields that the request does not contain become empty or false.
-    let exempt = try call[Fields.exempt] ?? []
-    let absolute = try call[Fields.absolute] ?? []
-    let audits = try call[Fields.audits] ?? false
-    let headers = try call[Fields.headers] ?? false
-    try call.active.state.quotas.configure { configuration in
-      configuration.exemptPaths = exempt
-      configuration.absoluteExemptPaths = absolute
-      configuration.auditsRefusals = audits
-      configuration.showsHeaders = headers
-    }
+    var configuration: Quotas.Configuration = Quotas.Configuration()
+    (configuration.exemptPaths, configuration.absoluteExemptPaths) = ([], [])
+    try configuration.update(from: call)
+    try call.active.state.quotas.configure { $0 = configuration }
     return .none
   }
 }

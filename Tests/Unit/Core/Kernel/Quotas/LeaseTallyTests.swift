@@ -74,7 +74,7 @@ struct LeaseTallyTests {
   @Test func recordsAreDecoded() throws {
     var made = rule("a", "auth/a/", 5, role: "r")
     made.isInheritable = true
-    #expect(LeaseCount(record: .object(made.record)) == made)
+    #expect((try? LeaseCount(encoded: made.encoded)) == made)
     #expect(made.shown(counter: 3)["counter"] == 3)
     #expect(made.shown(counter: 3)["mount"] == nil)
   }

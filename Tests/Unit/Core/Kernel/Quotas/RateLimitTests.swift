@@ -61,7 +61,7 @@ private let second: UInt64 = 1_000_000_000
     limit.suffix = "x"
     limit.interval = .seconds(60)
     limit.grouping = .none
-    #expect(RateLimit(record: .object(limit.record)) == limit)
-    #expect(RateLimit(record: ["name": "a"]) == nil)
+    #expect((try? RateLimit(encoded: limit.encoded)) == limit)
+    #expect((try? RateLimit(storedFields: ["name": "a"])) == nil)
   }
 }

@@ -1,3 +1,4 @@
+import EngineAPI
 import JSONText
 package import Primitives
 import SecretMemory
@@ -59,7 +60,7 @@ struct AuditRecord {
   var json: JSONText {
     let record: JSONObject = [
       "path": .string(entry.path), "type": .string(entry.type), "description": .string(entry.description),
-      "local": .bool(entry.local), "options": .object(MountEntry.texts(entry.options)),
+      "local": .bool(entry.local), "options": entry.options.shown,
       "salt": .string(salt.withBytes { Hex.encode($0) }), "declared": .bool(entry.isDeclared),
       "memory": .string(memoryID),
     ]

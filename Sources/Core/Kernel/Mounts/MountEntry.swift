@@ -31,8 +31,8 @@ package struct MountEntry: Sendable, Equatable {
   package var path: String
   package var type: String
   package var description: String
-  package let accessor: String
-  package let uuid: String
+  package private(set) var accessor: String
+  package private(set) var uuid: String
   package var local = false
   package var sealWrap = false
   package var externalEntropyAccess = false
@@ -67,84 +67,50 @@ package struct MountEntry: Sendable, Equatable {
   package var storageKey: String { StoragePaths.mounts + uuid }
 }
 
-extension MountEntry {
-  /// The stored form of the entry.
-  var record: JSONObject {
-    var object: JSONObject = [
-      "class": .string(mountClass.rawValue), "path": .string(path), "type": .string(type),
-      "description": .string(description), "accessor": .string(accessor), "uuid": .string(uuid), "local": .bool(local),
-      "seal_wrap": .bool(sealWrap), "external_entropy_access": .bool(externalEntropyAccess),
-      "plugin_version": .string(pluginVersion), "config": .object(configuration.record),
-    ]
-    if isUnconverted { object["unconverted"] = true }
-    if let options { object["options"] = .object(Self.texts(options)) }
-    return object
-  }
+extension MountEntry: Record {
+  package init() { self.init(mountClass: .secret, path: "", type: "", description: "", accessor: "", uuid: "") }
 
-  init?(record: JSONObject) {
-    guard let mountClass = record["class"]?.stringValue.flatMap(MountClass.init(rawValue:)),
-      let path = record["path"]?.stringValue, let type = record["type"]?.stringValue,
-      let accessor = record["accessor"]?.stringValue, let uuid = record["uuid"]?.stringValue
-    else { return nil }
-    self.init(
-      mountClass: mountClass, path: path, type: type, description: record["description"]?.stringValue ?? "",
-      accessor: accessor, uuid: uuid)
-    local = record["local"]?.boolValue ?? false
-    sealWrap = record["seal_wrap"]?.boolValue ?? false
-    externalEntropyAccess = record["external_entropy_access"]?.boolValue ?? false
-    pluginVersion = record["plugin_version"]?.stringValue ?? ""
-    isUnconverted = record["unconverted"] == true
-    if let stored = record["options"]?.objectValue {
-      options = StringMap(
-        stored.members.map { ($0.name, $0.value.stringValue ?? "") }, uniquingKeysWith: { _, last in last })
-    }
-    configuration = MountConfiguration(record: record["config"]?.objectValue ?? [:])
-  }
+  var record: JSONObject { storedFields }
 
-  static func texts(_ map: StringMap<String>) -> JSONObject {
-    JSONObject(map.sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) })
+  package static let schema: RecordSchema<MountEntry> = RecordSchema("a mount") { entry in
+    entry.state(\.mountClass, "class").essential()
+    entry.state(\.path, "path").essential()
+    entry.state(\.type, "type").essential().shown()
+    entry.state(\.description, "description").shown()
+    entry.state(\.accessor, "accessor").essential().shown()
+    entry.state(\.uuid, "uuid").essential().shown()
+    entry.state(\.local, "local").shown()
+    entry.state(\.sealWrap, "seal_wrap").shown()
+    entry.state(\.externalEntropyAccess, "external_entropy_access").shown()
+    entry.state(\.pluginVersion, "plugin_version").shown()
+    entry.state(\.configuration, "config")
+    entry.state(\.isUnconverted, "unconverted").stored(.unlessDefault)
+    entry.state(\.options, "options").shown()
   }
 }
 
-extension MountConfiguration {
-  fileprivate var record: JSONObject {
-    var object: JSONObject = [
-      "default_ttl": .int(defaultTTL.nanoseconds), "max_ttl": .int(maxTTL.nanoseconds),
-      "force_no_cache": .bool(forceNoCache), "listing_visibility": .string(listingVisibility),
-      "identity_token_key": .string(identityTokenKey), "trim_slashes": .bool(trimRequestTrailingSlashes),
-      "token_type": .string(tokenType),
-    ]
-    for (name, list) in lists { if let list { object[name] = .strings(list) } }
-    if let userLockout { object["user_lockout"] = .object(userLockout) }
-    return object
-  }
+extension MountConfiguration: Record {
+  package static let schema: RecordSchema<MountConfiguration> = RecordSchema("a mount") { settings in
+    settings.state(\.defaultTTL, "default_ttl").shown(as: "default_lease_ttl")
+    settings.state(\.maxTTL, "max_ttl").shown(as: "max_lease_ttl")
+    settings.state(\.forceNoCache, "force_no_cache").shown()
+    settings.state(\.listingVisibility, "listing_visibility").shown(.unlessDefault)
+    settings.state(\.identityTokenKey, "identity_token_key").shown(.unlessDefault)
+    settings.state(\.trimRequestTrailingSlashes, "trim_slashes")
+      .shown(.unlessDefault, as: "trim_request_trailing_slashes")
+    settings.state(\.tokenType, "token_type")
+    settings.state(\.userLockout, "user_lockout")
 
-  fileprivate init(record: JSONObject) {
-    defaultTTL = TimeSpan(nanoseconds: record["default_ttl"]?.int64Value ?? 0)
-    maxTTL = TimeSpan(nanoseconds: record["max_ttl"]?.int64Value ?? 0)
-    forceNoCache = record["force_no_cache"]?.boolValue ?? false
-    listingVisibility = record["listing_visibility"]?.stringValue ?? ""
-    identityTokenKey = record["identity_token_key"]?.stringValue ?? ""
-    trimRequestTrailingSlashes = record["trim_slashes"]?.boolValue ?? false
-    tokenType = record["token_type"]?.stringValue ?? ""
-    userLockout = record["user_lockout"]?.objectValue
-    func list(_ name: String) -> [String]? { record[name]?.arrayValue?.compactMap(\.stringValue) }
-    auditNonHMACRequestKeys = list("audit_non_hmac_request_keys")
-    auditNonHMACResponseKeys = list("audit_non_hmac_response_keys")
-    passthroughRequestHeaders = list("passthrough_request_headers")
-    allowedResponseHeaders = list("allowed_response_headers")
-    allowedManagedKeys = list("allowed_managed_keys")
-    delegatedAuthAccessors = list("delegated_auth_accessors")
-  }
-
-  /// The lists by their names in the API.
-  package var lists: [(name: String, values: [String]?)] {
-    [
-      ("allowed_managed_keys", allowedManagedKeys), ("allowed_response_headers", allowedResponseHeaders),
-      ("audit_non_hmac_request_keys", auditNonHMACRequestKeys),
-      ("audit_non_hmac_response_keys", auditNonHMACResponseKeys),
-      ("delegated_auth_accessors", delegatedAuthAccessors),
-      ("passthrough_request_headers", passthroughRequestHeaders),
-    ]
+    /// Responses contain a list only if it has items.
+    func list(_ path: WritableKeyPath<MountConfiguration, [String]?>, _ name: String) {
+      settings.state(path, name)
+      settings.show(name) { $0[keyPath: path]?.isEmpty == false ? .some($0[keyPath: path].shown) : .none }
+    }
+    list(\.allowedManagedKeys, "allowed_managed_keys")
+    list(\.allowedResponseHeaders, "allowed_response_headers")
+    list(\.auditNonHMACRequestKeys, "audit_non_hmac_request_keys")
+    list(\.auditNonHMACResponseKeys, "audit_non_hmac_response_keys")
+    list(\.delegatedAuthAccessors, "delegated_auth_accessors")
+    list(\.passthroughRequestHeaders, "passthrough_request_headers")
   }
 }

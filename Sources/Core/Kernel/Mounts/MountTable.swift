@@ -1,5 +1,4 @@
 package import EngineAPI
-internal import JSONText
 import Leases
 package import Primitives
 import StorageAPI
@@ -130,7 +129,7 @@ package final class MountTable: Sendable {
     var loaded = Snapshot()
     for name in try dependencies.store.list(StoragePaths.mounts, after: nil, limit: .max) {
       guard let stored = try dependencies.store.get(StoragePaths.mounts + name) else { continue }
-      guard let record = try? JSONParser.parse(stored.bytes).objectValue, let entry = MountEntry(record: record) else {
+      guard let entry = try? MountEntry(encoded: stored.bytes) else {
         throw StoreError.damaged("the mount table's entry \(name) cannot be read; restore a snapshot")
       }
       loaded.byPath[entry.requestPath] = try start(
@@ -183,7 +182,7 @@ package final class MountTable: Sendable {
       }
       let mount = try start(entry, type)
       var batch = WriteBatch()
-      batch.put(entry.storageKey, JSONText(entry.record).bytes)
+      batch.put(entry.storageKey, entry.encoded)
       _ = try dependencies.store.commit(batch)
       snapshot.withLock { $0.byPath[entry.requestPath] = mount }
       dependencies.work.request(entry.uuid, at: dependencies.clock.now())
@@ -203,7 +202,7 @@ package final class MountTable: Sendable {
         throw EngineError.invalid("path already in use at \"\(conflicting.requestPath)\"")
       }
       var batch = WriteBatch()
-      batch.put(entry.storageKey, JSONText(entry.record).bytes)
+      batch.put(entry.storageKey, entry.encoded)
       _ = try dependencies.store.commit(batch)
       mount.replace(entry)
       snapshot.withLock { table in

@@ -1,5 +1,4 @@
 package import EngineAPI
-internal import JSONText
 package import Primitives
 import StorageAPI
 
@@ -14,7 +13,7 @@ package enum BuiltinMounts {
 
   static func create(in store: any LogicalStore, extra: [MountEntry], random: RandomSource) throws {
     var batch = WriteBatch()
-    func add(_ entry: MountEntry) { batch.put(entry.storageKey, JSONText(entry.record).bytes) }
+    func add(_ entry: MountEntry) { batch.put(entry.storageKey, entry.encoded) }
     add(
       entry(.secret, "sys/", system, "system endpoints used for control, policy and debugging", random: random) {
         $0.sealWrap = true

@@ -62,7 +62,7 @@ extension SystemEngine {
         case .full: section[entry.path] = .object(MountInfo.object(mount, in: namespace.mounts, resolved: true))
         case .summary:
           section[entry.path] = [
-            "description": .string(entry.description), "options": MountInfo.options(entry), "type": .string(entry.type),
+            "description": .string(entry.description), "options": entry.options.shown, "type": .string(entry.type),
           ]
         case .hidden: break
         }

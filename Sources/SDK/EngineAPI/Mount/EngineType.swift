@@ -1,7 +1,7 @@
 package import Primitives
 
 /// Whether a mount is a secrets engine or an auth method.
-package enum MountClass: String, Sendable { case secret, auth }
+package enum MountClass: String, Choice { case secret, auth }
 
 /// A kind of engine that can be mounted. The program passes a list of them to the kernel; there is no global registry.
 package struct EngineType: Sendable {

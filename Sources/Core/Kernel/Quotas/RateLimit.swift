@@ -39,7 +39,8 @@ package struct RateLimit: ScopedRule {
     quota.scope(type: "rate-limit")
     quota.field(\.rate, "rate", "The maximum number of requests per interval.")
       .checked("'rate' is invalid") { $0 > 0 && $0.isFinite }.required("'rate' is invalid").essential()
-    quota.field(\.interval, "interval", "The interval.").adjusted { $0 == .zero ? .seconds(1) : $0 }.essential()
+    quota.field(\.interval, "interval", "The interval, in whole seconds.").adjusted { interval(seconds: $0.seconds) }
+      .stored(encode: { $0.shown }, decode: { $0.int64Value.map(interval(seconds:)) }).essential()
     quota.field(\.blockInterval, "block_interval", "How long to block a client after it exceeded the rate.").essential()
     quota.field(
       \.grouping, "group_by", "`ip` counts the requests of each address separately, `none` counts all together."
@@ -53,6 +54,9 @@ package struct RateLimit: ScopedRule {
     }
     quota.show(secondaryRate.name) { _ in 0 }
   }
+
+  /// An interval of zero would allow every request. Older versions stored it for intervals below one second.
+  private static func interval(seconds: Int64) -> TimeSpan { .seconds(max(1, seconds)) }
 
   // MARK: Counting
 

@@ -55,6 +55,11 @@ private let second: UInt64 = 1_000_000_000
     #expect(global.covers(mount: "x/", rest: "", role: { "" }))
   }
 
+  @Test func aStoredIntervalOfZeroStillLimits() throws {
+    let limit = try RateLimit(storedFields: ["name": "a", "path": "", "rate": 1, "interval": 0, "block_interval": 0])
+    #expect(limit.window == second)
+  }
+
   @Test func recordsAreDecoded() throws {
     var limit = RateLimit(name: "a", path: "auth/a/x", rate: 0.25)
     limit.mount = "auth/a/"

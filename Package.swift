@@ -37,11 +37,11 @@ let base = Folder(
   [
     Module("Files", imports: ["Primitives", "SecretMemory"]),
     Module("JSONText", imports: ["Primitives"]),
-    Module("MemoryFiles", imports: ["CMemoryFile", "Primitives", "SecretMemory"]),
+    Module("MemoryFiles", imports: ["CMemoryFile", "Files", "Primitives", "SecretMemory"]),
     Module("Primitives", imports: ["CHeldLocks", "CSystem"]),
     Module("Schedules", imports: ["Primitives"]),
     Module("SecretMemory", imports: ["CSystem"]),
-    Module("ServerLogging", imports: ["JSONText", "Primitives"]),
+    Module("ServerLogging", imports: ["Files", "JSONText", "Primitives"]),
     Module("ServerMetrics", imports: ["JSONText", "Primitives"]),
   ], tests: ["FiberFixture"])
 

@@ -1,4 +1,5 @@
 internal import CMemoryFile
+internal import Files
 internal import Glibc
 internal import Primitives
 package import SecretMemory
@@ -13,17 +14,7 @@ package final class MemoryFile: Sendable {
   package init?(_ contents: SecretBytes) {
     descriptor = coffer_memory_file()
     guard descriptor >= 0, fchmod(descriptor, 0o600) == 0 else { return nil }
-    let descriptor = descriptor
-    let isWritten = contents.withBytes { bytes in
-      var done = 0
-      while done < bytes.count, let base = bytes.baseAddress {
-        let count = write(descriptor, base + done, bytes.count - done)
-        if count <= 0 { return false }
-        done += count
-      }
-      return true
-    }
-    if !isWritten { return nil }
+    do { try OpenFile(borrowing: descriptor).write(contents) } catch { return nil }
   }
 
   deinit { if descriptor >= 0 { close(descriptor) } }

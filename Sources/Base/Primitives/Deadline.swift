@@ -45,4 +45,11 @@ extension WallClock {
 
   /// Pauses the current thread or fiber.
   package static func sleep(_ span: TimeSpan) { _ = ConditionLocked(()).wait(atMost: span) { _ in Bool?.none } }
+
+  /// Pauses the thread, and with it all of its fibers.
+  package static func blockThread(for span: TimeSpan) {
+    var time: timespec = timespec(tv_sec: Int(span.seconds), tv_nsec: Int(span.nanoseconds % 1_000_000_000))
+    var left: timespec = timespec()
+    while nanosleep(&time, &left) != 0 && errno == EINTR { time = left }
+  }
 }

@@ -1,4 +1,4 @@
-internal import Glibc
+internal import Files
 package import Primitives
 internal import Synchronization
 
@@ -62,15 +62,8 @@ package final class LogSink: Sendable {
 
   /// Writes lines to a descriptor, which must stay open. Lines that cannot be written are lost.
   package static func descriptor(_ descriptor: Int32) -> @Sendable ([UInt8]) -> Void {
-    { line in
-      var written = 0
-      while written < line.count {
-        let n = line.withUnsafeBytes {
-          Glibc.write(descriptor, $0.baseAddress.map { $0 + written }, line.count - written)
-        }
-        if n > 0 { written += n } else if n == 0 || errno != EINTR { return }
-      }
-    }
+    let file: OpenFile = OpenFile(borrowing: descriptor)
+    return { try? file.write($0) }
   }
 
   /// Loggers with the same name share their level.

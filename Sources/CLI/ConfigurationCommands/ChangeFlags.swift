@@ -20,7 +20,7 @@ enum ChangeFlags {
     var comparison = Comparison()
     comparison.deletesUndeclared = call[prune]
     comparison.keepsPoliciesOfLogins = call[prune]
-    comparison.destroyable = StringSet(call[allowDestroy].map { Invocation.withoutSlashes($0) })
+    comparison.destroyable = StringSet(call[allowDestroy].map { $0.trimming("/") })
     comparison.takingOver = StringSet(call[takeOver])
     comparison.fillsPlaceholders = call[placeholders]
     return comparison

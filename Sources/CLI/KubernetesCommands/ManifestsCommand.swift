@@ -75,7 +75,7 @@ struct ManifestsCommand: Command {
       throw .local("\"\(address)\" is not the URL of a server, such as https://vault.example.com:8200")
     }
     let image = call[Self.image].isEmpty ? Self.ownImage(call.environment.version) : call[Self.image]
-    if !image.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) { throw .local("\"\(image)\" is not the name of an image") }
+    if !image.utf8.allSatisfy({ $0.isASCIIGraphic }) { throw .local("\"\(image)\" is not the name of an image") }
 
     let documents =
       if call[Self.injector] {
@@ -144,7 +144,7 @@ struct ManifestsCommand: Command {
   /// RFC 1123, section 2.1.
   private static func isNamespace(_ name: String) -> Bool {
     func isLetterOrDigit(_ byte: UInt8) -> Bool {
-      (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte) || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte)
+      (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte) || byte.isASCIIDigit
     }
     guard let first = name.utf8.first, let last = name.utf8.last, name.utf8.count <= 63 else { return false }
     return isLetterOrDigit(first) && isLetterOrDigit(last)
@@ -154,7 +154,7 @@ struct ManifestsCommand: Command {
   private static func isServer(_ address: String) -> Bool {
     for scheme in ["https://", "http://"] where address.hasPrefix(scheme) {
       let host = address.utf8.dropFirst(scheme.utf8.count)
-      return !host.isEmpty && host.first != UInt8(ascii: "/") && host.allSatisfy { $0 > 0x20 && $0 < 0x7F }
+      return !host.isEmpty && host.first != UInt8(ascii: "/") && host.allSatisfy { $0.isASCIIGraphic }
     }
     return false
   }

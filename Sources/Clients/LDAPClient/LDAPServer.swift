@@ -10,14 +10,12 @@ package struct LDAPServer: Sendable, Equatable {
 
   /// - Parameter url: `ldap://host:port` or `ldaps://host:port`. The port is optional.
   package init?(_ url: String) {
-    let schemes = ["ldap://": false, "ldaps://": true] as StringMap<Bool>
-    guard let scheme = schemes.keys.first(where: { url.lowercased().hasPrefix($0) }) else { return nil }
-    isSecure = schemes[scheme] == true
-    var rest = url.dropFirst(scheme.utf8.count)
-    if let end = rest.firstIndex(of: "/") {
-      guard rest[end...].utf8.count == 1 else { return nil }
-      rest = rest[..<end]
-    }
+    let parts: ParsedURL = ParsedURL(url)
+    isSecure = parts.scheme.lowercased() == "ldaps"
+    guard isSecure || parts.scheme.lowercased() == "ldap", var rest: Substring = parts.authority?[...],
+      ["", "/"].contains(parts.pathAndQuery), parts.fragment == nil
+    else { return nil }
+    // Unlike `HostAndPort`, this accepts an IPv6 address without brackets before a port.
     var port = ""
     if rest.hasPrefix("["), let end = rest.firstIndex(of: "]") {
       let after = rest[rest.utf8.index(after: end)...]
@@ -34,7 +32,7 @@ package struct LDAPServer: Sendable, Equatable {
     if port.isEmpty {
       self.port = isSecure ? 636 : 389
     } else {
-      guard port.utf8.allSatisfy({ (0x30...0x39).contains($0) }), let number = UInt16(port), number > 0 else {
+      guard port.utf8.allSatisfy({ $0.isASCIIDigit }), let number = UInt16(port), number > 0 else {
         return nil
       }
       self.port = number

@@ -10,20 +10,13 @@ enum ConnectionURL {
   /// Trims whitespace, for example a newline from a file, and escapes each `@` in the username and password. The last
   /// `@` precedes the host, but libpq would use the first one.
   static func normalized(_ text: String) -> String {
-    let text = trimmed(text)
+    let text = String(text.unicodeScalars.trimming(while: isSpace))
     guard let scheme = schemes.first(where: { text.hasPrefix($0) }) else { return text }
     let rest = text.utf8.dropFirst(scheme.utf8.count)
     let authority = rest.prefix { $0 != UInt8(ascii: "/") && $0 != UInt8(ascii: "?") }
     guard let last = authority.lastIndex(of: UInt8(ascii: "@")) else { return text }
     let user = authority[..<last].flatMap { $0 == UInt8(ascii: "@") ? Array("%40".utf8) : [$0] }
     return scheme + String(decoding: user, as: UTF8.self) + String(decoding: text.utf8[last...], as: UTF8.self)
-  }
-
-  private static func trimmed(_ text: String) -> String {
-    var scalars = text.unicodeScalars[...]
-    while let first = scalars.first, isSpace(first) { scalars.removeFirst() }
-    while let last = scalars.last, isSpace(last) { scalars.removeLast() }
-    return String(String.UnicodeScalarView(scalars))
   }
 
   private static func isSpace(_ scalar: Unicode.Scalar) -> Bool {
@@ -34,7 +27,7 @@ enum ConnectionURL {
   /// as the port and would include it in error messages. Also refuses Kerberos in a build without it.
   static func check(_ settings: ConnectionSettings) throws(PostgreSQLError) {
     let ports = (settings["port"] ?? "").utf8
-    guard ports.allSatisfy({ (0x30...0x39).contains($0) || $0 == UInt8(ascii: ",") }) else {
+    guard ports.allSatisfy({ $0.isASCIIDigit || $0 == UInt8(ascii: ",") }) else {
       throw PostgreSQLError(
         .usage,
         "cannot parse the connection URL: the port is not a number; escape special characters in username and "

@@ -31,7 +31,8 @@ struct SessionQuery {
 
   private static func parameter(_ name: Substring, _ value: Substring) throws(PostgreSQLError) -> SessionParameter {
     let isName =
-      !name.isEmpty && name.utf8.allSatisfy { $0 == UInt8(ascii: "_") || $0 == UInt8(ascii: ".") || isAlphanumeric($0) }
+      !name.isEmpty
+      && name.utf8.allSatisfy { $0 == UInt8(ascii: "_") || $0 == UInt8(ascii: ".") || $0.isASCIIAlphanumeric }
     guard isName, let bytes = PercentEncoding.decodeBytes(Array(value.utf8)),
       let text = String(validating: bytes, as: UTF8.self), !bytes.contains(0)
     else {
@@ -40,7 +41,4 @@ struct SessionQuery {
     return SessionParameter(name: String(name), value: text)
   }
 
-  private static func isAlphanumeric(_ byte: UInt8) -> Bool {
-    (0x30...0x39).contains(byte) || (0x41...0x5A).contains(byte & 0xDF)
-  }
 }

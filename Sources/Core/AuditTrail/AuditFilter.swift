@@ -43,20 +43,12 @@ struct AuditFilter: Sendable, Equatable {
     func matches(_ subject: Subject) -> Bool {
       switch self {
       case .equal(let property, let value): subject[property] == value
-      case .contains(let property, let value): Self.find(value, in: subject[property])
+      case .contains(let property, let value): subject[property].contains(value)
       case .isEmpty(let property): subject[property].isEmpty
       case .not(let inner): !inner.matches(subject)
       case .and(let a, let b): a.matches(subject) && b.matches(subject)
       case .or(let a, let b): a.matches(subject) || b.matches(subject)
       }
-    }
-
-    /// Compares bytes, so canonically equivalent characters are different.
-    private static func find(_ needle: String, in text: String) -> Bool {
-      let needle = Array(needle.utf8)
-      let text = Array(text.utf8)
-      guard needle.count <= text.count else { return false }
-      return (0...(text.count - needle.count)).contains { text[$0..<($0 + needle.count)].elementsEqual(needle) }
     }
   }
 

@@ -44,12 +44,9 @@ struct AuditOptions: Sendable {
   private static func bool(
     _ name: String, _ options: StringMap<String>, _ defaultValue: Bool
   ) throws(AuditDeviceError) -> Bool {
-    switch options[name] ?? "" {
-    case "": defaultValue
-    case "1", "t", "T", "true", "TRUE", "True": true
-    case "0", "f", "F", "false", "FALSE", "False": false
-    default: throw .configuration("unable to parse \"\(name)\"")
-    }
+    let text: String = options[name] ?? ""
+    if let flag: Bool = text.isEmpty ? defaultValue : Bool(go: text) { return flag }
+    throw .configuration("unable to parse \"\(name)\"")
   }
 
   private static func filter(_ text: String, _ option: String) throws(AuditDeviceError) -> AuditFilter? {

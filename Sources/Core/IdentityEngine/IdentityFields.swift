@@ -41,7 +41,7 @@ enum IdentityFields {
   private static func validationError(_ key: String, _ value: String) -> String? {
     if key.isEmpty { return "key cannot be blank" }
     let isPlain = key.utf8.allSatisfy { c in
-      (0x30...0x39).contains(c) || (0x41...0x5A).contains(c) || (0x61...0x7A).contains(c) || "=/+_-".utf8.contains(c)
+      c.isASCIIAlphanumeric || "=/+_-".utf8.contains(c)
     }
     if !isPlain { return "key contains invalid characters" }
     if key.utf8.count > maxKeyBytes { return "key is too long (limit: \(maxKeyBytes) characters)" }

@@ -179,7 +179,7 @@ final class Bignum {
 
   /// - Parameter decimal: only decimal digits, at most 5,000.
   convenience init(_ decimal: String) throws(CryptographyError) {
-    let isDigits = decimal.utf8.allSatisfy { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
+    let isDigits = decimal.utf8.allSatisfy { $0.isASCIIDigit }
     guard isDigits, !decimal.isEmpty, decimal.utf8.count <= 5000 else { throw .malformedKey }
     var pointer: OpaquePointer?
     guard BN_dec2bn(&pointer, decimal) == Int32(decimal.utf8.count), let pointer else { throw .library }

@@ -43,9 +43,7 @@ package enum PEM {
     func isSpace(_ c: UInt8) -> Bool { c == 0x20 || c == 9 || c == 13 }
     let lines = text.utf8.split(separator: 10, omittingEmptySubsequences: false).map { line in
       // Each of several concatenated files can start with a byte order mark.
-      let tail = (line.starts(with: [0xEF, 0xBB, 0xBF]) ? line.dropFirst(3) : line).drop(while: isSpace)
-      let count = tail.reversed().drop(while: isSpace).count
-      return String(decoding: tail.prefix(count), as: UTF8.self)
+      String(decoding: line.withoutByteOrderMark.trimming(while: isSpace), as: UTF8.self)
     }
     return lines[...]
   }

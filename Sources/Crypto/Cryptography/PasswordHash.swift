@@ -32,7 +32,7 @@ package struct PasswordHash: Sendable, Equatable {
     let bytes = Array(text.utf8)
     guard bytes.count == Self.length, let minor = bytes.dropFirst(2).first, "aby".utf8.contains(minor),
       bytes.starts(with: "$2".utf8), bytes[3] == Self.dollar, bytes[6] == Self.dollar,
-      text.dropFirst(4).prefix(2).utf8.allSatisfy({ (0x30...0x39).contains($0) }),
+      text.dropFirst(4).prefix(2).utf8.allSatisfy({ $0.isASCIIDigit }),
       let cost = Int(text.dropFirst(4).prefix(2)), (4...31).contains(cost),
       bytes.dropFirst(7).allSatisfy({ Self.alphabet.contains($0) })
     else { return nil }
@@ -93,7 +93,7 @@ package struct PasswordHash: Sendable, Equatable {
       coffer_bcrypt(bytes.bindMemory(to: CChar.self).baseAddress, setting, &out)
     }
     guard done == 1 else { throw .library }
-    return String(decoding: out.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)
+    return String(nullTerminated: out)
   }
 
   private static let semaphore = BoundedSemaphore(permits: max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))), waiting: 256)

@@ -31,15 +31,8 @@ package struct OneTimePasswordKey: Sendable, Equatable {
   ///
   /// Several counters can have the same password. Using it once uses up all of them (`UsedCounters`).
   package func counters(of password: String, at time: Timestamp) -> [UInt64] {
-    let trimmed = Self.trimmed(password)
+    let trimmed = password.trimmingASCIIWhitespace()
     return parameters.counters(around: time).filter { constantTimeEqual(self.password(counter: $0), trimmed) }
-  }
-
-  private static func trimmed(_ text: String) -> String {
-    func isWhitespace(_ c: UInt8) -> Bool { c == 0x20 || (9...13).contains(c) }
-    let head = text.utf8.drop(while: isWhitespace)
-    guard let last = head.lastIndex(where: { !isWhitespace($0) }) else { return "" }
-    return String(decoding: head[...last], as: UTF8.self)
   }
 }
 

@@ -94,17 +94,12 @@ struct ParameterRules: Sendable, Equatable {
     case .array(let elements): elements
     case .string(let text):
       text.utf8.isEmpty
-        ? [] : text.utf8.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false).map { .string(trim($0)) }
+        ? []
+        : text.utf8.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false).map {
+          .string(Substring($0).trimmingASCIIWhitespace())
+        }
     default: nil
     }
-  }
-
-  private static func trim(_ part: Substring.UTF8View) -> String {
-    let blank = { (c: UInt8) in c == 0x20 || (9...13).contains(c) }
-    guard let first = part.firstIndex(where: { !blank($0) }), let last = part.lastIndex(where: { !blank($0) }) else {
-      return ""
-    }
-    return String(part[first...last]) ?? ""
   }
 
   static func matches(_ value: JSONValue, _ pattern: JSONValue) -> Bool {

@@ -188,10 +188,7 @@ private struct PolicyReader {
     var parameters = ParameterRules()
     parameters.allowed = try values("allowed_parameters", context, body)
     parameters.denied = try values("denied_parameters", context, body)
-    var seen: StringSet = []
-    parameters.required = try strings("required_parameters", context, body).map { $0.lowercased() }.filter {
-      seen.insert($0).inserted
-    }
+    parameters.required = try strings("required_parameters", context, body).map { $0.lowercased() }.withoutDuplicates()
     let shortest = try duration("min_wrapping_ttl", body)
     let longest = try duration("max_wrapping_ttl", body)
     if let shortest, let longest, longest < shortest {

@@ -52,12 +52,12 @@ package struct TemplateSubject: Sendable, Equatable {
 
   /// The value of a selector such as `identity.entity.name`; nil if it is unknown or has no value.
   package func value(of selector: String) -> String? {
-    if let rest = selector.after("identity.entity.") { return entityValue(rest) }
-    if let rest = selector.after("identity.groups.ids.") {
+    if let rest = selector.after(prefix: "identity.entity.") { return entityValue(rest) }
+    if let rest = selector.after(prefix: "identity.groups.ids.") {
       let (id, member) = rest.splitAtDot()
       return groups.first { $0.id == id }.flatMap { groupValue($0, member) }
     }
-    if let rest = selector.after("identity.groups.names.") {
+    if let rest = selector.after(prefix: "identity.groups.names.") {
       let (name, member) = rest.splitAtDot()
       return groups.first { $0.name.lowercased() == name.lowercased() }.flatMap { groupValue($0, member) }
     }
@@ -67,7 +67,9 @@ package struct TemplateSubject: Sendable, Equatable {
   /// Whether the value is a path by its nature, and another system vouches for it: the repository of a pipeline, or
   /// `NAMESPACE/NAME` of a ServiceAccount.
   static func isPath(_ selector: String) -> Bool {
-    guard let (accessor, member) = selector.after("identity.entity.aliases.")?.splitAtDot() else { return false }
+    guard let (accessor, member) = selector.after(prefix: "identity.entity.aliases.")?.splitAtDot() else {
+      return false
+    }
     if accessor.hasPrefix("auth_kubernetes_") { return member == "name" }
     return (accessor.hasPrefix("auth_jwt_") || accessor.hasPrefix("auth_oidc_"))
       && ["metadata.repository", "metadata.project_path", "metadata.namespace_path"].contains(String(member))
@@ -76,27 +78,21 @@ package struct TemplateSubject: Sendable, Equatable {
   private func entityValue(_ member: Substring) -> String? {
     if member == "id" { return entityID }
     if member == "name" { return entityName }
-    if let key = member.after("metadata.") { return metadata[String(key)] }
-    guard let rest = member.after("aliases.") else { return nil }
+    if let key = member.after(prefix: "metadata.") { return metadata[String(key)] }
+    guard let rest = member.after(prefix: "aliases.") else { return nil }
     let (accessor, aliasMember) = rest.splitAtDot()
     guard let alias = aliases.first(where: { $0.mountAccessor == accessor }) else { return nil }
     if aliasMember == "id" { return alias.id }
     if aliasMember == "name" { return alias.name }
-    if let key = aliasMember.after("metadata.") { return alias.metadata[String(key)] }
-    if let key = aliasMember.after("custom_metadata.") { return alias.customMetadata[String(key)] }
+    if let key = aliasMember.after(prefix: "metadata.") { return alias.metadata[String(key)] }
+    if let key = aliasMember.after(prefix: "custom_metadata.") { return alias.customMetadata[String(key)] }
     return nil
   }
 
   private func groupValue(_ group: Group, _ member: Substring) -> String? {
     if member == "id" { return group.id }
     if member == "name" { return group.name }
-    return member.after("metadata.").flatMap { group.metadata[String($0)] }
-  }
-}
-
-extension StringProtocol where SubSequence == Substring {
-  fileprivate func after(_ prefix: String) -> Substring? {
-    hasPrefix(prefix) ? self[index(startIndex, offsetBy: prefix.count)...] : nil
+    return member.after(prefix: "metadata.").flatMap { group.metadata[String($0)] }
   }
 }
 

@@ -180,7 +180,7 @@ package struct HCLBody: Sendable, Equatable {
     guard let value = try value(key) else { return nil }
     switch value {
     case .number(let number): if let int = number.int64 { return int }
-    case .string(let text): if let int = HCLNumber(text: text.trimmed).int64 { return int }
+    case .string(let text): if let int = HCLNumber(text: text.trimmingASCIIWhitespace()).int64 { return int }
     default: break
     }
     throw mismatch(key, "a whole number", value)
@@ -194,11 +194,8 @@ package struct HCLBody: Sendable, Equatable {
     case .bool(let bool): return bool
     case .number(let number): if let number = number.double { return number != 0 }
     case .string(let text):
-      switch text.trimmed {
-      case "1", "t", "T", "true", "TRUE", "True": return true
-      case "0", "f", "F", "false", "FALSE", "False", "": return false
-      default: break
-      }
+      let word: String = text.trimmingASCIIWhitespace()
+      if let flag: Bool = word.isEmpty ? false : Bool(go: word) { return flag }
     default: break
     }
     throw mismatch(key, "true or false", value)
@@ -214,7 +211,7 @@ package struct HCLBody: Sendable, Equatable {
         return TimeSpan(nanoseconds: Int64(seconds * 1_000_000_000))
       }
     case .string(let text):
-      let text = text.trimmed
+      let text = text.trimmingASCIIWhitespace()
       if text.isEmpty { return .zero }
       if let span = TimeSpan(api: text) { return span }
     default: break
@@ -227,7 +224,7 @@ package struct HCLBody: Sendable, Equatable {
     guard let value = try value(key) else { return nil }
     guard case .list(let values) = value else {
       guard let text = Self.text(value) else { throw mismatch(key, "a list of strings", value) }
-      return text.split(separator: ",").map { String($0).trimmed }.filter { !$0.isEmpty }
+      return text.split(separator: ",").map { $0.trimmingASCIIWhitespace() }.filter { !$0.isEmpty }
     }
     var out: [String] = []
     for value in values {
@@ -293,15 +290,5 @@ package struct HCLBody: Sendable, Equatable {
     return HCLError(
       message: "\"\(key)\" must be \(expected)\(actual)", line: item(key)?.line ?? 0,
       column: item(key)?.column ?? 0)
-  }
-}
-
-extension String {
-  var trimmed: String {
-    let blank: (UInt8) -> Bool = { $0 == 0x20 || (9...13).contains($0) }
-    guard let first = utf8.firstIndex(where: { !blank($0) }), let last = utf8.lastIndex(where: { !blank($0) }) else {
-      return ""
-    }
-    return String(self[first...last])
   }
 }

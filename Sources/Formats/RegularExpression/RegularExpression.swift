@@ -101,7 +101,7 @@ package struct RegularExpression: Sendable {
   }
 
   private func group(_ name: String) -> Int? {
-    if name.utf8.allSatisfy({ $0 >= 48 && $0 <= 57 }) {
+    if name.utf8.allSatisfy({ $0.isASCIIDigit }) {
       return Int(name).flatMap { groupNames.indices.contains($0) ? $0 : nil }
     }
     return groupNames.firstIndex { $0.map { $0 == name } ?? false }

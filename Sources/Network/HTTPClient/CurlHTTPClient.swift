@@ -49,7 +49,7 @@ package final class CurlHTTPClient: HTTPClient {
       let response = try perform(request)
       guard var next = Redirect.next(after: response, to: request) else { return response }
       if let total {
-        let passed = TimeSpan(nanoseconds: Int64(clamping: WallClock.monotonicNanoseconds() &- start))
+        let passed = WallClock.elapsed(since: start)
         next.limits.total = TimeSpan(nanoseconds: total.nanoseconds &- passed.nanoseconds)
       }
       request = next

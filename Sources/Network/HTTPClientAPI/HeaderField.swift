@@ -7,7 +7,7 @@ package enum HeaderField {
 
   /// The name is a token.
   package static func isName(_ name: String) -> Bool {
-    !name.isEmpty && name.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && !"()<>@,;:\\\"/[]?={}".utf8.contains($0) }
+    !name.isEmpty && name.utf8.allSatisfy { $0.isASCIIGraphic && !"()<>@,;:\\\"/[]?={}".utf8.contains($0) }
   }
 
   package static func isValue(_ value: String) -> Bool {

@@ -14,7 +14,7 @@ package struct Retries: Sendable {
   private var patience: TimeSpan
   private var repeatsTimeouts = true
   package var random = RandomSource.system
-  package var pause: @Sendable (TimeSpan) -> Void = { _ = ConditionLocked(()).wait(atMost: $0) { _ in Bool?.none } }
+  package var pause: @Sendable (TimeSpan) -> Void = { WallClock.sleep($0) }
 
   private static let mostRepetitions: Int64 = 10
   private static let longestPause = TimeSpan.seconds(20)
@@ -60,8 +60,8 @@ package struct Retries: Sendable {
     isIdempotent: Bool = true, failure: (OutboundResponse) -> Failure? = { Failure(status: $0.status) },
     _ attempt: () throws -> OutboundResponse
   ) throws -> OutboundResponse {
-    let end = WallClock.monotonicNanoseconds() + UInt64(patience.nanoseconds)
-    var longest = UInt64(firstPause.nanoseconds)
+    let end: Deadline = Deadline(after: patience)
+    var backoff: Backoff = Backoff(shortest: firstPause, longest: Self.longestPause, jitter: .upToHalfShorter)
     for _ in 1..<attempts {
       let result = Result { try attempt() }
       let failed: Failure? =
@@ -72,10 +72,8 @@ package struct Retries: Sendable {
         }
       guard let failed, isIdempotent || failed == .notBegun else { return try result.get() }
       let requested = Self.requestedPause(try? result.get())
-      guard WallClock.monotonicNanoseconds() + UInt64(requested.nanoseconds) < end else { return try result.get() }
-      // At random, so that clients that failed together do not come back together.
-      pause(max(requested, TimeSpan(nanoseconds: Int64(longest / 2 + random.below(longest / 2)))))
-      longest = min(longest * 2, UInt64(Self.longestPause.nanoseconds))
+      guard requested < end.remaining else { return try result.get() }
+      pause(max(requested, backoff.next(random: random)))
     }
     return try attempt()
   }

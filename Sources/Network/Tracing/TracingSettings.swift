@@ -38,7 +38,7 @@ package struct TracingSettings: Sendable {
       let isDisabled = variables["OTEL_SDK_DISABLED"]?.lowercased() == "true"
       if isDisabled || variables["OTEL_TRACES_EXPORTER"] == "none" { return nil }
     }
-    guard url.hasPrefix("http://") || url.hasPrefix("https://") else {
+    guard ParsedURL(url).isHTTP else {
       throw Invalid(description: "the address for traces must begin with http:// or https://")
     }
     self.url = url

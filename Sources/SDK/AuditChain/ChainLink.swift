@@ -135,6 +135,6 @@ package struct ChainLink: Sendable, Equatable {
   /// Accepts only lower case, so each value has only one spelling.
   private static func isHex(_ text: some Collection<UInt8>, _ count: Int) -> Bool {
     text.count == count
-      && text.allSatisfy { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) || (97...102).contains($0) }
+      && text.allSatisfy { $0.isASCIIDigit || (97...102).contains($0) }
   }
 }

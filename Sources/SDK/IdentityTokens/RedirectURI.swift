@@ -18,26 +18,18 @@ package enum RedirectURI {
     let rest: String
 
     init?(_ uri: String) {
-      guard !uri.utf8.contains(where: { $0 <= 0x20 || $0 >= 0x7F || $0 == UInt8(ascii: "\\") }),
-        !uri.contains("#"), let colon = uri.firstIndex(of: ":"), uri[colon...].hasPrefix("://")
+      let url: ParsedURL = ParsedURL(uri)
+      guard uri.utf8.allSatisfy({ $0.isASCIIGraphic && $0 != UInt8(ascii: "\\") }), url.isHTTP, url.fragment == nil,
+        let place: HostAndPort = HostAndPort(url.authority ?? ""), place.port.map(Self.isPort) ?? true,
+        place.hasBrackets ? place.host == "::1" : ["127.0.0.1", "localhost"].contains(place.host)
       else { return nil }
-      scheme = String(uri[..<colon])
-      guard scheme == "http" || scheme == "https" else { return nil }
-      let after = uri[uri.index(colon, offsetBy: 3)...]
-      let end = after.firstIndex { $0 == "/" || $0 == "?" } ?? after.endIndex
-      rest = String(after[end...])
-      let authority = after[..<end]
-      guard let host = ["127.0.0.1", "[::1]", "localhost"].first(where: { authority.hasPrefix($0) }) else { return nil }
-      self.host = host
-      let port = authority.dropFirst(host.count)
-      guard port.isEmpty || Self.isPort(port) else { return nil }
+      scheme = url.scheme
+      host = place.host
+      rest = url.pathAndQuery
     }
 
-    private static func isPort(_ text: Substring) -> Bool {
-      guard text.first == ":", text.utf8.count > 1, text.utf8.count <= 6 else { return false }
-      let digits = text.utf8.dropFirst()
-      return digits.allSatisfy { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
-        && UInt16(text.dropFirst()) != nil
+    private static func isPort(_ text: String) -> Bool {
+      text.utf8.count <= 5 && text.utf8.allSatisfy { $0.isASCIIDigit } && UInt16(text) != nil
     }
   }
 }

@@ -3,8 +3,7 @@ package import Primitives
 /// Schedules the rotations of passwords. It is a plain state machine without a clock or threads. The stored records of
 /// the accounts contain the same times, and the queue is filled from them when the mount starts.
 package struct RotationQueue: Sendable {
-  private static let shortestPause = TimeSpan.seconds(5)
-  private static let longestPause = TimeSpan.minutes(5)
+  private static let backoff: Backoff = Backoff(shortest: .seconds(5), longest: .minutes(5))
 
   private var times = ExpiryQueue()
   /// The number of consecutive failures, by name.
@@ -27,8 +26,7 @@ package struct RotationQueue: Sendable {
   package mutating func failed(_ name: String, at now: Timestamp) {
     let count = failures[name] ?? 0
     failures[name] = count + 1
-    let pause = Self.shortestPause.nanoseconds << Int64(min(count, 10))
-    times.schedule(name, at: now + min(TimeSpan(nanoseconds: pause), Self.longestPause))
+    times.schedule(name, at: now + Self.backoff.pause(afterFailures: count + 1))
   }
 
   /// Checks the account again later, because another thread is changing it.

@@ -160,7 +160,7 @@ extension ClusterNode {
       var contact = ClusterView.Contact()
       if let known, known.leader == leader {
         contact = known.contact
-        contact.age = TimeSpan(nanoseconds: Int64(clamping: WallClock.monotonicNanoseconds() - known.received))
+        contact.age = WallClock.elapsed(since: known.received)
         contact.isHealthy = contact.age < Heartbeats.timeout
       }
       view.leader = contact

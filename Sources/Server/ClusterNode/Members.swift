@@ -89,10 +89,10 @@ extension ClusterNode {
   /// Only one change of the members can be under way, so this tries again. A change that was made already has no
   /// effect.
   func change(_ body: () throws(StoreError) -> Void) throws(EngineError) {
-    let end = WallClock.monotonicNanoseconds() + UInt64(Self.changeTimeout.nanoseconds)
+    let end: Deadline = Deadline(after: Self.changeTimeout)
     while true {
       do throws(StoreError) { return try body() } catch {
-        guard WallClock.monotonicNanoseconds() < end, store.clusterStatus?.isLeading == true else {
+        guard !end.hasPassed, store.clusterStatus?.isLeading == true else {
           throw EngineError(status: 503, messages: ["the cluster could not be changed: \(error)"])
         }
       }
@@ -101,13 +101,12 @@ extension ClusterNode {
   }
 
   func waitForStatus(atMost limit: TimeSpan = changeTimeout, _ condition: (ClusterStatus) -> Bool) -> Bool {
-    let end = WallClock.monotonicNanoseconds() + UInt64(limit.nanoseconds)
+    let end: Deadline = Deadline(after: limit)
     return Blocking.run {
       while let status = store.clusterStatus {
         if condition(status) { return true }
-        let now = WallClock.monotonicNanoseconds()
-        guard now < end else { return false }
-        _ = store.waitForClusterChange(from: status, atMost: TimeSpan(nanoseconds: Int64(end - now)))
+        if end.hasPassed { return false }
+        _ = store.waitForClusterChange(from: status, atMost: end.remaining)
       }
       return false
     }

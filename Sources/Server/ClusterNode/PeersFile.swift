@@ -1,4 +1,5 @@
 internal import Consensus
+internal import Files
 internal import Glibc
 internal import JSONText
 internal import Primitives
@@ -42,13 +43,10 @@ struct PeersFile {
   }
 
   private func read() throws(Failure) -> [UInt8]? {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    if descriptor < 0 && errno == ENOENT { return nil }
-    guard descriptor >= 0 else { throw Failure(description: "\(path): \(String(cString: strerror(errno)))") }
-    defer { close(descriptor) }
-    var bytes = [UInt8](repeating: 0, count: 64 << 10)
-    let count = Glibc.read(descriptor, &bytes, bytes.count)
-    return Array(bytes.prefix(max(0, count)))
+    do throws(FileFailure) { return try File.read(path, upTo: 64 << 10) } catch {
+      if error.isMissing { return nil }
+      throw Failure(description: "\(path): \(error.reason)")
+    }
   }
 
   static func peers(_ text: [UInt8], _ path: String) throws(Failure) -> [(name: String, address: String)] {

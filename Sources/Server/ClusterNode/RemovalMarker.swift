@@ -1,4 +1,4 @@
-internal import Glibc
+internal import Files
 internal import Primitives
 
 /// A file that says that another node has removed this one from its cluster. The node must not use its data any more,
@@ -6,22 +6,18 @@ internal import Primitives
 enum RemovalMarker {
   struct Failure: Error, CustomStringConvertible {
     let description: String
-    fileprivate init(_ path: String) { description = "\(path): \(String(cString: strerror(errno)))" }
+    fileprivate init(_ cause: FileFailure) { description = "\(cause.path): \(cause.reason)" }
   }
 
   private static func path(_ folder: String) -> String { folder + "/removed" }
 
-  static func exists(in folder: String) -> Bool { access(path(folder), F_OK) == 0 }
+  static func exists(in folder: String) -> Bool { File.exists(path(folder)) }
 
   static func write(to folder: String) throws(Failure) {
-    let path = path(folder)
-    let descriptor = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { throw Failure(path) }
-    defer { close(descriptor) }
-    guard fsync(descriptor) == 0 else { throw Failure(path) }
+    do throws(FileFailure) { try File.write([], to: path(folder)) } catch { throw Failure(error) }
   }
 
   static func makeFolder(_ folder: String) throws(Failure) {
-    guard mkdir(folder, 0o700) == 0 || errno == EEXIST else { throw Failure(folder) }
+    do throws(FileFailure) { try Folder.create(folder) } catch { throw Failure(error) }
   }
 }

@@ -16,7 +16,7 @@ extension ClusterNode: RequestForwarder {
   private static let formerLeaderTimeout = TimeSpan.seconds(2)
 
   package func forward(_ request: HTTPRequest) -> HTTPResponse? {
-    let end = WallClock.monotonicNanoseconds() + UInt64(Self.patience.nanoseconds)
+    let end: Deadline = Deadline(after: Self.patience)
     while let status = store.clusterStatus, let links = connected {
       if node?.state != nil { return nil }
       if let leader = status.configuration[status.leader ?? 0], leader.id != links.identity.id {
@@ -27,7 +27,7 @@ extension ClusterNode: RequestForwarder {
         case .notBegun: break
         }
       }
-      guard WallClock.monotonicNanoseconds() < end else { break }
+      guard !end.hasPassed else { break }
       // Too many waiting requests must not keep the node from answering others.
       let isWaiting: Void? = Blocking.callOut {
         _ = store.waitForClusterChange(from: status, atMost: .milliseconds(50))

@@ -56,7 +56,7 @@ package struct RestorePeers: Sendable {
   package func decide(http: any HTTPClient, pause: (TimeSpan) -> Void) -> Decision {
     if let firstPod { return .join("only the pod \(firstPod) restores") }
     let step = TimeSpan.milliseconds(250)
-    let end = WallClock.monotonicNanoseconds() + UInt64(patience.nanoseconds)
+    let end: Deadline = Deadline(after: patience)
     var (rounds, silent, others) = (patience.nanoseconds / step.nanoseconds, required, possible)
     while true {
       for target in silent + others {
@@ -66,7 +66,7 @@ package struct RestorePeers: Sendable {
         others.removeAll { $0 == target }
       }
       if !required.isEmpty && silent.isEmpty { return .restore }
-      guard rounds > 0, WallClock.monotonicNanoseconds() < end else {
+      guard rounds > 0, !end.hasPassed else {
         return silent.isEmpty ? .restore : .unknown(silent.map(\.address))
       }
       rounds -= 1

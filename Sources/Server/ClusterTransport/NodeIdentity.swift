@@ -1,6 +1,6 @@
 package import Consensus
 internal import Cryptography
-internal import Glibc
+internal import Files
 package import Primitives
 internal import SecretMemory
 
@@ -52,13 +52,12 @@ package struct NodeIdentity: Sendable {
   }
 
   private static func read(_ path: String) throws(Failure) -> (id: NodeID, certificate: String, key: SecretBytes)? {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    if descriptor < 0 && errno == ENOENT { return nil }
-    guard descriptor >= 0 else { throw .file("cannot read \(path): \(String(cString: strerror(errno)))") }
-    defer { close(descriptor) }
-    var bytes = [UInt8](repeating: 0, count: 16 << 10)
-    let count = max(0, Glibc.read(descriptor, &bytes, bytes.count))
-    let blocks = PEM.all(in: String(decoding: bytes.prefix(count), as: UTF8.self)) ?? []
+    let bytes: [UInt8]
+    do throws(FileFailure) { bytes = try File.read(path, upTo: 16 << 10) } catch {
+      if error.isMissing { return nil }
+      throw .file("cannot read \(path): \(error.reason)")
+    }
+    let blocks = PEM.all(in: String(decoding: bytes, as: UTF8.self)) ?? []
     guard let certificate = blocks.first(where: { $0.label == "CERTIFICATE" }),
       let key = blocks.first(where: { $0.label.hasSuffix("PRIVATE KEY") })
     else { throw .file("\(path) is damaged: empty the data folder, and join the node again") }
@@ -69,16 +68,11 @@ package struct NodeIdentity: Sendable {
   }
 
   private static func write(_ made: SelfSignedCertificate, to path: String) throws(Failure) {
-    let temporary = path + ".tmp"
-    let certificate = Array(PEM.encode("CERTIFICATE", made.der).utf8)
-    let descriptor = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { throw .file("cannot create \(temporary): \(String(cString: strerror(errno)))") }
-    defer { close(descriptor) }
-    let isWritten = made.key.withBytes { key in
-      Glibc.write(descriptor, certificate, certificate.count) == certificate.count
-        && Glibc.write(descriptor, key.baseAddress, key.count) == key.count && fsync(descriptor) == 0
-        && rename(temporary, path) == 0
-    }
-    guard isWritten else { throw .file("cannot write \(path): \(String(cString: strerror(errno)))") }
+    do throws(FileFailure) {
+      let file: OpenFile = try .creating(path + ".tmp")
+      try file.write(Array(PEM.encode("CERTIFICATE", made.der).utf8))
+      try file.write(made.key)
+      try file.commit(as: path)
+    } catch { throw .file(error.action == .create ? error.description : "cannot write \(path): \(error.reason)") }
   }
 }

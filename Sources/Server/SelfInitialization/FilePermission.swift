@@ -1,3 +1,4 @@
+internal import Files
 internal import Glibc
 internal import Primitives
 
@@ -14,23 +15,21 @@ package struct FilePermission: Permission {
 
   package var name: String { "the file \(path)" }
   package var renewal: String {
-    (access(claim.path, F_OK) == 0 ? "delete \(claim.path) and " : "") + "create \(name) on the node that initialises"
+    (File.exists(claim.path) ? "delete \(claim.path) and " : "") + "create \(name) on the node that initialises"
   }
 
   /// Whether the file is in this folder or below it, also by way of links.
   package func isInside(_ folder: String) -> Bool {
     func parts(_ path: String) -> [[UInt8]] {
-      let resolved = realpath(path, nil)
-      defer { free(resolved) }
-      return (resolved.map { String(cString: $0) } ?? path).utf8.split(separator: UInt8(ascii: "/")).map(Array.init)
+      (File.resolved(path) ?? path).utf8.split(separator: UInt8(ascii: "/")).map(Array.init)
     }
     return parts(ClaimFile.folder(of: path)).starts(with: parts(folder))
   }
 
   package func state() throws -> PermissionState {
-    guard access(path, F_OK) == 0 else {
+    guard File.exists(path) else {
       if errno == ENOENT { return .spent }
-      throw FileFailure("look for", path)
+      throw FileFailure(.find, path)
     }
     return try claim.read().map(PermissionState.claimed) ?? .unused
   }

@@ -10,18 +10,16 @@ package struct RepeatedTask {
     case failed(String, cause: String)
   }
 
-  private static let firstPause = TimeSpan.milliseconds(250)
   /// Nodes that start together wait for each other. Advice about lost volumes would only alarm people then.
   private static let ordinaryWait = TimeSpan.seconds(5)
 
-  private let longestPause: TimeSpan
-  private var pause = Self.firstPause
+  private var backoff: Backoff
   private var due = Timestamp(nanoseconds: 0)
   private var last = Outcome.done(nextAfter: .zero)
   private var since = Timestamp(nanoseconds: 0)
   private var logged: Outcome?
 
-  package init(longestPause: TimeSpan) { self.longestPause = longestPause }
+  package init(longestPause: TimeSpan) { backoff = Backoff(shortest: .milliseconds(250), longest: longestPause) }
 
   /// For the seal status.
   package var warning: String? {
@@ -41,7 +39,8 @@ package struct RepeatedTask {
     if outcome != last { (last, since) = (outcome, time) }
     switch outcome {
     case .done(let interval):
-      (due, pause, logged) = (time + interval, Self.firstPause, nil)
+      (due, logged) = (time + interval, nil)
+      backoff.reset()
       return
     case .waiting(let reason) where outcome != logged && time - since >= Self.ordinaryWait:
       log.warn("\(reason)")
@@ -51,7 +50,6 @@ package struct RepeatedTask {
       logged = outcome
     case .waiting, .failed: break
     }
-    due = time + pause
-    pause = min(TimeSpan(nanoseconds: 2 * pause.nanoseconds), longestPause)
+    due = time + backoff.next()
   }
 }

@@ -23,9 +23,7 @@ struct AuditReader {
   private mutating func device(_ stanza: Stanza) throws(ConfigurationError) -> AuditDeviceConfiguration {
     warnings += try stanza.checkKeys(Self.keys)
     let type = stanza.labels.first ?? ""
-    var path = (stanza.labels.count > 1 ? stanza.labels[1] : "")[...]
-    while path.hasPrefix("/") { path.removeFirst() }
-    while path.hasSuffix("/") { path.removeLast() }
+    let path: String = (stanza.labels.count > 1 ? stanza.labels[1] : "").trimming("/")
     guard ["file", "http", "socket", "syslog"].contains(type) else {
       throw stanza.error("unknown audit device type: use \"file\", \"http\", \"socket\" or \"syslog\"")
     }

@@ -78,18 +78,11 @@ extension RemoteSealReader {
   }
 
   /// The name becomes a part of the host that gets an access token.
-  private static func isNameByte(_ byte: UInt8) -> Bool {
-    switch byte {
-    case UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "a")...UInt8(ascii: "z"),
-      UInt8(ascii: "A")...UInt8(ascii: "Z"), UInt8(ascii: "-"):
-      true
-    default: false
-    }
-  }
+  private static func isNameByte(_ byte: UInt8) -> Bool { byte.isASCIIAlphanumeric || byte == UInt8(ascii: "-") }
 
   private func endpoint(_ stanza: Stanza) throws(ConfigurationError) -> String? {
     guard let url = try text(stanza, "endpoint") else { return nil }
-    guard url.hasPrefix("https://") || url.hasPrefix("http://") else {
+    guard ParsedURL(url).isHTTP else {
       throw stanza.error("\"endpoint\" must begin with https:// or http://", at: "endpoint")
     }
     return url.hasSuffix("/") ? String(url.dropLast()) : url

@@ -1,3 +1,4 @@
+internal import Files
 internal import Glibc
 internal import Primitives
 
@@ -22,37 +23,19 @@ package struct ConfigurationFiles: Sendable {
   private static let maxFileSize = 4 << 20
 
   private static func names(in path: String) throws(ConfigurationError) -> [String]? {
-    guard let folder = opendir(path) else {
-      if errno == ENOTDIR { return nil }
-      throw ConfigurationError(file: path, message: reason("cannot be read"))
+    do throws(FileFailure) { return try Folder.names(in: path) } catch {
+      if error.code == ENOTDIR { return nil }
+      throw ConfigurationError(file: path, message: "cannot be read: \(error.reason)")
     }
-    defer { closedir(folder) }
-    var names: [String] = []
-    while let entry = readdir(folder) {
-      let name = withUnsafeBytes(of: &entry.pointee.d_name) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
-      names.append(name)
-    }
-    return names
   }
 
   private static func contents(of path: String) throws(ConfigurationError) -> [UInt8] {
-    // Without O_NONBLOCK, opening a named pipe would block the start.
-    let file = Glibc.open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-    guard file >= 0 else { throw ConfigurationError(file: path, message: reason("cannot be opened")) }
-    defer { close(file) }
-    var bytes: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 64 << 10)
-    while true {
-      let count = read(file, &buffer, buffer.count)
-      if count == 0 { return bytes }
-      if count < 0 {
-        if errno == EINTR { continue }
-        throw ConfigurationError(file: path, message: reason("cannot be read"))
-      }
-      bytes += buffer.prefix(count)
-      if bytes.count > maxFileSize { throw ConfigurationError(file: path, message: "is longer than 4 MiB") }
+    let bytes: [UInt8]
+    do throws(FileFailure) { bytes = try File.read(path, upTo: maxFileSize + 1) } catch {
+      let action: String = error.action == .open ? "opened" : "read"
+      throw ConfigurationError(file: path, message: "cannot be \(action): \(error.reason)")
     }
+    if bytes.count > maxFileSize { throw ConfigurationError(file: path, message: "is longer than 4 MiB") }
+    return bytes
   }
-
-  private static func reason(_ text: String) -> String { "\(text): \(String(cString: strerror(errno)))" }
 }

@@ -1,4 +1,3 @@
-internal import Glibc
 internal import JSONText
 package import Primitives
 
@@ -93,7 +92,7 @@ package struct ListenerReader {
     }
     if rest.isEmpty { return .tcp(host: String(host), port: 8200) }
     rest = rest.dropFirst()
-    guard !rest.isEmpty, rest.utf8.allSatisfy({ (0x30...0x39).contains($0) }), let port = Int(rest), port <= 65_535
+    guard !rest.isEmpty, rest.utf8.allSatisfy({ $0.isASCIIDigit }), let port = Int(rest), port <= 65_535
     else { throw stanza.error("\"\(key)\" has no valid port (0 to 65535)", at: key) }
     return .tcp(host: String(host), port: port)
   }
@@ -118,10 +117,7 @@ package struct ListenerReader {
   }
 
   /// A numeric address of either family.
-  static func isAddress(_ text: String) -> Bool {
-    var buffer = in6_addr()
-    return inet_pton(AF_INET, text, &buffer) == 1 || inet_pton(AF_INET6, text, &buffer) == 1
-  }
+  static func isAddress(_ text: String) -> Bool { IPAddress.bytes(text) != nil }
 
   /// An address, or a CIDR block.
   private static func isBlock(_ text: String) -> Bool {
@@ -286,8 +282,7 @@ package struct ListenerReader {
     let isToken =
       !name.isEmpty
       && name.utf8.allSatisfy { c in
-        (0x30...0x39).contains(c) || (0x41...0x5A).contains(c) || (0x61...0x7A).contains(c)
-          || "!#$%&'*+-.^_`|~".utf8.contains(c)
+        c.isASCIIAlphanumeric || "!#$%&'*+-.^_`|~".utf8.contains(c)
       }
     if !isToken { throw set.error("invalid header name", at: name) }
     if name.lowercased().hasPrefix("x-vault-") {

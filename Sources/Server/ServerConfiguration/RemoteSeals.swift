@@ -62,7 +62,7 @@ struct RemoteSealReader {
       mountPath: try required(
         "mount_path", try overridden(stanza, "mount_path", "VAULT_TRANSIT_SEAL_MOUNT_PATH"),
         "VAULT_TRANSIT_SEAL_MOUNT_PATH"))
-    guard seal.address.hasPrefix("https://") || seal.address.hasPrefix("http://") else {
+    guard ParsedURL(seal.address).isHTTP else {
       throw stanza.error("\"address\" must begin with https:// or http://", at: "address")
     }
     seal.namespace = try connection("namespace", "VAULT_NAMESPACE") ?? ""

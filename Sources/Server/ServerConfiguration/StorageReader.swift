@@ -62,7 +62,7 @@ struct StorageReader {
       warnings += try join.checkKeys(Self.joinKeys)
       let joined = try self.join(join)
       // Charts list all nodes of the cluster, the own one among them.
-      if ownAddress.map(Self.trimmed) != Self.trimmed(joined.address) { raft.retryJoin.append(joined) }
+      if ownAddress?.withoutTrailingSlash != joined.address.withoutTrailingSlash { raft.retryJoin.append(joined) }
     }
     return raft
   }
@@ -109,10 +109,6 @@ struct StorageReader {
   }
 
   private func variable(_ name: String) -> String? { environment[name].flatMap { $0.isEmpty ? nil : $0 } }
-
-  private static func trimmed(_ address: String) -> Substring {
-    address.hasSuffix("/") ? address.dropLast() : address[...]
-  }
 
   static let fileKeys = keySupport(
     used: ["path": "The folder for the data. The server converts the data of a Vault in it. Required."])

@@ -152,7 +152,7 @@ struct TopLevel {
     }
     if port.isEmpty { return nil }
     let digits = port.dropFirst()
-    let isNumber = port.hasPrefix(":") && !digits.isEmpty && digits.utf8.allSatisfy { (0x30...0x39).contains($0) }
+    let isNumber = port.hasPrefix(":") && !digits.isEmpty && digits.utf8.allSatisfy { $0.isASCIIDigit }
     guard isNumber, let number = Int(digits), (1...65_535).contains(number) else { return "has no valid port" }
     return nil
   }

@@ -22,12 +22,8 @@ package struct ServerLabels: Sendable, Equatable {
 
   /// Label values have at most 63 characters: letters, digits, `-`, `_` and `.`, with letters or digits at both ends.
   static func labelValue(_ text: String) -> String {
-    func isAlphanumeric(_ byte: UInt8) -> Bool {
-      UInt8(ascii: "a")...UInt8(ascii: "z") ~= byte | 0x20 || UInt8(ascii: "0")...UInt8(ascii: "9") ~= byte
-    }
-    var bytes = text.utf8.prefix(63).map { isAlphanumeric($0) || $0 == 0x2D || $0 == 0x2E ? $0 : UInt8(ascii: "_") }
-    while let last = bytes.last, !isAlphanumeric(last) { bytes.removeLast() }
-    return String(decoding: bytes.drop { !isAlphanumeric($0) }, as: UTF8.self)
+    let bytes = text.utf8.prefix(63).map { $0.isASCIIAlphanumeric || $0 == 0x2D || $0 == 0x2E ? $0 : UInt8(ascii: "_") }
+    return String(decoding: bytes.trimming { !$0.isASCIIAlphanumeric }, as: UTF8.self)
   }
 }
 

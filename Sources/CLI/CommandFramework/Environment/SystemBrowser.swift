@@ -21,14 +21,9 @@ extension BrowserAccess {
 
   /// Starts a program that outlives this one, without access to the terminal.
   private static func start(_ program: String, _ argument: String) -> Bool {
-    var actions = posix_spawn_file_actions_t()
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
-    for descriptor: Int32 in 0...2 { posix_spawn_file_actions_addopen(&actions, descriptor, "/dev/null", O_RDWR, 0) }
-    var words: [UnsafeMutablePointer<CChar>?] = [strdup(program), strdup(argument), nil]
-    defer { words.forEach { free($0) } }
-    var child: pid_t = 0
-    return posix_spawnp(&child, program, &actions, nil, &words, environ) == 0
+    var launch: ProgramLaunch = ProgramLaunch([program, argument])
+    launch.redirections = [0, 1, 2].map { .file($0, path: "/dev/null", flags: O_RDWR) }
+    return (try? launch.start()) != nil
   }
 }
 
@@ -40,9 +35,9 @@ private struct BrowserListener {
   let listener: LocalListener
 
   func serve(_ timeout: TimeSpan, _ answer: (BrowserRequest) -> BrowserPage) throws(FileError) {
-    let end = WallClock.monotonicNanoseconds() &+ UInt64(max(0, timeout.nanoseconds))
+    let end: Deadline = Deadline(after: timeout)
     while true {
-      guard Self.waitForInput(listener.descriptor, until: end) else {
+      guard end.wait(for: POLLIN, on: listener.descriptor) else {
         throw FileError("the browser did not come back in time")
       }
       guard let connection = listener.accept() else { continue }
@@ -55,23 +50,12 @@ private struct BrowserListener {
     }
   }
 
-  private static func waitForInput(_ descriptor: Int32, until end: UInt64) -> Bool {
-    while true {
-      let now = WallClock.monotonicNanoseconds()
-      guard now < end else { return false }
-      var watched = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
-      let count = poll(&watched, 1, Int32(clamping: (end - now) / 1_000_000 + 1))
-      if count > 0 { return true }
-      if count < 0 && errno != EINTR { return false }
-    }
-  }
-
   /// Nil if the browser sends no complete request in time. Browsers open connections that they do not use.
   private static func read(_ connection: Int32) -> BrowserRequest? {
-    let end = WallClock.monotonicNanoseconds() &+ UInt64(requestTimeout.nanoseconds)
+    let end: Deadline = Deadline(after: requestTimeout)
     var received: [UInt8] = []
     var buffer = [UInt8](repeating: 0, count: 16 << 10)
-    while received.count < maxRequestBytes, waitForInput(connection, until: end) {
+    while received.count < maxRequestBytes, end.wait(for: POLLIN, on: connection) {
       let count = recv(connection, &buffer, buffer.count, 0)
       if count <= 0 { return nil }
       received.append(contentsOf: buffer[..<count])

@@ -3,9 +3,7 @@ internal import Primitives
 
 /// Decodes the data of files and of standard input.
 package enum TextFile {
-  package static func withoutByteOrderMark(_ bytes: [UInt8]) -> [UInt8] {
-    bytes.starts(with: InputText.byteOrderMark) ? Array(bytes.dropFirst(InputText.byteOrderMark.count)) : bytes
-  }
+  package static func withoutByteOrderMark(_ bytes: [UInt8]) -> [UInt8] { Array(bytes.withoutByteOrderMark) }
 
   package static func text(_ bytes: [UInt8]) throws(FileError) -> String {
     do throws(InputText.EncodingError) { return try InputText.read(bytes) } catch {

@@ -110,11 +110,7 @@ extension Bool: FlagValue {
   package static var placeholder: String { "" }
   package var defaultText: String { self ? "true" : "" }
   package init?(flagTexts: [String]) {
-    switch flagTexts.last {
-    case "1", "t", "T", "true", "TRUE", "True": self = true
-    case "0", "f", "F", "false", "FALSE", "False": self = false
-    default: return nil
-    }
+    self.init(go: flagTexts.last ?? "")
   }
   package static func errorMessage(_ text: String) -> String {
     "strconv.ParseBool: parsing \"\(text)\": invalid syntax"

@@ -33,14 +33,7 @@ package struct Invocation {
   /// A space before the last slash stays: `team /` is the key "team ", which differs from "team".
   package static func trimmed(_ path: String) -> String {
     let text = String(path.trimmingWhitespace().drop { $0 == "/" }).trimmingWhitespace()
-    return withoutSlashes(text)
-  }
-
-  /// Removes only the slashes around the path.
-  package static func withoutSlashes(_ path: String) -> String {
-    var bytes = path.utf8[...].drop { $0 == UInt8(ascii: "/") }
-    while bytes.last == UInt8(ascii: "/") { bytes.removeLast() }
-    return String(decoding: bytes, as: UTF8.self)
+    return text.trimming("/")
   }
 
   // MARK: Flags

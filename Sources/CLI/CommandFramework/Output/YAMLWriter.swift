@@ -110,7 +110,7 @@ package enum YAMLWriter {
     guard digits.utf8.allSatisfy({ "0123456789.eE+-".utf8.contains($0) }), digits.contains(where: \.isNumber) else {
       return false
     }
-    if digits.utf8.allSatisfy({ (48...57).contains($0) }) { return true }
+    if digits.utf8.allSatisfy({ $0.isASCIIDigit }) { return true }
     let number = digits.hasSuffix(".") ? digits.dropLast() : digits
     return Double(number.hasPrefix(".") ? "0" + number : String(number)) != nil
   }
@@ -122,7 +122,7 @@ package enum YAMLWriter {
 
   private static func isSexagesimal(_ text: String) -> Bool {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false)
-    return parts.count > 1 && parts.allSatisfy { !$0.isEmpty && $0.utf8.allSatisfy { (48...57).contains($0) } }
+    return parts.count > 1 && parts.allSatisfy { !$0.isEmpty && $0.utf8.allSatisfy { $0.isASCIIDigit } }
       && parts.dropFirst().allSatisfy { (Int($0) ?? 60) < 60 }
   }
 

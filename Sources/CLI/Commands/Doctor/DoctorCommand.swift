@@ -140,9 +140,9 @@ package struct DoctorCommand: Command {
     let podAccess = ClusterAccess.inCluster(variables: variables)
     // Without a cluster there is nothing to check.
     guard let access = podAccess ?? (try? ClusterAccess.find(variables: variables)) else { return [] }
-    let end = WallClock.monotonicNanoseconds() + UInt64(Self.clusterTimeout.nanoseconds)
+    let end: Deadline = Deadline(after: Self.clusterTimeout)
     let client = APIServerClient(access, http: call.environment.http, version: call.environment.version)
-      .limited { TimeSpan(nanoseconds: Int64(clamping: end) - Int64(clamping: WallClock.monotonicNanoseconds())) }
+      .limited { end.remaining }
     let listeners = ExposedListeners(cluster: client, namespace: access.namespace)
     return podAccess == nil ? listeners.inCluster() : listeners.inPod(address: variables["VAULT_ADDR"] ?? "")
   }

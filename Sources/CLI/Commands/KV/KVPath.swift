@@ -51,7 +51,7 @@ package struct KVPath {
   private static func exact(_ argument: String) -> String {
     var scalars = argument.unicodeScalars[...]
     while let last = scalars.last, last == "\n" || last == "\r" { scalars.removeLast() }
-    return Invocation.withoutSlashes(String(scalars))
+    return String(scalars).trimming("/")
   }
 
   private static func preflight(

@@ -81,7 +81,7 @@ package struct ApplicationManifests {
 
   /// Lower-case letters, digits, and dots and dashes between them.
   private static func objectName(_ text: String) -> String {
-    func isWord(_ byte: UInt8) -> Bool { (0x61...0x7A).contains(byte) || (0x30...0x39).contains(byte) }
+    func isWord(_ byte: UInt8) -> Bool { (0x61...0x7A).contains(byte) || byte.isASCIIDigit }
     var bytes = text.lowercased().utf8.map { isWord($0) || $0 == UInt8(ascii: ".") ? $0 : UInt8(ascii: "-") }
       .drop { !isWord($0) }
     while let last = bytes.last, !isWord(last) { bytes.removeLast() }

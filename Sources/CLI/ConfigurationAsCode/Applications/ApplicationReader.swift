@@ -141,7 +141,7 @@ struct ApplicationReader {
   private static func isName(_ text: String) -> Bool {
     guard let first = text.utf8.first, (0x61...0x7A).contains(first), text.utf8.count <= 48 else { return false }
     return !text.containsByte { byte in
-      let isWord = (0x61...0x7A).contains(byte) || (0x30...0x39).contains(byte)
+      let isWord = (0x61...0x7A).contains(byte) || byte.isASCIIDigit
       return !isWord && byte != UInt8(ascii: "-") && byte != UInt8(ascii: "_")
     }
   }

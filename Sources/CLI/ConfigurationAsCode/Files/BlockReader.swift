@@ -245,7 +245,7 @@ struct BlockReader {
         throw ConfigurationFileError("an empty variable cannot be a part of the path \(HCLText.quoted(path))")
       }
     }
-    return Self.withoutSlashes(path)
+    return path.trimming("/")
   }
 
   /// Refuses names that would lead to another path.
@@ -256,12 +256,6 @@ struct BlockReader {
       return !text.isEmpty && text != "." && text != ".." && !text.containsByte { $0 < 0x20 || $0 == 0x7F }
     }
     if !isValid { throw ConfigurationFileError("\(HCLText.quoted(path)) cannot be a name") }
-  }
-
-  private static func withoutSlashes(_ text: String) -> String {
-    var bytes = text.utf8[...].drop { $0 == UInt8(ascii: "/") }
-    while bytes.last == UInt8(ascii: "/") { bytes.removeLast() }
-    return String(Substring(bytes))
   }
 
   /// Adds the position to errors that have none.

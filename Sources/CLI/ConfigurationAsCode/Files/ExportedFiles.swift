@@ -107,7 +107,7 @@ package enum ExportedFiles {
     let words = [object.mount, object.name, field].filter { !$0.isEmpty }.joined(separator: "_").uppercased()
     let name = String(
       decoding: words.utf8.map { byte -> UInt8 in
-        let isWord = (0x30...0x39).contains(byte) || (0x41...0x5A).contains(byte)
+        let isWord = byte.isASCIIDigit || (0x41...0x5A).contains(byte)
         return isWord ? byte : UInt8(ascii: "_")
       }, as: UTF8.self)
     return HCLText.reference(.environment(name))

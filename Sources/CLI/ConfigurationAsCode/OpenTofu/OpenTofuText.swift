@@ -32,7 +32,7 @@ enum OpenTofuText {
   static func identifier(_ text: String) -> String {
     let letters = text.utf8.map { byte -> UInt8 in
       let isLetter = (0x41...0x5A).contains(byte & 0xDF)
-      return isLetter || (0x30...0x39).contains(byte) ? byte : UInt8(ascii: "_")
+      return isLetter || byte.isASCIIDigit ? byte : UInt8(ascii: "_")
     }
     let name = String(decoding: letters, as: UTF8.self)
     return (0x30...0x39).contains(letters.first ?? 0x30) ? "_" + name : name

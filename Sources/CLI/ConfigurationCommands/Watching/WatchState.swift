@@ -28,7 +28,7 @@ struct WatchState {
 
   /// A server that is installed together with the watch is there within these, so they come each second.
   private static let earlyAttempts = 120
-  private static let longestRetry: Int64 = 10
+  private static let backoff: Backoff = Backoff(shortest: .seconds(1), longest: .seconds(10))
   private static let pauseBetweenReminders = TimeSpan.minutes(1)
 
   let interval: TimeSpan
@@ -91,6 +91,6 @@ struct WatchState {
 
   private var retryPause: TimeSpan {
     if !hasReachedServer && failedRuns <= Self.earlyAttempts { return .seconds(1) }
-    return .seconds(min(Self.longestRetry, 1 << min(failedRuns - 1, 8)))
+    return Self.backoff.pause(afterFailures: failedRuns)
   }
 }

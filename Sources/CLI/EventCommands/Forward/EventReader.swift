@@ -5,7 +5,7 @@ internal import ServerLogging
 
 /// Keeps a subscription, and passes its events and its gaps on.
 final class EventReader {
-  private static let longestPause = TimeSpan.seconds(10)
+  private static let backoff: Backoff = Backoff(shortest: .seconds(1), longest: .seconds(10))
   /// The server sends a sign of life every 20 seconds.
   private static let longestSilence = TimeSpan.seconds(50)
 
@@ -27,7 +27,7 @@ final class EventReader {
 
   /// Ends only if the first subscription is refused or a file cannot be read, because then the settings are wrong.
   func run(_ token: RenewedToken) throws(CommandFailure) {
-    var pause = TimeSpan.seconds(1)
+    var failures: Int = 1
     while true {
       let failure: String
       let configuration = try token.configuration()
@@ -38,9 +38,9 @@ final class EventReader {
         failure = error.summary
       }
       log.warn("no subscription; will retry", [("error", failure)])
-      pause = coverage.isSubscribed ? .seconds(1) : min(.seconds(pause.seconds * 2), Self.longestPause)
+      failures = coverage.isSubscribed ? 1 : failures + 1
       if let gap = coverage.failed(failure, now: environment.clock.now()) { delivery.add(gap) }
-      environment.sleep(pause)
+      environment.sleep(Self.backoff.pause(afterFailures: failures))
     }
   }
 

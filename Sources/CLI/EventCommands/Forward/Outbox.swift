@@ -10,14 +10,13 @@ struct Outbox: Sendable {
     case refused(String)
   }
 
-  /// Pauses that double up to a minute.
-  private struct Backoff {
-    private var pause = TimeSpan.seconds(1)
+  /// When the next attempt may begin.
+  private struct Retry {
+    private var backoff: Backoff = Backoff(shortest: .seconds(1), longest: .minutes(1))
     private var next: Timestamp?
 
     mutating func failed(now: Timestamp, retryAfter: TimeSpan?) {
-      next = now + max(pause, min(retryAfter ?? .zero, Outbox.longestPause))
-      pause = min(.seconds(pause.seconds * 2), .seconds(60))
+      next = now + max(backoff.next(), min(retryAfter ?? .zero, Outbox.longestPause))
     }
 
     /// A time far ahead means that the clock was set back.
@@ -30,11 +29,11 @@ struct Outbox: Sendable {
   private let patience: TimeSpan
   private let random: RandomSource
   private var events: ArraySlice<(notice: Notice, arrived: Timestamp)> = []
-  private var eventBackoff = Backoff()
+  private var eventRetry = Retry()
   /// It keeps its ID and content between attempts. Later gaps wait in `nextGap`.
   private var gapNotice: Notice?
   private var nextGap: Gap?
-  private var gapBackoff = Backoff()
+  private var gapRetry = Retry()
 
   /// - Parameter patience: how long after its arrival an event is still tried again.
   init(patience: TimeSpan, random: RandomSource) {
@@ -55,11 +54,11 @@ struct Outbox: Sendable {
 
   /// What to send now. Call `finish` with it.
   mutating func next(now: Timestamp) -> Notice? {
-    if gapNotice == nil, let gap = nextGap, gapBackoff.allows(now) {
+    if gapNotice == nil, let gap = nextGap, gapRetry.allows(now) {
       (gapNotice, nextGap) = (Notice(gap, id: random.uuid()), nil)
     }
-    if let gapNotice, gapBackoff.allows(now) { return gapNotice }
-    if let event = events.first, eventBackoff.allows(now) { return event.notice }
+    if let gapNotice, gapRetry.allows(now) { return gapNotice }
+    if let event = events.first, eventRetry.allows(now) { return event.notice }
     return nil
   }
 
@@ -69,9 +68,9 @@ struct Outbox: Sendable {
 
   private mutating func finishGap(_ outcome: Outcome, _ now: Timestamp) {
     switch outcome {
-    case .delivered: (gapNotice, gapBackoff) = (nil, Backoff())
-    case .failed(_, let retryAfter): gapBackoff.failed(now: now, retryAfter: retryAfter)
-    case .refused: gapBackoff.failed(now: now, retryAfter: nil)
+    case .delivered: (gapNotice, gapRetry) = (nil, Retry())
+    case .failed(_, let retryAfter): gapRetry.failed(now: now, retryAfter: retryAfter)
+    case .refused: gapRetry.failed(now: now, retryAfter: nil)
     }
   }
 
@@ -79,10 +78,10 @@ struct Outbox: Sendable {
     switch outcome {
     case .delivered:
       _ = events.popFirst()
-      eventBackoff = Backoff()
+      eventRetry = Retry()
     case .refused(let reason): giveUpFirst(reason)
     case .failed(let reason, let retryAfter):
-      eventBackoff.failed(now: now, retryAfter: retryAfter)
+      eventRetry.failed(now: now, retryAfter: retryAfter)
       while let first = events.first, now - first.arrived >= patience { giveUpFirst(reason) }
     }
   }

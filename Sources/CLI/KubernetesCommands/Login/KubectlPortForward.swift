@@ -34,13 +34,13 @@ final class KubectlPortForward {
     lifeline = pair[0]
     defer { close(pair[1]) }
     try start(arguments, lifeline: pair[1])
-    let end = WallClock.monotonicNanoseconds() &+ UInt64(Self.startLimit.nanoseconds)
+    let end: Deadline = Deadline(after: Self.startLimit)
     while port == 0 {
       guard isRunning else {
         if status >> 8 == Self.notFoundStatus { throw FileError("kubectl is not on PATH", isNotFound: true) }
         throw FileError("kubectl port-forward: \(printed.trimmingWhitespace())")
       }
-      guard WallClock.monotonicNanoseconds() < end else {
+      guard !end.hasPassed else {
         throw FileError("kubectl port-forward did not start within \(Self.startLimit.goDescription)")
       }
       poll(nil, 0, 10)
@@ -67,25 +67,16 @@ final class KubectlPortForward {
   }
 
   private func start(_ arguments: [String], lifeline: Int32) throws(FileError) {
-    var actions = posix_spawn_file_actions_t()
-    posix_spawn_file_actions_init(&actions)
-    posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0)
-    for descriptor: Int32 in 1...2 {
-      posix_spawn_file_actions_addopen(&actions, descriptor, output.path, O_WRONLY | O_APPEND, 0)
+    var launch: ProgramLaunch = ProgramLaunch(["/bin/sh", "-c", Self.script, "sh"] + arguments)
+    launch.redirections = [
+      .file(0, path: "/dev/null", flags: O_RDONLY),
+      .file(1, path: output.path, flags: O_WRONLY | O_APPEND),
+      .file(2, path: output.path, flags: O_WRONLY | O_APPEND),
+      .copy(3, of: lifeline),
+    ]
+    launch.hasOwnGroup = true
+    do throws(ProgramLaunch.Failure) { child = try launch.start() } catch {
+      throw FileError("cannot start kubectl: error \(error.code)")
     }
-    posix_spawn_file_actions_adddup2(&actions, lifeline, 3)
-    var attributes = posix_spawnattr_t()
-    posix_spawnattr_init(&attributes)
-    posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETPGROUP))
-    var words = (["sh", "-c", Self.script, "sh"] + arguments).map { strdup($0) } + [nil]
-    defer {
-      posix_spawn_file_actions_destroy(&actions)
-      posix_spawnattr_destroy(&attributes)
-      for word in words { free(word) }
-    }
-    var started: pid_t = 0
-    let code = posix_spawn(&started, "/bin/sh", &actions, &attributes, &words, environ)
-    if code != 0 { throw FileError("cannot start kubectl: error \(code)") }
-    child = started
   }
 }

@@ -133,13 +133,13 @@ struct KubernetesLoginCommand: Command, ForwardsFlags {
   ) throws(CommandFailure) -> Secret.Auth {
     var client = client
     client.configuration.retries.limit = 0
-    let end = WallClock.monotonicNanoseconds() &+ UInt64(max(0, call[wait].nanoseconds))
+    let end: Deadline = Deadline(after: call[wait])
     var shown = ""
     while true {
       do { return try login.perform(with: client) } catch {
         let reason = tunnel?.failure?.description ?? error.summary
         guard AdministratorLogin.isTemporary(error), tunnel?.failure?.isNotFound != true,
-          WallClock.monotonicNanoseconds() < end
+          !end.hasPassed
         else { throw .remote("Error logging in: \(reason)") }
         if reason != shown { call.environment.writeError("Waiting for the server: \(reason)") }
         shown = reason

@@ -13,14 +13,13 @@ enum Ciphertext {
     if let found = beginnings.first(where: { bytes.starts(with: $0.0) }) { return "encrypted by \(found.1)" }
     // The first packet of a message has the session key (RFC 9580, section 10.3). No UTF-8 text begins like this.
     if let first = bytes.first, [0x84, 0x85, 0x8C, 0xC1].contains(first) { return "encrypted by PGP" }
-    let start = bytes.starts(with: InputText.byteOrderMark) ? bytes.dropFirst(3) : bytes[...]
+    let start = bytes.withoutByteOrderMark
     return describe(value: start.prefix(1 << 20))
   }
 
   /// What a value is, in words; nil if nothing is known about it.
   static func describe(value: ArraySlice<UInt8>) -> String? {
-    var text = value.drop { $0 <= 32 }
-    while let last = text.last, last <= 32 { text.removeLast() }
+    let text: ArraySlice<UInt8> = value.trimming { $0 <= 32 }
     for (prefix, rest, what) in signatures where text.starts(with: prefix.utf8) {
       if rest.matches(text.dropFirst(prefix.utf8.count)) { return what }
     }
@@ -82,7 +81,7 @@ enum Ciphertext {
       case .pathAndField:
         return rest.allSatisfy { $0 > 32 } && rest.drop { $0 != UInt8(ascii: "/") }.contains(UInt8(ascii: "#"))
       case .versioned:
-        let text = rest.drop { $0 >= 48 && $0 <= 57 }
+        let text = rest.drop { $0.isASCIIDigit }
         return text.first == UInt8(ascii: ":") && Rest.base64(24).matches(text.dropFirst())
       case .bitwarden:
         let parts = rest.split(separator: UInt8(ascii: "|"))

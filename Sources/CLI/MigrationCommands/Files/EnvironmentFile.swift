@@ -67,7 +67,7 @@ struct EnvironmentFile {
   }
 
   private static func isShellName(_ byte: UInt8) -> Bool {
-    (97...122).contains(byte | 0x20) || (48...57).contains(byte) || byte == UInt8(ascii: "_")
+    (97...122).contains(byte | 0x20) || byte.isASCIIDigit || byte == UInt8(ascii: "_")
   }
 
   /// Whether a long line and the text before the `=` of the next are base64 together. Hexadecimal keys lack either small

@@ -1,6 +1,7 @@
 internal import Agent
 internal import Client
 internal import CommandFramework
+internal import Files
 internal import Primitives
 internal import ServerLogging
 
@@ -52,7 +53,7 @@ struct AgentCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let paths = call[Self.config]
     if paths.isEmpty { throw .local("Must specify exactly at least one config path using -config") }
-    if let missing = paths.first(where: { !ConfigurationPath.exists($0) }) {
+    if let missing = paths.first(where: { !File.exists($0) }) {
       throw .local("Error loading configuration: stat \(missing): no such file or directory")
     }
     var configuration: AgentConfiguration

@@ -82,15 +82,15 @@ final class InjectorCluster: Sendable {
   }
 
   private func run() {
-    var nextVersions = WallClock.monotonicNanoseconds()
+    var nextVersions: Deadline = Deadline(after: .zero)
     while !state.withLock({ $0.isStopped }) {
       if let keeper = keeper.withLock({ $0 }) {
         do { try keeper.refresh() } catch {
           log.warn("cannot check the webhook's certificate", [("error", "\(error)")])
         }
       }
-      if WallClock.monotonicNanoseconds() >= nextVersions, checkVersions() {
-        nextVersions = WallClock.monotonicNanoseconds() + UInt64(Self.versionInterval.nanoseconds)
+      if nextVersions.hasPassed, checkVersions() {
+        nextVersions = Deadline(after: Self.versionInterval)
       }
       _ = state.wait(atMost: Self.interval) { state in
         defer { state.mustRefresh = false }

@@ -50,7 +50,7 @@ struct MigrateVaultCommand: Command {
 
   private func migrate(_ call: Invocation) throws {
     let source = call.argument(0)
-    if source.hasPrefix("https://") || source.hasPrefix("http://") { return try copy(call, from: source) }
+    if ParsedURL(source).isHTTP { return try copy(call, from: source) }
     if call[Self.force] { throw CommandFailure.local("-force is only for the copy from a URL") }
     guard !call[Self.target].isEmpty else { throw CommandFailure.local("Must specify the new data folder using -to") }
     let folder = try MigrationFolder(call[Self.target])

@@ -1,5 +1,6 @@
 internal import ClusterNode
 internal import CommandFramework
+internal import Files
 internal import Glibc
 internal import HTTPClientAPI
 internal import Primitives
@@ -34,8 +35,7 @@ extension ServerPlan {
   /// Replaces this process by a new one with the same ID, so it needs no service manager. The node serves nothing any
   /// more, and its files survive a crash. Returns if the program's file is gone.
   private static func restart() {
-    guard let program = realpath("/proc/self/exe", nil) else { return }
+    guard let program = File.resolved("/proc/self/exe") else { return }
     execv(program, CommandLine.arguments.map { strdup($0) } + [nil])
-    free(program)
   }
 }

@@ -16,8 +16,7 @@ struct DevelopmentCertificate {
     temporaryFolder = folder.isEmpty ? try Self.makeFolder() : nil
     let folder = temporaryFolder ?? folder
     let certificate: ServerCertificate
-    var seen: StringSet = []
-    let all = (names + ["localhost", "127.0.0.1", "::1"]).filter { !$0.isEmpty && seen.insert($0).inserted }
+    let all = (names + ["localhost", "127.0.0.1", "::1"]).filter { !$0.isEmpty }.withoutDuplicates()
     do { certificate = try ServerCertificate(names: all, random: .system) } catch {
       throw CommandFailure.local("Cannot create a certificate for \(names.joined(separator: ", "))")
     }

@@ -167,7 +167,7 @@ struct Diagnosis {
     var status = stat()
     guard stat(raft.path, &status) == 0 else {
       if errno == ENOENT { return try newFolder(raft.path) }
-      throw CheckFailure(description: "the folder \(raft.path) cannot be used: \(String(cString: strerror(errno)))")
+      throw CheckFailure(description: "the folder \(raft.path) cannot be used: \(SystemError.text(errno))")
     }
     guard status.st_mode & S_IFMT == S_IFDIR else { throw CheckFailure(description: "\(raft.path) is not a folder") }
     guard access(raft.path, R_OK | W_OK | X_OK) == 0 else {
@@ -205,7 +205,7 @@ struct Diagnosis {
     let slash = path.utf8[..<end].lastIndex(of: UInt8(ascii: "/"))
     let parent = slash.map { $0 == path.utf8.startIndex ? "/" : String(path[..<$0]) } ?? "."
     guard access(parent, W_OK | X_OK) == 0 else {
-      let reason = String(cString: strerror(errno))
+      let reason = SystemError.text(errno)
       throw CheckFailure(description: "the folder \(path) does not exist and cannot be created in \(parent): \(reason)")
     }
     return "\(path) does not exist yet; the server creates it"

@@ -1,4 +1,5 @@
 internal import CommandFramework
+internal import Files
 internal import Glibc
 internal import Primitives
 
@@ -36,15 +37,14 @@ final class LogFile: Sendable {
     path: String, rotation: LogRotation, clock: WallClock,
     open opener: @escaping FileOpener = { Glibc.open($0, $1, $2) }
   ) throws {
-    var status = stat()
-    let isFolder = path.hasSuffix("/") || stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
+    let isFolder = path.hasSuffix("/") || File.status(path)?.isFolder == true
     let path = isFolder ? path.withoutTrailingSlash + "/vault.log" : path
     self.opener = opener
     self.path = path
     self.rotation = rotation
     self.clock = clock
     guard let opened = Self.open(path, clock, opener) else {
-      throw CommandFailure.local("The log file \(path) cannot be opened: \(String(cString: strerror(errno)))")
+      throw CommandFailure.local("The log file \(path) cannot be opened: \(SystemError.text(errno))")
     }
     state = Locked(opened)
   }
@@ -97,11 +97,8 @@ final class LogFile: Sendable {
     let slash = stem.lastIndex(of: "/")
     let folder = slash.map { String(stem[..<stem.utf8.index(after: $0)]) } ?? "./"
     let namePrefix = slash.map { String(stem[stem.utf8.index(after: $0)...]) } ?? stem
-    guard let entries = opendir(folder) else { return }
-    defer { closedir(entries) }
     var old: [(time: Int64, name: String)] = []
-    while let entry = readdir(entries) {
-      let name = withUnsafeBytes(of: &entry.pointee.d_name) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
+    for name in (try? Folder.names(in: folder)) ?? [] {
       guard name.hasPrefix(namePrefix + "-"), name.hasSuffix(fileExtension),
         let time = Int64(name.dropFirst(namePrefix.count + 1).dropLast(fileExtension.count))
       else { continue }

@@ -13,7 +13,7 @@ struct PIDFile {
     self.path = path
     let descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
     guard descriptor >= 0 else {
-      throw CommandFailure.local("The PID file \(path) cannot be written: \(String(cString: strerror(errno)))")
+      throw CommandFailure.local("The PID file \(path) cannot be written: \(SystemError.text(errno))")
     }
     defer { close(descriptor) }
     let text = Array("\(getpid())\n".utf8)

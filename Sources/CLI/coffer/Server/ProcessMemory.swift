@@ -55,7 +55,7 @@ enum ProcessMemory {
       mallopt(Int32(M_MMAP_THRESHOLD), 512 << 10)
       return
     }
-    let reason = mayLockAll ? String(cString: strerror(errno)) : "the amount that may be locked is limited"
+    let reason = mayLockAll ? SystemError.text(errno) : "the amount that may be locked is limited"
     guard mode == .required else {
       log.warn(
         "memory is not locked: disable or encrypt swap space, or allow locking (LimitMEMLOCK=infinity)",

@@ -1,4 +1,5 @@
 internal import CSystem
+internal import Files
 internal import Glibc
 internal import Primitives
 internal import ServerMetrics
@@ -46,23 +47,15 @@ final class ProcessMetrics: Sendable {
   }
 
   private static func countOpenFiles() -> Int {
-    guard let folder = opendir("/proc/self/fd") else { return 0 }
-    defer { closedir(folder) }
-    // Without ".", ".." and the folder itself.
-    var count = -3
-    while readdir(folder) != nil { count += 1 }
+    // Without the folder itself.
+    var count: Int = -1
+    try? Folder.forEachName(in: "/proc/self/fd") { _ in count += 1 }
     return max(0, count)
   }
 
   /// Reads /proc/self/statm (proc_pid_statm(5)). Returns 0 if that fails.
   private static func memoryPages() -> (total: UInt64, resident: UInt64) {
-    let descriptor = open("/proc/self/statm", O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { return (0, 0) }
-    defer { close(descriptor) }
-    var buffer = [UInt8](repeating: 0, count: 128)
-    let count = read(descriptor, &buffer, buffer.count)
-    guard count > 0 else { return (0, 0) }
-    let fields = String(decoding: buffer.prefix(count), as: UTF8.self).split(separator: " ").map { UInt64($0) ?? 0 }
+    let fields = (File.text("/proc/self/statm", upTo: 128) ?? "").split(separator: " ").map { UInt64($0) ?? 0 }
     return fields.count > 1 ? (fields[0], fields[1]) : (0, 0)
   }
 }

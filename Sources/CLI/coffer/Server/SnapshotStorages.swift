@@ -81,7 +81,7 @@ struct SnapshotStorages {
   /// The endpoint in the settings, which may lack its scheme, or the provider's own.
   private func url(_ configured: String, _ disablesTLS: JSONValue?, _ standard: String) -> String {
     if configured.isEmpty { return standard }
-    if configured.hasPrefix("https://") || configured.hasPrefix("http://") { return configured }
+    if ParsedURL(configured).isHTTP { return configured }
     return (disablesTLS?.boolValue == true ? "http://" : "https://") + configured
   }
 

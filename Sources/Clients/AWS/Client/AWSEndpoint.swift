@@ -10,9 +10,8 @@ package enum AWSEndpoint {
   /// An empty text is valid, and stands for the address of AWS.
   package static func isValid(_ text: String) -> Bool {
     if text.isEmpty { return true }
-    guard let scheme = ["https://", "http://"].first(where: url(text).hasPrefix),
-      !url(text).dropFirst(scheme.utf8.count).hasPrefix("/")
-    else { return false }
-    return text.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && !"?#@".utf8.contains($0) }
+    let parts: ParsedURL = ParsedURL(url(text))
+    guard parts.isHTTP, parts.authority != "" || parts.path.isEmpty else { return false }
+    return text.utf8.allSatisfy { $0.isASCIIGraphic && !"?#@".utf8.contains($0) }
   }
 }

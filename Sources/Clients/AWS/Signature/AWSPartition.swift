@@ -49,6 +49,6 @@ package struct AWSPartition: Sendable, Equatable {
 
   /// Whether the text can be a label of a host's name.
   package static func isRegion(_ text: String) -> Bool {
-    text.utf8.allSatisfy { (0x61...0x7A).contains($0) || (0x30...0x39).contains($0) || $0 == 0x2D }
+    text.utf8.allSatisfy { (0x61...0x7A).contains($0) || $0.isASCIIDigit || $0 == 0x2D }
   }
 }

@@ -8,19 +8,13 @@ struct SignedURL {
   let query: String
 
   /// Nil if the text is not an http or https URL.
-  init?(_ url: String) {
-    guard let scheme = ["https://", "http://"].first(where: { url.hasPrefix($0) }) else { return nil }
-    let rest = url.utf8.dropFirst(scheme.utf8.count).prefix { $0 != UInt8(ascii: "#") }
-    let authority = rest.prefix { $0 != UInt8(ascii: "/") && $0 != UInt8(ascii: "?") }
-    let target = rest[authority.endIndex...]
-    let path = target.prefix { $0 != UInt8(ascii: "?") }
-    guard !authority.isEmpty, let host = String(authority), let pathText = String(path),
-      let query = String(target[path.endIndex...].dropFirst())
-    else { return nil }
-    let defaultPort = scheme == "https://" ? ":443" : ":80"
+  init?(_ text: String) {
+    let url: ParsedURL = ParsedURL(text)
+    guard url.isHTTP, let host: String = url.authority, !host.isEmpty else { return nil }
+    let defaultPort = url.scheme == "https" ? ":443" : ":80"
     self.host = host.hasSuffix(defaultPort) ? String(host.dropLast(defaultPort.utf8.count)) : host
-    self.path = pathText.isEmpty ? "/" : pathText
-    self.query = query
+    self.path = url.path.isEmpty ? "/" : url.path
+    self.query = url.query ?? ""
   }
 
   /// The parameters, encoded in the one way that signatures allow, and sorted.

@@ -33,7 +33,7 @@ package struct ClientConfiguration: Sendable {
     func value(_ name: String) -> String? { variables[name].flatMap { $0.isEmpty ? nil : $0 } }
     func boolean(_ name: String) throws(ConfigurationError) -> Bool? {
       guard let text = value(name) else { return nil }
-      guard let flag = Self.boolean(text) else { throw ConfigurationError("could not parse \(name)") }
+      guard let flag = Bool(go: text) else { throw ConfigurationError("could not parse \(name)") }
       return flag
     }
     // An agent stands before the server and knows the way to it.
@@ -83,15 +83,6 @@ package struct ClientConfiguration: Sendable {
     request.limits.responseBytes = responseBytes
     if case .unix(let path) = address.endpoint { request.unixSocket = path }
     return request
-  }
-
-  /// What Go's `strconv.ParseBool` takes, because scripts write it.
-  package static func boolean(_ text: String) -> Bool? {
-    switch text {
-    case "1", "t", "T", "true", "TRUE", "True": true
-    case "0", "f", "F", "false", "FALSE", "False": false
-    default: nil
-    }
   }
 
   private static func headers(_ text: String) throws(ConfigurationError) -> [(name: String, value: String)] {

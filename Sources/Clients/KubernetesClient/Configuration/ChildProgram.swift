@@ -1,3 +1,4 @@
+internal import Files
 internal import Glibc
 internal import MemoryFiles
 internal import Primitives
@@ -33,7 +34,7 @@ struct ChildProgram: Sendable {
 
   func run(atMost limit: TimeSpan) throws(Failure) -> [UInt8] {
     try Blocking.run { () throws(Failure) in
-      let end = WallClock.monotonicNanoseconds() &+ UInt64(max(0, limit.nanoseconds))
+      let end: Deadline = Deadline(after: limit)
       // Not a pipe, because other threads can start programs that would keep it open.
       guard let output = MemoryFile(SecretBytes(copying: [])) else { throw .notStarted(errno) }
       let child = try start(output.path)
@@ -50,39 +51,22 @@ struct ChildProgram: Sendable {
   }
 
   private func start(_ output: String) throws(Failure) -> pid_t {
-    var actions = posix_spawn_file_actions_t()
-    posix_spawn_file_actions_init(&actions)
-    posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0)
-    posix_spawn_file_actions_addopen(&actions, 1, output, O_WRONLY, 0)
-    var attributes = posix_spawnattr_t()
-    posix_spawnattr_init(&attributes)
-    var signals = sigset_t()
-    sigemptyset(&signals)
-    posix_spawnattr_setsigmask(&attributes, &signals)
-    sigaddset(&signals, SIGPIPE)
-    posix_spawnattr_setsigdefault(&attributes, &signals)
-    posix_spawnattr_setflags(
-      &attributes, Int16(POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP))
-    var words = ([command] + arguments).map { strdup($0) } + [nil]
-    var environment = variables.map { strdup("\($0.key)=\($0.value)") } + [nil]
-    defer {
-      posix_spawn_file_actions_destroy(&actions)
-      posix_spawnattr_destroy(&attributes)
-      for text in words + environment { free(text) }
+    var launch: ProgramLaunch = ProgramLaunch([command] + arguments, variables: variables)
+    launch.redirections = [.file(0, path: "/dev/null", flags: O_RDONLY), .file(1, path: output, flags: O_WRONLY)]
+    launch.restoredSignals = [SIGPIPE]
+    launch.unblocksSignals = true
+    launch.hasOwnGroup = true
+    do throws(ProgramLaunch.Failure) { return try launch.start() } catch {
+      throw error.code == ENOENT ? .missing : .notStarted(error.code)
     }
-    var child: pid_t = 0
-    let code = posix_spawnp(&child, command, &actions, &attributes, &words, &environment)
-    if code != 0 { throw code == ENOENT ? .missing : .notStarted(code) }
-    return child
   }
 
   /// - Returns: the status of waitpid(2).
-  private func wait(for child: pid_t, _ output: String, until end: UInt64) throws(Failure) -> Int32 {
+  private func wait(for child: pid_t, _ output: String, until end: Deadline) throws(Failure) -> Int32 {
     var status: Int32 = 0
     while waitpid(child, &status, WNOHANG) == 0 {
-      if WallClock.monotonicNanoseconds() >= end { throw .timeout }
-      var file = stat()
-      if stat(output, &file) == 0 && file.st_size > Self.maximumBytes { throw .tooLong }
+      if end.hasPassed { throw .timeout }
+      if let file: stat = File.status(output), file.st_size > Self.maximumBytes { throw .tooLong }
       poll(nil, 0, 5)
     }
     return status

@@ -25,7 +25,7 @@ package struct ClusterAccess: Sendable {
     var url = text.trimmingWhitespace()
     while url.hasSuffix("/") { url.removeLast() }
     let name = url.hasPrefix("https://") ? url.dropFirst(8) : url.hasPrefix("http://") ? url.dropFirst(7) : ""
-    let isValid = !name.isEmpty && name.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F && !"?#@\\".utf8.contains($0) }
+    let isValid = !name.isEmpty && name.utf8.allSatisfy { $0.isASCIIGraphic && !"?#@\\".utf8.contains($0) }
     return isValid ? url : nil
   }
 

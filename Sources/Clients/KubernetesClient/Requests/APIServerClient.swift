@@ -26,7 +26,7 @@ package struct APIServerClient: Sendable {
   ///   - pause: waits; tests pass their own.
   package init(
     _ access: ClusterAccess, http: any HTTPClient, version: String,
-    pause: @escaping @Sendable (TimeSpan) -> Void = APIServerClient.sleep
+    pause: @escaping @Sendable (TimeSpan) -> Void = { WallClock.sleep($0) }
   ) {
     self.access = access
     self.http = http
@@ -41,11 +41,6 @@ package struct APIServerClient: Sendable {
     var copy = self
     copy.timeLeft = timeLeft
     return copy
-  }
-
-  /// Lets a fiber's carrier run other fibers.
-  package static let sleep: @Sendable (TimeSpan) -> Void = { span in
-    _ = ConditionLocked(()).wait(atMost: span) { _ -> Bool? in nil }
   }
 
   // MARK: Sending

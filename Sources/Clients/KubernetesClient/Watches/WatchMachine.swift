@@ -7,8 +7,8 @@ struct WatchMachine: Sendable {
     case watch(from: String)
   }
 
-  private static let shortestPause = TimeSpan.milliseconds(800)
-  private static let longestPause = TimeSpan.seconds(30)
+  private static let backoff: Backoff = Backoff(
+    shortest: .milliseconds(800), longest: .seconds(30), jitter: .upToHalfShorter)
   /// A connection that ends sooner and brought nothing counts as failed.
   private static let shortConnection = TimeSpan.seconds(5)
 
@@ -55,9 +55,6 @@ struct WatchMachine: Sendable {
 
   /// Doubles with each failure. The random part spreads the requests of many programs after an outage.
   private func pause(_ random: RandomSource) -> TimeSpan {
-    if failures == 0 { return .zero }
-    let pause = min(
-      Self.longestPause.nanoseconds, Self.shortestPause.nanoseconds << Int64(min(failures - 1, 6)))
-    return TimeSpan(nanoseconds: pause / 2 + Int64(random.below(UInt64(pause / 2))))
+    failures == 0 ? .zero : Self.backoff.pause(afterFailures: failures, random: random)
   }
 }

@@ -59,8 +59,7 @@ final class WatchRunner: RunningWatch {
         case .watch(let version):
           let start = WallClock.monotonicNanoseconds()
           try follow(from: version, &machine)
-          let duration = Int64(clamping: WallClock.monotonicNanoseconds() &- start)
-          wait = machine.ended(after: TimeSpan(nanoseconds: duration), random: random)
+          wait = machine.ended(after: WallClock.elapsed(since: start), random: random)
         }
       } catch {
         wait = machine.failed(error, random: random)

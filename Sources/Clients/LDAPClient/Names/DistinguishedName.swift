@@ -60,12 +60,7 @@ private struct NameParser {
     let type = String(decoding: rest[..<end], as: UTF8.self).trimmingWhitespace()
     rest = rest[(end + 1)...]
     let isType = type.utf8.allSatisfy { byte in
-      switch byte {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-        UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "."):
-        true
-      default: false
-      }
+      byte.isASCIIAlphanumeric || "-.".utf8.contains(byte)
     }
     return isType && !type.isEmpty ? type : nil
   }

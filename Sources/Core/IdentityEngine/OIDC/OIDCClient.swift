@@ -38,14 +38,7 @@ struct OIDCClient: OIDCRecord {
   /// Whether the text is a valid client id. Ids become part of storage keys.
   static func isID(_ text: String) -> Bool {
     text.utf8.count == idCharacters
-      && text.utf8.allSatisfy { byte in
-        switch byte {
-        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-          UInt8(ascii: "0")...UInt8(ascii: "9"):
-          true
-        default: false
-        }
-      }
+      && text.utf8.allSatisfy { $0.isASCIIAlphanumeric }
   }
 
   static let schema: RecordSchema<OIDCClient> = RecordSchema("an OIDC client") { client in

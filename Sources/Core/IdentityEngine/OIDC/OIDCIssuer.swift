@@ -16,8 +16,8 @@ enum OIDCIssuer {
     if text.isEmpty { return text }
     var text = text[...]
     if text.hasSuffix("/") { text = text.dropLast() }
-    let authority = text.hasPrefix("https://") ? text.dropFirst(8) : text.hasPrefix("http://") ? text.dropFirst(7) : ""
-    guard isAuthority(authority) else {
+    let url: ParsedURL = ParsedURL(String(text))
+    guard url.isHTTP, url.pathAndQuery.isEmpty, url.fragment == nil, isAuthority(url.authority ?? "") else {
       throw .invalid(
         "invalid issuer, which must include only a scheme, host, and optional port (e.g. https://example.com:8200)")
     }
@@ -25,25 +25,10 @@ enum OIDCIssuer {
   }
 
   /// Whether the text is a host with an optional port (RFC 3986, section 3.2), without user information.
-  private static func isAuthority(_ text: Substring) -> Bool {
-    var host = text
-    if let colon = text.lastIndex(of: ":"), !text[colon...].contains("]") {
-      let port = text[text.index(after: colon)...]
-      guard !port.isEmpty, port.utf8.count <= 5, UInt16(port) != nil else { return false }
-      host = text[..<colon]
-    }
-    let isAddress = host.hasPrefix("[") && host.hasSuffix("]")
-    if isAddress { host = host.dropFirst().dropLast() }
-    return !host.isEmpty
-      && host.utf8.allSatisfy { byte in
-        switch byte {
-        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-          UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "."), UInt8(ascii: "_"):
-          true
-        case UInt8(ascii: ":"): isAddress
-        default: false
-        }
-      }
+  private static func isAuthority(_ text: String) -> Bool {
+    guard let place: HostAndPort = HostAndPort(text), !place.host.isEmpty else { return false }
+    if let port: String = place.port, port.utf8.count > 5 || UInt16(port) == nil { return false }
+    return place.host.utf8.allSatisfy { $0.isASCIIAlphanumeric || "-._:".utf8.contains($0) }
   }
 
   private static let path = "/v1/identity/oidc"

@@ -103,7 +103,7 @@ extension SystemEngine {
   private static func isValid(_ name: String) -> Bool {
     (1...64).contains(name.utf8.count)
       && name.utf8.allSatisfy { c in
-        (0x30...0x39).contains(c) || (0x41...0x5A).contains(c) || (0x61...0x7A).contains(c) || "._-".utf8.contains(c)
+        c.isASCIIAlphanumeric || "._-".utf8.contains(c)
       }
   }
 }

@@ -1,4 +1,4 @@
-internal import Glibc
+internal import Files
 internal import Primitives
 
 /// Reads the files of the operating system's kernel below /proc (proc(5)).
@@ -6,18 +6,7 @@ enum ProcFile {
   private static let maximumBytes = 1 << 20
 
   /// The content of a file, or an empty string if it cannot be read.
-  static func text(_ path: String) -> String {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { return "" }
-    defer { close(descriptor) }
-    var out: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 16384)
-    while out.count < maximumBytes {
-      let count = read(descriptor, &buffer, buffer.count)
-      if count > 0 { out += buffer.prefix(count) } else if count == 0 || errno != EINTR { break }
-    }
-    return String(decoding: out, as: UTF8.self)
-  }
+  static func text(_ path: String) -> String { File.text(path, upTo: maximumBytes) ?? "" }
 
   static func lines(_ path: String) -> [Substring] { text(path).split(separator: "\n") }
 
@@ -37,16 +26,5 @@ enum ProcFile {
     UInt64(value?.prefix { $0.isNumber } ?? "").map { $0 &* 1024 } ?? 0
   }
 
-  static func names(_ folder: String) -> [String] {
-    guard let stream = opendir(folder) else { return [] }
-    defer { closedir(stream) }
-    var out: [String] = []
-    while let entry = readdir(stream) {
-      let name = withUnsafeBytes(of: entry.pointee.d_name) { bytes in
-        String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
-      }
-      if name != "." && name != ".." { out.append(name) }
-    }
-    return out
-  }
+  static func names(_ folder: String) -> [String] { (try? Folder.names(in: folder)) ?? [] }
 }

@@ -141,10 +141,9 @@ extension SystemEngine {
         let currentThread = Int(coffer_thread_id())
         let threads = { ThreadStatus.all.filter { $0.id != currentThread } }
         var profile = ThreadProfile(threads())
-        let pause = ConditionLocked(())
-        let end = WallClock.monotonicNanoseconds() &+ UInt64(seconds) &* 1_000_000_000
-        while WallClock.monotonicNanoseconds() < end {
-          _ = pause.wait(atMost: interval) { _ in nil as Bool? }
+        let end: Deadline = Deadline(after: .seconds(Int64(seconds)))
+        while !end.hasPassed {
+          WallClock.sleep(interval)
           profile.sample(threads())
           // Sending an empty chunk detects whether the client has disconnected.
           if profile.samples % 20 == 0 { try send([]) }

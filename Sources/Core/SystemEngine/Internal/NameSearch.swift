@@ -35,7 +35,7 @@ extension SystemEngine {
 
     var search = NameSearch(
       query: query, limit: limit, access: token.isRoot ? nil : try state.acl(for: token),
-      deadline: WallClock.monotonicNanoseconds() &+ UInt64(searchTime.nanoseconds))
+      deadline: Deadline(after: searchTime))
     for mount in namespace.mounts.all(.secret) where ["kv", "generic"].contains(mount.entry.type) {
       let folder = SecretFolder(mount.entry)
       if start.isEmpty || folder.path.hasPrefix(start) {
@@ -88,13 +88,13 @@ private struct NameSearch {
   let limit: Int
   /// Nil for root, which may list everything.
   let access: CompiledACL?
-  let deadline: UInt64
+  let deadline: Deadline
   private(set) var results: [String] = []
   /// False if there can be more results.
   private(set) var isComplete = true
   private var folders: [SecretFolder] = []
 
-  init(query: String, limit: Int, access: CompiledACL?, deadline: UInt64) {
+  init(query: String, limit: Int, access: CompiledACL?, deadline: Deadline) {
     self.query = query
     self.limit = limit
     self.access = access
@@ -114,7 +114,7 @@ private struct NameSearch {
       let parent = String(decoding: folder.path.lowercased().utf8.suffix(query.utf8.count - 1), as: UTF8.self)
       var after = ""
       while true {
-        guard WallClock.monotonicNanoseconds() < deadline else {
+        guard !deadline.hasPassed else {
           isComplete = false
           return
         }

@@ -10,7 +10,7 @@ enum PluginVersion {
     let suffix = rest.firstIndex { $0 == "-" || $0 == "+" }.map { rest[$0...] } ?? ""
     rest = rest.dropLast(suffix.count)
     var numbers = rest.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
-    let isNumeric = numbers.allSatisfy { !$0.isEmpty && $0.utf8.allSatisfy { (0x30...0x39).contains($0) } }
+    let isNumeric = numbers.allSatisfy { !$0.isEmpty && $0.utf8.allSatisfy { $0.isASCIIDigit } }
     let isPlain = suffix.utf8.allSatisfy { (0x21...0x7E).contains($0) }
     guard isNumeric, isPlain, suffix.count != 1 else {
       throw .invalid("version \"\(text)\" is not a valid semantic version: Malformed version: \(text)")

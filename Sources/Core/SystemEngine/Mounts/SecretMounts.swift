@@ -336,12 +336,7 @@ extension SystemEngine {
 /// Normalizes and validates the paths of mounts in requests.
 enum MountPath {
   /// The path without slashes at the start and with one slash at the end.
-  static func normalized(_ path: String) -> String {
-    var path = path[...]
-    while path.hasPrefix("/") { path = path.dropFirst() }
-    while path.hasSuffix("/") { path = path.dropLast() }
-    return path + "/"
-  }
+  static func normalized(_ path: String) -> String { path.trimming("/") + "/" }
 
   /// The path below `/v1/` of the mount in a request to `…/tune`.
   static func tuned(_ call: Call, _ mountClass: MountClass) -> String {

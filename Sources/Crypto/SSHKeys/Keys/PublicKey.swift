@@ -31,7 +31,7 @@ package struct PublicKey: Sendable, Equatable {
   /// does not accept options before the key, as in `authorized_keys`.
   package init(line: String) throws(SSHKeyError) {
     guard line.utf8.count <= 2 * Self.maximumBytes else { throw .tooLarge }
-    let text = Self.trimmed(line.utf8.starts(with: [0xEF, 0xBB, 0xBF]) ? line.utf8.dropFirst(3) : line.utf8[...])
+    let text = Self.trimmed(line.utf8.withoutByteOrderMark)
     guard !text.contains(10), !text.contains(13), !text.contains(0) else { throw .malformed }
     let parts = text.split(maxSplits: 2, whereSeparator: Self.isBlank)
     if parts.count == 1, let blob = try? Base64.decode(String(decoding: parts[0], as: UTF8.self)) {
@@ -132,16 +132,13 @@ package struct PublicKey: Sendable, Equatable {
 
   private static func unsupportedType(_ name: String) -> SSHKeyError {
     if name.hasSuffix(KeyAlgorithm.certificateSuffix) { return .isCertificate }
-    let isName = name.utf8.count <= 64 && name.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F }
+    let isName = name.utf8.count <= 64 && name.utf8.allSatisfy { $0.isASCIIGraphic }
     return .unsupportedType(isName ? name : "")
   }
 
   private static func isBlank(_ c: UInt8) -> Bool { c == 0x20 || c == 9 }
 
   private static func trimmed(_ text: Substring.UTF8View) -> Substring.UTF8View {
-    func isSpace(_ c: UInt8) -> Bool { isBlank(c) || c == 10 || c == 13 }
-    let tail = text.drop(while: isSpace)
-    guard let last = tail.lastIndex(where: { !isSpace($0) }) else { return tail }
-    return tail[...last]
+    text.trimming { isBlank($0) || $0 == 10 || $0 == 13 }
   }
 }

@@ -99,7 +99,7 @@ extension DER {
         continue
       }
       // A digit after an arc of 0 would make that a leading zero.
-      guard (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte), arc != 0 else { return nil }
+      guard byte.isASCIIDigit, arc != 0 else { return nil }
       let longer = (arc ?? 0) * 10 + UInt64(byte - UInt8(ascii: "0"))
       guard longer < 1 << 56 else { return nil }
       arc = longer
@@ -134,12 +134,5 @@ extension DER {
     value(text.utf8.allSatisfy(isPrintable) ? .printableString : .utf8String, Array(text.utf8))
   }
 
-  private static func isPrintable(_ c: UInt8) -> Bool {
-    switch c {
-    case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-      UInt8(ascii: "0")...UInt8(ascii: "9"):
-      true
-    default: " '()+,-./:=?".utf8.contains(c)
-    }
-  }
+  private static func isPrintable(_ c: UInt8) -> Bool { c.isASCIIAlphanumeric || " '()+,-./:=?".utf8.contains(c) }
 }

@@ -55,7 +55,7 @@ package enum GoNumber {
   private static func looksWhole(_ text: String) -> Bool {
     let digits = text.utf8.drop { $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: "+") }
     guard !digits.isEmpty else { return false }
-    return digits.allSatisfy { $0 >= 48 && $0 <= 57 || $0 == UInt8(ascii: "_") } && !text.contains("__")
+    return digits.allSatisfy { $0.isASCIIDigit || $0 == UInt8(ascii: "_") } && !text.contains("__")
   }
 
   /// Go's `strconv.ParseInt` with base 0. The base follows from the prefix, and underscores may separate digits.
@@ -109,7 +109,7 @@ package enum GoNumber {
   package static func float(_ text: String) -> Double? {
     let bytes = Array(text.utf8)
     guard let last = bytes.last, last != UInt8(ascii: "_"), !text.contains("__"),
-      bytes.contains(where: { $0 >= 48 && $0 <= 57 })
+      bytes.contains(where: { $0.isASCIIDigit })
     else { return nil }
     for byte in bytes {
       let lower = byte | 0x20

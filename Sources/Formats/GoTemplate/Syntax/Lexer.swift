@@ -120,7 +120,7 @@ struct Lexer {
       return emit(.rawString, to: end + 1)
     case UInt8(ascii: "$"): return name(.variable)
     case UInt8(ascii: "."):
-      if at + 1 < source.count, Self.isDigit(source[at + 1]) { return number() }
+      if at + 1 < source.count, source[at + 1].isASCIIDigit { return number() }
       return name(.field)
     case UInt8(ascii: "+"), UInt8(ascii: "-"), UInt8(ascii: "0")...UInt8(ascii: "9"): return number()
     case UInt8(ascii: "("):
@@ -213,7 +213,7 @@ struct Lexer {
     while end < source.count {
       let byte = source[end]
       if byte < 0x80 {
-        guard Self.isDigit(byte) || byte == UInt8(ascii: "_") || (byte | 0x20) >= 97 && (byte | 0x20) <= 122 else {
+        guard byte.isASCIIDigit || byte == UInt8(ascii: "_") || (byte | 0x20) >= 97 && (byte | 0x20) <= 122 else {
           break
         }
         end += 1
@@ -228,7 +228,6 @@ struct Lexer {
   }
 
   static func isSpace(_ byte: UInt8) -> Bool { byte == 32 || byte == 9 || byte == 13 || byte == 10 }
-  private static func isDigit(_ byte: UInt8) -> Bool { byte >= 48 && byte <= 57 }
 
   static func index(of pattern: [UInt8], in bytes: [UInt8], from start: Int) -> Int? {
     guard let first = pattern.first else { return nil }

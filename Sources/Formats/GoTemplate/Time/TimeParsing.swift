@@ -143,7 +143,7 @@ extension TimeLayout {
 
   private static func readFraction(from value: inout ArraySlice<UInt8>, into fields: inout Fields) {
     guard let separator = value.first, separator == UInt8(ascii: ".") || separator == UInt8(ascii: ",") else { return }
-    let digits = value.dropFirst().prefix { $0 >= 48 && $0 <= 57 }
+    let digits = value.dropFirst().prefix { $0.isASCIIDigit }
     if digits.isEmpty { return }
     value = value.dropFirst(1 + digits.count)
     fields.fraction = 0
@@ -154,7 +154,7 @@ extension TimeLayout {
   }
 
   private static func number(from value: inout ArraySlice<UInt8>, _ count: ClosedRange<Int>) -> Int64? {
-    let digits = value.prefix(count.upperBound).prefix { $0 >= 48 && $0 <= 57 }
+    let digits = value.prefix(count.upperBound).prefix { $0.isASCIIDigit }
     guard digits.count >= count.lowerBound else { return nil }
     value = value.dropFirst(digits.count)
     return digits.reduce(0) { $0 * 10 + Int64($1 - 48) }

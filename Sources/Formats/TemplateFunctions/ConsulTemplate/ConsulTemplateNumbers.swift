@@ -88,7 +88,7 @@ extension ConsulTemplate {
   // MARK: Parsing
 
   private static func invalid(_ name: String, _ function: String, _ text: ByteString) -> TemplateError {
-    let isNumber = function != "ParseBool" && text.bytes.allSatisfy { $0 >= 48 && $0 <= 57 }
+    let isNumber = function != "ParseBool" && text.bytes.allSatisfy { $0.isASCIIDigit }
     let reason = isNumber ? "value out of range" : "invalid syntax"
     return TemplateError("\(name): strconv.\(function): parsing \(value: GoQuote.quote(text.bytes)): \(reason)")
   }
@@ -110,10 +110,7 @@ extension ConsulTemplate {
       return text.hasPrefix("+") ? nil : UInt64(text).map { .uint($0, .uint64) }
     }
     define("parseFloat", "ParseFloat") { text in text.isEmpty ? .float(0) : GoNumber.float(text).map { .float($0) } }
-    define("parseBool", "ParseBool") { text in
-      if ["1", "t", "T", "TRUE", "true", "True"].contains(text) { return .bool(true) }
-      return ["", "0", "f", "F", "FALSE", "false", "False"].contains(text) ? .bool(false) : nil
-    }
+    define("parseBool", "ParseBool") { text in text.isEmpty ? .bool(false) : Bool(go: text).map { .bool($0) } }
   }
 }
 

@@ -58,7 +58,7 @@ struct TOMLEncoding {
     let isBare =
       !key.bytes.isEmpty
       && key.bytes.allSatisfy { byte in
-        byte >= 48 && byte <= 57 || (byte | 0x20) >= 97 && (byte | 0x20) <= 122 || byte == 95 || byte == 45
+        byte.isASCIIAlphanumeric || byte == 95 || byte == 45
       }
     return isBare ? key.text : String(decoding: Self.quoted(key.bytes), as: UTF8.self)
   }

@@ -26,7 +26,7 @@ enum YAMLScalar {
     if ["", "~", "null", "Null", "NULL"].contains(text) { return .null }
     if let value = booleans[text] { return .bool(value) }
     if let value = floats[text] { return .float(value) }
-    guard let first = text.utf8.first, first >= 48 && first <= 57 || "+-.".utf8.contains(first) else {
+    guard let first = text.utf8.first, first.isASCIIDigit || "+-.".utf8.contains(first) else {
       return .string(text)
     }
     let plain = text.replacing("_", with: "")
@@ -48,7 +48,7 @@ enum YAMLScalar {
       "2006-1-2T15:4:5.999999999Z07:00", "2006-1-2t15:4:5.999999999Z07:00", "2006-1-2 15:4:5.999999999", "2006-1-2",
     ]
     let bytes = Array(text.utf8)
-    guard bytes.count >= 8, bytes[4] == UInt8(ascii: "-"), bytes[..<4].allSatisfy({ $0 >= 48 && $0 <= 57 }) else {
+    guard bytes.count >= 8, bytes[4] == UInt8(ascii: "-"), bytes[..<4].allSatisfy({ $0.isASCIIDigit }) else {
       return false
     }
     return layouts.contains { (try? TimeLayout.parse(text, $0)) != nil }
@@ -64,6 +64,6 @@ enum YAMLScalar {
   private static func isSexagesimal(_ text: String) -> Bool {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false)
     return parts.count > 1
-      && parts.allSatisfy { part in !part.isEmpty && part.utf8.allSatisfy { $0 >= 48 && $0 <= 57 || $0 == 46 } }
+      && parts.allSatisfy { part in !part.isEmpty && part.utf8.allSatisfy { $0.isASCIIDigit || $0 == 46 } }
   }
 }

@@ -31,46 +31,21 @@ struct URLParts {
     if text.utf8.contains(where: { $0 < 0x20 || $0 == 0x7F }) {
       throw failure("net/url: invalid control character in URL")
     }
-    var rest = Substring(text)
-    if let hash = rest.firstIndex(of: "#") {
-      fragment = try decoded(rest[rest.utf8.index(after: hash)...])
-      rest = rest[..<hash]
-    }
-    if rest.hasPrefix(":") { throw failure("missing protocol scheme") }
-    if let colon = rest.firstIndex(of: ":"), Self.isScheme(rest[..<colon]) {
-      scheme = rest[..<colon].lowercased()
-      rest = rest[rest.utf8.index(after: colon)...]
-    }
-    if let mark = rest.firstIndex(of: "?") {
-      query = String(rest[rest.utf8.index(after: mark)...])
-      rest = rest[..<mark]
-    }
-    if !scheme.isEmpty, !rest.hasPrefix("/") {
-      opaque = String(rest)
+    let url: ParsedURL = ParsedURL(text)
+    fragment = try decoded(url.fragment ?? "")
+    if text.hasPrefix(":") { throw failure("missing protocol scheme") }
+    scheme = url.scheme.lowercased()
+    query = url.query ?? ""
+    if !scheme.isEmpty, url.authority == nil, !url.path.hasPrefix("/") {
+      opaque = url.path
       return
     }
-    if rest.hasPrefix("//") {
-      rest = rest.dropFirst(2)
-      let end = rest.firstIndex(of: "/") ?? rest.endIndex
-      var authority = rest[..<end]
-      rest = rest[end...]
-      if let at = authority.lastIndex(of: "@") {
-        userinfo = String(authority[..<at])
-        authority = authority[authority.utf8.index(after: at)...]
-      }
-      if let invalid = authority.utf8.first(where: { " \"<>\\^`{|}".utf8.contains($0) }) {
-        throw failure("invalid character \(GoQuote.quote([invalid])) in host name")
-      }
-      host = String(authority)
+    userinfo = url.userInfo ?? ""
+    host = url.hostAndPort
+    if let invalid = host.utf8.first(where: { " \"<>\\^`{|}".utf8.contains($0) }) {
+      throw failure("invalid character \(GoQuote.quote([invalid])) in host name")
     }
-    path = try decoded(rest)
-  }
-
-  private static func isScheme(_ text: Substring) -> Bool {
-    guard let first = text.utf8.first, (first | 0x20) >= 97, (first | 0x20) <= 122 else { return false }
-    return text.utf8.allSatisfy { byte in
-      byte >= 48 && byte <= 57 || (byte | 0x20) >= 97 && (byte | 0x20) <= 122 || "+-.".utf8.contains(byte)
-    }
+    path = try decoded(url.path)
   }
 
   /// The host without its port and the brackets of an IPv6 address.

@@ -25,7 +25,7 @@ struct SemanticVersion: TemplateObject {
     guard let metadata = cut("+"), let prerelease = cut("-") else { return nil }
     var numbers: [UInt64] = []
     for part in rest.split(separator: ".", omittingEmptySubsequences: false) {
-      guard !part.isEmpty, part.utf8.allSatisfy({ $0 >= 48 && $0 <= 57 }), let number = UInt64(part) else { return nil }
+      guard !part.isEmpty, part.utf8.allSatisfy({ $0.isASCIIDigit }), let number = UInt64(part) else { return nil }
       numbers.append(number)
     }
     guard (1...3).contains(numbers.count) else { return nil }
@@ -43,9 +43,7 @@ struct SemanticVersion: TemplateObject {
     original = numbers.map { String($0) }.joined(separator: ".")
   }
 
-  private static func isIdentifier(_ byte: UInt8) -> Bool {
-    byte >= 48 && byte <= 57 || (byte | 0x20) >= 97 && (byte | 0x20) <= 122 || byte == UInt8(ascii: "-")
-  }
+  private static func isIdentifier(_ byte: UInt8) -> Bool { byte.isASCIIAlphanumeric || byte == UInt8(ascii: "-") }
 
   // MARK: Order
 

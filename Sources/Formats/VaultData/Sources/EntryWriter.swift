@@ -1,4 +1,4 @@
-internal import Glibc
+internal import Files
 internal import Primitives
 internal import VaultRecords
 
@@ -6,19 +6,14 @@ internal import VaultRecords
 final class EntryWriter {
   private static let bufferBytes = 1 << 20
 
-  private let path: String
-  private let descriptor: Int32
+  private let file: OpenFile
   private var buffer: [UInt8] = []
   private var written = 0
 
   init(_ path: String) throws(VaultDataError) {
-    self.path = path
-    descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { throw .file("cannot create \(path): \(String(cString: strerror(errno)))") }
+    do throws(FileFailure) { file = try .creating(path) } catch { throw .file(error.description) }
     buffer.reserveCapacity(Self.bufferBytes)
   }
-
-  deinit { close(descriptor) }
 
   /// Returns the offset of the entry.
   func append(path: ArraySlice<UInt8>, value: ArraySlice<UInt8>) throws(VaultDataError) -> UInt64 {
@@ -34,13 +29,7 @@ final class EntryWriter {
 
   /// Writes the rest.
   func finish() throws(VaultDataError) {
-    var done = 0
-    while done < buffer.count {
-      let n = buffer.withUnsafeBytes { write(descriptor, $0.baseAddress.map { $0 + done }, $0.count - done) }
-      if n < 0 && errno == EINTR { continue }
-      guard n > 0 else { throw .file("cannot write \(path): \(String(cString: strerror(errno)))") }
-      done += n
-    }
+    do throws(FileFailure) { try file.write(buffer) } catch { throw .file(error.description) }
     written += buffer.count
     buffer.removeAll(keepingCapacity: true)
   }

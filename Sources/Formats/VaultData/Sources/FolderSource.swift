@@ -1,4 +1,4 @@
-internal import Glibc
+internal import Files
 internal import JSONText
 internal import Primitives
 internal import VaultRecords
@@ -18,7 +18,7 @@ package struct FolderSource: EntrySource {
     }
   }
 
-  package static func isStorage(_ path: String) -> Bool { access(path + "/core/_keyring", F_OK) == 0 }
+  package static func isStorage(_ path: String) -> Bool { File.exists(path + "/core/_keyring") }
 
   package var count: Int? { nil }
 
@@ -74,7 +74,7 @@ package struct FolderSource: EntrySource {
 
   /// Nil if the file does not exist or is empty. Vault leaves empty files behind when its disk is full.
   private func read(_ path: String) throws -> [UInt8]? {
-    guard access(path, F_OK) == 0 else { return nil }
+    guard File.exists(path) else { return nil }
     let file = try PositionedFile(path)
     if file.size == 0 { return nil }
     guard let record = try? JSONParser.parse(try file.read(at: 0, count: file.size), limits: .unlimited),
@@ -84,16 +84,8 @@ package struct FolderSource: EntrySource {
   }
 
   private static func forEachFile(in folder: String, _ body: (_ name: String) -> Void) throws {
-    guard let directory = opendir(folder) else {
-      if errno == ENOENT { return }
-      throw VaultDataError.file("cannot read \(folder): \(String(cString: strerror(errno)))")
-    }
-    defer { closedir(directory) }
-    while let entry = readdir(directory) {
-      let name = withUnsafePointer(to: &entry.pointee.d_name) { pointer in
-        pointer.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-      }
-      if name != "." && name != ".." { body(name) }
+    do throws(FileFailure) { try Folder.forEachName(in: folder, body) } catch {
+      if !error.isMissing { throw VaultDataError.file("cannot read \(folder): \(error.reason)") }
     }
   }
 }

@@ -1,3 +1,4 @@
+internal import Files
 internal import Glibc
 internal import Primitives
 internal import VaultRecords
@@ -6,21 +7,14 @@ internal import VaultRecords
 final class PositionedFile: Sendable {
   let path: String
   let size: Int
-  private let descriptor: Int32
+  private let file: OpenFile
 
   init(_ path: String) throws(VaultDataError) {
     self.path = path
-    descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw .file("cannot open \(path): \(String(cString: strerror(errno)))") }
-    var status = stat()
-    guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG else {
-      close(descriptor)
-      throw .file("\(path) is not a file")
-    }
+    do throws(FileFailure) { file = try OpenFile(path, flags: O_RDONLY) } catch { throw .file(error.description) }
+    guard let status: stat = try? file.status(), status.isRegularFile else { throw .file("\(path) is not a file") }
     size = Int(status.st_size)
   }
-
-  deinit { close(descriptor) }
 
   /// Reads exactly `count` bytes.
   func read(at offset: Int, count: Int) throws(VaultDataError) -> [UInt8] {
@@ -30,10 +24,10 @@ final class PositionedFile: Sendable {
     var failure: VaultDataError?
     let bytes = [UInt8](unsafeUninitializedCapacity: count) { buffer, filled in
       while filled < count {
-        let n = pread(descriptor, buffer.baseAddress.map { $0 + filled }, count - filled, off_t(offset + filled))
+        let n = pread(file.descriptor, buffer.baseAddress.map { $0 + filled }, count - filled, off_t(offset + filled))
         if n < 0 && errno == EINTR { continue }
         guard n > 0 else {
-          failure = .file("cannot read \(path): \(n == 0 ? "it became shorter" : String(cString: strerror(errno)))")
+          failure = .file("cannot read \(path): \(n == 0 ? "it became shorter" : SystemError.text(errno))")
           return
         }
         filled += n

@@ -1,4 +1,4 @@
-internal import Glibc
+internal import Files
 internal import HTTPClientAPI
 internal import Primitives
 
@@ -14,15 +14,12 @@ enum Authorities {
 
   private static func folder(_ path: String) throws(HTTPClientError) -> [String] {
     let what = "Error loading CA path"
-    guard let directory = opendir(path) else {
-      throw HTTPClientError(.invalidRequest, "\(what): open \(path): \(systemMessage(errno))")
+    let names: [String]
+    do throws(FileFailure) { names = try Folder.names(in: path) } catch {
+      throw HTTPClientError(.invalidRequest, "\(what): open \(path): \(SystemError.goText(error.code))")
     }
-    defer { closedir(directory) }
     var parts: [String] = []
-    while let entry = readdir(directory) {
-      let name = withUnsafePointer(to: &entry.pointee.d_name) { pointer in
-        pointer.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-      }
+    for name in names {
       // Folders can contain other things beside certificates.
       if name.hasPrefix(".") || PEMFile.fault("\(path)/\(name)") != nil { continue }
       parts.append(try text("\(path)/\(name)", what))

@@ -1,4 +1,5 @@
 internal import COpenSSL
+internal import Files
 internal import Glibc
 internal import HTTPClientAPI
 internal import Primitives
@@ -13,24 +14,15 @@ enum PEMFile {
     func failure(_ reason: String) -> HTTPClientError {
       HTTPClientError(.invalidRequest, "\(what): open \(path): \(reason)")
     }
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-    if descriptor < 0 { throw failure(systemMessage(errno)) }
-    defer { close(descriptor) }
-    var status = stat()
-    guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG else {
-      throw failure(status.st_mode & S_IFMT == S_IFDIR ? systemMessage(EISDIR) : "not a file")
+    func attempt<Value>(_ step: () throws(FileFailure) -> Value) throws(HTTPClientError) -> Value {
+      do throws(FileFailure) { return try step() } catch { throw failure(SystemError.goText(error.code)) }
     }
+    let file: OpenFile = try attempt { () throws(FileFailure) in try OpenFile.reading(path) }
+    guard let status: stat = try? file.status() else { throw failure("not a file") }
+    guard status.isRegularFile else { throw failure(status.isFolder ? SystemError.goText(EISDIR) : "not a file") }
     guard status.st_size <= maxBytes else { throw failure("the file is too large") }
-    var problem: String?
-    let bytes = SecretBytes(count: Int(status.st_size)) { memory in
-      var filled = 0
-      while filled < memory.count && problem == nil {
-        let count = Glibc.read(descriptor, memory.baseAddress.map { $0 + filled }, memory.count - filled)
-        if count < 0 { problem = systemMessage(errno) } else if count == 0 { problem = "the file has changed" }
-        filled += max(0, count)
-      }
-    }
-    if let problem { throw failure(problem) }
+    let bytes: SecretBytes = try attempt { () throws(FileFailure) in try file.readSecret(upTo: Int(status.st_size)) }
+    guard bytes.count == status.st_size else { throw failure("the file has changed") }
     return bytes
   }
 
@@ -45,11 +37,4 @@ enum PEMFile {
     let reason = ERR_reason_error_string(code).map { String(cString: $0) } ?? "not valid"
     return ERR_GET_LIB(code) == ERR_LIB_ASN1 ? "a damaged entry: \(reason)" : reason
   }
-}
-
-/// An error of the operating system in lower case, as in every other message.
-func systemMessage(_ code: Int32) -> String {
-  guard let text = strerror(code) else { return "error \(code)" }
-  let message = String(cString: text)
-  return message.prefix(1).lowercased() + message.dropFirst()
 }

@@ -3,6 +3,7 @@ internal import HTTPClientAPI
 internal import Primitives
 
 /// A URL in the parts that libcurl reads in it, so that nothing is checked that is not used.
+/// `ParsedURL` could find another host in the same text.
 struct TargetURL {
   let text: String
   let isSecure: Bool

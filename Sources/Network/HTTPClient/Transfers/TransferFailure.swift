@@ -20,7 +20,8 @@ enum TransferFailure {
     case CURLE_COULDNT_RESOLVE_PROXY:
       return HTTPClientError(.unreachable, "proxyconnect tcp: dial tcp: lookup of the proxy: no such host")
     case CURLE_COULDNT_CONNECT:
-      return HTTPClientError(.unreachable, "\(dial(transfer)): connect: \(systemMessage(transfer.handle.systemError))")
+      return HTTPClientError(
+        .unreachable, "\(dial(transfer)): connect: \(SystemError.goText(transfer.handle.systemError))")
     case CURLE_SSL_PINNEDPUBKEYNOTMATCH:
       return HTTPClientError(.tls, "tls: failed to verify certificate: the server has another key than the pinned one")
     case CURLE_PROXY: return HTTPClientError(.unreachable, "proxy: the proxy refuses the connection")
@@ -66,8 +67,8 @@ enum TransferFailure {
       switch code {
       case CURLE_GOT_NOTHING: "EOF"
       case CURLE_PARTIAL_FILE: "unexpected EOF"
-      case CURLE_RECV_ERROR: error == 0 ? "unexpected EOF" : "read: \(systemMessage(error))"
-      case CURLE_SEND_ERROR: error == 0 ? "write: EOF" : "write: \(systemMessage(error))"
+      case CURLE_RECV_ERROR: error == 0 ? "unexpected EOF" : "read: \(SystemError.goText(error))"
+      case CURLE_SEND_ERROR: error == 0 ? "write: EOF" : "write: \(SystemError.goText(error))"
       case CURLE_WEIRD_SERVER_REPLY, CURLE_UNSUPPORTED_PROTOCOL: "malformed HTTP response"
       default: String(cString: coffer_curl_reason(code))
       }
@@ -81,12 +82,5 @@ extension EasyHandle {
 }
 
 extension String {
-  func suffix(after mark: String) -> String? {
-    let (text, mark) = (Array(utf8), Array(mark.utf8))
-    guard text.count >= mark.count else { return nil }
-    for at in 0...(text.count - mark.count) where text[at..<at + mark.count].elementsEqual(mark) {
-      return String(decoding: text[(at + mark.count)...], as: UTF8.self)
-    }
-    return nil
-  }
+  func suffix(after mark: String) -> String? { cut(at: mark).after.map { String($0) } }
 }

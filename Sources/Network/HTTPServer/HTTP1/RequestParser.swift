@@ -223,7 +223,7 @@ struct RequestParser {
   private mutating func readChunkFraming(_ byte: UInt8) throws(HTTPFailure) {
     switch state {
     case .chunkSize(let value, let digits):
-      if let digit = hexValue(byte) {
+      if let digit = Hex.value(byte).map({ Int($0) }) {
         guard digits < 15 else { throw .badRequest("chunk length too large") }
         state = .chunkSize(value: value << 4 | digit, digits: digits + 1)
         return
@@ -275,15 +275,6 @@ struct RequestParser {
   private mutating func countOverhead(_ count: Int) throws(HTTPFailure) {
     overhead += count
     guard overhead <= headerBytes else { throw .headersTooLarge }
-  }
-
-  private func hexValue(_ byte: UInt8) -> Int? {
-    switch byte {
-    case 48...57: Int(byte) - 48
-    case 65...70: Int(byte) - 55
-    case 97...102: Int(byte) - 87
-    default: nil
-    }
   }
 }
 

@@ -1,3 +1,4 @@
+internal import Files
 internal import Glibc
 internal import Primitives
 
@@ -22,7 +23,7 @@ package struct SpoolError: Error, CustomStringConvertible {
 
   fileprivate init(_ code: Int32, _ folder: SpoolFolder) {
     isFull = code == ENOSPC || code == EDQUOT
-    description = "cannot keep the file in \(folder.path): \(String(cString: strerror(code)))"
+    description = "cannot keep the file in \(folder.path): \(SystemError.text(code))"
   }
 }
 
@@ -81,11 +82,7 @@ package final class SpoolFile: Sendable {
     {
       return ENOSPC
     }
-    var rest = bytes
-    while !rest.isEmpty {
-      let count = rest.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress, $0.count) }
-      if count >= 0 { rest = rest.dropFirst(count) } else if errno != EINTR { return errno }
-    }
+    do throws(FileFailure) { try OpenFile(borrowing: descriptor).write(bytes) } catch { return error.code }
     return nil
   }
 

@@ -131,7 +131,7 @@ final class Reactor: @unchecked Sendable {
     guard coffer_accept(listener.socket.descriptor, &address, &descriptor) >= 0 else {
       let code = errno
       if [EMFILE, ENFILE, ENOMEM, ENOBUFS].contains(code) {
-        log("error", "cannot accept connections, trying again soon: \(errorText(code))")
+        log("error", "cannot accept connections, trying again soon: \(SystemError.goText(code))")
         pausedListeners.withLock { $0.append(index) }
         supervisorWakeup.signal()
       } else {

@@ -1,6 +1,7 @@
 internal import COpenSSL
-internal import Glibc
+internal import Files
 internal import Primitives
+internal import SecretMemory
 
 /// Tells whether the files of a TLS configuration have changed. Their times are not enough: Kubernetes replaces links,
 /// and copying a file can keep its time.
@@ -13,19 +14,15 @@ struct CertificateFingerprint: Equatable, Sendable {
   }
 
   private static func digest(of path: String) -> [UInt8]? {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-    guard descriptor >= 0 else { return nil }
-    defer { close(descriptor) }
+    guard let file: OpenFile = try? .reading(path) else { return nil }
     guard let context = EVP_MD_CTX_new() else { return nil }
     defer { EVP_MD_CTX_free(context) }
     guard EVP_DigestInit_ex(context, EVP_sha256(), nil) == 1 else { return nil }
-    var buffer = [UInt8](repeating: 0, count: 16 << 10)
-    // The buffer contains a part of the private key.
-    defer { buffer.withUnsafeMutableBytes { OPENSSL_cleanse($0.baseAddress, $0.count) } }
     while true {
-      let count = read(descriptor, &buffer, buffer.count)
-      if count == 0 { break }
-      guard count > 0, EVP_DigestUpdate(context, buffer, count) == 1 else { return nil }
+      // One of the files contains the private key.
+      guard let piece: SecretBytes = try? file.readSecret(upTo: 16 << 10) else { return nil }
+      if piece.count == 0 { break }
+      guard piece.withBytes({ EVP_DigestUpdate(context, $0.baseAddress, $0.count) }) == 1 else { return nil }
     }
     var digest = [UInt8](repeating: 0, count: 32)
     return EVP_DigestFinal_ex(context, &digest, nil) == 1 ? digest : nil

@@ -1,15 +1,12 @@
-internal import Glibc
+internal import Files
 internal import Primitives
 
 /// Detects the most common error in concatenated certificate files: a file without a line feed at its end.
 enum PEMLines {
   /// Empty if every certificate begins on its own line.
   static func hint(_ path: String) -> String {
-    guard let file = fopen(path, "re") else { return "" }
-    defer { fclose(file) }
-    var buffer = [UInt8](repeating: 0, count: 1 << 20)
-    let count = fread(&buffer, 1, buffer.count, file)
-    return isGlued(buffer[..<count]) ? ": two certificates share a line; put a line end between them" : ""
+    guard let bytes: [UInt8] = try? File.read(path, upTo: 1 << 20) else { return "" }
+    return isGlued(bytes[...]) ? ": two certificates share a line; put a line end between them" : ""
   }
 
   static func isGlued(_ text: ArraySlice<UInt8>) -> Bool {

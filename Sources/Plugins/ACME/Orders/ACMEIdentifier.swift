@@ -45,7 +45,7 @@ package struct ACMEIdentifier: Sendable, Hashable {
     name.labels.allSatisfy { label in
       label.first != UInt8(ascii: "-") && label.last != UInt8(ascii: "-")
         && label.allSatisfy { c in
-          (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(c) || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(c)
+          (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(c) || c.isASCIIDigit
             || c == UInt8(ascii: "-")
         }
     }

@@ -69,43 +69,24 @@ struct HTTPTarget: Sendable, Equatable, CustomStringConvertible {
 
   /// Nil for URLs of other schemes and ports. Redirects may only lead to the usual ports, as at public authorities.
   func redirect(to location: String) -> HTTPTarget? {
-    guard location.utf8.count <= 2048, location.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else { return nil }
+    guard location.utf8.count <= 2048, location.utf8.allSatisfy({ $0.isASCIIGraphic }) else { return nil }
+    let url: ParsedURL = ParsedURL(location)
     if location.hasPrefix("/"), !location.hasPrefix("//") {
-      return HTTPTarget(isSecure: isSecure, host: host, port: port, path: Self.withoutFragment(location), isV6: isV6)
+      return HTTPTarget(isSecure: isSecure, host: host, port: port, path: url.pathAndQuery, isV6: isV6)
     }
-    let lower = location.lowercased()
-    let isSecure: Bool
-    let rest: Substring
-    if lower.hasPrefix("https://") {
-      (isSecure, rest) = (true, location.dropFirst(8))
-    } else if lower.hasPrefix("http://") {
-      (isSecure, rest) = (false, location.dropFirst(7))
-    } else {
-      return nil
-    }
-    let authority = String(rest.prefix { $0 != "/" && $0 != "?" && $0 != "#" })
-    var path = Self.withoutFragment(String(rest.dropFirst(authority.count)))
-    if !path.hasPrefix("/") { path = "/" + path }
-    guard let (host, port, isV6) = Self.split(authority) else { return nil }
+    let isSecure: Bool = url.scheme.lowercased() == "https"
     let usual: UInt16 = isSecure ? 443 : 80
-    guard port == nil || port == String(usual) else { return nil }
-    return HTTPTarget(isSecure: isSecure, host: host, port: usual, path: path, isV6: isV6)
+    guard isSecure || url.scheme.lowercased() == "http",
+      let place: HostAndPort = url.authority.flatMap(HostAndPort.init),
+      Self.hasValidHost(place), place.port == nil || place.port == String(usual)
+    else { return nil }
+    let path: String = (url.path.isEmpty ? "/" : "") + url.pathAndQuery
+    return HTTPTarget(isSecure: isSecure, host: place.host, port: usual, path: path, isV6: place.hasBrackets)
   }
 
-  private static func withoutFragment(_ path: String) -> String { String(path.prefix { $0 != "#" }) }
-
-  /// Nil also for user names, which could hide the host.
-  private static func split(_ authority: String) -> (host: String, port: String?, isV6: Bool)? {
-    if authority.hasPrefix("[") {
-      let host = String(authority.dropFirst().prefix { $0 != "]" })
-      let rest = authority.dropFirst(host.count + 2)
-      guard SocketAddress.address(host)?.count == 16, rest.isEmpty || rest.hasPrefix(":") else { return nil }
-      return (host, rest.isEmpty ? nil : String(rest.dropFirst()), true)
-    }
-    let parts = authority.split(separator: ":", omittingEmptySubsequences: false)
-    guard let host = parts.first.map(String.init), parts.count <= 2, DomainName(host) != nil,
-      host.utf8.allSatisfy({ $0 != UInt8(ascii: "@") && $0 != UInt8(ascii: "%") && $0 != UInt8(ascii: "\\") })
-    else { return nil }
-    return (host, parts.count == 2 ? String(parts[1]) : nil, false)
+  /// False also for user names, which could hide the host.
+  private static func hasValidHost(_ place: HostAndPort) -> Bool {
+    if place.hasBrackets { return IPAddress.bytes(place.host)?.count == 16 }
+    return DomainName(place.host) != nil && !place.host.containsByte { "@%\\".utf8.contains($0) }
   }
 }

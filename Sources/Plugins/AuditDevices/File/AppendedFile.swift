@@ -108,7 +108,7 @@ final class AppendedFile: Sendable {
   /// The end of the file, with at least the last complete line. The file must be readable.
   func tail() throws(AuditDeviceError) -> FileTail {
     var status = stat()
-    guard fstat(descriptor, &status) == 0 else { throw AuditDeviceError("unable to read: \(Self.text(errno))") }
+    guard fstat(descriptor, &status) == 0 else { throw AuditDeviceError("unable to read: \(SystemError.text(errno))") }
     var position = Int64(status.st_size)
     var chunks: [[UInt8]] = []
     var lineFeeds = 0
@@ -121,7 +121,7 @@ final class AppendedFile: Sendable {
       var chunk = [UInt8](repeating: 0, count: count)
       let n = pread(descriptor, &chunk, count, off_t(position))
       guard n == count else {
-        throw AuditDeviceError("unable to read: \(n < 0 ? Self.text(errno) : "the file has changed")")
+        throw AuditDeviceError("unable to read: \(n < 0 ? SystemError.text(errno) : "the file has changed")")
       }
       lineFeeds += chunk.reduce(0) { $1 == UInt8(ascii: "\n") ? $0 + 1 : $0 }
       chunks.append(chunk)
@@ -140,7 +140,7 @@ final class AppendedFile: Sendable {
       } else if n == 0 || errno != EINTR {
         let code = n == 0 ? EIO : errno
         if written > 0 { isTorn.withLock { $0 = true } }
-        throw AuditDeviceError("unable to write: \(Self.text(code))")
+        throw AuditDeviceError("unable to write: \(SystemError.text(code))")
       }
     }
   }
@@ -170,8 +170,6 @@ final class AppendedFile: Sendable {
 
   private static func cannotOpen(_ path: String, _ code: Int32) -> AuditDeviceError {
     let hint = code == EROFS ? " (under systemd, add its folder to ReadWritePaths of the unit)" : ""
-    return .configuration("unable to open \"\(path)\" for writing: \(text(code))\(hint)")
+    return .configuration("unable to open \"\(path)\" for writing: \(SystemError.text(code))\(hint)")
   }
-
-  private static func text(_ code: Int32) -> String { String(cString: strerror(code)) }
 }

@@ -1,6 +1,6 @@
 internal import AuditAPI
 internal import Client
-internal import Glibc
+internal import Files
 internal import HTTPClientAPI
 internal import JSONText
 internal import Primitives
@@ -15,7 +15,7 @@ struct HTTPDeviceOptions: Sendable {
     let reference = Reference(isAllowed: context.isDeclared)
     let uri = try reference.value(of: options["uri"] ?? "", "uri")
     if uri.isEmpty { throw .configuration("\"uri\" is required") }
-    guard uri.hasPrefix("http://") || uri.hasPrefix("https://"), uri.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }),
+    guard ParsedURL(uri).isHTTP, uri.utf8.allSatisfy({ $0.isASCIIGraphic }),
       (try? ServerAddress(uri)) != nil
     else { throw .configuration("\"uri\" must be an http or https URL") }
     var request = OutboundRequest("POST", uri, headers: try Self.headers(options["headers"] ?? "", reference))
@@ -73,17 +73,17 @@ struct HTTPDeviceOptions: Sendable {
         throw .configuration("'\(option)' may refer to files and variables in the server's configuration only")
       }
       if isVariable {
-        guard let value = getenv(String(text.dropFirst(6))) else {
+        guard let value = ProcessEnvironment.variable(String(text.dropFirst(6))) else {
           throw .configuration("the variable that '\(option)' refers to is not set")
         }
-        return String(cString: value)
+        return value
       }
       return try read(String(text.dropFirst(7)), option)
     }
 
     /// Without the line feed at the end.
     private func read(_ path: String, _ option: String) throws(AuditDeviceError) -> String {
-      guard var bytes = SmallFile.read(path) else {
+      guard var bytes = try? File.read(path, upTo: 64 << 10) else {
         throw .configuration("the file that '\(option)' refers to cannot be read")
       }
       while bytes.last == 10 || bytes.last == 13 { bytes.removeLast() }

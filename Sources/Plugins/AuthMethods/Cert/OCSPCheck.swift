@@ -53,7 +53,7 @@ extension CertMethod {
 
     var problems: [String] = []
     var isGood = false
-    let deadline = WallClock.monotonicNanoseconds() &+ UInt64(Self.totalTime.nanoseconds)
+    let deadline: Deadline = Deadline(after: Self.totalTime)
     for server in servers {
       let outcome = ask(server, certificate, issuer, role, now, capacity, deadline)
       switch outcome {
@@ -79,7 +79,7 @@ extension CertMethod {
 
   private func ask(
     _ server: String, _ certificate: Certificate, _ issuer: Certificate, _ role: CertRole, _ now: Timestamp,
-    _ capacity: Int, _ deadline: UInt64
+    _ capacity: Int, _ deadline: Deadline
   ) -> Result<OCSPResponse.Status, OCSPFailure> {
     let key = server + " " + Hex.encode(HashFunction.sha256.digest(of: certificate.der + issuer.der))
     if let status = role.ocspStatuses.status(key, at: now) { return .success(status) }
@@ -94,9 +94,9 @@ extension CertMethod {
     let response: OutboundResponse
     do {
       response = try Retries.brief.repeating(atMost: role.ocsp.maxRetries).send {
-        let time = WallClock.monotonicNanoseconds()
-        if time >= deadline { throw OCSPFailure(description: "no time is left") }
-        request.limits.total = TimeSpan(nanoseconds: Int64(clamping: deadline - time))
+        let remaining: TimeSpan = deadline.remaining
+        if remaining == .zero { throw OCSPFailure(description: "no time is left") }
+        request.limits.total = remaining
         return try context.http.send(request)
       }
     } catch { return .failure(OCSPFailure(description: "OCSP responder \(server): \(error)")) }

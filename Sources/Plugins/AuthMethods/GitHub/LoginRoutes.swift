@@ -39,7 +39,7 @@ extension GitHubMethod {
   }
 
   private func grant(_ token: SecretBytes, _ configuration: GitHubConfiguration) throws -> LoginGrant {
-    let isToken = token.withBytes { bytes in !bytes.isEmpty && bytes.allSatisfy { $0 > 0x20 && $0 < 0x7F } }
+    let isToken = token.withBytes { bytes in !bytes.isEmpty && bytes.allSatisfy { $0.isASCIIGraphic } }
     guard isToken else { throw EngineError.invalid("missing or malformed token") }
     let name: String
     let teams: [String]

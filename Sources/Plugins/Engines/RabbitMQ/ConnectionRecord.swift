@@ -42,7 +42,7 @@ struct ConnectionRecord: Record {
     while url.hasSuffix("/") { url.removeLast() }
     let prefix = ["http://", "https://"].first { url.lowercased().hasPrefix($0) } ?? ""
     let rest = url.dropFirst(prefix.utf8.count)
-    guard !prefix.isEmpty, !rest.isEmpty, rest.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F && !"?#@".utf8.contains($0) })
+    guard !prefix.isEmpty, !rest.isEmpty, rest.utf8.allSatisfy({ $0.isASCIIGraphic && !"?#@".utf8.contains($0) })
     else {
       throw .invalid("connection_uri must be the URL of the management API, such as http://rabbitmq.example.com:15672")
     }

@@ -14,12 +14,12 @@ struct ManagementAPI: Sendable {
 
   private let connection: ConnectionRecord
   private let http: any HTTPClient
-  private let end: UInt64
+  private let end: Deadline
 
   init(_ connection: ConnectionRecord, http: any HTTPClient) {
     self.connection = connection
     self.http = RetryingClient(http) { request in !request.headers.contains { $0.name == Self.onlyIfNew.name } }
-    end = WallClock.monotonicNanoseconds() &+ UInt64(Self.timeLimit.nanoseconds)
+    end = Deadline(after: Self.timeLimit)
   }
 
   /// Checks that the login works and is an administrator's.
@@ -71,9 +71,9 @@ struct ManagementAPI: Sendable {
       request.body = JSONText(body).bytes
       request.headers.append((name: "Content-Type", value: "application/json"))
     }
-    let now = WallClock.monotonicNanoseconds()
-    guard now < end else { throw AccountError("RabbitMQ is too slow", isUnavailable: true) }
-    request.limits.total = min(Self.requestTimeLimit, TimeSpan(nanoseconds: Int64(clamping: end - now)))
+    let remaining: TimeSpan = end.remaining
+    guard remaining > .zero else { throw AccountError("RabbitMQ is too slow", isUnavailable: true) }
+    request.limits.total = min(Self.requestTimeLimit, remaining)
     request.limits.responseBytes = 1 << 20
     let response: OutboundResponse
     do throws(HTTPClientError) { response = try http.send(request) } catch {

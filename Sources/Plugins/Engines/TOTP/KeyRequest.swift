@@ -60,7 +60,7 @@ struct KeyRequest: Record {
   }
 
   private func imported() throws(EngineError) -> KeyURI {
-    let url = Self.trimmed(url)
+    let url = url.trimmingWhitespace()
     if !url.isEmpty { return try imported(url: url) }
     let letters = keyText.withoutWhitespace
     if letters.isEmpty { throw .invalid("the key value is required") }
@@ -70,14 +70,6 @@ struct KeyRequest: Record {
       throw .invalid("invalid key value: must have 1 to \(Self.maximumKeyBytes) bytes")
     }
     return try uri(with: SecretBytes(copying: secret))
-  }
-
-  /// Trims whitespace, for example a newline from a file.
-  private static func trimmed(_ url: String) -> String {
-    let scalars = url.unicodeScalars
-    let tail = scalars.drop { $0.properties.isWhitespace }
-    guard let last = tail.lastIndex(where: { !$0.properties.isWhitespace }) else { return "" }
-    return String(tail[...last])
   }
 
   /// The error contains the position of the first invalid byte, which reveals nothing about the key.

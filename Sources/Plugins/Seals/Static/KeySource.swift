@@ -1,4 +1,5 @@
 internal import Cryptography
+internal import Files
 internal import Glibc
 internal import Primitives
 internal import SealAPI
@@ -13,10 +14,10 @@ struct KeySource {
     let key: SecretBytes?
     if let fetched = try fetch(text) {
       key = Self.key(in: fetched)
-    } else if let path = rest(of: text, after: "file://") {
-      key = Self.key(in: try Self.contents(of: path, parameter: parameter))
-    } else if let name = rest(of: text, after: "env://") {
-      guard let value = environment(name), !value.isEmpty else {
+    } else if let path = text.after(prefix: "file://") {
+      key = Self.key(in: try Self.contents(of: String(path), parameter: parameter))
+    } else if let name = text.after(prefix: "env://") {
+      guard let value = environment(String(name)), !value.isEmpty else {
         throw .refused("\(parameter): the environment variable \(name) is not set")
       }
       key = Self.key(in: SecretBytes(copying: value.utf8))
@@ -31,18 +32,11 @@ struct KeySource {
     return wrapping
   }
 
-  private func rest(of text: String, after scheme: String) -> String? {
-    text.utf8.starts(with: scheme.utf8) ? String(decoding: text.utf8.dropFirst(scheme.utf8.count), as: UTF8.self) : nil
-  }
-
   /// Accepts exactly 32 bytes, or, after trimming white space, 32 bytes, hexadecimal, or base64 with either alphabet.
   static func key(in contents: SecretBytes) -> SecretBytes? {
     if contents.count == 32 { return contents }
     return contents.withBytes { bytes -> SecretBytes? in
-      let blank: (UInt8) -> Bool = { $0 == 32 || (9...13).contains($0) }
-      guard let first = bytes.firstIndex(where: { !blank($0) }), let last = bytes.lastIndex(where: { !blank($0) })
-      else { return nil }
-      let trimmed = bytes[first...last]
+      let trimmed: Slice<UnsafeRawBufferPointer> = bytes.trimming { $0.isASCIIWhitespace }
       if trimmed.count == 32 { return SecretBytes(copying: trimmed) }
       let text = String(decoding: trimmed, as: UTF8.self)
       if text.utf8.count == 64, let decoded = Hex.decode(text) { return SecretBytes(copying: decoded) }
@@ -60,15 +54,14 @@ struct KeySource {
 
   /// The content of a regular file that only its owner, and at most its group, can read.
   static func contents(of path: String, parameter: String) throws(SealError) -> SecretBytes {
-    // Opening a named pipe without O_NONBLOCK would block the start.
-    let file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-    guard file >= 0 else { throw .refused("\(parameter): cannot open the key file \(path): \(reason(errno))") }
-    defer { close(file) }
-    var status = stat()
-    guard fstat(file, &status) == 0 else {
-      throw .refused("\(parameter): cannot get the status of the key file \(path): \(reason(errno))")
+    func refusal(_ action: String, _ cause: FileFailure) -> SealError {
+      .refused("\(parameter): cannot \(action) the key file \(path): \(cause.reason)")
     }
-    guard status.st_mode & S_IFMT == S_IFREG else {
+    let file: OpenFile
+    let status: stat
+    do throws(FileFailure) { file = try .reading(path) } catch { throw refusal("open", error) }
+    do throws(FileFailure) { status = try file.status() } catch { throw refusal("get the status of", error) }
+    guard status.isRegularFile else {
       throw .refused("\(parameter): the key file \(path) is not a regular file")
     }
     let mode = status.st_mode & 0o777
@@ -81,32 +74,8 @@ struct KeySource {
     guard status.st_size <= maxFileBytes else {
       throw .refused("\(parameter): the key file \(path) is too long for a key of 32 bytes")
     }
-    var filled = 0
-    var failure: Int32 = 0
-    let contents = SecretBytes(count: maxFileBytes) { buffer in
-      while filled < buffer.count, let base = buffer.baseAddress {
-        let count = read(file, base + filled, buffer.count - filled)
-        if count > 0 {
-          filled += count
-        } else if count == 0 {
-          break
-        } else if errno != EINTR {
-          failure = errno
-          break
-        }
-      }
-      zero(UnsafeMutableRawBufferPointer(rebasing: buffer[filled...]))
-    }
-    guard failure == 0 else { throw .refused("\(parameter): cannot read the key file \(path): \(reason(failure))") }
-    return contents.withBytes { SecretBytes(copying: $0[..<filled]) }
+    do throws(FileFailure) { return try file.readSecret(upTo: maxFileBytes) } catch { throw refusal("read", error) }
   }
 
   private static let maxFileBytes = 4096
-
-  private static func reason(_ code: Int32) -> String { String(cString: strerror(code)) }
-}
-
-/// An environment variable of the process.
-package func variable(named name: String) -> String? {
-  getenv(name).map { String(cString: $0) }
 }

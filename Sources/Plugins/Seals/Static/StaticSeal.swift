@@ -40,7 +40,8 @@ package struct StaticSeal: Seal {
   /// Reads the keys. Later changes of a key file have no effect. Throws `.refused` with a message for the operator.
   package init(
     _ configuration: Configuration, random: RandomSource,
-    environment: @escaping @Sendable (String) -> String? = variable(named:), fetch: @escaping Fetch = { _ in nil }
+    environment: @escaping @Sendable (String) -> String? = { ProcessEnvironment.variable($0) },
+    fetch: @escaping Fetch = { _ in nil }
   ) throws(SealError) {
     guard !configuration.currentKeyID.isEmpty else { throw .refused("current_key_id must be set") }
     guard !configuration.currentKey.isEmpty else { throw .refused("current_key must be set") }

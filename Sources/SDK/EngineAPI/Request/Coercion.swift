@@ -27,13 +27,7 @@ package enum Coercion {
   }
 
   /// The texts that Go parses as booleans; nil for any other text.
-  package static func parseBool(_ text: String) -> Bool? {
-    switch text {
-    case "1", "t", "T", "true", "TRUE", "True": true
-    case "0", "f", "F", "false", "FALSE", "False": false
-    default: nil
-    }
-  }
+  package static func parseBool(_ text: String) -> Bool? { Bool(go: text) }
 
   package static func int(_ raw: JSONValue) throws(FieldMismatch) -> Int64 {
     switch raw {
@@ -82,17 +76,18 @@ package enum Coercion {
 
   /// False for days such as `1e3d` or `0x10d`, which are errors rather than intended values.
   private static func hasPlainDays(_ text: String) -> Bool {
-    text.utf8.last != UInt8(ascii: "d") || text.utf8.dropLast().allSatisfy { isDigit($0) || ".+-".utf8.contains($0) }
+    text.utf8.last != UInt8(ascii: "d")
+      || text.utf8.dropLast().allSatisfy { $0.isASCIIDigit || ".+-".utf8.contains($0) }
   }
 
   /// The error for a text that is not a duration. Clients match these texts.
   package static func durationReason(_ text: String) -> String {
     var rest = text.utf8[...]
     if let sign = rest.first, sign == UInt8(ascii: "-") || sign == UInt8(ascii: "+") { rest = rest.dropFirst() }
-    while rest.first.map(isDigit) ?? false {
-      rest = rest.drop { isDigit($0) }
-      if rest.first == UInt8(ascii: ".") { rest = rest.dropFirst().drop { isDigit($0) } }
-      let unit = String(decoding: rest.prefix { !isDigit($0) && $0 != UInt8(ascii: ".") }, as: UTF8.self)
+    while rest.first.map(\.isASCIIDigit) ?? false {
+      rest = rest.drop { $0.isASCIIDigit }
+      if rest.first == UInt8(ascii: ".") { rest = rest.dropFirst().drop { $0.isASCIIDigit } }
+      let unit = String(decoding: rest.prefix { !$0.isASCIIDigit && $0 != UInt8(ascii: ".") }, as: UTF8.self)
       if unit.isEmpty { return "time: missing unit in duration \"\(text)\"" }
       if !["ns", "us", "µs", "μs", "ms", "s", "m", "h"].contains(unit) {
         return "time: unknown unit \"\(unit)\" in duration \"\(text)\""
@@ -101,8 +96,6 @@ package enum Coercion {
     }
     return "time: invalid duration \"\(text)\""
   }
-
-  private static func isDigit(_ c: UInt8) -> Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(c) }
 
   package static func strings(_ raw: JSONValue, splitting: Bool) throws(FieldMismatch) -> [String] {
     switch raw {

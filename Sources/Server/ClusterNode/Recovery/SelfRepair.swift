@@ -1,5 +1,6 @@
 internal import ClusterTransport
 internal import Consensus
+internal import Files
 internal import Glibc
 package import HTTPClientAPI
 internal import Primitives
@@ -12,7 +13,7 @@ package struct SelfRepair: Sendable {
   /// A copy of the members beside the node's identity, because a damaged state cannot tell them.
   static let membersFile = "members"
   /// The other nodes may be starting, too, or electing a leader.
-  private static let patience: UInt64 = 8_000_000_000
+  private static let patience: TimeSpan = .seconds(8)
 
   private let folder: String
 
@@ -20,12 +21,13 @@ package struct SelfRepair: Sendable {
   package init(folder: String) { self.folder = folder }
 
   private var aside: String { folder + "/damaged" }
-  private var hasRunBefore: Bool { access(aside, F_OK) == 0 }
+  private var hasRunBefore: Bool { File.exists(aside) }
 
   /// Nil if the node has no other members to ask.
   private var membership: (members: ClusterConfiguration, identity: NodeIdentity)? {
     let own = folder + "/raft"
-    guard let members = SmallFile.read(own + "/" + Self.membersFile).flatMap({ ClusterConfiguration(encoded: $0) }),
+    guard let bytes: [UInt8] = try? File.read(own + "/" + Self.membersFile, upTo: 256 << 10),
+      let members = ClusterConfiguration(encoded: bytes),
       members.members.count > 1, !RemovalMarker.exists(in: own), StoppedNode.hasIdentity(folder),
       let identity = try? NodeIdentity(folder: own, random: .system)
     else { return nil }
@@ -46,9 +48,9 @@ package struct SelfRepair: Sendable {
       log.error("this node has repaired itself before, so its disk may be failing; delete \(aside) to allow it again")
       return false
     }
-    let end = WallClock.monotonicNanoseconds() + Self.patience
+    let end: Deadline = Deadline(after: Self.patience)
     while !isPossible(http: http) {
-      guard WallClock.monotonicNanoseconds() < end else {
+      guard !end.hasPassed else {
         log.error("this node keeps its damaged data, because too few other nodes are healthy and agree on theirs")
         return false
       }
@@ -74,7 +76,8 @@ extension ClusterNode {
   /// Calls `restart` when this node has found damage that a start would repair.
   package func watchForDamage(repair: SelfRepair, restart: @escaping @Sendable () -> Void) {
     BackgroundThread { [weak self] in
-      var pause = TimeSpan.seconds(1)
+      var backoff: Backoff = Backoff(shortest: .seconds(1), longest: .minutes(1))
+      var pause: TimeSpan = backoff.next()
       while let self, !wait(pause) {
         // The store has noted the damage for the next start when it leaves the cluster.
         guard store.damage != nil || store.deletion != nil, store.clusterStatus?.failure != nil else { continue }
@@ -82,7 +85,7 @@ extension ClusterNode {
           log.warn("starting again to repair the damaged data")
           return restart()
         }
-        pause = min(.minutes(1), TimeSpan(nanoseconds: 2 * pause.nanoseconds))
+        pause = backoff.next()
       }
     }?.detach()
   }

@@ -1,5 +1,6 @@
 internal import ClusterTransport
 internal import Consensus
+internal import Files
 internal import Glibc
 internal import JSONText
 internal import Primitives
@@ -52,15 +53,12 @@ package struct StoppedNode: Sendable {
     }
     let text = JSONText(JSONValue.array(list)).bytes + [UInt8(ascii: "\n")]
     let path = folder + "/raft/peers.json"
-    let descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { throw Self.failure(path) }
-    defer { close(descriptor) }
-    guard write(descriptor, text, text.count) == text.count, fsync(descriptor) == 0 else { throw Self.failure(path) }
+    do throws(FileFailure) { try File.write(text, to: path) } catch { throw Failure("\(path): \(error.reason)") }
     Self.copyOwner(of: folder, to: path)
   }
 
   /// Whether the node has been part of a cluster. This needs none of its data.
-  package static func hasIdentity(_ folder: String) -> Bool { access(folder + "/raft/node.pem", F_OK) == 0 }
+  package static func hasIdentity(_ folder: String) -> Bool { File.exists(folder + "/raft/node.pem") }
 
   /// Moves the data to a folder in the data folder, so that the node joins its cluster as a new one.
   /// - Returns: that folder.
@@ -105,11 +103,8 @@ package struct StoppedNode: Sendable {
 
   /// Operators often run the command as root, and the server as another user.
   private static func copyOwner(of folder: String, to path: String) {
-    var status = stat()
-    if stat(folder, &status) == 0 { _ = chown(path, status.st_uid, status.st_gid) }
+    if let status: stat = File.status(folder) { _ = chown(path, status.st_uid, status.st_gid) }
   }
 
-  private static func failure(_ path: String) -> Failure {
-    Failure("\(path): \(String(cString: strerror(errno)))")
-  }
+  private static func failure(_ path: String) -> Failure { Failure("\(path): \(SystemError.text(errno))") }
 }

@@ -1,4 +1,5 @@
 internal import Consensus
+internal import Files
 internal import Glibc
 internal import Primitives
 internal import StorageAPI
@@ -40,7 +41,8 @@ extension RaftStore {
 
   /// Messages about damage name this snapshot. False if the note could not be stored.
   package func noteGoodSnapshot(_ description: String) -> Bool {
-    SmallFile.write(Array(description.utf8), to: settings.folder + "/" + DamageAdvice.snapshotNote)
+    let path: String = settings.folder + "/" + DamageAdvice.snapshotNote
+    return (try? File.replace(path, with: Array(description.utf8))) != nil
   }
 
   /// Adds instructions to errors about damage.

@@ -61,9 +61,9 @@ extension RaftStore {
 
   /// After an election or a join, the leader needs a moment to hear which versions the nodes have.
   private func mayRestoreInParts() -> Bool {
-    let end = WallClock.monotonicNanoseconds() + 3_000_000_000
+    let end: Deadline = Deadline(after: .seconds(3))
     while !restoresInParts.withLock({ $0 }) {
-      guard WallClock.monotonicNanoseconds() < end, let status = clusterStatus else { return false }
+      guard !end.hasPassed, let status = clusterStatus else { return false }
       _ = waitForClusterChange(from: status, atMost: .milliseconds(20))
     }
     return true
@@ -91,8 +91,8 @@ extension RaftStore {
         followers.filter { (running.machine?.replica.matchIndex(of: $0) ?? index) + 4 < index }
       }
     }
-    let end = WallClock.monotonicNanoseconds() + 2_000_000_000
-    while !late().isEmpty, WallClock.monotonicNanoseconds() < end {
+    let end: Deadline = Deadline(after: .seconds(2))
+    while !late().isEmpty, !end.hasPassed {
       _ = runtime.waitForChange(from: runtime.status, atMost: .milliseconds(2))
     }
     let behind = late()

@@ -1,4 +1,5 @@
 internal import Cryptography
+internal import Files
 internal import Glibc
 internal import Primitives
 package import VaultData
@@ -34,7 +35,7 @@ package struct VaultVolume: Sendable {
     self.folder = folder
     format = found
     // The marker saves the start of a server from searching a large database.
-    let isConverted = access(folder + "/" + Self.markerName, F_OK) == 0
+    let isConverted = File.exists(folder + "/" + Self.markerName)
     if try !isConverted && Self.entries(found, in: folder).value(SealDescription.path) == nil { return nil }
     switch found {
     case .raft:
@@ -76,14 +77,7 @@ package struct VaultVolume: Sendable {
   /// The name that a Raft node has chosen itself. Nil if the configuration names it.
   package var nodeName: String? { Self.firstLine(folder + "/node-id") }
 
-  private static func firstLine(_ path: String) -> String? {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { return nil }
-    defer { close(descriptor) }
-    var bytes = [UInt8](repeating: 0, count: 200)
-    let count = read(descriptor, &bytes, bytes.count)
-    return String(decoding: bytes.prefix(max(0, count)), as: UTF8.self).trimmingWhitespace()
-  }
+  private static func firstLine(_ path: String) -> String? { File.text(path, upTo: 200)?.trimmingWhitespace() }
 
   // MARK: Other processes
 
@@ -98,12 +92,8 @@ package struct VaultVolume: Sendable {
   /// Notes which data was converted. Later changes mean that a Vault has used the data again.
   package func markConverted() throws(VaultDataError) {
     let path = folder + "/" + Self.markerName
-    let text = Array((position.text + "\n").utf8)
-    let descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-    guard descriptor >= 0 else { throw Self.failure("write", path) }
-    defer { close(descriptor) }
-    guard write(descriptor, text, text.count) == text.count, fsync(descriptor) == 0 else {
-      throw Self.failure("write", path)
+    do throws(FileFailure) { try File.write(Array((position.text + "\n").utf8), to: path) } catch {
+      throw .file("cannot write \(path): \(error.reason)")
     }
   }
 
@@ -121,38 +111,31 @@ package struct VaultVolume: Sendable {
     case .raft:
       // This server has files of its own in the folder `raft`.
       for name in ["raft/raft.db", "raft/snapshots", "raft/wal", "node-id"] {
-        FolderContents.remove(folder + "/" + name)
+        Folder.removeTree(folder + "/" + name)
       }
-      FolderContents.remove(Self.database(folder))
+      Folder.removeTree(Self.database(folder))
     case .file:
-      for name in Self.fileFolders where name != "core" { FolderContents.remove(folder + "/" + name) }
-      for name in FolderContents.names(folder + "/core") ?? [] where name != "_keyring" {
-        FolderContents.remove(folder + "/core/" + name)
+      for name in Self.fileFolders where name != "core" { Folder.removeTree(folder + "/" + name) }
+      for name in (try? Folder.names(in: folder + "/core", followsLink: false)) ?? [] where name != "_keyring" {
+        Folder.removeTree(folder + "/core/" + name)
       }
-      FolderContents.remove(folder + "/core")
+      Folder.removeTree(folder + "/core")
     }
-    if exists { throw Self.failure("delete", location) }
+    if exists { throw .file(FileFailure(.delete, location).description) }
     forgetConversion()
-  }
-
-  private static func failure(_ operation: String, _ path: String) -> VaultDataError {
-    .file("cannot \(operation) \(path): \(String(cString: strerror(errno)))")
   }
 }
 
 /// Ends with the last reference, or with the process.
 package final class VaultVolumeLock: Sendable {
-  private let descriptor: Int32
+  private let file: OpenFile
 
   /// - Parameter path: the file `vault.db`.
   package init(_ path: String) throws(VaultDataError) {
-    descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw .file("cannot open \(path): \(String(cString: strerror(errno)))") }
+    do throws(FileFailure) { file = try .reading(path) } catch { throw .file(error.description) }
     // Vault holds an exclusive lock. Some network file systems have no locks.
-    if flock(descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK {
+    if flock(file.descriptor, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK {
       throw .file("a Vault still uses \(path): stop it first")
     }
   }
-
-  deinit { if descriptor >= 0 { close(descriptor) } }
 }

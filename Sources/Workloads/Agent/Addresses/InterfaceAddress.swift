@@ -17,7 +17,7 @@ struct InterfaceAddress: TemplateObject {
   var fields: [TemplateField] { [TemplateField("Name", .string(name))] }
   var text: ByteString? { ByteString(withMask) }
 
-  var address: String { Self.text(bytes) }
+  var address: String { IPAddress.text(bytes) }
   var withMask: String { maskBits == bytes.count * 8 ? address : "\(address)/\(maskBits)" }
   var isVersion4: Bool { bytes.count == 4 }
   var isPrivate: Bool { isInside(Self.specialRanges) }
@@ -42,23 +42,13 @@ struct InterfaceAddress: TemplateObject {
     case "string": return withMask
     case "type": return isVersion4 ? "IPv4" : "IPv6"
     case "mask_bits": return "\(maskBits)"
-    case "netmask": return Self.text(mask)
-    case "network": return Self.text(zip(bytes, mask).map { $0 & $1 })
-    case "broadcast" where isVersion4: return Self.text(zip(bytes, mask).map { $0 | ~$1 })
+    case "netmask": return IPAddress.text(mask)
+    case "network": return IPAddress.text(zip(bytes, mask).map { $0 & $1 })
+    case "broadcast" where isVersion4: return IPAddress.text(zip(bytes, mask).map { $0 | ~$1 })
     case "hex": return Hex.encode(bytes)
     case "octets": return bytes.map { "\($0)" }.joined(separator: " ")
     default: throw TemplateError("unsupported attribute \"\(attribute)\"")
     }
-  }
-
-  /// Empty unless there are 4 bytes or 16.
-  static func text(_ bytes: [UInt8]) -> String {
-    var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
-    let family = bytes.count == 4 ? AF_INET : AF_INET6
-    guard [4, 16].contains(bytes.count), inet_ntop(family, bytes, &text, socklen_t(text.count)) != nil else {
-      return ""
-    }
-    return String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
   }
 
   // MARK: Ranges

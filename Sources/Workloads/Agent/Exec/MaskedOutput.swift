@@ -1,3 +1,4 @@
+internal import Files
 internal import Glibc
 internal import Primitives
 internal import SecretMemory
@@ -78,12 +79,6 @@ struct MaskedOutput {
   }
 
   private static func write(_ bytes: [UInt8], to descriptor: Int32) {
-    var written = 0
-    while written < bytes.count {
-      let count = bytes.withUnsafeBytes {
-        Glibc.write(descriptor, $0.baseAddress.map { $0 + written }, bytes.count - written)
-      }
-      if count > 0 { written += count } else if errno != EINTR { return }
-    }
+    try? OpenFile(borrowing: descriptor).write(bytes)
   }
 }

@@ -1,3 +1,4 @@
+internal import Files
 internal import Glibc
 internal import Primitives
 
@@ -111,12 +112,8 @@ struct AtomicFile {
   }
 
   private func put(_ bytes: [UInt8], into descriptor: Int32) throws(LocalFileError) {
-    var written = 0
-    while written < bytes.count {
-      let count = bytes.withUnsafeBytes { bytes in
-        Glibc.write(descriptor, bytes.baseAddress.map { $0 + written }, bytes.count - written)
-      }
-      if count > 0 { written += count } else if errno != EINTR { throw LocalFileError("write", path) }
+    do throws(FileFailure) { try OpenFile(borrowing: descriptor).write(bytes) } catch {
+      throw LocalFileError("write", path, code: error.code)
     }
   }
 

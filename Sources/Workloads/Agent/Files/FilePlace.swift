@@ -1,3 +1,4 @@
+internal import Files
 internal import Glibc
 internal import Primitives
 
@@ -99,7 +100,12 @@ final class FilePlace {
     defer { close(descriptor) }
     var status = stat()
     guard fstat(descriptor, &status) == 0 else { throw LocalFileError("stat", path) }
-    return (try LocalFile.read(descriptor, path: path, maxBytes: maxBytes), status)
+    let bytes: [UInt8]
+    do throws(FileFailure) { bytes = try OpenFile(borrowing: descriptor).read(upTo: maxBytes + 1) } catch {
+      throw LocalFileError("read", path, code: error.code)
+    }
+    if bytes.count > maxBytes { throw LocalFileError("read \(path): the file is longer than \(maxBytes) bytes") }
+    return (bytes, status)
   }
 }
 
@@ -120,8 +126,4 @@ package enum AgentOutput {
     errno = EMLINK
     return -1
   }
-}
-
-extension stat {
-  var isRegularFile: Bool { st_mode & S_IFMT == S_IFREG }
 }

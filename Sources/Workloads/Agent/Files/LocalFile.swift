@@ -1,3 +1,4 @@
+internal import Files
 internal import Glibc
 internal import Primitives
 
@@ -9,8 +10,7 @@ struct LocalFileError: Error, Sendable, Equatable, CustomStringConvertible {
   /// - Parameter code: of the operating system.
   init(_ operation: String, _ path: String, code: Int32 = errno) {
     self.code = code
-    let reason = strerror(code).map { String(cString: $0) } ?? "error \(code)"
-    description = "\(operation) \(path): \(reason.prefix(1).lowercased())\(reason.dropFirst())"
+    description = "\(operation) \(path): \(SystemError.goText(code))"
   }
 
   init(_ description: String) {
@@ -29,21 +29,6 @@ enum LocalFile {
     try FilePlace(path, followsLink: followsLinks).read(maxBytes: maxBytes).bytes
   }
 
-  static func read(_ descriptor: Int32, path: String, maxBytes: Int = Self.maxBytes) throws(LocalFileError) -> [UInt8] {
-    var bytes: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 16 << 10)
-    while true {
-      let count = Glibc.read(descriptor, &buffer, buffer.count)
-      if count == 0 { return bytes }
-      if count < 0 {
-        if errno == EINTR { continue }
-        throw LocalFileError("read", path)
-      }
-      bytes += buffer.prefix(count)
-      if bytes.count > maxBytes { throw LocalFileError("read \(path): the file is longer than \(maxBytes) bytes") }
-    }
-  }
-
   /// Removes a file. Optionally removes the file behind a symbolic link, and the link stays.
   static func remove(_ path: String, followsLinks: Bool = false) throws(LocalFileError) {
     let place: FilePlace
@@ -57,8 +42,7 @@ enum LocalFile {
 
   /// When the file was last changed. Nil if it does not exist.
   static func version(_ path: String) -> FileVersion? {
-    var status = stat()
-    guard stat(path, &status) == 0 else { return nil }
+    guard let status: stat = File.status(path) else { return nil }
     return FileVersion(
       inode: UInt64(status.st_ino), seconds: Int64(status.st_mtim.tv_sec), nanoseconds: Int64(status.st_mtim.tv_nsec),
       size: Int64(status.st_size))

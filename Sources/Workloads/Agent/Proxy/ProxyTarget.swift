@@ -65,7 +65,7 @@ struct ProxyTarget {
   private static func escaped(_ bytes: some Sequence<UInt8>, leaving others: String) -> String {
     var out: [UInt8] = []
     for byte in bytes {
-      let isPlain = (48...57).contains(byte) || (97...122).contains(byte | 0x20)
+      let isPlain = byte.isASCIIAlphanumeric
       if isPlain || "-._~!$&'()*+,;=:@%".utf8.contains(byte) || others.utf8.contains(byte) {
         out.append(byte)
       } else {

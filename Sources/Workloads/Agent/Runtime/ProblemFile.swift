@@ -1,3 +1,4 @@
+internal import Files
 internal import Glibc
 internal import Primitives
 
@@ -43,10 +44,7 @@ final class ProblemFile: Sendable {
   /// In place, because the file is a mount. The log has the same texts, so errors don't matter.
   private func write(_ text: String) {
     guard let path else { return }
-    let descriptor = open(path, O_WRONLY | O_TRUNC | O_NONBLOCK | O_NOFOLLOW | O_CLOEXEC)
-    guard descriptor >= 0 else { return }
-    defer { close(descriptor) }
-    let bytes = Array(text.utf8.prefix(Self.maxBytes))
-    _ = Glibc.write(descriptor, bytes, bytes.count)
+    let file: OpenFile? = try? OpenFile(path, flags: O_WRONLY | O_TRUNC | O_NONBLOCK | O_NOFOLLOW)
+    try? file?.write(Array(text.utf8.prefix(Self.maxBytes)))
   }
 }

@@ -1,6 +1,5 @@
 internal import Client
 internal import Cryptography
-internal import Glibc
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
@@ -75,7 +74,7 @@ enum CertificateFile {
       hosts.allSatisfy({ wantedHosts.contains($0) || $0 == commonName.lowercased() }),
       StringSet(list("uri_sans")) == StringSet(names.uris)
     else { return false }
-    let addresses = names.ipAddresses.compactMap { AddressBlock(InterfaceAddress.text($0)) }
+    let addresses = names.ipAddresses.compactMap { AddressBlock(IPAddress.text($0)) }
     let wantedAddresses = list("ip_sans")
     return wantedAddresses.allSatisfy { text in addresses.contains { $0.contains(text) } }
       && addresses.allSatisfy { address in wantedAddresses.contains { address.contains($0) } }

@@ -37,7 +37,7 @@ package struct ServerAccess: Sendable {
     var configuration = configuration
     configuration.token = token?.text ?? ""
     configuration.wrapTTL = wrapTTL > .zero ? wrapTTL.goDescription : ""
-    var client = APIClient(configuration, http: http, random: random, sleep: { Pause.sleep($0) })
+    var client = APIClient(configuration, http: http, random: random, sleep: { WallClock.blockThread(for: $0) })
     client.warn = { [warnings, warn] texts in for text in warnings.unseen(texts) { warn(text) } }
     return client
   }

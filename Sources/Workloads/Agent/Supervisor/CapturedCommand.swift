@@ -1,3 +1,4 @@
+internal import Files
 internal import Glibc
 internal import Primitives
 
@@ -22,10 +23,9 @@ enum CapturedCommand {
       command.hasInput = false
       child = try ChildProcess(command)
     }
-    let deadline = WallClock.monotonicNanoseconds() &+ UInt64(clamping: timeout.nanoseconds)
+    let deadline: Deadline = Deadline(after: timeout)
     let output = read(ends[0], until: deadline)
-    let left = TimeSpan(nanoseconds: Int64(clamping: deadline) &- Int64(clamping: WallClock.monotonicNanoseconds()))
-    guard let output, let status = child.wait(atMost: max(left, .milliseconds(10))) else {
+    guard let output, let status = child.wait(atMost: max(deadline.remaining, .milliseconds(10))) else {
       child.signal(SIGKILL)
       _ = child.wait()
       throw ChildProcessError("did not end within \(timeout.goDescription), or printed too much")
@@ -35,19 +35,14 @@ enum CapturedCommand {
   }
 
   /// Nil if the program does not close its output in time, or if it prints too much.
-  private static func read(_ descriptor: Int32, until deadline: UInt64) -> [UInt8]? {
+  private static func read(_ descriptor: Int32, until deadline: Deadline) -> [UInt8]? {
     var output: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 16 << 10)
-    while output.count <= maxBytes {
-      let now = WallClock.monotonicNanoseconds()
-      guard now < deadline else { return nil }
-      var poll = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
-      let ready = Glibc.poll(&poll, 1, Int32(clamping: (deadline - now) / 1_000_000 + 1))
-      if ready < 0 && errno != EINTR { return nil }
-      if ready <= 0 { continue }
-      let count = Glibc.read(descriptor, &buffer, buffer.count)
-      if count == 0 { return output }
-      if count > 0 { output += buffer.prefix(count) } else if errno != EINTR { return nil }
+    let pipe: OpenFile = OpenFile(borrowing: descriptor)
+    while output.count <= maxBytes, deadline.wait(for: POLLIN, on: descriptor) {
+      do {
+        guard let piece: [UInt8] = try pipe.nextPiece(upTo: 16 << 10) else { return output }
+        output += piece
+      } catch { return nil }
     }
     return nil
   }

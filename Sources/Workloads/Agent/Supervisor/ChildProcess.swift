@@ -21,10 +21,7 @@ package final class ChildProcess: Sendable {
       if words.count == 1, !words[0].utf8.allSatisfy(Self.isPlain) { self.words = ["/bin/sh", "-c", words[0]] }
     }
 
-    private static func isPlain(_ byte: UInt8) -> Bool {
-      (0x30...0x39).contains(byte) || (0x41...0x5A).contains(byte) || (0x61...0x7A).contains(byte)
-        || "/._-+".utf8.contains(byte)
-    }
+    private static func isPlain(_ byte: UInt8) -> Bool { byte.isASCIIAlphanumeric || "/._-+".utf8.contains(byte) }
   }
 
   private let id: pid_t
@@ -33,47 +30,18 @@ package final class ChildProcess: Sendable {
 
   package init(_ command: Command) throws(ChildProcessError) {
     guard let program = command.words.first, !program.isEmpty else { throw ChildProcessError("there is no command") }
-    var attributes = posix_spawnattr_t()
-    posix_spawnattr_init(&attributes)
-    defer { posix_spawnattr_destroy(&attributes) }
+    var launch: ProgramLaunch = ProgramLaunch(command.words, variables: command.variables)
     // The agent blocks and ignores signals that the program needs.
-    var none = sigset_t()
-    sigemptyset(&none)
-    var all = sigset_t()
-    sigfillset(&all)
-    posix_spawnattr_setsigmask(&attributes, &none)
-    posix_spawnattr_setsigdefault(&attributes, &all)
-    var flags = POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF
-    if command.hasOwnGroup { flags |= POSIX_SPAWN_SETPGROUP }
-    posix_spawnattr_setflags(&attributes, Int16(flags))
-
-    var actions = posix_spawn_file_actions_t()
-    posix_spawn_file_actions_init(&actions)
-    defer { posix_spawn_file_actions_destroy(&actions) }
-    if !command.hasInput { posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0) }
-    if let output = command.standardOutput { posix_spawn_file_actions_adddup2(&actions, output, 1) }
-    if let output = command.standardError { posix_spawn_file_actions_adddup2(&actions, output, 2) }
-
-    var words = command.words.map { strdup($0) } + [nil]
-    var variables = command.variables.map { Self.line(name: $0.key, value: $0.value) } + [nil]
-    defer { (words + variables).forEach { free($0) } }
-    var id: pid_t = 0
-    let code = posix_spawnp(&id, program, &actions, &attributes, &words, &variables)
-    guard code == 0 else {
-      let reason = strerror(code).map { String(cString: $0) } ?? "error \(code)"
-      throw ChildProcessError(
-        "\(program): \(reason.prefix(1).lowercased())\(reason.dropFirst())", isMissing: code == ENOENT)
+    launch.unblocksSignals = true
+    launch.restoredSignals = ProgramLaunch.allSignals
+    launch.hasOwnGroup = command.hasOwnGroup
+    if !command.hasInput { launch.redirections.append(.file(0, path: "/dev/null", flags: O_RDONLY)) }
+    if let output = command.standardOutput { launch.redirections.append(.copy(1, of: output)) }
+    if let output = command.standardError { launch.redirections.append(.copy(2, of: output)) }
+    do throws(ProgramLaunch.Failure) { id = try launch.start() } catch {
+      throw ChildProcessError("\(program): \(SystemError.goText(error.code))", isMissing: error.code == ENOENT)
     }
-    self.id = id
     hasOwnGroup = command.hasOwnGroup
-  }
-
-  /// An inherited variable keeps its bytes, also if they are not UTF-8 and `value` has replacement characters for them.
-  private static func line(name: String, value: String) -> UnsafeMutablePointer<CChar>? {
-    guard let own = getenv(name), String(cString: own) == value else { return strdup("\(name)=\(value)") }
-    var line = Array((name + "=").utf8CString.dropLast())
-    line.append(contentsOf: UnsafeBufferPointer(start: own, count: strlen(own) + 1))
-    return strdup(line)
   }
 
   /// Does nothing after the program has ended.
@@ -97,12 +65,11 @@ package final class ChildProcess: Sendable {
 
   /// Waits for a limited time and then kills the program. Returns nil if that was necessary.
   package func wait(atMost timeout: TimeSpan) -> Int32? {
-    let end = WallClock.monotonicNanoseconds() &+ UInt64(clamping: timeout.nanoseconds)
-    var pause = TimeSpan.milliseconds(1)
-    while WallClock.monotonicNanoseconds() < end {
+    let end: Deadline = Deadline(after: timeout)
+    var backoff: Backoff = Backoff(shortest: .milliseconds(1), longest: .milliseconds(50))
+    while !end.hasPassed {
       if let status = reap(options: WNOHANG) { return status }
-      Pause.sleep(pause)
-      pause = min(TimeSpan(nanoseconds: pause.nanoseconds * 2), .milliseconds(50))
+      WallClock.blockThread(for: backoff.next())
     }
     signal(SIGKILL)
     _ = wait()

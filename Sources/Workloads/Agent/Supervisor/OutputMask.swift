@@ -104,7 +104,7 @@ package struct OutputMask: Sendable {
         for plus in [true, false] {
           var form: [UInt8] = []
           for byte in value {
-            if isAlphanumeric(byte) || kept.utf8.contains(byte) {
+            if byte.isASCIIAlphanumeric || kept.utf8.contains(byte) {
               form.append(byte)
             } else if byte == 0x20, plus {
               form.append(UInt8(ascii: "+"))
@@ -137,7 +137,4 @@ package struct OutputMask: Sendable {
     return [Array(strict), plain, slashes]
   }
 
-  private static func isAlphanumeric(_ byte: UInt8) -> Bool {
-    (0x30...0x39).contains(byte) || (0x41...0x5A).contains(byte) || (0x61...0x7A).contains(byte)
-  }
 }

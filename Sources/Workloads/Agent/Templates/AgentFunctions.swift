@@ -1,4 +1,4 @@
-internal import Glibc
+internal import Files
 internal import GoTemplate
 internal import Primitives
 
@@ -128,13 +128,7 @@ enum AgentFunctions {
 
   /// The path without symbolic links. Nil if it is outside of the folder.
   private static func resolved(_ path: String, inside folder: String) -> String? {
-    guard let file = resolved(path), let root = resolved(folder) else { return nil }
+    guard let file = File.resolved(path), let root = File.resolved(folder) else { return nil }
     return (file + "/").utf8.starts(with: (root == "/" ? root : root + "/").utf8) ? file : nil
-  }
-
-  private static func resolved(_ path: String) -> String? {
-    guard let resolved = realpath(path, nil) else { return nil }
-    defer { free(resolved) }
-    return String(cString: resolved)
   }
 }

@@ -60,11 +60,8 @@ struct Annotations {
 /// Parses the texts of annotations and settings.
 enum Parsed {
   static func flag(_ text: String, name: String) throws(InjectionError) -> Bool {
-    switch text {
-    case "1", "t", "T", "true", "True", "TRUE": return true
-    case "0", "f", "F", "false", "False", "FALSE", "": return false
-    default: throw .invalid(name, text, "\"true\" or \"false\"")
-    }
+    if let flag: Bool = text.isEmpty ? false : Bool(go: text) { return flag }
+    throw .invalid(name, text, "\"true\" or \"false\"")
   }
 
   static func integer(_ text: String, name: String) throws(InjectionError) -> Int64 {

@@ -12,11 +12,10 @@ enum Quantity {
   }
 
   private static func isValid(_ text: String) -> Bool {
-    func isDigit(_ c: UInt8) -> Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(c) }
     var rest = Array(text.utf8)[...]
     if rest.first == UInt8(ascii: "+") || rest.first == UInt8(ascii: "-") { rest.removeFirst() }
-    let number = rest.prefix { isDigit($0) || $0 == UInt8(ascii: ".") }
-    guard number.contains(where: isDigit), number.filter({ !isDigit($0) }).count <= 1 else { return false }
+    let number = rest.prefix { $0.isASCIIDigit || $0 == UInt8(ascii: ".") }
+    guard number.contains(where: \.isASCIIDigit), number.filter({ !$0.isASCIIDigit }).count <= 1 else { return false }
     rest = rest.dropFirst(number.count)
     if units.contains(String(decoding: rest, as: UTF8.self)) { return true }
     guard rest.first == UInt8(ascii: "e") || rest.first == UInt8(ascii: "E") else { return false }

@@ -19,7 +19,7 @@ package enum NativeSidecarSupport {
   static func isRecent(_ version: String) -> Bool {
     let parts = version.drop { $0 == "v" }.split(separator: ".")
     guard parts.count >= 2, let major = Int(parts[0]) else { return false }
-    let digits = parts[1].utf8.prefix { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
+    let digits = parts[1].utf8.prefix { $0.isASCIIDigit }
     guard let minor = Int(String(decoding: digits, as: UTF8.self)) else { return false }
     return major > 1 || (major == 1 && minor >= 29)
   }

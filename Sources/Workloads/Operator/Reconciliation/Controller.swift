@@ -33,10 +33,10 @@ package struct Controller: Sendable {
   /// - Parameters:
   ///   - scopes: what the watches report.
   ///   - workers: how many attempts run at the same time.
-  package init(reconciled: [ResourceType], scopes: [WatchScope], backoff: Backoff = Backoff(), workers: Int = 16) {
+  package init(reconciled: [ResourceType], scopes: [WatchScope], workers: Int = 16) {
     self.reconciled = StringSet(reconciled.map(\.plural))
     self.scopes = scopes
-    queue = WorkQueue(backoff: backoff, workers: workers)
+    queue = WorkQueue(workers: workers)
   }
 
   // MARK: Changes in the cluster

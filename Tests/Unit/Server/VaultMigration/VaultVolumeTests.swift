@@ -1,3 +1,4 @@
+import Files
 import Glibc
 import Primitives
 import Testing
@@ -59,7 +60,7 @@ import Testing
 
   @Test func noticesThatVaultHasRunAgain() throws {
     let folder = makeFolder()
-    defer { FolderContents.remove(folder) }
+    defer { Files.Folder.removeTree(folder) }
     let before = try #require(try VaultVolume(folder: folder))
     #expect(before.format == .file)
     #expect(before.convertedPosition == nil)
@@ -72,19 +73,19 @@ import Testing
 
   @Test func deletesOnlyTheOldData() throws {
     let folder = makeFolder()
-    defer { FolderContents.remove(folder) }
+    defer { Files.Folder.removeTree(folder) }
     let volume = try #require(try VaultVolume(folder: folder))
     try volume.markConverted()
     #expect(volume.exists)
     try volume.delete()
     #expect(!volume.exists)
-    #expect(FolderContents.names(folder) == ["log"])
+    #expect((try? Files.Folder.names(in: folder)) == ["log"])
     #expect(try VaultVolume(folder: folder) == nil)
   }
 
   @Test func ignoresAVaultThatWasNeverInitialised() throws {
     let folder = makeFolder()
-    defer { FolderContents.remove(folder) }
+    defer { Files.Folder.removeTree(folder) }
     unlink(folder + "/core/_seal-config")
     #expect(try VaultVolume(folder: folder) == nil)
   }

@@ -13,9 +13,7 @@ struct SharedProfiles {
   /// - Parameter path: for messages.
   mutating func add(_ bytes: [UInt8], _ file: File, path: String) throws(AWSError) {
     guard bytes.count <= 1 << 20 else { throw AWSError(.refused, "\(path) is too large") }
-    let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
-    let lines = bytes.dropFirst(bytes.starts(with: byteOrderMark) ? byteOrderMark.count : 0)
-      .split(separator: 10, omittingEmptySubsequences: false)
+    let lines = bytes.withoutByteOrderMark.split(separator: 10, omittingEmptySubsequences: false)
     var profile: String?
     // Lines that are indented further than a setting without a value are its parts.
     var parentIndent: Int?

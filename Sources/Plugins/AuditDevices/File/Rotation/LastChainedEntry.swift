@@ -1,6 +1,7 @@
 internal import Archive
 internal import AuditAPI
 internal import AuditChain
+internal import Files
 internal import Glibc
 internal import Primitives
 
@@ -16,12 +17,14 @@ struct LastChainedEntry {
     }
     var last = LastChainedEntry()
     let reader = GzipReader()
-    var isIntact = true
-    let wasRead = FilePieces.read(path) { piece in
-      isIntact = (try? reader.read(piece[...]) { last.add($0) }) ?? false
-      return isIntact
-    }
-    guard wasRead, isIntact, reader.isComplete else { return nil }
+    do {
+      let file: OpenFile = try OpenFile(path, flags: O_RDONLY | O_NOFOLLOW)
+      while let piece: [UInt8] = try file.nextPiece() {
+        let isIntact: Bool = try reader.read(piece[...]) { last.add($0) }
+        if !isIntact { return nil }
+      }
+    } catch { return nil }
+    guard reader.isComplete else { return nil }
     return ChainEnd(FileTail(bytes: last.line + [UInt8(ascii: "\n")] + last.partial)).head
   }
 
@@ -34,27 +37,5 @@ struct LastChainedEntry {
     let before = piece[..<end]
     line = before.lastIndex(of: feed).map { Array(before[($0 + 1)...]) } ?? partial + before
     partial = Array(piece[(end + 1)...])
-  }
-}
-
-/// Reads a file that is too large for memory.
-enum FilePieces {
-  private static let pieceBytes = 256 << 10
-
-  /// Returns false if the file cannot be read, or if `body` returned false.
-  static func read(_ path: String, _ body: ([UInt8]) -> Bool) -> Bool {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW)
-    guard descriptor >= 0 else { return false }
-    defer { close(descriptor) }
-    while true {
-      var count = 0
-      let piece = [UInt8](unsafeUninitializedCapacity: pieceBytes) { buffer, filled in
-        count = Glibc.read(descriptor, buffer.baseAddress, pieceBytes)
-        filled = max(0, count)
-      }
-      if count < 0 { return false }
-      if count == 0 { return true }
-      if !body(piece) { return false }
-    }
   }
 }

@@ -1,4 +1,5 @@
 internal import Archive
+internal import Files
 internal import Glibc
 internal import Primitives
 
@@ -11,41 +12,30 @@ enum LogCompression {
   static func replace(_ path: String) -> Bool {
     let compressed = path + RotationSeries.compressedSuffix
     // The server stopped before it could delete the file.
-    if access(compressed, F_OK) == 0 { return unlink(path) == 0 }
-    var status = stat()
-    guard stat(path, &status) == 0, Int64(status.st_size) <= maxBytes else { return false }
+    if File.exists(compressed) { return unlink(path) == 0 }
+    guard let status: stat = File.status(path), Int64(status.st_size) <= maxBytes else { return false }
     let folder = LogFolder(log: path)
     // Hidden, so that `audit.log*` does not match it.
     let partial = folder.folder + "." + folder.name + ".part"
-    guard write(path, to: partial, like: status), rename(partial, compressed) == 0 else {
+    do { try compress(path, to: partial, like: status).commit(as: compressed) } catch {
       unlink(partial)
       return false
     }
     return unlink(path) == 0
   }
 
-  private static func write(_ path: String, to partial: String, like status: stat) -> Bool {
-    let output = open(partial, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0o600)
-    guard output >= 0 else { return false }
-    defer { close(output) }
+  private static func compress(_ path: String, to partial: String, like status: stat) throws(FileFailure) -> OpenFile {
+    let output: OpenFile = try .creating(partial, followsLink: false)
+    let input: OpenFile = try OpenFile(path, flags: O_RDONLY | O_NOFOLLOW)
     let writer = GzipWriter()
-    guard FilePieces.read(path, { writeAll(writer.write($0), output) }), writeAll(writer.finish(), output) else {
-      return false
-    }
+    while let piece: [UInt8] = try input.nextPiece() { try output.write(writer.write(piece)) }
+    try output.write(writer.finish())
     // Only root can give files away.
-    _ = fchown(output, status.st_uid, status.st_gid)
+    _ = fchown(output.descriptor, status.st_uid, status.st_gid)
     let times = [status.st_atim, status.st_mtim]
-    return fchmod(output, status.st_mode & 0o777) == 0 && futimens(output, times) == 0 && fsync(output) == 0
-  }
-
-  private static func writeAll(_ bytes: [UInt8], _ descriptor: Int32) -> Bool {
-    var written = 0
-    while written < bytes.count {
-      let count = bytes.withUnsafeBytes { buffer in
-        Glibc.write(descriptor, buffer.baseAddress.map { $0 + written }, buffer.count - written)
-      }
-      if count > 0 { written += count } else if count == 0 || errno != EINTR { return false }
+    guard fchmod(output.descriptor, status.st_mode & 0o777) == 0, futimens(output.descriptor, times) == 0 else {
+      throw FileFailure(.write, partial)
     }
-    return true
+    return output
   }
 }

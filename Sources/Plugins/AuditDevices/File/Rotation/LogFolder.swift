@@ -1,3 +1,4 @@
+internal import Files
 internal import Glibc
 internal import Primitives
 
@@ -24,13 +25,8 @@ struct LogFolder {
 
   /// Without the log itself.
   var files: [File] {
-    guard let handle = opendir(folder) else { return [] }
-    defer { closedir(handle) }
     var found: [File] = []
-    while let entry = readdir(handle) {
-      let other = withUnsafeBytes(of: &entry.pointee.d_name) { bytes in
-        String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
-      }
+    for other in (try? Folder.names(in: folder)) ?? [] {
       guard other.hasPrefix(name), other.utf8.count > name.utf8.count else { continue }
       var status = stat()
       guard stat(folder + other, &status) == 0 else { continue }

@@ -1,5 +1,6 @@
 internal import AuditAPI
 internal import AuditChain
+internal import Files
 internal import Glibc
 internal import JSONText
 internal import Primitives
@@ -44,10 +45,11 @@ struct LogRetention {
     let path = series.log + DeletedEntries.fileSuffix
     let folder = LogFolder(log: path)
     let partial = folder.folder + "." + folder.name + ".part"
-    let descriptor = open(partial, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0o600)
-    guard descriptor >= 0 else { return false }
-    defer { close(descriptor) }
-    let bytes = entries.json.bytes + [UInt8(ascii: "\n")]
-    return write(descriptor, bytes, bytes.count) == bytes.count && fsync(descriptor) == 0 && rename(partial, path) == 0
+    do {
+      let file: OpenFile = try .creating(partial, followsLink: false)
+      try file.write(entries.json.bytes + [UInt8(ascii: "\n")])
+      try file.commit(as: path)
+      return true
+    } catch { return false }
   }
 }

@@ -65,7 +65,7 @@ extension Configuration {
 
   private static func credential(_ text: String) throws(EngineError) -> SecretBytes? {
     let token = text.trimmingWhitespace()
-    guard token.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else {
+    guard token.utf8.allSatisfy({ $0.isASCIIGraphic }) else {
       throw .invalid("token_reviewer_jwt contains characters that no token has")
     }
     return token.isEmpty ? nil : SecretBytes(copying: Array(token.utf8))

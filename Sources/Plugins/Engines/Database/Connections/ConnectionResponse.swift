@@ -24,7 +24,7 @@ enum MaskedURL {
   private static let mask = "xxxxx"
 
   static func text(_ url: String) -> String {
-    guard let scheme = url.range(of: "://") else { return pairs(url) }
+    guard let scheme = url.firstRange(of: "://") else { return pairs(url) }
     let rest = url[scheme.upperBound...]
     let authority = rest.prefix { $0 != "/" && $0 != "?" }
     let head = String(url[..<scheme.upperBound])
@@ -57,7 +57,7 @@ enum MaskedURL {
   private static func pairs(_ text: String) -> String {
     var result = ""
     var rest = text[...]
-    while let name = rest.range(of: "password") {
+    while let name = rest.firstRange(of: "password") {
       var value = rest[name.upperBound...].drop { $0 == " " }
       guard value.first == "=" else {
         result += rest[..<name.upperBound]
@@ -87,17 +87,5 @@ enum MaskedURL {
       end = values.index(after: end)
     }
     return end
-  }
-}
-
-extension StringProtocol {
-  /// The first occurrence of the text.
-  fileprivate func range(of text: String) -> Range<String.Index>? {
-    var position = startIndex
-    while position < endIndex {
-      if self[position...].hasPrefix(text) { return position..<index(position, offsetBy: text.count) }
-      position = index(after: position)
-    }
-    return nil
   }
 }

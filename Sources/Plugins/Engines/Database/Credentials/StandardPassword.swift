@@ -12,7 +12,7 @@ enum StandardPassword {
       let hasAll =
         characters.contains { (UInt8(ascii: "a")...UInt8(ascii: "z")).contains($0) }
         && characters.contains { (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains($0) }
-        && characters.contains { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
+        && characters.contains { $0.isASCIIDigit }
       guard hasAll else { continue }
       characters.insert(UInt8(ascii: "-"), at: 1 + Int(random.below(UInt64(length - 2))))
       return SecretBytes(copying: characters)

@@ -98,7 +98,7 @@ extension MySQLDetails.Connecting {
     case "readTimeout", "writeTimeout": if try time() > .zero { statementTimeout = min(try time(), .seconds(60)) }
     case let name where Self.ignored.contains(name): break
     case let name:
-      guard !name.isEmpty, name.utf8.allSatisfy({ UInt8(ascii: "_") == $0 || isAlphanumeric($0) }) else {
+      guard !name.isEmpty, name.utf8.allSatisfy({ UInt8(ascii: "_") == $0 || $0.isASCIIAlphanumeric }) else {
         throw DatabaseError("connection_url contains an invalid parameter")
       }
       sessionVariables.append(parameter)
@@ -116,8 +116,4 @@ extension MySQLDetails.Connecting {
     default: throw DatabaseError("connection_url contains an unsupported value for tls: use true, false or skip-verify")
     }
   }
-}
-
-private func isAlphanumeric(_ byte: UInt8) -> Bool {
-  (0x30...0x39).contains(byte) || (0x41...0x5A).contains(byte & 0xDF)
 }

@@ -7,7 +7,7 @@ enum StatementText {
   /// can split them, because a semicolon can also occur in a literal, a comment or a function body.
   static func statements(_ sent: [String]) -> [String] {
     sent.flatMap { text in
-      let plain = withoutByteOrderMark(decoded(text))
+      let plain = InputText.withoutByteOrderMark(decoded(text))
       if plain.utf8.first == UInt8(ascii: "["), let list = (try? JSONParser.parse(plain))?.arrayValue {
         return list.compactMap(\.stringValue)
       }
@@ -22,10 +22,5 @@ enum StatementText {
       plain.utf8.contains(UInt8(ascii: " "))
     else { return text }
     return plain
-  }
-
-  /// Some editors add a byte order mark to files.
-  private static func withoutByteOrderMark(_ text: String) -> String {
-    text.unicodeScalars.first == "\u{FEFF}" ? String(text.unicodeScalars.dropFirst()) : text
   }
 }

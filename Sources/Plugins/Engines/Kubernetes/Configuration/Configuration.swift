@@ -60,12 +60,9 @@ struct Configuration: Record {
     var access = ClusterAccess(
       server: server, credential: StoredCredential(token: token ?? (ignoresPod ? nil : pod.folder.token())))
     access.tls.authorities = authorities.isEmpty && !ignoresPod ? pod.folder.authorities() : authorities
-    let end = WallClock.monotonicNanoseconds() &+ UInt64(Self.timeLimit.nanoseconds)
+    let end: Deadline = Deadline(after: Self.timeLimit)
     // A request for a token stores nothing in the cluster.
     let retrying = RetryingClient(http) { $0.method != "POST" || $0.url.hasSuffix("/token") }
-    return APIServerClient(access, http: retrying, version: "kubernetes-secrets").limited {
-      let now = WallClock.monotonicNanoseconds()
-      return TimeSpan(nanoseconds: now < end ? Int64(clamping: end - now) : 0)
-    }
+    return APIServerClient(access, http: retrying, version: "kubernetes-secrets").limited { end.remaining }
   }
 }

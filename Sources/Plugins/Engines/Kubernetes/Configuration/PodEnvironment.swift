@@ -1,4 +1,3 @@
-internal import Glibc
 internal import KubernetesClient
 internal import Primitives
 internal import SecretMemory
@@ -13,7 +12,7 @@ struct PodEnvironment: Sendable {
   var folder = PodFolder.standard
 
   static var current: PodEnvironment {
-    func variable(_ name: String) -> String { getenv(name).map { String(cString: $0) } ?? "" }
+    func variable(_ name: String) -> String { ProcessEnvironment.variable(name) ?? "" }
     return PodEnvironment(host: variable(hostVariable), port: variable(portVariable))
   }
 

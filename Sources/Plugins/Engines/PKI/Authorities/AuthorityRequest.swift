@@ -59,7 +59,7 @@ extension NameConstraints {
     excluded.uriDomains = try call[AuthorityFields.excludedURIs] ?? []
     for names in [permitted, excluded] {
       for name in names.dnsDomains + names.emailAddresses + names.uriDomains
-      where name.isEmpty || !name.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) {
+      where name.isEmpty || !name.utf8.allSatisfy({ $0.isASCIIGraphic }) {
         throw .invalid("a name constraint is empty or contains invalid characters: \"\(name)\"")
       }
     }

@@ -14,7 +14,7 @@ extension Role {
   /// allows none of them, or if all are longer than a common name may be (RFC 5280, appendix A.1).
   func commonName(among names: AlternativeNames) -> String? {
     let wildcards = names.dnsNames.filter { $0.hasPrefix("*.") }
-    return (wildcards + names.dnsNames + names.ipAddresses.map { IPAddressText.text($0) })
+    return (wildcards + names.dnsNames + names.ipAddresses.map { IPAddress.text($0) })
       .first { $0.utf8.count <= 64 && allows(commonName: $0) }
   }
 
@@ -31,7 +31,7 @@ extension Role {
     }
     try check(otherNames: names.otherNames)
     if !names.ipAddresses.isEmpty, !allowsIPAddresses {
-      let addresses = names.ipAddresses.map { IPAddressText.text($0) }.joined(separator: " ")
+      let addresses = names.ipAddresses.map { IPAddress.text($0) }.joined(separator: " ")
       throw .invalid(
         "IP Subject Alternative Names are not allowed in this role, but was provided "
           + (source == .fields ? "[\(addresses)]" : "some via CSR"))

@@ -34,7 +34,7 @@ extension AlternativeNames {
 
   mutating func add(ipAddresses texts: [String]) throws(EngineError) {
     for text in texts where !text.isEmpty {
-      guard let address = IPAddressText.bytes(text) else {
+      guard let address = IPAddress.unmappedBytes(text) else {
         throw .invalid("the value \"\(text)\" is not a valid IP address")
       }
       ipAddresses.append(address)
@@ -62,7 +62,7 @@ extension AlternativeNames {
   /// Host names and email addresses are sorted, and each occurs once.
   /// - Throws: if a name contains characters that certificates cannot contain here, such as "ö" and line feeds.
   mutating func normalize() throws(EngineError) {
-    for name in dnsNames + emailAddresses where !name.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) {
+    for name in dnsNames + emailAddresses where !name.utf8.allSatisfy({ $0.isASCIIGraphic }) {
       throw .invalid("subject alternate name \(name) contains invalid characters")
     }
     dnsNames = Self.unique(dnsNames)

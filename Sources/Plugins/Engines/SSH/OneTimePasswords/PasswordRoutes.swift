@@ -113,7 +113,7 @@ extension SSHMount {
     guard requested.utf8.count <= 256, requested.utf8.allSatisfy({ $0 > 0x20 && $0 != 0x7F }) else {
       throw .invalid("username is too long, or contains spaces or control characters")
     }
-    let list = NameList.trimmed(role.users.allowed[...])
+    let list = role.users.allowed.trimmingASCIIWhitespace()
     if list.isEmpty {
       throw .invalid("Username has to be either in allowed users list or has to be a default username")
     }

@@ -5,16 +5,7 @@ internal import Primitives
 enum NameList {
   /// The names in order, without duplicates and without surrounding whitespace.
   static func split(_ list: String) -> [String] {
-    var seen: StringSet = []
-    return list.utf8.split(separator: UInt8(ascii: ",")).map { trimmed(Substring($0)) }
-      .filter { !$0.isEmpty && seen.insert($0).inserted }
-  }
-
-  static func trimmed(_ text: Substring) -> String {
-    func isBlank(_ c: UInt8) -> Bool { c == 0x20 || (9...13).contains(c) }
-    let tail = text.utf8.drop(while: isBlank)
-    guard let last = tail.lastIndex(where: { !isBlank($0) }) else { return "" }
-    return String(Substring(tail[...last]))
+    list.split(separator: ",").map { $0.trimmingASCIIWhitespace() }.filter { !$0.isEmpty }.withoutDuplicates()
   }
 
   /// Compares bytes, like the programs that read certificates.

@@ -25,14 +25,7 @@ extension SSHMount {
   /// character are letters, digits or `_`.
   static func roleName(_ call: Call) throws(EngineError) -> String {
     let name = call.capture("role")
-    func isWordCharacter(_ c: UInt8) -> Bool {
-      switch c {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-        UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "_"):
-        true
-      default: false
-      }
-    }
+    func isWordCharacter(_ c: UInt8) -> Bool { c.isASCIIAlphanumeric || c == UInt8(ascii: "_") }
     guard let first = name.utf8.first, let last = name.utf8.last, isWordCharacter(first), isWordCharacter(last),
       name.utf8.count <= 256, name.utf8.allSatisfy({ isWordCharacter($0) || "-.@".utf8.contains($0) })
     else { throw .unsupportedPath }

@@ -24,7 +24,7 @@ enum CertificateOptions {
   ) throws(EngineError) -> StringMap<String> {
     if requested.isEmpty { return try defaultExtensions(role, call) }
     try check(requested)
-    if NameList.trimmed(role.allowedExtensions[...]) == "*" { return requested }
+    if role.allowedExtensions.trimmingASCIIWhitespace() == "*" { return requested }
     let allowed = NameList.split(role.allowedExtensions)
     let rejected = requested.keys.filter { !allowed.contains($0) }.sorted()
     if rejected.isEmpty { return requested }
@@ -56,7 +56,7 @@ enum CertificateOptions {
       throw .invalid("more than \(maximumCount) critical options or extensions")
     }
     for (name, value) in options {
-      guard !name.isEmpty, name.utf8.count <= maximumNameBytes, name.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else {
+      guard !name.isEmpty, name.utf8.count <= maximumNameBytes, name.utf8.allSatisfy({ $0.isASCIIGraphic }) else {
         throw .invalid("the name of a critical option or extension is empty, too long or not printable")
       }
       guard value.utf8.count <= maximumValueBytes, !value.utf8.contains(0) else {

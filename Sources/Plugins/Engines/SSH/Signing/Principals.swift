@@ -38,7 +38,7 @@ enum Principals {
       // Some programs accept a certificate without principals for every user.
       throw .invalid("empty valid principals not allowed by role")
     }
-    if NameList.trimmed(list[...]) == "*" { return names }
+    if list.trimmingASCIIWhitespace() == "*" { return names }
     if NameList.split(list).isEmpty { throw .invalid("role is not configured to allow any principals") }
     let allowed = try NameList.allowed(list, isTemplate: isTemplate, call)
     for name in names where !allowed.contains(where: { matches(name, $0) }) {

@@ -1,3 +1,4 @@
+internal import Files
 internal import Glibc
 internal import Primitives
 internal import StorageAPI
@@ -47,7 +48,7 @@ struct FileError: Error, Equatable {
 
   var isFull: Bool { code == ENOSPC || code == EDQUOT }
   var lacksDescriptor: Bool { code == EMFILE || code == ENFILE }
-  var text: String { "\(operation): \(String(cString: strerror(code)))" }
+  var text: String { "\(operation): \(SystemError.text(code))" }
 
   var storeError: StoreError { isFull ? .full : .unavailable(text) }
 }
@@ -59,18 +60,9 @@ struct LocalFileSystem: FileSystem {
   init() {}
 
   func names(in folder: String) throws(FileError) -> [String] {
-    guard let stream = opendir(folder) else { throw FileError(operation: "reading folder \(folder)", code: errno) }
-    defer { closedir(stream) }
-    var names: [String] = []
-    errno = 0
-    while let entry = readdir(stream) {
-      let name = withUnsafePointer(to: &entry.pointee.d_name) { name in
-        name.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-      }
-      if name != "." && name != ".." { names.append(name) }
+    do throws(FileFailure) { return try Folder.names(in: folder) } catch {
+      throw FileError(operation: "reading folder \(folder)", code: error.code)
     }
-    if errno != 0 { throw FileError(operation: "reading folder \(folder)", code: errno) }
-    return names
   }
 
   func makeFolder(_ path: String) throws(FileError) {

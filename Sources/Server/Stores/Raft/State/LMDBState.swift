@@ -452,9 +452,9 @@ private final class LMDBReading: StateReading, @unchecked Sendable {
   }
 
   func verify(atMost limit: TimeSpan?) throws(StoreError) -> Bool {
-    let end = limit.map { WallClock.monotonicNanoseconds() + UInt64(max(0, $0.nanoseconds)) } ?? .max
+    let end = limit.map { Deadline(after: $0) } ?? .never
     return try Blocking.run { () throws(StoreError) in
-      try state.checkWhileReading { _ in WallClock.monotonicNanoseconds() < end } != nil
+      try state.checkWhileReading { _ in !end.hasPassed } != nil
     }
   }
 

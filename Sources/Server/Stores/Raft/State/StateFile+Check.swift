@@ -60,7 +60,7 @@ extension StateFile {
 
   /// Makes `check` return nil after this time.
   func limit(to time: TimeSpan) {
-    let end = WallClock.monotonicNanoseconds() + UInt64(max(0, time.nanoseconds))
-    shouldContinue = { _ in WallClock.monotonicNanoseconds() < end }
+    let end: Deadline = Deadline(after: time)
+    shouldContinue = { _ in !end.hasPassed }
   }
 }

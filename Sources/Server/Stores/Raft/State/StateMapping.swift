@@ -20,7 +20,7 @@ enum StateMapping {
     var line = [CChar](repeating: 0, count: Int(PATH_MAX) + 128)
     while fgets(&line, Int32(line.count), mappings) != nil {
       // `begin-end rights offset device inode path` (proc_pid_maps(5)).
-      let text = String(decoding: line.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
+      let text = String(nullTerminated: line)
       let fields = text.split(separator: " ", maxSplits: 5, omittingEmptySubsequences: true)
       guard fields.count == 6, fields[5].hasSuffix("/data.mdb\n"), UInt64(fields[4]) == UInt64(file.st_ino) else {
         continue

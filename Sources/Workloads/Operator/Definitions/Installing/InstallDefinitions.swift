@@ -33,7 +33,7 @@ package enum ResourceFamily: String, Sendable, CaseIterable {
 ///   - report: receives a line for each definition that was created or extended, or could not be.
 package func installDefinitions(
   _ api: any KubernetesAPI, for families: [ResourceFamily] = ResourceFamily.allCases,
-  pause: (TimeSpan) -> Void = APIServerClient.sleep, report: (String) -> Void = { _ in }
+  pause: (TimeSpan) -> Void = WallClock.sleep, report: (String) -> Void = { _ in }
 ) throws(KubernetesError) {
   var created: [ResourceDefinition] = []
   for var definition in families.flatMap(\.definitions) {

@@ -62,12 +62,7 @@ enum KeyConversion {
   static func isValid(_ key: String) -> Bool {
     (1...253).contains(key.utf8.count) && key != "." && !key.hasPrefix("..")
       && key.utf8.allSatisfy { byte in
-        switch byte {
-        case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-          UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "_"), UInt8(ascii: "."):
-          true
-        default: false
-        }
+        byte.isASCIIAlphanumeric || "-_.".utf8.contains(byte)
       }
   }
 

@@ -18,11 +18,10 @@ package struct WorkQueue: Sendable {
   private var failures: [ObjectKey: Int] = [:]
   /// Objects whose next attempt begins because their server seems to be back.
   private var resumed: Set<ObjectKey> = []
-  private let backoff: Backoff
+  private let backoff: Backoff = Backoff(shortest: .seconds(5), longest: .seconds(60), factor: 1.5)
   private let workers: Int
 
-  package init(backoff: Backoff = Backoff(), workers: Int = 16) {
-    self.backoff = backoff
+  package init(workers: Int = 16) {
     self.workers = workers
   }
 
@@ -87,7 +86,7 @@ package struct WorkQueue: Sendable {
   package mutating func fail(_ key: ObjectKey, now: Timestamp, random: UInt64) {
     let count = (failures[key] ?? 0) + 1
     failures[key] = count
-    end(key, next: now + backoff.delay(failures: count, random: random), now: now)
+    end(key, next: now + delay(failures: count, random: random), now: now)
   }
 
   /// Ends an attempt whose server does not respond. `resume` plans the next one.
@@ -99,7 +98,7 @@ package struct WorkQueue: Sendable {
   /// The server seems to be back. If that was said before and the attempt still found no response, the delay grows: the
   /// request may be too slow, and create something each time.
   package mutating func resume(_ key: ObjectKey, now: Timestamp, random: UInt64) {
-    add(key, at: failures[key].map { now + backoff.delay(failures: $0, random: random) } ?? now)
+    add(key, at: failures[key].map { now + delay(failures: $0, random: random) } ?? now)
     resumed.insert(key)
   }
 
@@ -123,5 +122,11 @@ package struct WorkQueue: Sendable {
     } else if let next {
       add(key, at: next)
     }
+  }
+
+  /// The backoff's pause, plus or minus half of it.
+  private func delay(failures: Int, random: UInt64) -> TimeSpan {
+    let pause: Double = Double(backoff.pause(afterFailures: failures).nanoseconds)
+    return TimeSpan(nanoseconds: Int64(pause * (0.5 + Double(random % 1000) / 1000)))
   }
 }

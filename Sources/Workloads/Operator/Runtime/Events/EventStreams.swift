@@ -13,6 +13,7 @@ final class EventStreams: Sendable {
   private static let pathsPerStream = 50
   /// How long to leave a server alone that has no events.
   private static let pause = TimeSpan.minutes(10)
+  private static let backoff: Backoff = Backoff(shortest: .seconds(2), longest: .seconds(60))
 
   private final class Stream: Sendable {
     let login: LoginSettings
@@ -115,7 +116,7 @@ final class EventStreams: Sendable {
       if isActive { state.failures[stream.id] = nil }
       let failures = (state.failures[stream.id] ?? 0) + 1
       state.failures[stream.id] = failures
-      let delay = isSupported ? TimeSpan.seconds(Int64(min(60, 1 << min(failures, 6)))) : Self.pause
+      let delay = isSupported ? Self.backoff.pause(afterFailures: failures) : Self.pause
       state.retries[stream.id] = stream.isStopped.withLock { $0 } ? nil : now + delay
     }
     if isActive { report(.unsubscribed(login: stream.id, paths: stream.paths)) }

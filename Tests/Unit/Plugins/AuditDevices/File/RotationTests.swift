@@ -1,6 +1,7 @@
 import Archive
 import AuditAPI
 import AuditChain
+import Files
 import Glibc
 import Primitives
 import Testing
@@ -28,12 +29,7 @@ private func device(
 private func rotated(_ folder: Folder) -> [RotationSeries.File] { RotationSeries(log: folder.path + "/a.log").files }
 
 private func content(_ file: RotationSeries.File, _ folder: Folder) throws -> String {
-  var bytes: [UInt8] = []
-  #expect(
-    FilePieces.read(file.path) {
-      bytes += $0
-      return true
-    })
+  let bytes = try Files.File.read(file.path, upTo: .max)
   if !file.isCompressed { return String(decoding: bytes, as: UTF8.self) }
   return String(decoding: try #require(Gzip.unpack(bytes, limit: 1 << 20)), as: UTF8.self)
 }

@@ -97,7 +97,7 @@ extension AlternativeNames {
   init(_ identifiers: [ACMEIdentifier]) {
     self.init()
     dnsNames = identifiers.filter { $0.kind == .dns }.map(\.name)
-    ipAddresses = identifiers.filter { $0.kind == .ip }.compactMap { IPAddressText.bytes($0.value) }
+    ipAddresses = identifiers.filter { $0.kind == .ip }.compactMap { IPAddress.unmappedBytes($0.value) }
   }
 }
 

@@ -26,7 +26,7 @@ struct NamePattern: Sendable {
       if let literal { return object[literal] }
       return object.members.first { matches($0.name) }?.value
     case .array(let values):
-      guard let literal, literal.utf8.allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }),
+      guard let literal, literal.utf8.allSatisfy({ $0.isASCIIDigit }),
         let index = Int(literal), values.indices.contains(index)
       else { return nil }
       return values[index]

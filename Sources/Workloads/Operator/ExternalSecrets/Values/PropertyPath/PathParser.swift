@@ -81,7 +81,7 @@ struct PathParser {
       end += 1
     }
     end = min(end, text.endIndex)
-    var parser = PathParser(Array(trimmed(text[..<end])), nesting: nesting)
+    var parser = PathParser(Array(text[..<end].trimming { $0 == " " }), nesting: nesting)
     let steps = try parser.steps()
     var rest = text[end...]
     var comparison: ElementQuery.Comparison?
@@ -90,7 +90,7 @@ struct PathParser {
       comparison = ElementQuery.Comparison(rawValue: candidate) ?? .equal
       rest = rest.dropFirst(candidate.utf8.count)
     }
-    var operand = trimmed(rest)
+    var operand = rest.trimming { $0 == " " }
     if operand.count > 1, operand.first == "\"", operand.last == "\"" { operand = operand.dropFirst().dropLast() }
     var position = 0
     let characters = Array(operand)
@@ -150,13 +150,6 @@ struct PathParser {
       at += 1
     }
     return nil
-  }
-
-  private static func trimmed(_ text: ArraySlice<Unicode.Scalar>) -> ArraySlice<Unicode.Scalar> {
-    var text = text
-    while text.first == " " { text.removeFirst() }
-    while text.last == " " { text.removeLast() }
-    return text
   }
 
   private static func isSeparator(_ scalar: Unicode.Scalar) -> Bool { scalar == "." || scalar == "|" }

@@ -101,10 +101,10 @@ package final class ClusterNode: ClusterControl {
   private func followLeader() -> Bool {
     if isStopped.withLock({ $0 }) { return false }
     if let status = store.clusterStatus {
-      node?.followLeadership()
+      node?.clusterRole.followLeadership()
       // The node has stepped back, and loads its state anew when it leads again.
       if status.condition.isSuspended, node?.state == nil { store.resumeLeading() }
-      node?.refreshStandby()
+      node?.clusterRole.refreshStandby()
       updateAddresses()
       if status.isLeading { removeAbandonedRestore() }
       uploads.removeAbandoned()
@@ -122,7 +122,7 @@ package final class ClusterNode: ClusterControl {
   }
 
   private func prepareReads() -> Bool {
-    node?.prepareStandbyReads()
+    node?.clusterRole.prepareStandbyReads()
     return !wait(.milliseconds(500))
   }
 
@@ -147,6 +147,6 @@ package final class ClusterNode: ClusterControl {
     }
     removed.withLock { $0 = true }
     store.leaveCluster()
-    node?.leaveCluster()
+    node?.clusterRole.leaveCluster()
   }
 }

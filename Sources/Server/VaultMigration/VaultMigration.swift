@@ -67,7 +67,7 @@ package struct VaultMigration: Sendable {
     let report = MigrationReport()
     var takeover = try takeover(keys, tokens, random: random)
     takeover.record = record
-    try node.takeOver(takeover) { state in
+    try node.importer.takeOver(takeover) { state in
       let writer = BatchWriter(state.barrier)
       progress("settings")
       try continueRotation(state)

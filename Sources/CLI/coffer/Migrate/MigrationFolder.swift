@@ -51,7 +51,7 @@ struct MigrationFolder {
       try migration.run(node, keys: keys.takeover, random: .system, progress: progress)
     }
     progress("the check")
-    let count = try withNode(keys) { node in try node.readBack(keys.takeover) }
+    let count = try withNode(keys) { node in try node.importer.readBack(keys.takeover) }
     report.count("stored values, read back", count)
     // An empty folder may be there.
     guard rmdir(path) == 0 || errno == ENOENT, rename(data, path) == 0 else {

@@ -30,7 +30,7 @@ final class VolumeTakeover: TakeoverSource {
     self.store = ConversionStore(store)
     configuredSeals = seals
     self.log = log
-    if try Node.hasData(in: store) {
+    if try SealStore.hasData(in: store) {
       shares = .empty
       return
     }

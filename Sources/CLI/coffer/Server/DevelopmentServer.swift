@@ -71,9 +71,9 @@ struct DevelopmentServer {
         }
       ]
     }
-    let result = try node.initialize(request)
+    let result = try node.initializer.initialize(request)
     guard let key = result.unsealShares.first else { return }
-    try node.unseal(share: key)
+    try node.unsealer.unseal(share: key)
     if !call[ServerCommand.devNoStoreToken] {
       _ = call.environment.files.write(
         (call.environment.variables["HOME"] ?? ".") + "/.vault-token", Array(result.rootToken.utf8), 0o600)

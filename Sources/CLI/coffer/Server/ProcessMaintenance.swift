@@ -53,8 +53,8 @@ final class ProcessMaintenance: Sendable {
   private func keepTime() {
     keepsTime.update { $0 = true }
     let thread = BackgroundThread { [self] in
-      repeat { node.keepTime() } while stopped.wait(atMost: .seconds(1), until: { $0 ? true : nil }) == nil
-      node.keepTime()
+      repeat { node.timekeeper.keepTime() } while stopped.wait(atMost: .seconds(1), until: { $0 ? true : nil }) == nil
+      node.timekeeper.keepTime()
       keepsTime.update { $0 = false }
     }
     if thread == nil { node.log.error("the system cannot create a thread to watch the clock; restart the server") }

@@ -44,7 +44,7 @@ struct RestoreSource {
         "Error restoring \(withoutQuery): these nodes may have newer data, and do not answer: "
           + addresses.joined(separator: ", "))
     }
-    do { try node.start(from: try copy(to: plan.spool), verifies: verifies) } catch {
+    do { try node.restorer.start(from: try copy(to: plan.spool), verifies: verifies) } catch {
       throw CommandFailure.local("Error restoring \(withoutQuery): \(error)")
     }
   }

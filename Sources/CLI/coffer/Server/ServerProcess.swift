@@ -51,7 +51,7 @@ struct ServerProcess {
     let node = try Node(composition, settings: plan.settings)
     try plan.restore?.fill(node, plan, log: log.logger("storage"))
     let systemd = SystemdNotifier()
-    node.watch(systemd)
+    node.lifecycle.watch(systemd)
     let server = try listen(node, opened.cluster, log: log.logger("http"))
     control.attach(server: server, node: node)
     let pid = try plan.pidFile.map { try PIDFile(path: $0) }
@@ -62,7 +62,7 @@ struct ServerProcess {
     }
     printLine("")
     try plan.prepare(node, printLine)
-    try node.checkSealsAtStart()
+    try node.sealStore.checkAtStart()
     let labels = try plan.podLabels?(http, log.logger("service_registration"), node)
     labels?.start()
     opened.cluster?.start(node, handler: gateway(node, plan.listeners))
@@ -111,7 +111,7 @@ struct ServerProcess {
         labels?.stop()
         server.stop(grace: timeLeft())
         tracer?.stop()
-        node.seal()
+        node.lifecycle.seal()
         opened.store.close()
         pid?.remove()
         return
@@ -184,7 +184,7 @@ final class ServerControl: Sendable {
       if let reloaded { log.setLevel(reloaded.level) }
     }
     if subsystem == "listener" || subsystem == "all" { try running?.server.reloadCertificates() }
-    if subsystem == "all", let reloaded { try running?.node.declare(auditDevices: reloaded.auditDevices) }
+    if subsystem == "all", let reloaded { try running?.node.lifecycle.declare(auditDevices: reloaded.auditDevices) }
     log.logger("core").info("reloaded", [("subsystem", subsystem)])
   }
 }
@@ -202,7 +202,7 @@ final class AutomaticUnsealing: Sendable {
   func start() {
     // The first attempt runs before this method returns, so a node with a working seal is unsealed from its first
     // response on. Converting the data of another server can take minutes.
-    let isLong = node.awaitsTakeover
+    let isLong = node.takeover.isPending
     if !isLong && attempt() { return }
     thread.withLock {
       $0 = BackgroundThread { [self] in
@@ -214,8 +214,8 @@ final class AutomaticUnsealing: Sendable {
 
   func stop() {
     stopped.update { $0 = true }
-    node.abandonSealCalls()
-    node.stopTakeover()
+    node.sealStore.abandonCalls()
+    node.takeover.stop()
     thread.withLock { $0 }?.join()
   }
 
@@ -223,7 +223,7 @@ final class AutomaticUnsealing: Sendable {
   private func attempt() -> Bool {
     do {
       guard try node.isInitialized else { return true }
-      try node.unsealAutomatically()
+      try node.unsealer.unsealAutomatically()
       return true
     } catch let error as EngineError where error.status < 500 {
       // Only a different configuration can help, and that needs a restart.

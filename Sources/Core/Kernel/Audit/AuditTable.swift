@@ -17,20 +17,18 @@ package final class AuditTable: Sendable {
   private let changing = TurnLock(())
   private let headers: StoredObject
   let broker: AuditBroker
-  private let node: Node
   private let log: Logger
 
-  init(store: Barrier, node: Node) throws {
+  init(store: Barrier, context: NodeContext) throws {
     self.store = store
-    self.node = node
-    random = node.composition.random
-    log = node.composition.log.logger("audit")
-    states = AuditDeviceStates(barrier: store, cluster: node.composition.cluster, random: random, log: log)
+    random = context.composition.random
+    log = context.composition.log.logger("audit")
+    states = AuditDeviceStates(barrier: store, cluster: context.composition.cluster, random: random, log: log)
     headers = try StoredObject(StoragePaths.auditedHeaders, in: store)
     broker = AuditBroker(
-      types: node.composition.auditDeviceTypes, clock: node.composition.clock, random: random,
-      log: log, metrics: node.composition.metrics,
-      waitLimit: WaitLimit(bound: node.settings.auditTimeout), allowsPrefix: node.settings.allowsAuditPrefix)
+      types: context.composition.auditDeviceTypes, clock: context.composition.clock, random: random,
+      log: log, metrics: context.composition.metrics,
+      waitLimit: WaitLimit(bound: context.settings.auditTimeout), allowsPrefix: context.settings.allowsAuditPrefix)
   }
 
   package var isEnabled: Bool { broker.isEnabled }

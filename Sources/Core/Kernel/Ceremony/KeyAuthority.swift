@@ -7,13 +7,13 @@ internal import StorageAPI
 /// Checks the approval of operations on keys and root tokens. It needs enough shares of the unseal key or, if the node
 /// has an automatic seal, of the recovery key.
 struct KeyAuthority {
-  let node: Node
+  private let seals: ConfiguredSeals
   let state: ActiveState
   let stored: StoredSealConfiguration
 
-  init(node: Node, state: ActiveState) throws {
-    guard let stored = try node.sealConfiguration() else { throw EngineError.invalid("Vault is not initialized") }
-    self.node = node
+  init(_ sealStore: SealStore, state: ActiveState) throws {
+    guard let stored = try sealStore.configuration() else { throw EngineError.invalid("Vault is not initialized") }
+    seals = sealStore.composition.seals
     self.state = state
     self.stored = stored
   }
@@ -40,7 +40,7 @@ struct KeyAuthority {
     guard let key = try? Shares.combine(shares) else { return false }
     if stored.value.seals.isEmpty {
       guard let set = stored.value.keySets.first else { return false }
-      return (try? set.unwrap(with: key, node.composition.seals)) != nil
+      return (try? set.unwrap(with: key, seals)) != nil
     }
     guard let recoveryKey = try state.barrier.get(StoragePaths.recoveryKey) else { return false }
     return SecretBytes(copying: recoveryKey.bytes) == key

@@ -40,15 +40,15 @@ package struct ShareBackup: Sendable, Equatable {
   }
 }
 
-extension Node {
-  package func shareBackup(_ target: RekeyTarget, _ state: ActiveState) throws -> ShareBackup? {
-    guard let stored = try state.barrier.get(StoragePaths.shareBackup(target)) else { return nil }
+extension ActiveState {
+  package func shareBackup(_ target: RekeyTarget) throws -> ShareBackup? {
+    guard let stored = try barrier.get(StoragePaths.shareBackup(target)) else { return nil }
     return ShareBackup(try JSONParser.parse(stored.bytes))
   }
 
-  package func deleteShareBackup(_ target: RekeyTarget, _ state: ActiveState) throws {
+  package func deleteShareBackup(_ target: RekeyTarget) throws {
     var batch = WriteBatch()
     batch.delete(StoragePaths.shareBackup(target))
-    _ = try state.barrier.commit(batch)
+    _ = try barrier.commit(batch)
   }
 }

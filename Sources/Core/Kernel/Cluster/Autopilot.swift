@@ -100,18 +100,3 @@ package struct AutopilotState: Sendable {
     return json
   }
 }
-
-extension Node {
-  /// Removes a node that has been silent for too long, if operators want that.
-  func removeDeadNode(_ state: ActiveState) {
-    guard let cluster = composition.cluster, cluster.hasOtherNodes else { return }
-    let autopilot = AutopilotState(
-      cluster.status, AutopilotSettings(state.autopilot.value), leaderSince: state.since,
-      now: composition.clock.now())
-    guard let name = autopilot.deadNode else { return }
-    do {
-      try cluster.remove(name)
-      log.warn("removed a node that was silent for too long", [("node", name)])
-    } catch { log.error("cannot remove a dead node; will retry", [("node", name), ("error", "\(error)")]) }
-  }
-}

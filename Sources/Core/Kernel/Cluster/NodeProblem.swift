@@ -43,8 +43,3 @@ package struct NodeProblem: Sendable, Equatable {
 
   package var json: JSONValue { ["kind": .string(kind.rawValue), "cause": .string(cause)] }
 }
-
-extension Node {
-  /// Health checks ask for this, so no source of problems may wait.
-  package var problems: [NodeProblem] { (composition.cluster?.problems ?? []) + clockProblems }
-}

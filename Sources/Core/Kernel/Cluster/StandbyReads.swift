@@ -11,13 +11,13 @@ struct StandbyReads: Sendable {
   private let store: ReadOnlyStore
   private let cluster: any ClusterControl
 
-  init(_ node: Node, _ cluster: any ClusterControl, rootKey: SecretBytes, follower: ChangeFollower) throws {
+  init(_ context: NodeContext, _ cluster: any ClusterControl, rootKey: SecretBytes, follower: ChangeFollower) throws {
     self.cluster = cluster
     self.follower = follower
-    store = ReadOnlyStore(node.composition.store)
-    let barrier = try SealedBarrier(store: store, clock: node.composition.clock, random: node.composition.random)
+    store = ReadOnlyStore(context.composition.store)
+    let barrier = try SealedBarrier(store: store, clock: context.composition.clock, random: context.composition.random)
       .unseal(rootKey: rootKey)
-    state = try ActiveState(barrier: barrier, node: node)
+    state = try ActiveState(barrier: barrier, context: context)
     follower.connect(state)
   }
 
@@ -42,76 +42,4 @@ struct StandbyReads: Sendable {
   }
 
   func close() { state.stop(leaving: 0, atMost: .seconds(1)) }
-}
-
-extension Node {
-  /// The states that follow the leader's changes.
-  struct Followers {
-    var reads: StandbyReads?
-    /// Of the state that is being created.
-    var next: ChangeFollower?
-    /// What has been logged already.
-    var failure = ""
-    /// The last encrypted root keys that the leader has stored.
-    var rootKeys: [[UInt8]] = []
-  }
-
-  private static let maximumRootKeys = 8
-
-  func follow(_ change: StoreChange) {
-    if case .writes(let writes, _) = change, let rootKey = Barrier.encryptedRootKey(in: writes) {
-      followers.withLock { $0.rootKeys = $0.rootKeys.suffix(Self.maximumRootKeys - 1) + [rootKey] }
-    }
-    let (current, next) = followers.withLock { ($0.reads?.follower, $0.next) }
-    current?.follow(change)
-    next?.follow(change)
-  }
-
-  /// Nil while this node cannot serve reads as a standby.
-  var standbyReads: StandbyReads? { followers.withLock { $0.reads } }
-
-  /// Enables this standby to serve reads, or does so again after a change of mounts and the like. Until then, the leader
-  /// serves them. Call it twice a second, from one thread.
-  package func prepareStandbyReads() {
-    guard let standby, let cluster = composition.cluster, cluster.allowsStandbyReads,
-      standbyReads?.follower.isOutdated ?? true
-    else { return }
-    let follower = ChangeFollower(after: cluster.appliedIndex)
-    followers.withLock { $0.next = follower }
-    defer { followers.withLock { $0.next = nil } }
-    do {
-      // This can take long, so it must not delay a change of the leader.
-      let reads = try StandbyReads(self, cluster, rootKey: standby.rootKey, follower: follower)
-      try lifecycle.withTurn { (_) throws in
-        guard self.standby === standby else { return reads.close() }
-        // Two states must not write to the same audit log.
-        closeStandbyReads()
-        do { try reads.state.audit.load() } catch {
-          reads.close()
-          throw error
-        }
-        followers.withLock { followers in
-          followers.reads = reads
-          followers.failure = ""
-        }
-      }
-    } catch {
-      // A node that has just joined can still lack the keyring, and one that stops has closed its store.
-      let text = (error as? BarrierError)?.description ?? (error as? StoreError)?.description ?? Failures.message(error)
-      let isNew = followers.withLock { followers in
-        defer { followers.failure = text }
-        return followers.failure != text
-      }
-      if isNew { log.warn("this standby passes all reads on to the leader; will retry", [("error", text)]) }
-    }
-  }
-
-  /// The caller must hold `lifecycle`.
-  func closeStandbyReads() {
-    let reads = followers.withLock { followers in
-      defer { followers.reads = nil }
-      return followers.reads
-    }
-    reads?.close()
-  }
 }

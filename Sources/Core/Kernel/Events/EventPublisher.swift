@@ -6,12 +6,12 @@ internal import Primitives
 /// Converts the changes of engines and leases to events. Does nothing if no client subscribes.
 package struct EventPublisher: Sendable {
   package let bus: EventBus
-  private let node: Node
+  private let context: NodeContext
   private let reminders = Reminders()
 
-  init(node: Node) {
-    self.node = node
-    bus = EventBus(metrics: node.composition.metrics)
+  init(context: NodeContext) {
+    self.context = context
+    bus = EventBus(metrics: context.composition.metrics)
   }
 
   func publish(_ change: ChangeEvent, from entry: MountEntry) {
@@ -47,7 +47,7 @@ package struct EventPublisher: Sendable {
     _ type: String, path: String, dataPath: String, isModified: Bool, from entry: MountEntry,
     lease: Event.Lease? = nil, metadata: StringMap<String> = [:]
   ) {
-    let (composition, settings) = (node.composition, node.settings)
+    let (composition, settings) = (context.composition, context.settings)
     bus.publish(
       Event(
         id: composition.random.uuid(), time: composition.clock.now(), type: type, path: path, dataPath: dataPath,

@@ -32,47 +32,47 @@ package final class ActiveState: Sendable {
   /// The unknown fields that the log has named, each list after its mount and route.
   let loggedFields = Locked(Set<[ByteKey]>())
   package let events: EventPublisher
+  package let snapshots: SnapshotWriter
+  package let snapshotScheduler: SnapshotScheduler
   package let since: Timestamp
   /// The time by which tokens and leases expire.
   package let clock: WallClock
   package let random: RandomSource
   let gate = Gate()
   let mountWork: MountWork
-  let snapshotTimer: SnapshotTimer
-  private let node: Node
+  private let context: NodeContext
 
-  init(barrier: Barrier, node: Node) throws {
+  init(barrier: Barrier, context: NodeContext) throws {
     self.barrier = barrier
-    self.node = node
-    let (time, calendar) = (node.time, node.composition.clock)
+    self.context = context
+    let (time, calendar) = (context.time, context.composition.clock)
     try time.follow(barrier)
     clock = WallClock { time.expiry }
     let settled = WallClock { time.settled }
-    random = node.composition.random
+    random = context.composition.random
     since = calendar.now()
-    snapshotTimer = SnapshotTimer(clock: calendar)
-    let mountLog = node.log.named("mount")
-    let events = EventPublisher(node: node)
+    let mountLog = context.log.named("mount")
+    let events = EventPublisher(context: context)
     self.events = events
     mountWork = MountWork(clock: calendar, isPaused: { time.isAhead }) { mountLog.error("\($0)", $1) }
-    rootNamespace = try Namespace(store: barrier, node: node, work: mountWork, events: events)
+    rootNamespace = try Namespace(store: barrier, context: context, work: mountWork, events: events)
     let mounts: MountTable = rootNamespace.mounts
     guard let cubbyhole = mounts.mount(.secret, "cubbyhole/") else {
       throw StoreError.damaged("the mount table does not contain cubbyhole/; restore a snapshot")
     }
-    let tokenLog = node.log.named("token")
+    let tokenLog = context.log.named("token")
     tokens = TokenStore(
       store: barrier, cubbyholePrefix: cubbyhole.entry.storagePrefix, clock: settled, random: random,
-      timings: TokenTimings(node.composition.metrics), log: { tokenLog.warn($0) })
+      timings: TokenTimings(context.composition.metrics), log: { tokenLog.warn($0) })
     wrapping = Wrapping(
       store: barrier, tokens: tokens, cubbyholePrefix: cubbyhole.entry.storagePrefix,
-      address: node.settings.apiAddress, random: random)
-    let leaseLog = node.log.named("lease")
+      address: context.settings.apiAddress, random: random)
+    let leaseLog = context.log.named("lease")
     let leaseCounts = LeaseCounts(store: barrier, mounts: mounts)
     self.leaseCounts = leaseCounts
     leases = LeaseStore(
       LeaseDependencies(
-        store: barrier, tokens: tokens, clock: settled, random: random, metrics: node.composition.metrics,
+        store: barrier, tokens: tokens, clock: settled, random: random, metrics: context.composition.metrics,
         mount: { accessor, leaseID in mounts.leasedMount(accessor: accessor, leaseID: leaseID) },
         log: { leaseLog.warn($0, $1) }, deleted: { leaseCounts.deleted($0) },
         changed: { change, lease in
@@ -80,13 +80,16 @@ package final class ActiveState: Sendable {
         }))
     cluster = try ClusterIdentity.load(from: barrier)
     rootGeneration = try RootGenerationAccess(
-      in: barrier, configured: node.settings.allowsUnauthenticatedRootGeneration)
+      in: barrier, configured: context.settings.allowsUnauthenticatedRootGeneration)
     emergencyAccess = try EmergencyAccess(store: barrier, identity: rootNamespace.identity, random: random)
     cors = try StoredObject(StoragePaths.cors, in: barrier)
     responseHeaders = try StoredObject(StoragePaths.responseHeaders, in: barrier)
     quotas = try Quotas(store: barrier)
     autopilot = try StoredObject(StoragePaths.autopilot, in: barrier)
-    audit = try AuditTable(store: barrier, node: node)
+    snapshots = SnapshotWriter(context: context, barrier: barrier)
+    snapshotScheduler = SnapshotScheduler(
+      context: context, barrier: barrier, snapshots: snapshots, mounts: mounts, events: events)
+    audit = try AuditTable(store: barrier, context: context)
     tokens.onRevoked({ _ in [] }, committed: { events.bus.recheck(holder: $0.accessor) })
   }
 
@@ -115,24 +118,27 @@ package final class ActiveState: Sendable {
     tokens.onRevoked({ _ in [] }, committed: { counts.deleted($0.key) })
   }
 
-  func start() throws {
+  /// - Parameter auditDevices: those of the configuration, which can be reloaded while this runs.
+  func start(auditDevices: () -> [AuditTableEntry]) throws {
     try countLeases()
     try rootNamespace.policies.prepare()
     try recordVersion()
     // The process that applied the first configuration may have ended before it could do this.
-    if try node.awaitsFirstConfiguration { try tokens.revokeInitializationTokens() }
+    if try context.composition.store.get(StoragePaths.firstConfiguration) != nil {
+      try tokens.revokeInitializationTokens()
+    }
     try audit.load()
-    try audit.apply(node.auditDevices)
+    try audit.apply(auditDevices())
     let mounts: MountTable = rootNamespace.mounts
     for mount in mounts.all(.secret) + mounts.all(.auth) where !mount.hasEngine {
-      node.log.error(
+      context.log.error(
         "this program does not contain the engine of a mount; its data is kept, but not available",
         [("path", mount.entry.requestPath), ("type", mount.entry.type)])
     }
     tokens.startExpiry()
     leases.start()
     mountWork.start { try mounts.work($0, now: $1) }
-    takeSnapshotsRegularly()
+    snapshotScheduler.start()
   }
 
   func stop(leaving remaining: Int, atMost limit: TimeSpan) {
@@ -140,25 +146,19 @@ package final class ActiveState: Sendable {
     gate.close(leaving: remaining, atMost: limit)
     leases.stop()
     mountWork.stop()
-    snapshotTimer.stop()
+    snapshotScheduler.timer.stop()
     rootNamespace.mounts.close()
     tokens.stopExpiry()
     audit.close()
     barrier.seal()
   }
 
-  private func takeSnapshotsRegularly() {
-    guard node.composition.storageStatus != nil else { return }
-    let isStarted = snapshotTimer.start { [weak self] in self.flatMap { $0.node.takeDueSnapshots($0) } }
-    if !isStarted { node.log.error("the system cannot create a thread for scheduled snapshots; restart the server") }
-  }
-
   private func recordVersion() throws {
-    let key = StoragePaths.versions + node.settings.version
+    let key = StoragePaths.versions + context.settings.version
     guard try barrier.get(key) == nil else { return }
     let previous = try versionHistory().last?.name
     let record: JSONObject = [
-      "timestamp_installed": .string(clock.now().rfc3339), "build_date": .string(node.settings.buildDate),
+      "timestamp_installed": .string(clock.now().rfc3339), "build_date": .string(context.settings.buildDate),
       "previous_version": previous.map { .string($0) } ?? .null,
     ]
     var batch = WriteBatch()

@@ -16,30 +16,30 @@ package final class Namespace: Sendable {
   let random: RandomSource
 
   /// - Parameter store: for the root, the barrier without a prefix.
-  init(store: any LogicalStore, node: Node, work: MountWork, events: EventPublisher) throws {
-    let calendar: WallClock = node.composition.clock
-    let mountLog: Logger = node.log.named("mount")
-    let random: RandomSource = node.composition.random
+  init(store: any LogicalStore, context: NodeContext, work: MountWork, events: EventPublisher) throws {
+    let calendar: WallClock = context.composition.clock
+    let mountLog: Logger = context.log.named("mount")
+    let random: RandomSource = context.composition.random
     self.random = random
     let passwordPolicies: PasswordPolicies = PasswordPolicies(store: store)
     self.passwordPolicies = passwordPolicies
     mounts = MountTable(
-      types: node.composition.engineTypes,
+      types: context.composition.engineTypes,
       dependencies: EngineDependencies(
-        store: store, clock: calendar, random: random, systemDefaultTTL: node.settings.defaultLeaseTTL,
-        systemMaxTTL: node.settings.maxLeaseTTL,
+        store: store, clock: calendar, random: random, systemDefaultTTL: context.settings.defaultLeaseTTL,
+        systemMaxTTL: context.settings.maxLeaseTTL,
         log: { path, message, details in
           mountLog.info("\(message)", [("path", path)] + details.sorted { $0.key < $1.key }.map { ($0.key, $0.value) })
         },
         password: { try passwordPolicies.generate($0, random: random) }, work: work,
-        http: node.composition.http, report: { events.publish($0, from: $1) },
-        hasOtherNodes: { node.composition.cluster?.hasOtherNodes ?? false }))
+        http: context.composition.http, report: { events.publish($0, from: $1) },
+        hasOtherNodes: { context.composition.cluster?.hasOtherNodes ?? false }))
     try mounts.load()
-    policies = PolicyStore(store: store, metrics: node.composition.metrics)
+    policies = PolicyStore(store: store, metrics: context.composition.metrics)
     identity = IdentityStore(store: store, random: random)
     try identity.load()
-    logins = LoginGuard(store: store, rules: node.settings.userLockout)
-    try logins.load(now: node.time.settled)
+    logins = LoginGuard(store: store, rules: context.settings.userLockout)
+    try logins.load(now: context.time.settled)
     secondFactors = SecondFactors(store: store, identity: identity, mounts: mounts, calendar: calendar, random: random)
     try secondFactors.configuration.load()
   }

@@ -10,7 +10,7 @@ package struct StandbyPipeline: Sendable {
 
   /// Nil if the leader has to process the request.
   package func handle(_ request: InboundRequest) -> WireResponse? {
-    guard request.wrapTTL == nil, let reads = node.standbyReads, reads.state.gate.enter() else { return nil }
+    guard request.wrapTTL == nil, let reads = node.followers.reads, reads.state.gate.enter() else { return nil }
     defer { reads.state.gate.leave() }
     // With a wrong clock, this node would refuse what the leader still serves, or accept tokens that have expired.
     if node.time.isAhead || node.time.isInDoubt { return nil }

@@ -1,6 +1,3 @@
-internal import Barrier
-internal import EngineAPI
-internal import JSONText
 package import Primitives
 package import SecretMemory
 package import StorageAPI
@@ -34,55 +31,5 @@ package struct Takeover: Sendable {
     self.clusterID = clusterID
     self.mounts = mounts
     self.batch = batch
-  }
-}
-
-extension Node {
-  /// Initialises this node with the data of another server.
-  ///
-  /// `body` gets the node's parts without their background work, so nothing expires and no other system is called. The
-  /// seal configuration is written last: if the process ends before that, the node is not initialised, and the next
-  /// attempt deletes the incomplete data.
-  package func takeOver(_ takeover: Takeover, _ body: (ActiveState) throws -> Void) throws {
-    guard try !isInitialized else { throw EngineError.invalid("the storage already has data") }
-    let rootKey = SecretBytes(count: 32, fill: composition.random.fill)
-    var configuration = SealConfiguration()
-    var batch = takeover.batch
-    switch takeover.keys {
-    case .shares(let key, let shares):
-      configuration.keySets = [
-        UnsealKeySet(
-          name: UnsealKeySet.firstName, shares: shares, rootKey: try composition.seals.shares(key).wrap(rootKey))
-      ]
-    case .seals(let recoveryKey, let shares):
-      configuration.seals = try composition.seals.wrap(rootKey)
-      configuration.recovery = recoveryKey == nil ? nil : shares
-      if let recoveryKey { batch.put(StoragePaths.recoveryKey, recoveryKey.withBytes { Array($0) }) }
-    }
-    for mount in takeover.mounts { batch.put(mount.storageKey, JSONText(mount.record).bytes) }
-
-    var leftovers = WriteBatch()
-    leftovers.writes.append(.deletePrefix(""))
-    _ = try composition.store.commit(leftovers)
-    let sealed = sealedBarrier
-    try sealed.initialize(
-      rootKey: rootKey, firstTerm: takeover.encryptionTerm, installed: takeover.encryptionKeyInstalled)
-    let barrier = try sealed.unseal(rootKey: rootKey)
-    defer { barrier.seal() }
-    _ = try barrier.commit(batch)
-    try ClusterIdentity(name: takeover.clusterName, id: takeover.clusterID).write(to: barrier)
-    try RootGenerationAccess.protect(in: barrier)
-    let state = try ActiveState(barrier: barrier, node: self)
-    defer { state.rootNamespace.mounts.close() }
-    try body(state)
-    try barrier.maintain(now: composition.clock.now())
-
-    var last = WriteBatch()
-    if let record = takeover.record {
-      _ = try readBack(takeover.keys, configuration)
-      last.put(StoragePaths.takeover, record.bytes)
-    }
-    last.put(StoragePaths.sealConfiguration, configuration.bytes)
-    _ = try composition.store.commit(last)
   }
 }

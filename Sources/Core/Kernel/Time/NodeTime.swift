@@ -19,15 +19,11 @@ package final class NodeTime: Sendable {
   private let origin = Atomic(Int64.min)
   private let margin = Atomic(Int64(0))
   private let doubt = Atomic(false)
-  /// The leader stores one record at a time.
-  let storing: TurnLock<ClockWatch>
 
   init(_ composition: Composition) {
     system = composition.clock
     uptime = composition.uptime
     cluster = composition.cluster
-    let offset = composition.uptime.map { composition.clock.now() - $0() }
-    storing = TurnLock(ClockWatch(offsets: offset.map { (calendar: $0, settled: $0) }))
   }
 
   private var trusted: Timestamp? {

@@ -46,7 +46,7 @@ extension SystemEngine {
     // Clients would find neither their auth methods nor their mounts yet.
     let isUnfinished =
       session.node.settings.initializesItself && !status.isSealed
-      && (try? session.node.awaitsFirstConfiguration) == true
+      && (try? session.node.initializer.awaitsFirstConfiguration) == true
     let state =
       if isRemoved { "removedcode" } else if let failure { failure } else if !status.isInitialized || isUnfinished {
         "uninitcode"
@@ -163,7 +163,7 @@ extension SystemEngine {
 
   private static func sealBackendStatus(_ call: Call) throws -> Reply {
     let node = try call.session.node
-    let seals = node.sealHealth
+    let seals = node.sealStore.health
     func describe(_ since: Timestamp?, _ members: JSONObject) -> JSONObject {
       var body = members
       body["healthy"] = .bool(since == nil)
@@ -177,7 +177,7 @@ extension SystemEngine {
           describe(
             seal.failingSince, ["name": .string(seal.name), "configured": true, "disabled": .bool(seal.isDisabled)]))
       })
-    body["fully_wrapped"] = .bool(try node.isWrappedByAllSeals)
+    body["fully_wrapped"] = .bool(try node.sealStore.isWrappedByAllSeals)
     return Reply(.plain(JSONText(body)))
   }
 }

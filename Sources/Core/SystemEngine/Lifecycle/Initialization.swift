@@ -48,7 +48,7 @@ extension SystemEngine {
     request.pgpKeys = try call[Fields.pgpKeys] ?? []
     request.recoveryPGPKeys = try call[Fields.recoveryPGPKeys] ?? []
     if let key = try call[Fields.rootPGPKey], !key.isEmpty { request.rootTokenPGPKey = key }
-    let result = try node.initialize(request)
+    let result = try node.initializer.initialize(request)
     var body: JSONObject = [
       "keys": .strings(result.unsealShares.map { $0.withBytes { Hex.encode($0) } }),
       "keys_base64": .strings(result.unsealShares.map { $0.withBytes { Base64.encode($0) } }),
@@ -61,7 +61,7 @@ extension SystemEngine {
     if node.composition.seals.isAutomatic {
       // The response contains the only copy of the shares and the token. So it must succeed even if the seal is not
       // available now.
-      do { try node.unsealAutomatically() } catch {
+      do { try node.unsealer.unsealAutomatically() } catch {
         node.log.warn("the node is initialized but still sealed, because automatic unsealing failed")
       }
     }

@@ -26,7 +26,7 @@ extension SystemEngine {
       }
       share = key
     }
-    let result = try session.node.verifyKeys(state, share: share)
+    let result = try session.node.keyVerifier.verify(state, share: share)
     var data: JSONObject = [
       "seals": .array(
         result.seals.map { seal in

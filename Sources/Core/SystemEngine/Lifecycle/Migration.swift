@@ -12,7 +12,7 @@ extension SystemEngine {
         .read: { try migration($1) },
         .delete: { _, call in
           let (session, state) = try call.active
-          try session.node.finishTakeover(state)
+          try session.node.takeover.finish(state)
           return .none
         },
       ])
@@ -20,7 +20,7 @@ extension SystemEngine {
 
   private static func migration(_ call: Call) throws -> Reply {
     let node = try call.session.node
-    guard let record = try node.takeoverRecord else { return .none }
+    guard let record = try node.takeover.record else { return .none }
     var data: JSONObject = ["converted": .string(record.time.rfc3339), "finished": .bool(record.finished != nil)]
     if let source = node.composition.takeoverSource, source.exists {
       data["program"] = .string(source.program)

@@ -57,10 +57,12 @@ extension SystemEngine {
       ], summary: "Join a cluster", [.update: { try join($1) }]),
     Route(
       "storage/raft/bootstrap/challenge", traits: [.unauthenticated, .unaudited],
-      summary: "Answer a node that wants to join", [.update: { .data(try $1.session.node.challenge($1.fields)) }]),
+      summary: "Answer a node that wants to join",
+      [.update: { .data(try $1.session.node.clusterRole.challenge($1.fields)) }]),
     Route(
       "storage/raft/bootstrap/answer", traits: [.unauthenticated],
-      summary: "Admit a node that knows the root key", [.update: { .data(try $1.session.node.admit($1.fields)) }]),
+      summary: "Admit a node that knows the root key",
+      [.update: { .data(try $1.session.node.clusterRole.admit($1.fields)) }]),
     Route(
       "storage/raft/snapshot", traits: [.rawBody], summary: "Take or restore a snapshot of the storage",
       [.read: { try snapshot($1) }, .update: { try restore($1, force: false) }]),
@@ -180,13 +182,13 @@ extension SystemEngine {
   // MARK: Snapshots
 
   private static func snapshot(_ call: Call) throws -> Reply {
-    let (session, state) = try call.active
-    return Reply(.stream(contentType: "application/gzip", try session.node.snapshot(state)))
+    let state: ActiveState = try call.active.state
+    return Reply(.stream(contentType: "application/gzip", try state.snapshots.take()))
   }
 
   private static func restore(_ call: Call, force: Bool) throws -> Reply {
     let session = try call.session
-    try session.node.restore(session.inbound.spooledBody ?? ByteSource(call.rawBody), force: force, leaving: 1)
+    try session.node.restorer.restore(session.inbound.spooledBody ?? ByteSource(call.rawBody), force: force, leaving: 1)
     return .none
   }
 }

@@ -22,7 +22,7 @@ extension SystemEngine {
     let (session, state) = try call.active
     let configuration = ShareConfiguration(
       shares: Int(clamping: try call[Fields.shares] ?? 0), threshold: Int(clamping: try call[Fields.threshold] ?? 0))
-    let shares = try session.node.createRecoveryKeys(
+    let shares = try session.node.recoveryKeys.create(
       state, shares: configuration, pgpKeys: try call[Fields.pgpKeys] ?? [])
     return Reply.data([
       "keys": .strings(shares.map { $0.withBytes { Hex.encode($0) } }),

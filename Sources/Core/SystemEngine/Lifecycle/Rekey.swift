@@ -61,8 +61,8 @@ extension SystemEngine {
   }
 
   private static func readBackup(_ call: Call, _ target: RekeyTarget) throws -> Reply {
-    let (session, state) = try call.active
-    guard let backup = try session.node.shareBackup(target, state) else {
+    let state: ActiveState = try call.active.state
+    guard let backup = try state.shareBackup(target) else {
       throw EngineError.invalid("no backed-up keys found")
     }
     /// A person can have several shares.
@@ -81,26 +81,26 @@ extension SystemEngine {
   }
 
   private static func deleteBackup(_ call: Call, _ target: RekeyTarget) throws -> Reply {
-    let (session, state) = try call.active
-    try session.node.deleteShareBackup(target, state)
+    let state: ActiveState = try call.active.state
+    try state.deleteShareBackup(target)
     return .none
   }
 
   private static func active(
     _ call: Call, _ target: RekeyTarget
-  ) throws -> (node: Node, state: ActiveState) {
+  ) throws -> (rekey: RekeyCeremony, state: ActiveState) {
     let (session, state) = try call.active
-    try session.node.checkRekey(target)
-    return (session.node, state)
+    try session.node.rekey.check(target)
+    return (session.node.rekey, state)
   }
 
   private static func rekeyStatus(_ call: Call, _ target: RekeyTarget) throws -> Reply {
-    let (node, state) = try active(call, target)
-    return statusReply(try node.rekeyStatus(target, state))
+    let (rekey, state) = try active(call, target)
+    return statusReply(try rekey.status(target, state))
   }
 
   private static func beginRekey(_ call: Call, _ target: RekeyTarget) throws -> Reply {
-    let (node, state) = try active(call, target)
+    let (rekey, state) = try active(call, target)
     var request = RekeyRequest(
       shares: ShareConfiguration(
         shares: Int(clamping: try call[Fields.shares] ?? 0), threshold: Int(clamping: try call[Fields.threshold] ?? 0)))
@@ -108,23 +108,23 @@ extension SystemEngine {
     request.backup = try call[Fields.backup] ?? false
     request.recoveryUnseals = try call[Fields.recoveryUnseal]
     request.requiresVerification = try call[Fields.verification] ?? false
-    return statusReply(try node.beginRekey(target, state, request))
+    return statusReply(try rekey.begin(target, state, request))
   }
 
   private static func cancelRekey(_ call: Call, _ target: RekeyTarget) throws -> Reply {
-    let (node, _) = try active(call, target)
+    let (rekey, _) = try active(call, target)
     var nonce = try call[Fields.nonce] ?? ""
     // Clients send the nonce in the body, which the server does not parse for DELETE requests.
     let body = try call.session.inbound.body
     if nonce.isEmpty, !body.isEmpty, let value = try? JSONParser.parse(body)["nonce"]?.stringValue { nonce = value }
-    try node.cancelRekey(target, nonce: nonce)
+    try rekey.cancel(target, nonce: nonce)
     return .none
   }
 
   private static func submitRekeyShare(_ call: Call, _ target: RekeyTarget) throws -> Reply {
     let (share, nonce) = try submittedShare(call)
-    let (node, state) = try active(call, target)
-    switch try node.submitRekeyShare(target, state, share: share, nonce: nonce) {
+    let (rekey, state) = try active(call, target)
+    switch try rekey.submit(target, state, share: share, nonce: nonce) {
     case .progress(let status): return statusReply(status)
     case .complete(let status, let shares):
       var body: JSONObject = [
@@ -140,17 +140,17 @@ extension SystemEngine {
   }
 
   private static func rekeyVerification(_ call: Call, _ target: RekeyTarget) throws -> Reply {
-    verification(try active(call, target).node.rekeyVerification(target))
+    verification(try active(call, target).rekey.verification(target))
   }
 
   private static func restartVerification(_ call: Call, _ target: RekeyTarget) throws -> Reply {
-    verification(try active(call, target).node.restartRekeyVerification(target))
+    verification(try active(call, target).rekey.restartVerification(target))
   }
 
   private static func verifyRekey(_ call: Call, _ target: RekeyTarget) throws -> Reply {
     let (share, nonce) = try submittedShare(call)
-    let (node, state) = try active(call, target)
-    switch try node.verifyRekey(target, state, share: share, nonce: nonce) {
+    let (rekey, state) = try active(call, target)
+    switch try rekey.verify(target, state, share: share, nonce: nonce) {
     case .progress(let status): return verification(status)
     case .complete(let status, _):
       return Reply(

@@ -47,7 +47,7 @@ extension SystemEngine {
   private static func rootGeneration(_ call: Call) throws -> Reply {
     try requireInitialized(call)
     let (session, state) = try call.active
-    return statusReply(try session.node.rootGeneration(state), showsLength: true)
+    return statusReply(try session.node.rootToken.status(state), showsLength: true)
   }
 
   private static func beginRootGeneration(_ call: Call) throws -> Reply {
@@ -58,14 +58,14 @@ extension SystemEngine {
     if !pgpKey.isEmpty && !password.isEmpty {
       throw EngineError.invalid("only one of \"otp\" and \"pgp_key\" must be specified")
     }
-    let status = try session.node.beginRootGeneration(
+    let status = try session.node.rootToken.begin(
       state, password: password.isEmpty ? nil : password, pgpKey: pgpKey.isEmpty ? nil : pgpKey)
     return statusReply(status, showsLength: true)
   }
 
   private static func cancelRootGeneration(_ call: Call) throws -> Reply {
     try requireInitialized(call)
-    try call.active.session.node.cancelRootGeneration()
+    try call.active.session.node.rootToken.cancel()
     return .none
   }
 
@@ -75,14 +75,14 @@ extension SystemEngine {
     let (session, state) = try call.active
     try checkNonce(nonce, session, state)
     return statusReply(
-      try session.node.submitRootGenerationShare(state, share: share, nonce: nonce), showsLength: false)
+      try session.node.rootToken.submit(state, share: share, nonce: nonce), showsLength: false)
   }
 
   /// The usual error for a wrong nonce contains the correct one. Callers who cannot read the status of the attempt get
   /// an error without it.
   private static func checkNonce(_ nonce: String, _ session: Session, _ state: ActiveState) throws {
     if state.rootGeneration.isOpen || session.inbound.unauthenticatedTraits.contains(.rootGenerationAttempt) { return }
-    let status = try session.node.rootGeneration(state)
+    let status = try session.node.rootToken.status(state)
     guard status.isStarted, !constantTimeEqual(nonce, status.nonce) else { return }
     throw EngineError.invalid("incorrect nonce supplied")
   }

@@ -35,14 +35,14 @@ extension SystemEngine {
   }
 
   private static func seal(_ call: Call) throws -> Reply {
-    try call.session.node.seal(leaving: 1)
+    try call.session.node.lifecycle.seal(leaving: 1)
     return .none
   }
 
   private static func unseal(_ call: Call) throws -> Reply {
     let session = try call.session
     if try call[Fields.reset] == true {
-      try session.node.resetUnsealing()
+      try session.node.unsealer.reset()
       return try sealStatus(session)
     }
     guard let text = try call[Fields.key], !text.isEmpty else {
@@ -51,7 +51,7 @@ extension SystemEngine {
     guard let key = KeyShare.read(text) else {
       throw EngineError.invalid("'key' must be a valid hex or base64 string")
     }
-    try session.node.unseal(share: key, migrates: try call[Fields.migrate] ?? false)
+    try session.node.unsealer.unseal(share: key, migrates: try call[Fields.migrate] ?? false)
     return try sealStatus(session)
   }
 

@@ -46,15 +46,15 @@ extension SystemEngine {
       [.update: { try stopUnsealKeys($1) }]),
   ]
 
-  private static func root(_ call: Call) throws -> (node: Node, state: ActiveState) {
+  private static func root(_ call: Call) throws -> (keys: UnsealKeyCeremony, state: ActiveState) {
     let (session, state) = try call.active
     guard session.token?.isRoot == true else { throw EngineError.denied }
-    return (session.node, state)
+    return (session.node.unsealKeys, state)
   }
 
   private static func unsealKeys(_ call: Call) throws -> Reply {
-    let (node, state) = try root(call)
-    let sets = try node.unsealKeys(state)
+    let (keys, state) = try root(call)
+    let sets = try keys.all(state)
     let details = sets.map { set -> (String, JSONValue) in
       (
         set.name,
@@ -68,31 +68,31 @@ extension SystemEngine {
   }
 
   private static func addUnsealKeys(_ call: Call) throws -> Reply {
-    let (node, state) = try root(call)
+    let (keys, state) = try root(call)
     let name = call.captures["name"] ?? ""
     let shares = ShareConfiguration(
       shares: Int(clamping: try call[Fields.shares] ?? 0), threshold: Int(clamping: try call[Fields.threshold] ?? 0))
     if try call[Fields.allLost] == true {
-      let (shares, countsFrom) = try node.addUnsealKeysLater(state, name: name, shares: shares)
+      let (shares, countsFrom) = try keys.addLater(state, name: name, shares: shares)
       var body = complete(shares)
       body["counts_from"] = .string(countsFrom.rfc3339)
       return .data(body)
     }
     return statusReply(
-      try node.beginAddingUnsealKeys(state, name: name, shares: shares, approver: try call[Fields.approver]))
+      try keys.beginAdding(state, name: name, shares: shares, approver: try call[Fields.approver]))
   }
 
   private static func removeUnsealKeys(_ call: Call) throws -> Reply {
-    let (node, state) = try root(call)
-    let status = try node.beginRemovingUnsealKeys(
+    let (keys, state) = try root(call)
+    let status = try keys.beginRemoving(
       state, name: call.captures["name"] ?? "", approver: try call[Fields.approver])
     return status.map(statusReply) ?? .data(complete([]))
   }
 
   private static func approveUnsealKeys(_ call: Call) throws -> Reply {
     let (share, nonce) = try submittedShare(call)
-    let (node, state) = try root(call)
-    switch try node.approveUnsealKeyChange(state, name: call.captures["name"] ?? "", share: share, nonce: nonce) {
+    let (keys, state) = try root(call)
+    switch try keys.approve(state, name: call.captures["name"] ?? "", share: share, nonce: nonce) {
     case .progress(let status): return statusReply(status)
     case .complete(let shares): return .data(complete(shares))
     }
@@ -101,7 +101,7 @@ extension SystemEngine {
   private static func stopUnsealKeys(_ call: Call) throws -> Reply {
     let (share, _) = try submittedShare(call)
     let (session, state) = try call.active
-    try session.node.stopUnsealKeys(state, name: call.captures["name"] ?? "", share: share)
+    try session.node.unsealKeys.stop(state, name: call.captures["name"] ?? "", share: share)
     return .none
   }
 

@@ -57,8 +57,8 @@ extension SystemEngine {
       [
         .read: { try snapshotSchedule($1) }, .update: { try setSnapshotSchedule($1) },
         .delete: { _, call in
-          let (session, state) = try call.active
-          try session.node.deleteSnapshotSchedule(call.captures["name"] ?? "", state)
+          let state: ActiveState = try call.active.state
+          try state.snapshotScheduler.delete(call.captures["name"] ?? "")
           return .none
         },
       ]),
@@ -68,23 +68,23 @@ extension SystemEngine {
   ]
 
   private static func snapshotSchedules(_ call: Call) throws -> Reply {
-    let (session, state) = try call.active
-    return .keys(try session.node.snapshotSchedules(state))
+    let state: ActiveState = try call.active.state
+    return .keys(try state.snapshotScheduler.names())
   }
 
   private static func snapshotSchedule(_ call: Call) throws -> Reply {
-    let (session, state) = try call.active
-    guard let schedule = try session.node.snapshotSchedule(call.captures["name"] ?? "", state) else { return .none }
+    let state: ActiveState = try call.active.state
+    guard let schedule = try state.snapshotScheduler.schedule(call.captures["name"] ?? "") else { return .none }
     let secrets = Fields.secrets.map(\.name)
     return .data(
       JSONObject(members: schedule.settings.members.filter { member in !secrets.contains { $0 == member.name } }))
   }
 
   private static func setSnapshotSchedule(_ call: Call) throws -> Reply {
-    let (session, state) = try call.active
+    let state: ActiveState = try call.active.state
     let name = call.captures["name"] ?? ""
     var settings =
-      try session.node.snapshotSchedule(name, state)?.settings
+      try state.snapshotScheduler.schedule(name)?.settings
       ?? ["retain": 1, "file_prefix": .string(SnapshotSchedule.defaultFilePrefix)]
     let (interval, cron) = (try call[Fields.interval], try call[Fields.schedule])
     // Each of the two replaces the other.
@@ -97,15 +97,15 @@ extension SystemEngine {
       if let text = try call[field] { settings[field.name] = .string(text) }
     }
     for field in Fields.flags { if let flag = try call[field] { settings[field.name] = .bool(flag) } }
-    try session.node.setSnapshotSchedule(name, try SnapshotSchedule(settings), state)
+    try state.snapshotScheduler.set(name, try SnapshotSchedule(settings))
     return .none
   }
 
   private static func snapshotStatus(_ call: Call) throws -> Reply {
     let (session, state) = try call.active
     let name = call.captures["name"] ?? ""
-    guard let schedule = try session.node.snapshotSchedule(name, state) else { return .none }
-    let status = try session.node.snapshotStatus(name, state)
+    guard let schedule = try state.snapshotScheduler.schedule(name) else { return .none }
+    let status = try state.snapshotScheduler.status(name)
     let now = session.node.composition.clock.now()
     func text(_ time: Timestamp?) -> JSONValue { .string(time?.rfc3339 ?? "0001-01-01T00:00:00Z") }
     return .data([

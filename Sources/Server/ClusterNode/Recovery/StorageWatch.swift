@@ -41,8 +41,8 @@ extension ClusterNode {
   }
 
   private func noteSnapshot(_ noted: inout Timestamp?) {
-    guard let node, let state = node.state, let time = node.lastGoodSnapshot, time != noted,
-      let statuses = try? node.snapshotSchedules(state).map({ try node.snapshotStatus($0, state) }),
+    guard let node, let state = node.state, let time = state.snapshotScheduler.lastSuccess, time != noted,
+      let statuses = try? state.snapshotScheduler.names().map({ try state.snapshotScheduler.status($0) }),
       let last = statuses.compactMap(\.last).max(by: { $0.start < $1.start })
     else { return }
     if store.noteGoodSnapshot("\(last.url) of \(Timestamp(seconds: last.start.seconds).rfc3339)") { noted = time }

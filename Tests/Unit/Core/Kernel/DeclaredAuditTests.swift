@@ -14,16 +14,16 @@ private func paths(_ server: TestServer) throws -> [String] {
 
 @Test func configurationAddsAndRemovesDevices() throws {
   let server = try TestServer()
-  try server.node.declare(auditDevices: [declared("a/"), declared("b/")])
+  try server.node.lifecycle.declare(auditDevices: [declared("a/"), declared("b/")])
   #expect(try paths(server) == ["a/", "b/"])
   let audit = try #require(server.node.state).audit
   let hash = audit.hash("b/", input: "x")
-  try server.node.declare(auditDevices: [declared("b/"), declared("c/")])
+  try server.node.lifecycle.declare(auditDevices: [declared("b/"), declared("c/")])
   #expect(try paths(server) == ["b/", "c/"])
   // An unchanged device keeps its key.
   #expect(audit.hash("b/", input: "x") == hash)
   // Changing a declaration has no effect.
-  try server.node.declare(auditDevices: [declared("b/", ["log_raw": "true"]), declared("c/")])
+  try server.node.lifecycle.declare(auditDevices: [declared("b/", ["log_raw": "true"]), declared("c/")])
   #expect(audit.all.first == declared("b/"))
 }
 
@@ -32,10 +32,10 @@ private func paths(_ server: TestServer) throws -> [String] {
   let audit = try #require(server.node.state).audit
   let other = AuditTableEntry(path: "api/", type: "tape", description: "", local: false, options: [:])
   try audit.enable(other)
-  try server.node.declare(auditDevices: [declared("api/"), declared("own/")])
+  try server.node.lifecycle.declare(auditDevices: [declared("api/"), declared("own/")])
   #expect(audit.all == [other, declared("own/")])
   #expect(throws: EngineError.self) { try audit.disable("own/") }
-  try server.node.declare(auditDevices: [])
+  try server.node.lifecycle.declare(auditDevices: [])
   #expect(audit.all == [other])
   try audit.disable("api/")
   #expect(audit.all.isEmpty)
@@ -44,20 +44,20 @@ private func paths(_ server: TestServer) throws -> [String] {
 @Test func invalidDeclarationDoesNotAffectOthers() throws {
   let server = try TestServer()
   let bad = AuditTableEntry(path: "bad/", type: "none", description: "", local: false, options: [:], isDeclared: true)
-  #expect(throws: EngineError.self) { try server.node.declare(auditDevices: [bad, declared("good/")]) }
+  #expect(throws: EngineError.self) { try server.node.lifecycle.declare(auditDevices: [bad, declared("good/")]) }
   #expect(try paths(server) == ["good/"])
 }
 
 /// A node must not process requests if it cannot enable a declared audit device.
 @Test func declarationsAreAppliedWhenUnsealing() throws {
   let server = try TestServer()
-  server.node.seal()
-  try server.node.declare(auditDevices: [declared("a/")])
+  server.node.lifecycle.seal()
+  try server.node.lifecycle.declare(auditDevices: [declared("a/")])
   try server.unseal()
   #expect(try paths(server) == ["a/"])
-  server.node.seal()
+  server.node.lifecycle.seal()
   let bad = AuditTableEntry(path: "bad/", type: "none", description: "", local: false, options: [:], isDeclared: true)
-  try server.node.declare(auditDevices: [declared("a/"), bad])
+  try server.node.lifecycle.declare(auditDevices: [declared("a/"), bad])
   #expect(throws: (any Error).self) { try server.unseal() }
   #expect(server.node.state == nil)
 }

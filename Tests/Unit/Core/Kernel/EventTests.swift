@@ -69,8 +69,8 @@ struct EventTests {
     _ = server.send(.update, "kvv2/metadata/shop", #"{"custom_metadata":{"rotation_interval":"1h"}}"#)
     func count(after time: TimeSpan) {
       server.clock.advance(time)
-      server.node.gauges.expedite()
-      server.node.updateGauges()
+      server.node.gauges.collection.expedite()
+      server.node.gauges.update(problems: [])
     }
     let changes = subscribe()
     count(after: .hours(2))
@@ -175,7 +175,7 @@ struct EventTests {
     let (endless, short) = (subscribe(), subscribe("*", ["timeout": "5s"]))
     server.clock.advance(.seconds(5))
     #expect(news(short) == ["end: "])
-    server.node.seal()
+    server.node.lifecycle.seal()
     #expect(news(endless) == ["end: the server was sealed"])
   }
 

@@ -23,7 +23,7 @@ struct LifecycleTests {
       try server.replaceNode()
       #expect(try server.node.isInitialized == isDone, "died after commit \(survived)")
       if !isDone { try server.initialize(shares: 3, threshold: 2) }
-      for share in server.shares.suffix(2) { try server.node.unseal(share: share) }
+      for share in server.shares.suffix(2) { try server.node.unsealer.unseal(share: share) }
       #expect(server.send(.read, "auth/token/lookup-self").data["policies"] == ["root"])
       #expect(throws: EngineError.invalid("Vault is already initialized")) { try server.initialize() }
       // The data of the interrupted attempt was deleted.
@@ -118,7 +118,7 @@ struct LifecycleTests {
     let state = try #require(node.state)
     let sealer = try #require(
       BackgroundThread {
-        node.seal()
+        node.lifecycle.seal()
         isSealed.update { $0 = true }
       })
     // After the gate closes, new requests are refused, although the first one is still running.

@@ -32,7 +32,7 @@ struct NodeMetricsTests {
     #expect(text.contains(#"vault_token_creation{auth_method="badge",cluster="\#(cluster)",creation_ttl="+Inf","#))
 
     // Moving a mount ends its metrics, and sealing those of the data.
-    server.node.seal()
+    server.node.lifecycle.seal()
     server.node.maintain()
     let sealed = server.node.composition.metrics.prometheus()
     #expect(sealed.contains(#"vault_core_unsealed{cluster="\#(cluster)"} 0"#))

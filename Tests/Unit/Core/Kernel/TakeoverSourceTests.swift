@@ -68,18 +68,19 @@ private final class CopiedData: TakeoverSource {
 
   @Test func convertsWhenEnoughSharesAreThere() throws {
     let node = try start()
-    defer { node.seal() }
+    defer { node.lifecycle.seal() }
     let status = try node.sealStatus()
     #expect(status.isInitialized && status.isSealed && status.awaitsTakeover)
     #expect(status.shares == source.shares)
     #expect(status.warnings.count == 1)
     #expect(throws: EngineError.self) {
-      try node.initialize(InitializationRequest(unseal: ShareConfiguration(shares: 1, threshold: 1), recovery: .empty))
+      try node.initializer.initialize(
+        InitializationRequest(unseal: ShareConfiguration(shares: 1, threshold: 1), recovery: .empty))
     }
-    try node.unseal(share: old.shares[0])
+    try node.unsealer.unseal(share: old.shares[0])
     #expect(source.state.withLock { $0.conversions } == 0)
     #expect(try node.sealStatus().progress == 1)
-    try node.unseal(share: old.shares[2])
+    try node.unsealer.unseal(share: old.shares[2])
     #expect(!node.isSealed)
     #expect(source.state.withLock { $0.conversions } == 1)
     #expect(source.state.withLock { $0.marked } == 5)
@@ -89,21 +90,21 @@ private final class CopiedData: TakeoverSource {
   /// Two requests brought the last share at the same time.
   @Test func convertsOnlyOnce() throws {
     let node = try start()
-    defer { node.seal() }
-    for share in old.shares.prefix(2) { try node.unseal(share: share) }
-    try node.convert(source, with: Array(old.shares.prefix(2)))
+    defer { node.lifecycle.seal() }
+    for share in old.shares.prefix(2) { try node.unsealer.unseal(share: share) }
+    try node.takeover.convert(source, with: Array(old.shares.prefix(2)), then: node.unsealer.unsealConverted)
     #expect(source.state.withLock { $0.conversions } == 1)
   }
 
   @Test func canRepeatAFailedConversion() throws {
     let node = try start()
-    defer { node.seal() }
+    defer { node.lifecycle.seal() }
     source.state.withLock { $0.failure = .full }
-    try node.unseal(share: old.shares[0])
-    #expect(throws: StoreError.full) { try node.unseal(share: old.shares[1]) }
-    #expect(node.isSealed && node.awaitsTakeover)
+    try node.unsealer.unseal(share: old.shares[0])
+    #expect(throws: StoreError.full) { try node.unsealer.unseal(share: old.shares[1]) }
+    #expect(node.isSealed && node.takeover.isPending)
     source.state.withLock { $0.failure = nil }
-    for share in old.shares.prefix(2) { try node.unseal(share: share) }
+    for share in old.shares.prefix(2) { try node.unsealer.unseal(share: share) }
     #expect(!node.isSealed)
   }
 
@@ -113,36 +114,37 @@ private final class CopiedData: TakeoverSource {
     #expect(try !node.isInitialized)
     #expect(try node.sealStatus().warnings == ["another node converts it"])
     #expect(throws: EngineError.invalid("another node converts it")) {
-      try node.initialize(InitializationRequest(unseal: ShareConfiguration(shares: 1, threshold: 1), recovery: .empty))
+      try node.initializer.initialize(
+        InitializationRequest(unseal: ShareConfiguration(shares: 1, threshold: 1), recovery: .empty))
     }
   }
 
   @Test func refusesToGoOnAfterTheOldServerHasRunAgain() throws {
     let node = try start()
-    for share in old.shares.prefix(2) { try node.unseal(share: share) }
-    node.seal()
+    for share in old.shares.prefix(2) { try node.unsealer.unseal(share: share) }
+    node.lifecycle.seal()
     source.state.withLock { $0.position = 6 }
     let next = try start()
-    #expect(throws: EngineError.self) { try next.unseal(share: old.shares[0]) }
+    #expect(throws: EngineError.self) { try next.unsealer.unseal(share: old.shares[0]) }
     // Somebody has moved the old data away.
     source.state.withLock { $0.exists = false }
-    for share in old.shares.prefix(2) { try next.unseal(share: share) }
+    for share in old.shares.prefix(2) { try next.unsealer.unseal(share: share) }
     #expect(!next.isSealed)
-    next.seal()
+    next.lifecycle.seal()
   }
 
   @Test func endsTheWayBack() throws {
     let node = try start()
-    defer { node.seal() }
-    for share in old.shares.prefix(2) { try node.unseal(share: share) }
+    defer { node.lifecycle.seal() }
+    for share in old.shares.prefix(2) { try node.unsealer.unseal(share: share) }
     let state = try #require(node.state)
     source.state.withLock { $0.position = 6 }
-    #expect(throws: EngineError.self) { try node.finishTakeover(state) }
+    #expect(throws: EngineError.self) { try node.takeover.finish(state) }
     #expect(source.exists)
     source.state.withLock { $0.position = 5 }
-    try node.finishTakeover(state)
+    try node.takeover.finish(state)
     #expect(!source.exists)
-    #expect(try node.takeoverRecord?.finished != nil)
+    #expect(try node.takeover.record?.finished != nil)
     #expect(try node.sealStatus().warnings.isEmpty)
   }
 }

@@ -80,7 +80,7 @@ final class TestServer {
     try unseal()
   }
 
-  deinit { node.seal() }
+  deinit { node.lifecycle.seal() }
 
   private static func node(
     _ disk: CrashingStore, _ clock: ManualClock, _ random: RandomSource, _ auditDevice: TestAuditDevice,
@@ -109,16 +109,16 @@ final class TestServer {
   }
 
   func initialize(_ request: InitializationRequest) throws {
-    let result = try node.initialize(request)
+    let result = try node.initializer.initialize(request)
     root = result.rootToken
     shares = result.unsealShares + result.recoveryShares
   }
 
-  func unseal() throws { for share in shares { try node.unseal(share: share) } }
+  func unseal() throws { for share in shares { try node.unsealer.unseal(share: share) } }
 
   /// Simulates a crash: the new node has only the store of the old one.
   func replaceNode(engines: [EngineType] = TestServer.engines) throws {
-    node.seal()
+    node.lifecycle.seal()
     node = try Self.node(disk, clock, random, auditDevice, engines, seals, snapshotStorages)
   }
 

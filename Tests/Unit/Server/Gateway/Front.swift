@@ -54,17 +54,17 @@ final class Front {
         clock: WallClock { Timestamp(seconds: 1_800_000_000) }, random: random, log: .silent,
         metrics: MetricsRegistry()),
       settings: NodeSettings(version: "1.21.0", buildDate: "2026-01-01T00:00:00Z", storageType: "inmem"))
-    let result = try node.initialize(
+    let result = try node.initializer.initialize(
       InitializationRequest(
         unseal: ShareConfiguration(shares: 1, threshold: 1), recovery: ShareConfiguration(shares: 0, threshold: 0)))
     root = result.rootToken
     share = result.unsealShares[0].withBytes { Hex.encode(Array($0)) }
-    for share in result.unsealShares { try node.unseal(share: share) }
+    for share in result.unsealShares { try node.unsealer.unseal(share: share) }
     send("POST", "/v1/sys/mounts/secret", body: #"{"type":"kv"}"#)
     send("POST", "/v1/secret/a", body: #"{"v":1}"#)
   }
 
-  deinit { node.seal() }
+  deinit { node.lifecycle.seal() }
 
   /// Sends the root token, except if `headers` contains another one. An empty value means no token.
   @discardableResult

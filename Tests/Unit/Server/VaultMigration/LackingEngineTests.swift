@@ -51,7 +51,7 @@ import VaultData
     let report = try migration.run(node, keys: keys, random: .system) { _ in }
     #expect(report.lines.first { $0.kind.hasPrefix("entries that are kept") }?.count ?? 0 > 50)
     #expect(report.lines.first { $0.kind == "leases of secrets" }?.count == 3)
-    #expect(try node.readBack(keys) > 400)
+    #expect(try node.importer.readBack(keys) > 400)
     #expect(try node.isInitialized)
   }
 }

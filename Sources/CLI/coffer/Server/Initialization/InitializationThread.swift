@@ -56,7 +56,7 @@ final class InitializationThread: Sendable {
         return .done(nextAfter: .zero)
       }
       configuring.run(log: log, now: Self.now) { configure(hasLoggedShares: &hasLoggedShares) }
-      node.reportInitialization(warning: configuring.warning ?? unsealing.warning ?? founding.warning)
+      node.initializer.report(warning: configuring.warning ?? unsealing.warning ?? founding.warning)
     } while isStopped.wait(atMost: Self.tick, until: { $0 ? true : nil }) == nil
   }
 
@@ -74,7 +74,7 @@ final class InitializationThread: Sendable {
 
   private func configure(hasLoggedShares: inout Bool) -> RepeatedTask.Outcome {
     do {
-      guard !node.isSealed, try node.awaitsFirstConfiguration else { return .done(nextAfter: .zero) }
+      guard !node.isSealed, try node.initializer.awaitsFirstConfiguration else { return .done(nextAfter: .zero) }
       guard let state = node.state else {
         return .waiting("the first configuration is not applied yet: the leader's log says why")
       }
@@ -82,7 +82,7 @@ final class InitializationThread: Sendable {
       hasLoggedShares = true
       let declared = try files.read()
       let http = InProcessClient(node) { [isStopped] in isStopped.withLock { $0 } }
-      try node.configureFirst(state) { try files.apply(declared, token: $0, http: http, log: log) }
+      try node.initializer.configureFirst(state) { try files.apply(declared, token: $0, http: http, log: log) }
       log.info("applied the first configuration, and revoked the root token", [("folder", files.settings.folder)])
       return .done(nextAfter: .zero)
     } catch { return Self.failure("cannot apply the first configuration", error) }
@@ -90,7 +90,7 @@ final class InitializationThread: Sendable {
 
   /// Their holders must get them even if nobody can log in.
   private func logShares(_ state: ActiveState) throws {
-    for entry in try node.shareBackup(.recovery, state)?.entries ?? [] {
+    for entry in try state.shareBackup(.recovery)?.entries ?? [] {
       log.info("encrypted recovery key", [("pgp_key", entry.fingerprint), ("message", Base64.encode(entry.message))])
     }
   }

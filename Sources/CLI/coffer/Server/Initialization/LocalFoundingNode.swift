@@ -30,7 +30,7 @@ final class LocalFoundingNode: FoundingNode {
 
   func checkFiles() throws {
     _ = try FirstConfiguration(settings: plan.settings).read()
-    try node.checkInitialization(try plan.request())
+    try node.initializer.check(try plan.request())
   }
 
   func survey() -> PeerSurvey {
@@ -48,13 +48,13 @@ final class LocalFoundingNode: FoundingNode {
   func initialize() throws {
     // Before the call, because it can fail after its last commit.
     needsUnsealing.withLock { $0 = true }
-    _ = try node.initialize(try plan.request())
+    _ = try node.initializer.initialize(try plan.request())
   }
 
   /// The unsealing at the start has found no data, and has ended.
   func unsealAfterInitialization() throws {
     guard needsUnsealing.withLock({ $0 }), try hasData() else { return }
-    try node.unsealAutomatically()
+    try node.unsealer.unsealAutomatically()
     needsUnsealing.withLock { $0 = false }
   }
 }

@@ -1,4 +1,4 @@
-package import Primitives
+internal import Primitives
 
 /// The thread that takes regular snapshots while the node is active.
 final class SnapshotTimer: Sendable {
@@ -49,9 +49,4 @@ final class SnapshotTimer: Sendable {
     state.update { $0.isStopping = true }
     _ = state.wait(atMost: .seconds(10)) { $0.isRunning ? nil : true }
   }
-}
-
-extension Node {
-  /// When the last good snapshot of a schedule was taken. Nil on a node that is not active.
-  package var lastGoodSnapshot: Timestamp? { state?.snapshotTimer.lastSuccess.withLock { $0 } }
 }

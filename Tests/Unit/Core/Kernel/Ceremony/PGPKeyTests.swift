@@ -102,7 +102,7 @@ import Testing
     #expect(send(.delete, "backup").status == 204)
     #expect(send(.read, "backup").status == 400)
 
-    server.node.seal()
+    server.node.lifecycle.seal()
     for key in newKeys { _ = server.send(.update, "sys/unseal", body(["key": .string(key)]), token: "") }
     #expect(!server.node.isSealed)
   }

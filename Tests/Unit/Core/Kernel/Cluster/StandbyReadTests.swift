@@ -77,7 +77,7 @@ private final class Pair {
       seals.automatic = [NamedSeal(name: "seal", seal: seal)]
       leader = try TestServer(shares: 0, seals: seals)
       try leader.initialize(recovery: ShareConfiguration(shares: 1, threshold: 1))
-      try leader.node.unsealAutomatically()
+      try leader.node.unsealer.unsealAutomatically()
     } else {
       leader = try TestServer()
     }
@@ -92,12 +92,12 @@ private final class Pair {
     standby = try Node(
       composition,
       settings: NodeSettings(version: "1.21.0", buildDate: "2026-01-01T00:00:00Z", storageType: "inmem"))
-    if seal != nil { try standby.unsealAutomatically() }
-    for share in leader.shares where seal == nil { try standby.unseal(share: share) }
-    standby.prepareStandbyReads()
+    if seal != nil { try standby.unsealer.unsealAutomatically() }
+    for share in leader.shares where seal == nil { try standby.unsealer.unseal(share: share) }
+    standby.clusterRole.prepareStandbyReads()
   }
 
-  deinit { standby.seal() }
+  deinit { standby.lifecycle.seal() }
 
   /// Nil if the standby passes the request on.
   func read(
@@ -111,8 +111,8 @@ private final class Pair {
   func rekey() throws {
     let (node, state) = (leader.node, try #require(leader.node.state))
     let request = RekeyRequest(shares: ShareConfiguration(shares: 1, threshold: 1))
-    let nonce = try node.beginRekey(.barrier, state, request).nonce
-    _ = try node.submitRekeyShare(.barrier, state, share: leader.shares[0], nonce: nonce)
+    let nonce = try node.rekey.begin(.barrier, state, request).nonce
+    _ = try node.rekey.submit(.barrier, state, share: leader.shares[0], nonce: nonce)
   }
 
   /// A token that may read secrets, because of `policies` or its entity.
@@ -189,7 +189,7 @@ private final class Pair {
     let pair = try Pair()
     _ = try pair.reader()
     let token = try pair.leader.earlierOrphan(entity: try pair.leader.person("ann", policies: ["reader"]).entity)
-    pair.standby.prepareStandbyReads()
+    pair.standby.clusterRole.prepareStandbyReads()
     #expect(pair.read("kv/a", token: token)?.status == 200)
     let accessor = try #require(pair.read("auth/token/lookup-self", token: token)?.data["accessor"]?.stringValue)
     pair.leader.send(.update, "auth/token/inherited-entities", #"{"accessors":"\#(accessor)"}"#)
@@ -208,11 +208,11 @@ private final class Pair {
     let pair = try Pair()
     pair.leader.enable("other", "kv")
     #expect(pair.read("kv/a") == nil)
-    pair.standby.prepareStandbyReads()
+    pair.standby.clusterRole.prepareStandbyReads()
     #expect(pair.read("kv/a")?.status == 200)
     #expect(pair.leader.send(.delete, "sys/mounts/kv").status == 204)
     #expect(pair.read("kv/a") == nil)
-    pair.standby.prepareStandbyReads()
+    pair.standby.clusterRole.prepareStandbyReads()
     #expect(pair.read("kv/a") == nil)
     #expect(pair.read("other/a")?.status == 404)
   }
@@ -221,7 +221,7 @@ private final class Pair {
     let pair = try Pair()
     try pair.leader.policy("reader", #"path "kv/*" { capabilities = ["read"] }"#)
     #expect(pair.leader.send(.update, "sys/auth/badge", #"{"type":"badge"}"#).status == 204)
-    pair.standby.prepareStandbyReads()
+    pair.standby.clusterRole.prepareStandbyReads()
     let login = pair.leader.send(.update, "auth/badge/login", #"{"name":"ana"}"#, token: "").json["auth"]
     let token = try #require(login?["client_token"]?.stringValue)
     let entity = try #require(login?["entity_id"]?.stringValue)
@@ -242,7 +242,7 @@ private final class Pair {
   @Test func rateLimitsNeedTheLeader() throws {
     let pair = try Pair()
     pair.leader.send(.update, "sys/quotas/rate-limit/all", #"{"rate":1000}"#)
-    pair.standby.prepareStandbyReads()
+    pair.standby.clusterRole.prepareStandbyReads()
     #expect(pair.read("kv/a") == nil)
   }
 
@@ -250,7 +250,7 @@ private final class Pair {
     let pair = try Pair()
     #expect(pair.leader.send(.update, "sys/audit/tape", #"{"type":"tape"}"#).status == 204)
     #expect(pair.read("kv/a") == nil)
-    pair.standby.prepareStandbyReads()
+    pair.standby.clusterRole.prepareStandbyReads()
     #expect(pair.read("kv/a")?.status == 200)
     #expect(pair.standbyAudit.entries.map { $0["type"]?.stringValue } == ["request", "response"])
     #expect(!pair.leader.auditDevice.text.contains("kv/a"))
@@ -261,7 +261,7 @@ private final class Pair {
   @Test func standbysCareForTheirAuditFiles() throws {
     let pair = try Pair()
     #expect(pair.leader.send(.update, "sys/audit/tape", #"{"type":"tape"}"#).status == 204)
-    pair.standby.prepareStandbyReads()
+    pair.standby.clusterRole.prepareStandbyReads()
     pair.standby.maintain()
     pair.standby.audit?.reopen()
     #expect(pair.standbyAudit.care.withLock { $0.reopened == 1 && $0.maintained == 1 })
@@ -272,7 +272,7 @@ private final class Pair {
     pair.leader.send(.update, "kv/b", #"{"n":1}"#)
     _ = try pair.leader.token(["default"])
     pair.leader.send(.update, "sys/auth/badge", #"{"type":"badge"}"#)
-    pair.standby.prepareStandbyReads()
+    pair.standby.clusterRole.prepareStandbyReads()
     pair.leader.send(.update, "auth/badge/login", #"{"name":"ana"}"#, token: "")
     #expect(pair.read("kv/b")?.status == 200)
   }
@@ -282,9 +282,9 @@ private final class Pair {
   @Test func aNodeThatCannotServeLetsAnotherOneLead() throws {
     let pair = try Pair(auditType: "disk")
     #expect(pair.leader.send(.update, "sys/audit/tape", #"{"type":"tape"}"#).status == 204)
-    pair.leader.node.seal()
+    pair.leader.node.lifecycle.seal()
     pair.cluster.leads.withLock { $0 = true }
-    pair.standby.followLeadership()
+    pair.standby.clusterRole.followLeadership()
     #expect(pair.standby.state == nil && !pair.standby.isSealed)
     #expect(pair.cluster.stepDowns.withLock { $0 } == 1)
   }
@@ -294,19 +294,19 @@ private final class Pair {
     let pair = try Pair()
     try pair.rekey()
     #expect(pair.leader.send(.update, "sys/rotate").status == 204)
-    pair.standby.refreshStandby()
-    pair.standby.prepareStandbyReads()
+    pair.standby.clusterRole.refreshStandby()
+    pair.standby.clusterRole.prepareStandbyReads()
     #expect(pair.read("kv/a")?.status == 200)
   }
 
   @Test func aDeposedLeaderFollowsANewRootKey() throws {
     let pair = try Pair()
     pair.cluster.leads.withLock { $0 = true }
-    pair.standby.followLeadership()
+    pair.standby.clusterRole.followLeadership()
     #expect(pair.standby.state != nil)
     try pair.rekey()
     pair.cluster.leads.withLock { $0 = false }
-    pair.standby.followLeadership()
+    pair.standby.clusterRole.followLeadership()
     #expect(pair.standby.state == nil && !pair.standby.isSealed)
   }
 
@@ -316,9 +316,9 @@ private final class Pair {
 
   @Test func removedNodesStaySealed() throws {
     let pair = try Pair(seal: seal())
-    pair.standby.seal()
+    pair.standby.lifecycle.seal()
     pair.cluster.wasRemoved.withLock { $0 = true }
-    try pair.standby.unsealAutomatically()
+    try pair.standby.unsealer.unsealAutomatically()
     #expect(pair.standby.isSealed)
   }
 
@@ -329,10 +329,10 @@ private final class Pair {
     var contents: [(key: String, value: [UInt8])] = []
     try other.leader.disk.snapshot().forEach { contents.append((String(decoding: $0, as: UTF8.self), $1)) }
     _ = try pair.leader.disk.replaceAll(contents)
-    pair.standby.refreshStandby()
+    pair.standby.clusterRole.refreshStandby()
     #expect(!pair.standby.isSealed)
-    pair.standby.seal()
-    pair.standby.refreshStandby()
+    pair.standby.lifecycle.seal()
+    pair.standby.clusterRole.refreshStandby()
     #expect(pair.standby.isSealed)
   }
 }

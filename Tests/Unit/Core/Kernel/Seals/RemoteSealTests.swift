@@ -61,23 +61,23 @@ extension TestServer {
     var request = InitializationRequest(unseal: .empty, recovery: three)
     request.recoveryUnseals = recoveryUnseals
     try initialize(request)
-    try node.unsealAutomatically()
+    try node.unsealer.unsealAutomatically()
   }
 
   fileprivate func rekeyRecovery(unseals: Bool?, with shares: [SecretBytes]) throws -> [SecretBytes] {
     let state = try #require(node.state)
     var request = RekeyRequest(shares: three)
     request.recoveryUnseals = unseals
-    let nonce = try node.beginRekey(.recovery, state, request).nonce
-    _ = try node.submitRekeyShare(.recovery, state, share: shares[0], nonce: nonce)
-    guard case .complete(_, let new) = try node.submitRekeyShare(.recovery, state, share: shares[1], nonce: nonce)
+    let nonce = try node.rekey.begin(.recovery, state, request).nonce
+    _ = try node.rekey.submit(.recovery, state, share: shares[0], nonce: nonce)
+    guard case .complete(_, let new) = try node.rekey.submit(.recovery, state, share: shares[1], nonce: nonce)
     else { throw EngineError.invalid("not complete") }
     return new
   }
 
   fileprivate func opens(with shares: [SecretBytes]) throws -> Bool {
     try replaceNode()
-    for share in shares.prefix(2) { try? node.unseal(share: share) }
+    for share in shares.prefix(2) { try? node.unsealer.unseal(share: share) }
     return node.state != nil
   }
 }
@@ -92,7 +92,7 @@ extension TestServer {
     #expect(try server.disk.keys().isEmpty)
     remote.state.withLock { $0.refusesToWrap = false }
     try server.initialize(recovery: three)
-    try server.node.unsealAutomatically()
+    try server.node.unsealer.unsealAutomatically()
     #expect(server.node.state != nil)
   }
 
@@ -105,7 +105,7 @@ extension TestServer {
     server.enable("kv", "kv")
     #expect(server.send(.update, "sys/rotate").status == 204)
     let since = server.clock.now
-    #expect(server.node.sealHealth.map(\.failingSince) == [since])
+    #expect(server.node.sealStore.health.map(\.failingSince) == [since])
     #expect(try server.node.sealStatus().warnings.map { $0.hasPrefix("the seal \"one\" cannot be reached") } == [true])
     let status = server.send(.read, "sys/seal-backend-status").json
     #expect(status["healthy"] == false && status["unhealthy_since"]?.stringValue == since.rfc3339)
@@ -113,7 +113,7 @@ extension TestServer {
     remote.fail(nil)
     server.clock.advance(.minutes(1))
     server.node.maintain()
-    #expect(server.node.sealHealth.map(\.failingSince) == [nil])
+    #expect(server.node.sealStore.health.map(\.failingSince) == [nil])
     #expect(try server.node.sealStatus().warnings.isEmpty)
   }
 
@@ -122,10 +122,10 @@ extension TestServer {
     let server = try TestServer(seals(first, second), recoveryUnseals: false)
     server.seals = seals(second, first, names: ["two", "one"])
     first.state.withLock { $0.calls = 0 }
-    server.node.seal()
+    server.node.lifecycle.seal()
     try server.replaceNode()
     first.fail(away)
-    try server.node.unsealAutomatically()
+    try server.node.unsealer.unsealAutomatically()
     #expect(server.node.state != nil)
     // Only the check after unsealing called the first one.
     #expect(first.state.withLock { $0.calls } == 1)
@@ -135,11 +135,11 @@ extension TestServer {
     let (first, second) = try (RemoteSeal("a"), RemoteSeal("b"))
     let server = try TestServer(shares: 0, seals: seals(first, second))
     first.fail(.refused("no such key"))
-    try server.node.checkSealsAtStart()
+    try server.node.sealStore.checkAtStart()
     second.fail(away)
-    try server.node.checkSealsAtStart()
+    try server.node.sealStore.checkAtStart()
     second.fail(.refused("no such key"))
-    #expect(throws: SealError.refused("no such key")) { try server.node.checkSealsAtStart() }
+    #expect(throws: SealError.refused("no such key")) { try server.node.sealStore.checkAtStart() }
   }
 
   // MARK: Recovery keys that unseal
@@ -165,7 +165,7 @@ extension TestServer {
     #expect(try server.opens(with: next))
     remote.fail(nil)
     let unable = try server.rekeyRecovery(unseals: false, with: next)
-    #expect(try server.node.unsealKeys(try #require(server.node.state)).isEmpty)
+    #expect(try server.node.unsealKeys.all(try #require(server.node.state)).isEmpty)
     remote.fail(away)
     #expect(try !server.opens(with: next))
     #expect(try !server.opens(with: unable))
@@ -192,7 +192,7 @@ extension TestServer {
     // The recovery keys suffice, even if the old seal is lost.
     first.fail(away)
     try server.replaceNode()
-    for share in server.shares.prefix(2) { try server.node.unseal(share: share, migrates: true) }
+    for share in server.shares.prefix(2) { try server.node.unsealer.unseal(share: share, migrates: true) }
     #expect(server.node.state != nil)
     second.fail(away)
     #expect(try server.opens(with: server.shares))
@@ -201,8 +201,8 @@ extension TestServer {
     server.seals = TestServer.seals
     server.seals.disabled = [NamedSeal(name: "two", seal: second)]
     try server.replaceNode()
-    for share in server.shares.prefix(2) { try server.node.unseal(share: share, migrates: true) }
-    #expect(try server.node.unsealKeys(try #require(server.node.state)).map(\.name) == ["default"])
+    for share in server.shares.prefix(2) { try server.node.unsealer.unseal(share: share, migrates: true) }
+    #expect(try server.node.unsealKeys.all(try #require(server.node.state)).map(\.name) == ["default"])
     server.seals = TestServer.seals
     #expect(try server.opens(with: server.shares))
   }
@@ -212,7 +212,7 @@ extension TestServer {
     request.recoveryUnseals = true
     let server = try TestServer(shares: 0)
     #expect(throws: EngineError.invalid("recovery_keys_unseal needs recovery keys")) {
-      _ = try server.node.initialize(request)
+      _ = try server.node.initializer.initialize(request)
     }
   }
 
@@ -239,7 +239,7 @@ extension TestServer {
 
     let time = server.clock.now
     try server.replaceNode()
-    try server.node.unsealAutomatically()
+    try server.node.unsealer.unsealAutomatically()
     #expect(try server.node.sealStatus().keysVerified == time)
     second.fail(nil)
     _ = try server.rekeyRecovery(unseals: nil, with: server.shares)

@@ -34,11 +34,11 @@ extension TestServer {
   fileprivate func start(_ seals: ConfiguredSeals) throws {
     self.seals = seals
     try replaceNode()
-    try node.unsealAutomatically()
+    try node.unsealer.unsealAutomatically()
   }
 
   fileprivate func add(_ shares: some Sequence<SecretBytes>, migrates: Bool = false) throws {
-    for share in shares { try node.unseal(share: share, migrates: migrates) }
+    for share in shares { try node.unsealer.unseal(share: share, migrates: migrates) }
   }
 
   fileprivate var warnings: [String] { get throws { try node.sealStatus().warnings } }
@@ -48,7 +48,7 @@ extension TestServer {
   private func sealedServer(_ seals: ConfiguredSeals) throws -> TestServer {
     let server = try TestServer(shares: 0, seals: seals)
     try server.initialize(recovery: ShareConfiguration(shares: 3, threshold: 2))
-    try server.node.unsealAutomatically()
+    try server.node.unsealer.unsealAutomatically()
     return server
   }
 
@@ -70,7 +70,7 @@ extension TestServer {
   @Test func rewrappingIsRetriedAfterAnError() throws {
     let server = try sealedServer(seals(seal("old")))
     // No other value is written at this start.
-    server.node.seal()
+    server.node.lifecycle.seal()
     server.disk.failAfter(commits: 0)
     try server.start(seals(seal("new", previous: "old")))
     #expect(server.isWhole)
@@ -88,8 +88,8 @@ extension TestServer {
   /// The first release stored a single seal without a name.
   @Test func version1IsReplacedAtTheNextStart() throws {
     let server = try sealedServer(seals(seal("one")))
-    server.node.seal()
-    let stored = try #require(try server.node.sealConfiguration()).value
+    server.node.lifecycle.seal()
+    let stored = try #require(try server.node.sealStore.configuration()).value
     let rootKey = try #require(stored.seals.first).key
     let old: JSONObject = [
       "type": "static", "shares": 1, "threshold": 1, "root_key": .object(rootKey.json), "recovery_shares": 3,
@@ -165,9 +165,9 @@ extension TestServer {
     try server.start(seals(seal("a", name: "a"), seal("b", name: "b")))
     let state = try #require(server.node.state)
     let request = RekeyRequest(shares: ShareConfiguration(shares: 1, threshold: 1))
-    let nonce = try server.node.beginRekey(.barrier, state, request).nonce
+    let nonce = try server.node.rekey.begin(.barrier, state, request).nonce
     for share in server.shares.prefix(2) {
-      _ = try server.node.submitRekeyShare(.barrier, state, share: share, nonce: nonce)
+      _ = try server.node.rekey.submit(.barrier, state, share: share, nonce: nonce)
     }
     #expect(try server.warnings.isEmpty)
     try server.start(seals(seal("b", name: "b")))
@@ -178,7 +178,7 @@ extension TestServer {
 
   @Test func recoverySharesUnsealWithTheSeal() throws {
     let server = try sealedServer(seals(seal("one")))
-    server.node.seal()
+    server.node.lifecycle.seal()
     try server.add(server.shares.prefix(1))
     #expect(try server.node.sealStatus().progress == 1)
     #expect(throws: EngineError.self) { try server.add([SecretBytes(copying: [UInt8](repeating: 1, count: 33))]) }

@@ -56,7 +56,7 @@ private let key = SecretBytes(copying: [UInt8](repeating: 7, count: 32))
     var seals = TestServer.seals
     seals.automatic = [NamedSeal(name: "hanging", seal: hanging)]
     let server = try TestServer(shares: 0, seals: seals)
-    _ = try server.node.initialize(
+    _ = try server.node.initializer.initialize(
       InitializationRequest(unseal: .empty, recovery: ShareConfiguration(shares: 1, threshold: 1)))
     hanging.state.update { $0 = .init() }
 
@@ -64,12 +64,12 @@ private let key = SecretBytes(copying: [UInt8](repeating: 7, count: 32))
     let failure = Locked<String?>(nil)
     let unsealing = try #require(
       BackgroundThread {
-        do { try node.unsealAutomatically() } catch { failure.withLock { $0 = "\(error)" } }
+        do { try node.unsealer.unsealAutomatically() } catch { failure.withLock { $0 = "\(error)" } }
       })
     _ = hanging.state.wait { $0.calls > 0 ? true : nil }
     #expect(try node.sealStatus().isSealed)
-    node.seal()
-    node.abandonSealCalls()
+    node.lifecycle.seal()
+    node.sealStore.abandonCalls()
     unsealing.join()
     #expect(failure.withLock { $0 } == "the server is stopping")
     hanging.state.update { $0.isOpen = true }

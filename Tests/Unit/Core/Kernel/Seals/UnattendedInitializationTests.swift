@@ -26,20 +26,20 @@ extension TestServer {
       unseal: .empty, recovery: ShareConfiguration(shares: pgpKeys.count, threshold: pgpKeys.count))
     (request.isUnattended, request.recoveryPGPKeys) = (true, pgpKeys)
     try initialize(request)
-    try node.unsealAutomatically()
+    try node.unsealer.unsealAutomatically()
   }
 
   fileprivate var accessors: [String] { get throws { try #require(node.state).tokens.accessors() } }
 
   fileprivate func configure(_ apply: (String) throws -> Void) throws {
-    try node.configureFirst(try #require(node.state)) {
+    try node.initializer.configureFirst(try #require(node.state)) {
       try apply($0.withBytes { String(decoding: $0, as: UTF8.self) })
     }
   }
 
   /// Whether these shares approve an operation.
   fileprivate func approves(_ shares: [String]) throws -> Bool {
-    try KeyAuthority(node: node, state: try #require(node.state))
+    try KeyAuthority(node.sealStore, state: try #require(node.state))
       .approves(shares.map { SecretBytes(copying: Hex.decode($0) ?? []) })
   }
 }
@@ -48,11 +48,11 @@ extension TestServer {
   @Test func rootTokenExistsOnlyDuringTheFirstConfiguration() throws {
     let server = try TestServer.withStaticSeal()
     try server.initializeItself()
-    #expect(try server.root.isEmpty && server.accessors.isEmpty && server.node.awaitsFirstConfiguration)
+    #expect(try server.root.isEmpty && server.accessors.isEmpty && server.node.initializer.awaitsFirstConfiguration)
     try server.configure {
       #expect(server.send(.read, "auth/token/lookup-self", token: $0).data["policies"] == ["root"])
     }
-    #expect(try server.accessors.isEmpty && !server.node.awaitsFirstConfiguration)
+    #expect(try server.accessors.isEmpty && !server.node.initializer.awaitsFirstConfiguration)
     try server.configure { _ in Issue.record("got a second root token") }
   }
 
@@ -60,7 +60,7 @@ extension TestServer {
     let server = try TestServer.withStaticSeal()
     try server.initializeItself()
     #expect(throws: Mistake.self) { try server.configure { _ in throw Mistake() } }
-    #expect(try server.accessors.isEmpty && server.node.awaitsFirstConfiguration)
+    #expect(try server.accessors.isEmpty && server.node.initializer.awaitsFirstConfiguration)
   }
 
   @Test func nodeThatPeopleInitialisedNeverIssuesTheToken() throws {
@@ -72,7 +72,7 @@ extension TestServer {
       let server = try TestServer.withStaticSeal()
       func start() throws {
         if try server.node.isInitialized {
-          try server.node.unsealAutomatically()
+          try server.node.unsealer.unsealAutomatically()
         } else {
           try server.initializeItself()
         }
@@ -87,7 +87,7 @@ extension TestServer {
       try server.replaceNode()
       server.disk.failAfter(commits: nil)
       try start()
-      #expect(try server.accessors.isEmpty && !server.node.awaitsFirstConfiguration)
+      #expect(try server.accessors.isEmpty && !server.node.initializer.awaitsFirstConfiguration)
       #expect(try server.node.state?.rootNamespace.policies.policy("admin") != nil)
     }
     Issue.record("never finished")
@@ -97,7 +97,7 @@ extension TestServer {
     let (gnuPG, server) = (try GnuPG(), try TestServer.withStaticSeal())
     try server.initializeItself(pgpKeys: [gnuPG.makeKey("ann@example.com"), gnuPG.makeKey("ben@example.com")])
     let state = try #require(server.node.state)
-    let backup = try #require(try server.node.shareBackup(.recovery, state))
+    let backup = try #require(try state.shareBackup(.recovery))
     #expect(try server.approves(backup.entries.map { try gnuPG.decrypt($0.message) }))
     #expect(try server.node.sealStatus().warnings.isEmpty)
   }
@@ -116,16 +116,16 @@ extension TestServer {
   init() throws {
     server = try TestServer.withStaticSeal()
     try server.initialize(recovery: .empty)
-    try server.node.unsealAutomatically()
+    try server.node.unsealer.unsealAutomatically()
   }
 
   @Test func keysApproveButCannotDecrypt() throws {
-    #expect(try server.node.sealStatus().warnings == [Node.missingRecoveryKeys])
+    #expect(try server.node.sealStatus().warnings == [RecoveryKeyCreation.missingRecoveryKeys])
     let answer = server.send(.update, "sys/recovery-keys", Self.threeShares)
     let keys = try #require(answer.data["keys"]?.arrayValue).compactMap(\.stringValue)
     #expect(try server.approves(Array(keys.suffix(2))) && !server.approves([keys[0]]))
     #expect(try server.node.sealStatus().warnings.isEmpty)
-    #expect(try server.node.sealConfiguration()?.value.keySets == [])
+    #expect(try server.node.sealStore.configuration()?.value.keySets == [])
     #expect(server.send(.update, "sys/recovery-keys", Self.threeShares).errors?.first?.contains("already") == true)
     #expect(try server.approves(Array(keys.prefix(2))))
   }

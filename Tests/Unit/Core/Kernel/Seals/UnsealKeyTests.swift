@@ -18,7 +18,7 @@ private let two = ShareConfiguration(shares: 3, threshold: 2)
     _ name: String, _ server: TestServer, approving shares: [SecretBytes], approver: String? = nil
   ) throws -> [SecretBytes] {
     let state = try #require(server.node.state)
-    let nonce = try server.node.beginAddingUnsealKeys(state, name: name, shares: two, approver: approver).nonce
+    let nonce = try server.node.unsealKeys.beginAdding(state, name: name, shares: two, approver: approver).nonce
     return try approve(name, server, shares, nonce)
   }
 
@@ -26,7 +26,7 @@ private let two = ShareConfiguration(shares: 3, threshold: 2)
     throws
   {
     let state = try #require(server.node.state)
-    let status = try #require(try server.node.beginRemovingUnsealKeys(state, name: name, approver: approver))
+    let status = try #require(try server.node.unsealKeys.beginRemoving(state, name: name, approver: approver))
     _ = try approve(name, server, shares, status.nonce)
   }
 
@@ -34,18 +34,18 @@ private let two = ShareConfiguration(shares: 3, threshold: 2)
     _ name: String, _ server: TestServer, _ shares: [SecretBytes], _ nonce: String
   ) throws -> [SecretBytes] {
     let state = try #require(server.node.state)
-    _ = try server.node.approveUnsealKeyChange(state, name: name, share: shares[0], nonce: nonce)
+    _ = try server.node.unsealKeys.approve(state, name: name, share: shares[0], nonce: nonce)
     guard
-      case .complete(let new) = try server.node.approveUnsealKeyChange(
+      case .complete(let new) = try server.node.unsealKeys.approve(
         state, name: name, share: shares[1], nonce: nonce)
     else { throw EngineError.invalid("not complete") }
     return new
   }
 
   private func opens(_ shares: [SecretBytes], _ server: TestServer) -> Bool {
-    server.node.seal()
-    for share in shares.prefix(2) { try? server.node.unseal(share: share) }
-    defer { if server.node.state == nil { try? server.node.resetUnsealing() } }
+    server.node.lifecycle.seal()
+    for share in shares.prefix(2) { try? server.node.unsealer.unseal(share: share) }
+    defer { if server.node.state == nil { try? server.node.unsealer.reset() } }
     return server.node.state != nil
   }
 
@@ -55,7 +55,7 @@ private let two = ShareConfiguration(shares: 3, threshold: 2)
     #expect(opens(server.shares, server))
     #expect(!opens([server.shares[0], second[0]], server))
     #expect(opens([second[2], second[1]], server))
-    #expect(try server.node.unsealKeys(try #require(server.node.state)).map(\.name) == ["default", "second"])
+    #expect(try server.node.unsealKeys.all(try #require(server.node.state)).map(\.name) == ["default", "second"])
   }
 
   @Test func wrongSharesDoNotApproveChanges() throws {
@@ -64,7 +64,7 @@ private let two = ShareConfiguration(shares: 3, threshold: 2)
     #expect(throws: EngineError.invalid("the shares are wrong")) {
       try add("second", server, approving: wrong)
     }
-    #expect(try server.node.unsealKeys(try #require(server.node.state)).count == 1)
+    #expect(try server.node.unsealKeys.all(try #require(server.node.state)).count == 1)
     for name in ["default", "recovery", "", "A", "a/b"] {
       #expect(throws: EngineError.self) { try add(name, server, approving: server.shares) }
     }
@@ -92,9 +92,9 @@ private let two = ShareConfiguration(shares: 3, threshold: 2)
   @Test func rekeyingKeepsTheOtherSets() throws {
     let (server, second) = try serverWithTwoSets()
     let state = try #require(server.node.state)
-    let nonce = try server.node.beginRekey(.barrier, state, RekeyRequest(shares: two)).nonce
+    let nonce = try server.node.rekey.begin(.barrier, state, RekeyRequest(shares: two)).nonce
     for share in server.shares.prefix(2) {
-      _ = try server.node.submitRekeyShare(.barrier, state, share: share, nonce: nonce)
+      _ = try server.node.rekey.submit(.barrier, state, share: share, nonce: nonce)
     }
     #expect(!opens(server.shares, server))
     #expect(opens(second, server))
@@ -103,7 +103,7 @@ private let two = ShareConfiguration(shares: 3, threshold: 2)
   @Test func setWithoutApprovalIsActiveAfterThreeDays() throws {
     let server = try TestServer(shares: 3, threshold: 2)
     let state = try #require(server.node.state)
-    let (late, _) = try server.node.addUnsealKeysLater(state, name: "late", shares: two)
+    let (late, _) = try server.node.unsealKeys.addLater(state, name: "late", shares: two)
     #expect(try server.node.sealStatus().warnings.contains { $0.contains("\"late\" count from") })
     server.clock.advance(.seconds(72 * 3600 - 1))
     server.node.maintain()
@@ -118,14 +118,14 @@ private let two = ShareConfiguration(shares: 3, threshold: 2)
   @Test func anyShareHolderCanStopAPendingSet() throws {
     let server = try TestServer(shares: 3, threshold: 2)
     let state = try #require(server.node.state)
-    let (late, _) = try server.node.addUnsealKeysLater(state, name: "late", shares: two)
+    let (late, _) = try server.node.unsealKeys.addLater(state, name: "late", shares: two)
     let denied = EngineError.list(status: 403, ["permission denied"])
-    #expect(throws: denied) { try server.node.stopUnsealKeys(state, name: "late", share: late[0]) }
+    #expect(throws: denied) { try server.node.unsealKeys.stop(state, name: "late", share: late[0]) }
     #expect(throws: denied) {
-      try server.node.stopUnsealKeys(
+      try server.node.unsealKeys.stop(
         state, name: "late", share: SecretBytes(copying: [UInt8](repeating: 1, count: 33)))
     }
-    try server.node.stopUnsealKeys(state, name: "late", share: server.shares[2])
+    try server.node.unsealKeys.stop(state, name: "late", share: server.shares[2])
     server.clock.advance(.hours(100))
     server.node.maintain()
     #expect(!opens(late, server))

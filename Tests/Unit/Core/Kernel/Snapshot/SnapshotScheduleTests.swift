@@ -52,7 +52,9 @@ private final class Shelf: SnapshotStorage {
   }
 
   /// The thread of the node may already have taken the snapshots that are due.
-  private func take(_ server: TestServer) throws { server.node.takeDueSnapshots(try #require(server.node.state)) }
+  private func take(_ server: TestServer) throws {
+    try #require(server.node.state).snapshotScheduler.takeDueSnapshots()
+  }
 
   private func set(_ server: TestServer, _ settings: JSONObject = hourly, name: String = "hourly") -> Answer {
     server.send(.update, "sys/storage/raft/snapshot-auto/config/\(name)", JSONText(settings).string)
@@ -128,8 +130,8 @@ private final class Shelf: SnapshotStorage {
     try take(server)
     let file = try #require(shelf.state.withLock { $0.files.values.first })
     let copy = try TestServer(shares: 0)
-    try copy.node.start(from: ByteSource(file), verifies: true)
-    for share in server.shares { try copy.node.unseal(share: share) }
+    try copy.node.restorer.start(from: ByteSource(file), verifies: true)
+    for share in server.shares { try copy.node.unsealer.unseal(share: share) }
     #expect(copy.send(.read, "kv/a", token: server.root).data["b"] == "c")
   }
 

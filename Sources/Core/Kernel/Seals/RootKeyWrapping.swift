@@ -10,32 +10,80 @@ struct WrappingReport: Sendable {
   var warnings: [String] = []
   /// When to retry after an error; nil if there was none.
   var retry: Timestamp?
-  /// When each seal began to fail, by its name.
-  var failing: StringMap<Timestamp> = [:]
   /// The time of this report.
   var checked: Timestamp?
   /// When people last verified seals and keys.
   var verified: Timestamp?
 }
 
-extension Node {
+/// Keeps the root key wrapped by the current keys of all seals while the node is active, and tells operators what they
+/// have to do.
+final class RootKeyWrapping: NodePart {
   private static let retryInterval = TimeSpan.minutes(1)
+  /// Seals are tried so often while the node runs, so that operators learn about a lost one before the next start.
+  private static let checkInterval = TimeSpan.minutes(10)
+
+  let context: NodeContext
+  private let sealStore: SealStore
+  private let lifecycle: Lifecycle
+  private let keySets: UnsealKeyStore
+  private let wrappings: Locked<WrappingReport> = Locked(WrappingReport())
+
+  init(context: NodeContext, sealStore: SealStore, lifecycle: Lifecycle, keySets: UnsealKeyStore) {
+    self.context = context
+    self.sealStore = sealStore
+    self.lifecycle = lifecycle
+    self.keySets = keySets
+  }
+
+  /// Regular tasks of the seals, also on a sealed node.
+  func maintainSeals() {
+    let seals = composition.seals.automatic
+    for named in seals { named.seal.maintain() }
+    let now = composition.clock.now()
+    let longest = sealStore.longestFailure(now: now)
+    composition.metrics.gauge("vault.seal.unreachable.time").set(Double(longest.nanoseconds) / 1_000_000)
+    guard lifecycle.state != nil, !seals.isEmpty, let checked = wrappings.withLock({ $0.checked }),
+      now >= checked + Self.checkInterval
+    else { return }
+    // A seal learns here that its system encrypts with a new key. Errors appear again below.
+    for named in seals { try? named.seal.check() }
+    update()
+  }
+
+  var lastReport: WrappingReport { wrappings.withLock { $0 } }
+
+  /// Notes that people have verified seals and keys.
+  func noteVerification(at now: Timestamp, foundProblem: Bool) {
+    wrappings.withLock { wrappings in
+      wrappings.verified = now
+      // The warnings of `status` should not wait for the next regular check.
+      if foundProblem { wrappings.retry = now }
+    }
+  }
+
+  func timeHasChanged(to now: Timestamp) {
+    wrappings.withLock { report in
+      report.checked = report.checked.map { min($0, now) }
+      report.retry = report.retry.map { min($0, now) }
+    }
+  }
 
   /// Retries after an error.
-  func retryWrapping() {
+  func retryIfDue() {
     guard let retry = wrappings.withLock({ $0.retry }), composition.clock.now() >= retry else { return }
-    updateWrappings()
+    update()
   }
 
   /// Wraps the root key again if a seal's key was replaced, and stores the configuration in its current format. The
   /// node continues to work after an error.
-  func updateWrappings() {
+  func update() {
     var report = WrappingReport()
     report.checked = composition.clock.now()
     do {
-      guard let state else { return }
-      try activatePendingUnsealKeys(state)
-      guard let stored = try sealConfiguration() else { return }
+      guard let state = lifecycle.state else { return }
+      try keySets.activatePending(state)
+      guard let stored = try sealStore.configuration() else { return }
       let next = updated(stored.value, rootKey: try state.barrier.currentRootKey, &report)
       let batch = stored.replacing(with: next)
       if next.bytes != stored.bytes {
@@ -46,7 +94,7 @@ extension Node {
       }
       report.warnings += advice(next)
       report.verified = try VerificationRecord(in: state.barrier).time
-      let pending = try pendingUnsealKeys(state.barrier)
+      let pending = try keySets.pending(state.barrier)
       composition.metrics.gauge("vault.core.unseal_keys.waiting").set(Double(pending.count))
       for (name, record) in pending {
         guard let countsFrom = record.countsFrom else { continue }
@@ -62,26 +110,10 @@ extension Node {
     }
     // This runs often, so repeated warnings are not logged again.
     let known = wrappings.withLock { wrappings in
-      defer {
-        report.failing = wrappings.failing
-        wrappings = report
-      }
+      defer { wrappings = report }
       return wrappings.warnings
     }
     for warning in report.warnings where !known.contains(where: { $0 == warning }) { log.warn("\(warning)") }
-  }
-
-  /// True if every seal in the configuration can unseal the node with its current key.
-  package var isWrappedByAllSeals: Bool {
-    get throws {
-      guard let stored = try sealConfiguration()?.value else { return false }
-      let seals = composition.seals
-      let current = stored.seals.compactMap { wrapped -> String? in
-        guard let named = seals.owner(of: wrapped)?.seal, !named.seal.isRewrapDue(wrapped.key) else { return nil }
-        return named.name
-      }
-      return seals.automatic.allSatisfy { current.contains($0.name) }
-    }
   }
 
   private func updated(
@@ -119,9 +151,9 @@ extension Node {
   ) {
     do throws(SealError) {
       guard try named.seal.unwrap(wrapped.key) == rootKey else { throw .refused("it wrapped another root key") }
-      note(named, failed: false)
+      sealStore.note(named, failed: false)
     } catch {
-      note(named, failed: true)
+      sealStore.note(named, failed: true)
       // Everybody can read the warnings. The reason may contain file names, so it is only in the log.
       if case .unavailable = error {
         report.warnings.append(

@@ -1,6 +1,5 @@
 internal import Barrier
 internal import EngineAPI
-internal import JSONText
 package import Primitives
 internal import SealAPI
 package import SecretMemory
@@ -20,16 +19,23 @@ package enum UnsealKeyOutcome: Sendable {
   case complete([SecretBytes])
 }
 
-extension Node {
+/// Adds and removes sets of unseal keys.
+package struct UnsealKeyCeremony: NodePart {
   /// The delay before a set without approval becomes active. During this time, the holders of current shares can stop
   /// it.
   package static let unsealKeyDelay = TimeSpan.hours(72)
 
-  package func unsealKeys(_ state: ActiveState) throws -> [UnsealKeyStatus] {
-    let counting = try (sealConfiguration()?.value.keySets ?? []).map { set in
+  let context: NodeContext
+  let sealStore: SealStore
+  let keySets: UnsealKeyStore
+  let wrapping: RootKeyWrapping
+  let ceremonies: Locked<Ceremonies>
+
+  package func all(_ state: ActiveState) throws -> [UnsealKeyStatus] {
+    let counting = try (sealStore.configuration()?.value.keySets ?? []).map { set in
       UnsealKeyStatus(name: set.name, shares: set.shares)
     }
-    let pending = try pendingUnsealKeys(state.barrier).map { name, record in
+    let pending = try keySets.pending(state.barrier).map { name, record in
       UnsealKeyStatus(name: name, shares: record.shares, countsFrom: record.countsFrom)
     }
     return counting + pending
@@ -38,7 +44,7 @@ extension Node {
   // MARK: Changes approved with the shares of another key
 
   /// - Parameter approver: the set whose shares approve the change; nil for the default one.
-  package func beginAddingUnsealKeys(
+  package func beginAdding(
     _ state: ActiveState, name: String, shares: ShareConfiguration, approver: String?
   ) throws -> UnsealKeyChangeStatus {
     try checkNewUnsealKeys(state, name: name, shares: shares)
@@ -46,14 +52,14 @@ extension Node {
   }
 
   /// Removes a pending set immediately, and returns nil in that case.
-  package func beginRemovingUnsealKeys(
+  package func beginRemoving(
     _ state: ActiveState, name: String, approver: String?
   ) throws -> UnsealKeyChangeStatus? {
-    if try pendingUnsealKeys(state.barrier).contains(where: { $0.name == name }) {
+    if try keySets.pending(state.barrier).contains(where: { $0.name == name }) {
       try deletePendingUnsealKeys(name, state)
       return nil
     }
-    let configuration = try sealConfiguration()?.value ?? SealConfiguration()
+    let configuration = try sealStore.configuration()?.value ?? SealConfiguration()
     guard configuration.keySets.contains(where: { $0.name == name }) else { throw Self.unknownUnsealKeys }
     if configuration.keySets.count + configuration.seals.count < 2 {
       throw EngineError.invalid("these are the only keys that unseal this node")
@@ -64,8 +70,8 @@ extension Node {
   private func begin(
     _ action: UnsealKeyChange.Action, name: String, approver: String?
   ) throws -> UnsealKeyChangeStatus {
-    try refuseDuringSealChange()
-    let configuration = try sealConfiguration()?.value ?? SealConfiguration()
+    try sealStore.refuseDuringSealChange()
+    let configuration = try sealStore.configuration()?.value ?? SealConfiguration()
     let candidates = configuration.keySets.filter { set in
       if case .remove = action, set.name == name { return false }
       return true
@@ -87,7 +93,7 @@ extension Node {
   }
 
   /// Adds one share of the approving key. When enough shares are there, performs the change.
-  package func approveUnsealKeyChange(
+  package func approve(
     _ state: ActiveState, name: String, share: SecretBytes, nonce: String
   ) throws -> UnsealKeyOutcome {
     let (change, shares) = try ceremonies.withLock { ceremonies throws(EngineError) in
@@ -97,7 +103,7 @@ extension Node {
       return (change, shares)
     }
     guard let shares else { return .progress(change.status) }
-    guard let stored = try sealConfiguration() else { throw EngineError.invalid("Vault is not initialized") }
+    guard let stored = try sealStore.configuration() else { throw EngineError.invalid("Vault is not initialized") }
     guard let key = try? Shares.combine(shares), try isKey(key, of: change.approver, stored.value, state) else {
       log.warn("cannot change the unseal keys: the entered shares are wrong")
       throw EngineError.invalid("the shares are wrong")
@@ -110,7 +116,7 @@ extension Node {
     switch change.action {
     case .add(let configuration):
       let (record, shares) = try makeUnsealKeys(configuration, countsFrom: nil)
-      try install([(name, record)], stored, state)
+      try keySets.install([(name, record)], stored, state)
       log.info("added a set of unseal keys", [("name", name)])
       return .complete(shares)
     case .remove:
@@ -140,7 +146,7 @@ extension Node {
     let rootKey = SecretBytes(count: 32, fill: composition.random.fill)
     var configuration = stored.value
     configuration.seals = try composition.seals.wrap(rootKey)
-    configuration.keySets = try wrap(
+    configuration.keySets = try keySets.wrap(
       rootKey, for: configuration.keySets.filter { $0.name != name }, state.barrier, availableKey: approver)
     var batch = stored.replacing(with: configuration)
     batch.delete(StoragePaths.unsealKeys + name)
@@ -150,34 +156,14 @@ extension Node {
     try state.barrier.rotateRootKey(to: rootKey, alongside: batch)
     // The old root key can still decrypt the previous encryption keys, so rotate them, too.
     try state.barrier.rotate()
-    updateWrappings()
-  }
-
-  /// - Parameter availableKey: a set whose key is available. All other sets need a public key.
-  func wrap(
-    _ rootKey: SecretBytes, for sets: [UnsealKeySet], _ barrier: Barrier,
-    availableKey: (name: String, key: SecretBytes)?
-  ) throws -> [UnsealKeySet] {
-    try sets.map { set in
-      var set = set
-      if set.privateKey != nil, let stored = try barrier.get(StoragePaths.unsealKeys + set.name) {
-        set.rootKey = try UnsealKeyPair.wrap(
-          rootKey, publicKey: UnsealKeyRecord(bytes: stored.bytes).publicKey, random: composition.random)
-      } else if let availableKey, availableKey.name == set.name {
-        set.rootKey = try composition.seals.shares(availableKey.key).wrap(rootKey)
-      } else {
-        throw EngineError.invalid(
-          "the holders of the set \"\(set.name)\" have to approve this, or that set has to be removed first")
-      }
-      return set
-    }
+    wrapping.update()
   }
 
   // MARK: Changes with a root token only
 
   /// Adds a set if all shares are lost. It becomes active after a delay, during which any holder of a current share can
   /// stop it.
-  package func addUnsealKeysLater(
+  package func addLater(
     _ state: ActiveState, name: String, shares configuration: ShareConfiguration
   ) throws -> (shares: [SecretBytes], countsFrom: Timestamp) {
     try checkNewUnsealKeys(state, name: name, shares: configuration)
@@ -188,14 +174,14 @@ extension Node {
     _ = try state.barrier.commit(batch)
     log.warn(
       "new unseal keys were created with only a root token", [("name", name), ("counts_from", countsFrom.rfc3339)])
-    updateWrappings()
+    wrapping.update()
     return (shares, countsFrom)
   }
 
   /// Removes a pending set, with the approval of one current share.
-  package func stopUnsealKeys(_ state: ActiveState, name: String, share: SecretBytes) throws {
+  package func stop(_ state: ActiveState, name: String, share: SecretBytes) throws {
     try ShareCollection.check(share)
-    let pending = try pendingUnsealKeys(state.barrier)
+    let pending = try keySets.pending(state.barrier)
     guard pending.contains(where: { $0.name == name }) else { throw Self.unknownUnsealKeys }
     guard try isPresentShare(share, state) else {
       log.warn("refused to stop new unseal keys: the entered share is wrong", [("name", name)])
@@ -205,14 +191,14 @@ extension Node {
   }
 
   private func isPresentShare(_ share: SecretBytes, _ state: ActiveState) throws -> Bool {
-    for set in try sealConfiguration()?.value.keySets ?? [] {
+    for set in try sealStore.configuration()?.value.keySets ?? [] {
       guard let stored = try state.barrier.get(StoragePaths.unsealKeys + set.name) else { continue }
       if try UnsealKeyRecord(bytes: stored.bytes).tags.contains(share) { return true }
     }
-    if let tags = try authorityTags(state.barrier) { return tags.contains(share) }
+    if let tags = try keySets.authorityTags(state.barrier) { return tags.contains(share) }
     // A node that the first release initialised has no tags until enough shares were entered once. There, only a single
     // share that is the key itself can be checked.
-    return try KeyAuthority(node: self, state: state).approves([share])
+    return try KeyAuthority(sealStore, state: state).approves([share])
   }
 
   private func deletePendingUnsealKeys(_ name: String, _ state: ActiveState) throws {
@@ -220,26 +206,7 @@ extension Node {
     batch.delete(StoragePaths.unsealKeys + name)
     _ = try state.barrier.commit(batch)
     log.warn("deleted new unseal keys before they became active", [("name", name)])
-    updateWrappings()
-  }
-
-  /// The pending sets, sorted by name.
-  func pendingUnsealKeys(_ barrier: Barrier) throws -> [(name: String, record: UnsealKeyRecord)] {
-    try barrier.list(StoragePaths.unsealKeys, after: nil, limit: .max).compactMap { name in
-      guard let stored = try barrier.get(StoragePaths.unsealKeys + name) else { return nil }
-      let record = try UnsealKeyRecord(bytes: stored.bytes)
-      if record.countsFrom == nil { return nil }
-      return (name: name, record: record)
-    }
-  }
-
-  /// Activates the pending sets whose delay is over.
-  func activatePendingUnsealKeys(_ state: ActiveState) throws {
-    let now = min(composition.clock.now(), time.settled)
-    let due = try pendingUnsealKeys(state.barrier).filter { ($0.record.countsFrom ?? now) <= now }
-    guard !due.isEmpty, let stored = try sealConfiguration() else { return }
-    try install(due, stored, state)
-    for (name, _) in due { log.warn("new unseal keys are active", [("name", name)]) }
+    wrapping.update()
   }
 
   // MARK: Helpers
@@ -259,7 +226,7 @@ extension Node {
     guard UnsealKeyPair.isAvailable else {
       throw EngineError.invalid("more than one set of unseal keys needs OpenSSL 3.5 or later")
     }
-    if try unsealKeys(state).contains(where: { $0.name == name }) {
+    if try all(state).contains(where: { $0.name == name }) {
       throw EngineError.invalid("a set with this name already exists")
     }
   }
@@ -271,30 +238,6 @@ extension Node {
     let key = SecretBytes(count: 32, fill: random.fill)
     let shares = try Shares.split(key, configuration, random: random)
     return (try UnsealKeyRecord(key, shares: shares, configuration, countsFrom: countsFrom, random: random), shares)
-  }
-
-  /// Adds these sets and wraps the root key for them, in one commit with their records.
-  private func install(
-    _ sets: [(name: String, record: UnsealKeyRecord)], _ stored: StoredSealConfiguration, _ state: ActiveState
-  ) throws {
-    let rootKey = try state.barrier.currentRootKey
-    var configuration = stored.value
-    for (name, record) in sets {
-      configuration.keySets.append(try record.keySet(name, wrapping: rootKey, random: composition.random))
-    }
-    var batch = stored.replacing(with: configuration)
-    for (name, record) in sets {
-      var record = record
-      record.countsFrom = nil
-      batch.put(StoragePaths.unsealKeys + name, record.bytes)
-    }
-    _ = try state.barrier.commit(batch)
-  }
-
-  /// The tags of the first set's shares, or of the recovery key's.
-  func authorityTags(_ barrier: Barrier) throws -> ShareTags? {
-    guard let stored = try barrier.get(StoragePaths.shareTags) else { return nil }
-    return ShareTags(json: try? JSONParser.parse(stored.bytes, limits: .unlimited))
   }
 
   private static let unknownUnsealKeys = EngineError.invalid("there is no set with this name")

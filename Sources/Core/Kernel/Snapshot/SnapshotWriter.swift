@@ -4,13 +4,17 @@ internal import JSONText
 internal import Primitives
 internal import StorageAPI
 
-extension Node {
+/// Takes snapshots of an active node.
+package struct SnapshotWriter: NodePart {
+  let context: NodeContext
+  let barrier: Barrier
+
   /// The current content of the storage, as a file that is generated while it is sent.
-  package func snapshot(_ state: ActiveState) throws -> @Sendable (_ send: ([UInt8]) throws -> Void) throws -> Void {
+  package func take() throws -> @Sendable (_ send: ([UInt8]) throws -> Void) throws -> Void {
     guard let status = composition.storageStatus?() else { throw EngineError.invalid("raft storage is not in use") }
     let snapshot = try composition.store.snapshot()
     let now = composition.clock.now()
-    let measure = try checkedMeasure(of: snapshot, state)
+    let measure = try checkedMeasure(of: snapshot)
     let meta = JSONText(
       [
         "Version": 1, "ID": .string("\(status.term)-\(snapshot.index)-\(now.nanoseconds / 1_000_000)"),
@@ -20,7 +24,7 @@ extension Node {
       ] as JSONObject
     ).bytes
     let sums = SnapshotArchive.sumsText(meta: meta, stateDigest: measure.stateDigest)
-    let sealedSums = try SnapshotSums.seal(sums, with: state.barrier.currentRootKey, random: composition.random)
+    let sealedSums = try SnapshotSums.seal(sums, with: barrier.currentRootKey, random: composition.random)
     log.info("creating a snapshot", [("keys", "\(measure.keys)"), ("bytes", "\(measure.stateBytes)")])
     return { send in
       try SnapshotArchive.write(
@@ -29,12 +33,12 @@ extension Node {
   }
 
   /// Damaged data must not become a backup, so this checks the order of the keys and decrypts every value.
-  private func checkedMeasure(of snapshot: any StoreSnapshot, _ state: ActiveState) throws -> SnapshotArchive.Measure {
+  private func checkedMeasure(of snapshot: any StoreSnapshot) throws -> SnapshotArchive.Measure {
     func refusal(_ reason: String) -> EngineError {
       log.error("no snapshot was taken, because the stored data is damaged", [("reason", reason)])
       return EngineError(status: 500, messages: ["the stored data is damaged: \(reason)"])
     }
-    var check = try state.barrier.copyCheck()
+    var check = try barrier.copyCheck()
     var previous: [UInt8]?
     let measure = try SnapshotArchive.measure(snapshot) { key, value in
       let name = String(decoding: key, as: UTF8.self)

@@ -7,12 +7,20 @@ internal import StorageAPI
 
 /// A change of the seal that people have approved at a standby. The node makes it when it leads.
 struct ApprovedSealChange: Sendable {
-  let keys: Node.CombinedKey
+  let keys: CombinedKey
   /// In monotonic nanoseconds.
   var nextAttempt: UInt64 = 0
 }
 
-extension Node {
+/// Migrates the node to the seals of its configuration, after people have approved that with their shares.
+struct SealChange: NodePart {
+  let context: NodeContext
+  let sealStore: SealStore
+  let lifecycle: Lifecycle
+  let pending: PendingUnsealing
+  let keySets: UnsealKeyStore
+  let wrapping: RootKeyWrapping
+
   /// Changes to the configured seals and unseals the node. If another node leads, this one becomes its standby.
   func migrate(_ stored: StoredSealConfiguration, _ combined: CombinedKey) throws {
     // Also on a standby, so that people learn now whether the new seal works.
@@ -21,40 +29,43 @@ extension Node {
     if let cluster = composition.cluster, !cluster.isLeading,
       cluster.status.leader != nil || (try? cluster.leadSealed()) == nil
     {
-      try open(rootKey: combined.rootKey)
-      approvedSealChange.withLock { $0 = ApprovedSealChange(keys: combined) }
+      try lifecycle.open(rootKey: combined.rootKey)
+      wrapping.update()
+      pending.sealChange.withLock { $0 = ApprovedSealChange(keys: combined) }
       return log.info("the seal changes when this node, or another one with the new seal, becomes the leader")
     }
     // A node that stays sealed must not lead.
-    defer { composition.cluster?.setUnsealed(!isSealed) }
-    try lifecycle.withTurn { (_) throws in
-      if state != nil { return }
-      let barrier = try sealedBarrier.unseal(rootKey: combined.rootKey)
+    defer { composition.cluster?.setUnsealed(!lifecycle.isSealed) }
+    try lifecycle.turn.withTurn { (_) throws in
+      if lifecycle.state != nil { return }
+      let barrier = try context.sealedBarrier.unseal(rootKey: combined.rootKey)
       defer { barrier.seal() }
       try changeSeal(from: stored, to: configuration, rootKey: rootKey, combined, barrier)
-      try activate(rootKey: rootKey)
+      try lifecycle.activate(rootKey: rootKey)
     }
-    updateWrappings()
+    wrapping.update()
   }
 
   /// Makes an approved change if this node leads, and forgets it if another node has made it. Call it every second.
-  func continueSealChange() {
-    guard let approved = approvedSealChange.withLock({ $0 }), let stored = try? sealConfiguration() else { return }
-    guard composition.seals.differ(from: stored.value) else { return approvedSealChange.withLock { $0 = nil } }
+  func resume() {
+    guard let approved = pending.sealChange.withLock({ $0 }), let stored = try? sealStore.configuration() else {
+      return
+    }
+    guard composition.seals.differ(from: stored.value) else { return pending.sealChange.withLock { $0 = nil } }
     let now = WallClock.monotonicNanoseconds()
-    guard state != nil, now >= approved.nextAttempt else { return }
-    approvedSealChange.withLock { $0?.nextAttempt = now + 15_000_000_000 }
+    guard lifecycle.state != nil, now >= approved.nextAttempt else { return }
+    pending.sealChange.withLock { $0?.nextAttempt = now + 15_000_000_000 }
     do {
       let (rootKey, configuration) = try newRootKey(approved.keys)
-      try exclusively { state in
+      try lifecycle.exclusively { state in
         if try isCurrent(approved.keys, stored.value, state.barrier) {
           try changeSeal(from: stored, to: configuration, rootKey: rootKey, approved.keys, state.barrier)
         } else {
           log.warn("the seal stays, because the keys that approved its change were replaced: restart and migrate again")
         }
-        approvedSealChange.withLock { $0 = nil }
+        pending.sealChange.withLock { $0 = nil }
       }
-      updateWrappings()
+      wrapping.update()
     } catch { log.error("cannot change the seal yet; will retry", [("error", "\(error)")]) }
   }
 
@@ -65,12 +76,6 @@ extension Node {
     }
     let set = configuration.keySets.first { $0.name == name }
     return try (try? set?.unwrap(with: keys.key, composition.seals)) == barrier.currentRootKey
-  }
-
-  /// Throws while this node's seals are not those of its cluster. It would wrap a new root key for the wrong ones.
-  func refuseDuringSealChange() throws {
-    guard let stored = try sealConfiguration(), composition.seals.differ(from: stored.value) else { return }
-    throw EngineError.invalid("the seal of the cluster is being changed: start all nodes with the new seal first")
   }
 
   /// A new root key, wrapped by the configured seals. People keep their shares: when the node changes to an automatic
@@ -105,7 +110,7 @@ extension Node {
       return set.name != combined.keySet && set.privateKey != nil
     }
     var configuration = wrapped
-    configuration.keySets += try wrap(rootKey, for: others, barrier, availableKey: nil)
+    configuration.keySets += try keySets.wrap(rootKey, for: others, barrier, availableKey: nil)
     // Use one commit: if the process ends, either the old or the new seal is active.
     var batch = stored.replacing(with: configuration)
     if seals.isAutomatic {
@@ -113,7 +118,7 @@ extension Node {
     } else {
       batch.delete(StoragePaths.recoveryKey)
     }
-    batch.put(StoragePaths.shareTags, try tags(ofAllSharesLike: combined.enteredShares))
+    batch.put(StoragePaths.shareTags, try combined.shareTags(random: composition.random))
     for set in stored.value.keySets where !others.contains(set) { batch.delete(StoragePaths.unsealKeys + set.name) }
     try barrier.rotateRootKey(to: rootKey, alongside: batch)
     log.info("changed the seal", [("seal", seals.type)])

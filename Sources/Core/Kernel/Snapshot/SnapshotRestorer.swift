@@ -5,7 +5,14 @@ internal import SealAPI
 internal import SecretMemory
 internal import StorageAPI
 
-extension Node {
+/// Replaces the storage by a snapshot.
+package struct SnapshotRestorer: NodePart {
+  let context: NodeContext
+  let sealStore: SealStore
+  let lifecycle: Lifecycle
+  let pending: PendingUnsealing
+  let wrapping: RootKeyWrapping
+
   /// Replaces the whole storage by a snapshot and unseals the node again. If the current root key does not match the
   /// snapshot, the node stays sealed until it is unsealed with the keys of the snapshot.
   ///
@@ -20,7 +27,7 @@ extension Node {
       throw EngineError.invalid(damage.description)
     }
     try replace(with: contents, rootKey: rootKey, leaving: remaining)
-    updateWrappings()
+    wrapping.update()
   }
 
   /// - Returns: the root key of the snapshot, if this node can get it.
@@ -35,10 +42,10 @@ extension Node {
         "the snapshot is of a node sealed by \"\(type)\", and this one is sealed by \(own): "
           + "start an empty server from it with `server -restore`")
     }
-    guard let rootKey = try state?.barrier.currentRootKey else { throw Failures.sealed }
+    guard let rootKey = try lifecycle.state?.barrier.currentRootKey else { throw Failures.sealed }
     let matchesCurrentKey = contents.isSealed(by: rootKey)
     // Call the seals before changing anything, because they may take long.
-    let snapshotRootKey = matchesCurrentKey ? rootKey : try? askSeals(configuration)
+    let snapshotRootKey = matchesCurrentKey ? rootKey : try? sealStore.askSeals(configuration)
     guard force || snapshotRootKey.map(contents.isSealed) == true else {
       throw EngineError.invalid(
         "could not verify hash file, possibly the snapshot is using a different set of unseal keys; "
@@ -46,7 +53,7 @@ extension Node {
     }
     if try !contents.verify(rootKey: snapshotRootKey ?? rootKey) { warnUnverified() }
     // The current wrapped root keys stay, because a seal's key may have been replaced since the snapshot was taken.
-    if matchesCurrentKey, let current = try sealConfiguration()?.value {
+    if matchesCurrentKey, let current = try sealStore.configuration()?.value {
       (configuration.seals, configuration.keySets) = (current.seals, current.keySets)
       contents.sealConfiguration = configuration.bytes
     }
@@ -54,9 +61,9 @@ extension Node {
   }
 
   private func replace(with contents: SnapshotContents, rootKey: SecretBytes?, leaving remaining: Int) throws {
-    try exclusively { state in
+    try lifecycle.exclusively { state in
       let current = try state.barrier.currentRootKey
-      close(state, leaving: remaining)
+      lifecycle.close(state, leaving: remaining)
       do throws(StoreError) {
         _ = try composition.store.replaceAll(contents)
       } catch {
@@ -65,11 +72,13 @@ extension Node {
         } else {
           log.error("cannot write the snapshot to the storage; the previous data is unchanged", [("error", "\(error)")])
         }
-        if (try? activate(rootKey: current)) == nil { nextUnsealing.withLock { $0 = composition.clock.now() } }
+        if (try? lifecycle.activate(rootKey: current)) == nil {
+          pending.retry.withLock { $0 = composition.clock.now() }
+        }
         throw error
       }
       log.info("restored a snapshot", [("keys", "\(contents.count)")])
-      do { try activate(rootKey: rootKey ?? current) } catch {
+      do { try lifecycle.activate(rootKey: rootKey ?? current) } catch {
         log.warn("the node is sealed after restoring a snapshot: unseal it with the keys of the snapshot")
       }
     }
@@ -80,7 +89,7 @@ extension Node {
   package func start(from file: ByteSource, verifies: Bool) throws {
     let contents = try SnapshotContents(file)
     let configuration = try Self.sealConfiguration(of: contents)
-    let rootKey = verifies && !configuration.seals.isEmpty ? try? askSeals(configuration, old: true) : nil
+    let rootKey = verifies && !configuration.seals.isEmpty ? try? sealStore.askSeals(configuration, old: true) : nil
     if let rootKey {
       guard try contents.verify(rootKey: rootKey) else { throw DamagedSnapshot("its keyring cannot be decrypted") }
     } else {

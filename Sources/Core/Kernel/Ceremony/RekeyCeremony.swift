@@ -38,13 +38,20 @@ package enum RekeyOutcome: Sendable {
   case complete(RekeyStatus, [SecretBytes])
 }
 
-extension Node {
-  package func checkRekey(_ target: RekeyTarget) throws(EngineError) {
+/// Replaces the unseal keys or the recovery keys when enough of their holders approve.
+package struct RekeyCeremony: NodePart {
+  let context: NodeContext
+  let sealStore: SealStore
+  let keySets: UnsealKeyStore
+  let wrapping: RootKeyWrapping
+  let ceremonies: Locked<Ceremonies>
+
+  package func check(_ target: RekeyTarget) throws(EngineError) {
     if target == .recovery && !composition.seals.isAutomatic { throw .invalid("recovery rekeying not supported") }
   }
 
-  package func rekeyStatus(_ target: RekeyTarget, _ state: ActiveState) throws -> RekeyStatus {
-    let required = try KeyAuthority(node: self, state: state).shares.threshold
+  package func status(_ target: RekeyTarget, _ state: ActiveState) throws -> RekeyStatus {
+    let required = try KeyAuthority(sealStore, state: state).shares.threshold
     return ceremonies.withLock { Self.status($0.rekeys[target], required: required) }
   }
 
@@ -65,8 +72,8 @@ extension Node {
     return status
   }
 
-  package func beginRekey(_ target: RekeyTarget, _ state: ActiveState, _ request: RekeyRequest) throws -> RekeyStatus {
-    try refuseDuringSealChange()
+  package func begin(_ target: RekeyTarget, _ state: ActiveState, _ request: RekeyRequest) throws -> RekeyStatus {
+    try sealStore.refuseDuringSealChange()
     var plan = Rekey.Plan(shares: request.shares, requiresVerification: request.requiresVerification)
     plan.recoveryUnseals = request.recoveryUnseals
     if request.recoveryUnseals == true {
@@ -100,7 +107,7 @@ extension Node {
     }
     plan.recipients = try PGPRecipients(request.pgpKeys, context: "invalid rekey seal configuration: ")
     plan.backup = request.backup
-    let required = try KeyAuthority(node: self, state: state).shares.threshold
+    let required = try KeyAuthority(sealStore, state: state).shares.threshold
     return try ceremonies.withLock { ceremonies throws(EngineError) in
       if ceremonies.rekeys[target] != nil { throw .invalid("rekey already in progress") }
       let rekey = Rekey(
@@ -111,7 +118,7 @@ extension Node {
     }
   }
 
-  package func cancelRekey(_ target: RekeyTarget, nonce: String) throws(EngineError) {
+  package func cancel(_ target: RekeyTarget, nonce: String) throws(EngineError) {
     let now = composition.clock.now()
     try ceremonies.withLock { ceremonies throws(EngineError) in
       guard let rekey = ceremonies.rekeys[target] else { return }
@@ -124,7 +131,7 @@ extension Node {
   }
 
   /// Adds one of the current shares.
-  package func submitRekeyShare(
+  package func submit(
     _ target: RekeyTarget, _ state: ActiveState, share: SecretBytes, nonce: String
   ) throws -> RekeyOutcome {
     try ShareCollection.check(share)
@@ -136,7 +143,7 @@ extension Node {
     }
     let status = Self.status(rekey, required: rekey.required)
     guard let currentShares else { return .progress(status) }
-    let authority = try KeyAuthority(node: self, state: state)
+    let authority = try KeyAuthority(sealStore, state: state)
     guard try authority.approves(currentShares) else {
       log.warn("rekeying failed: the entered shares are wrong")
       throw EngineError.invalid("rekey failed: the shares are wrong")
@@ -168,14 +175,14 @@ extension Node {
 
   // MARK: Verification
 
-  package func rekeyVerification(_ target: RekeyTarget) throws(EngineError) -> RekeyStatus {
+  package func verification(_ target: RekeyTarget) throws(EngineError) -> RekeyStatus {
     try ceremonies.withLock { ceremonies throws(EngineError) in
       guard let rekey = ceremonies.rekeys[target] else { throw .invalid("no rekey configuration found") }
       return Self.status(rekey, required: rekey.required)
     }
   }
 
-  package func restartRekeyVerification(_ target: RekeyTarget) throws(EngineError) -> RekeyStatus {
+  package func restartVerification(_ target: RekeyTarget) throws(EngineError) -> RekeyStatus {
     try ceremonies.withLock { ceremonies throws(EngineError) in
       guard var rekey = ceremonies.rekeys[target] else { throw .invalid("no rekey configuration found") }
       rekey.restartVerification(nonce: composition.random.uuid())
@@ -185,7 +192,7 @@ extension Node {
   }
 
   /// Adds one of the new shares. When enough shares are there, the new key becomes active.
-  package func verifyRekey(
+  package func verify(
     _ target: RekeyTarget, _ state: ActiveState, share: SecretBytes, nonce: String
   ) throws -> RekeyOutcome {
     try ShareCollection.check(share)
@@ -197,7 +204,7 @@ extension Node {
     }
     let status = Self.status(rekey, required: rekey.required)
     guard let candidate else { return .progress(status) }
-    try install(candidate, target, rekey, try KeyAuthority(node: self, state: state))
+    try install(candidate, target, rekey, try KeyAuthority(sealStore, state: state))
     return .complete(status, [])
   }
 
@@ -236,7 +243,7 @@ extension Node {
       configuration.seals = try composition.seals.wrap(rootKey)
       // The first set gets a new key. For the other sets, wrap the new root key again.
       let first = configuration.seals.isEmpty ? configuration.keySets.first : nil
-      configuration.keySets = try wrap(
+      configuration.keySets = try keySets.wrap(
         rootKey, for: configuration.keySets.filter { $0.name != first?.name }, barrier, availableKey: nil)
       if let first {
         let set = UnsealKeySet(
@@ -254,11 +261,9 @@ extension Node {
     }
     ceremonies.withLock { $0.end(target) }
     log.info("the new key shares are active")
-    updateWrappings()
+    wrapping.update()
   }
-}
 
-extension Node {
   /// Replaces the recovery keys. If the old or the new ones can unseal, the root key changes, too. Otherwise the old
   /// ones, together with an old copy of the storage, could still decrypt the current data.
   private func installRecovery(
@@ -284,7 +289,7 @@ extension Node {
     let random = composition.random
     let rootKey = SecretBytes(count: 32, fill: random.fill)
     configuration.seals = try composition.seals.wrap(rootKey)
-    configuration.keySets = try wrap(
+    configuration.keySets = try keySets.wrap(
       rootKey, for: configuration.keySets.filter { $0.name != RecoveryKeySet.name }, barrier, availableKey: nil)
     var record: UnsealKeyRecord?
     if canUnseal {
@@ -300,13 +305,5 @@ extension Node {
     do throws(StoreError) { try barrier.rotate() } catch {
       log.error("the new recovery keys are active, but `operator rotate` has to follow", [("error", "\(error)")])
     }
-  }
-}
-
-extension Ceremonies {
-  /// Operations that started with the old key cannot continue.
-  mutating func end(_ target: RekeyTarget) {
-    rekeys[target] = nil
-    rootGeneration = nil
   }
 }

@@ -33,21 +33,45 @@ extension ClockRule {
   }
 }
 
-extension Node {
+/// Stores the trusted time, reports a wrong clock, and lets waiting work plan again after a step of the time.
+package final class Timekeeper: NodePart {
   private static let smallestStep = TimeSpan.seconds(2)
   private static let storingRetry = TimeSpan.seconds(30)
 
+  let context: NodeContext
+  private let lifecycle: Lifecycle
+  private let followers: StandbyFollowers
+  private let pending: PendingUnsealing
+  private let wrapping: RootKeyWrapping
+  private let gauges: GaugeCollection
+  /// The leader stores one record at a time.
+  private let storing: TurnLock<ClockWatch>
+
+  init(
+    context: NodeContext, lifecycle: Lifecycle, followers: StandbyFollowers, pending: PendingUnsealing,
+    wrapping: RootKeyWrapping, gauges: GaugeCollection
+  ) {
+    self.context = context
+    self.lifecycle = lifecycle
+    self.followers = followers
+    self.pending = pending
+    self.wrapping = wrapping
+    self.gauges = gauges
+    let offset: Timestamp? = context.composition.uptime.map { context.time.calendar - $0() }
+    storing = TurnLock(ClockWatch(offsets: offset.map { (calendar: $0, settled: $0) }))
+  }
+
   /// A jump that the voters agree on is no problem of one of them. It follows each outage of more than a day.
-  var clockProblems: [NodeProblem] {
+  var problems: [NodeProblem] {
     guard let (rule, reading) = time.observe(), let finding = rule.finding(reading),
       rule.condition != .jumped || reading.peers == nil
     else { return [] }
     return [NodeProblem(.clock, finding)]
   }
 
-  var clockWarnings: [String] { time.observe().flatMap { $0.rule.finding($0.reading) }.map { [$0] } ?? [] }
+  var warnings: [String] { time.observe().flatMap { $0.rule.finding($0.reading) }.map { [$0] } ?? [] }
 
-  package var clockStatus: JSONObject {
+  package var status: JSONObject {
     let observed = time.observe()
     let system = observed?.reading.system ?? time.expiry
     return [
@@ -59,7 +83,7 @@ extension Node {
 
   /// Makes this node's clock the trusted time of the cluster.
   package func resetTrustedTime(_ state: ActiveState) throws {
-    try time.storing.withTurn { (_) throws in
+    try storing.withTurn { (_) throws in
       guard let (rule, reading) = time.observe() else { throw EngineError.busy("no other node is in contact") }
       guard reading.system >= ClockRule.earliestSetClock, rule.condition != .disagrees else {
         throw EngineError.invalid("the clock of the leader is wrong (\(reading.system.rfc3339)): set it first")
@@ -80,11 +104,11 @@ extension Node {
 
   /// Follows the stored time, and stores it on the leader. Call it every second.
   package func keepTime() {
-    time.storing.withTurn { watch in
-      let state = state
+    storing.withTurn { watch in
+      let state = lifecycle.state
       var stored: TimeRecord?
       var isRead = false
-      if let barrier = state?.barrier ?? standbyReads?.state.barrier ?? standby?.barrier {
+      if let barrier = state?.barrier ?? followers.reads?.state.barrier ?? lifecycle.standby?.barrier {
         // A node that cannot read its storage reports that elsewhere.
         do { (stored, isRead) = (try time.follow(barrier), true) } catch {}
       }
@@ -137,15 +161,12 @@ extension Node {
         || max(last.settled - offsets.settled, offsets.settled - last.settled) > Self.smallestStep
     else { return }
     gauges.expedite()
-    nextUnsealing.withLock { $0 = $0.map { min($0, now) } }
-    wrappings.withLock { report in
-      report.checked = report.checked.map { min($0, now) }
-      report.retry = report.retry.map { min($0, now) }
-    }
-    guard let state else { return }
+    pending.retry.withLock { $0 = $0.map { min($0, now) } }
+    wrapping.timeHasChanged(to: now)
+    guard let state = lifecycle.state else { return }
     state.tokens.timeHasChanged()
     state.leases.timeHasChanged()
     state.rootNamespace.mounts.requestAllWork()
-    state.snapshotTimer.wake()
+    state.snapshotScheduler.timer.wake()
   }
 }

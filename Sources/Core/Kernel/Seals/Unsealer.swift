@@ -1,13 +1,22 @@
 internal import Barrier
 internal import EngineAPI
-internal import JSONText
 internal import Primitives
 internal import SealAPI
 package import SecretMemory
-internal import Shamir
 internal import StorageAPI
 
-extension Node {
+/// Gets the root key from a seal or from people's shares, and unseals the node with it.
+package struct Unsealer: NodePart {
+  private static let unsealingInterval = TimeSpan.seconds(5)
+
+  let context: NodeContext
+  let sealStore: SealStore
+  let lifecycle: Lifecycle
+  let pending: PendingUnsealing
+  let wrapping: RootKeyWrapping
+  let sealChange: SealChange
+  let takeover: InPlaceTakeover
+
   // MARK: Automatic unsealing
 
   /// Unseals the node with an automatic seal. Does nothing if the node needs no unsealing or if people must enter their
@@ -19,17 +28,17 @@ extension Node {
     if composition.cluster?.isRemoved == true {
       return log.warn("this node was removed from its cluster, so it stays sealed: delete its data to join again")
     }
-    if let source = try pendingTakeover {
-      if source.shares.threshold == 0 { try convert(source, with: []) }
+    if let source = try sealStore.pendingTakeover {
+      if source.shares.threshold == 0 { try takeover.convert(source, with: [], then: unsealConverted) }
       return
     }
-    guard isSealed, let stored = try sealConfiguration() else { return }
-    try checkTakeoverSource()
+    guard lifecycle.isSealed, let stored = try sealStore.configuration() else { return }
+    try takeover.checkSource()
     if seals.differ(from: stored.value) {
-      try checkMigration(from: stored.value)
+      try sealStore.checkMigration(from: stored.value)
       // People enter the shares at one node. After that, the new seal unseals the others.
       let next = composition.clock.now() + Self.unsealingInterval
-      let last = nextUnsealing.withLock { time in
+      let last = pending.retry.withLock { time in
         defer { time = next }
         return time
       }
@@ -38,28 +47,22 @@ extension Node {
       return
     }
     guard seals.isAutomatic else { return }
-    try open(rootKey: try askSeals(stored.value))
+    try lifecycle.open(rootKey: try sealStore.askSeals(stored.value))
+    wrapping.update()
   }
 
-  /// Ends all waits for seals, so that a seal that hangs does not delay the shutdown.
-  package func abandonSealCalls() { composition.seals.abandonCalls() }
-
-  /// Returns the root key from the first seal that unwraps it.
-  /// - Parameter old: also use disabled seals.
-  func askSeals(_ configuration: SealConfiguration, old: Bool = false) throws(SealError) -> SecretBytes {
-    var failure: SealError?
-    for (named, wrapped) in composition.seals.usable(configuration.seals, old: old) {
-      do throws(SealError) {
-        let rootKey = try named.seal.unwrap(wrapped.key)
-        note(named, failed: false)
-        return rootKey
-      } catch {
-        note(named, failed: true)
-        log.warn("a seal could not unwrap the root key", [("seal", named.name), ("error", "\(error)")])
-        failure = failure ?? error
-      }
+  /// Unseals a node whose cluster has got another root key. Automatic seals know it. Otherwise, people have to come.
+  func unsealAgain() {
+    let now = composition.clock.now()
+    guard let due = pending.retry.withLock({ $0 }), now >= due else { return }
+    do {
+      try unsealAutomatically()
+      // While the seal is being changed, this has set the next time.
+      pending.retry.withLock { if $0 == due { $0 = nil } }
+    } catch {
+      log.warn("cannot unseal this node again yet; will retry", [("error", "\(error)")])
+      pending.retry.withLock { $0 = now + Self.unsealingInterval }
     }
-    throw failure ?? .refused("no seal of the configuration has wrapped the root key")
   }
 
   // MARK: Unsealing with shares
@@ -71,11 +74,11 @@ extension Node {
     if composition.cluster?.isRemoved == true {
       throw EngineError(status: 500, messages: ["node was removed from a HA cluster"])
     }
-    if let source = try pendingTakeover { return try takeOver(source, adding: share) }
-    guard let stored = try sealConfiguration() else { throw EngineError.invalid("Vault is not initialized") }
+    if let source = try sealStore.pendingTakeover { return try takeover.add(share, for: source, then: unsealConverted) }
+    guard let stored = try sealStore.configuration() else { throw EngineError.invalid("Vault is not initialized") }
     // Report an invalid share on an unsealed node, too.
-    if !isSealed { return try ShareCollection.check(share) }
-    try checkTakeoverSource()
+    if !lifecycle.isSealed { return try ShareCollection.check(share) }
+    try takeover.checkSource()
     let configuration = stored.value
     let isMigrating = composition.seals.differ(from: configuration)
     if migrates && !isMigrating {
@@ -84,13 +87,13 @@ extension Node {
     if !migrates && isMigrating {
       throw EngineError.invalid("migrate option not provided and seal migration is pending")
     }
-    if isMigrating { try checkMigration(from: configuration) }
+    if isMigrating { try sealStore.checkMigration(from: configuration) }
     try ShareCollection.check(share)
     let thresholds = configuration.keySets.map(\.shares.threshold) + [configuration.recovery?.threshold ?? 0]
     if thresholds.allSatisfy({ $0 == 0 }) {
       throw EngineError.invalid("this node has no recovery keys: restart the server to unseal it with its seal")
     }
-    let step = unsealing.withLock { $0.add(share, nonce: composition.random.uuid(), thresholds: thresholds) }
+    let step = pending.add(share, thresholds: thresholds, random: composition.random)
     guard let step else { return }
     guard let combined = try combineShares(configuration, step) else {
       if !step.isLast { return }
@@ -100,26 +103,16 @@ extension Node {
       }
       throw Self.wrongShares(configuration)
     }
-    if isMigrating { return try migrate(stored, combined) }
-    try open(rootKey: combined.rootKey)
+    if isMigrating { return try sealChange.migrate(stored, combined) }
+    try lifecycle.open(rootKey: combined.rootKey)
+    wrapping.update()
     storeShareTags(combined, configuration)
   }
 
-  package func resetUnsealing() throws {
-    guard try isInitialized else { throw EngineError.invalid("Vault is not initialized") }
-    if !isSealed { throw EngineError.invalid("vault is unsealed") }
-    unsealing.withLock { $0 = UnsealAttempt() }
-  }
-
-  /// The result of combining shares.
-  struct CombinedKey: Sendable {
-    let rootKey: SecretBytes
-    /// The combined key.
-    let key: SecretBytes
-    let shares: ShareConfiguration
-    /// The name of the set of unseal keys; nil for the recovery key.
-    let keySet: String?
-    let enteredShares: [SecretBytes]
+  package func reset() throws {
+    guard try sealStore.isInitialized else { throw EngineError.invalid("Vault is not initialized") }
+    if !lifecycle.isSealed { throw EngineError.invalid("vault is unsealed") }
+    pending.forgetShares()
   }
 
   /// Tries the shares with each key to which they could belong.
@@ -135,11 +128,11 @@ extension Node {
       let key = try? Shares.combine(shares)
     else { return nil }
     let rootKey: SecretBytes
-    do throws(SealError) { rootKey = try askSeals(configuration, old: true) } catch {
+    do throws(SealError) { rootKey = try sealStore.askSeals(configuration, old: true) } catch {
       // Clients repeat requests after a status above 499, which would enter the last share into a new attempt.
       throw EngineError.invalid("the seal could not unwrap the root key: \(error)")
     }
-    let barrier = try sealedBarrier.unseal(rootKey: rootKey)
+    let barrier = try context.sealedBarrier.unseal(rootKey: rootKey)
     defer { barrier.seal() }
     guard let recoveryKey = try barrier.get(StoragePaths.recoveryKey), SecretBytes(copying: recoveryKey.bytes) == key
     else { return nil }
@@ -150,17 +143,13 @@ extension Node {
   /// shares are entered for the first time.
   private func storeShareTags(_ combined: CombinedKey, _ configuration: SealConfiguration) {
     let authoritySet = configuration.seals.isEmpty ? configuration.keySets.first?.name : nil
-    guard combined.keySet == authoritySet, let barrier = state?.barrier else { return }
+    guard combined.keySet == authoritySet, let barrier = lifecycle.state?.barrier else { return }
     do {
       if try barrier.get(StoragePaths.shareTags) != nil { return }
       var batch = WriteBatch(preconditions: [.absent(key: StoragePaths.shareTags)])
-      batch.put(StoragePaths.shareTags, try tags(ofAllSharesLike: combined.enteredShares))
+      batch.put(StoragePaths.shareTags, try combined.shareTags(random: composition.random))
       _ = try barrier.commit(batch)
     } catch { log.warn("cannot store the tags of the key shares", [("error", "\(error)")]) }
-  }
-
-  func tags(ofAllSharesLike shares: [SecretBytes]) throws -> [UInt8] {
-    JSONText(ShareTags(try Shamir.allShares(like: shares), random: composition.random).json).bytes
   }
 
   private static func wrongShares(_ configuration: SealConfiguration) -> EngineError {
@@ -173,25 +162,17 @@ extension Node {
         + "cipher: message authentication failed")
   }
 
-  // MARK: Seal migration
+  // MARK: After a takeover
 
-  /// - Throws: if no seal or key can unwrap the root key any more.
-  func checkMigration(from configuration: SealConfiguration) throws(EngineError) {
-    let isReachable =
-      !configuration.keySets.isEmpty || configuration.seals.contains { composition.seals.owner(of: $0) != nil }
-    guard !isReachable, let old = configuration.seals.first else { return }
-    let new = composition.seals.isAutomatic ? "\"\(composition.seals.type)\"" : "Shamir"
-    throw .invalid(
-      "cannot seal migrate from \"\(old.type)\" to \(new), no disabled seal in configuration: add the stanza of the "
-        + "seal \"\(old.name)\", with disabled = \"true\" to change to another seal")
-  }
-
-  // MARK: Helpers
-
-  func open(rootKey: SecretBytes) throws {
-    // Other nodes may answer late, so this happens before the lock.
-    try composition.cluster?.enter(rootKey: rootKey)
-    try lifecycle.withTurn { (_) throws in if isSealed { try activate(rootKey: rootKey) } }
-    updateWrappings()
+  /// Unseals converted data in the way that the other server was unsealed.
+  func unsealConverted(with shares: [SecretBytes]) throws {
+    guard let stored = try sealStore.configuration() else { throw EngineError.invalid("the result is not initialised") }
+    if composition.seals.differ(from: stored.value) {
+      log.warn("the data was converted. Now enter the shares with `operator unseal -migrate` to change the seal")
+    } else if shares.isEmpty {
+      try unsealAutomatically()
+    } else {
+      for share in shares { try unseal(share: share) }
+    }
   }
 }

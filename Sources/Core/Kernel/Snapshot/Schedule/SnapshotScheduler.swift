@@ -2,60 +2,77 @@ internal import Barrier
 internal import Cryptography
 internal import EngineAPI
 internal import JSONText
-internal import Primitives
+package import Primitives
 internal import SecretMemory
 internal import SnapshotStorageAPI
 internal import StorageAPI
 
-extension Node {
-  // MARK: Settings
+/// Stores the schedules of an active node, and takes their snapshots.
+package final class SnapshotScheduler: NodePart {
+  let context: NodeContext
+  private let barrier: Barrier
+  private let snapshots: SnapshotWriter
+  private let mounts: MountTable
+  private let events: EventPublisher
+  let timer: SnapshotTimer
 
-  package func snapshotSchedules(_ state: ActiveState) throws -> [String] {
-    try state.barrier.list(StoragePaths.snapshotSchedules, after: nil, limit: .max)
+  init(context: NodeContext, barrier: Barrier, snapshots: SnapshotWriter, mounts: MountTable, events: EventPublisher) {
+    self.context = context
+    self.barrier = barrier
+    self.snapshots = snapshots
+    self.mounts = mounts
+    self.events = events
+    timer = SnapshotTimer(clock: context.composition.clock)
   }
 
-  package func snapshotSchedule(_ name: String, _ state: ActiveState) throws -> SnapshotSchedule? {
-    guard let stored = try state.barrier.get(StoragePaths.snapshotSchedules + name) else { return nil }
+  // MARK: Settings
+
+  package func names() throws -> [String] {
+    try barrier.list(StoragePaths.snapshotSchedules, after: nil, limit: .max)
+  }
+
+  package func schedule(_ name: String) throws -> SnapshotSchedule? {
+    guard let stored = try barrier.get(StoragePaths.snapshotSchedules + name) else { return nil }
     guard let settings = try? JSONParser.parse(stored.bytes).objectValue else {
       throw StoreError.damaged("the settings of a snapshot schedule cannot be read: write them again")
     }
     return try SnapshotSchedule(settings)
   }
 
-  package func snapshotStatus(_ name: String, _ state: ActiveState) throws -> SnapshotScheduleStatus {
-    SnapshotScheduleStatus(try state.barrier.get(StoragePaths.snapshotStatus + name))
+  package func status(_ name: String) throws -> SnapshotScheduleStatus {
+    SnapshotScheduleStatus(try barrier.get(StoragePaths.snapshotStatus + name))
   }
 
   /// - Throws: 400 if the settings are not complete, or if another schedule would delete this one's files.
-  package func setSnapshotSchedule(_ name: String, _ schedule: SnapshotSchedule, _ state: ActiveState) throws {
+  package func set(_ name: String, _ schedule: SnapshotSchedule) throws {
     guard composition.storageStatus != nil else { throw EngineError.invalid("raft storage is not in use") }
     let place = try storage(schedule).url(of: schedule.filePrefix)
-    for other in try snapshotSchedules(state) where other != name {
-      guard let existing = try snapshotSchedule(other, state) else { continue }
+    for other in try names() where other != name {
+      guard let existing = try self.schedule(other) else { continue }
       if (try? storage(existing))?.url(of: existing.filePrefix) == place {
         throw EngineError.invalid("the schedule \"\(other)\" has the same place and file_prefix")
       }
     }
     var batch = WriteBatch()
     batch.put(StoragePaths.snapshotSchedules + name, JSONText(schedule.settings).bytes)
-    var status = try snapshotStatus(name, state)
+    var status = try status(name)
     // Whoever corrects a schedule that fails wants to know at once whether it works now.
     if status.consecutiveErrors > 0 {
       status.lastAttempt = nil
       batch.put(StoragePaths.snapshotStatus + name, status.bytes)
     }
-    _ = try state.barrier.commit(batch)
-    state.snapshotTimer.wake()
+    _ = try barrier.commit(batch)
+    timer.wake()
   }
 
   /// Snapshots that exist already are kept.
-  package func deleteSnapshotSchedule(_ name: String, _ state: ActiveState) throws {
+  package func delete(_ name: String) throws {
     var batch = WriteBatch()
     batch.delete(StoragePaths.snapshotSchedules + name)
     batch.delete(StoragePaths.snapshotStatus + name)
-    _ = try state.barrier.commit(batch)
+    _ = try barrier.commit(batch)
     for gauge in Self.snapshotGauges { composition.metrics.removeGauge(gauge, [("name", name)]) }
-    state.snapshotTimer.wake()
+    timer.wake()
   }
 
   private func storage(_ schedule: SnapshotSchedule) throws -> any SnapshotStorage {
@@ -72,18 +89,27 @@ extension Node {
 
   private static let snapshotGauges = ["vault.autosnapshots.last.success.time", "vault.autosnapshots.last.success.age"]
 
+  /// When the last good snapshot of a schedule was taken.
+  package var lastSuccess: Timestamp? { timer.lastSuccess.withLock { $0 } }
+
+  func start() {
+    guard composition.storageStatus != nil else { return }
+    let isStarted: Bool = timer.start { [weak self] in self?.takeDueSnapshots() }
+    if !isStarted { log.error("the system cannot create a thread for scheduled snapshots; restart the server") }
+  }
+
   /// Takes all snapshots that are due. Returns when the next one is.
   @discardableResult
-  func takeDueSnapshots(_ state: ActiveState) -> Timestamp? {
-    state.snapshotTimer.turn.withTurn { _ in
+  func takeDueSnapshots() -> Timestamp? {
+    timer.turn.withTurn { _ in
       do {
         var (next, newest) = (Timestamp?.none, Timestamp?.none)
-        for name in try snapshotSchedules(state) where !state.snapshotTimer.isStopping {
-          guard let schedule = try snapshotSchedule(name, state) else { continue }
-          var status = try snapshotStatus(name, state)
+        for name in try names() where !timer.isStopping {
+          guard let schedule = try schedule(name) else { continue }
+          var status = try status(name)
           let now = composition.clock.now()
           if status.next(schedule, now: now).map({ $0 <= now }) ?? true {
-            status = try takeSnapshot(name, schedule, status, state)
+            status = try takeSnapshot(name, schedule, status)
           }
           if let due = status.next(schedule, now: composition.clock.now()) { next = min(next ?? due, due) }
           if let last = status.last {
@@ -94,7 +120,7 @@ extension Node {
             }
           }
         }
-        state.snapshotTimer.lastSuccess.withLock { $0 = newest }
+        timer.lastSuccess.withLock { $0 = newest }
         return next
       } catch {
         log.error("cannot read the snapshot schedules; will retry", [("error", "\(error)")])
@@ -105,7 +131,7 @@ extension Node {
 
   /// Takes one snapshot and stores the result.
   private func takeSnapshot(
-    _ name: String, _ schedule: SnapshotSchedule, _ previous: SnapshotScheduleStatus, _ state: ActiveState
+    _ name: String, _ schedule: SnapshotSchedule, _ previous: SnapshotScheduleStatus
   ) throws -> SnapshotScheduleStatus {
     var status = previous
     let start = composition.clock.now()
@@ -114,7 +140,7 @@ extension Node {
       let storage = try storage(schedule)
       let file = schedule.fileName(start)
       if previous.consecutiveErrors > 0 { try checkReading(schedule, at: start, in: storage) }
-      let (bytes, sha256) = try store(file, in: storage, state)
+      let (bytes, sha256) = try store(file, in: storage)
       status.last = SnapshotScheduleStatus.Success(
         start: start, end: composition.clock.now(), url: storage.url(of: file), bytes: bytes, sha256: sha256)
       (status.error, status.consecutiveErrors) = ("", 0)
@@ -122,22 +148,22 @@ extension Node {
       log.info("stored and verified a snapshot", [("schedule", name), ("url", storage.url(of: file))])
       if !time.isAhead { status.error = deleteExpired(schedule, newest: file, in: storage) }
     } catch {
-      if state.snapshotTimer.isStopping { return previous }
+      if timer.isStopping { return previous }
       status.error = Self.text(error)
       status.consecutiveErrors += 1
       composition.metrics.counter("vault.autosnapshots.save.errors").increment()
       log.error("a scheduled snapshot failed; will retry", [("schedule", name), ("error", status.error)])
-      if let system = state.rootNamespace.mounts.resolve("sys/")?.mount.entry {
-        state.events.remind(ofFailedSnapshot: name, lastSuccess: previous.last?.start, in: system, now: start)
+      if let system = mounts.resolve("sys/")?.mount.entry {
+        events.remind(ofFailedSnapshot: name, lastSuccess: previous.last?.start, in: system, now: start)
       }
     }
     // If the schedule was deleted in the meantime, this must not bring its status back.
-    guard let stored = try state.barrier.get(StoragePaths.snapshotSchedules + name) else { return status }
+    guard let stored = try barrier.get(StoragePaths.snapshotSchedules + name) else { return status }
     var batch = WriteBatch(preconditions: [
       .unchanged(key: StoragePaths.snapshotSchedules + name, since: stored.index)
     ])
     batch.put(StoragePaths.snapshotStatus + name, status.bytes)
-    _ = try state.barrier.commit(batch)
+    _ = try barrier.commit(batch)
     return status
   }
 
@@ -173,17 +199,17 @@ extension Node {
     SnapshotStorageError("the snapshot was stored, but could not be read back for its test: \(text(error))")
   }
 
-  /// Stores a snapshot, whose values `snapshot` has decrypted, and compares it with what the storage gives back. This
-  /// calls no seal and no other system but the storage.
+  /// Stores a snapshot, whose values `SnapshotWriter` has decrypted, and compares it with what the storage gives back.
+  /// This calls no seal and no other system but the storage.
   private func store(
-    _ file: String, in storage: any SnapshotStorage, _ state: ActiveState
+    _ file: String, in storage: any SnapshotStorage
   ) throws -> (bytes: Int, sha256: String) {
-    let write = try snapshot(state)
+    let write = try snapshots.take()
     let sent = IncrementalDigest(.sha256)
     var count = 0
     try storage.store(file) { send in
       try write { bytes in
-        if state.snapshotTimer.isStopping { throw SnapshotStorageError("the node is being sealed") }
+        if timer.isStopping { throw SnapshotStorageError("the node is being sealed") }
         sent.update(bytes)
         count += bytes.count
         try send(bytes)
@@ -193,7 +219,7 @@ extension Node {
       let received = IncrementalDigest(.sha256)
       var reader = SnapshotReader(fileBytes: count) { _, _ in false }
       try storage.read(file) { piece in
-        if state.snapshotTimer.isStopping { throw SnapshotStorageError("the node is being sealed") }
+        if timer.isStopping { throw SnapshotStorageError("the node is being sealed") }
         received.update(piece)
         try reader.read(piece) { _ in }
       }

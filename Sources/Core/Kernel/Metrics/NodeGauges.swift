@@ -2,17 +2,22 @@ internal import JSONText
 internal import Primitives
 internal import ServerMetrics
 
-extension Node {
+/// Sets the gauges of the node, its storage and its cluster.
+struct NodeGauges: NodePart {
+  let context: NodeContext
+  let lifecycle: Lifecycle
+  let collection: GaugeCollection = GaugeCollection()
+
   /// Updates the metrics that only change slowly. Call this every few seconds.
-  func updateGauges() {
+  func update(problems: [NodeProblem]) {
     let metrics = composition.metrics
     updateStorageGauges(metrics)
     let kinds = problems.map(\.kind)
     metrics.setGauges(
       "vault.core.problem",
       NodeProblem.Kind.allCases.map { (labels: [("kind", $0.rawValue)], value: kinds.contains($0) ? 1 : 0) })
-    guard let state else { return gauges.clear(metrics) }
-    do { try gauges.updateIfDue(state, metrics, now: composition.clock.now()) } catch {
+    guard let state = lifecycle.state else { return collection.clear(metrics) }
+    do { try collection.updateIfDue(state, metrics, now: composition.clock.now()) } catch {
       log.debug("cannot count tokens and secrets for the metrics", [("error", "\(error)")])
     }
   }
@@ -28,7 +33,7 @@ extension Node {
     guard let cluster = composition.cluster else { return }
     let view = cluster.status
     metrics.gauge("vault.raft.peers").set(Double(max(1, view.members.count)))
-    guard let state else {
+    guard let state = lifecycle.state else {
       metrics.gauge("vault.raft.leader.lastContact").set(Double(view.leader?.age.nanoseconds ?? 0) / 1_000_000)
       // Only the leader knows how healthy the others are.
       for name in ["vault.autopilot.healthy", "vault.autopilot.failure_tolerance", "vault.autopilot.node.healthy"] {

@@ -29,13 +29,19 @@ package struct KeyVerification: Sendable {
   package var keySet: String?
 }
 
-extension Node {
+/// Lets people test their keys and the seals before they need them.
+package struct KeyVerifier: NodePart {
+  let context: NodeContext
+  let sealStore: SealStore
+  let keySets: UnsealKeyStore
+  let wrapping: RootKeyWrapping
+
   /// Checks that each seal unwraps the present root key, and that a submitted key is one of those that were issued. The
   /// node stays unsealed.
   /// - Throws: 400 if the share belongs to no key.
-  package func verifyKeys(_ state: ActiveState, share: SecretBytes?) throws -> KeyVerification {
+  package func verify(_ state: ActiveState, share: SecretBytes?) throws -> KeyVerification {
     if let share { try ShareCollection.check(share) }
-    guard let configuration = try sealConfiguration()?.value else {
+    guard let configuration = try sealStore.configuration()?.value else {
       throw EngineError.invalid("Vault is not initialized")
     }
     var result = KeyVerification()
@@ -61,11 +67,7 @@ extension Node {
     var batch = WriteBatch()
     batch.put(StoragePaths.keyVerification, record.bytes)
     _ = try state.barrier.commit(batch)
-    wrappings.withLock { wrappings in
-      wrappings.verified = now
-      // The warnings of `status` should not wait for the next regular check.
-      if result.seals.contains(where: { $0.problem != nil }) { wrappings.retry = now }
-    }
+    wrapping.noteVerification(at: now, foundProblem: result.seals.contains { $0.problem != nil })
     result.keySets = sets.map { set in
       KeyVerification.KeySet(
         name: set.name, shares: set.shares, verified: set.tags?.texts.filter { record.keys[$0] != nil }.count ?? 0)
@@ -85,7 +87,7 @@ extension Node {
       } else {
         problem = "it has not wrapped the root key yet: `operator rekey` adds it"
       }
-      note(named, failed: problem != nil)
+      sealStore.note(named, failed: problem != nil)
       return KeyVerification.Seal(name: named.name, type: named.seal.type, problem: problem)
     }
   }
@@ -102,7 +104,7 @@ extension Node {
     let authority = configuration.seals.isEmpty ? configuration.keySets.first?.name : RecoveryKeySet.name
     if let authority, configuration.authority != .empty {
       sets.append(
-        IssuedKeys(name: authority, shares: configuration.authority, tags: try authorityTags(barrier)))
+        IssuedKeys(name: authority, shares: configuration.authority, tags: try keySets.authorityTags(barrier)))
     }
     for set in configuration.keySets where set.name != authority {
       guard let stored = try barrier.get(StoragePaths.unsealKeys + set.name) else { continue }

@@ -2,53 +2,47 @@ internal import Barrier
 internal import EngineAPI
 internal import Primitives
 internal import SecretMemory
-package import StorageAPI
+internal import StorageAPI
 
-/// A conversion that runs now.
-struct TakeoverRun: Sendable {
-  var isRunning = false
-}
-
-/// Takes over the data of another server that was found in the storage folder.
-extension Node {
+/// Takes over the data of another server that was found in the storage folder, and keeps it for the way back.
+package final class InPlaceTakeover: NodePart {
   /// The time that the request with the last share waits. Large conversions continue afterwards.
   private static let requestTimeout = TimeSpan.seconds(20)
   private static let stopTimeout = TimeSpan.seconds(10)
 
-  /// The data that this node converts when it is unsealed. Nil after that, and on a node that joins another one.
-  var pendingTakeover: (any TakeoverSource)? {
-    get throws {
-      guard let source = composition.takeoverSource, source.refusal == nil, try sealConfiguration() == nil,
-        source.exists
-      else { return nil }
-      return source
-    }
-  }
+  let context: NodeContext
+  private let sealStore: SealStore
+  private let lifecycle: Lifecycle
+  private let pending: PendingUnsealing
+  private let isRunning: ConditionLocked<Bool> = ConditionLocked(false)
 
-  /// True if a server has been initialised with this storage.
-  package static func hasData(in store: any PhysicalStore) throws -> Bool {
-    try store.get(StoragePaths.sealConfiguration) != nil
+  init(context: NodeContext, sealStore: SealStore, lifecycle: Lifecycle, pending: PendingUnsealing) {
+    self.context = context
+    self.sealStore = sealStore
+    self.lifecycle = lifecycle
+    self.pending = pending
   }
 
   /// True while this node has only the data of another server.
-  package var awaitsTakeover: Bool { (try? pendingTakeover) != nil }
+  package var isPending: Bool { (try? sealStore.pendingTakeover) != nil }
 
   // MARK: Conversion
 
+  /// Unseals the converted data. The conversion counts as running until this returns.
+  typealias Unseal = @Sendable (_ shares: [SecretBytes]) throws -> Void
+
   /// Adds one share of the other server. With enough of them, converts its data and unseals this node.
-  func takeOver(_ source: any TakeoverSource, adding share: SecretBytes) throws {
+  func add(_ share: SecretBytes, for source: any TakeoverSource, then unseal: @escaping Unseal) throws {
     try ShareCollection.check(share)
     if source.shares.threshold == 0 {
       throw EngineError.invalid("a seal unseals this \(source.program), so the node needs no keys: see its log")
     }
-    if takeoverRun.withLock({ $0.isRunning }) { throw Self.isConverting(source) }
-    let step = unsealing.withLock {
-      $0.add(share, nonce: composition.random.uuid(), thresholds: [source.shares.threshold])
-    }
+    if isRunning.withLock({ $0 }) { throw Self.isConverting(source) }
+    let step = pending.add(share, thresholds: [source.shares.threshold], random: composition.random)
     guard let shares = step?.shares(forThreshold: source.shares.threshold) else { return }
     let outcome = ConditionLocked<Result<Void, any Error>?>(nil)
     let thread = BackgroundThread { [self] in
-      let result = Result { try convert(source, with: shares) }
+      let result = Result { try convert(source, with: shares, then: unseal) }
       if case .failure(let error) = result {
         log.error("the data was not converted; nothing has changed", [("error", Self.text(error))])
       }
@@ -62,30 +56,23 @@ extension Node {
 
   /// Converts the data, and unseals this node.
   /// - Parameter shares: empty if a seal unseals the other server.
-  func convert(_ source: any TakeoverSource, with shares: [SecretBytes]) throws {
-    let mayRun = takeoverRun.update { run in
-      defer { run.isRunning = true }
-      return !run.isRunning
+  func convert(_ source: any TakeoverSource, with shares: [SecretBytes], then unseal: Unseal) throws {
+    let mayRun = isRunning.update { isRunning in
+      defer { isRunning = true }
+      return !isRunning
     }
     guard mayRun else { throw Self.isConverting(source) }
-    defer { takeoverRun.update { $0.isRunning = false } }
+    defer { isRunning.update { $0 = false } }
     // A conversion that has just ended must not begin anew, because that deletes its result.
-    guard try sealConfiguration() == nil else { return }
+    guard try sealStore.configuration() == nil else { return }
     if let peer = composition.cluster?.initializedPeer() {
       throw StoreError.unavailable(
         "\(peer) already has data. If it is still a \(source.program), stop it first. Otherwise unseal it, and this "
           + "node joins it")
     }
     try source.convert(with: shares)
-    guard let stored = try sealConfiguration() else { throw EngineError.invalid("the result is not initialised") }
-    if composition.seals.differ(from: stored.value) {
-      log.warn("the data was converted. Now enter the shares with `operator unseal -migrate` to change the seal")
-    } else if shares.isEmpty {
-      try unsealAutomatically()
-    } else {
-      for share in shares { try unseal(share: share) }
-    }
-    maintainTakeoverSource()
+    try unseal(shares)
+    maintain()
   }
 
   private static func text(_ error: any Error) -> String {
@@ -97,22 +84,22 @@ extension Node {
   }
 
   /// Ends a running conversion, before the storage is closed.
-  package func stopTakeover() {
+  package func stop() {
     composition.takeoverSource?.cancel()
-    _ = takeoverRun.wait(atMost: Self.stopTimeout) { $0.isRunning ? nil : true }
+    _ = isRunning.wait(atMost: Self.stopTimeout) { $0 ? nil : true }
   }
 
   // MARK: The way back
 
   /// Nil if this node's data was not converted.
-  package var takeoverRecord: TakeoverRecord? {
+  package var record: TakeoverRecord? {
     get throws { try composition.store.get(StoragePaths.takeover).map { try TakeoverRecord($0.bytes) } }
   }
 
   /// Refuses to go on with converted data after the other server has run again, because one of the two has changes that
   /// the other lacks.
-  func checkTakeoverSource() throws {
-    guard let source = composition.takeoverSource, try takeoverRecord != nil, source.exists, source.hasRunAgain else {
+  func checkSource() throws {
+    guard let source = composition.takeoverSource, try record != nil, source.exists, source.hasRunAgain else {
       return
     }
     throw EngineError.invalid(
@@ -122,10 +109,10 @@ extension Node {
   }
 
   /// Deletes the old data when an operator has ended the way back. Call it every few seconds.
-  func maintainTakeoverSource() {
-    guard let source = composition.takeoverSource, !isSealed, source.exists else { return }
+  func maintain() {
+    guard let source = composition.takeoverSource, !lifecycle.isSealed, source.exists else { return }
     do {
-      guard let record = try takeoverRecord else { return }
+      guard let record = try record else { return }
       if record.finished == nil { return try source.markConverted() }
       if source.isNewer(than: record.position) { return }
       try source.delete()
@@ -134,11 +121,11 @@ extension Node {
   }
 
   /// For the status of this node.
-  var takeoverWarnings: [String] {
+  var warnings: [String] {
     guard let source = composition.takeoverSource, source.exists else { return [] }
-    if takeoverRun.withLock({ $0.isRunning }) { return ["The data of \(source.program) is being converted."] }
-    guard let record = try? takeoverRecord else {
-      guard (try? sealConfiguration()) == nil else { return [] }
+    if isRunning.withLock({ $0 }) { return ["The data of \(source.program) is being converted."] }
+    guard let record = try? record else {
+      guard (try? sealStore.configuration()) == nil else { return [] }
       return [
         source.refusal
           ?? "This node has the data of a \(source.program). It converts it when it is unsealed as before."
@@ -156,8 +143,8 @@ extension Node {
   }
 
   /// Ends the way back: all nodes delete the old data.
-  package func finishTakeover(_ state: ActiveState) throws {
-    guard var record = try takeoverRecord else {
+  package func finish(_ state: ActiveState) throws {
+    guard var record = try record else {
       throw EngineError.invalid("this server has not converted the data of another one")
     }
     if record.finished != nil { return }
@@ -165,12 +152,12 @@ extension Node {
       throw EngineError.invalid(
         "the old data in \(source.location) has changes that were not converted. Compare both, and delete it yourself")
     }
-    _ = try countReadableValues(state.barrier)
+    _ = try state.barrier.countReadableValues(in: composition.store)
     record.finished = composition.clock.now()
     var batch = WriteBatch()
     batch.put(StoragePaths.takeover, record.bytes)
     _ = try composition.store.commit(batch)
     log.info("the way back has ended", [("program", composition.takeoverSource?.program ?? "")])
-    maintainTakeoverSource()
+    maintain()
   }
 }

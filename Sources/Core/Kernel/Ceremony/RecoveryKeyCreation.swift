@@ -9,21 +9,25 @@ extension SealConfiguration {
   var lacksKeyHolders: Bool { recovery == nil && keySets.isEmpty }
 }
 
-extension Node {
+/// Gives recovery keys to a node that was initialised without any.
+package struct RecoveryKeyCreation: NodePart {
   static let missingRecoveryKeys =
     "there are no recovery keys, so nobody could make a root token or change the seal, and all data is out of reach "
     + "if the administrators' logins stop working: coffer operator recovery-keys create"
+
+  let context: NodeContext
+  let sealStore: SealStore
 
   /// Creates the first recovery keys. They approve operations, and cannot unwrap the root key.
   ///
   /// No holder of a share approves this. So it is refused as soon as there is one, who could otherwise be bypassed.
   /// - Parameter pgpKeys: public keys in base64, one for each share.
   /// - Returns: the shares, which are encrypted if there are PGP keys.
-  package func createRecoveryKeys(
+  package func create(
     _ state: ActiveState, shares: ShareConfiguration, pgpKeys: [String]
   ) throws -> [SecretBytes] {
-    try refuseDuringSealChange()
-    let stored = try KeyAuthority(node: self, state: state).stored
+    try sealStore.refuseDuringSealChange()
+    let stored = try KeyAuthority(sealStore, state: state).stored
     guard stored.value.recovery == nil else {
       throw EngineError.invalid("there are recovery keys already: `operator rekey -target=recovery` replaces them")
     }

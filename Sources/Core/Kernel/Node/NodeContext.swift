@@ -1,0 +1,43 @@
+internal import Barrier
+internal import Primitives
+internal import ServerLogging
+
+/// What all parts of a node work with. It refers to none of them.
+final class NodeContext: Sendable {
+  /// Its seals have a timeout, and its clock is `time.calendar`.
+  let composition: Composition
+  let settings: NodeSettings
+  let log: Logger
+  let time: NodeTime
+  private let timings: BarrierTimings
+
+  init(_ composition: Composition, settings: NodeSettings) {
+    var composition: Composition = composition
+    composition.seals.limitCalls()
+    let time: NodeTime = NodeTime(composition)
+    self.time = time
+    composition.clock = WallClock { time.calendar }
+    self.composition = composition
+    self.settings = settings
+    log = composition.log.logger("core")
+    timings = BarrierTimings(composition.metrics, hasLog: composition.storageStatus != nil)
+  }
+
+  var sealedBarrier: SealedBarrier {
+    SealedBarrier(
+      store: composition.store, clock: composition.clock, random: composition.random, timings: timings)
+  }
+}
+
+/// A part of a node with one job. It refers only to parts that were created before it, and never to the `Node`. So
+/// there are no cycles, and a thread keeps alive all that it uses.
+protocol NodePart: Sendable {
+  var context: NodeContext { get }
+}
+
+extension NodePart {
+  var composition: Composition { context.composition }
+  var settings: NodeSettings { context.settings }
+  var log: Logger { context.log }
+  var time: NodeTime { context.time }
+}

@@ -1,0 +1,69 @@
+package import Primitives
+
+/// What the parts of a node report, put together for operators and health checks.
+extension Node {
+  package struct SealStatus: Sendable {
+    package var type: String
+    package var isInitialized: Bool
+    /// The node has only the data of another server, which it has not converted yet.
+    package var awaitsTakeover: Bool
+    package var isSealed: Bool
+    package var shares: ShareConfiguration
+    package var progress: Int
+    package var nonce: String
+    package var usesRecoveryKey: Bool
+    /// The configuration names another seal than the one that wrapped the root key, so people must approve the
+    /// migration.
+    package var isMigrating: Bool
+    package var warnings: [String]
+    /// When people last verified seals and keys; nil on a sealed node.
+    package var keysVerified: Timestamp?
+    /// When the last good snapshot of a schedule was taken.
+    package var lastSnapshot: Timestamp?
+    package var cluster: ClusterIdentity?
+  }
+
+  package func sealStatus() throws -> SealStatus {
+    let configuration = try sealStore.configuration()?.value
+    let (progress, nonce) = pending.status
+    let (seals, state, standby) = (composition.seals, state, standby)
+    let isSealed = state == nil && standby == nil
+    let source = configuration == nil ? try sealStore.pendingTakeover : nil
+    var keyWarnings = initializer.warning.map { [$0] } ?? []
+    if !isSealed, configuration?.lacksKeyHolders == true { keyWarnings.append(RecoveryKeyCreation.missingRecoveryKeys) }
+    return SealStatus(
+      type: seals.type, isInitialized: configuration != nil || source != nil, awaitsTakeover: source != nil,
+      isSealed: isSealed,
+      shares: configuration?.authority ?? source?.shares ?? .empty, progress: progress, nonce: nonce,
+      usesRecoveryKey: seals.isAutomatic,
+      isMigrating: (isSealed || pending.sealChange.withLock { $0 != nil }) && configuration.map(seals.differ) == true,
+      warnings: keyWarnings + (state.map(warnings) ?? []) + takeover.warnings + timekeeper.warnings,
+      keysVerified: state == nil ? nil : wrapping.lastReport.verified,
+      lastSnapshot: state?.snapshotScheduler.lastSuccess, cluster: state?.cluster ?? standby?.cluster)
+  }
+
+  /// The part of the seal status that load balancers ask for, many times a second.
+  package func healthState() throws -> (isInitialized: Bool, isSealed: Bool, cluster: ClusterIdentity?) {
+    let (state, standby) = (state, standby)
+    guard state == nil && standby == nil else { return (true, false, state?.cluster ?? standby?.cluster) }
+    return (try isInitialized, true, nil)
+  }
+
+  /// Health checks ask for this, so no source of problems may wait.
+  package var problems: [NodeProblem] { (composition.cluster?.problems ?? []) + timekeeper.problems }
+
+  private func warnings(_ state: ActiveState) -> [String] {
+    var warnings = wrapping.lastReport.warnings + state.emergencyAccess.warnings(now: composition.clock.now())
+    let overdue = gauges.collection.overdueSecrets
+    if overdue > 0 {
+      warnings.append("\(overdue) \(overdue == 1 ? "secret is" : "secrets are") overdue for rotation: coffer kv stale")
+    }
+    // Anybody can read the status, so it names neither mounts nor issuers.
+    let expiring = gauges.collection.expiringIssuers
+    if expiring > 0 {
+      let subject = expiring == 1 ? "1 PKI issuer needs" : "\(expiring) PKI issuers need"
+      warnings.append(subject + " a successor: coffer read MOUNT/issuers/expiring")
+    }
+    return warnings
+  }
+}

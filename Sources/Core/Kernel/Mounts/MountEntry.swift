@@ -70,8 +70,6 @@ package struct MountEntry: Sendable, Equatable {
 extension MountEntry: Record {
   package init() { self.init(mountClass: .secret, path: "", type: "", description: "", accessor: "", uuid: "") }
 
-  var record: JSONObject { storedFields }
-
   package static let schema: RecordSchema<MountEntry> = RecordSchema("a mount") { entry in
     entry.state(\.mountClass, "class").essential()
     entry.state(\.path, "path").essential()

@@ -1,6 +1,5 @@
 internal import Barrier
 internal import EngineAPI
-internal import JSONText
 internal import Primitives
 internal import SecretMemory
 internal import StorageAPI
@@ -31,7 +30,7 @@ package struct TakeoverImporter: NodePart {
       configuration.recovery = recoveryKey == nil ? nil : shares
       if let recoveryKey { batch.put(StoragePaths.recoveryKey, recoveryKey.withBytes { Array($0) }) }
     }
-    for mount in takeover.mounts { batch.put(mount.storageKey, JSONText(mount.record).bytes) }
+    for mount in takeover.mounts { batch.put(mount.storageKey, mount.encoded) }
 
     var leftovers = WriteBatch()
     leftovers.writes.append(.deletePrefix(""))

@@ -1,34 +1,6 @@
 package import JSONText
 package import Primitives
 
-/// The operators' settings for unhealthy and dead nodes.
-package struct AutopilotSettings: Sendable {
-  private static let defaults: JSONObject = [
-    "cleanup_dead_servers": false, "dead_server_last_contact_threshold": "24h0m0s",
-    "disable_upgrade_migration": false, "last_contact_threshold": "10s", "max_trailing_logs": 1000, "min_quorum": 0,
-    "server_stabilization_time": "10s",
-  ]
-
-  /// As the API shows them.
-  package let json: JSONObject
-
-  /// - Parameter stored: only what operators have changed.
-  package init(_ stored: JSONObject) {
-    var json = Self.defaults
-    for member in stored.members { json[member.name] = member.value }
-    self.json = json
-  }
-
-  private func span(_ name: String) -> TimeSpan { json[name]?.stringValue.flatMap { TimeSpan(api: $0) } ?? .zero }
-  private func count(_ name: String) -> Int64 { json[name]?.int64Value ?? 0 }
-
-  var lastContact: TimeSpan { span("last_contact_threshold") }
-  var trailingLogs: UInt64 { UInt64(clamping: count("max_trailing_logs")) }
-  var removesDeadNodes: Bool { json["cleanup_dead_servers"] == true }
-  var deadAfter: TimeSpan { span("dead_server_last_contact_threshold") }
-  var minQuorum: Int { Int(clamping: count("min_quorum")) }
-}
-
 /// The health of the cluster, judged by the reports that its nodes send to the leader.
 package struct AutopilotState: Sendable {
   private struct Server {
@@ -49,7 +21,7 @@ package struct AutopilotState: Sendable {
     servers = view.members.map { member in
       let silence = member.isLeader ? .zero : now - (member.report?.received ?? leaderSince)
       let known = member.report?.lastIndex ?? 0
-      let isBehind = last > known && last - known > settings.trailingLogs
+      let isBehind = last > known && last - known > UInt64(clamping: settings.trailingLogs)
       // A sealed node may vote, but cannot take over.
       let isUnsealed = member.report?.isSealed == false
       let hasFailure = member.report?.problems.contains(where: \.kind.isFailure) == true

@@ -6,17 +6,6 @@ internal import SecretMemory
 
 private enum Fields {
   static let serverID = Field.string("server_id", "The ID of the node.")
-  static let cleanup = Field.bool("cleanup_dead_servers", "Whether to remove dead nodes from the cluster.")
-  static let lastContact = Field.duration(
-    "last_contact_threshold", "The time without contact to the leader after which a node is unhealthy.")
-  static let deadContact = Field.duration(
-    "dead_server_last_contact_threshold", "The time without contact to the leader after which a node is dead.")
-  static let trailingLogs = Field.int(
-    "max_trailing_logs", "The number of log entries that a healthy node can lag behind the leader.")
-  static let minQuorum = Field.int("min_quorum", "The minimum number of nodes. Below it, dead nodes are not removed.")
-  static let stabilization = Field.duration(
-    "server_stabilization_time", "The time that a new node must be healthy before it becomes a voter.")
-  static let noMigration = Field.bool("disable_upgrade_migration", "Has no effect. Accepted for compatibility.")
   static let leader = Field.string("leader_api_addr", "The address of a node of the cluster.")
   static let automatic = Field.string("auto_join", "Not supported: give the address of a node.")
   static let serverName = Field.string("leader_tls_servername", "The name in that node's certificate.")
@@ -35,12 +24,8 @@ extension SystemEngine {
       "storage/raft/autopilot/state", summary: "The health of the nodes of the Raft cluster",
       [.read: { try autopilotState($1) }]),
     Route(
-      "storage/raft/autopilot/configuration",
-      fields: [
-        Fields.cleanup.description, Fields.lastContact.description, Fields.deadContact.description,
-        Fields.trailingLogs.description, Fields.minQuorum.description, Fields.stabilization.description,
-        Fields.noMigration.description,
-      ], summary: "The settings for unhealthy and dead nodes",
+      "storage/raft/autopilot/configuration", fields: AutopilotSettings.fields,
+      summary: "The settings for unhealthy and dead nodes",
       [.read: { try autopilot($1) }, .update: { try setAutopilot($1) }]),
     Route(
       "storage/raft/remove-peer", fields: [Fields.serverID.description], summary: "Remove a node from the cluster",
@@ -99,42 +84,15 @@ extension SystemEngine {
 
   private static func autopilot(_ call: Call) throws -> Reply {
     _ = try cluster(call)
-    return .data(AutopilotSettings(try call.active.state.autopilot.value).json)
+    return .data(AutopilotSettings(try call.active.state.autopilot.value).responseFields)
   }
 
   private static func setAutopilot(_ call: Call) throws -> Reply {
     _ = try cluster(call)
-    var changes: JSONObject = [:]
-    for field in [Fields.cleanup, Fields.noMigration] {
-      if let value = try call[field] { changes[field.name] = .bool(value) }
-    }
-    for field in [Fields.lastContact, Fields.deadContact, Fields.stabilization] {
-      if let value = try call[field] { changes[field.name] = .string(value.goDescription) }
-    }
-    if try call[Fields.noMigration] == true {
-      throw EngineError.invalid("disable_upgrade_migration is only available in Vault Enterprise")
-    }
-    if let contact = try call[Fields.deadContact], contact < .minutes(1) {
-      throw EngineError.invalid(
-        "dead_server_last_contact_threshold should not be set to less than 1m; received: \(contact.goDescription)")
-    }
-    for field in [Fields.trailingLogs, Fields.minQuorum] {
-      if let value = try call[field] {
-        guard value >= 0 else { throw EngineError.invalid("\(field.name) cannot be negative") }
-        // 0 does not change the setting.
-        if value > 0 { changes[field.name] = .int(value) }
-      }
-    }
-    try call.active.state.autopilot.change { stored throws(EngineError) in
-      var changed = stored
-      for member in changes.members { changed[member.name] = member.value }
-      let quorum = changed[Fields.minQuorum.name]?.int64Value ?? 0
-      if changed[Fields.cleanup.name] == true && quorum < 3 {
-        throw .invalid(
-          "min_quorum must be set when cleanup_dead_servers is set and it should at least be 3; cleanup_dead_servers: "
-            + "true, min_quorum: \(quorum)")
-      }
-      stored = changed
+    try call.active.state.autopilot.change { stored in
+      var settings: AutopilotSettings = AutopilotSettings(stored)
+      try settings.update(from: call)
+      stored = settings.storedFields
     }
     return .none
   }

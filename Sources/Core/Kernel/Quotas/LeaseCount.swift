@@ -1,4 +1,5 @@
 package import EngineAPI
+package import JSONText
 internal import Primitives
 
 /// A quota for the number of leases. Tokens count as leases of the path that created them.
@@ -23,5 +24,12 @@ package struct LeaseCount: ScopedRule {
     quota.scope(type: "lease-count")
     quota.field(\.maxLeases, "max_leases", "The maximum number of leases and tokens at the same time.")
       .atLeast(1, "'max_leases' is invalid").required("'max_leases' is invalid").essential()
+  }
+
+  /// The response of `sys/quotas/lease-count/NAME`.
+  package func shown(counter: Int) -> JSONObject {
+    var shown: JSONObject = responseFields
+    shown["counter"] = .int(counter)
+    return shown
   }
 }

@@ -84,9 +84,7 @@ extension SystemEngine {
 
   private static func leaseCount(_ call: Call) throws -> Reply {
     guard let (rule, count) = try call.active.state.leaseCounts.rule(call.capture("name")) else { return .none }
-    var data: JSONObject = rule.responseFields
-    data["counter"] = .int(count)
-    return .data(data)
+    return .data(rule.shown(counter: count))
   }
 
   private static func setLeaseCount(_ call: Call) throws -> Reply {

@@ -72,10 +72,9 @@ package final class ClusterNode: ClusterControl {
   /// Hands the leadership over, and goes on as a standby for this time. Returns at once if there is no other voter.
   package func drain(for time: TimeSpan) {
     guard time > .zero, let status = store.clusterStatus, status.configuration.voters.count > 1 else { return }
-    let began = WallClock.monotonicNanoseconds()
+    let end: Deadline = Deadline(after: time)
     try? stepDown(within: time)
-    let spent = Int64(clamping: WallClock.monotonicNanoseconds() - began)
-    if spent < time.nanoseconds { _ = wait(TimeSpan(nanoseconds: time.nanoseconds - spent)) }
+    if !end.hasPassed { _ = wait(end.remaining) }
   }
 
   package func stop(handingOverWithin limit: TimeSpan) {

@@ -148,9 +148,9 @@ extension ClusterNode {
   }
 
   private func waitForData() throws(EngineError) {
-    let end = WallClock.monotonicNanoseconds() + UInt64(Self.dataTimeout.nanoseconds)
+    let end: Deadline = Deadline(after: Self.dataTimeout)
     while (try? store.clusterMembers) == nil {
-      guard WallClock.monotonicNanoseconds() < end else {
+      guard !end.hasPassed else {
         throw Self.refused("the node has joined, but still waits for the data of its cluster: unseal it again later")
       }
       if isRemoved { throw Self.removal }

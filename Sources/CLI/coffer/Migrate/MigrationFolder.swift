@@ -1,5 +1,6 @@
 internal import CommandFramework
 internal import EngineAPI
+internal import Files
 internal import Glibc
 internal import Kernel
 internal import Primitives
@@ -23,12 +24,12 @@ struct MigrationFolder {
     if Self.isMountPoint(path) {
       throw CommandFailure.local("\(path) is a mount point, which cannot be replaced: choose a new folder inside it")
     }
-    if access(path, F_OK) == 0, !FolderContents.isEmpty(path) {
+    if File.exists(path), (try? Folder.names(in: path, followsLink: false))?.isEmpty != true {
       throw CommandFailure.local("\(path) exists and is not empty: choose another folder")
     }
-    FolderContents.remove(incomplete)
+    Folder.removeTree(incomplete)
     guard mkdir(incomplete, 0o700) == 0 else {
-      throw CommandFailure.local("Error creating \(incomplete): \(String(cString: strerror(errno)))")
+      throw CommandFailure.local("Error creating \(incomplete): \(SystemError.text(errno))")
     }
   }
 
@@ -41,7 +42,7 @@ struct MigrationFolder {
   var scratch: String { incomplete + "/snapshot" }
   private var data: String { incomplete + "/data" }
 
-  func removeLeftovers() { FolderContents.remove(incomplete) }
+  func removeLeftovers() { Folder.removeTree(incomplete) }
 
   /// Converts, reads the result back and gives the folder its name.
   func convert(
@@ -55,7 +56,7 @@ struct MigrationFolder {
     report.count("stored values, read back", count)
     // An empty folder may be there.
     guard rmdir(path) == 0 || errno == ENOENT, rename(data, path) == 0 else {
-      throw CommandFailure.local("Error renaming the result to \(path): \(String(cString: strerror(errno)))")
+      throw CommandFailure.local("Error renaming the result to \(path): \(SystemError.text(errno))")
     }
     return report
   }

@@ -91,11 +91,7 @@ struct ServerProcess {
         }
         systemd.ready()
       case .stop:
-        let began = WallClock.monotonicNanoseconds()
-        func timeLeft() -> TimeSpan {
-          let spent = Int64(clamping: WallClock.monotonicNanoseconds() - began)
-          return TimeSpan(nanoseconds: max(0, plan.shutdownTimeout.nanoseconds - spent))
-        }
+        let end: Deadline = Deadline(after: plan.shutdownTimeout)
         printLine("==> Coffer shutdown triggered")
         systemd.stopping()
         unsealing.stop()
@@ -105,11 +101,11 @@ struct ServerProcess {
         // Clients that stream the log would otherwise stay connected until the timeout.
         log.endListeners()
         // Kubernetes Services go on sending clients here until they have noticed the end of the pod and the new leader.
-        let available = TimeSpan(nanoseconds: timeLeft().nanoseconds / 4 * 3)
+        let available = TimeSpan(nanoseconds: end.remaining.nanoseconds / 4 * 3)
         if labels != nil { opened.cluster?.drain(for: min(.seconds(3), available)) }
-        opened.cluster?.stop(handingOverWithin: timeLeft())
+        opened.cluster?.stop(handingOverWithin: end.remaining)
         labels?.stop()
-        server.stop(grace: timeLeft())
+        server.stop(grace: end.remaining)
         tracer?.stop()
         node.lifecycle.seal()
         opened.store.close()

@@ -1,5 +1,6 @@
 internal import ClusterTransport
 internal import Consensus
+internal import Files
 internal import Kernel
 internal import Primitives
 internal import RaftStore
@@ -37,7 +38,9 @@ extension ClusterNode {
 
   private func noteMembers(_ noted: inout ClusterConfiguration?) {
     guard let members = store.clusterStatus?.configuration, !members.members.isEmpty, members != noted else { return }
-    if SmallFile.write(members.encoded, to: settings.folder + "/" + SelfRepair.membersFile) { noted = members }
+    if (try? File.replace(settings.folder + "/" + SelfRepair.membersFile, with: members.encoded)) != nil {
+      noted = members
+    }
   }
 
   private func noteSnapshot(_ noted: inout Timestamp?) {

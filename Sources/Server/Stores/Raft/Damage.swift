@@ -1,3 +1,4 @@
+internal import Files
 internal import Glibc
 internal import Primitives
 internal import StorageAPI
@@ -12,7 +13,7 @@ enum DamageAdvice {
     let advice =
       " Check the disk. In a cluster, `coffer operator recover -rejoin` gets the data from the other nodes. On a single"
       + " node, restore the newest snapshot into an empty folder; without one, `coffer operator recover -salvage` keeps what is readable."
-    guard let snapshot = SmallFile.read(folder + "/" + snapshotNote) else { return damage + advice }
+    guard let snapshot = try? File.read(folder + "/" + snapshotNote, upTo: 256 << 10) else { return damage + advice }
     return damage + advice + " The last good snapshot is \(String(decoding: snapshot, as: UTF8.self))."
   }
 }
@@ -25,8 +26,8 @@ enum DamageMark: String, CaseIterable {
   case differs
 
   func path(in folder: String) -> String { folder + "/state/" + rawValue }
-  func exists(in folder: String) -> Bool { access(path(in: folder), F_OK) == 0 }
-  func set(in folder: String) { SmallFile.write([], to: path(in: folder)) }
+  func exists(in folder: String) -> Bool { File.exists(path(in: folder)) }
+  func set(in folder: String) { try? File.replace(path(in: folder), with: []) }
   static func clear(in folder: String) { for mark in allCases { unlink(mark.path(in: folder)) } }
 
   static let difference = "the data of this node differs from that of the other nodes, which agree."
@@ -34,18 +35,5 @@ enum DamageMark: String, CaseIterable {
   static func checkDifference(in folder: String) throws(StoreError) {
     guard differs.exists(in: folder) else { return }
     throw .damaged("\(difference) To use it nevertheless, delete \(differs.path(in: folder)).")
-  }
-}
-
-/// Notes in the data folder, which the store can do without.
-package enum SmallFile {
-  package static func read(_ path: String) -> [UInt8]? {
-    try? LocalFileSystem().open(path, creating: false).read(at: 0, count: 256 << 10)
-  }
-
-  /// A crash leaves the old file or the new one.
-  @discardableResult
-  package static func write(_ bytes: [UInt8], to path: String) -> Bool {
-    (try? LocalFileSystem().replace(path, with: bytes)) != nil
   }
 }

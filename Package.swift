@@ -6,9 +6,11 @@ import PackageDescription
 
 /// The only C code. A library without `links` is loaded when it is first needed, or is not one of the system's.
 let cLibraries: [Target] = [
+  cLibrary("CAres", links: ["cares"], isStatic: true),
   cLibrary("CAWSCertificates", settings: [.headerSearchPath(".")], excluding: ["certificates.pem"]),
   cLibrary("CCrypt", links: ["crypt"]),
   cLibrary("CCurl"),
+  cLibrary("CExpat", links: ["expat"], isStatic: true),
   cLibrary("CFileSpace"),
   cLibrary("CHeldLocks"),
   cLibrary("CLDAP"),
@@ -73,7 +75,7 @@ let formats = Folder(
       imports: ["COpenSSL", "CPKCS12", "Cryptography", "GoTemplate", "JOSE", "RegularExpression", "X509", "YAML"]),
     Module("VaultData", imports: ["Archive", "Cryptography", "Shamir", "VaultRecords"]),
     Module("VaultRecords", imports: ["Cryptography"]),
-    Module("XMLText"),
+    Module("XMLText", imports: ["CExpat"]),
     Module("YAML", imports: ["CYAML"]),
   ], tests: ["ArchiveFixture", "GoFixture"])
 
@@ -81,7 +83,7 @@ let formats = Folder(
 let network = Folder(
   "Network",
   [
-    Module("DNSClient"),
+    Module("DNSClient", imports: ["CAres"]),
     Module("HTTPClient", imports: ["CCurl", "COpenSSL", "CSystem", "HTTPClientAPI"]),
     Module("HTTPClientAPI"),
     Module("HTTPServer", imports: ["CNGHTTP2", "COpenSSL", "CSystem"]),
@@ -198,7 +200,7 @@ let plugins = Folder(
     .seal("PKCS11", imports: ["CPKCS11", "SealEnvelope"], tests: []),
     .seal("Shamir", imports: ["Shamir"], tests: []),
     .seal("Static", tests: []),
-    .seal("Transit", imports: ["HTTPClientAPI", "RequestRetries", "SealEnvelope"], tests: ["EngineFixture"]),
+    .seal("Transit", imports: ["Client", "HTTPClientAPI", "RequestRetries", "SealEnvelope"], tests: ["EngineFixture"]),
     .snapshotStorage(
       "Azure", imports: ["Cryptography", "HTTPClientAPI", "RequestRetries", "XMLText"], tests: ["EngineFixture"]),
     .snapshotStorage(
@@ -540,10 +542,14 @@ struct Module {
 /// What every module above Base may import.
 func essentials() -> [String] { ["Files", "JSONText", "Primitives", "SecretMemory"] }
 
-func cLibrary(_ name: String, links: [String] = [], settings: [CSetting] = [], excluding: [String] = []) -> Target {
+/// - Parameter isStatic: puts the library into the dynamic build too, so that upgrades start on machines without it.
+///   `built_in_packages` in Scripts/packing.sh must name its package.
+func cLibrary(
+  _ name: String, links: [String] = [], isStatic: Bool = false, settings: [CSetting] = [], excluding: [String] = []
+) -> Target {
   .target(
     name: name, path: "Sources/CLibraries/\(name)", exclude: excluding, cSettings: settings,
-    linkerSettings: links.map { .linkedLibrary($0) })
+    linkerSettings: links.map { .linkedLibrary(isStatic ? ":lib\($0).a" : $0) })
 }
 
 func fixture(_ name: String, imports: [String] = [], excluding: [String] = []) -> Target {

@@ -103,6 +103,11 @@ libraries_loaded_later() {
     tr -d '"' | sort -u | while read -r name; do [ ! -e "$1/$name" ] || echo "$name"; done
 }
 
+# built_in_packages: the packages whose archives are linked into the dynamic program (`isStatic` in Package.swift).
+built_in_packages() {
+  printf '%s\n' libc-ares-dev libexpat1-dev
+}
+
 # packages_of SYSROOT FILE...: the names of the Debian packages from which these files of the sysroot come.
 packages_of() {
   local paths

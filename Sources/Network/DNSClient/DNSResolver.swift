@@ -29,6 +29,9 @@ package enum DNSFailure: Error, Sendable, Equatable, CustomStringConvertible {
 }
 
 /// Asks recursive name servers for records, and follows aliases.
+///
+/// c-ares parses the responses, but its resolver is not used. That one varies the time limit from attempt to attempt,
+/// takes options from the machine, and does not ask again for the target of an alias, which delegated challenges need.
 package struct DNSResolver: Sendable {
   private static let maxAliases = 8
 

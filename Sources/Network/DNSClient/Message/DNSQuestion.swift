@@ -1,3 +1,4 @@
+internal import CAres
 internal import Primitives
 
 /// A query for the records of a name (RFC 1035, section 4.1.2).
@@ -18,7 +19,7 @@ package struct DNSQuestion: Sendable, Equatable {
   }
 
   /// As it is in the question section of query and response.
-  private var encoded: [UInt8] { name.encoded + Self.bytes(type.rawValue) + Self.bytes(DNSMessageReader.internet) }
+  private var encoded: [UInt8] { name.encoded + Self.bytes(type.rawValue) + Self.bytes(UInt16(ARES_CLASS_IN.rawValue)) }
 
   private static func bytes(_ number: UInt16) -> [UInt8] {
     [UInt8(truncatingIfNeeded: number >> 8), UInt8(truncatingIfNeeded: number)]

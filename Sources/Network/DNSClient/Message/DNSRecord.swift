@@ -1,3 +1,4 @@
+internal import CAres
 internal import Primitives
 
 /// The types of records that this client asks for. Raw values are those of the protocol.
@@ -24,5 +25,30 @@ package struct DNSRecord: Sendable, Equatable {
   package init(_ name: DomainName, _ value: Value) {
     self.name = name
     self.value = value
+  }
+
+  /// Copies a record of c-ares. Nil for other types and classes.
+  init?(parsed record: OpaquePointer) {
+    guard ares_dns_rr_get_class(record) == ARES_CLASS_IN, let value: Value = Self.value(of: record),
+      let name: DomainName = DomainName(escaped: ares_dns_rr_get_name(record))
+    else { return nil }
+    self.init(name, value)
+  }
+
+  private static func value(of record: OpaquePointer) -> Value? {
+    func bytes(_ start: UnsafeRawPointer?, _ count: Int) -> [UInt8]? {
+      start.map { Array(UnsafeRawBufferPointer(start: $0, count: count)) }
+    }
+    switch ares_dns_rr_get_type(record) {
+    case ARES_REC_TYPE_A: return bytes(ares_dns_rr_get_addr(record, ARES_RR_A_ADDR), 4).map(Value.address)
+    case ARES_REC_TYPE_AAAA: return bytes(ares_dns_rr_get_addr6(record, ARES_RR_AAAA_ADDR), 16).map(Value.address)
+    case ARES_REC_TYPE_CNAME:
+      return DomainName(escaped: ares_dns_rr_get_str(record, ARES_RR_CNAME_CNAME)).map(Value.alias)
+    case ARES_REC_TYPE_TXT:
+      var count: Int = 0
+      let joined: UnsafePointer<UInt8>? = ares_dns_rr_get_bin(record, ARES_RR_TXT_DATA, &count)
+      return .text(bytes(joined, count) ?? [])
+    default: return nil
+    }
   }
 }

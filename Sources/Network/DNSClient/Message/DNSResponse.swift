@@ -1,3 +1,4 @@
+internal import CAres
 internal import Primitives
 
 /// The response of a name server to one question.
@@ -18,24 +19,44 @@ package struct DNSResponse: Sendable, Equatable {
 
   /// Nil if the message is malformed, or not the response to this question.
   package init?(_ message: [UInt8], to question: DNSQuestion, id: UInt16) {
-    var reader = DNSMessageReader(message)
-    guard reader.number() == id, let flags = reader.number(), flags & 0x8000 != 0, reader.number() == 1,
-      let answers = reader.number(), reader.skip(4), reader.name() == question.name,
-      reader.number() == question.type.rawValue, reader.number() == DNSMessageReader.internet
+    guard let parsed: OpaquePointer = Self.parse(message) else { return nil }
+    defer { ares_dns_record_destroy(parsed) }
+    let flags: UInt32 = UInt32(ares_dns_record_get_flags(parsed))
+    guard ares_dns_record_get_id(parsed) == id, flags & ARES_FLAG_QR.rawValue != 0,
+      Self.question(of: parsed) == question
     else { return nil }
-    isTruncated = flags & 0x0200 != 0
-    switch flags & 0x000F {
-    case 0: outcome = .success
-    case 3: outcome = .noSuchName
-    case let code: outcome = .failure(UInt8(truncatingIfNeeded: code))
+    isTruncated = flags & ARES_FLAG_TC.rawValue != 0
+    switch ares_dns_record_get_rcode(parsed) {
+    case ARES_RCODE_NOERROR: outcome = .success
+    case ARES_RCODE_NXDOMAIN: outcome = .noSuchName
+    case let code: outcome = .failure(UInt8(truncatingIfNeeded: code.rawValue))
     }
-    var records: [DNSRecord] = []
-    if !isTruncated {
-      for _ in 0..<answers {
-        guard let record = reader.record() else { return nil }
-        if case .known(let record) = record { records.append(record) }
-      }
+    records = (0..<ares_dns_record_rr_cnt(parsed, ARES_SECTION_ANSWER)).compactMap { index in
+      ares_dns_record_rr_get(parsed, ARES_SECTION_ANSWER, index).flatMap(DNSRecord.init(parsed:))
     }
-    self.records = records
+  }
+
+  /// The caller destroys the result.
+  private static func parse(_ message: [UInt8]) -> OpaquePointer? {
+    let headerBytes: Int = 12
+    guard message.count >= headerBytes else { return nil }
+    // The header ends with the numbers of answers, authorities and additional records. A zero makes c-ares skip those
+    // that are not needed: the last two, and the answers of a truncated message, which can end within a record.
+    let isTruncated: Bool = message[2] & 0x02 != 0
+    var message: [UInt8] = message
+    for index in (isTruncated ? 6 : 8)..<headerBytes { message[index] = 0 }
+    var parsed: OpaquePointer?
+    return ares_dns_parse(message, message.count, 0, &parsed) == ARES_SUCCESS ? parsed : nil
+  }
+
+  private static func question(of parsed: OpaquePointer) -> DNSQuestion? {
+    var name: UnsafePointer<CChar>?
+    var type: ares_dns_rec_type_t = ARES_REC_TYPE_ANY
+    var recordClass: ares_dns_class_t = ARES_CLASS_ANY
+    guard ares_dns_record_query_cnt(parsed) == 1,
+      ares_dns_record_query_get(parsed, 0, &name, &type, &recordClass) == ARES_SUCCESS, recordClass == ARES_CLASS_IN,
+      let known: DNSRecordType = DNSRecordType(rawValue: UInt16(truncatingIfNeeded: type.rawValue))
+    else { return nil }
+    return DomainName(escaped: name).map { DNSQuestion($0, known) }
   }
 }

@@ -15,6 +15,28 @@ package struct DomainName: Sendable, Hashable, CustomStringConvertible {
     self.init(labels: text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false).map(Array.init))
   }
 
+  /// A name as c-ares writes it, with `\X` and `\DDD` for special bytes (RFC 1035, section 5.1).
+  init?(escaped text: UnsafePointer<CChar>?) {
+    guard let text else { return nil }
+    var rest: ArraySlice<UInt8> = ArraySlice(String(cString: text).utf8)
+    var labels: [[UInt8]] = []
+    while !rest.isEmpty {
+      var label: [UInt8] = []
+      while let byte: UInt8 = rest.popFirst(), byte != UInt8(ascii: ".") {
+        if byte != UInt8(ascii: "\\") {
+          label.append(byte)
+        } else if let number: UInt8 = UInt8(String(decoding: rest.prefix(3), as: UTF8.self)) {
+          label.append(number)
+          rest = rest.dropFirst(3)
+        } else if let literal: UInt8 = rest.popFirst() {
+          label.append(literal)
+        }
+      }
+      labels.append(label)
+    }
+    self.init(labels: labels)
+  }
+
   init?(labels: [[UInt8]]) {
     guard labels.allSatisfy({ (1...Self.maxLabelBytes).contains($0.count) }),
       labels.reduce(1, { $0 + $1.count + 1 }) <= Self.maxBytes

@@ -51,6 +51,7 @@ package struct AzureSnapshots: SnapshotStorage {
       var query = [("restype", "container"), ("comp", "list"), ("prefix", folder + prefix)]
       if !next.isEmpty { query.append(("marker", next)) }
       let list = XMLDocument(try account.send(account.request("GET", container, query: query)).body)
+      if list.isMalformed { throw SnapshotStorageError("the list of snapshots is malformed XML") }
       names += list.texts("Name", in: "Blob").map { String($0.dropFirst(folder.count)) }
       next = list.text("NextMarker") ?? ""
     } while !next.isEmpty

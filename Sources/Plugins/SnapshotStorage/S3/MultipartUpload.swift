@@ -33,6 +33,7 @@ struct MultipartUpload {
       try bucket.send(
         "POST", key, query: query, body: Array(body.utf8), headers: [(name: "Content-Type", value: "application/xml")]
       ).body)
+    if answer.isMalformed { throw SnapshotStorageError("the bucket answered the upload with malformed XML") }
     // The status is sent before the parts are joined, so an error can come after it.
     if let code = answer.texts("Code", in: "Error").first {
       throw SnapshotStorageError("the bucket could not join the parts of the upload: \(code)")

@@ -24,6 +24,21 @@ import Testing
     #expect(XMLDocument(Array(#"{"Path":"/<Name>b</Name>/"}"#.utf8)).text("Name") == nil)
   }
 
+  @Test func readsAllFormsOfText() {
+    let xml = XMLDocument(Array("<r><!-- <a>no</a> --><a b='>'>x<![CDATA[<y>]]></a><a></a><a/></r>".utf8))
+    #expect(xml.texts("a") == ["x<y>", ""])
+    #expect(xml.elements("r").first?.text(at: "a") == "x<y>")
+  }
+
+  @Test(arguments: [
+    "<!DOCTYPE a><a>x</a>", "<!DOCTYPE a [<!ENTITY e 'x'>]><a>&e;</a>", "<a>&e;</a>", "<r><a>x</a>", "<a>x</b>",
+    String(repeating: "<a>", count: 17) + String(repeating: "</a>", count: 17),
+  ])
+  func refuses(_ text: String) {
+    let xml = XMLDocument(Array(text.utf8))
+    #expect(xml.isMalformed && xml.texts("a").isEmpty)
+  }
+
   /// Damaged text must neither trap nor take long.
   @Test func survivesAnyInput() {
     let random = RandomSource.seeded(11)

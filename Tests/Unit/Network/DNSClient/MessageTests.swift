@@ -72,6 +72,22 @@ let asked: [UInt8] = [0xC0, 12]
     #expect(outcome(0x8380)?.isTruncated == true)
   }
 
+  @Test func keepsSpecialBytesOfNames() {
+    let question = DNSQuestion(name, .txt)
+    for labels: [[UInt8]] in [[], [Array("a.1\\23$_".utf8), [0, 49, 32, 255]]] {
+      let target = DomainName(labels: labels)!
+      let message = response(to: question, id: 7, [(5, asked, target.encoded), (16, target.encoded, [0])])
+      let expected = [DNSRecord(name, .alias(target)), DNSRecord(target, .text([]))]
+      #expect(DNSResponse(message, to: question, id: 7)?.records == expected)
+    }
+  }
+
+  @Test func truncatedResponsesCanEndWithinARecord() {
+    let question = DNSQuestion(name, .a)
+    let message = response(to: question, id: 7, flags: 0x8380, [(1, asked, [1, 2, 3, 4])])
+    #expect(DNSResponse(message.dropLast(2), to: question, id: 7)?.isTruncated == true)
+  }
+
   @Test func refusesCirclesOfReferences() {
     let question = DNSQuestion(name, .a)
     let start = UInt8(question.encoded(id: 7).count)

@@ -34,7 +34,8 @@ private func tokenService() -> ScriptedHTTPClient {
     let signature = request.headers.first { $0.name == "Authorization" }?.value ?? ""
     let caller = signature.split(separator: "Credential=").last?.split(separator: "/").first.map(String.init)
     let id = (caller ?? field("WebIdentityToken")) + "." + field("RoleArn") + field("ExternalId")
-    let xml = "<AccessKeyId>\(id)</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>"
+    let xml =
+      "<R><AccessKeyId>\(id)</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken></R>"
     return OutboundResponse(status: request.url == "https://sts.eu-central-1.test/" ? 200 : 404, body: Array(xml.utf8))
   }
 }

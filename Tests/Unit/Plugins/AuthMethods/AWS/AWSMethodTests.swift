@@ -21,7 +21,8 @@ private func aws(_ request: OutboundRequest) -> OutboundResponse {
   let body = String(decoding: request.body ?? [], as: UTF8.self)
   switch request.url {
   case "https://sts.test/" where body.hasPrefix("Action=AssumeRole&"):
-    return xml("<AccessKeyId>ASIA</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken>")
+    return xml(
+      "<R><AccessKeyId>ASIA</AccessKeyId><SecretAccessKey>s</SecretAccessKey><SessionToken>t</SessionToken></R>")
   case "https://sts.test/":
     let caller = header("x-amz-security-token").split(separator: "|").map(String.init)
     guard caller.count == 2, header("host") == "sts.amazonaws.com" else {

@@ -210,10 +210,8 @@ package struct APIClient {
     let address = configuration.address
     var target = RequestTarget.path(request.path, base: address.basePath)
     if !request.query.isEmpty { target += "?" + RequestTarget.query(request.query) }
-    var headers: [(name: String, value: String)] = []
-    if !configuration.namespace.isEmpty { headers.append(("X-Vault-Namespace", configuration.namespace)) }
-    headers.append(("X-Vault-Request", "true"))
-    if !configuration.token.isEmpty { headers.append(("X-Vault-Token", configuration.token)) }
+    var headers: [(name: String, value: String)] = APIHeaders.common(
+      token: configuration.token.isEmpty ? nil : configuration.token, namespace: configuration.namespace)
     // The server refuses a length of time that cannot be read. Before a preflight that happens before anything was
     // done.
     if let ttl = wrapTTL(request), !request.isPreflight || TimeSpan(api: ttl) == nil {

@@ -50,6 +50,9 @@ package enum ResponseBody: Sendable, Equatable {
     }
   }
 
+  /// Empty for other forms than the list of errors.
+  package var errors: [String] { if case .errors(let texts) = self { texts } else { [] } }
+
   /// What the server says against a request; nil if the body is not the server's.
   package var objections: [String]? {
     switch self {

@@ -36,7 +36,7 @@ package struct TransitSeal: Seal {
   private let currentVersion = Locked<String?>(nil)
 
   package init(_ configuration: Configuration, http: any HTTPClient, clock: WallClock, random: RandomSource) {
-    server = KeyServer(configuration, http: http)
+    server = KeyServer(configuration: configuration, http: http)
     token = TokenRenewal(server: server, clock: clock, isEnabled: configuration.renewsToken)
     let mount = configuration.mountPath.utf8.split(separator: UInt8(ascii: "/"))
       .map { String(decoding: $0, as: UTF8.self) }.joined(separator: "/")

@@ -83,17 +83,8 @@ struct ServerClient: Sendable {
         + call.query.map { "\(PercentEncoding.encode($0.name))=\(PercentEncoding.encode($0.value))" }
         .joined(separator: "&")
     }
-    var request = OutboundRequest(call.method, url)
-    request.headers = [("X-Vault-Request", "true")]
-    if !call.namespace.isEmpty { request.headers.append(("X-Vault-Namespace", call.namespace)) }
-    if let token = call.token {
-      request.headers.append(("X-Vault-Token", token.withBytes { String(decoding: $0, as: UTF8.self) }))
-    }
+    var request: OutboundRequest = .api(call.method, url, token: call.token, namespace: call.namespace, body: call.body)
     request.headers += call.connection.headers.merging(call.headers) { $1 }.map { ($0.key, $0.value) }
-    if let body = call.body {
-      request.body = JSONText(body).bytes
-      request.headers.append(("Content-Type", "application/json"))
-    }
     request.tls.authorities = call.connection.authorities
     request.tls.authorityFile = call.connection.authorityFile
     request.tls.serverName = call.connection.serverName

@@ -24,6 +24,12 @@ package struct PostgreSQLError: Error, Sendable, Equatable, CustomStringConverti
 
   package var sqlState: String { if case .server(let state) = kind { state } else { "" } }
 
+  /// Whether the transaction failed because of a concurrent one and can be retried at once: serialisation failures,
+  /// deadlocks, and concurrent updates of catalogue rows, which have no error code of their own.
+  package var isCollision: Bool {
+    ["40001", "40P01"].contains(sqlState) || sqlState == "XX000" && message.hasPrefix("tuple concurrently ")
+  }
+
   package var description: String {
     if case .server(let state) = kind { return "ERROR: \(message) (SQLSTATE \(state))" }
     return message

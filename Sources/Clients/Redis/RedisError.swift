@@ -20,5 +20,11 @@ package struct RedisError: Error, Sendable, Equatable, CustomStringConvertible {
   /// The first word of the server's message, such as `WRONGPASS` or `LOADING`. Empty for other errors.
   package var code: String { kind == .server ? description.split(separator: " ").first.map(String.init) ?? "" : "" }
 
+  /// The server is starting, busy or a part of a cluster that is not complete.
+  package var isBusy: Bool {
+    ["LOADING", "BUSY", "MASTERDOWN", "CLUSTERDOWN", "TRYAGAIN", "READONLY"].contains(code)
+      || description.hasPrefix("ERR max number of clients")
+  }
+
   static let invalidReply = RedisError(.connection, "the server does not speak Redis's protocol")
 }

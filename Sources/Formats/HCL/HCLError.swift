@@ -7,6 +7,8 @@ package struct HCLError: Error, Sendable, Equatable, CustomStringConvertible {
   package let line: Int
   /// From 1, in characters; 0 if the position is unknown.
   package let column: Int
+  /// The parser found a word without quotes where it expected something else.
+  package internal(set) var isAtBareWord: Bool = false
 
   package init(message: String, line: Int = 0, column: Int = 0) {
     self.message = message

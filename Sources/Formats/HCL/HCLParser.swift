@@ -83,7 +83,7 @@ struct HCLReader {
       let names = keys.map(\.text).joined(separator: " ")
       throw token.error("key '\(names)' expected start of object ('{') or assignment ('=')")
     default:
-      throw token.error("expected: IDENT | STRING | ASSIGN | LBRACE got: \(token.kind.rawValue)")
+      throw token.unexpected("expected: IDENT | STRING | ASSIGN | LBRACE")
     }
   }
 
@@ -94,7 +94,7 @@ struct HCLReader {
     case .bool: return .bool(token.text == "true")
     case .objectStart: return .object(try object(token, depth: depth))
     case .listStart: return .list(try list(token, depth: depth + 1))
-    default: throw token.error("expected a value, got: \(token.kind.rawValue)")
+    default: throw token.unexpected("expected a value,")
     }
   }
 
@@ -113,7 +113,7 @@ struct HCLReader {
       case .listEnd: return values
       case .comma: needsComma = false
       case _ where needsComma:
-        throw token.error("error parsing list, expected comma or list end, got: \(token.kind.rawValue)")
+        throw token.unexpected("error parsing list, expected comma or list end,")
       case .string, .heredoc, .number, .float, .bool, .objectStart, .listStart:
         try countItem(token)
         values.append(try value(token, depth: depth))

@@ -39,6 +39,12 @@ struct HCLToken {
   func error(_ message: String) -> HCLError {
     HCLError(message: message, line: start.line, column: start.column)
   }
+
+  func unexpected(_ expectation: String) -> HCLError {
+    var failure: HCLError = error("\(expectation) got: \(kind.rawValue)")
+    failure.isAtBareWord = kind == .identifier
+    return failure
+  }
 }
 
 /// Splits a text into tokens.

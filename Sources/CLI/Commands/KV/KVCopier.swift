@@ -65,15 +65,22 @@ package struct KVCopier {
   }
 
   package func write(_ content: Content, to key: String) throws(CommandFailure) {
+    if try writeIfAllowed(content, to: key) { return }
+    throw .remote("\(destination.api("data", key)) already exists: use -force to overwrite it")
+  }
+
+  /// False if the secret exists and must not be overwritten.
+  package func writeIfAllowed(_ content: Content, to key: String) throws(CommandFailure) -> Bool {
     let path = destination.api("data", key)
     guard destination.isVersioned else {
       guard content.versions.count == 1, let data = content.versions.first else {
         throw .remote(
           "\(destination.mount)/ stores one version, but the secret has \(content.versions.count): use -newest")
       }
-      if !overwrites, try get(path) != nil { throw Self.exists(path) }
+      if !overwrites, try get(path) != nil { return false }
       try put(path, data)
-      return try confirm(data, at: path)
+      try confirm(data, at: path)
+      return true
     }
     // Check-and-set: the first write fails if the secret exists, and each later write fails if another client wrote in
     // between.
@@ -83,12 +90,11 @@ package struct KVCopier {
       let body: JSONObject = ["data": .object(data), "options": .object(options)]
       let written = try call.attempt("Error writing data to \(path)") { () throws(APIError) -> Secret? in
         do throws(APIError) { return try client.answered(APIRequest("PUT", path, body: body)) } catch {
-          let isExisting = "\(error)".contains("check-and-set parameter did not match")
-          guard index == 0, !overwrites, isExisting else { throw error }
+          guard index == 0, !overwrites, error.code == .checkAndSetMismatch else { throw error }
           return nil
         }
       }
-      guard let written else { throw Self.exists(path) }
+      guard let written else { return false }
       guard let version = written.data?["version"]?.int64Value else {
         throw .remote("Error writing data to \(path): the response contains no version")
       }
@@ -98,6 +104,7 @@ package struct KVCopier {
         try put(destination.api("metadata", key), settings)
       }
     }
+    return true
   }
 
   /// Removes the source with all its versions, unless it has changed since it was read.
@@ -145,10 +152,6 @@ package struct KVCopier {
         throw .malformed("the server does not have what was written; check the proxies before it")
       }
     }
-  }
-
-  package static func exists(_ path: String) -> CommandFailure {
-    .remote("\(path) already exists: use -force to overwrite it")
   }
 
   private static func version(_ secret: Secret?) -> Int64? { secret?.data?["metadata"]?["version"]?.int64Value }

@@ -61,8 +61,7 @@ struct KVPatchCommand: Command {
       do throws(APIError) {
         return try client.patch(path, ["data": .object(data.sorted), "options": .object(options)])
       } catch {
-        // The response for a missing secret has an empty body.
-        if case .refused(let response) = error, response.status == 404, response.isRaw, response.errors == [""] {
+        if error.code == .nothingToPatch {
           isMissing = true
           return nil
         }

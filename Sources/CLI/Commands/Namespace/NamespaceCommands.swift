@@ -11,11 +11,7 @@ private enum Namespaces {
   ) throws(CommandFailure) -> R {
     try call.attempt(what) { () throws(APIError) in
       do throws(APIError) { return try body() } catch {
-        if case .refused(let response) = error, response.status == 404,
-          response.errors.contains(where: { $0.contains("unsupported path") })
-        {
-          throw .malformed("this server does not support namespaces")
-        }
+        if error.code == .unsupportedPath { throw .malformed("this server does not support namespaces") }
         throw error
       }
     }

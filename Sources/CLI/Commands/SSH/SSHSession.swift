@@ -94,16 +94,10 @@ struct SSHSession {
     let withoutExtensions = request
     request["extensions"] = Self.extensions
     let withExtensions = request
-    var answer: Secret?
-    do throws(CommandFailure) {
-      answer = try call.attempt { () throws(APIError) in try client.put(path, withExtensions) }
-    } catch {
-      guard error.status == 2, error.message.contains("extensions") else {
-        throw CommandFailure(
-          status: error.status, error.message.isEmpty ? "" : "failed to sign public key \(path): \(error.message)")
-      }
-      answer = try call.attempt("failed to sign public key \(path)") { () throws(APIError) in
-        try client.put(path, withoutExtensions)
+    let answer: Secret? = try call.attempt("failed to sign public key \(path)") { () throws(APIError) -> Secret? in
+      do throws(APIError) { return try client.put(path, withExtensions) } catch {
+        guard error.code == .extensionsNotAllowed else { throw error }
+        return try client.put(path, withoutExtensions)
       }
     }
     guard let answer else { throw .remote("failed to sign public key \(path): the response is empty") }

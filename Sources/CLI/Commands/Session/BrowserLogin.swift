@@ -146,14 +146,11 @@ struct BrowserLogin {
       do throws(APIError) {
         return try client.put(path + "poll", ["client_nonce": .string(clientNonce), "state": .string(state)])
       } catch {
-        if case .refused(let response) = error {
-          if response.errors == ["authorization_pending"] { continue }
-          if response.errors == ["slow_down"] {
-            interval = .seconds(interval.seconds + 5)
-            continue
-          }
+        switch error.code {
+        case .authorizationPending: continue
+        case .slowDown: interval = .seconds(interval.seconds + 5)
+        default: return try call.attempt(Self.problem) { () throws(APIError) in throw error }
         }
-        return try call.attempt(Self.problem) { () throws(APIError) in throw error }
       }
     }
     throw .remote("\(Self.problem): nobody completed the login in time")

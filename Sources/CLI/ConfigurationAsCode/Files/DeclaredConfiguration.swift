@@ -45,7 +45,7 @@ package struct DeclaredConfiguration: Sendable {
       let body: HCLBody
       do throws(HCLError) { body = try HCLParser.parse(hcl: file.text) } catch {
         // Terraform's language has bare words, such as `var.env`.
-        let hint = error.message.hasSuffix("got: IDENT") ? ". Texts need quotes, also \"${var.NAME}\"" : ""
+        let hint = error.isAtBareWord ? ". Texts need quotes, also \"${var.NAME}\"" : ""
         throw ConfigurationFileError(error.message + hint, at: FilePosition(file: file.path, line: error.line))
       }
       // Test cases for policies are often beside them.

@@ -23,17 +23,13 @@ struct SecretImport {
     if isDryRun { return call.print("\(path): \(data.names.joined(separator: ", "))") }
     let copier = KVCopier(
       call: call, client: client, source: root, destination: root, isNewestOnly: true, overwrites: overwrites)
-    do throws(CommandFailure) {
-      try copier.write(KVCopier.Content(versions: [data]), to: key)
+    if try copier.writeIfAllowed(KVCopier.Content(versions: [data]), to: key) {
       call.print("Written: \(path) (\(data.count) field\(data.count == 1 ? "" : "s"))")
-    } catch {
-      guard error == KVCopier.exists(path) else { throw error }
-      if let existing = try? copier.read(key), existing.versions == [data] {
-        call.print("Unchanged: \(path)")
-      } else {
-        different += 1
-        call.print("Not written: \(path) exists with other values")
-      }
+    } else if let existing = try? copier.read(key), existing.versions == [data] {
+      call.print("Unchanged: \(path)")
+    } else {
+      different += 1
+      call.print("Not written: \(path) exists with other values")
     }
   }
 

@@ -8,6 +8,7 @@ struct CopiedServer {
   /// A request that the server has refused. Unlike other errors, it does not end the copy.
   struct Refusal: Error {
     let description: String
+    let code: RefusalCode?
   }
 
   let call: Invocation
@@ -46,7 +47,7 @@ struct CopiedServer {
         }
       }
       let reason = PlainText.oneLine(response.errors.joined(separator: "; "))
-      throw Refusal(description: "\(name) refuses to \(verb) \(path): \(reason) (\(response.status))")
+      throw Refusal(description: "\(name) refuses to \(verb) \(path): \(reason) (\(response.status))", code: error.code)
     }
   }
 }

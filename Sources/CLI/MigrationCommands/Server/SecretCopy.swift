@@ -1,3 +1,4 @@
+internal import Client
 internal import Commands
 internal import JSONText
 internal import Primitives
@@ -36,7 +37,7 @@ struct SecretCopy {
         _ = try target.read(root.mount + "/config")
         return
       } catch let refusal as CopiedServer.Refusal {
-        guard refusal.description.contains("Upgrading from non-versioned") else { return }
+        guard refusal.code == .mountIsUpgrading else { return }
         copy.call.environment.sleep(.milliseconds(200))
       }
     }

@@ -177,10 +177,4 @@ extension PostgreSQLError {
     case .usage: false
     }
   }
-
-  /// Whether the transaction failed because of a concurrent one and can be retried at once: serialisation failures,
-  /// deadlocks, and concurrent updates of catalogue rows, which have no error code of their own.
-  var isCollision: Bool {
-    ["40001", "40P01"].contains(sqlState) || sqlState == "XX000" && message.hasPrefix("tuple concurrently ")
-  }
 }

@@ -144,11 +144,7 @@ struct RedisPlugin: DatabasePlugin {
 extension RedisError {
   /// - Parameter hasBegun: whether a command was sent that changes something.
   fileprivate func databaseError(hasBegun: Bool) -> DatabaseError {
-    // The server is starting, busy or a part of a cluster that is not complete.
-    let isBusy =
-      ["LOADING", "BUSY", "MASTERDOWN", "CLUSTERDOWN", "TRYAGAIN", "READONLY"].contains(code)
-      || description.hasPrefix("ERR max number of clients")
-    return DatabaseError(
+    DatabaseError(
       description, isUnavailable: kind == .connection || isBusy, isOutcomeUnknown: hasBegun && kind == .connection,
       isRefusal: hasBegun && kind == .server && !isBusy)
   }

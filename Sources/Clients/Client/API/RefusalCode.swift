@@ -1,0 +1,35 @@
+internal import Primitives
+
+/// The refusals on which clients act. The API has no codes for them, so only this type knows their texts.
+package enum RefusalCode: Sendable {
+  case unsupportedPath
+  /// A patch of a KV secret that does not exist.
+  case nothingToPatch
+  case checkAndSetMismatch
+  /// Vault is still preparing a KV mount.
+  case mountIsUpgrading
+  /// A login on another device is not complete yet (RFC 8628, section 3.5).
+  case authorizationPending
+  /// The same, and the client must ask less often.
+  case slowDown
+  /// An SSH role does not allow the extensions of a certificate.
+  case extensionsNotAllowed
+
+  fileprivate init?(_ response: ResponseError) {
+    func mentions(_ text: String) -> Bool { response.errors.contains { $0.contains(text) } }
+    switch response.status {
+    case 404 where mentions("unsupported path"): self = .unsupportedPath
+    case 404 where response.isRaw && response.errors == [""]: self = .nothingToPatch
+    case _ where mentions("check-and-set parameter did not match"): self = .checkAndSetMismatch
+    case _ where mentions("Upgrading from non-versioned"): self = .mountIsUpgrading
+    case _ where response.errors == ["authorization_pending"]: self = .authorizationPending
+    case _ where response.errors == ["slow_down"]: self = .slowDown
+    case _ where mentions("extensions"): self = .extensionsNotAllowed
+    default: return nil
+    }
+  }
+}
+
+extension APIError {
+  package var code: RefusalCode? { if case .refused(let response) = self { RefusalCode(response) } else { nil } }
+}

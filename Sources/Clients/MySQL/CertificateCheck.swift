@@ -17,7 +17,7 @@ enum CertificateCheck {
 
   /// The hash of the verified certificate in the form that libmariadb compares.
   static func fingerprint(
-    of server: MySQLServer, _ settings: TLSClientSettings, until end: UInt64
+    of server: MySQLServer, _ settings: TLSClientSettings, until end: Deadline
   ) throws(MySQLError) -> String {
     guard case .tcp(let host, let port) = server.address else {
       throw MySQLError(.usage, "TLS is not supported for Unix sockets")
@@ -39,7 +39,7 @@ enum CertificateCheck {
   }
 
   /// Reads the payload of the server's first packet: after three bytes with its length, and one with its number.
-  private static func packet(from stream: SocketStream, until end: UInt64) throws(SocketError) -> [UInt8] {
+  private static func packet(from stream: SocketStream, until end: Deadline) throws(SocketError) -> [UInt8] {
     var bytes: [UInt8] = []
     while true {
       if bytes.count >= 4 {

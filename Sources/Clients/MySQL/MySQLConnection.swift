@@ -18,7 +18,7 @@ package final class MySQLConnection: @unchecked Sendable {
   /// Connects and logs in.
   package init(_ server: MySQLServer, timeout: TimeSpan) throws(MySQLError) {
     try MariaDBLibrary.load()
-    let end = Self.end(after: timeout)
+    let end: Deadline = Deadline(after: timeout)
     var identity: MemoryFile?
     var verified: TLSClientSettings?
     if case .tls(let settings) = server.encryption {
@@ -61,12 +61,8 @@ package final class MySQLConnection: @unchecked Sendable {
 
   deinit { coffer_mariadb_close(handle) }
 
-  private static func end(after timeout: TimeSpan) -> UInt64 {
-    WallClock.monotonicNanoseconds() &+ UInt64(max(0, timeout.nanoseconds))
-  }
-
   private static func connect(
-    _ server: MySQLServer, _ fingerprints: String?, _ identity: String?, until end: UInt64
+    _ server: MySQLServer, _ fingerprints: String?, _ identity: String?, until end: Deadline
   ) -> OpaquePointer? {
     var texts = CTexts()
     defer { texts.free() }
@@ -86,7 +82,7 @@ package final class MySQLConnection: @unchecked Sendable {
     settings.fingerprint_file = fingerprints.map { texts.copy($0) }
     settings.certificate = identity.map { texts.copy($0) }
     settings.key = settings.certificate
-    return coffer_mariadb_connect(&settings, end)
+    return coffer_mariadb_connect(&settings, end.nanoseconds)
   }
 
   /// Whether the server closed the connection while it was idle.
@@ -101,11 +97,11 @@ package final class MySQLConnection: @unchecked Sendable {
   /// Runs one statement. Returns the rows of its first result.
   @discardableResult
   package func execute(_ statement: SecretBytes, timeout: TimeSpan) throws(MySQLError) -> Rows {
-    let end = Self.end(after: timeout)
+    let end: Deadline = Deadline(after: timeout)
     var result: OpaquePointer?
     let status = statement.withBytes { bytes in
       coffer_mariadb_query(
-        handle, bytes.assumingMemoryBound(to: CChar.self).baseAddress, bytes.count, end, &result)
+        handle, bytes.assumingMemoryBound(to: CChar.self).baseAddress, bytes.count, end.nanoseconds, &result)
     }
     defer { if let result { coffer_mariadb_free_result(result) } }
     if status != 0 {

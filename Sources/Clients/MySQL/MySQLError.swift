@@ -33,13 +33,13 @@ package struct MySQLError: Error, Sendable, Equatable, CustomStringConvertible {
 extension MySQLError {
   /// The last error of a connection in libmariadb.
   /// - Parameter end: the time limit of the operation.
-  init(of handle: OpaquePointer, until end: UInt64) {
+  init(of handle: OpaquePointer, until end: Deadline) {
     let code = Int(coffer_mariadb_error_code(handle))
     let message = coffer_mariadb_error_message(handle).map { String(cString: $0) } ?? ""
     // The library's own numbers.
     if code == 0 || (2000...2999).contains(code) || (5000...5999).contains(code) {
       // The library's text for a timeout does not say that it is one.
-      let isLate = WallClock.monotonicNanoseconds() >= end
+      let isLate = end.hasPassed
       self.init(.connection, isLate ? "timeout: the server does not respond" : message)
     } else {
       let state = coffer_mariadb_sql_state(handle).map { String(cString: $0) } ?? ""

@@ -1,6 +1,6 @@
 internal import CPostgreSQL
-internal import Glibc
 internal import Primitives
+internal import SocketStream
 
 /// An address at which libpq tries to connect.
 struct ServerAddress: Equatable {
@@ -41,28 +41,9 @@ struct ServerAddress: Equatable {
       if isPath || !address.isEmpty {
         return [ServerAddress(host: host.isEmpty ? address : host, address: address, port: port)]
       }
-      return resolve(host).map { ServerAddress(host: host, address: $0, port: port) }
+      if host.isEmpty { return [] }
+      return NameLookup.numericHosts(of: host).map { ServerAddress(host: host, address: $0, port: port) }
     }
-  }
-
-  private static func resolve(_ host: String) -> [String] {
-    var hints = addrinfo()
-    hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-    var found: UnsafeMutablePointer<addrinfo>?
-    guard !host.isEmpty, getaddrinfo(host, nil, &hints, &found) == 0 else { return [] }
-    defer { freeaddrinfo(found) }
-    var addresses: [String] = []
-    var next = found
-    while let entry = next {
-      var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
-      let code = getnameinfo(
-        entry.pointee.ai_addr, entry.pointee.ai_addrlen, &text, socklen_t(text.count), nil, 0, NI_NUMERICHOST)
-      if code == 0 {
-        addresses.append(String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self))
-      }
-      next = entry.pointee.ai_next
-    }
-    return addresses
   }
 }
 

@@ -16,7 +16,7 @@ package final class RedisConnection: @unchecked Sendable {
   package init(
     host: String, port: UInt16, tls: TLSClientContext?, username: String, password: SecretBytes, timeout: TimeSpan
   ) throws(RedisError) {
-    let end = Self.end(after: timeout)
+    let end: Deadline = Deadline(after: timeout)
     do throws(SocketError) {
       stream = try SocketStream(host: host, port: port, until: end)
       if let tls { try stream.startTLS(tls, until: end) }
@@ -24,13 +24,9 @@ package final class RedisConnection: @unchecked Sendable {
     try send([.text("AUTH"), .text(username), .secret(password)], until: end)
   }
 
-  private static func end(after timeout: TimeSpan) -> UInt64 {
-    WallClock.monotonicNanoseconds() &+ UInt64(max(0, timeout.nanoseconds))
-  }
-
   @discardableResult
   package func send(_ command: [String], timeout: TimeSpan) throws(RedisError) -> RedisReply {
-    try send(command.map { .text($0) }, until: Self.end(after: timeout))
+    try send(command.map { .text($0) }, until: Deadline(after: timeout))
   }
 
   private enum Argument {
@@ -48,7 +44,7 @@ package final class RedisConnection: @unchecked Sendable {
   /// Sends a command and returns the reply.
   /// - Throws: also if the reply is an error.
   @discardableResult
-  private func send(_ command: [Argument], until end: UInt64) throws(RedisError) -> RedisReply {
+  private func send(_ command: [Argument], until end: Deadline) throws(RedisError) -> RedisReply {
     let reply: RedisReply
     do {
       try write(command, until: end)
@@ -62,7 +58,7 @@ package final class RedisConnection: @unchecked Sendable {
   }
 
   /// A command is a list of texts, each after its length.
-  private func write(_ command: [Argument], until end: UInt64) throws(SocketError) {
+  private func write(_ command: [Argument], until end: Deadline) throws(SocketError) {
     let arguments = command.map(\.bytes)
     var message: [UInt8] = []
     defer { message.withUnsafeMutableBytes { zero($0) } }
@@ -77,7 +73,7 @@ package final class RedisConnection: @unchecked Sendable {
     try stream.write(message, until: end)
   }
 
-  private func receive(until end: UInt64) throws -> RedisReply {
+  private func receive(until end: Deadline) throws -> RedisReply {
     var bytes: [UInt8] = []
     while true {
       bytes += try stream.read(atMost: 4096, until: end)

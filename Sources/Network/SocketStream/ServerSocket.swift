@@ -11,10 +11,8 @@ package enum ServerSocket {
 
   /// Returns a blocking socket, which the caller closes.
   ///
-  /// - Parameters:
-  ///   - host: a name, or an address without brackets.
-  ///   - end: in monotonic nanoseconds.
-  package static func connect(to host: String, port: UInt16, until end: UInt64) throws(SocketError) -> Int32 {
+  /// - Parameter host: a name, or an address without brackets.
+  package static func connect(to host: String, port: UInt16, until end: Deadline) throws(SocketError) -> Int32 {
     let state = ConditionLocked(State.waiting)
     // The lookup of a name has no time limit, so it gets its own thread, which continues if it takes too long.
     let thread = BackgroundThread {
@@ -29,7 +27,7 @@ package enum ServerSocket {
     }
     guard let thread else { throw SocketError(.unreachable, "no thread is available") }
     thread.detach()
-    let result = state.wait(atMost: .until(end)) { state -> Result<Int32, SocketError>? in
+    let result = state.wait(atMost: end.remaining) { state -> Result<Int32, SocketError>? in
       if case .ended(let result) = state { result } else { nil }
     }
     if let result { return try result.get() }
@@ -43,65 +41,49 @@ package enum ServerSocket {
     return try late.get()
   }
 
-  private static func open(_ host: String, _ port: UInt16, until end: UInt64) throws(SocketError) -> Int32 {
-    var hints = addrinfo()
-    hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-    var list: UnsafeMutablePointer<addrinfo>?
-    let code = getaddrinfo(host, String(port), &hints, &list)
-    guard code == 0, let list else {
-      let reason = gai_strerror(code).map { String(cString: $0) } ?? "unknown host"
-      throw SocketError(.unreachable, reason)
+  private static func open(_ host: String, _ port: UInt16, until end: Deadline) throws(SocketError) -> Int32 {
+    let addresses: [SystemAddress]
+    do throws(SocketError) { addresses = try NameLookup.addresses(of: host, port: String(port)) } catch {
+      // To callers, a timeout means that their own limit has passed.
+      throw SocketError(.unreachable, error.description)
     }
-    defer { freeaddrinfo(list) }
-    let addresses = Array(sequence(first: list, next: { $0.pointee.ai_next }))
-    var failure = SocketError.connectTimeout
-    for (index, address) in addresses.enumerated() {
+    var failure: SocketError = .connectTimeout
+    for (index, address) in addresses.enumerated() where !end.hasPassed {
       // An address that does not respond leaves time for the others.
-      let now = WallClock.monotonicNanoseconds()
-      guard now < end else { break }
-      let share = (end - now) / UInt64(addresses.count - index)
-      do throws(SocketError) { return try open(address.pointee, until: now + share) } catch { failure = error }
+      let share: TimeSpan = TimeSpan(nanoseconds: end.remaining.nanoseconds / Int64(addresses.count - index))
+      do throws(SocketError) { return try connect(.stream, to: address, until: Deadline(after: share)) } catch {
+        failure = error
+      }
     }
     throw failure
   }
 
-  private static func open(_ address: addrinfo, until end: UInt64) throws(SocketError) -> Int32 {
-    func failure(_ code: Int32) -> SocketError {
-      SocketError(.unreachable, String(cString: strerror(code)))
-    }
-    let flags = Int32(SOCK_CLOEXEC.rawValue) | Int32(SOCK_NONBLOCK.rawValue)
-    let descriptor = socket(address.ai_family, address.ai_socktype | flags, 0)
-    if descriptor < 0 { throw failure(errno) }
+  /// Returns a blocking socket, which the caller closes. A datagram socket only gets messages from this address.
+  package static func connect(
+    _ kind: SocketKind, to address: SystemAddress, until end: Deadline
+  ) throws(SocketError) -> Int32 {
+    let descriptor: Int32 = socket(address.family, kind.type | Int32(SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue), 0)
+    if descriptor < 0 { throw SocketError(.unreachable, code: errno) }
     do throws(SocketError) {
-      if Glibc.connect(descriptor, address.ai_addr, address.ai_addrlen) != 0 {
-        guard errno == EINPROGRESS else { throw failure(errno) }
-        var entry = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
-        while true {
-          let left = TimeSpan.until(end)
-          let count = left > .zero ? poll(&entry, 1, Int32(clamping: left.nanoseconds / 1_000_000 + 1)) : 0
-          if count > 0 { break }
-          if count == 0 { throw SocketError.connectTimeout }
-          if errno != EINTR { throw failure(errno) }
-        }
-        var code: Int32 = 0
-        var size = socklen_t(MemoryLayout<Int32>.size)
+      var code: Int32 = address.withPointer { Glibc.connect(descriptor, $0, $1) == 0 ? 0 : errno }
+      if code == EINPROGRESS {
+        guard end.wait(for: POLLOUT, on: descriptor) else { throw .connectTimeout }
+        var size: socklen_t = socklen_t(MemoryLayout<Int32>.size)
         getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &code, &size)
-        if code != 0 { throw failure(code) }
       }
-      let status = fcntl(descriptor, F_GETFL)
-      guard status >= 0, fcntl(descriptor, F_SETFL, status & ~O_NONBLOCK) == 0 else { throw failure(errno) }
+      if code != 0 { throw SocketError(.unreachable, code: code) }
+      try setBlocking(descriptor, true)
       return descriptor
     } catch {
       close(descriptor)
       throw error
     }
   }
-}
 
-extension TimeSpan {
-  /// The time from now to `end`, in monotonic nanoseconds. Not negative.
-  package static func until(_ end: UInt64) -> TimeSpan {
-    let now = WallClock.monotonicNanoseconds()
-    return TimeSpan(nanoseconds: end > now ? Int64(clamping: end - now) : 0)
+  static func setBlocking(_ descriptor: Int32, _ blocks: Bool) throws(SocketError) {
+    let status: Int32 = fcntl(descriptor, F_GETFL)
+    guard status >= 0, fcntl(descriptor, F_SETFL, blocks ? status & ~O_NONBLOCK : status | O_NONBLOCK) == 0 else {
+      throw SocketError(.unreachable, code: errno)
+    }
   }
 }

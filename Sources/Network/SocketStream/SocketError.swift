@@ -1,3 +1,4 @@
+internal import Glibc
 internal import Primitives
 
 /// Why a connection could not be opened or used. The description never contains what was sent.
@@ -20,6 +21,9 @@ package struct SocketError: Error, Sendable, Equatable, CustomStringConvertible 
     self.kind = kind
     self.description = description
   }
+
+  /// - Parameter code: a value of `errno`.
+  init(_ kind: Kind, code: Int32) { self.init(kind, String(cString: strerror(code))) }
 
   static let connectTimeout = SocketError(.timeout, "no connection within the time limit")
   static let timeout = SocketError(.timeout, "timeout: the server does not respond")

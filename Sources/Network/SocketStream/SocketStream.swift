@@ -1,26 +1,32 @@
 internal import COpenSSL
 internal import Glibc
-internal import Primitives
+package import Primitives
 
 /// A connection to a server, with or without TLS. It closes with the last reference.
 ///
-/// Every call has a time limit, given as a time of the monotonic clock in nanoseconds. After an error, the connection
-/// is unusable.
+/// Every call has a deadline. After an error, the connection is unusable.
 package final class SocketStream: @unchecked Sendable {
   // Unchecked, because only one thread at a time uses a connection, but not always the same one.
   private let descriptor: Int32
   private var tls: OpaquePointer?
   private let host: String
 
-  package init(host: String, port: UInt16, until end: UInt64) throws(SocketError) {
+  package init(host: String, port: UInt16, until end: Deadline) throws(SocketError) {
     self.host = host
     descriptor = try ServerSocket.connect(to: host, port: port, until: end)
-    let status = fcntl(descriptor, F_GETFL)
-    guard status >= 0, fcntl(descriptor, F_SETFL, status | O_NONBLOCK) == 0 else {
-      throw SocketError(.unreachable, String(cString: strerror(errno)))
-    }
+    try ServerSocket.setBlocking(descriptor, false)
     var yes: Int32 = 1
     setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY, &yes, socklen_t(MemoryLayout<Int32>.size))
+  }
+
+  /// Connects without a lookup. With datagrams, each write and each read is one message.
+  /// - Parameter host: the server's name, for TLS.
+  package init(_ kind: SocketKind, to address: SystemAddress, host: String = "", until end: Deadline)
+    throws(SocketError)
+  {
+    self.host = host
+    descriptor = try ServerSocket.connect(kind, to: address, until: end)
+    try ServerSocket.setBlocking(descriptor, false)
   }
 
   deinit {
@@ -36,9 +42,10 @@ package final class SocketStream: @unchecked Sendable {
 
   // MARK: TLS
 
-  package func startTLS(_ context: TLSClientContext, until end: UInt64) throws(SocketError) {
+  package func startTLS(_ context: TLSClientContext, until end: Deadline) throws(SocketError) {
     let tls = try context.connection(to: host, over: descriptor)
     self.tls = tls
+    defer { ERR_clear_error() }
     _ = try perform(POLLOUT, until: end) { Int(SSL_connect(tls)) }
   }
 
@@ -53,9 +60,17 @@ package final class SocketStream: @unchecked Sendable {
     return Array(UnsafeBufferPointer(start: bytes, count: Int(count)))
   }
 
+  /// The protocol that the server has chosen by ALPN. Empty for none.
+  package var applicationProtocol: String {
+    var name: UnsafePointer<UInt8>?
+    var count: UInt32 = 0
+    if let tls { SSL_get0_alpn_selected(tls, &name, &count) }
+    return String(decoding: UnsafeBufferPointer(start: name, count: Int(count)), as: UTF8.self)
+  }
+
   // MARK: Reading and writing
 
-  package func write(_ bytes: [UInt8], until end: UInt64) throws(SocketError) {
+  package func write(_ bytes: [UInt8], until end: Deadline) throws(SocketError) {
     var position = 0
     while position < bytes.count {
       position += try perform(POLLOUT, until: end) {
@@ -69,7 +84,7 @@ package final class SocketStream: @unchecked Sendable {
   }
 
   /// Reads at least one byte.
-  package func read(atMost limit: Int, until end: UInt64) throws(SocketError) -> [UInt8] {
+  package func read(atMost limit: Int, until end: Deadline) throws(SocketError) -> [UInt8] {
     var buffer = [UInt8](repeating: 0, count: limit)
     let count = try perform(POLLIN, until: end) {
       buffer.withUnsafeMutableBytes { buffer in
@@ -84,7 +99,7 @@ package final class SocketStream: @unchecked Sendable {
   /// Repeats `body` until it returns a positive count. Waits for the socket in between.
   ///
   /// - Parameter event: what `body` waits for without TLS.
-  private func perform(_ event: Int32, until end: UInt64, _ body: () -> Int) throws(SocketError) -> Int {
+  private func perform(_ event: Int32, until end: Deadline, _ body: () -> Int) throws(SocketError) -> Int {
     while true {
       ERR_clear_error()
       let count = body()
@@ -92,7 +107,7 @@ package final class SocketStream: @unchecked Sendable {
       let code = errno
       guard let tls else {
         if count == 0 { throw SocketError(.closed, "the server closed the connection") }
-        guard code == EAGAIN || code == EINTR else { throw SocketError(.closed, String(cString: strerror(code))) }
+        guard code == EAGAIN || code == EINTR else { throw SocketError(.closed, code: code) }
         try wait(for: event, until: end)
         continue
       }
@@ -116,14 +131,7 @@ package final class SocketStream: @unchecked Sendable {
     return SocketError(.tls, "TLS: \(String(cString: reason))")
   }
 
-  private func wait(for events: Int32, until end: UInt64) throws(SocketError) {
-    while true {
-      let left = TimeSpan.until(end)
-      var entry = pollfd(fd: descriptor, events: Int16(events), revents: 0)
-      let count = left > .zero ? poll(&entry, 1, Int32(clamping: left.nanoseconds / 1_000_000 + 1)) : 0
-      if count > 0 { return }
-      if count == 0 { throw .timeout }
-      if errno != EINTR { throw SocketError(.closed, String(cString: strerror(errno))) }
-    }
+  private func wait(for events: Int32, until end: Deadline) throws(SocketError) {
+    guard end.wait(for: events, on: descriptor) else { throw .timeout }
   }
 }

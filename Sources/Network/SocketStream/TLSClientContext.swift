@@ -12,6 +12,8 @@ package struct TLSClientSettings: Sendable {
   /// The name that the server's certificate must contain. Empty for the host's.
   package var serverName = ""
   package var skipsVerification = false
+  /// The protocol to ask for by ALPN.
+  package var applicationProtocol: String?
 
   package init() {}
 }
@@ -32,6 +34,12 @@ package final class TLSClientContext: @unchecked Sendable {
     SSL_CTX_set_default_passwd_cb(context) { _, _, _, _ in -1 }
     SSL_CTX_set_verify(context, settings.skipsVerification ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, nil)
     defer { ERR_clear_error() }
+    if let name: String = settings.applicationProtocol {
+      let list: [UInt8] = [UInt8(clamping: name.utf8.count)] + name.utf8
+      guard SSL_CTX_set_alpn_protos(context, list, UInt32(list.count)) == 0 else {
+        throw SocketError(.usage, "the name of the application protocol is not valid")
+      }
+    }
     if settings.authorities.isEmpty {
       SSL_CTX_set_default_verify_paths(context)
     } else {

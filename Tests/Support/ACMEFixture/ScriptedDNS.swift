@@ -13,7 +13,7 @@ package struct ScriptedDNS: DNSTransport {
 
   package func exchange(
     _ query: [UInt8], with server: SocketAddress, overTCP: Bool, within limit: TimeSpan, accepts: ([UInt8]) -> Bool
-  ) throws(TimedSocket.Failure) -> [UInt8] {
+  ) throws(DNSFailure) -> [UInt8] {
     var labels: [String] = []
     var at = 12
     while query[at] > 0 {

@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Primitives
+internal import SocketStream
 
 /// A TCP port on which a command waits for other programs. It closes with the last reference.
 package final class LocalListener: Sendable {
@@ -8,19 +9,15 @@ package final class LocalListener: Sendable {
 
   /// - Parameter port: 0 for any free one.
   package init(host: String, port: UInt16) throws(FileError) {
-    var hints = addrinfo()
-    hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
     // Browsers find `localhost` at this address, even where it has an IPv6 address, too.
-    hints.ai_family = host == "localhost" ? AF_INET : AF_UNSPEC
-    var found: UnsafeMutablePointer<addrinfo>?
-    defer { if let found { freeaddrinfo(found) } }
-    guard getaddrinfo(host, String(port), &hints, &found) == 0, let info = found?.pointee else {
+    let family: Int32 = host == "localhost" ? AF_INET : AF_UNSPEC
+    guard let own: SystemAddress = try? NameLookup.addresses(of: host, port: String(port), family: family).first else {
       throw FileError("listen on \(host): unknown address")
     }
-    let descriptor = socket(info.ai_family, info.ai_socktype | Int32(SOCK_CLOEXEC.rawValue), 0)
+    let descriptor = socket(own.family, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
     var yes: Int32 = 1
     setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &yes, socklen_t(MemoryLayout<Int32>.size))
-    guard bind(descriptor, info.ai_addr, info.ai_addrlen) == 0, listen(descriptor, 64) == 0 else {
+    guard own.withPointer({ bind(descriptor, $0, $1) }) == 0, listen(descriptor, 64) == 0 else {
       let reason = strerror(errno).map { String(cString: $0) } ?? ""
       close(descriptor)
       throw FileError("listen on \(host):\(port): \(reason.lowercased())")

@@ -1,7 +1,7 @@
-internal import DNSClient
 internal import Glibc
 internal import HTTPClient
 package import Primitives
+internal import SocketStream
 
 extension CommandEnvironment {
   /// The terminal, files, variables and network of this process.
@@ -27,7 +27,7 @@ extension CommandEnvironment {
     }
     environment.runFilter = { ChildProgram.run($0, input: $1, limit: $2) }
     environment.browser = .system(variables: environment.variables)
-    environment.resolveAddress = { HostAddress.find($0) }
+    environment.resolveAddress = { NameLookup.numericHosts(of: $0).first }
     environment.localAddresses = { LocalAddresses.all() }
     environment.ownsFile = { path in
       var status = stat()

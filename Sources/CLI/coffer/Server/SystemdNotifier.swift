@@ -1,6 +1,7 @@
 internal import Glibc
 internal import Kernel
 internal import Primitives
+internal import SocketStream
 
 /// Reports the state of the server to systemd (sd_notify(3)). Does nothing if systemd did not start the server.
 struct SystemdNotifier: LifecycleWatcher {
@@ -15,20 +16,12 @@ struct SystemdNotifier: LifecycleWatcher {
 
   private func send(_ message: String) {
     guard let variable = getenv("NOTIFY_SOCKET") else { return }
-    var path = Array(String(cString: variable).utf8)
-    var address = sockaddr_un()
-    address.sun_family = sa_family_t(AF_UNIX)
-    guard !path.isEmpty, path.count < MemoryLayout.size(ofValue: address.sun_path) else { return }
+    let name: String = String(cString: variable)
     // An abstract socket's name begins with a zero byte.
-    if path[0] == UInt8(ascii: "@") { path[0] = 0 }
-    withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: path) }
-    let socket = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
-    guard socket >= 0 else { return }
-    defer { close(socket) }
-    let length = socklen_t(MemoryLayout<sa_family_t>.size + path.count)
-    let bytes = Array(message.utf8)
-    _ = withUnsafePointer(to: &address) { pointer in
-      pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { sendto(socket, bytes, bytes.count, 0, $0, length) }
-    }
+    let path: String = name.hasPrefix("@") ? "\0" + name.dropFirst() : name
+    guard let address: SystemAddress = SystemAddress(unixPath: path) else { return }
+    // By default, systemd waits no longer for a service either.
+    let end: Deadline = Deadline(after: .seconds(90))
+    try? SocketStream(.datagram, to: address, until: end).write(Array(message.utf8), until: end)
   }
 }

@@ -25,7 +25,7 @@ package final class LDAPConnection: DirectorySession {
   }
 
   private init(_ server: LDAPServer, _ settings: LDAPSettings) throws(LDAPError) {
-    let end = Self.end(after: settings.connectTimeout)
+    let end: Deadline = Deadline(after: settings.connectTimeout)
     let socket: Int32
     do throws(SocketError) { socket = try ServerSocket.connect(to: server.host, port: server.port, until: end) } catch {
       throw LDAPError(error.kind == .timeout ? .timeout : .unreachable, "\(server.url): \(error.description)")
@@ -48,16 +48,12 @@ package final class LDAPConnection: DirectorySession {
 
   deinit {
     // Without a limit, the last message could wait for a server that reads nothing.
-    deadline.limit(until: Self.end(after: .seconds(1))) { coffer_ldap_close(handle) }
-  }
-
-  private static func end(after span: TimeSpan) -> UInt64 {
-    WallClock.monotonicNanoseconds() &+ UInt64(max(0, span.nanoseconds))
+    deadline.limit(until: Deadline(after: .seconds(1))) { coffer_ldap_close(handle) }
   }
 
   // MARK: Encryption
 
-  private func encrypt(_ server: LDAPServer, until end: UInt64) throws(LDAPError) {
+  private func encrypt(_ server: LDAPServer, until end: Deadline) throws(LDAPError) {
     let tls = settings.tls
     let authorities = try Self.file(SecretBytes(copying: tls.authorities.utf8))
     let ownCertificate = try Self.file(SecretBytes(copying: tls.certificate.utf8))
@@ -167,7 +163,7 @@ package final class LDAPConnection: DirectorySession {
     // The rest of the text would be lost.
     if texts.contains(where: { $0.utf8.contains(0) }) { throw LDAPError(.usage, "a name contains a NUL byte") }
     if isBroken { throw LDAPError(.unreachable, "the connection has ended") }
-    let code = deadline.limit(until: Self.end(after: settings.operationTimeout), body)
+    let code = deadline.limit(until: Deadline(after: settings.operationTimeout), body)
     if code != LDAP_SUCCESS { throw failure(code) }
   }
 

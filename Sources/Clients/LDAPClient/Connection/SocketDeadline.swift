@@ -1,13 +1,12 @@
 internal import Glibc
 internal import Primitives
-internal import SocketStream
 
 /// Limits how long a socket's user waits for the other side. After the limit it shuts the socket down, which ends all
 /// calls that wait for it. libldap itself has limits only for some waits.
 final class SocketDeadline: Sendable {
   private struct State {
-    /// In monotonic nanoseconds; nil while nobody waits.
-    var end: UInt64?
+    /// Nil while nobody waits.
+    var end: Deadline?
     var hasPassed = false
     var isOver = false
   }
@@ -36,7 +35,7 @@ final class SocketDeadline: Sendable {
   var hasPassed: Bool { state.withLock { $0.hasPassed } }
 
   /// Runs `body`, during which the socket is shut down at `end`.
-  func limit<R>(until end: UInt64, _ body: () -> R) -> R {
+  func limit<R>(until end: Deadline, _ body: () -> R) -> R {
     state.update { $0.end = end }
     defer { state.update { $0.end = nil } }
     return body()
@@ -45,7 +44,7 @@ final class SocketDeadline: Sendable {
   private static func watch(_ state: ConditionLocked<State>, _ shutDown: () -> Void) {
     while true {
       let end = state.withLock { $0.hasPassed ? nil : $0.end }
-      let isOver = state.wait(atMost: end.map { .until($0) }) { state -> Bool? in
+      let isOver = state.wait(atMost: end?.remaining) { state -> Bool? in
         if state.isOver { return true }
         return !state.hasPassed && state.end != end ? false : nil
       }

@@ -1,4 +1,5 @@
 package import Primitives
+internal import SocketStream
 
 /// Carries a query to a name server and returns the response. Tests use one without a network.
 package protocol DNSTransport: Sendable {
@@ -6,7 +7,7 @@ package protocol DNSTransport: Sendable {
   ///   can send datagrams.
   func exchange(
     _ query: [UInt8], with server: SocketAddress, overTCP: Bool, within limit: TimeSpan, accepts: ([UInt8]) -> Bool
-  ) throws(TimedSocket.Failure) -> [UInt8]
+  ) throws(DNSFailure) -> [UInt8]
 }
 
 /// Uses a new socket for each query, so that its port is random, too.
@@ -15,29 +16,30 @@ package struct NetworkDNSTransport: DNSTransport {
 
   package func exchange(
     _ query: [UInt8], with server: SocketAddress, overTCP: Bool, within limit: TimeSpan, accepts: ([UInt8]) -> Bool
-  ) throws(TimedSocket.Failure) -> [UInt8] {
-    let socket = try TimedSocket(overTCP ? .stream : .datagram, to: server, within: limit)
-    if !overTCP {
-      try socket.send(query)
-      while true {
-        let message = try socket.receive(atMost: 4096)
+  ) throws(DNSFailure) -> [UInt8] {
+    let end: Deadline = Deadline(after: limit)
+    do throws(SocketError) {
+      let socket: SocketStream = try SocketStream(overTCP ? .stream : .datagram, to: server.system, until: end)
+      // Over TCP, the length comes before each message (RFC 1035, section 4.2.2).
+      let length: [UInt8] = [UInt8(truncatingIfNeeded: query.count >> 8), UInt8(truncatingIfNeeded: query.count)]
+      try socket.write(overTCP ? length + query : query, until: end)
+      repeat {
+        let message: [UInt8] = try overTCP ? framed(from: socket, until: end) : socket.read(atMost: 4096, until: end)
         if accepts(message) { return message }
-      }
+      } while !overTCP && !end.hasPassed
+    } catch {
+      throw error.kind == .timeout ? .timeout : .unreachable
     }
-    // Over TCP, the length comes before each message (RFC 1035, section 4.2.2).
-    let length = UInt16(truncatingIfNeeded: query.count)
-    try socket.send([UInt8(length >> 8), UInt8(length & 0xFF)] + query)
-    var received: [UInt8] = []
-    while true {
-      if received.count >= 2 {
-        let expected = Int(received[0]) << 8 | Int(received[1])
-        if received.count >= expected + 2 {
-          let message = Array(received[2..<expected + 2])
-          guard accepts(message) else { throw .unreachable }
-          return message
-        }
-      }
-      received += try socket.receive(atMost: 65_537)
+    throw overTCP ? .unreachable : .timeout
+  }
+
+  private func framed(from socket: SocketStream, until end: Deadline) throws(SocketError) -> [UInt8] {
+    func read(_ count: Int) throws(SocketError) -> [UInt8] {
+      var bytes: [UInt8] = []
+      while bytes.count < count { bytes += try socket.read(atMost: count - bytes.count, until: end) }
+      return bytes
     }
+    let length: [UInt8] = try read(2)
+    return try read(Int(length[0]) << 8 | Int(length[1]))
   }
 }

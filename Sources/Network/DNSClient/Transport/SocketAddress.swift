@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Primitives
+package import SocketStream
 
 /// An IP address with a port.
 package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
@@ -28,35 +29,22 @@ package struct SocketAddress: Sendable, Hashable, CustomStringConvertible {
   }
 
   /// The text form of the address.
-  package var host: String {
-    var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
-    guard inet_ntop(address.count == 4 ? AF_INET : AF_INET6, address, &text, socklen_t(text.count)) != nil else {
-      return ""
-    }
-    return String(decoding: text.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)
-  }
+  package var host: String { system.host ?? "" }
 
   package var description: String { address.count == 4 ? "\(host):\(port)" : "[\(host)]:\(port)" }
 
-  var family: Int32 { address.count == 4 ? AF_INET : AF_INET6 }
-
-  func withSocketAddress<R>(_ body: (UnsafePointer<sockaddr>, socklen_t) -> R) -> R {
-    func pass<T>(_ value: T) -> R {
-      withUnsafePointer(to: value) { pointer in
-        pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { body($0, socklen_t(MemoryLayout<T>.size)) }
-      }
-    }
+  package var system: SystemAddress {
     if address.count == 4 {
       var value = sockaddr_in()
       value.sin_family = sa_family_t(AF_INET)
       value.sin_port = port.bigEndian
       withUnsafeMutableBytes(of: &value.sin_addr) { $0.copyBytes(from: address) }
-      return pass(value)
+      return SystemAddress(&value, count: MemoryLayout<sockaddr_in>.size)
     }
     var value = sockaddr_in6()
     value.sin6_family = sa_family_t(AF_INET6)
     value.sin6_port = port.bigEndian
     withUnsafeMutableBytes(of: &value.sin6_addr) { $0.copyBytes(from: address) }
-    return pass(value)
+    return SystemAddress(&value, count: MemoryLayout<sockaddr_in6>.size)
   }
 }

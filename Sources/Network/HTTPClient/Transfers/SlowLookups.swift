@@ -1,6 +1,7 @@
 internal import Glibc
 internal import HTTPClientAPI
 internal import Primitives
+internal import SocketStream
 
 /// Looks up the hosts for which libcurl ran out of time. The system waits five seconds for each silent name server,
 /// which is more than many requests may take to connect. These lookups have a limit of their own, and their results are
@@ -73,21 +74,13 @@ final class SlowLookups: Sendable {
   }
 
   private static func lookUp(_ host: String) -> Result<[String], HTTPClientError> {
-    var hints = addrinfo()
-    hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-    var first: UnsafeMutablePointer<addrinfo>?
-    let code = getaddrinfo(host, nil, &hints, &first)
-    if code == EAI_AGAIN { return .failure(timeout(host)) }
     var found: [String] = []
-    if code == 0, let first {
-      defer { freeaddrinfo(first) }
-      for entry in sequence(first: first, next: { $0.pointee.ai_next }).map(\.pointee) {
-        var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
-        guard getnameinfo(entry.ai_addr, entry.ai_addrlen, &text, socklen_t(text.count), nil, 0, NI_NUMERICHOST) == 0
-        else { continue }
-        let address = String(decoding: text.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
-        found.append(entry.ai_family == AF_INET6 ? "[\(address)]" : address)
+    do throws(SocketError) {
+      for address in try NameLookup.addresses(of: host) {
+        if let text: String = address.host { found.append(address.family == AF_INET6 ? "[\(text)]" : text) }
       }
+    } catch {
+      if error.kind == .timeout { return .failure(timeout(host)) }
     }
     if found.isEmpty { return .failure(HTTPClientError(.unreachable, "dial tcp: lookup \(host): no such host")) }
     return .success(found)

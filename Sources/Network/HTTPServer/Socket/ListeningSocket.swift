@@ -1,5 +1,6 @@
 internal import Glibc
 internal import Primitives
+internal import SocketStream
 
 /// A socket that clients connect to.
 struct ListeningSocket: Sendable {
@@ -29,28 +30,19 @@ struct ListeningSocket: Sendable {
     let displayed = host.utf8.contains(UInt8(ascii: ":")) ? "[\(host)]:\(port)" : "\(host):\(port)"
     func failure(_ reason: String) -> HTTPServerError { HTTPServerError("listen tcp \(displayed): \(reason)") }
     guard (0...65535).contains(port) else { throw failure("invalid port") }
-    var hints = addrinfo()
-    hints.ai_flags = AI_PASSIVE | AI_NUMERICSERV
-    hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-    var list: UnsafeMutablePointer<addrinfo>?
-    // Without a host, `::` comes before `0.0.0.0` and also accepts IPv4.
     let name: String? = host.isEmpty ? nil : host
-    let code = getaddrinfo(name, String(port), &hints, &list)
-    guard code == 0 else { throw failure(String(cString: gai_strerror(code))) }
-    defer { freeaddrinfo(list) }
-    var candidates: [addrinfo] = []
-    var next = list
-    while let entry = next {
-      candidates.append(entry.pointee)
-      next = entry.pointee.ai_next
+    var candidates: [SystemAddress]
+    do throws(SocketError) { candidates = try NameLookup.addresses(of: name, port: String(port)) } catch {
+      throw failure(error.description)
     }
-    candidates.sort { $0.ai_family == AF_INET6 && $1.ai_family != AF_INET6 }
-    if !host.isEmpty { candidates.sort { $0.ai_family == AF_INET && $1.ai_family != AF_INET } }
+    // Without a host, `::` comes before `0.0.0.0` and also accepts IPv4.
+    candidates.sort { $0.family == AF_INET6 && $1.family != AF_INET6 }
+    if !host.isEmpty { candidates.sort { $0.family == AF_INET && $1.family != AF_INET } }
     var reason = "no address"
     var isInUse = false
     for candidate in candidates {
       let type = Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
-      let descriptor = socket(candidate.ai_family, type, 0)
+      let descriptor = socket(candidate.family, type, 0)
       guard descriptor >= 0 else {
         reason = lastError()
         continue
@@ -59,8 +51,8 @@ struct ListeningSocket: Sendable {
       // Accepted sockets inherit these options.
       set(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY, 1)
       set(descriptor, SOL_SOCKET, SO_KEEPALIVE, 1)
-      if candidate.ai_family == AF_INET6 { set(descriptor, Int32(IPPROTO_IPV6), IPV6_V6ONLY, 0) }
-      if bind(descriptor, candidate.ai_addr, candidate.ai_addrlen) == 0, listen(descriptor, 4096) == 0 {
+      if candidate.family == AF_INET6 { set(descriptor, Int32(IPPROTO_IPV6), IPV6_V6ONLY, 0) }
+      if candidate.withPointer({ bind(descriptor, $0, $1) }) == 0, listen(descriptor, 4096) == 0 {
         return ListeningSocket(descriptor: descriptor, port: boundPort(descriptor), path: nil)
       }
       isInUse = isInUse || errno == EADDRINUSE
@@ -74,15 +66,9 @@ struct ListeningSocket: Sendable {
     throws(HTTPServerError) -> ListeningSocket
   {
     func failure(_ reason: String) -> HTTPServerError { HTTPServerError("listen unix \(path): \(reason)") }
-    var address = sockaddr_un()
-    address.sun_family = sa_family_t(AF_UNIX)
-    let bytes = Array(path.utf8)
-    let fits = withUnsafeMutableBytes(of: &address.sun_path) { field in
-      guard !bytes.isEmpty, bytes.count < field.count, !bytes.contains(0) else { return false }
-      field.copyBytes(from: bytes)
-      return true
+    guard !path.isEmpty, !path.utf8.contains(0), let address: SystemAddress = SystemAddress(unixPath: path) else {
+      throw failure("the path is empty or too long for a socket")
     }
-    guard fits else { throw failure("the path is empty or too long for a socket") }
     var status = stat()
     if lstat(path, &status) == 0 {
       guard status.st_mode & S_IFMT == S_IFSOCK else { throw failure("the path exists, but is not a socket") }
@@ -91,12 +77,7 @@ struct ListeningSocket: Sendable {
     let type = Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
     let descriptor = socket(AF_UNIX, type, 0)
     guard descriptor >= 0 else { throw failure(lastError()) }
-    let bound = withUnsafePointer(to: &address) { pointer in
-      pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-        bind(descriptor, $0, socklen_t(MemoryLayout<sockaddr_un>.size))
-      }
-    }
-    guard bound == 0 else {
+    guard address.withPointer({ bind(descriptor, $0, $1) }) == 0 else {
       let reason = lastError()
       _ = Glibc.close(descriptor)
       throw failure(reason)

@@ -1,7 +1,7 @@
-internal import COpenSSL
 internal import Cryptography
 internal import DNSClient
 internal import Primitives
+internal import SocketStream
 internal import X509
 
 extension ChallengeValidator {
@@ -46,64 +46,35 @@ extension ChallengeValidator {
 /// A TLS client that only wants to see the server's certificate.
 enum TLSProbe {
   private static let protocolName = "acme-tls/1"
+  private static let context: TLSClientContext? = {
+    var settings: TLSClientSettings = TLSClientSettings()
+    settings.skipsVerification = true
+    settings.applicationProtocol = protocolName
+    return try? TLSClientContext(settings)
+  }()
 
   /// The certificate in DER. It is not verified.
   /// - Parameter name: the host's name, which the server gets.
   static func certificate(
     of name: String, at peer: SocketAddress, within limit: TimeSpan = .seconds(10)
   ) throws(ACMEProblem) -> [UInt8] {
-    let socket: TimedSocket
-    do throws(TimedSocket.Failure) { socket = try TimedSocket(.stream, to: peer, within: limit) } catch {
-      throw ACMEProblem(.connection, "cannot connect to \(name) on port \(peer.port): \(error)")
+    guard let context else { throw ACMEProblem(.serverInternal, "no memory for a TLS connection") }
+    let end: Deadline = Deadline(after: limit)
+    let stream: SocketStream
+    do throws(SocketError) { stream = try SocketStream(.stream, to: peer.system, host: name, until: end) } catch {
+      throw ACMEProblem(.connection, "cannot connect to \(name) on port \(peer.port): \(reason(error))")
     }
-    defer { ERR_clear_error() }
-    guard let context = SSL_CTX_new(TLS_client_method()) else { throw noMemory }
-    defer { SSL_CTX_free(context) }
-    guard let connection = SSL_new(context) else { throw noMemory }
-    defer { SSL_free(connection) }
-    let protocols = [UInt8(protocolName.utf8.count)] + Array(protocolName.utf8)
-    var host = Array(name.utf8CString)
-    let hasName = host.withUnsafeMutableBytes {
-      SSL_ctrl(connection, SSL_CTRL_SET_TLSEXT_HOSTNAME, Int(TLSEXT_NAMETYPE_host_name), $0.baseAddress)
+    do throws(SocketError) { try stream.startTLS(context, until: end) } catch {
+      throw ACMEProblem(.tls, "the TLS handshake with \(name) has failed: \(reason(error))")
     }
-    guard SSL_set_alpn_protos(connection, protocols, UInt32(protocols.count)) == 0, hasName == 1,
-      SSL_set_fd(connection, socket.descriptor) == 1
-    else { throw noMemory }
-    try connect(connection, socket, name)
-
-    var chosen: UnsafePointer<UInt8>?
-    var count: UInt32 = 0
-    SSL_get0_alpn_selected(connection, &chosen, &count)
-    let selected = UnsafeBufferPointer(start: chosen, count: Int(count))
-    guard selected.elementsEqual(protocolName.utf8) else {
+    guard stream.applicationProtocol == protocolName else {
       throw ACMEProblem(.unauthorized, "\(name) does not support the protocol \(protocolName)")
     }
-    guard let certificate = SSL_get1_peer_certificate(connection) else {
-      throw ACMEProblem(.tls, "\(name) has no certificate")
-    }
-    defer { X509_free(certificate) }
-    guard let der = DER.encode({ i2d_X509(certificate, $0) }) else { throw noMemory }
+    let der: [UInt8] = stream.serverCertificate
+    if der.isEmpty { throw ACMEProblem(.tls, "\(name) has no certificate") }
     return der
   }
 
-  private static let noMemory = ACMEProblem(.serverInternal, "no memory for a TLS connection")
-
-  private static func connect(
-    _ connection: OpaquePointer, _ socket: TimedSocket, _ name: String
-  ) throws(ACMEProblem) {
-    while true {
-      ERR_clear_error()
-      let result = SSL_connect(connection)
-      if result == 1 { return }
-      do throws(TimedSocket.Failure) {
-        switch SSL_get_error(connection, result) {
-        case SSL_ERROR_WANT_READ: try socket.waitUntilReadable()
-        case SSL_ERROR_WANT_WRITE: try socket.waitUntilWritable()
-        default: throw .unreachable
-        }
-      } catch {
-        throw ACMEProblem(.tls, "the TLS handshake with \(name) has failed: \(error)")
-      }
-    }
-  }
+  /// Without details, which would tell any client about the server's network.
+  private static func reason(_ error: SocketError) -> String { error.kind == .timeout ? "timeout" : "unreachable" }
 }

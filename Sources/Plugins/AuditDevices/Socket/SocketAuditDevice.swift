@@ -2,6 +2,7 @@ package import AuditAPI
 internal import AuditConnection
 internal import Glibc
 package import Primitives
+internal import SocketStream
 
 /// Sends entries to a TCP, UDP or Unix socket: as lines to a stream socket, otherwise each as one message.
 package final class SocketAuditDevice: AuditDevice {
@@ -60,7 +61,7 @@ package final class SocketAuditDevice: AuditDevice {
       throw .configuration("\"address\" needs a host and a port")
     }
     return .network(
-      host: host.isEmpty ? "localhost" : String(host), port: String(port), isStream: type.hasPrefix("tcp"),
+      host: host.isEmpty ? "localhost" : String(host), port: String(port), type.hasPrefix("tcp") ? .stream : .datagram,
       family: family)
   }
 }

@@ -2,6 +2,7 @@ package import AuditAPI
 internal import AuditConnection
 internal import Glibc
 package import Primitives
+internal import SocketStream
 
 /// Sends entries to the local syslog daemon, in the format of its socket (RFC 3164, section 4.1, without the host
 /// name).
@@ -37,7 +38,7 @@ package final class SyslogAuditDevice: AuditDevice {
     self.clock = clock
     connection = PersistentConnection { () throws(AuditDeviceError) in
       for path in sockets {
-        for kind in [Endpoint.UnixKind.datagram, .stream] {
+        for kind in [SocketKind.datagram, .stream] {
           do throws(AuditDeviceError) {
             return try Endpoint.unix(path: path, kind).connect(within: Self.timeout)
           } catch {}

@@ -13,7 +13,7 @@ private final class ScriptedTransport: DNSTransport {
 
   func exchange(
     _ query: [UInt8], with server: SocketAddress, overTCP: Bool, within limit: TimeSpan, accepts: ([UInt8]) -> Bool
-  ) throws(TimedSocket.Failure) -> [UInt8] {
+  ) throws(DNSFailure) -> [UInt8] {
     queries.withLock { $0.append("\(server.host) \(overTCP ? "tcp" : "udp")") }
     guard let message = answer(query, server, overTCP) else { throw .timeout }
     #expect(accepts(message))

@@ -4,7 +4,7 @@ import Testing
 
 @testable import SocketStream
 
-private func end(_ milliseconds: UInt64) -> UInt64 { WallClock.monotonicNanoseconds() + milliseconds * 1_000_000 }
+private func end(_ milliseconds: Int64) -> Deadline { Deadline(after: .milliseconds(milliseconds)) }
 
 /// The kind of the error that `body` throws.
 private func errorKind(_ body: () throws -> Void) -> SocketError.Kind? {

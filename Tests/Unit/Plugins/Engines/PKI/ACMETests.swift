@@ -20,7 +20,7 @@ private final class ChangingDNS: DNSTransport {
 
   func exchange(
     _ query: [UInt8], with server: SocketAddress, overTCP: Bool, within limit: TimeSpan, accepts: ([UInt8]) -> Bool
-  ) throws(TimedSocket.Failure) -> [UInt8] {
+  ) throws(DNSFailure) -> [UInt8] {
     try records.withLock { $0 }.exchange(query, with: server, overTCP: overTCP, within: limit, accepts: accepts)
   }
 }

@@ -1,6 +1,7 @@
 internal import DNSClient
 internal import Glibc
 internal import Primitives
+internal import SocketStream
 
 /// What validations need to know about the machine. Tests pass their own.
 struct ValidationNetwork: Sendable {

@@ -18,13 +18,9 @@ package enum LocalAddresses {
       case AF_INET6: length = MemoryLayout<sockaddr_in6>.size
       default: continue
       }
-      var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
-      guard getnameinfo(address, socklen_t(length), &text, socklen_t(text.count), nil, 0, NI_NUMERICHOST) == 0 else {
-        continue
-      }
+      guard let host: String = SystemAddress(address, count: length).host else { continue }
       // The percent sign separates the interface.
-      let end: Set<CChar> = [0, CChar(UInt8(ascii: "%"))]
-      addresses.append(String(decoding: text.prefix { !end.contains($0) }.map { UInt8(bitPattern: $0) }, as: UTF8.self))
+      addresses.append(String(host.prefix { $0 != "%" }))
     }
     return addresses
   }

@@ -1,0 +1,30 @@
+internal import Glibc
+internal import Primitives
+
+/// Asks the system for the addresses of hosts. This blocks the thread, for as long as the system's settings allow.
+package enum NameLookup {
+  /// - Parameters:
+  ///   - host: a name, or an address without brackets. Nil for the addresses that listen on all interfaces.
+  ///   - port: a number, or the name of a service.
+  /// - Throws: `timeout` if the name servers have failed for now, and otherwise `unreachable`.
+  package static func addresses(
+    of host: String?, port: String? = nil, kind: SocketKind = .stream, family: Int32 = AF_UNSPEC
+  ) throws(SocketError) -> [SystemAddress] {
+    var hints: addrinfo = addrinfo()
+    hints.ai_flags = host == nil ? AI_PASSIVE : 0
+    hints.ai_family = family
+    hints.ai_socktype = kind.type
+    var list: UnsafeMutablePointer<addrinfo>?
+    let code: Int32 = getaddrinfo(host, port, &hints, &list)
+    guard code == 0, let list else {
+      throw SocketError(code == EAI_AGAIN ? .timeout : .unreachable, String(cString: gai_strerror(code)))
+    }
+    defer { freeaddrinfo(list) }
+    return sequence(first: list, next: { $0.pointee.ai_next }).map {
+      SystemAddress($0.pointee.ai_addr, count: Int($0.pointee.ai_addrlen))
+    }
+  }
+
+  /// The addresses in text form. Empty if the lookup fails.
+  package static func numericHosts(of host: String) -> [String] { (try? addresses(of: host))?.compactMap(\.host) ?? [] }
+}

@@ -1,3 +1,4 @@
+internal import Files
 internal import Glibc
 internal import HTTPClient
 package import Primitives
@@ -9,14 +10,9 @@ extension CommandEnvironment {
     let variables = processVariables()
     var environment = CommandEnvironment(
       variables: variables, writeOutput: { writeAll(1, $0[...]) }, writeErrorBytes: { writeAll(2, $0[...]) },
-      readInput: { readAll(0) }, readLine: { readTerminalLine(hidden: $0) }, files: .system,
+      readInput: { readAll(OpenFile(borrowing: 0)) }, readLine: { readTerminalLine(hidden: $0) }, files: .system,
       http: CurlHTTPClient(variables: variables),
-      sleep: { span in
-        var time = timespec(
-          tv_sec: Int(span.nanoseconds / 1_000_000_000), tv_nsec: Int(span.nanoseconds % 1_000_000_000))
-        var left = timespec()
-        while nanosleep(&time, &left) != 0 && errno == EINTR { time = left }
-      }, random: .system, clock: .system,
+      sleep: { WallClock.blockThread(for: $0) }, random: .system, clock: .system,
       runProgram: { path, argument, input in
         ChildProgram.run([path, argument], input: Array(input.utf8)).map { String(decoding: $0, as: UTF8.self) }
       },
@@ -92,51 +88,36 @@ extension CommandEnvironment {
   }
 }
 
-@discardableResult
-private func writeAll(_ descriptor: Int32, _ bytes: ArraySlice<UInt8>) -> Bool {
-  var rest = bytes
-  while !rest.isEmpty {
-    let n = rest.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress, $0.count) }
-    if n >= 0 { rest = rest.dropFirst(n) } else if errno != EINTR { return false }
-  }
-  return true
+private func writeAll(_ descriptor: Int32, _ bytes: ArraySlice<UInt8>) {
+  try? OpenFile(borrowing: descriptor).write(bytes)
 }
 
-private func readAll(_ descriptor: Int32) -> [UInt8] {
+/// An error ends the input.
+private func readAll(_ file: OpenFile) -> [UInt8] {
   var all: [UInt8] = []
-  var buffer = [UInt8](repeating: 0, count: 64 << 10)
-  while true {
-    let n = Glibc.read(descriptor, &buffer, buffer.count)
-    if n > 0 { all.append(contentsOf: buffer[..<n]) } else if n == 0 || errno != EINTR { return all }
-  }
+  while let piece: [UInt8] = try? file.nextPiece() { all += piece }
+  return all
 }
 
 extension FileAccess {
   package static var system: FileAccess {
     FileAccess(
       read: { path in
-        let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-        if descriptor < 0 { return .failure(failure("open", path)) }
-        defer { close(descriptor) }
-        var status = stat()
-        if fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFDIR {
-          return .failure(FileError("read \(path): is a directory"))
+        attempt(path) {
+          // Without O_NONBLOCK, because the path can be a pipe whose writer is slow.
+          let file: OpenFile = try OpenFile(path, flags: O_RDONLY)
+          if try file.status().isFolder { throw FileFailure(.read, path, code: EISDIR) }
+          return readAll(file)
         }
-        return .success(readAll(descriptor))
       },
       write: { path, bytes, mode in replace(path, bytes, mode: mode_t(mode)) },
       rewrite: { path, bytes in
-        guard let resolved = realpath(path, nil) else { return .failure(failure("open", path)) }
-        defer { free(resolved) }
-        var status = stat()
-        guard stat(resolved, &status) == 0 else { return .failure(failure("open", path)) }
-        return replace(String(cString: resolved), bytes, mode: status.st_mode & 0o7777)
+        guard let resolved: String = File.resolved(path), let status: stat = File.status(resolved) else {
+          return .failure(failure("open", path))
+        }
+        return replace(resolved, bytes, mode: status.st_mode & 0o7777)
       },
-      append: { path, bytes in
-        let descriptor = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, mode_t(0o600))
-        if descriptor < 0 { return .failure(failure("open", path)) }
-        defer { close(descriptor) }
-        return writeAll(descriptor, bytes) ? .success(()) : .failure(failure("write", path))
+      append: { path, bytes in attempt(path) { try OpenFile(path, flags: O_WRONLY | O_APPEND | O_CREAT).write(bytes) }
       },
       rename: { from, to in Glibc.rename(from, to) == 0 ? .success(()) : .failure(failure("rename", to)) },
       remove: { path in Glibc.remove(path) == 0 || errno == ENOENT ? .success(()) : .failure(failure("remove", path)) },
@@ -149,30 +130,14 @@ extension FileAccess {
         return .success(())
       },
       stream: { path, take in
-        let descriptor = path == "-" ? 0 : open(path, O_RDONLY | O_CLOEXEC)
-        if descriptor < 0 { return .failure(failure("open", path)) }
-        defer { if descriptor != 0 { close(descriptor) } }
-        var buffer = [UInt8](repeating: 0, count: 256 << 10)
-        while true {
-          let n = Glibc.read(descriptor, &buffer, buffer.count)
-          if n < 0 && errno == EINTR { continue }
-          if n < 0 { return .failure(failure("read", path)) }
-          if n == 0 || !take(buffer[..<n]) { return .success(()) }
+        attempt(path) {
+          let file: OpenFile = path == "-" ? OpenFile(borrowing: 0) : try OpenFile(path, flags: O_RDONLY)
+          while let piece: [UInt8] = try file.nextPiece(), take(piece[...]) {}
         }
       },
       names: { path in
-        guard let folder = opendir(path) else { return [] }
-        defer { closedir(folder) }
-        var names: [String] = []
-        while let entry = readdir(folder) {
-          let name = withUnsafePointer(to: &entry.pointee.d_name) {
-            $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-          }
-          var status = stat()
-          let isFolder = stat(path + "/" + name, &status) == 0 && status.st_mode & S_IFMT == S_IFDIR
-          if name != "." && name != ".." { names.append(isFolder ? name + "/" : name) }
-        }
-        return names
+        let names: [String] = (try? Folder.names(in: path)) ?? []
+        return names.map { File.status("\(path)/\($0)")?.isFolder == true ? $0 + "/" : $0 }
       })
   }
 
@@ -180,26 +145,25 @@ extension FileAccess {
   private static func replace(_ path: String, _ bytes: [UInt8], mode: mode_t) -> Result<Void, FileError> {
     let temporary = path + ".new"
     unlink(temporary)
-    let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
-    if descriptor < 0 { return .failure(failure("open", path)) }
-    let done = writeAll(descriptor, bytes[...])
-    let code = errno
-    close(descriptor)
-    if !done {
-      unlink(temporary)
-      return .failure(FileError("write \(path): \(errorText(code))"))
+    return attempt(path) {
+      let file: OpenFile = try OpenFile(temporary, flags: O_WRONLY | O_CREAT | O_EXCL, mode: mode)
+      do { try file.write(bytes) } catch {
+        unlink(temporary)
+        throw error
+      }
+      guard Glibc.rename(temporary, path) == 0 else { throw FileFailure(.rename, path) }
     }
-    return Glibc.rename(temporary, path) == 0 ? .success(()) : .failure(failure("rename", path))
   }
 
-  private static func failure(_ what: String, _ path: String) -> FileError {
-    let code = errno
-    return FileError("\(what) \(path): \(errorText(code))", isNotFound: code == ENOENT)
+  /// Gives the errors of `body` Go's form.
+  private static func attempt<Value>(_ path: String, _ body: () throws -> Value) -> Result<Value, FileError> {
+    Result(catching: body).mapError { error in
+      guard let cause = error as? FileFailure else { return FileError("\(path): \(error)") }
+      return failure(cause.action == .create ? "open" : cause.action.rawValue, path, code: cause.code)
+    }
   }
 
-  private static func errorText(_ code: Int32) -> String {
-    guard let text = strerror(code) else { return "error \(code)" }
-    let message = String(cString: text)
-    return message.prefix(1).lowercased() + message.dropFirst()
+  private static func failure(_ what: String, _ path: String, code: Int32 = errno) -> FileError {
+    FileError("\(what) \(path): \(SystemError.goText(code))", isNotFound: code == ENOENT)
   }
 }

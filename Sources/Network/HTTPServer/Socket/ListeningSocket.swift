@@ -173,11 +173,4 @@ struct PeerAddress: Sendable {
 }
 
 /// The text for errno.
-func lastError() -> String { errorText(errno) }
-
-func errorText(_ code: Int32) -> String {
-  var buffer = [CChar](repeating: 0, count: 256)
-  _ = strerror_r(code, &buffer, buffer.count)
-  let text = String(decoding: buffer.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
-  return text.prefix(1).lowercased() + text.dropFirst()
-}
+func lastError() -> String { SystemError.goText(errno) }

@@ -1,5 +1,5 @@
 internal import DNSClient
-internal import Glibc
+internal import Files
 internal import Primitives
 internal import SocketStream
 
@@ -15,16 +15,9 @@ struct ValidationNetwork: Sendable {
     dns: NetworkDNSTransport(), nameServers: { SystemNameServers.read(file("/etc/resolv.conf")) },
     ownAddresses: {
       // Kubernetes sets this variable in each container.
-      LocalAddresses.all() + [getenv("KUBERNETES_SERVICE_HOST").map { String(cString: $0) } ?? ""]
+      LocalAddresses.all() + [ProcessEnvironment.variable("KUBERNETES_SERVICE_HOST") ?? ""]
     })
 
   /// Empty if the file cannot be read.
-  private static func file(_ path: String) -> String {
-    guard let file = fopen(path, "r") else { return "" }
-    defer { fclose(file) }
-    let bytes = [UInt8](unsafeUninitializedCapacity: 16_384) { space, filled in
-      filled = fread(space.baseAddress, 1, 16_384, file)
-    }
-    return String(decoding: bytes, as: UTF8.self)
-  }
+  private static func file(_ path: String) -> String { File.text(path, upTo: 16_384) ?? "" }
 }

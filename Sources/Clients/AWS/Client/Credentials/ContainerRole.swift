@@ -30,13 +30,9 @@ struct ContainerRole: Sendable {
   /// Without TLS, the token may only go to the addresses that AWS reserves for these services, and to this machine.
   static func isAllowed(_ url: String) -> Bool {
     if url.hasPrefix("https://") { return true }
-    guard url.hasPrefix("http://") else { return false }
-    let authority = url.utf8.dropFirst(7).prefix { $0 != UInt8(ascii: "/") && $0 != UInt8(ascii: "?") }
-    let host: String
-    if authority.first == UInt8(ascii: "[") {
-      host = String(decoding: authority.dropFirst().prefix { $0 != UInt8(ascii: "]") }, as: UTF8.self)
-    } else {
-      host = String(decoding: authority.prefix { $0 != UInt8(ascii: ":") }, as: UTF8.self)
+    let parts: ParsedURL = ParsedURL(url)
+    guard parts.isHTTP, parts.userInfo == nil, let host: String = HostAndPort(parts.hostAndPort)?.host else {
+      return false
     }
     return host == "localhost"
       || ["127.0.0.0/8", "::1/128", "169.254.170.2/32", "169.254.170.23/32", "fd00:ec2::23/128"].contains {

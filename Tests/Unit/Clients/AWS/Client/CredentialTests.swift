@@ -142,7 +142,7 @@ private let configured = AWSKeys(accessKeyID: "AKIACONFIG", secretKey: SecretByt
   @Test(arguments: [
     ("https://anywhere.test/", true), ("http://127.0.0.1:8080/c", true), ("http://[::1]:1/", true),
     ("http://169.254.170.2/v2", true), ("http://other.test/", false), ("http://127.0.0.1.other.test/", false),
-    ("ftp://127.0.0.1/", false), ("http://", false),
+    ("ftp://127.0.0.1/", false), ("http://", false), ("http://localhost:1@other.test/", false),
   ])
   func tokensOnlyGoToServicesOfThisMachine(_ url: String, isAllowed: Bool) {
     #expect(ContainerRole.isAllowed(url) == isAllowed)

@@ -246,7 +246,7 @@ let core = Folder(
         "AccessPolicy", "Barrier", "Cryptography", "CSystem", "EngineAPI", "Events", "Identity", "Kernel", "Leases",
         "ServerLogging", "ServerMetrics", "StorageAPI", "TokenParameters", "Tokens", "UserLockout",
       ]),
-    Module("TokenMethod", imports: ["EngineAPI", "Identity", "Kernel", "StorageAPI", "Tokens"]),
+    Module("TokenMethod", imports: ["EngineAPI", "Identity", "Kernel", "Tokens"]),
     Module(
       "Tokens",
       imports: ["Cryptography", "EngineAPI", "JOSE", "ServerMetrics", "StorageAPI", "VaultRecords"],

@@ -466,6 +466,13 @@ if Context.environment["COFFER_DECLARED_IMPORTS"] == nil {
   for target in package.targets { target.dependencies = dependencies(reachable(from: target, in: byName)) }
 }
 
+// Tests spend much of their time in strings and JSON, so Scripts/quick-build optimises these. Their assertions stay.
+if Context.environment["COFFER_QUICK_BUILD"] != nil {
+  for target in package.targets where ["JSONText", "Primitives"].contains(target.name) {
+    target.swiftSettings?.append(.unsafeFlags(["-Xfrontend", "-O", "-assert-config", "Debug"]))
+  }
+}
+
 // All test targets become one program. `make simulate` needs only one, and optimising the others takes half an hour.
 if let wanted = Context.environment["COFFER_TEST_TARGET"] {
   package.targets.removeAll { $0.isTest && $0.name != wanted }

@@ -32,7 +32,7 @@ struct GatewayTests {
     for path in ["/v1/secret/a", "/v1/sys/health", "/ui/", "/", "/v1/sys/metrics/", "/v1/sys%2Fmetrics"] {
       #expect(front.send("GET", path).status == 404, "\(path)")
     }
-    front.node.seal()
+    front.node.lifecycle.seal()
     let answer = front.send("GET", "/v1/sys/metrics", query: "format=prometheus", [("x-vault-token", "")])
     #expect(answer.status == 200 && answer.text.contains("vault_core_unsealed{cluster=\"vault-cluster-"))
     front.behaviour.servesOnlyMetrics = false
@@ -197,7 +197,7 @@ struct GatewayTests {
     #expect(front.send("GET", "/ui/", [("if-none-match", page.values("etag").first ?? "")]).status == 304)
     #expect(front.send("POST", "/ui/").status == 405)
     // A sealed node needs the pages, too.
-    front.node.seal()
+    front.node.lifecycle.seal()
     #expect(front.send("GET", "/ui/").status == 200)
   }
 

@@ -1,5 +1,6 @@
 """The HTTP API, from the OpenAPI document of a server on which every engine and auth method is enabled."""
 
+import functools
 import json
 from typing import Any
 
@@ -46,6 +47,7 @@ def write(program: Program, pages: Pages) -> None:
             route(page, pages, path, item, seen)
 
 
+@functools.cache
 def document(program: Program) -> Object:
     with program.server():
         catalog = json.loads(program.output("read", "-format=json", "sys/plugins/catalog"))["data"]

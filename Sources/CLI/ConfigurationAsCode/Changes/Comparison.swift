@@ -141,7 +141,7 @@ package struct Comparison: Sendable {
     object.allFields(with: previous).compactMap { field in
       if field.isSecret || field.isTransient { return nil }
       if object.references.contains(where: { $0.field == field.name }) { return nil }
-      if field.isComputed && object.fields[field.name] == nil { return nil }
+      if field.isComputed || field.isOptional, object.fields[field.name] == nil { return nil }
       let old = previous.map { $0.canonical(field) } ?? field.defaultValue
       let new = object.canonical(field)
       return old == new ? nil : FieldChange(field: field.name, type: field.type, old: old, new: new)

@@ -26,6 +26,9 @@ package struct Field: Sendable {
   package var isFixed = false
   /// Whether the server chooses a value if the field is not sent. Files that do not mention the field accept any value.
   package var isComputed = false
+  /// Files that do not mention the field accept any value, and exports have it unless it has its default. So a new field
+  /// of the server does not change what existing files do.
+  package var isOptional: Bool = false
   /// Whether the field only controls a request. The server does not store it, so it is never compared.
   package var isTransient = false
 

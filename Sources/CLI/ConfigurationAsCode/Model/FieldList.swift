@@ -5,10 +5,32 @@ internal import Primitives
 ///
 ///     text audience alias_name_source=serviceaccount_uid
 ///     fixed flag local
+///     declared ttl max_ttl
+///
+/// `declared` fields have the type and default of the server's schema. To name them gives their order, and makes a file
+/// without them reset them. All other fields of the schema are `isOptional`, unless a line `without` names them.
 enum FieldList {
-  static func fields(_ text: String) -> [Field] { text.lines.flatMap(line) }
+  /// - Parameter path: a key of `declaredFields`, if the object has a schema.
+  static func fields(_ text: String, declaredAt path: String) -> [Field] {
+    let declared: [Field] = (declaredFields[path] ?? "").lines.flatMap { line($0, []) }
+    var fields: [Field] = []
+    var named: StringSet = []
+    for text in text.lines {
+      if let names = text.after(prefix: "without ") {
+        named.formUnion(names.split(separator: " ").map { String($0) })
+      } else {
+        fields += line(text, declared)
+      }
+    }
+    named.formUnion(fields.map(\.name))
+    for var field in declared where !named.contains(field.name) {
+      field.isOptional = true
+      fields.append(field)
+    }
+    return fields
+  }
 
-  private static func line(_ line: String) -> [Field] {
+  private static func line(_ line: String, _ declared: [Field]) -> [Field] {
     var words = line.utf8.split(separator: UInt8(ascii: " ")).map { String(Substring($0)) }[...]
     let isFixed = words.first == "fixed"
     if isFixed { words.removeFirst() }
@@ -18,6 +40,12 @@ enum FieldList {
     if isTransient { words.removeFirst() }
     guard let type = words.popFirst() else { return [] }
     return words.map { word in
+      if type == "declared" {
+        guard let field = declared.first(where: { $0.name == word }) else {
+          preconditionFailure("no schema has \(word)")
+        }
+        return field
+      }
       var field = self.field(type, word)
       field.isFixed = isFixed
       field.isComputed = isComputed

@@ -46,7 +46,12 @@ package struct ObjectKind: Sendable {
     self.name = name
     self.path = path
     self.owner = owner
-    self.fields = FieldList.fields(fields)
+    let type: String =
+      switch owner {
+      case .server: ""
+      case .secretsEngine(let types), .authMethod(let types): types.first ?? ""
+      }
+    self.fields = FieldList.fields(fields, declaredAt: path.replacing("{mount}", with: type))
   }
 
   package var hasMount: Bool { owner != .server }

@@ -28,12 +28,8 @@ package enum ObjectKinds {
 
   /// The settings that the tokens of all auth methods share.
   static let token = """
-    duration token_ttl token_max_ttl token_explicit_max_ttl token_period
-    list token_policies token_bound_cidrs
-    flag token_no_default_policy
-    number token_num_uses
-    text token_type=default
-    map alias_metadata
+    declared token_ttl token_max_ttl token_explicit_max_ttl token_period token_policies token_bound_cidrs
+    declared token_no_default_policy token_num_uses token_type alias_metadata
     """
 
   /// The settings of the roles with which pipelines can log in.
@@ -83,21 +79,18 @@ package enum ObjectKinds {
 
   private static let rateLimit = ObjectKind(
     "rate_limit", at: "sys/quotas/rate-limit/{name}",
-    """
-    number rate
-    text path role group_by=ip
-    duration interval=1 block_interval
-    """)
+    "declared rate path role group_by interval block_interval\nwithout inheritable")
 
   private static let rateLimitConfig = ObjectKind(
     "rate_limit_config", at: "sys/quotas/config",
     """
-    flag enable_rate_limit_audit_logging enable_rate_limit_response_headers
-    list rate_limit_exempt_paths absolute_rate_limit_exempt_paths
+    declared enable_rate_limit_audit_logging enable_rate_limit_response_headers
+    list rate_limit_exempt_paths
+    declared absolute_rate_limit_exempt_paths
     """)
 
   private static let leaseLimit = ObjectKind(
-    "lease_limit", at: "sys/quotas/lease-count/{name}", "number max_leases\ntext path role")
+    "lease_limit", at: "sys/quotas/lease-count/{name}", "declared max_leases path role\nwithout inheritable")
 
   /// The server does not tell whether it has a session token or a key for Google, so no response has their marks.
   private static let snapshotSchedule = ObjectKind(
@@ -127,60 +120,57 @@ package enum ObjectKinds {
   private static let kubernetesConfig = ObjectKind(
     "kubernetes_config", at: "auth/{mount}/config", of: .authMethod(["kubernetes"]),
     """
-    text kubernetes_host kubernetes_ca_cert issuer
+    declared kubernetes_host kubernetes_ca_cert issuer
     secret token_reviewer_jwt=token_reviewer_jwt_set
     statements pem_keys
-    flag disable_iss_validation=true disable_local_ca_jwt use_annotations_as_alias_metadata local_validation
+    declared disable_iss_validation disable_local_ca_jwt use_annotations_as_alias_metadata local_validation
     """
   ).with { $0.updateClearsSecrets = true }
 
   private static let jwtConfig = ObjectKind(
     "jwt_config", at: "auth/{mount}/config", of: .authMethod(["jwt", "oidc"]),
     """
-    text oidc_discovery_url oidc_discovery_ca_pem oidc_client_id
+    declared oidc_discovery_url oidc_discovery_ca_pem oidc_client_id
     secret oidc_client_secret=oidc_client_id
-    text oidc_response_mode jwks_url jwks_ca_pem bound_issuer default_role
+    declared oidc_response_mode jwks_url jwks_ca_pem bound_issuer default_role
     statements jwt_validation_pubkeys
-    list oidc_response_types jwt_supported_algs
-    map provider_config
-    flag namespace_in_state=true
+    declared oidc_response_types jwt_supported_algs provider_config namespace_in_state
     """
   ).with { $0.updateClearsSecrets = true }
 
   private static let ldapConfig = ObjectKind(
     "ldap_config", at: "auth/{mount}/config", of: .authMethod(["ldap"]),
     """
-    text url binddn
+    text url
+    declared binddn
     secret bindpass=binddn
-    text userdn groupdn upndomain certificate userattr=cn groupattr=cn userfilter=({{.UserAttr}}={{.Username}})
-    text groupfilter=(|(memberUid={{.Username}})(member={{.UserDN}})(uniqueMember={{.UserDN}}))
-    text dereference_aliases=never tls_min_version=tls12 tls_max_version=tls12
-    flag deny_null_bind=true anonymous_group_search case_sensitive_names discoverdn insecure_tls starttls
-    flag use_token_groups username_as_alias enable_samaccountname_login
-    duration request_timeout=90 connection_timeout=30
+    declared userdn groupdn upndomain certificate userattr groupattr userfilter groupfilter dereference_aliases
+    declared tls_min_version tls_max_version
+    flag deny_null_bind=true
+    declared anonymous_group_search case_sensitive_names discoverdn insecure_tls starttls use_token_groups
+    declared username_as_alias enable_samaccountname_login request_timeout connection_timeout
     \(token)
     """)
 
   private static let githubConfig = ObjectKind(
     "github_config", at: "auth/{mount}/config", of: .authMethod(["github"]),
     """
-    text organization base_url
-    number organization_id
+    declared organization base_url organization_id
     \(token)
     """)
 
   private static let certConfig = ObjectKind(
     "cert_config", at: "auth/{mount}/config", of: .authMethod(["cert"]),
     """
-    flag disable_binding enable_identity_alias_metadata enable_metadata_on_failures
+    declared disable_binding enable_identity_alias_metadata enable_metadata_on_failures
     computed number ocsp_cache_size role_cache_size
     """)
 
   private static let kubernetesRole = ObjectKind(
     "kubernetes_role", at: "auth/{mount}/role/{name}", of: .authMethod(["kubernetes"]),
     """
-    list bound_service_account_names bound_service_account_namespaces
-    text bound_service_account_namespace_selector audience alias_name_source=serviceaccount_uid
+    declared bound_service_account_names bound_service_account_namespaces bound_service_account_namespace_selector
+    declared audience alias_name_source
     computed flag shared_account
     \(roleToken)
     """
@@ -189,12 +179,9 @@ package enum ObjectKinds {
   private static let jwtRole = ObjectKind(
     "jwt_role", at: "auth/{mount}/role/{name}", of: .authMethod(["jwt", "oidc"]),
     """
-    text role_type=oidc user_claim groups_claim bound_subject
-    list bound_audiences allowed_redirect_uris oidc_scopes
-    map bound_claims claim_mappings
-    text bound_claims_type=string callback_mode=client
-    duration poll_interval=5 clock_skew_leeway expiration_leeway not_before_leeway max_age
-    flag user_claim_json_pointer verbose_oidc_logging
+    declared role_type user_claim groups_claim bound_subject bound_audiences allowed_redirect_uris oidc_scopes
+    declared bound_claims claim_mappings bound_claims_type callback_mode poll_interval clock_skew_leeway
+    declared expiration_leeway not_before_leeway max_age user_claim_json_pointer verbose_oidc_logging
     \(roleToken)
     """
   ).with { $0.ignoresCase = true }
@@ -202,11 +189,7 @@ package enum ObjectKinds {
   private static let approleRole = ObjectKind(
     "approle_role", at: "auth/{mount}/role/{name}", of: .authMethod(["approle"]),
     """
-    flag bind_secret_id=true
-    fixed flag local_secret_ids
-    list secret_id_bound_cidrs
-    number secret_id_num_uses
-    duration secret_id_ttl
+    declared bind_secret_id local_secret_ids secret_id_bound_cidrs secret_id_num_uses secret_id_ttl
     \(roleToken)
     """
   ).with { $0.ignoresCase = true }
@@ -216,10 +199,10 @@ package enum ObjectKinds {
   ).with { $0.ignoresCase = true }
 
   private static let ldapGroup = ObjectKind(
-    "ldap_group", at: "auth/{mount}/groups/{name}", of: .authMethod(["ldap"]), "list policies")
+    "ldap_group", at: "auth/{mount}/groups/{name}", of: .authMethod(["ldap"]), "declared policies")
 
   private static let ldapUser = ObjectKind(
-    "ldap_user", at: "auth/{mount}/users/{name}", of: .authMethod(["ldap"]), "list policies groups")
+    "ldap_user", at: "auth/{mount}/users/{name}", of: .authMethod(["ldap"]), "declared policies\nlist groups")
 
   private static let githubTeam = ObjectKind(
     "github_team", at: "auth/{mount}/map/teams/{name}", of: .authMethod(["github"]), "list value"
@@ -232,13 +215,11 @@ package enum ObjectKinds {
   private static let certRole = ObjectKind(
     "cert_role", at: "auth/{mount}/certs/{name}", of: .authMethod(["cert"]),
     """
-    text certificate
+    declared certificate
     computed text display_name
-    list allowed_names allowed_common_names allowed_dns_sans allowed_email_sans allowed_uri_sans
-    list allowed_organizational_units allowed_organizations required_extensions allowed_metadata_extensions
-    text ocsp_ca_certificates
-    list ocsp_servers_override
-    flag ocsp_enabled ocsp_fail_open ocsp_query_all_servers
+    declared allowed_names allowed_common_names allowed_dns_sans allowed_email_sans allowed_uri_sans
+    declared allowed_organizational_units allowed_organizations required_extensions allowed_metadata_extensions
+    declared ocsp_ca_certificates ocsp_servers_override ocsp_enabled ocsp_fail_open ocsp_query_all_servers
     \(token)
     """
   ).with { $0.ignoresCase = true }
@@ -246,12 +227,9 @@ package enum ObjectKinds {
   private static let tokenRole = ObjectKind(
     "token_role", at: "auth/token/roles/{name}",
     """
-    list allowed_policies disallowed_policies allowed_policies_glob disallowed_policies_glob allowed_entity_aliases
-    list token_bound_cidrs
-    flag orphan token_no_default_policy renewable=true
-    text path_suffix token_type=default-service
-    duration token_period token_explicit_max_ttl
-    number token_num_uses
+    declared allowed_policies disallowed_policies allowed_policies_glob disallowed_policies_glob allowed_entity_aliases
+    declared token_bound_cidrs orphan token_no_default_policy renewable path_suffix token_type token_period
+    declared token_explicit_max_ttl token_num_uses
     """)
 
   // MARK: Secrets engines
@@ -264,27 +242,28 @@ package enum ObjectKinds {
   private static let databaseConnection = ObjectKind(
     "database_connection", at: "{mount}/config/{name}", of: .secretsEngine(["database"]),
     """
-    text plugin_name connection_url username
+    declared plugin_name
+    text connection_url username
     secret password=username
-    list allowed_roles
+    declared allowed_roles
     statements root_rotation_statements
-    text password_policy
-    flag verify_connection=true
+    declared password_policy verify_connection
     number max_open_connections max_idle_connections
     duration max_connection_lifetime
     secret private_key=tls_certificate
     duration rotation_period rotation_window
     text rotation_schedule
-    flag disable_automated_rotation
+    declared disable_automated_rotation
+    without plugin_version rotation_policy skip_static_role_import_rotation
     """
   ).with { $0.hasOtherFields = true }
 
   private static let databaseRole = ObjectKind(
     "database_role", at: "{mount}/roles/{name}", of: .secretsEngine(["database"]),
     """
-    text db_name
+    declared db_name
     statements creation_statements revocation_statements rollback_statements renew_statements
-    duration default_ttl max_ttl
+    declared default_ttl max_ttl
     text credential_type=password
     map credential_config
     """)
@@ -301,21 +280,19 @@ package enum ObjectKinds {
     """)
 
   private static let pkiCluster = ObjectKind(
-    "pki_cluster", at: "{mount}/config/cluster", of: .secretsEngine(["pki"]), "text path aia_path")
+    "pki_cluster", at: "{mount}/config/cluster", of: .secretsEngine(["pki"]), "declared path aia_path")
 
   private static let pkiURLs = ObjectKind(
     "pki_urls", at: "{mount}/config/urls", of: .secretsEngine(["pki"]),
     """
-    list issuing_certificates crl_distribution_points delta_crl_distribution_points ocsp_servers
-    flag enable_templating
+    declared issuing_certificates crl_distribution_points delta_crl_distribution_points ocsp_servers enable_templating
     """)
 
   private static let pkiRevocationLists = ObjectKind(
     "pki_crl", at: "{mount}/config/crl", of: .secretsEngine(["pki"]),
     """
-    duration expiry=72h auto_rebuild_grace_period=12h delta_rebuild_interval=15m ocsp_expiry=12h
-    flag disable auto_rebuild enable_delta ocsp_disable
-    number max_crl_entries=100000
+    declared expiry auto_rebuild_grace_period delta_rebuild_interval ocsp_expiry disable auto_rebuild enable_delta
+    declared ocsp_disable max_crl_entries
     """)
 
   private static let pkiIssuer = ObjectKind(
@@ -326,8 +303,8 @@ package enum ObjectKinds {
     text leaf_not_after_behavior=err revocation_signature_algorithm
     list usage=crl-signing,issuing-certificates,ocsp-signing
     statements manual_chain
-    list issuing_certificates crl_distribution_points delta_crl_distribution_points ocsp_servers
-    flag enable_aia_url_templating
+    declared issuing_certificates crl_distribution_points delta_crl_distribution_points ocsp_servers
+    declared enable_aia_url_templating
     """
   ).with { $0.holdsData = true }
 
@@ -341,40 +318,33 @@ package enum ObjectKinds {
   private static let pkiACME = ObjectKind(
     "pki_acme", at: "{mount}/config/acme", of: .secretsEngine(["pki"]),
     """
-    flag enabled allow_role_ext_key_usage
-    list allowed_roles=* allowed_issuers=* challenge_permitted_ip_ranges challenge_excluded_ip_ranges
-    text default_directory_policy=forbid eab_policy=always-required dns_resolver
-    duration max_ttl=2160h
+    declared enabled allow_role_ext_key_usage allowed_roles allowed_issuers challenge_permitted_ip_ranges
+    declared challenge_excluded_ip_ranges default_directory_policy eab_policy dns_resolver max_ttl
     """)
 
   private static let pkiRole = ObjectKind(
     "pki_role", at: "{mount}/roles/{name}", of: .secretsEngine(["pki"]),
     """
-    text issuer_ref=default not_after
-    duration ttl max_ttl not_before_duration=30
-    list allowed_domains allowed_uri_sans allowed_other_sans allowed_serial_numbers allowed_user_ids
-    flag allow_localhost=true allow_wildcard_certificates=true enforce_hostnames=true allow_ip_sans=true
-    flag require_cn=true use_csr_common_name=true use_csr_sans=true server_flag=true client_flag=true
-    flag allow_bare_domains allow_subdomains allow_glob_domains allow_any_name allow_token_displayname
-    flag allowed_domains_template allowed_uri_sans_template code_signing_flag email_protection_flag use_pss
-    flag basic_constraints_valid_for_non_ca no_store generate_lease
-    text key_type=rsa
+    declared issuer_ref not_after ttl max_ttl not_before_duration allowed_domains allowed_uri_sans allowed_other_sans
+    declared allowed_serial_numbers allowed_user_ids allow_localhost allow_wildcard_certificates enforce_hostnames
+    declared allow_ip_sans require_cn use_csr_common_name use_csr_sans server_flag client_flag allow_bare_domains
+    declared allow_subdomains allow_glob_domains allow_any_name allow_token_displayname allowed_domains_template
+    declared allowed_uri_sans_template code_signing_flag email_protection_flag use_pss
+    declared basic_constraints_valid_for_non_ca no_store generate_lease key_type
     computed number key_bits signature_bits
-    list key_usage=DigitalSignature,KeyAgreement,KeyEncipherment cn_validations=email,hostname
-    list ext_key_usage ext_key_usage_oids policy_identifiers
-    list country province locality street_address postal_code organization ou
+    declared key_usage cn_validations ext_key_usage ext_key_usage_oids policy_identifiers country province locality
+    declared street_address postal_code organization ou
     """)
 
   private static let sshRole = ObjectKind(
     "ssh_role", at: "{mount}/roles/{name}", of: .secretsEngine(["ssh"]),
     """
-    text key_type default_user allowed_users allowed_domains key_id_format allowed_extensions allowed_critical_options
-    text algorithm_signer=default cidr_list exclude_cidr_list
-    map default_extensions default_critical_options allowed_user_key_lengths
-    duration ttl max_ttl not_before_duration=30
-    flag allow_user_certificates allow_host_certificates allow_bare_domains allow_subdomains allow_user_key_ids
-    flag allowed_users_template allowed_domains_template default_user_template default_extensions_template
-    flag allow_empty_principals
+    text key_type
+    declared default_user allowed_users allowed_domains key_id_format allowed_extensions allowed_critical_options
+    declared algorithm_signer cidr_list exclude_cidr_list default_extensions default_critical_options
+    declared allowed_user_key_lengths ttl max_ttl not_before_duration allow_user_certificates allow_host_certificates
+    declared allow_bare_domains allow_subdomains allow_user_key_ids allowed_users_template allowed_domains_template
+    declared default_user_template default_extensions_template allow_empty_principals
     computed number port
     """)
 
@@ -413,39 +383,40 @@ package enum ObjectKinds {
   private static let oidcKey = ObjectKind(
     "oidc_key", at: "identity/oidc/key/{name}",
     """
-    text algorithm=RS256
-    duration rotation_period=24h verification_ttl=24h
+    declared algorithm rotation_period verification_ttl
     list allowed_clients
+    without allowed_client_ids
     """
   ).with {
     $0.holdsData = true
     $0.builtinNames = ["default"]
   }
 
-  private static let oidcScope = ObjectKind("oidc_scope", at: "identity/oidc/scope/{name}", "text description template")
+  private static let oidcScope = ObjectKind(
+    "oidc_scope", at: "identity/oidc/scope/{name}", "declared description template")
 
   private static let oidcAssignment = ObjectKind(
-    "oidc_assignment", at: "identity/oidc/assignment/{name}", "list entities groups"
+    "oidc_assignment", at: "identity/oidc/assignment/{name}", "list entities groups\nwithout entity_ids group_ids"
   ).with { $0.builtinNames = ["allow_all"] }
 
   private static let oidcClient = ObjectKind(
     "oidc_client", at: "identity/oidc/client/{name}",
     """
     fixed text client_type=confidential key=default
-    list redirect_uris assignments
-    duration id_token_ttl=24h access_token_ttl=24h
+    declared redirect_uris assignments id_token_ttl access_token_ttl
     """
   ).with { $0.holdsData = true }
 
   private static let oidcRole = ObjectKind(
     "oidc_role", at: "identity/oidc/role/{name}",
     """
-    text key template
+    declared key template
     computed text client_id
-    duration ttl=24h
+    declared ttl
     """)
 
   private static let oidcProvider = ObjectKind(
-    "oidc_provider", at: "identity/oidc/provider/{name}", "text issuer\nlist allowed_clients scopes_supported"
+    "oidc_provider", at: "identity/oidc/provider/{name}",
+    "declared issuer\nlist allowed_clients\ndeclared scopes_supported\nwithout allowed_client_ids"
   ).with { $0.builtinNames = ["default"] }
 }

@@ -38,9 +38,11 @@ struct OpenTofuAttributes {
 
   mutating func addFields(of object: ConfigurationObject, except others: [String] = []) {
     let fields = object.kind.fields.filter { !others.contains($0.name) }
-    for field in fields where resource.unsupported.contains(field.name) { omit(field, object) }
-    for field in fields where !resource.unsupported.contains(field.name) {
-      if let spelling = resource.spellings[field.name] {
+    for field in fields {
+      // The provider may not know the optional ones.
+      if field.isOptional || resource.unsupported.contains(field.name) {
+        omit(field, object)
+      } else if let spelling = resource.spellings[field.name] {
         guard isWritten(field, object) else { continue }
         lines += spelling.lines(
           resource.renamed[field.name] ?? field.name, stored: object.fields[field.name] ?? .null,

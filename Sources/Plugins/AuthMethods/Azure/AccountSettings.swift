@@ -1,4 +1,5 @@
 internal import EngineAPI
+internal import JSONText
 internal import ManagedAccounts
 internal import Primitives
 
@@ -8,9 +9,8 @@ struct AccountSettings: Record {
   private static let help: String = "Has no effect."
 
   private var retries: Int64 = 3
-  /// Vault returns the delays in nanoseconds.
-  private var retryDelay: Int64 = TimeSpan.seconds(4).nanoseconds
-  private var maxRetryDelay: Int64 = TimeSpan.seconds(60).nanoseconds
+  private var retryDelay: TimeSpan = .seconds(4)
+  private var maxRetryDelay: TimeSpan = .seconds(60)
   private var passwordTTL: TimeSpan = .seconds(15_768_000)
   private var credentials: OwnCredentialSettings = OwnCredentialSettings()
 
@@ -18,8 +18,12 @@ struct AccountSettings: Record {
     account.include(\.credentials)
     // As in Vault, a write without a retry setting or the password's TTL resets it.
     account.field(\.retries, "max_retries", help).resetIfMissing()
-    account.field(\.retryDelay, Field.duration("retry_delay", help)) { $0.nanoseconds }.resetIfMissing()
-    account.field(\.maxRetryDelay, Field.duration("max_retry_delay", help)) { $0.nanoseconds }.resetIfMissing()
+    for (name, path) in [("retry_delay", \Self.retryDelay), ("max_retry_delay", \Self.maxRetryDelay)] {
+      account.field(path, name, help).resetIfMissing().shown(.never)
+        .stored(encode: { .int($0.nanoseconds) }, decode: { $0.int64Value.map(TimeSpan.init(nanoseconds:)) })
+      // Vault returns nanoseconds, which a client must not write back.
+      account.show(name) { .int($0[keyPath: path].nanoseconds) }
+    }
     account.field(\.passwordTTL, "root_password_ttl", help).resetIfMissing()
   }
 }

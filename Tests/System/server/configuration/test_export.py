@@ -170,3 +170,18 @@ def test_the_module_contains_no_secret(module):
 def test_opentofu_reads_the_module(folder):
     done = subprocess.run([find("tofu"), "fmt", "module"], capture_output=True, text=True, cwd=folder, timeout=120)
     assert done.returncode == 0, done.stdout + done.stderr
+
+
+def test_a_field_that_only_the_schema_declares(admin, tmp_path):
+    admin.write("sys/mounts/pki", type="pki")
+    admin.write("pki/roles/web", serial_number_source="json")
+    admin.run("config export files", says=["Success!"])
+    file = tmp_path / "files/pki.hcl"
+    exported = file.read_text()
+    assert 'serial_number_source = "json"' in exported
+
+    file.write_text(exported.replace('serial_number_source = "json"', ""))
+    admin.run("config plan files", says=["No changes"])
+
+    file.write_text(exported.replace('"json"', '"json-csr"'))
+    admin.run("config apply files", says=["serial_number_source", "Success!"])

@@ -27,11 +27,12 @@ struct Role: Record {
       \.hasLocalSecretIDs, "local_secret_ids",
       "Whether SecretIDs stay in this cluster. It can only be set when the role is created."
     ).fixed("local_secret_ids can only be modified during role creation")
-    role.field(\.bindsSecretID, AppRoleFields.bindSecretID)
-    role.field(\.secretIDBlocks, AppRoleFields.secretIDBlocks).olderName("bound_cidr_list").nullIfEmpty()
+    role.field(\.bindsSecretID, AppRoleFields.bindSecretID).essential()
+    role.field(\.secretIDBlocks, AppRoleFields.secretIDBlocks).olderName("bound_cidr_list").nullIfEmpty().essential()
       .adjusted { try CIDRBlocks.validated($0) { .list(status: 400, [$0]) } }
     role.field(\.secretIDUses, AppRoleFields.secretIDUses).atLeast(0, "secret_id_num_uses cannot be negative")
-    role.field(\.secretIDTTL, AppRoleFields.secretIDTTL)
+      .essential()
+    role.field(\.secretIDTTL, AppRoleFields.secretIDTTL).essential()
     role.include(
       \.token, TokenParameters.schema(legacyNames: [.policies, .period], isRole: true, adjustsKind: true),
       storedAs: "token")

@@ -123,6 +123,17 @@ package final class SchemaBuilder<R: Record> {
   }
 }
 
+/// Plain errors for usual mistakes.
+extension SchemaBuilder {
+  @available(*, unavailable, message: "a field needs a help text after its name")
+  package func field<Value: RequestValue>(
+    _ path: WritableKeyPath<R, Value>, _ name: String
+  ) -> FieldDeclaration<Value, Value.Sent> { field(path, name, "") }
+
+  @available(*, unavailable, message: "declare a record with include")
+  package func field<Inner: Record>(_ path: WritableKeyPath<R, Inner>, _ name: String, _ help: String) {}
+}
+
 extension JSONObject {
   fileprivate mutating func merge(_ other: JSONObject) {
     for member in other.members { self[member.name] = member.value }

@@ -3,17 +3,14 @@ internal import Primitives
 /// Reads the simple XML of cloud storage and AWS: elements that contain either text or other elements. Attributes are
 /// skipped, and so are elements without content, such as `<a/>`.
 package struct XMLDocument {
-  private static let byteOrderMark: [UInt8] = [0xEF, 0xBB, 0xBF]
-
   private let roots: [XMLElement]
   /// The text begins like XML, but is not well-formed, has a DOCTYPE or is too deep. It has no elements then.
   package private(set) var isMalformed: Bool = false
 
   /// A text that is not XML has no elements.
   package init(_ bytes: [UInt8]) {
-    let start: Int = bytes.starts(with: Self.byteOrderMark) ? Self.byteOrderMark.count : 0
     // XML allows nothing before its declaration, but S3 sends blanks to keep a connection open.
-    let text: ArraySlice<UInt8> = bytes[start...].drop { $0 == 0x20 || (9...13).contains($0) }
+    let text: ArraySlice<UInt8> = bytes.withoutByteOrderMark.drop { $0.isASCIIWhitespace }
     let parsed: [XMLElement]? = text.first == UInt8(ascii: "<") ? XMLParser.parse(text) : []
     roots = parsed ?? []
     isMalformed = parsed == nil

@@ -1,4 +1,3 @@
-internal import Glibc
 internal import Primitives
 
 /// Why a connection could not be opened or used. The description never contains what was sent.
@@ -23,7 +22,7 @@ package struct SocketError: Error, Sendable, Equatable, CustomStringConvertible 
   }
 
   /// - Parameter code: a value of `errno`.
-  init(_ kind: Kind, code: Int32) { self.init(kind, String(cString: strerror(code))) }
+  init(_ kind: Kind, code: Int32) { self.init(kind, SystemError.text(code)) }
 
   static let connectTimeout = SocketError(.timeout, "no connection within the time limit")
   static let timeout = SocketError(.timeout, "timeout: the server does not respond")

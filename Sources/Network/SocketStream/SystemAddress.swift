@@ -21,7 +21,7 @@ package struct SystemAddress: Sendable {
   package var host: String? {
     var text: [CChar] = [CChar](repeating: 0, count: Int(NI_MAXHOST))
     let code: Int32 = withPointer { getnameinfo($0, $1, &text, socklen_t(NI_MAXHOST), nil, 0, NI_NUMERICHOST) }
-    return code == 0 ? String(decoding: text.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self) : nil
+    return code == 0 ? String(nullTerminated: text) : nil
   }
 
   package func withPointer<R>(_ body: (UnsafePointer<sockaddr>?, socklen_t) -> R) -> R {

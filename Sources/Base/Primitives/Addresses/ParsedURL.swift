@@ -1,5 +1,5 @@
-/// A URL or a relative reference in its parts (RFC 3986, section 3). Any text has such parts, and they stay as they were
-/// written. Callers decode them and apply their own rules.
+/// A URL or a relative reference in its parts (RFC 3986, section 3). Any text has such parts, and they stay as they
+/// were written. Callers decode them and apply their own rules.
 package struct ParsedURL: Sendable {
   /// Empty if the text does not begin with a valid one.
   package private(set) var scheme: String = ""

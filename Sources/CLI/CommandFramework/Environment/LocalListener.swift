@@ -18,7 +18,7 @@ package final class LocalListener: Sendable {
     var yes: Int32 = 1
     setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &yes, socklen_t(MemoryLayout<Int32>.size))
     guard own.withPointer({ bind(descriptor, $0, $1) }) == 0, listen(descriptor, 64) == 0 else {
-      let reason = strerror(errno).map { String(cString: $0) } ?? ""
+      let reason: String = SystemError.text(errno)
       close(descriptor)
       throw FileError("listen on \(host):\(port): \(reason.lowercased())")
     }

@@ -57,7 +57,7 @@ package final class Connection: Sendable {
       } else if errno == EMSGSIZE {
         throw AuditDeviceError("unable to send: the entry is too long for one message")
       } else if errno != EINTR {
-        throw AuditDeviceError("unable to send: \(String(cString: strerror(errno)))")
+        throw AuditDeviceError("unable to send: \(SystemError.text(errno))")
       }
     }
   }

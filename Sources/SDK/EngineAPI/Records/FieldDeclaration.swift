@@ -160,10 +160,7 @@ extension FieldDeclaration where Sent == [String] {
 
 extension [String] {
   /// Without empty texts and duplicates, in the same order.
-  package var distinctItems: [String] {
-    var seen: StringSet = []
-    return filter { !$0.isEmpty && seen.insert($0).inserted }
-  }
+  package var distinctItems: [String] { filter { !$0.isEmpty }.withoutDuplicates() }
 }
 
 extension FieldDeclaration where Value: ExpressibleByNilLiteral, Sent: Collection {

@@ -1,3 +1,4 @@
+internal import Glibc
 internal import Primitives
 
 // Public, so that the compiler specialises these functions for the stores.
@@ -35,21 +36,9 @@ extension UnsafeRawBufferPointer {
   }
 
   /// True if all bytes from `offset` on are zero.
-  @inlinable
-  public func isZero(from offset: Int) -> Bool {
-    var at = offset
-    while at < count, at % 8 != 0 {
-      if self[at] != 0 { return false }
-      at &+= 1
-    }
-    while at &+ 8 <= count {
-      if loadUnaligned(fromByteOffset: at, as: UInt64.self) != 0 { return false }
-      at &+= 8
-    }
-    while at < count {
-      if self[at] != 0 { return false }
-      at &+= 1
-    }
-    return true
+  package func isZero(from offset: Int) -> Bool {
+    guard offset < count, let start: UnsafeRawPointer = baseAddress?.advanced(by: offset) else { return true }
+    // Each byte equals the next one. A start checks megabytes, and memcmp is quick in unoptimised builds, too.
+    return self[offset] == 0 && memcmp(start, start + 1, count - offset - 1) == 0
   }
 }

@@ -1,7 +1,7 @@
 // Shows the view that belongs to the address.
 
 import { calls, connect, overdue } from './lib/api.js';
-import { h, keepingFocus } from './lib/dom.js';
+import { h, keepingFocus, rememberFocus } from './lib/dom.js';
 import { href, match, parse, safeTarget } from './lib/paths.js';
 import * as router from './lib/router.js';
 import * as session from './lib/session.js';
@@ -196,6 +196,8 @@ async function fillOutlet(outlet, view, place, aborted) {
   const retry = () => fillOutlet(outlet, view, place, aborted);
   /** @type {{ place: HTMLElement, stop: () => void } | undefined} */
   let wait;
+  /** @type {(() => void) | undefined} */
+  let restoreFocus;
   /** @type {any} */
   let data;
   /** @type {Record<string, boolean>} */
@@ -207,6 +209,7 @@ async function fillOutlet(outlet, view, place, aborted) {
       const states = await import('./parts/states.js');
       if (aborted.aborted || !isLoading) return;
       wait = states.loading(() => history.back());
+      restoreFocus = rememberFocus(outlet);
       put(outlet, wait.place);
     }, 150);
     const ask = async (/** @type {NonNullable<View['needs']>} */ needs) => {
@@ -232,6 +235,7 @@ async function fillOutlet(outlet, view, place, aborted) {
   const isRedrawn = shownAddress === address();
   shownAddress = address();
   keepingFocus(isRedrawn ? outlet : null, () => outlet.replaceChildren(node));
+  if (isRedrawn && document.activeElement === document.body) restoreFocus?.();
   title.value = view.title?.(place) ?? '';
   router.restoreScroll();
   focus(outlet);

@@ -50,10 +50,20 @@ def test_keeps_the_focus_where_the_work_is(site, person):
     tops = person.run(ROWS)
     assert tops == sorted(tops), "screen readers read the rows in another order"
 
-    for name in ("key-1", "key-2"):
+    for name in ("key-1", "key-2", "key-3"):
         site.root.write("auth/userpass/users/" + name, password="pa55")
     person.follow("/ui/access/logins/userpass/")
     person.press("Delete key-1")
     person.press("Delete")
     person.await_text("Deleted key-1")
     person.await_focus("Delete key-2")
+
+    # With slow responses, a placeholder replaces the page in between.
+    person.run(
+        "const send = fetch;"
+        "window.fetch = (...all) => new Promise((go) => setTimeout(go, 600)).then(() => send(...all));"
+    )
+    person.press("Delete key-2")
+    person.press("Delete")
+    person.await_text("Deleted key-2")
+    person.await_focus("Delete key-3")

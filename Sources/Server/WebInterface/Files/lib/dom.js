@@ -136,17 +136,29 @@ const controlsIn = (parent) =>
  * @param {() => void} change
  */
 export function keepingFocus(parent, change) {
-  const focused = /** @type {HTMLElement} */ (document.activeElement);
-  if (!parent?.contains(focused) || parent === focused) return change();
-  const before = controlsIn(parent);
+  const restore = rememberFocus(parent);
   change();
-  if (focused.isConnected || !before.includes(focused)) return;
-  const after = controlsIn(parent);
-  const wanted =
-    after.find((element) => element.autofocus && !before.includes(element)) ??
-    after[Math.min(before.indexOf(focused), after.length - 1)] ??
-    /** @type {HTMLElement | null} */ (parent.closest('dialog, [tabindex]'));
-  wanted?.focus({ preventScroll: true });
+  restore?.();
+}
+
+/**
+ * The two halves of `keepingFocus`, for a change that takes time.
+ * @param {Element | null} parent
+ * @returns {(() => void) | undefined} to call after the change
+ */
+export function rememberFocus(parent) {
+  const focused = /** @type {HTMLElement} */ (document.activeElement);
+  if (!parent?.contains(focused) || parent === focused) return undefined;
+  const before = controlsIn(parent);
+  return () => {
+    if (focused.isConnected || !before.includes(focused)) return;
+    const after = controlsIn(parent);
+    const wanted =
+      after.find((element) => element.autofocus && !before.includes(element)) ??
+      after[Math.min(before.indexOf(focused), after.length - 1)] ??
+      /** @type {HTMLElement | null} */ (parent.closest('dialog, [tabindex]'));
+    wanted?.focus({ preventScroll: true });
+  };
 }
 
 /**

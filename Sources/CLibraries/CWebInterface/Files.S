@@ -17,62 +17,63 @@
   FILE("lib/session.js") \
   FILE("lib/signals.js") \
   FILE("lib/window.js") \
-  FILE("parts/add-rule.js") \
   FILE("parts/api-path.js") \
-  FILE("parts/areas.js") \
-  FILE("parts/auth-methods.js") \
   FILE("parts/batches.js") \
-  FILE("parts/browse.js") \
-  FILE("parts/calls.js") \
   FILE("parts/changes.js") \
-  FILE("parts/chart.js") \
   FILE("parts/ciphertext.js") \
   FILE("parts/clipboard.js") \
-  FILE("parts/cluster.js") \
   FILE("parts/code-editor.js") \
   FILE("parts/command.js") \
-  FILE("parts/countdown.js") \
-  FILE("parts/credential-aws.js") \
-  FILE("parts/credential-kubernetes.js") \
-  FILE("parts/credential-login.js") \
-  FILE("parts/credential-pki.js") \
-  FILE("parts/credential-ssh.js") \
-  FILE("parts/credential-totp.js") \
-  FILE("parts/credentials.js") \
+  FILE("parts/credentials/aws.js") \
+  FILE("parts/credentials/countdown.js") \
+  FILE("parts/credentials/credentials.js") \
+  FILE("parts/credentials/kubernetes.js") \
+  FILE("parts/credentials/lease.js") \
+  FILE("parts/credentials/login.js") \
+  FILE("parts/credentials/pki.js") \
+  FILE("parts/credentials/ssh-certificate.js") \
+  FILE("parts/credentials/ssh.js") \
+  FILE("parts/credentials/totp.js") \
   FILE("parts/dialog.js") \
-  FILE("parts/diff.js") \
   FILE("parts/download.js") \
-  FILE("parts/env-file.js") \
-  FILE("parts/env-paste.js") \
-  FILE("parts/expired.js") \
-  FILE("parts/explanation.js") \
   FILE("parts/fields.js") \
   FILE("parts/filter.js") \
-  FILE("parts/finder.js") \
-  FILE("parts/frame.js") \
-  FILE("parts/group-dialog.js") \
+  FILE("parts/frame/areas.js") \
+  FILE("parts/frame/calls.js") \
+  FILE("parts/frame/finder.js") \
+  FILE("parts/frame/frame.js") \
   FILE("parts/handed-over.js") \
-  FILE("parts/hcl-colours.js") \
-  FILE("parts/identity.js") \
-  FILE("parts/kv.js") \
-  FILE("parts/lease.js") \
-  FILE("parts/login.js") \
+  FILE("parts/identity/group-dialog.js") \
+  FILE("parts/identity/identity.js") \
   FILE("parts/menu.js") \
-  FILE("parts/merge-dialog.js") \
-  FILE("parts/merge.js") \
-  FILE("parts/method-dialog.js") \
-  FILE("parts/mounts.js") \
-  FILE("parts/oidc.js") \
+  FILE("parts/mounts/auth-methods.js") \
+  FILE("parts/mounts/method-dialog.js") \
+  FILE("parts/mounts/mounts.js") \
+  FILE("parts/name-picker.js") \
+  FILE("parts/operations/chart.js") \
+  FILE("parts/operations/cluster.js") \
   FILE("parts/page.js") \
-  FILE("parts/pasted.js") \
-  FILE("parts/path-title.js") \
-  FILE("parts/policy-editor.js") \
-  FILE("parts/policy-list.js") \
-  FILE("parts/secret-actions.js") \
-  FILE("parts/secret-fields.js") \
-  FILE("parts/secret-history.js") \
-  FILE("parts/secret-tree.js") \
-  FILE("parts/ssh-certificate.js") \
+  FILE("parts/policies/add-rule.js") \
+  FILE("parts/policies/explanation.js") \
+  FILE("parts/policies/hcl-colours.js") \
+  FILE("parts/policies/policy-editor.js") \
+  FILE("parts/policies/policy-list.js") \
+  FILE("parts/secrets/browse.js") \
+  FILE("parts/secrets/diff.js") \
+  FILE("parts/secrets/env-file.js") \
+  FILE("parts/secrets/env-paste.js") \
+  FILE("parts/secrets/kv.js") \
+  FILE("parts/secrets/merge-dialog.js") \
+  FILE("parts/secrets/merge.js") \
+  FILE("parts/secrets/pasted.js") \
+  FILE("parts/secrets/path-title.js") \
+  FILE("parts/secrets/secret-actions.js") \
+  FILE("parts/secrets/secret-fields.js") \
+  FILE("parts/secrets/secret-history.js") \
+  FILE("parts/secrets/secret-tree.js") \
+  FILE("parts/session/expired.js") \
+  FILE("parts/session/login.js") \
+  FILE("parts/session/oidc.js") \
   FILE("parts/states.js") \
   FILE("parts/table.js") \
   FILE("parts/tabs.js") \
@@ -81,43 +82,48 @@
   FILE("parts/tree.js") \
   FILE("parts/value-row.js") \
   FILE("parts/value.js") \
+  FILE("routes.js") \
   FILE("texts.js") \
   FILE("texts/access.js") \
   FILE("texts/credentials.js") \
+  FILE("texts/identity.js") \
+  FILE("texts/inventories.js") \
   FILE("texts/operations.js") \
+  FILE("texts/secrets.js") \
+  FILE("texts/setup.js") \
   FILE("views/absent.js") \
   FILE("views/area.js") \
-  FILE("views/audit.js") \
-  FILE("views/authorize.js") \
-  FILE("views/callback.js") \
-  FILE("views/credential.js") \
-  FILE("views/credentials.js") \
-  FILE("views/entity.js") \
-  FILE("views/explain.js") \
-  FILE("views/folder.js") \
-  FILE("views/group.js") \
-  FILE("views/health.js") \
-  FILE("views/leases.js") \
-  FILE("views/login-method.js") \
-  FILE("views/login-role.js") \
-  FILE("views/login.js") \
-  FILE("views/logins.js") \
-  FILE("views/open.js") \
-  FILE("views/overdue.js") \
-  FILE("views/people.js") \
-  FILE("views/policies.js") \
-  FILE("views/policy-new.js") \
-  FILE("views/policy.js") \
-  FILE("views/refusal.js") \
-  FILE("views/refusals.js") \
-  FILE("views/seals.js") \
-  FILE("views/secret-compare.js") \
-  FILE("views/secret-edit.js") \
-  FILE("views/secret-new.js") \
-  FILE("views/secret.js") \
-  FILE("views/snapshots.js") \
-  FILE("views/start.js") \
-  FILE("views/tokens.js")
+  FILE("views/credentials/credential.js") \
+  FILE("views/credentials/credentials.js") \
+  FILE("views/identity/entity.js") \
+  FILE("views/identity/group.js") \
+  FILE("views/identity/people.js") \
+  FILE("views/identity/tokens.js") \
+  FILE("views/inventories/leases.js") \
+  FILE("views/inventories/overdue.js") \
+  FILE("views/mounts/audit.js") \
+  FILE("views/mounts/login-method.js") \
+  FILE("views/mounts/login-role.js") \
+  FILE("views/mounts/logins.js") \
+  FILE("views/operations/health.js") \
+  FILE("views/operations/seals.js") \
+  FILE("views/operations/snapshots.js") \
+  FILE("views/operations/start.js") \
+  FILE("views/policies/explain.js") \
+  FILE("views/policies/policies.js") \
+  FILE("views/policies/policy-new.js") \
+  FILE("views/policies/policy.js") \
+  FILE("views/policies/refusal.js") \
+  FILE("views/policies/refusals.js") \
+  FILE("views/secrets/folder.js") \
+  FILE("views/secrets/secret-compare.js") \
+  FILE("views/secrets/secret-edit.js") \
+  FILE("views/secrets/secret-new.js") \
+  FILE("views/secrets/secret.js") \
+  FILE("views/session/authorize.js") \
+  FILE("views/session/callback.js") \
+  FILE("views/session/login.js") \
+  FILE("views/session/open.js")
 
 // The preprocessor notes every file that it was asked about, so a change to one of them causes a new build.
 #define FILE(path) && __has_include(path)

@@ -4,7 +4,7 @@ internal import Primitives
 /// A file with environment variables (`.env`): lines with `NAME=value`. Shells and libraries disagree about details, so
 /// the reader refuses or notes what is in doubt.
 ///
-/// The web interface has the same reader in `parts/env-file.js`. Both pass `Tests/Support/env-files.json`.
+/// The web interface has the same reader in `parts/secrets/env-file.js`. Both pass `Tests/Support/env-files.json`.
 struct EnvironmentFile {
   /// It contains no text from the file.
   struct Malformed: Error, Equatable, CustomStringConvertible {

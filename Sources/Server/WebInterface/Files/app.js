@@ -23,40 +23,14 @@ import { texts } from './texts.js';
  * @property {(outlet: HTMLElement) => Node} [layout] what stays around several views
  */
 
-/** Each `path` again, so that a view is only loaded when somebody opens it. The first that fits counts. */
-export const VIEWS = /** @type {[string, () => Promise<View>][]} */ ([
-  ['login', () => import('./views/login.js')],
-  ['start', () => import('./views/start.js')],
-  ['open', () => import('./views/open.js')],
-  ['vault/identity/oidc/provider/:name/authorize', () => import('./views/authorize.js')],
-  ['vault/auth/**', () => import('./views/callback.js')],
-  ['secrets/**/?new', () => import('./views/secret-new.js')],
-  ['secrets/**/', () => import('./views/folder.js')],
-  ['secrets/**?edit', () => import('./views/secret-edit.js')],
-  ['secrets/**?compare', () => import('./views/secret-compare.js')],
-  ['secrets/**', () => import('./views/secret.js')],
-  ['credentials/', () => import('./views/credentials.js')],
-  ['credentials/**', () => import('./views/credential.js')],
-  ['access/policies?new', () => import('./views/policy-new.js')],
-  ['access/policies', () => import('./views/policies.js')],
-  ['access/policies/**', () => import('./views/policy.js')],
-  ['access/explain', () => import('./views/explain.js')],
-  ['access/refusals', () => import('./views/refusals.js')],
-  ['access/refusals/:id', () => import('./views/refusal.js')],
-  ['access/logins', () => import('./views/logins.js')],
-  ['access/logins/**/', () => import('./views/login-method.js')],
-  ['access/logins/**', () => import('./views/login-role.js')],
-  ['access/people', () => import('./views/people.js')],
-  ['access/people/group/:id', () => import('./views/group.js')],
-  ['access/people/:id', () => import('./views/entity.js')],
-  ['access/tokens', () => import('./views/tokens.js')],
-  ['access/leases', () => import('./views/leases.js')],
-  ['operations/health', () => import('./views/health.js')],
-  ['operations/overdue', () => import('./views/overdue.js')],
-  ['operations/seals', () => import('./views/seals.js')],
-  ['operations/snapshots', () => import('./views/snapshots.js')],
-  ['operations/audit', () => import('./views/audit.js')],
-  [':area/', () => import('./views/area.js')],
+/** @typedef {[path: string, load: () => Promise<View>]} Route */
+
+/** The views with `isPublic`. routes.js has the others. */
+const PUBLIC_ROUTES = /** @type {Route[]} */ ([
+  ['login', () => import('./views/session/login.js')],
+  ['start', () => import('./views/operations/start.js')],
+  ['open', () => import('./views/session/open.js')],
+  ['vault/auth/**', () => import('./views/session/callback.js')],
 ]);
 
 /** @type {{ layout: (outlet: HTMLElement) => Node, outlet: HTMLElement, end: () => void }[]} */
@@ -73,16 +47,17 @@ const loaded = new Set();
 /** The address of the view on the screen. */
 let shownAddress = '';
 
-/** The first segments of the views with `isPublic`. Others are not loaded only to lead to the login. */
-const PUBLIC = /^(login$|start$|open$|vault\/auth\/)/;
+/** @param {import('./lib/paths.js').Place} place */
+const isPublic = (place) => find(PUBLIC_ROUTES, place) !== null;
 const address = () => location.pathname + location.search;
 
 /**
+ * @param {Route[]} routes
  * @param {import('./lib/paths.js').Place} place
  * @returns {[import('./lib/paths.js').Place, () => Promise<View>] | null}
  */
-function find(place) {
-  for (const [path, load] of VIEWS) {
+function find(routes, place) {
+  for (const [path, load] of routes) {
     const found = match(path, place);
     if (found) return [found, load];
   }
@@ -123,23 +98,24 @@ function prepare({ path }) {
 async function showPlace(aborted) {
   const here = router.place.peek();
   if (here.path === '') return router.go(href('secrets/'), { replace: true });
-  const isOpen = PUBLIC.test(here.path);
+  const isOpen = isPublic(here);
   if (session.isSealed.peek() && needsUnsealed(here)) return showSealed();
   if (!isOpen && !session.person.peek()) return router.go(href('login', { to: address() }), { replace: true });
-  const [place, load] = find(here) ?? [here, loadAbsent];
+  if (!isOpen) prepare(here);
+  const routes = isOpen ? PUBLIC_ROUTES : (await import('./routes.js').catch(() => null))?.ROUTES;
+  if (!routes) return showOutdated();
+  const [place, load] = find(routes, here) ?? [here, loadAbsent];
   // A browser never tries a failed import again, so a server that is away must not be asked for modules.
   if (shownAddress && !loaded.has(load) && !(await session.checkServer())) {
     const retry = h('button', { type: 'button', class: 'button', onclick: show }, texts.errors.retry);
     return aborted.aborted || showInstead(texts.errors.page, texts.errors.offline, retry);
   }
-  if (!isOpen) prepare(here);
-  /** @type {[View, typeof import('./parts/frame.js') | null]} */
+  /** @type {[View, typeof import('./parts/frame/frame.js') | null]} */
   let modules;
   try {
-    modules = await Promise.all([load(), isOpen ? null : import('./parts/frame.js')]);
+    modules = await Promise.all([load(), isOpen ? null : import('./parts/frame/frame.js')]);
   } catch {
-    const reload = h('a', { class: 'button primary', href: location.href, target: '_self' }, texts.outdated.action);
-    return showInstead(texts.outdated.title, texts.outdated.text, reload);
+    return showOutdated();
   }
   loaded.add(load);
   if (aborted.aborted) return;
@@ -154,10 +130,16 @@ async function showPlace(aborted) {
   }, 200);
 }
 
+/** After an upgrade, the server no longer has the modules of this page. */
+function showOutdated() {
+  const reload = h('a', { class: 'button primary', href: location.href, target: '_self' }, texts.outdated.action);
+  showInstead(texts.outdated.title, texts.outdated.text, reload);
+}
+
 const loadAbsent = () => import('./views/absent.js');
 
 /** @param {import('./lib/paths.js').Place} place */
-const needsUnsealed = ({ path }) => path === 'login' || !PUBLIC.test(path);
+const needsUnsealed = (place) => place.path === 'login' || !isPublic(place);
 
 /** The page for unsealing, which returns to this place. */
 function showSealed() {
@@ -280,7 +262,7 @@ async function start() {
   if (session.isKept()) {
     const restored = session.restore();
     const here = parse(address());
-    if (!PUBLIC.test(here.path)) prepare(here);
+    if (!isPublic(here)) prepare(here);
     await restored;
   }
   router.start();
@@ -307,7 +289,7 @@ async function start() {
   const waiting = h('div', { class: 'toast waiting', role: 'status' }, texts.errors.waiting);
   effect(() => (overdue.value ? document.body.append(waiting) : waiting.remove()));
   effect(() => {
-    if (session.isExpired.value) void import('./parts/expired.js').then(({ logInAgain }) => logInAgain());
+    if (session.isExpired.value) void import('./parts/session/expired.js').then(({ logInAgain }) => logInAgain());
   });
 }
 

@@ -30,7 +30,7 @@ extension JWTMethod {
   /// Limits the memory that a login needs.
   private static let maxTextBytes = 2048
 
-  /// The web interface passes callbacks with such a state on to the API (`views/callback.js`).
+  /// The web interface passes callbacks with such a state on to the API (`views/session/callback.js`).
   private static let directStatePrefix = "direct_"
 
   private func beginLogin(_ call: Call) throws -> Reply {

@@ -31,6 +31,20 @@ const PATHS = {
   terminal: 'M1.75 2.75h12.5v10.5H1.75zM4.5 6l2 2-2 2M8.5 10.25h3',
   reload: 'M13.5 2.75v3.5H10M13.1 6.25A5.5 5.5 0 1 0 13.5 9',
   leave: 'M6 2.5H2.5v11H6M10 4.5L13.5 8 10 11.5M13.5 8H6',
+  home: 'M2.25 7L8 2.25 13.75 7v6.75h-4v-4h-3.5v4h-4z',
+  certificate: 'M8 10a4 4 0 1 0 0-8 4 4 0 0 0 0 8zM5.5 9.25L5 14.25l3-1.5 3 1.5-.5-5',
+  cloud: 'M4.5 12.5a3 3 0 0 1-.25-6 4 4 0 0 1 7.75.5 2.75 2.75 0 0 1-.25 5.5z',
+  cube: 'M8 1.75l5.5 3v6.5l-5.5 3-5.5-3v-6.5zM2.5 4.75l5.5 3 5.5-3M8 7.75v6.5',
+  clock: 'M8 14A6 6 0 1 0 8 2a6 6 0 0 0 0 12zM8 4.75V8l2.25 1.5',
+  exchange: 'M2.5 5h11M11 2.5L13.5 5 11 7.5M13.5 11h-11M5 8.5L2.5 11 5 13.5',
+  people:
+    'M6 7.5a2.25 2.25 0 1 0 0-4.5 2.25 2.25 0 0 0 0 4.5zM1.5 13c.5-4 8.5-4 9 0M10.5 3.25a2.25 2.25 0 0 1 0 4M12 10.25c1.25.5 2.25 1.25 2.5 2.75',
+  globe: 'M8 14A6 6 0 1 0 8 2a6 6 0 0 0 0 12zM2 8h12M8 2c3 3 3 9 0 12M8 2c-3 3-3 9 0 12',
+  file: 'M3.5 1.75h5.75l3.25 3.25v9.25h-9zM6 8h4M6 10.75h4',
+  list: 'M5.5 4h8M5.5 8h8M5.5 12h8M2.5 4h.01M2.5 8h.01M2.5 12h.01',
+  settings: 'M2 5h7M12 5h2M2 11h2M7 11h7M10.5 3v4M5.5 9v4',
+  download: 'M8 2.25v8M4.75 7.25L8 10.5l3.25-3.25M2.5 13.5h11',
+  upload: 'M8 10.5v-8M4.75 5.5L8 2.25l3.25 3.25M2.5 13.5h11',
 };
 
 /** @typedef {keyof typeof PATHS} IconName */
@@ -48,3 +62,34 @@ export function icon(name) {
   image.append(path);
   return image;
 }
+
+/** @type {Record<string, IconName>} */
+const MOUNT_ICONS = {
+  approle: 'terminal',
+  aws: 'cloud',
+  azure: 'cloud',
+  cert: 'certificate',
+  cubbyhole: 'lock',
+  database: 'database',
+  file: 'file',
+  gcp: 'cloud',
+  github: 'people',
+  identity: 'people',
+  jwt: 'globe',
+  kubernetes: 'cube',
+  kv: 'key',
+  ldap: 'people',
+  oidc: 'globe',
+  pki: 'certificate',
+  rabbitmq: 'list',
+  socket: 'link',
+  ssh: 'terminal',
+  syslog: 'list',
+  token: 'key',
+  totp: 'clock',
+  transit: 'exchange',
+  userpass: 'person',
+};
+
+/** The icon for a type of engine, auth method or audit device. @param {string} type */
+export const mountIcon = (type) => icon(MOUNT_ICONS[type] ?? 'settings');

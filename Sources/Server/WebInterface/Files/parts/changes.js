@@ -3,9 +3,9 @@
 
 import { isEqual } from '../lib/json.js';
 import { texts } from '../texts.js';
-import { compare, merge } from './merge.js';
+import { compare, merge } from './secrets/merge.js';
 
-/** @typedef {import('./merge.js').Values} Values */
+/** @typedef {import('./secrets/merge.js').Values} Values */
 
 /**
  * Lists are merged as sets, and objects by their members.

@@ -2,7 +2,7 @@
 
 import { fill, h } from '../lib/dom.js';
 import { effect, signal } from '../lib/signals.js';
-import { colourLines } from './hcl-colours.js';
+import { colourLines } from './policies/hcl-colours.js';
 
 /** @typedef {{ line: number, text: string }} Problem */
 

@@ -4,7 +4,7 @@ import { h } from '../lib/dom.js';
 import { icon } from '../lib/icons.js';
 import { rowsIn, scrollToRow } from '../lib/window.js';
 
-/** @typedef {import('./secret-tree.js').Row} Row */
+/** @typedef {import('./secrets/secret-tree.js').Row} Row */
 
 export class Tree extends HTMLElement {
   /** @type {Row[]} */

@@ -3,7 +3,7 @@
 import { h } from '../lib/dom.js';
 import { href } from '../lib/paths.js';
 import { go } from '../lib/router.js';
-import { allowedAreas } from '../parts/areas.js';
+import { allowedAreas } from '../parts/frame/areas.js';
 
 export const path = ':area/';
 

@@ -2,16 +2,16 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 const FILES = '../../../../../Sources/Server/WebInterface/Files/parts/';
-const { colourLines, problemsIn } = await import(`${FILES}hcl-colours.js`);
-const { nodesOf, problemsOf } = await import(`${FILES}cluster.js`);
-const { pathsOf, withUnit } = await import(`${FILES}chart.js`);
-const { readCertificate } = await import(`${FILES}ssh-certificate.js`);
+const { colourLines, problemsIn } = await import(`${FILES}policies/hcl-colours.js`);
+const { nodesOf, problemsOf } = await import(`${FILES}operations/cluster.js`);
+const { pathsOf, withUnit } = await import(`${FILES}operations/chart.js`);
+const { readCertificate } = await import(`${FILES}credentials/ssh-certificate.js`);
 const { cleanAPIPath } = await import(`${FILES}api-path.js`);
 const { fits } = await import(`${FILES}filter.js`);
 const { inBatches } = await import(`${FILES}batches.js`);
-const { nameOf } = await import(`${FILES}identity.js`);
-const { AREAS } = await import(`${FILES}areas.js`);
-const { ENGINES } = await import(`${FILES}credentials.js`);
+const { nameOf } = await import(`${FILES}identity/identity.js`);
+const { AREAS } = await import(`${FILES}frame/areas.js`);
+const { ENGINES } = await import(`${FILES}credentials/credentials.js`);
 
 test('the navigation offers credentials of every engine', () => {
   const area = AREAS.find(({ id }) => id === 'credentials');
@@ -32,10 +32,13 @@ test('errors in policies know their lines', () => {
   const text = '\npath "a" {\n}\npath "b" {\n  capabilities = ["creat"]\n}';
   const find = (error) => problemsIn(`failed to parse policy: ${error}`, text);
   assert.deepEqual(find('At 3:1: expected comma'), [{ line: 3, text: 'expected comma' }]);
-  assert.deepEqual(find('2 errors occurred:\n\t* path "a": invalid key "x" on line 2\n\t* invalid key "y" on line 5\n\n'), [
-    { line: 2, text: 'path "a": invalid key "x"' },
-    { line: 5, text: 'invalid key "y"' },
-  ]);
+  assert.deepEqual(
+    find('2 errors occurred:\n\t* path "a": invalid key "x" on line 2\n\t* invalid key "y" on line 5\n\n'),
+    [
+      { line: 2, text: 'path "a": invalid key "x"' },
+      { line: 5, text: 'invalid key "y"' },
+    ],
+  );
   assert.equal(find('path "b": invalid capability "creat"')[0].line, 4);
   assert.equal(find('something else')[0].line, 0);
 });
@@ -101,7 +104,12 @@ test('problems come first, each with its next step', () => {
     raft: RAFT,
     audit: {},
     irrevocable: { lease_count: 2 },
-    host: { disk: [{ path: '/', usedPercent: 98.2 }, { path: '/data', usedPercent: 20 }] },
+    host: {
+      disk: [
+        { path: '/', usedPercent: 98.2 },
+        { path: '/data', usedPercent: 20 },
+      ],
+    },
     backends: { backends: [{ name: 'cloud', healthy: false, disabled: false }] },
     locked: {
       total: 1,
@@ -167,7 +175,10 @@ test('batches keep the order, and run only a few requests at a time', async () =
     running -= 1;
     return item * 2;
   });
-  assert.deepEqual(results, [...Array(20).keys()].map((item) => item * 2));
+  assert.deepEqual(
+    results,
+    [...Array(20).keys()].map((item) => item * 2),
+  );
   assert.ok(most <= 6);
 });
 

@@ -3,7 +3,13 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import { describe as describeCall } from '../../../../../Sources/Server/WebInterface/Files/lib/api.js';
 import { bindingFor } from '../../../../../Sources/Server/WebInterface/Files/lib/keys.js';
-import { batch, computed, effect, scoped, signal } from '../../../../../Sources/Server/WebInterface/Files/lib/signals.js';
+import {
+  batch,
+  computed,
+  effect,
+  scoped,
+  signal,
+} from '../../../../../Sources/Server/WebInterface/Files/lib/signals.js';
 import { rowsIn, scrollToRow } from '../../../../../Sources/Server/WebInterface/Files/lib/window.js';
 
 const FILES = new URL('../../../../../Sources/Server/WebInterface/Files/', import.meta.url);
@@ -53,34 +59,33 @@ test('commands keep the parameters of a request', () => {
   });
 });
 
-test('each view has the path that app.js lists', () => {
-  const listed = [...text('app.js').matchAll(/\['([^']+)', \(\) => import\('\.\/views\/([\w-]+)\.js'\)\]/g)].map(
-    ([, path, name]) => [name, path],
+const modulesIn = (folder) =>
+  readdirSync(new URL(`${folder}/`, FILES), { withFileTypes: true }).flatMap((entry) =>
+    entry.isDirectory() ? modulesIn(`${folder}/${entry.name}`) : [`${folder}/${entry.name}`],
   );
-  assert.ok(listed.length > 5);
-  for (const [name, path] of listed)
-    assert.equal(/export const path = '([^']+)'/.exec(text(`views/${name}.js`))?.[1], path, name);
-  const names = readdirSync(new URL('views/', FILES)).map((name) => name.replace('.js', ''));
-  assert.deepEqual(
-    names.filter((name) => name !== 'absent' && !listed.some(([one]) => one === name)),
-    [],
-  );
+
+test('each view has the path that is listed for it, and only app.js lists public ones', () => {
+  const listed = ['views/absent.js'];
+  for (const list of ['app.js', 'routes.js']) {
+    for (const [, path, name] of text(list).matchAll(/\['([^']+)', \(\) => import\('\.\/([^']+)'\)\]/g)) {
+      assert.equal(/export const path = '([^']+)'/.exec(text(name))?.[1], path, name);
+      assert.equal(text(name).includes('isPublic = true'), list === 'app.js', name);
+      listed.push(name);
+    }
+  }
+  assert.deepEqual(listed.sort(), modulesIn('views').sort());
 });
 
 test('modules import only what lies below them', () => {
-  const allowed = {
-    lib: /^\.\//,
-    parts: /^(\.\/|\.\.\/(lib\/|texts\/|texts\.js$))/,
-    views: /^(\.\/|\.\.\/(lib\/|parts\/|texts\/|texts\.js$))/,
-  };
+  const allowed = { lib: /^\/lib\//, parts: /^\/(lib|parts|texts)\b/, views: /^\/(lib|parts|texts|views)\b/ };
   for (const [folder, rule] of Object.entries(allowed)) {
-    for (const name of readdirSync(new URL(`${folder}/`, FILES))) {
-      const source = text(`${folder}/${name}`);
+    for (const name of modulesIn(folder)) {
+      const source = text(name);
       for (const [, from] of source.matchAll(/(?:from|import\(|^import) ?'([^']+)'/gm))
-        assert.match(from, rule, `${folder}/${name}`);
-      if (name !== 'api.js') assert.doesNotMatch(source, /\bfetch\(/, `${folder}/${name}`);
-      assert.doesNotMatch(source, /innerHTML|console\./, `${folder}/${name}`);
-      assert.ok(source.split('\n').length <= 300, `${folder}/${name} has more than 300 lines`);
+        assert.match(new URL(from, `http://x/${name}`).pathname, rule, name);
+      if (name !== 'lib/api.js') assert.doesNotMatch(source, /\bfetch\(/, name);
+      assert.doesNotMatch(source, /innerHTML|console\./, name);
+      assert.ok(source.split('\n').length <= 300, `${name} has more than 300 lines`);
     }
   }
 });
@@ -104,20 +109,26 @@ function preloaded(...lists) {
 }
 
 test('the first view needs few modules, and the page names all of them', () => {
-  assert.deepEqual(preloaded(), withImports('app.js', 'views/login.js'));
+  assert.deepEqual(preloaded(), withImports('app.js', 'views/session/login.js'));
   assert.ok(preloaded().length <= 12);
 });
 
 test('the lists of the page name exactly the modules of secrets and folders', () => {
   for (const view of ['secret', 'folder']) {
-    const needed = withImports('app.js', 'views/login.js', 'parts/frame.js', `views/${view}.js`);
+    const needed = withImports(
+      'app.js',
+      'views/session/login.js',
+      'parts/frame/frame.js',
+      'routes.js',
+      `views/secrets/${view}.js`,
+    );
     assert.deepEqual(preloaded('frame', 'browse', view), needed);
   }
 });
 
 test('what is imported on demand has arrived before the server can be away', () => {
   const known = preloaded('frame', 'later');
-  for (const name of withImports('app.js', 'parts/frame.js', 'views/secret.js')) {
+  for (const name of withImports('app.js', 'parts/frame/frame.js', 'views/secrets/secret.js')) {
     const code = text(name).replace(/\/\*\*.*?\*\//gs, '');
     for (const [, from] of code.matchAll(/import\('([^']+)'\)/g)) {
       if (from.includes('views/')) continue;
@@ -128,18 +139,6 @@ test('what is imported on demand has arrived before the server can be away', () 
         `${name} imports ${from}`,
       );
     }
-  }
-});
-
-test('app.js knows which views are public', () => {
-  const pattern = new RegExp(/const PUBLIC = \/(.*)\/;/.exec(text('app.js'))[1]);
-  for (const name of readdirSync(new URL('views/', FILES))) {
-    const source = text(`views/${name}`);
-    assert.equal(
-      pattern.test(/export const path = '([^']+)'/.exec(source)[1]),
-      source.includes('isPublic = true'),
-      name,
-    );
   }
 });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { entityCalled, uniqueName } from '../../../../../Sources/Server/WebInterface/Files/parts/identity.js';
+import { entityCalled, uniqueName } from '../../../../../Sources/Server/WebInterface/Files/parts/identity/identity.js';
 
 const entity = (id, name, login) => ({ id, name, aliases: [{ mount_path: 'auth/x/', mount_type: 'x', name: login }] });
 

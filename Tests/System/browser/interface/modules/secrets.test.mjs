@@ -1,8 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isEqual, parse, typeOf } from '../../../../../Sources/Server/WebInterface/Files/lib/json.js';
-import { compare, lines, merge, patchFor } from '../../../../../Sources/Server/WebInterface/Files/parts/merge.js';
-import { SecretTree, matches, namesFromPolicies } from '../../../../../Sources/Server/WebInterface/Files/parts/secret-tree.js';
+import {
+  compare,
+  lines,
+  merge,
+  patchFor,
+} from '../../../../../Sources/Server/WebInterface/Files/parts/secrets/merge.js';
+import {
+  SecretTree,
+  matches,
+  namesFromPolicies,
+} from '../../../../../Sources/Server/WebInterface/Files/parts/secrets/secret-tree.js';
 
 test('changes of two people are merged by field', () => {
   const base = { a: '1', b: '1', c: '1', d: '1' };

@@ -1,0 +1,205 @@
+// What surrounds every page of a person who is logged in: top bar and navigation.
+
+import { h, listen } from '../../lib/dom.js';
+import { icon } from '../../lib/icons.js';
+import * as keys from '../../lib/keys.js';
+import { href } from '../../lib/paths.js';
+import { go, place } from '../../lib/router.js';
+import { cluster, end, person } from '../../lib/session.js';
+import { effect, signal, untracked } from '../../lib/signals.js';
+import { texts } from '../../texts.js';
+import { AREAS, allowedAreas } from './areas.js';
+import { attempt, button, check } from '../fields.js';
+import { menu } from '../menu.js';
+import { duration } from '../time.js';
+
+const t = texts.frame;
+let isListening = false;
+
+/** The first view appears without waiting for dialogs. */
+const dialogs = () => import('../dialog.js');
+
+/** @param {HTMLElement} outlet */
+export function frame(outlet) {
+  if (!isListening) keys.start();
+  isListening = true;
+  const isOpen = signal(false);
+  effect(() => {
+    void place.value;
+    isOpen.value = false;
+  });
+  listen(document, 'pointerdown', ({ target }) => {
+    if (isOpen.value && !target.closest('.nav, .topbar')) isOpen.value = false;
+  });
+  for (const { id, key } of AREAS) keys.onKeys(`g ${key}`, () => go(href(`${id}/`)));
+  keys.onKeys('/', find);
+  keys.onKeys('?', () => attempt(showKeys));
+  outlet.classList.add('main');
+  return h(
+    'div',
+    { class: 'frame' },
+    h(
+      'header',
+      { class: 'topbar' },
+      button(
+        null,
+        () => {
+          isOpen.value = !isOpen.value;
+        },
+        { kind: 'quiet only-narrow', icon: icon('menu'), name: t.menu, 'aria-expanded': () => String(isOpen.value) },
+      ),
+      h(
+        'a',
+        { class: 'home', href: href('secrets/') },
+        h('img', { src: import.meta.resolve('../icon.svg'), alt: '' }),
+        h('span', null, () => cluster.value || texts.product),
+      ),
+      h('button', { type: 'button', class: 'button search only-wide', onclick: find }, icon('search'), t.search),
+      button(null, () => void find(), { kind: 'quiet only-narrow', icon: icon('search'), name: t.search }),
+      h('span', { class: 'push only-wide' }),
+      account(),
+    ),
+    navigation(isOpen),
+    h('main', { id: 'main', tabindex: -1 }, outlet),
+  );
+}
+
+async function find() {
+  const { openFinder } = await import('./finder.js');
+  await openFinder();
+}
+
+/** @param {import('../../lib/signals.js').Signal<boolean>} isOpen */
+function navigation(isOpen) {
+  const areas = signal(AREAS.slice(0, 1));
+  // Rights and engines change, and a question that got no answer is asked again on the next page.
+  effect(() => {
+    void place.value;
+    untracked(allowedAreas).then(
+      (allowed) => {
+        if (JSON.stringify(allowed) !== JSON.stringify(areas.peek())) areas.value = allowed;
+      },
+      () => {},
+    );
+  });
+  const link = (
+    /** @type {string} */ to,
+    /** @type {import('../../lib/dom.js').Child} */ label,
+    /** @type {() => boolean} */ isCurrent,
+  ) => h('a', { href: href(to), 'aria-current': () => (isCurrent() ? 'page' : null) }, label);
+  return h(
+    'nav',
+    { class: () => `nav${isOpen.value ? ' open' : ''}`, 'aria-label': t.menu },
+    h('ul', null, () =>
+      areas.value.map(({ id: area, icon: image, pages }) => {
+        const isHere = () => place.value.segments[0] === area;
+        const first = pages.length ? `${area}/${pages[0].id}` : `${area}/`;
+        return h(
+          'li',
+          null,
+          link(first, [icon(image), texts.areas[area]], () => isHere() && !pages.length),
+          () =>
+            isHere() &&
+            pages.length > 0 &&
+            h(
+              'ul',
+              null,
+              ...pages.map(({ id }) =>
+                h(
+                  'li',
+                  null,
+                  link(`${area}/${id}`, texts.pages[id], () => place.value.segments[1] === id),
+                ),
+              ),
+            ),
+        );
+      }),
+    ),
+  );
+}
+
+function account() {
+  return menu({
+    name: t.accountOf(person.peek()?.name || ''),
+    icon: 'person',
+    kind: 'quiet account',
+    label: h('span', { class: 'only-wide' }, () => person.value?.name || t.account),
+    items: () => {
+      const who = person.peek();
+      return [
+        h(
+          'div',
+          { class: 'about stack tight' },
+          h('b', null, who?.name || t.account),
+          h('div', { class: 'small muted' }, t.policies(who?.policies ?? [])),
+          h(
+            'div',
+            { class: 'small muted' },
+            who?.expires ? t.ends(duration((who.expires - Date.now()) / 1000)) : t.noEnd,
+          ),
+        ),
+        'line',
+        { label: t.requests, icon: 'terminal', action: async () => (await import('./calls.js')).showCalls() },
+        { label: t.keys, icon: 'info', action: showKeys },
+        { label: t.theme(isDark()), icon: 'show', action: changeTheme },
+        'line',
+        { label: t.logOut, icon: 'leave', action: logOut },
+      ];
+    },
+  });
+}
+
+async function logOut() {
+  const { openDialog } = await dialogs();
+  const isIssued = person.peek()?.isIssued ?? false;
+  // A pasted token may be in use elsewhere.
+  const revoke =
+    isIssued ||
+    (await openDialog(t.logOut, (close) => [
+      h('p', null, t.pasted),
+      h(
+        'div',
+        { class: 'row' },
+        button(t.keepToken, () => close(false), { kind: 'primary' }),
+        button(t.revokeToken, () => close(true), { kind: 'danger' }),
+      ),
+    ]));
+  if (revoke === undefined) return;
+  const ended = end(/** @type {boolean} */ (revoke));
+  await go(href('login'), { replace: true });
+  await ended;
+}
+
+const isDark = () => {
+  const chosen = document.documentElement.dataset.theme;
+  return chosen ? chosen === 'dark' : matchMedia('(prefers-color-scheme: dark)').matches;
+};
+
+function changeTheme() {
+  const next = isDark() ? 'light' : 'dark';
+  document.documentElement.dataset.theme = next;
+  localStorage.setItem('coffer.theme', next);
+}
+
+async function showKeys() {
+  const { openDialog } = await dialogs();
+  return openDialog(t.keys, (close) => [
+    h(
+      'dl',
+      { class: 'facts keys' },
+      ...t.keyList.map(([key, meaning]) => [
+        h('dt', null, ...key.split(' ').map((/** @type {string} */ part) => [h('kbd', null, part), ' '])),
+        h('dd', null, meaning),
+      ]),
+    ),
+    check(t.letters, {
+      checked: keys.lettersAreOn(),
+      onchange: (/** @type {any} */ event) => keys.useLetters(event.target.checked),
+    }),
+    h(
+      'div',
+      null,
+      button(texts.close, () => close()),
+    ),
+  ]);
+}

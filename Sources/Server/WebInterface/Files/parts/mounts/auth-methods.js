@@ -1,0 +1,29 @@
+// What each login method has: users, roles and the like.
+
+import { read } from '../../lib/api.js';
+
+/** The lists of each type, as the API names them. @type {Record<string, string[]>} */
+export const COLLECTIONS = {
+  userpass: ['users'],
+  ldap: ['users', 'groups'],
+  github: ['map/teams', 'map/users'],
+  approle: ['role'],
+  jwt: ['role'],
+  oidc: ['role'],
+  kubernetes: ['role'],
+  cert: ['certs'],
+  token: ['roles'],
+};
+
+/**
+ * @typedef {{ path: string, type: string, description: string, accessor: string, config: Record<string, any> }} Method
+ *   `path` ends with a slash.
+ */
+
+/** @param {AbortSignal} [signal] @returns {Promise<Method[]>} */
+export async function authMethods(signal) {
+  const { data } = await read('sys/auth', { signal });
+  return Object.entries(data)
+    .map(([path, entry]) => ({ ...entry, path }))
+    .sort((one, other) => (one.path < other.path ? -1 : 1));
+}

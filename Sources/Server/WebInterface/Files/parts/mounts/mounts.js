@@ -1,0 +1,57 @@
+// The engines that this person can see.
+
+import { read } from '../../lib/api.js';
+import { identify, person } from '../../lib/session.js';
+
+/**
+ * @typedef {{ path: string, type: string, version: number, description: string, accessor: string }} Mount `path` ends
+ *   with a slash.
+ */
+
+/** @type {{ who: string, time: number, answer: Promise<Mount[]> } | null} */
+let known = null;
+
+/** Operators enable engines while the page is open. */
+const LIFETIME = 60_000;
+
+/** After an engine was enabled or moved. */
+export const forgetMounts = () => {
+  known = null;
+};
+
+/** @returns {Promise<Mount[]>} sorted by path */
+export function mounts() {
+  const who = identify(person.peek());
+  if (known?.who !== who || known.time < Date.now() - LIFETIME) {
+    const answer = read('sys/internal/ui/mounts', { quiet: true }).then(({ data }) =>
+      Object.entries(data.secret ?? {})
+        .map(([path, { type, options, description, accessor }]) => ({
+          path,
+          type,
+          version: Number(options?.version ?? 1),
+          description,
+          accessor,
+        }))
+        .sort((one, other) => (one.path < other.path ? -1 : 1)),
+    );
+    known = { who, time: Date.now(), answer };
+    answer.catch(forgetMounts);
+  }
+  return known.answer;
+}
+
+/** Whether the secrets of an engine have versions and details. @param {Mount} mount */
+export const isVersioned = ({ type, version }) => type === 'kv' && version === 2;
+
+/**
+ * The mount that contains a path, and the path below it.
+ * @param {Mount[]} all
+ * @param {string} path
+ * @returns {{ mount: Mount, path: string } | null}
+ */
+export function locate(all, path) {
+  const found = all
+    .filter((mount) => `${path}/`.startsWith(mount.path))
+    .sort((one, other) => other.path.length - one.path.length)[0];
+  return found ? { mount: found, path: path.slice(found.path.length) } : null;
+}

@@ -1,0 +1,138 @@
+// The editor of a policy. The server checks the text a moment after the last key.
+
+import { read, write } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { icon } from '../../lib/icons.js';
+import { onKeys } from '../../lib/keys.js';
+import { guardWith } from '../../lib/router.js';
+import { forgetRights } from '../../lib/rights.js';
+import { effect, onEnd, signal } from '../../lib/signals.js';
+import { texts } from '../../texts.js';
+import { secrets } from '../../texts/secrets.js';
+import { access } from '../../texts/access.js';
+import { codeEditor } from '../code-editor.js';
+import { confirm } from '../dialog.js';
+import { busy, button, errorBox } from '../fields.js';
+import { problemsIn } from './hcl-colours.js';
+
+const t = access.editor;
+const PAUSE = 300;
+
+/**
+ * @param {string} name
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<string | null>} the text; null if there is no such policy
+ */
+export const readPolicy = async (name, signal) =>
+  (await read(`sys/policies/acl/${name}`, { signal, accept: [404] })).data?.policy ?? null;
+
+/** @param {string} name @param {string} policy */
+export async function writePolicy(name, policy) {
+  await write(`sys/policies/acl/${name}`, { policy });
+  forgetRights();
+}
+
+/**
+ * Writes a policy only if nobody has changed it.
+ * @param {string} name
+ * @param {string | null} expected null if it must not exist
+ * @param {string} policy
+ */
+export async function replacePolicy(name, expected, policy) {
+  if ((await readPolicy(name))?.trim() !== expected?.trim()) throw new Error(texts.changedMeanwhile(name));
+  await writePolicy(name, policy);
+}
+
+/**
+ * @param {{ label: string, text: string, save: (text: string) => Promise<unknown>, cancel?: () => unknown, isNew?:
+ *   boolean, hint?: string }} options
+ */
+export function policyEditor({ label, text: saved, save, cancel, isNew = false }) {
+  const text = signal(saved);
+  const problems = signal(/** @type {import('../code-editor.js').Problem[]} */ ([]));
+  const warnings = signal(/** @type {string[]} */ ([]));
+  const state = signal(/** @type {'' | 'valid' | 'wrong'} */ (''));
+  const failure = signal(/** @type {unknown} */ (null));
+  const isChanged = () => isNew || text.value !== saved;
+
+  let number = 0;
+  const check = async () => {
+    number += 1;
+    const mine = number;
+    const checked = text.peek();
+    const answer = await write('sys/policies/check', { policy: checked }, { quiet: true }).catch(() => null);
+    // Somebody typed meanwhile.
+    if (mine !== number || !answer) return;
+    problems.value = answer.data.valid ? [] : problemsIn(answer.data.error, checked);
+    warnings.value = answer.data.warnings ?? [];
+    state.value = answer.data.valid ? 'valid' : 'wrong';
+  };
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  let timer;
+  effect(() => {
+    void text.value;
+    clearTimeout(timer);
+    timer = setTimeout(() => void check(), PAUSE);
+  });
+  onEnd(() => clearTimeout(timer));
+  effect(() => {
+    guardWith(
+      text.value === saved
+        ? null
+        : () => confirm({ title: texts.discard.title, text: texts.discard.text, action: texts.discard.action }),
+    );
+  });
+
+  const send = () =>
+    busy(saveButton, async () => {
+      failure.value = null;
+      try {
+        if (!text.peek().trim()) throw new Error(t.empty);
+        await save(text.peek());
+      } catch (error) {
+        failure.value = error;
+      }
+    });
+  onKeys('Ctrl+Enter', () => {
+    if (isChanged()) void send();
+  });
+  const saveButton = h(
+    'button',
+    { type: 'button', class: 'button primary', onclick: send, disabled: () => !isChanged() },
+    h('span', null, access.policies.save),
+  );
+  const reset = () => {
+    if (cancel) return cancel();
+    text.value = saved;
+  };
+  return h(
+    'div',
+    { class: 'stack' },
+    codeEditor(label, text, { problems }),
+    h('div', { role: 'status' }, () =>
+      state.value === 'valid' && !warnings.value.length
+        ? h('div', { class: 'row good-text' }, icon('check'), t.valid)
+        : problems.value.length || warnings.value.length
+          ? h(
+              'ul',
+              { class: 'stack tight' },
+              ...problems.value.map(({ line, text: problem }) =>
+                h(
+                  'li',
+                  { class: 'row fixed problem' },
+                  icon('warning'),
+                  h('span', null, line ? `${t.line(line)}: ` : '', problem),
+                ),
+              ),
+              ...warnings.value.map((warning) =>
+                h('li', { class: 'row fixed warning-text' }, icon('warning'), h('span', null, warning)),
+              ),
+            )
+          : h('div', { class: 'row muted' }, t.checking),
+    ),
+    () => failure.value && errorBox(failure.value, secrets.edit.kept),
+    h('div', { class: 'footer' }, saveButton, () =>
+      isChanged() ? button(texts.cancel, reset) : h('span', { class: 'muted' }, access.policies.unchanged),
+    ),
+  );
+}

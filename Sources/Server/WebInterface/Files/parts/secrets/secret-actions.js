@@ -1,0 +1,187 @@
+// What a person can do with a whole secret.
+
+import { remove, write } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { href } from '../../lib/paths.js';
+import { go, refresh } from '../../lib/router.js';
+import { asText } from '../../lib/json.js';
+import { signal } from '../../lib/signals.js';
+import { texts } from '../../texts.js';
+import { secrets } from '../../texts/secrets.js';
+import { showCalls } from '../frame/calls.js';
+import { copy, copyButton } from '../clipboard.js';
+import { confirm, openDialog } from '../dialog.js';
+import { fitsEnv, writeEnv } from './env-file.js';
+import { button, field, form, select } from '../fields.js';
+import { apiPath, changeVersions, readSecret, writeSecret } from './kv.js';
+import { secretTree } from './secret-tree.js';
+import { message } from '../states.js';
+import { toast } from '../toast.js';
+
+/** @typedef {import('./kv.js').Secret} Secret */
+/** @typedef {import('./kv.js').Content} Content */
+
+const t = secrets.actions;
+
+/** @param {Secret} secret @param {Content} content @param {Record<string, boolean>} can */
+export function more(secret, content, can) {
+  const { values } = content;
+  return /** @type {import('../menu.js').Item[]} */ ([
+    values && {
+      label: t.copyJSON,
+      icon: 'copy',
+      action: async () => {
+        await copy(asText(values));
+        toast(texts.copied(t.json));
+      },
+    },
+    values && {
+      label: t.copyEnv,
+      icon: 'copy',
+      action: async () => {
+        /** @type {[string, string][]} */
+        const fields = Object.entries(values).map(([name, value]) => [name, asText(value, 0)]);
+        const unfit = fields.find(([name, value]) => !fitsEnv(name, value));
+        if (unfit) throw new Error(t.notForEnv(unfit[0]));
+        await copy(writeEnv(fields));
+        toast(texts.copied(t.env));
+      },
+    },
+    (values || content.isAbsent) && can.remove && 'line',
+    values &&
+      can.remove && {
+        label: secret.isVersioned ? t.deleteVersion(content.version) : t.deleteAll,
+        icon: 'trash',
+        kind: 'danger',
+        action: () => deleteLatest(secret, content, can),
+      },
+    !values &&
+      can.undelete &&
+      !content.isDestroyed &&
+      content.version > 0 && {
+        label: secrets.secret.undelete,
+        icon: 'history',
+        action: () => undelete(secret, content.version),
+      },
+    secret.isVersioned &&
+      can.removeAll &&
+      !content.isAbsent && {
+        label: t.deleteAll,
+        icon: 'trash',
+        kind: 'danger',
+        action: () => deleteAll(secret),
+      },
+    {
+      label: t.commands,
+      icon: 'terminal',
+      action: showCalls,
+    },
+  ]).filter(Boolean);
+}
+
+/** @param {Secret} secret @param {Content} content @param {Record<string, boolean>} can */
+async function deleteLatest(secret, content, can) {
+  if (secret.isVersioned) {
+    await changeVersions(secret, 'delete', [content.version]);
+    toast(t.versionDeleted(content.version), can.undelete ? () => undelete(secret, content.version) : undefined);
+    refresh();
+    return;
+  }
+  // The page may be old, and an undo must bring back what was really deleted.
+  const { values } = await readSecret(secret);
+  await remove(apiPath(secret, 'data'));
+  await left(secret);
+  toast(
+    t.deleted(secret.name),
+    can.create && values
+      ? async () => {
+          if (!(await readSecret(secret)).isAbsent) throw new Error(texts.changedMeanwhile(secret.name));
+          await writeSecret(secret, values);
+          await secretTree().refresh(secret.full);
+          await go(href(`secrets/${secret.full}`));
+        }
+      : undefined,
+  );
+}
+
+/** @param {Secret} secret @param {number} version */
+export async function undelete(secret, version) {
+  await changeVersions(secret, 'undelete', [version]);
+  toast(t.restored(version));
+  refresh();
+}
+
+/** @param {Secret} secret */
+async function deleteAll(secret) {
+  if (
+    !(await confirm({ title: t.deleteAll, text: t.deleteAllHint(secret.full), action: t.deleteAll, name: secret.name }))
+  )
+    return;
+  await remove(apiPath(secret, 'metadata'));
+  await left(secret);
+  toast(t.deleted(secret.name));
+}
+
+/** @param {Secret} secret */
+async function left(secret) {
+  await secretTree().refresh(secret.full);
+  await go(href(`secrets/${secret.folder}`), { replace: true });
+}
+
+/**
+ * A link that shows the secret once. The wrapping token follows `#`, which browsers never send.
+ * @param {Secret} secret
+ * @param {Content} content
+ */
+export function share(secret, content) {
+  const names = Object.keys(content.values ?? {});
+  const link = signal('');
+  return openDialog(
+    t.share,
+    (close) => () =>
+      link.value
+        ? [
+            message('good', t.shared),
+            h(
+              'div',
+              { class: 'row' },
+              copyButton(() => link.value, t.link, { label: t.copyLink, kind: 'primary', autofocus: true }),
+              button(texts.close, () => close()),
+            ),
+          ]
+        : [
+            h('p', null, t.shareHint(secret.full)),
+            form(
+              {
+                label: t.createLink,
+                more: button(texts.cancel, () => close()),
+                submit: async (data) => {
+                  const name = data.what.slice(1);
+                  const body = data.what ? { [name]: content.values?.[name] } : content.values;
+                  const answer = await write('sys/wrapping/wrap', body, { wrapTTL: data.ttl });
+                  link.value = `${location.origin}${href('open')}#${answer.wrap_info.token}`;
+                },
+              },
+              names.length > 1 &&
+                field(t.what, {
+                  control: select(
+                    [['', t.allFields], ...names.map((name) => /** @type {[string, string]} */ ([`=${name}`, name]))],
+                    { name: 'what' },
+                  ),
+                }),
+              names.length > 1 ? null : h('input', { type: 'hidden', name: 'what', value: '' }),
+              field(t.validFor, {
+                control: select(
+                  [
+                    ['15m', t.minutes(15)],
+                    ['1h', t.hours(1)],
+                    ['8h', t.hours(8)],
+                    ['24h', t.hours(24)],
+                  ],
+                  { name: 'ttl', value: '1h' },
+                ),
+              }),
+            ),
+          ],
+  );
+}

@@ -1,0 +1,243 @@
+// Which folders are open, and what is in them. It stays while the person visits other pages.
+
+import { read, write } from '../../lib/api.js';
+import { rights } from '../../lib/rights.js';
+import { identify, person } from '../../lib/session.js';
+import { batch, signal } from '../../lib/signals.js';
+import { secrets } from '../../texts/secrets.js';
+import { listFolder, listPath } from './kv.js';
+import { mounts } from '../mounts/mounts.js';
+
+const t = secrets.browse;
+
+/** @typedef {import('../mounts/mounts.js').Mount} Mount */
+/**
+ * @typedef {object} Row
+ * @property {string} id the whole path; folders end with a slash
+ * @property {string} name
+ * @property {number} level
+ * @property {boolean} isFolder
+ * @property {boolean} isOpen
+ * @property {boolean} [isNote] a text instead of a name
+ */
+/** @typedef {{ names: string[], isLoading: boolean, isDenied?: boolean, error?: unknown, isStale?: boolean }} Folder */
+
+/** The first names appear before the rest of a large folder has arrived. */
+const FIRST = 1000;
+const MAXIMUM_FOUND = 200;
+/** A search begins when the person has stopped typing for this time, in milliseconds. */
+const TYPING_PAUSE = 150;
+
+export class SecretTree {
+  constructor() {
+    /** @type {Map<string, Folder>} */
+    this.folders = new Map();
+    /** @type {Set<string>} */
+    this.open = new Set();
+    /** @type {Mount[]} */
+    this.mounts = [];
+    /** Paths that the server found. @type {string[]} */
+    this.found = [];
+    this.timer = 0;
+    this.scroll = 0;
+    /** Changes whenever the rows do. */
+    this.changes = signal(0);
+  }
+
+  async start() {
+    this.mounts = (await mounts()).filter(({ type }) => type === 'kv' || type === 'generic');
+    if (this.mounts.length === 1 && !this.open.size) await this.expand(this.mounts[0].path);
+    this.changes.value += 1;
+  }
+
+  /** @param {string} path */
+  mountOf(path) {
+    return this.mounts
+      .filter((mount) => path.startsWith(mount.path))
+      .sort((one, other) => other.path.length - one.path.length)[0];
+  }
+
+  /** @param {string} path */
+  async expand(path) {
+    this.open.add(path);
+    this.changes.value += 1;
+    const known = this.folders.get(path);
+    if (!known || known.error || known.isStale) await this.load(path);
+  }
+
+  /** @param {string} path */
+  collapse(path) {
+    this.open.delete(path);
+    // Opening it again shows what others have written meanwhile.
+    const folder = this.folders.get(path);
+    if (folder) folder.isStale = true;
+    this.changes.value += 1;
+  }
+
+  /** Opens the folders above a path. @param {string} path */
+  async reveal(path) {
+    const mount = this.mountOf(path);
+    if (!mount) return;
+    const steps = path.slice(mount.path.length).split('/').slice(0, -1);
+    let folder = mount.path;
+    const folders = [folder, ...steps.map((step) => (folder += `${step}/`))];
+    await Promise.all(batch(() => folders.map((step) => this.expand(step))));
+  }
+
+  /**
+   * Whether the person may list a folder. One request answers for several, so a search asks for them first.
+   * @param {string[]} paths
+   */
+  async mayList(...paths) {
+    /** @type {import('../../lib/rights.js').Needs} */
+    const needs = {};
+    for (const path of paths) {
+      const mount = this.mountOf(path);
+      if (!mount) continue;
+      const place = listPath(mount, path.slice(mount.path.length));
+      needs[path] = [place, 'list'];
+      // Rules without the slash apply to lists, too.
+      needs[path.slice(0, -1)] = [place.slice(0, -1), 'list'];
+    }
+    return Object.values(await rights(needs)).some(Boolean);
+  }
+
+  /** @param {string} path */
+  async load(path) {
+    const mount = this.mountOf(path);
+    if (!mount) return;
+    const below = path.slice(mount.path.length);
+    /** @type {Folder} */
+    const folder = { names: this.folders.get(path)?.names ?? [], isLoading: true };
+    this.folders.set(path, folder);
+    try {
+      if (await this.mayList(path)) {
+        const first = await listFolder(mount, below, { limit: FIRST });
+        folder.names = first;
+        if (first.length === FIRST) {
+          this.changes.value += 1;
+          folder.names = first.concat(await listFolder(mount, below, { after: first.at(-1) }));
+        }
+      } else {
+        folder.names = namesFromPolicies(await rules(), mount, below);
+        folder.isDenied = true;
+      }
+    } catch (error) {
+      folder.error = error;
+    }
+    folder.isLoading = false;
+    this.changes.value += 1;
+  }
+
+  /**
+   * Lets the server search all folders, after a short pause. The results appear in `rows`.
+   * @param {string} text
+   */
+  search(text) {
+    clearTimeout(this.timer);
+    if (text.length < 2) return;
+    this.timer = window.setTimeout(async () => {
+      const body = { query: text, limit: MAXIMUM_FOUND };
+      const { data } = await write('sys/internal/ui/search', body, { quiet: true }).catch(() => ({ data: null }));
+      this.found = data?.keys ?? [];
+      this.changes.value += 1;
+    }, TYPING_PAUSE);
+  }
+
+  /** After a secret was written or deleted. @param {string} path */
+  async refresh(path) {
+    const mount = this.mountOf(path);
+    let folder = path.slice(0, path.replace(/\/$/, '').lastIndexOf('/') + 1);
+    // Writing a secret can create folders, and deleting the last one removes them.
+    for (
+      ;
+      mount && folder.length >= mount.path.length;
+      folder = folder.slice(0, folder.slice(0, -1).lastIndexOf('/') + 1)
+    ) {
+      if (this.folders.has(folder)) await this.load(folder);
+    }
+  }
+
+  /** @param {string} [filter] @returns {Row[]} what is open, or all known paths with the text in their last name */
+  rows(filter = '') {
+    if (filter) {
+      const ids = new Set([...this.folders].flatMap(([path, { names }]) => matches(path, names, filter)));
+      for (const id of this.found) {
+        const parent = id.lastIndexOf('/', id.length - 2) + 1;
+        for (const match of matches(id.slice(0, parent), [id.slice(parent)], filter)) ids.add(match);
+      }
+      return [...ids].map((id) => ({ id, name: id, level: 0, isFolder: id.endsWith('/'), isOpen: false }));
+    }
+    /** @type {Row[]} */
+    const rows = [];
+    for (const { path } of this.mounts) this.add(rows, path, path, 0);
+    return rows;
+  }
+
+  /** @param {Row[]} rows @param {string} id @param {string} name @param {number} level */
+  add(rows, id, name, level) {
+    const isFolder = name.endsWith('/');
+    const isOpen = isFolder && this.open.has(id);
+    rows.push({ id, name: isFolder ? name.slice(0, -1) : name, level, isFolder, isOpen });
+    const folder = isOpen ? this.folders.get(id) : null;
+    if (!folder) return;
+    for (const child of folder.names) this.add(rows, id + child, child, level + 1);
+    if (folder.names.length || folder.isLoading) return;
+    const note = folder.error ? t.failed : folder.isDenied ? t.noList : t.empty;
+    rows.push({ id: `${id}/`, name: note, level: level + 1, isFolder: false, isOpen: false, isNote: true });
+  }
+}
+
+/**
+ * The paths in a folder that contain a text. It may begin in the folder's path, but must end in the name: the name of a
+ * folder does not find everything in it.
+ * @param {string} folder
+ * @param {string[]} names
+ * @param {string} text
+ */
+export function matches(folder, names, text) {
+  const wanted = text.toLowerCase();
+  const before = folder.slice(Math.max(0, folder.length - wanted.length + 1)).toLowerCase();
+  return names.filter((name) => (before + name.toLowerCase()).includes(wanted)).map((name) => folder + name);
+}
+
+/**
+ * @returns {Promise<Record<string, { capabilities: string[] }>>} the person's rules by path, with `*` at the end of
+ *   prefixes
+ */
+export async function rules() {
+  const { data } = await read('sys/internal/ui/resultant-acl', { quiet: true }).catch(() => ({ data: null }));
+  const prefixes = Object.entries(data?.glob_paths ?? {}).map(([path, rule]) => [`${path}*`, rule]);
+  return { ...data?.exact_paths, ...Object.fromEntries(prefixes) };
+}
+
+/**
+ * The names in a folder that rules mention. What follows a `*` or `+` is unknown.
+ * @param {Record<string, { capabilities: string[] }>} all
+ * @param {Mount} mount
+ * @param {string} folder
+ */
+export function namesFromPolicies(all, mount, folder) {
+  const start = `${mount.path}${mount.version === 2 ? 'data/' : ''}${folder}`;
+  /** @type {Set<string>} */
+  const names = new Set();
+  for (const [path, { capabilities }] of Object.entries(all)) {
+    if (!path.startsWith(start) || capabilities.includes('deny') || !capabilities.some((one) => one !== 'list'))
+      continue;
+    const [name, ...more] = path.slice(start.length).split('/');
+    if (!name || /[*+]/.test(name)) continue;
+    names.add(more.length ? `${name}/` : name);
+  }
+  return [...names].sort();
+}
+
+let tree = new SecretTree();
+let owner = '';
+
+/** The tree of the person who is logged in. */
+export function secretTree() {
+  const who = identify(person.peek());
+  if (who !== owner) tree = new SecretTree();
+  owner = who;
+  return tree;
+}

@@ -1,0 +1,39 @@
+// When a session ends, a dialog logs in over the page. What somebody typed stays.
+
+import { h } from '../../lib/dom.js';
+import { href } from '../../lib/paths.js';
+import { go, refresh } from '../../lib/router.js';
+import { forget, isExpired, person } from '../../lib/session.js';
+import { texts } from '../../texts.js';
+import { openDialog } from '../dialog.js';
+import { button } from '../fields.js';
+import { loginForm, methods } from './login.js';
+
+let isOpen = false;
+
+export async function logInAgain() {
+  if (isOpen || !person.peek()) return;
+  isOpen = true;
+  // Values that are on the screen are masked again.
+  dispatchEvent(new Event('coffer-mask'));
+  const all = await methods();
+  const hasWorked = await openDialog(
+    texts.expired.title,
+    (close) => [
+      h('p', null, texts.expired.text),
+      loginForm({ methods: all, isDialog: true, done: () => close(true) }),
+      h(
+        'div',
+        null,
+        button(texts.expired.leave, () => close(false), { kind: 'quiet' }),
+      ),
+    ],
+    { isFirm: true },
+  );
+  isOpen = false;
+  if (hasWorked) refresh();
+  else if (isExpired.peek()) {
+    forget();
+    await go(href('login'));
+  }
+}

@@ -1,0 +1,195 @@
+// The login form: on its own page, or in a dialog over the page when a session has expired.
+
+import { read, write } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { begin, beginWithToken, keep } from '../../lib/session.js';
+import { signal } from '../../lib/signals.js';
+import { texts } from '../../texts.js';
+import { check, field, form, select } from '../fields.js';
+
+const t = texts.login;
+const REMEMBERED = 'coffer.method';
+
+/** @typedef {{ id: string, label: string, type: string, mount: string, isListed?: boolean }} Method */
+
+/** The methods that operators list (`listing_visibility=unauth`), then those that every server may have. */
+export async function methods() {
+  const answer = await read('sys/internal/ui/mounts', { token: '', quiet: true }).catch(() => null);
+  /** @type {Method[]} */
+  const listed = Object.entries(answer?.data?.auth ?? {})
+    .map(([path, { type, description }]) => {
+      const mount = path.replace(/\/$/, '');
+      return {
+        id: `${type}:${mount}`,
+        type,
+        mount,
+        isListed: true,
+        label: description || (mount === type ? (t.types[type] ?? type) : mount),
+      };
+    })
+    .filter(({ type }) => type in t.types && type !== 'token');
+  const general = ['token', 'userpass', 'ldap', 'oidc']
+    .filter((type) => !listed.some((method) => method.type === type && method.mount === type))
+    .map((type) => ({ id: type, type, mount: type, label: t.types[type] }));
+  return [...listed, ...general];
+}
+
+/**
+ * @param {{ methods: Method[], done: () => unknown, isDialog?: boolean }} options `done` runs when the session has
+ *   begun
+ */
+export function loginForm({ methods: all, done, isDialog = false }) {
+  const remembered = localStorage.getItem(REMEMBERED);
+  const method = signal(all.find(({ id }) => id === remembered) ?? all[0]);
+  /** What the server still wants after the credentials. */
+  const second = signal(/** @type {any} */ (null));
+
+  /** @param {any} auth */
+  const finish = async (auth) => {
+    if (auth?.mfa_requirement) {
+      second.value = auth.mfa_requirement;
+      return;
+    }
+    await begin(auth);
+    await done();
+  };
+
+  const credentials = () => {
+    const { type, mount, isListed } = method.value;
+    const path =
+      !isListed &&
+      type !== 'token' &&
+      h(
+        'details',
+        null,
+        h('summary', null, t.otherPath),
+        field(t.path, { name: 'mount', value: mount, hint: t.pathHint }),
+      );
+    /** @param {Record<string, string>} data */
+    const at = (data) => (data.mount || mount).replace(/^(auth\/)?\/*|\/+$/g, '');
+    // A session that continues in a dialog stays as it was.
+    const stay = !isDialog && check(t.keep, { name: 'keep' });
+    /** @param {Record<string, string>} data */
+    const remember = (data) => isDialog || keep(data.keep === 'on');
+    if (type === 'token') {
+      return form(
+        {
+          label: t.action,
+          submit: async (data) => {
+            remember(data);
+            await beginWithToken(data.token);
+            await done();
+          },
+        },
+        field(t.token, { name: 'token', type: 'password', required: true, autofocus: true }),
+        stay,
+      );
+    }
+    if (type === 'oidc' || type === 'jwt') {
+      return form(
+        {
+          label: t.continue,
+          submit: async (data) => {
+            remember(data);
+            const { authorise } = await import('./oidc.js');
+            const answer = await authorise(at(data), data.role ?? '', isDialog);
+            if (answer) await finish(answer);
+          },
+        },
+        field(t.role, { name: 'role', hint: t.roleHint }),
+        path,
+        stay,
+      );
+    }
+    return form(
+      {
+        label: t.action,
+        submit: async (data) => {
+          remember(data);
+          const answer = await write(
+            `auth/${at(data)}/login/${data.username.trim()}`,
+            { password: data.password },
+            { token: '', quiet: true },
+          );
+          await finish(answer.auth);
+        },
+      },
+      field(t.username, { name: 'username', autocomplete: 'username', required: true, autofocus: true }),
+      field(t.password, { name: 'password', type: 'password', autocomplete: 'current-password', required: true }),
+      path,
+      stay,
+    );
+  };
+
+  return h('div', { class: 'stack' }, () =>
+    second.value
+      ? passcodeForm(second.value, finish, () => {
+          second.value = null;
+        })
+      : [
+          field(t.method, {
+            control: select(
+              all.map(({ id, label }) => [id, label]),
+              {
+                value: method.peek().id,
+                onchange: (/** @type {any} */ event) => {
+                  method.value = all.find(({ id }) => id === event.target.value) ?? all[0];
+                  localStorage.setItem(REMEMBERED, method.peek().id);
+                },
+              },
+            ),
+          }),
+          credentials,
+        ],
+  );
+}
+
+/**
+ * The second factor: one passcode for each rule that asks for one.
+ * @param {any} requirement
+ * @param {(auth: any) => Promise<void>} finish
+ * @param {() => void} back
+ */
+export function passcodeForm(requirement, finish, back) {
+  const rules = Object.entries(requirement.mfa_constraints ?? {});
+  return form(
+    {
+      label: t.action,
+      more: h('button', { type: 'button', class: 'button quiet', onclick: back }, texts.back),
+      submit: async (data) => {
+        /** @type {Record<string, string[]>} */
+        const payload = {};
+        rules.forEach(([, { any }], index) => {
+          const id = data[`method-${index}`] ?? any[0].id;
+          payload[id] =
+            any.find((/** @type {any} */ method) => method.id === id)?.uses_passcode === false
+              ? []
+              : [data[`code-${index}`].trim()];
+        });
+        const answer = await write(
+          'sys/mfa/validate',
+          { mfa_request_id: requirement.mfa_request_id, mfa_payload: payload },
+          { token: '', quiet: true },
+        );
+        await finish(answer.auth);
+      },
+    },
+    h('div', null, h('h2', null, t.second), h('p', { class: 'muted' }, t.secondHint)),
+    ...rules.map(([name, { any }], index) => [
+      any.length > 1 &&
+        field(t.device, {
+          control: select(
+            any.map((/** @type {any} */ method) => [method.id, method.name || method.type]),
+            { name: `method-${index}` },
+          ),
+        }),
+      field(rules.length > 1 ? t.passcodeFor(name) : t.passcode, {
+        name: `code-${index}`,
+        inputmode: 'numeric',
+        autocomplete: 'one-time-code',
+        autofocus: index === 0,
+        maxlength: 10,
+      }),
+    ]),
+  );
+}

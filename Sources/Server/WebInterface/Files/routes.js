@@ -1,0 +1,50 @@
+// The views that need a login. Each `path` is here again, so that a view is only loaded when somebody opens it.
+
+/** The first that fits counts. */
+export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
+  // Secrets
+  ['secrets/**/?new', () => import('./views/secrets/secret-new.js')],
+  ['secrets/**/', () => import('./views/secrets/folder.js')],
+  ['secrets/**?edit', () => import('./views/secrets/secret-edit.js')],
+  ['secrets/**?compare', () => import('./views/secrets/secret-compare.js')],
+  ['secrets/**', () => import('./views/secrets/secret.js')],
+
+  // Credentials
+  ['credentials/', () => import('./views/credentials/credentials.js')],
+  ['credentials/**', () => import('./views/credentials/credential.js')],
+
+  // Engines, auth methods and audit devices
+  ['access/logins', () => import('./views/mounts/logins.js')],
+  ['access/logins/**/', () => import('./views/mounts/login-method.js')],
+  ['access/logins/**', () => import('./views/mounts/login-role.js')],
+  ['operations/audit', () => import('./views/mounts/audit.js')],
+
+  // Guides and tools
+
+  // Policies
+  ['access/policies?new', () => import('./views/policies/policy-new.js')],
+  ['access/policies', () => import('./views/policies/policies.js')],
+  ['access/policies/**', () => import('./views/policies/policy.js')],
+  ['access/explain', () => import('./views/policies/explain.js')],
+  ['access/refusals', () => import('./views/policies/refusals.js')],
+  ['access/refusals/:id', () => import('./views/policies/refusal.js')],
+
+  // Identity
+  ['access/people', () => import('./views/identity/people.js')],
+  ['access/people/group/:id', () => import('./views/identity/group.js')],
+  ['access/people/:id', () => import('./views/identity/entity.js')],
+  ['access/tokens', () => import('./views/identity/tokens.js')],
+
+  // Inventories
+  ['access/leases', () => import('./views/inventories/leases.js')],
+  ['operations/overdue', () => import('./views/inventories/overdue.js')],
+
+  // Operations
+  ['operations/health', () => import('./views/operations/health.js')],
+  ['operations/seals', () => import('./views/operations/seals.js')],
+  ['operations/snapshots', () => import('./views/operations/snapshots.js')],
+
+  // Addresses that lead elsewhere
+  ['vault/identity/oidc/provider/:name/authorize', () => import('./views/session/authorize.js')],
+  [':area/', () => import('./views/area.js')],
+]);

@@ -1,0 +1,235 @@
+// The texts of folders and secrets.
+
+export const secrets = {
+  browse: {
+    tree: 'Secrets',
+    filter: 'Filter names',
+    /** @param {number} count */
+    found: (count) => (count === 1 ? '1 name in open folders' : `${count} names in open folders`),
+    goTo: 'Go to path',
+    go: 'Go',
+    create: 'New secret',
+    empty: 'Empty',
+    noList: 'You may not list this folder',
+    failed: 'The list could not be loaded',
+  },
+
+  folder: {
+    choose: 'Select a secret',
+    chooseHint: 'Open a folder on the left, or go to a path that you know.',
+    folderHint: 'The folder is open on the left.',
+    noEngine: 'There is no place for secrets yet',
+    noEngineHint: 'Enable a key-value engine with this command.',
+    enable: 'coffer secrets enable -path=secret -version=2 kv',
+    lookAgain: 'Look again',
+    noMount: 'You cannot see any secrets',
+    noMountHint: 'Your policies mention no key-value engine. If you know the path of a secret, go to it.',
+    create: 'New secret',
+  },
+
+  secret: {
+    path: 'the path',
+    folders: 'Folders',
+    edit: 'Edit',
+    write: 'Write values',
+    share: 'Share',
+    more: 'More actions',
+    values: 'Values',
+    versions: 'Versions',
+    details: 'Details',
+    /** @param {number} version */
+    version: (version) => `Version ${version}`,
+    /** @param {string} name */
+    by: (name) => `by ${name}`,
+    /** @param {number} version */
+    older: (version) => `You see version ${version}, which is not the newest one.`,
+    /** @param {number} version */
+    newest: (version) => `Go to version ${version}`,
+    denied: 'You may not read this secret',
+    deniedHint: 'Your policies do not allow it, or the secret does not exist.',
+    deniedWriter: 'Your policies allow you to write it, but not to see its values.',
+    absent: 'There is no secret at this path',
+    absentHint: 'It may have been moved or deleted.',
+    deleted: 'This version is deleted',
+    deletedHint: 'Its values are kept until somebody destroys them.',
+    destroyed: 'This version is destroyed',
+    destroyedHint: 'Its values are gone for good.',
+    undelete: 'Restore',
+    noFields: 'This secret has no fields',
+  },
+
+  actions: {
+    json: 'all values as JSON',
+    env: 'all values as .env lines',
+    copyJSON: 'Copy as JSON',
+    copyEnv: 'Copy as .env',
+    /** @param {string} name */
+    notForEnv: (name) => `A .env file cannot hold the field “${name}”. Copy the secret as JSON.`,
+    commands: 'Commands for this page',
+    /** @param {number} version */
+    deleteVersion: (version) => `Delete version ${version}`,
+    deleteAll: 'Delete the secret',
+    /** @param {string} path */
+    deleteAllHint: (path) => `This deletes ${path} with all its versions and details. It cannot be undone.`,
+    /** @param {number} version */
+    versionDeleted: (version) => `Deleted version ${version}`,
+    /** @param {string} name */
+    deleted: (name) => `Deleted ${name}`,
+    /** @param {number} version */
+    restored: (version) => `Restored version ${version}`,
+    share: 'Share with a link',
+    /** @param {string} path */
+    shareHint: (path) =>
+      `The link shows a copy of ${path} once. It needs no login, so send it only to the person who needs it.`,
+    what: 'Fields',
+    allFields: 'All fields',
+    validFor: 'Valid for',
+    /** @param {number} count */
+    minutes: (count) => `${count} minutes`,
+    /** @param {number} count */
+    hours: (count) => (count === 1 ? '1 hour' : `${count} hours`),
+    createLink: 'Create link',
+    copyLink: 'Copy link',
+    link: 'link',
+    shared: 'The link is ready. It works once.',
+  },
+
+  history: {
+    version: 'Version',
+    created: 'Created',
+    updated: 'Updated',
+    by: 'By',
+    state: 'State',
+    current: 'current',
+    deleted: 'deleted',
+    destroyed: 'destroyed',
+    /** @param {number} version */
+    actions: (version) => `Actions for version ${version}`,
+    compare: 'Compare with the newest',
+    comparePrevious: 'Compare with the one before',
+    delete: 'Delete',
+    destroy: 'Destroy',
+    /** @param {number} version */
+    destroyTitle: (version) => `Destroy version ${version}`,
+    destroyHint: 'The values of this version are removed for good.',
+    /** @param {number} version */
+    destroyedVersion: (version) => `Destroyed version ${version}`,
+    maxVersions: 'Versions to keep',
+    engineDefault: 'As the engine is set',
+    deleteAfter: 'Delete versions after',
+    never: 'Never',
+    needsCas: 'Writes must name the version',
+    casLabel: 'Writes must name the version that they replace',
+    yes: 'Yes',
+    no: 'No',
+    edit: 'Edit details',
+    save: 'Save',
+    maxHint: '0 means the setting of the engine.',
+    afterHint: 'For example 720h. Leave this empty to keep them.',
+    custom: 'Your own details',
+    customHint: 'One per line, as name=value. Everybody who may list the secret can see them.',
+    /** @param {string} line */
+    wrongLine: (line) => `This line has no “=”: ${line}`,
+  },
+
+  diff: {
+    /** @param {number} count */
+    summary: (count) => (count === 0 ? 'No differences' : count === 1 ? '1 field differs' : `${count} fields differ`),
+    kinds: /** @type {Record<string, string>} */ ({ added: 'added', removed: 'removed', changed: 'changed' }),
+    /** @param {string[]} names */
+    same: (names) => `Unchanged: ${names.join(', ')}`,
+  },
+
+  compare: {
+    /** @param {number} from @param {number} to */
+    versions: (from, to) => `From version ${from} to version ${to}`,
+    /** @param {number} version */
+    restore: (version) => `Restore version ${version}`,
+    /** @param {number} version */
+    restoreHint: (version) => `This writes the old values as version ${version}. Nothing is lost.`,
+    /** @param {number} version */
+    restored: (version) => `Restored the values of version ${version}`,
+    incomplete: 'These versions cannot be compared',
+    incompleteHint: 'One of them is deleted, or you may not read it.',
+  },
+
+  edit: {
+    new: 'New secret',
+    /** @param {number} version */
+    basedOn: (version) => `Editing version ${version}`,
+    denied: 'You may not change this secret',
+    blind: 'You may write this secret, but not read it. Saving replaces all fields that it has now.',
+    replacesDeleted: 'The newest version is deleted. Saving writes the next one.',
+    fields: 'Fields',
+    json: 'JSON',
+    name: 'Name',
+    value: 'Value',
+    /** @param {string} name */
+    valueOf: (name) => (name ? `Value of ${name}` : 'Value'),
+    add: 'Add field',
+    /** @param {string} name */
+    remove: (name) => (name ? `Remove ${name}` : 'Remove this field'),
+    save: 'Save',
+    review: 'Review changes',
+    reviewShort: 'Review',
+    kept: 'What you typed is still here.',
+    noName: 'A field has a value, but no name.',
+    /** @param {string} name */
+    twice: (name) => `There are two fields called ${name}.`,
+    /** @param {string} name @param {string} type */
+    noJSON: (name, type) => `${name} was of the type “${type}”, and the new value is no JSON.`,
+    noObject: 'This is no JSON object. It needs the form {"name": "value"}.',
+    conflict: 'The server refused to replace this version. Open the secret again.',
+    notSaved: 'Nothing was saved.',
+    /** @param {number} version */
+    merged: (version) => `Merged with version ${version}, which somebody saved meanwhile`,
+    mergedUnversioned: 'Merged with what somebody saved meanwhile',
+    secretName: 'Name of the secret',
+    secretNameHint: 'A slash creates a folder: app/database',
+    noSecretName: 'The secret needs a name.',
+    exists: 'There is a secret with this name. Open it to change it.',
+  },
+
+  paste: {
+    refused: 'Nothing was pasted.',
+    text: 'The text',
+    empty: 'The text has no line with NAME=value.',
+    notHere: 'This is not the name of a secret. Paste a .env file into “Name” below.',
+    /** @param {number} line @param {string} reason */
+    malformed: (line, reason) => `This is not a .env file that can be read safely. In line ${line}, ${reason}.`,
+    reasons: {
+      noAssignment: 'NAME=value is expected',
+      unclosedQuote: 'the closing quote is missing',
+      afterQuote: 'there is text after the closing quote',
+      continuation: 'a backslash ends the line. Join the lines, or put the value in single quotes',
+      wrapped: "this looks like the end of base64 from the line above. Join the lines, or write NAME=''",
+      substitution:
+        'the value needs a command, or a variable that no earlier line sets. Single quotes keep it as it is',
+      control: 'there is a control character',
+      tooLarge: 'variables make the values too large',
+    },
+    /** @param {string} name @param {string} program */
+    encrypted: (name, program) => `${name} is encrypted by ${program}. Paste its plain text.`,
+    /** @param {string} name */
+    reference: (name) => `${name} is a reference to a secret in another store. Paste the secret itself.`,
+    /** @param {number} count */
+    done: (count) => `Pasted ${count === 1 ? '1 field' : `${count} fields`}. Check the values before you save.`,
+    /** @param {string} name */
+    replaced: (name) => `${name} had another value, which was replaced.`,
+    doubts: {
+      expanded: 'refers to other variables, whose values were inserted. Single quotes prevent that.',
+      asWritten: 'was taken as it is written. A shell would read it differently.',
+      comment: 'ends before a #, which begins a comment. Quotes make it a part of the value.',
+      repeated: 'has several values, and the last one counts.',
+    },
+  },
+
+  merge: {
+    title: 'You both changed these fields',
+    text: 'Somebody saved another version while you were editing. All other changes are merged.',
+    mine: 'Yours',
+    theirs: 'Theirs',
+    removed: 'removed',
+    save: 'Save',
+  },
+};

@@ -1,0 +1,61 @@
+// Everything that the person can get.
+
+import { h } from '../../lib/dom.js';
+import { icon } from '../../lib/icons.js';
+import { signal } from '../../lib/signals.js';
+import { addressOf, roles } from '../../parts/credentials/credentials.js';
+import { filterBox, fits } from '../../parts/filter.js';
+import { page } from '../../parts/page.js';
+import { empty } from '../../parts/states.js';
+import { table } from '../../parts/table.js';
+import { credentials as t } from '../../texts/credentials.js';
+
+/** @typedef {import('../../parts/credentials/credentials.js').Role} Role */
+
+export const path = 'credentials/';
+export const title = () => t.title;
+
+/** @type {Record<import('../../parts/credentials/credentials.js').Kind, import('../../lib/icons.js').IconName>} */
+const ICONS = {
+  login: 'database',
+  static: 'database',
+  account: 'person',
+  staticAccount: 'person',
+  loan: 'person',
+  queue: 'database',
+  aws: 'key',
+  staticAWS: 'key',
+  kubernetes: 'key',
+  code: 'history',
+  sign: 'terminal',
+  password: 'terminal',
+  certificate: 'shield',
+};
+
+/** @param {unknown} _place @param {AbortSignal} signal */
+export const load = (_place, signal) => roles(signal);
+
+/** @param {{ data: Role[] }} shown */
+export function render({ data }) {
+  const filter = signal('');
+  return page(
+    { title: t.title, about: t.about },
+    data.length > 5 && filterBox(filter, t.filter),
+    table({
+      rows: () => data.filter(({ name, kind, mount }) => fits(filter.value, [name, t.kinds[kind], mount.path])),
+      empty: data.length
+        ? empty({ icon: 'search', title: t.noMatch })
+        : empty({ icon: 'lock', title: t.none, text: t.noneHint }),
+      columns: [
+        {
+          label: t.name,
+          sort: ({ name }) => name,
+          content: (role) =>
+            h('span', { class: 'row fixed' }, icon(ICONS[role.kind]), h('a', { href: addressOf(role) }, role.name)),
+        },
+        { label: t.kind, sort: ({ kind }) => t.kinds[kind], content: ({ kind }) => t.kinds[kind] },
+        { label: t.engine, sort: ({ mount }) => mount.path, content: ({ mount }) => mount.path.slice(0, -1) },
+      ],
+    }),
+  );
+}

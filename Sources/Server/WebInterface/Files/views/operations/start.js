@@ -1,0 +1,209 @@
+// The first start of a server, and the unsealing after each later one.
+
+import { read, request } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { href, safeTarget } from '../../lib/paths.js';
+import { go, guardWith } from '../../lib/router.js';
+import { checkServer, cluster, isSealed, restore } from '../../lib/session.js';
+import { computed, onEnd, signal } from '../../lib/signals.js';
+import { confirm } from '../../parts/dialog.js';
+import { button, check, field, form } from '../../parts/fields.js';
+import { message } from '../../parts/states.js';
+import { valueRow } from '../../parts/value-row.js';
+import { texts } from '../../texts.js';
+import { operations } from '../../texts/operations.js';
+
+export const path = 'start';
+export const isPublic = true;
+export const title = () => operations.start.title;
+
+const t = operations.start;
+/** Other people bring their shares, too. */
+const INTERVAL = 3000;
+
+/**
+ * @typedef {{ initialized: boolean, sealed: boolean, type: string, t: number, n: number, progress: number,
+ *   recovery_seal: boolean, initializes_itself?: boolean, warnings?: string[] }} Status
+ */
+/** @typedef {{ shares: string[], token: string, isRecovery: boolean }} Keys */
+
+/** Stays when the page is drawn again, which happens as soon as the server is unsealed. */
+const keys = signal(/** @type {Keys | null} */ (null));
+
+/** Next steps are for whoever has just set up the server, and not for each later start. */
+let isFirstStart = false;
+
+export const load = async () => (await read('sys/seal-status', { token: '', quiet: true })).body;
+
+/** @param {{ place: import('../../lib/paths.js').Place, data: Status }} shown */
+export function render({ place, data }) {
+  const status = signal(data);
+  const refresh = async () => {
+    status.value = await load();
+    await checkServer();
+  };
+  // The status arrives again and again, but a form stays until the next step.
+  const step = computed(() => {
+    if (keys.value) return 'keys';
+    if (!status.value.initialized) return status.value.initializes_itself ? 'waiting' : 'new';
+    return status.value.sealed ? 'sealed' : 'ready';
+  });
+  const timer = setInterval(() => void refresh().catch(() => {}), INTERVAL);
+  onEnd(() => clearInterval(timer));
+  return h(
+    'main',
+    { class: 'gate' },
+    h(
+      'div',
+      { class: 'brand' },
+      h('img', { src: import.meta.resolve('../icon.svg'), alt: '' }),
+      h('h1', null, () => (status.value.initialized ? cluster.value || texts.product : t.welcome)),
+    ),
+    h('div', { class: 'card wide' }, () => {
+      switch (step.value) {
+        case 'keys':
+          return handOut(/** @type {Keys} */ (keys.peek()));
+        case 'new':
+          return initialise(status.peek(), async (next) => {
+            isFirstStart = true;
+            keys.value = next;
+            await refresh();
+          });
+        case 'waiting':
+          return message(
+            'info',
+            h('b', null, t.initialisesItself),
+            h('p', null, () => status.value.warnings?.[0] ?? ''),
+          );
+        case 'sealed':
+          return unseal(status, refresh);
+        default:
+          isSealed.value = false;
+          if (isFirstStart) return ready();
+          void restore().then(() => go(safeTarget(place.query.get('to')), { replace: true }));
+          return h('p', null, t.ready);
+      }
+    }),
+  );
+}
+
+/** @param {Status} status @param {(keys: Keys) => Promise<void>} done */
+function initialise(status, done) {
+  const isRecovery = status.recovery_seal || !['shamir', ''].includes(status.type);
+  return form(
+    {
+      label: t.initialise,
+      submit: async (data) => {
+        const [shares, threshold] = [Number(data.shares), Number(data.threshold)];
+        if (!(threshold >= 1 && threshold <= shares && shares <= 255) || (shares > 1 && threshold < 2))
+          throw new Error(t.wrongNumbers);
+        const body = isRecovery
+          ? { recovery_shares: shares, recovery_threshold: threshold }
+          : { secret_shares: shares, secret_threshold: threshold };
+        const answer = (await request('PUT', 'sys/init', { body, token: '' })).body;
+        await done({
+          shares: (isRecovery ? answer.recovery_keys_base64 : answer.keys_base64) ?? [],
+          token: answer.root_token,
+          isRecovery,
+        });
+      },
+    },
+    h(
+      'div',
+      { class: 'stack tight' },
+      h('h2', null, t.initialiseTitle),
+      h('p', null, isRecovery ? t.recoveryText : t.initialiseText),
+    ),
+    h(
+      'div',
+      { class: 'pair' },
+      field(t.shares, { name: 'shares', type: 'number', min: 1, max: 255, value: 5 }),
+      field(t.threshold, { name: 'threshold', type: 'number', min: 1, max: 255, value: 3 }),
+    ),
+    h('p', { class: 'muted' }, t.numbersHint),
+  );
+}
+
+/** @param {Keys} made */
+function handOut({ shares, token, isRecovery }) {
+  guardWith(async () => {
+    const leaves = await confirm({ title: t.leaveTitle, text: t.onlyOnce, action: t.leave });
+    if (leaves) keys.value = null;
+    return leaves;
+  });
+  return form(
+    {
+      label: t.continue,
+      submit: (data) => {
+        if (!data.kept) throw new Error(t.keepFirst);
+        guardWith(null);
+        keys.value = null;
+      },
+    },
+    h(
+      'div',
+      { class: 'stack tight' },
+      h('h2', null, isRecovery ? t.recoveryKeys : t.unsealKeys),
+      h('p', null, t.handOut),
+    ),
+    h(
+      'div',
+      { class: 'values' },
+      ...shares.map((share, index) => valueRow(t.share(index + 1), share).element),
+      valueRow(t.rootToken, token).element,
+    ),
+    message('warning', t.onlyOnce),
+    check(t.kept, { name: 'kept' }),
+  );
+}
+
+/** @param {import('../../lib/signals.js').Signal<Status>} status @param {() => Promise<void>} refresh */
+function unseal(status, refresh) {
+  if (status.peek().recovery_seal) return message('info', h('b', null, t.sealed), h('p', null, t.automatic));
+  return form(
+    {
+      label: t.unseal,
+      more: () =>
+        status.value.progress > 0 &&
+        button(
+          t.startAgain,
+          async () => {
+            await request('PUT', 'sys/unseal', { body: { reset: true }, token: '' });
+            await refresh();
+          },
+          { kind: 'quiet' },
+        ),
+      submit: async (data, element) => {
+        const before = status.peek().progress;
+        const answer = await request('PUT', 'sys/unseal', { body: { key: data.key.trim() }, token: '' });
+        element.reset();
+        status.value = answer.body;
+        if (!answer.body.sealed) await checkServer();
+        else if (before > 0 && answer.body.progress === before) throw new Error(t.repeated);
+      },
+    },
+    h('div', { class: 'stack tight' }, h('h2', null, t.sealed), h('p', null, t.sealedText)),
+    h(
+      'div',
+      { class: 'stack tight' },
+      () => h('progress', { max: status.value.t, value: status.value.progress, 'aria-label': t.progressName }),
+      h('div', { class: 'muted', role: 'status' }, () => t.progress(status.value.progress, status.value.t)),
+    ),
+    field(t.key, { name: 'key', type: 'password', required: true, autofocus: true }),
+  );
+}
+
+function ready() {
+  onEnd(() => (isFirstStart = false));
+  return h(
+    'div',
+    { class: 'stack' },
+    h('div', { class: 'stack tight' }, h('h2', null, t.ready), h('p', null, t.readyText)),
+    h('ol', { class: 'steps' }, ...t.next.map(([text, command]) => h('li', null, text, ' ', h('code', null, command)))),
+    h(
+      'div',
+      null,
+      button(texts.login.action, () => go(href('login')), { kind: 'primary' }),
+    ),
+  );
+}

@@ -1,0 +1,94 @@
+// Why may somebody do something, or not?
+
+import { write } from '../../lib/api.js';
+import { signal } from '../../lib/signals.js';
+import { explained } from '../../parts/policies/explanation.js';
+import { field, form, select } from '../../parts/fields.js';
+import { accessorToExplain } from '../../parts/handed-over.js';
+import { page } from '../../parts/page.js';
+import { cleanAPIPath } from '../../parts/api-path.js';
+import { access } from '../../texts/access.js';
+
+export const path = 'access/explain';
+
+const t = access.explain;
+export const title = () => t.title;
+
+/** @returns {import('../../lib/rights.js').Needs} */
+export const needs = () => ({
+  me: ['sys/policies/explain-self', 'update'],
+  others: ['sys/policies/explain', 'sudo'],
+  list: ['sys/policies/acl/', 'list'],
+  edit: ['sys/policies/acl/new', 'update'],
+});
+
+/** @param {{ place: import('../../lib/paths.js').Place, can: Record<string, boolean> }} shown */
+export function render({ place: { query }, can }) {
+  const asked = {
+    path: query.get('path') ?? '',
+    operation: query.get('operation') ?? 'read',
+    policies: query.get('policies') ?? '',
+    accessor: accessorToExplain.value,
+  };
+  accessorToExplain.value = '';
+  const who = signal(asked.accessor ? 'accessor' : asked.policies ? 'policies' : can.me ? 'me' : 'policies');
+  const answer = signal(/** @type {{ data: any, warnings: string[] } | null} */ (null));
+  /** @type {Record<string, string>} */
+  let question = {};
+  const ask = async () => {
+    const { operation, path, accessor, policies } = question;
+    const body = { operation, path: cleanAPIPath(path) };
+    const subject = () =>
+      who.peek() === 'accessor'
+        ? { accessor: accessor.trim() }
+        : { policies: policies.split(/[\s,]+/).filter(Boolean) };
+    const options = { showsWarnings: true };
+    answer.value =
+      who.peek() === 'me'
+        ? await write('sys/policies/explain-self', body, options)
+        : await write('sys/policies/explain', { ...body, ...subject() }, options);
+  };
+  const people = /** @type {[string, string][]} */ ([
+    ...(can.me ? [['me', t.me]] : []),
+    ...(can.others
+      ? [
+          ['policies', t.policies],
+          ['accessor', t.accessor],
+        ]
+      : []),
+  ]);
+  const questions = form(
+    {
+      label: t.action,
+      class: 'question',
+      submit: async (data) => {
+        question = data;
+        await ask();
+      },
+    },
+    people.length > 1 &&
+      field(t.who, {
+        control: select(people, {
+          value: who.peek(),
+          onchange: (/** @type {any} */ event) => {
+            who.value = event.target.value;
+          },
+        }),
+      }),
+    field(t.operation, { control: select(t.operations, { name: 'operation', value: asked.operation }) }),
+    field(t.path, { name: 'path', value: asked.path, hint: t.pathHint, autofocus: true }),
+    () =>
+      who.value === 'accessor' &&
+      field(t.accessorOf, { name: 'accessor', value: asked.accessor, hint: t.accessorHint }),
+    () =>
+      who.value === 'policies' && field(t.policyNames, { name: 'policies', value: asked.policies, hint: t.policyHint }),
+  );
+  if (asked.path) queueMicrotask(() => questions.requestSubmit());
+  return page(
+    { title: t.title, about: t.about },
+    questions,
+    () =>
+      answer.value &&
+      explained(answer.value.data, { warnings: answer.value.warnings, canEdit: can.edit && can.list, after: ask }),
+  );
+}

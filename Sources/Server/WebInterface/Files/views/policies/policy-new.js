@@ -1,0 +1,49 @@
+// A new policy.
+
+import { read } from '../../lib/api.js';
+import { href } from '../../lib/paths.js';
+import { go, guardWith } from '../../lib/router.js';
+import { field } from '../../parts/fields.js';
+import { page } from '../../parts/page.js';
+import { policyEditor, writePolicy } from '../../parts/policies/policy-editor.js';
+import { policyChanges, policyList } from '../../parts/policies/policy-list.js';
+import { toast } from '../../parts/toast.js';
+import { access } from '../../texts/access.js';
+
+export const path = 'access/policies?new';
+export const layout = policyList;
+
+const t = access.policies;
+export const title = () => t.new;
+
+export function render() {
+  let name = '';
+  const save = async (/** @type {string} */ text) => {
+    // The server stores names in lower case.
+    const stored = name.trim().toLowerCase();
+    if (!stored) throw new Error(t.noName);
+    // Somebody may create policies without the right to read them. Any other failure proves nothing.
+    if ((await read(`sys/policies/acl/${stored}`, { accept: [403, 404] })).data) throw new Error(t.exists);
+    await writePolicy(stored, text);
+    guardWith(null);
+    policyChanges.value += 1;
+    await go(href(`access/policies/${stored}`), { replace: true });
+    toast(t.saved(stored));
+  };
+  return page(
+    { title: t.new, above: [[t.title, 'access/policies']] },
+    field(t.name, {
+      autofocus: true,
+      oninput: (/** @type {any} */ event) => {
+        name = event.target.value;
+      },
+    }),
+    policyEditor({
+      label: t.newText,
+      text: t.example,
+      save,
+      isNew: true,
+      cancel: () => go(href('access/policies'), { replace: true }),
+    }),
+  );
+}

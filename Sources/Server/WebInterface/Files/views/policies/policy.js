@@ -1,0 +1,95 @@
+// One policy and its editor.
+
+import { remove } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { icon } from '../../lib/icons.js';
+import { href } from '../../lib/paths.js';
+import { forgetRights } from '../../lib/rights.js';
+import { go, guardWith, refresh } from '../../lib/router.js';
+import { signal } from '../../lib/signals.js';
+import { copyButton } from '../../parts/clipboard.js';
+import { codeEditor } from '../../parts/code-editor.js';
+import { confirm } from '../../parts/dialog.js';
+import { button, linkButton } from '../../parts/fields.js';
+import { page } from '../../parts/page.js';
+import { policyEditor, readPolicy, replacePolicy, writePolicy } from '../../parts/policies/policy-editor.js';
+import { policyChanges, policyList } from '../../parts/policies/policy-list.js';
+import { empty, message } from '../../parts/states.js';
+import { toast } from '../../parts/toast.js';
+import { secrets } from '../../texts/secrets.js';
+import { access } from '../../texts/access.js';
+
+export const path = 'access/policies/**';
+export const layout = policyList;
+/** @param {import('../../lib/paths.js').Place} place */
+export const title = ({ rest }) => rest;
+
+const t = access.policies;
+
+/** @param {import('../../lib/paths.js').Place} place @returns {import('../../lib/rights.js').Needs} */
+export const needs = ({ rest }) => ({
+  edit: [`sys/policies/acl/${rest}`, 'update'],
+  remove: [`sys/policies/acl/${rest}`, 'delete'],
+  explain: ['sys/policies/explain', 'sudo'],
+});
+
+/** @param {import('../../lib/paths.js').Place} place @param {AbortSignal} signal */
+export const load = ({ rest }, signal) => readPolicy(rest, signal);
+
+/** @param {{ place: import('../../lib/paths.js').Place, data: string | null, can: Record<string, boolean> }} shown */
+export function render({ place: { rest: name }, data: text, can }) {
+  if (text === null)
+    return h('div', { class: 'page' }, empty({ icon: 'search', isPage: true, title: t.absent, text: t.absentHint }));
+  if (name === 'root') return page({ title: name }, message('info', t.root));
+  const above = /** @type {[string, string][]} */ ([[t.title, 'access/policies']]);
+  const actions = [
+    can.explain && linkButton(t.explain, href('access/explain', { policies: name }), { icon: icon('search') }),
+    copyButton(() => text, t.copy, { kind: '' }),
+    can.remove &&
+      name !== 'default' &&
+      button(null, () => discard(name, text, can.edit), { icon: icon('trash'), name: t.delete }),
+  ];
+  const save = async (/** @type {string} */ next) => {
+    const newest = await readPolicy(name);
+    const isContested = newest !== text && newest !== next;
+    const theirs = h(
+      'div',
+      { class: 'stack tight' },
+      h('p', null, newest === null ? t.deletedMeanwhile : t.changedMeanwhile),
+      newest !== null && h('pre', { class: 'code-block' }, newest),
+    );
+    if (isContested && !(await confirm({ title: t.contested, text: theirs, action: t.replace })))
+      throw new Error(secrets.edit.notSaved);
+    // The question may have been open for a long time.
+    await (isContested ? replacePolicy(name, newest, next) : writePolicy(name, next));
+    guardWith(null);
+    refresh();
+    toast(t.saved(name), async () => {
+      await replacePolicy(name, next, newest ?? text);
+      refresh();
+    });
+  };
+  return page(
+    { title: name, actions, above },
+    can.edit
+      ? policyEditor({ label: t.text(name), text, save })
+      : [message('info', t.readOnly), codeEditor(t.text(name), signal(text), { isReadOnly: true })],
+  );
+}
+
+/** @param {string} name @param {string} text @param {boolean} canUndo */
+async function discard(name, text, canUndo) {
+  // The page may be old, and an undo must bring back what was really deleted.
+  const deleted = (await readPolicy(name)) ?? text;
+  await remove(`sys/policies/acl/${name}`);
+  forgetRights();
+  policyChanges.value += 1;
+  guardWith(null);
+  await go(href('access/policies'), { replace: true });
+  const undo = async () => {
+    await replacePolicy(name, null, deleted);
+    policyChanges.value += 1;
+    await go(href(`access/policies/${name}`));
+  };
+  toast(t.deleted(name), canUndo ? undo : undefined);
+}

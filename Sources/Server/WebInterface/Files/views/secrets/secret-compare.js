@@ -1,0 +1,91 @@
+// The difference between two versions, and a way back to the older one.
+
+import { h } from '../../lib/dom.js';
+import { icon } from '../../lib/icons.js';
+import { href } from '../../lib/paths.js';
+import { go } from '../../lib/router.js';
+import { browse } from '../../parts/secrets/browse.js';
+import { openDialog } from '../../parts/dialog.js';
+import { diff } from '../../parts/secrets/diff.js';
+import { button, form, linkButton } from '../../parts/fields.js';
+import { readSecret, secretAt, secretNeeds, writeSecret } from '../../parts/secrets/kv.js';
+import { pathTitle } from '../../parts/secrets/path-title.js';
+import { empty } from '../../parts/states.js';
+import { toast } from '../../parts/toast.js';
+import { texts } from '../../texts.js';
+import { secrets } from '../../texts/secrets.js';
+
+export const path = 'secrets/**?compare';
+export const layout = browse;
+/** @param {import('../../lib/paths.js').Place} place */
+export const title = ({ rest }) => rest;
+
+const t = secrets.compare;
+
+/** @param {import('../../lib/paths.js').Place} place */
+export const needs = async ({ rest }) => secretNeeds(await secretAt(rest));
+
+/** @param {import('../../lib/paths.js').Place} place @param {AbortSignal} signal */
+export async function load({ rest, query }, signal) {
+  const secret = await secretAt(rest);
+  const [from, to] = (query.get('compare') ?? '').split('..');
+  const [before, after, newest] = await Promise.all(
+    [from, to, ''].map((version) => readSecret(secret, { version, signal })),
+  );
+  return { secret, before, after, newest };
+}
+
+/** @typedef {import('../../parts/secrets/kv.js').Content} Content */
+/**
+ * @param {{ data: { secret: import('../../parts/secrets/kv.js').Secret, before: Content, after: Content, newest: Content }, can:
+ *   Record<string, boolean> }} shown
+ */
+export function render({ data: { secret, before, after, newest }, can }) {
+  const address = href(`secrets/${secret.full}`);
+  const restore = () =>
+    void openDialog(
+      t.restore(before.version),
+      (close) => [
+        h('p', null, t.restoreHint(newest.version + 1)),
+        diff(newest.values ?? {}, before.values ?? {}),
+        form({
+          label: t.restore(before.version),
+          more: button(texts.cancel, () => close()),
+          submit: async () => {
+            await writeSecret(secret, before.values ?? {}, newest.version);
+            close();
+            toast(t.restored(before.version));
+            await go(address);
+          },
+        }),
+      ],
+      { kind: 'wide' },
+    );
+  const isComplete = before.values && after.values;
+  return h(
+    'div',
+    { class: 'page' },
+    h(
+      'header',
+      { class: 'head' },
+      h(
+        'div',
+        { class: 'titles' },
+        pathTitle(secret.full),
+        h('div', { class: 'muted' }, t.versions(before.version, after.version)),
+      ),
+      h(
+        'div',
+        { class: 'actions bar' },
+        isComplete &&
+          can.update &&
+          before.version < newest.version &&
+          button(t.restore(before.version), restore, { icon: icon('history'), kind: 'primary' }),
+        linkButton(texts.back, address),
+      ),
+    ),
+    isComplete
+      ? diff(before.values ?? {}, after.values ?? {})
+      : empty({ icon: 'trash', title: t.incomplete, text: t.incompleteHint, action: linkButton(texts.back, address) }),
+  );
+}

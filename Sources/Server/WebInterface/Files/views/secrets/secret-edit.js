@@ -1,0 +1,282 @@
+// Changes a secret, or writes a new one. Somebody else's changes since then are merged.
+
+import { ApiError } from '../../lib/api.js';
+import { h, listen } from '../../lib/dom.js';
+import { isEqual, parse } from '../../lib/json.js';
+import { onKeys } from '../../lib/keys.js';
+import { href } from '../../lib/paths.js';
+import { go, guardWith } from '../../lib/router.js';
+import { effect, signal } from '../../lib/signals.js';
+import { browse } from '../../parts/secrets/browse.js';
+import { confirm, openDialog } from '../../parts/dialog.js';
+import { diff } from '../../parts/secrets/diff.js';
+import { busy, button, errorBox, linkButton } from '../../parts/fields.js';
+import { patchSecret, readSecret, secretAt, secretNeeds, writeSecret } from '../../parts/secrets/kv.js';
+import { merge, patchFor } from '../../parts/secrets/merge.js';
+import { chooseSides } from '../../parts/secrets/merge-dialog.js';
+import { pathTitle } from '../../parts/secrets/path-title.js';
+import { SecretFields } from '../../parts/secrets/secret-fields.js';
+import { secretTree } from '../../parts/secrets/secret-tree.js';
+import { empty, message } from '../../parts/states.js';
+import { tabs } from '../../parts/tabs.js';
+import { toast } from '../../parts/toast.js';
+import { texts } from '../../texts.js';
+import { secrets } from '../../texts/secrets.js';
+
+/** @typedef {import('../../parts/secrets/kv.js').Secret} Secret */
+/** @typedef {import('../../parts/secrets/kv.js').Content} Content */
+
+export const path = 'secrets/**?edit';
+export const layout = browse;
+/** @param {import('../../lib/paths.js').Place} place */
+export const title = ({ rest }) => rest;
+
+const t = secrets.edit;
+
+/** @param {import('../../lib/paths.js').Place} place */
+export const needs = async ({ rest }) => secretNeeds(await secretAt(rest));
+
+/** @param {import('../../lib/paths.js').Place} place @param {AbortSignal} signal */
+export async function load({ rest }, signal) {
+  const secret = await secretAt(rest);
+  return { secret, content: await readSecret(secret, { signal }) };
+}
+
+/** @param {{ data: { secret: Secret, content: Content }, can: Record<string, boolean> }} shown */
+export function render({ data: { secret, content }, can }) {
+  const address = href(`secrets/${secret.full}`);
+  if (!can.create && !can.update && !can.patch) {
+    const back = linkButton(texts.back, address);
+    return h('div', { class: 'page' }, empty({ icon: 'lock', isPage: true, title: t.denied, action: back }));
+  }
+  const hint = content.isDenied
+    ? message('warning', t.blind)
+    : content.isAbsent
+      ? null
+      : content.values
+        ? null
+        : message('info', t.replacesDeleted);
+  return h(
+    'div',
+    { class: 'page' },
+    h(
+      'header',
+      { class: 'head' },
+      h(
+        'div',
+        { class: 'titles' },
+        pathTitle(secret.full),
+        h('div', { class: 'muted' }, content.version ? t.basedOn(content.version) : t.new),
+      ),
+    ),
+    hint,
+    editor({ secret, content, can, cancel: () => go(address), done: () => go(address, { replace: true }) }),
+  );
+}
+
+/**
+ * @param {{ secret: Secret, content: Content, can: Record<string, boolean>, cancel: () => unknown, done: () => unknown,
+ *   check?: () => Promise<void> }} options
+ */
+export function editor({ secret, content, can, cancel, done, check }) {
+  const base = content.values ?? {};
+  const fields = new SecretFields(base);
+  const problem = signal(/** @type {unknown} */ (null));
+  const selected = signal('fields');
+  /** The text of the JSON tab, while it is open. */
+  let json = '';
+  const read = () => (selected.peek() === 'json' ? parseObject(json) : fields.read());
+  const isChanged = () => {
+    try {
+      return !isEqual(read(), base);
+    } catch {
+      return true;
+    }
+  };
+  effect(() => {
+    void fields.edits.value;
+    void fields.rows.value;
+    guardWith(
+      isChanged()
+        ? () => confirm({ title: texts.discard.title, text: texts.discard.text, action: texts.discard.action })
+        : null,
+    );
+  });
+
+  const save = () =>
+    busy(saveButton, async () => {
+      problem.value = null;
+      try {
+        await check?.();
+        const values = read();
+        if (!isChanged() && content.values) return cancel();
+        await send(secret, content, values, can);
+        guardWith(null);
+        await secretTree().refresh(secret.full);
+        await done();
+      } catch (error) {
+        problem.value = error;
+      }
+    });
+  onKeys('Ctrl+Enter', save);
+  const review = () => {
+    try {
+      const values = read();
+      void openDialog(
+        t.review,
+        (close) => [
+          diff(base, values),
+          h(
+            'div',
+            { class: 'row' },
+            button(
+              t.save,
+              () => {
+                close();
+                void save();
+              },
+              { kind: 'primary' },
+            ),
+            button(texts.cancel, () => close()),
+          ),
+        ],
+        { kind: 'wide' },
+      );
+    } catch (error) {
+      problem.value = error;
+    }
+  };
+  const saveButton = button(t.save, save, { kind: 'primary' });
+  const area = () => {
+    json = JSON.stringify(safely(() => fields.read()) ?? base, null, 2);
+    const areShown = signal(false);
+    listen(window, 'coffer-mask', () => (areShown.value = false));
+    return h(
+      'div',
+      { class: 'stack' },
+      h('textarea', {
+        value: json,
+        rows: 16,
+        spellcheck: 'false',
+        'aria-label': t.json,
+        class: () => (areShown.value ? 'mono' : 'mono masked'),
+        oninput: (/** @type {any} */ event) => {
+          json = event.target.value;
+          const values = safely(() => parseObject(json));
+          if (values) fields.replace(values);
+          fields.edits.value += 1;
+        },
+      }),
+      h(
+        'div',
+        null,
+        h(
+          'button',
+          {
+            type: 'button',
+            class: 'button',
+            onclick: () => {
+              areShown.value = !areShown.value;
+            },
+          },
+          () => (areShown.value ? texts.value.hideAll : texts.value.showAll),
+        ),
+      ),
+    );
+  };
+  return h(
+    'div',
+    { class: 'stack wide' },
+    tabs(
+      secret.name,
+      [
+        { id: 'fields', label: t.fields, content: () => fields.render() },
+        { id: 'json', label: t.json, content: area },
+      ],
+      { selected },
+    ),
+    () => problem.value && errorBox(problem.value, t.kept),
+    h(
+      'div',
+      { class: 'footer' },
+      saveButton,
+      button(t.review, review, { kind: 'only-wide' }),
+      button(t.reviewShort, review, { kind: 'only-narrow', name: t.review }),
+      button(texts.cancel, cancel, { kind: 'quiet' }),
+    ),
+  );
+}
+
+/** @template T @param {() => T} action @returns {T | null} */
+function safely(action) {
+  try {
+    return action();
+  } catch {
+    return null;
+  }
+}
+
+/** @param {string} text */
+function parseObject(text) {
+  const values = safely(() => parse(text));
+  if (!values || typeof values !== 'object' || Array.isArray(values)) throw new Error(t.noObject);
+  return values;
+}
+
+/**
+ * Writes what changed, and merges if another version came first.
+ * @param {Secret} secret
+ * @param {Content} content
+ * @param {Record<string, any>} values
+ * @param {Record<string, boolean>} can
+ */
+async function send(secret, content, values, can) {
+  if (content.isDenied) return writeSecret(secret, values);
+  if (!secret.isVersioned) return sendUnversioned(secret, content, values);
+  const base = content.values ?? {};
+  let { version } = content;
+  let [before, after] = [base, values];
+  for (;;) {
+    const patch = can.patch && content.values ? patchFor(before, after) : null;
+    try {
+      await (patch ? patchSecret(secret, patch, version) : writeSecret(secret, after, version));
+      if (version !== content.version) toast(t.merged(version));
+      return;
+    } catch (error) {
+      if (!(error instanceof ApiError) || !/check-and-set/.test(error.message)) throw error;
+      if (!can.read) throw version === 0 ? new Error(t.exists) : error;
+    }
+    const newest = await readSecret(secret);
+    if (newest.version === version) throw new Error(t.conflict);
+    const theirs = newest.values ?? {};
+    [version, before, after] = [newest.version, theirs, await joined(base, values, theirs)];
+  }
+}
+
+/**
+ * Version 1 of the engine has no check-and-set, so this reads again just before it writes.
+ * @param {Secret} secret
+ * @param {Content} content
+ * @param {Record<string, any>} values
+ */
+async function sendUnversioned(secret, content, values) {
+  let [before, after] = [content.values ?? {}, values];
+  for (;;) {
+    const newest = await readSecret(secret);
+    // Somebody may create secrets without the right to read them.
+    if (newest.isDenied && content.values) throw new Error(t.conflict);
+    const theirs = newest.values ?? {};
+    if (isEqual(theirs, before)) break;
+    [before, after] = [theirs, await joined(before, after, theirs)];
+  }
+  await writeSecret(secret, after);
+  if (after !== values) toast(t.mergedUnversioned);
+}
+
+/** @param {Record<string, any>} base @param {Record<string, any>} mine @param {Record<string, any>} theirs */
+async function joined(base, mine, theirs) {
+  const merged = merge(base, mine, theirs);
+  const chosen = merged.conflicts.length ? await chooseSides(merged, mine, theirs) : merged.values;
+  if (!chosen) throw new Error(t.notSaved);
+  return chosen;
+}

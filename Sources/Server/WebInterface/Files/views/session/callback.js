@@ -1,0 +1,62 @@
+// Where OpenID providers send people back to. The address is the one that existing providers have registered.
+
+import { h } from '../../lib/dom.js';
+import { href } from '../../lib/paths.js';
+import { go } from '../../lib/router.js';
+import { begin } from '../../lib/session.js';
+import { signal } from '../../lib/signals.js';
+import { errorText, linkButton } from '../../parts/fields.js';
+import { passcodeForm } from '../../parts/session/login.js';
+import { message } from '../../parts/states.js';
+import { texts } from '../../texts.js';
+
+export const path = 'vault/auth/**';
+export const isPublic = true;
+export const title = () => texts.login.action;
+
+const t = texts.login;
+
+/** The state of logins that a command line began. The server's own page asks for the terminal's code. */
+const DIRECT = 'direct_';
+
+/** @param {{ place: import('../../lib/paths.js').Place }} shown */
+export function render({ place }) {
+  const { query } = place;
+  const shown = signal(/** @type {import('../../lib/dom.js').Child} */ (h('p', null, t.completing)));
+  // The code can be used once; it does not stay in the address or the history.
+  history.replaceState(history.state, '', location.pathname);
+  const run = async () => {
+    if (query.get('state')?.startsWith(DIRECT) && location.pathname.endsWith('/oidc/callback'))
+      return location.replace(`${location.pathname.replace('/ui/vault/', '/v1/')}?${query}`);
+    const error = query.get('error');
+    if (error) throw new Error(t.refused(query.get('error_description') || error));
+    const { returned } = await import('../../parts/session/oidc.js');
+    const login = await returned(query.get('state') ?? '', query.get('code') ?? '');
+    if (!login) {
+      shown.value = message('good', t.otherTab);
+      close();
+      return;
+    }
+    const { auth, to } = login;
+    const finish = async (/** @type {any} */ answer) => {
+      await begin(answer);
+      await go(to, { replace: true });
+    };
+    if (auth.mfa_requirement)
+      shown.value = passcodeForm(auth.mfa_requirement, finish, () => void go(href('login'), { replace: true }));
+    else await finish(auth);
+  };
+  run().catch((error) => {
+    shown.value = h(
+      'div',
+      { class: 'stack' },
+      message('error', errorText(error)),
+      h('div', null, linkButton(t.again, href('login'), { kind: 'primary' })),
+    );
+  });
+  return h(
+    'main',
+    { class: 'gate' },
+    h('div', { class: 'card' }, () => shown.value),
+  );
+}

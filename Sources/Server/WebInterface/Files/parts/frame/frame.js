@@ -51,7 +51,7 @@ export function frame(outlet) {
       h(
         'a',
         { class: 'home', href: href('secrets/') },
-        h('img', { src: import.meta.resolve('../icon.svg'), alt: '' }),
+        h('img', { src: import.meta.resolve('../../icon.svg'), alt: '' }),
         h('span', null, () => cluster.value || texts.product),
       ),
       h('button', { type: 'button', class: 'button search only-wide', onclick: find }, icon('search'), t.search),

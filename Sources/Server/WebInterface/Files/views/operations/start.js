@@ -56,7 +56,7 @@ export function render({ place, data }) {
     h(
       'div',
       { class: 'brand' },
-      h('img', { src: import.meta.resolve('../icon.svg'), alt: '' }),
+      h('img', { src: import.meta.resolve('../../icon.svg'), alt: '' }),
       h('h1', null, () => (status.value.initialized ? cluster.value || texts.product : t.welcome)),
     ),
     h('div', { class: 'card wide' }, () => {
@@ -199,7 +199,11 @@ function ready() {
     'div',
     { class: 'stack' },
     h('div', { class: 'stack tight' }, h('h2', null, t.ready), h('p', null, t.readyText)),
-    h('ol', { class: 'steps' }, ...t.next.map(([text, command]) => h('li', null, text, ' ', h('code', null, command)))),
+    h(
+      'ol',
+      { class: 'instructions' },
+      ...t.next.map(([text, command]) => h('li', null, text, ' ', h('code', null, command))),
+    ),
     h(
       'div',
       null,

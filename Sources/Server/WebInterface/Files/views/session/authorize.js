@@ -47,7 +47,7 @@ export function render({ data: { address, problem } }) {
     h(
       'div',
       { class: 'brand' },
-      h('img', { src: import.meta.resolve('../icon.svg'), alt: '' }),
+      h('img', { src: import.meta.resolve('../../icon.svg'), alt: '' }),
       h('h1', null, problem ? t.refused : t.continuing),
     ),
     problem && h('div', { class: 'card' }, message('error', problem, h('p', { class: 'muted' }, t.hint))),

@@ -22,7 +22,7 @@ export function render({ place, data }) {
     h(
       'div',
       { class: 'brand' },
-      h('img', { src: import.meta.resolve('../icon.svg'), alt: '' }),
+      h('img', { src: import.meta.resolve('../../icon.svg'), alt: '' }),
       h('h1', null, () => texts.login.title(cluster.value)),
     ),
     h('div', { class: 'card' }, loginForm({ methods: data, done: () => go(to, { replace: true }) })),

@@ -43,7 +43,7 @@ export function render({ data }) {
     h(
       'div',
       { class: 'brand' },
-      h('img', { src: import.meta.resolve('../icon.svg'), alt: '' }),
+      h('img', { src: import.meta.resolve('../../icon.svg'), alt: '' }),
       h('h1', null, t.title),
     ),
     h('div', { class: 'card wide stack' }, () => {

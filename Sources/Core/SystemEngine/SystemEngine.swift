@@ -46,6 +46,7 @@ package struct SystemEngine: Engine {
     toolRoutes,
     userInterfaceRoutes,
     nameSearchRoutes,
+    secretSummaryRoutes,
     specificationRoutes,
     configurationRoutes,
     monitoringRoutes,

@@ -70,6 +70,7 @@ extension RouteAccess {
         Fact(.open, "internal/ui/authenticated-messages"),
         Fact(.open, "internal/ui/unauthenticated-messages"),
         Fact(.open, "internal/ui/search"),
+        Fact(.open, "internal/ui/secret-summaries"),
         Fact(.open, "internal/specs/openapi"),
         Fact(.sudo, "config/cors"),
         Fact(.sudo, "config/ui/headers/"),

@@ -1,21 +1,21 @@
-internal import AccessPolicy
 internal import EngineAPI
 internal import JSONText
-internal import Kernel
 internal import Primitives
-internal import Tokens
 
 private enum Fields {
-  static let query = Field.string("query", "A part of the secret's path, in any letter case.", required: true)
+  static let query = Field.string(
+    "query", "Up to 16 parts of the secret's path, separated by spaces, in any order and letter case.", required: true)
   static let path = Field.string("path", "The folder to search. All mounts with static secrets by default.")
   static let limit = Field.int("limit", "The maximum number of results (100).")
+  static let fields: Field<Bool> = .bool(
+    "fields", "Also search the names of the fields of up to 10,000 secrets that the caller may read.")
 }
 
 extension SystemEngine {
   static let nameSearchRoutes: [Route<SystemEngine>] = [
     Route(
       "internal/ui/search", traits: .optionalToken,
-      fields: [Fields.query.description, Fields.path.description, Fields.limit.description],
+      fields: [Fields.query.description, Fields.path.description, Fields.limit.description, Fields.fields.description],
       summary: "Find secrets by a part of their path, in the folders that the caller may list",
       [.update: { try searchNames($1) }])
   ]
@@ -24,114 +24,116 @@ extension SystemEngine {
   private static let searchTime = TimeSpan.seconds(2)
 
   private static func searchNames(_ call: Call) throws -> Reply {
-    let state = try call.active.state
-    let namespace: Namespace = try call.namespace
-    guard let token = try call.session.token else { throw EngineError.denied }
-    let query = (try call[Fields.query] ?? "").lowercased()
-    guard !query.isEmpty else { throw EngineError.invalid("missing query") }
+    let reader: SecretFolderReader = try SecretFolderReader(for: call)
+    guard let words: SearchWords = SearchWords(try call[Fields.query] ?? "") else {
+      throw EngineError.invalid("missing query")
+    }
     let limit = min(Int(clamping: try call[Fields.limit] ?? 100), maximumResults)
     guard limit > 0 else { throw EngineError.invalid("limit must be positive") }
-    let start = try folderPath(try call[Fields.path] ?? "")
+    let start: String = try SecretFolder.normalized(try call[Fields.path] ?? "")
+    let includesFields: Bool = try call[Fields.fields] ?? false
 
-    var search = NameSearch(
-      query: query, limit: limit, access: token.isRoot ? nil : try state.acl(for: token),
-      deadline: Deadline(after: searchTime))
-    for mount in namespace.mounts.all(.secret) where ["kv", "generic"].contains(mount.entry.type) {
-      let folder = SecretFolder(mount.entry)
-      if start.isEmpty || folder.path.hasPrefix(start) {
-        search.add(folder)
-      } else if start.hasPrefix(folder.path) {
-        search.add(folder.folder(String(start.dropFirst(folder.path.unicodeScalars.count))))
-      }
-    }
-    try search.run { path, after in
-      let fields: JSONObject = ["after": .string(after), "limit": .int(NameSearch.pageSize)]
-      return try namespace.ask(.list, path, fields, for: call)?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
-    }
-    return .data(["keys": .strings(search.results), "complete": .bool(search.isComplete)])
-  }
-
-  /// The engine drops empty segments, so the policies must not see them either.
-  private static func folderPath(_ path: String) throws(EngineError) -> String {
-    let segments = path.utf8.split(separator: UInt8(ascii: "/")).map { String(Substring($0)) }
-    if segments.contains(where: { $0 == "." || $0 == ".." }) { throw .invalid("path cannot contain . or ..") }
-    return segments.map { $0 + "/" }.joined()
+    var search: NameSearch = NameSearch(
+      words: words, limit: limit, includesFields: includesFields, reader: reader, deadline: Deadline(after: searchTime))
+    let isComplete: Bool = try search.run(from: reader.folders(at: start))
+    var data: JSONObject = ["keys": .strings(search.results), "complete": .bool(isComplete)]
+    if includesFields { data["fields"] = .object(JSONObject(search.fields)) }
+    return .data(data)
   }
 }
 
-/// A folder of a mount with static secrets.
-private struct SecretFolder {
-  /// The path as people write it, with a slash at its end.
-  let path: String
-  /// The path of a request that lists the folder.
-  let listPath: String
+/// The words of a query, in lower case.
+private struct SearchWords {
+  private static let maximumCount: Int = 16
 
-  init(_ mount: MountEntry) {
-    path = mount.requestPath
-    listPath = path + (mount.options?["version"] == "2" ? "metadata/" : "")
+  private let words: [String]
+
+  init?(_ query: String) {
+    words = query.lowercased().utf8.split(separator: UInt8(ascii: " "), maxSplits: Self.maximumCount - 1)
+      .map { String(Substring($0)) }
+    if words.isEmpty { return nil }
   }
 
-  private init(path: String, listPath: String) {
-    self.path = path
-    self.listPath = listPath
+  /// Whether the two texts together contain all words. One word must end in the name, so that a folder's name does not
+  /// find everything below the folder.
+  /// - Parameter parent: in lower case.
+  func match(_ name: String, below parent: String) -> Bool {
+    let name: String = name.lowercased()
+    let path: String = parent + name
+    return words.allSatisfy { path.contains($0) }
+      && words.contains { (String(decoding: parent.utf8.suffix($0.utf8.count - 1), as: UTF8.self) + name).contains($0) }
   }
-
-  func folder(_ name: String) -> SecretFolder { SecretFolder(path: path + name, listPath: listPath + name) }
 }
 
-/// Searches folder by folder, the highest ones first. It finds a path if the query ends in its last name, so that a
-/// folder's name does not find everything below the folder.
+/// Searches folder by folder, the highest ones first. Fields come last, because reading secrets takes longer.
 private struct NameSearch {
-  static let pageSize: Int64 = 1000
+  private static let maximumReads: Int = 10_000
+  private static let maximumFieldsPerSecret: Int = 10
+  /// A longer name is probably a value in the wrong place.
+  private static let maximumFieldBytes: Int = 256
 
-  let query: String
+  let words: SearchWords
   let limit: Int
-  /// Nil for root, which may list everything.
-  let access: CompiledACL?
+  let includesFields: Bool
+  let reader: SecretFolderReader
   let deadline: Deadline
-  private(set) var results: [String] = []
-  /// False if there can be more results.
-  private(set) var isComplete = true
-  private var folders: [SecretFolder] = []
+  var results: [String] = []
+  /// The matching names of fields, for the results that have any.
+  var fields: [(String, JSONValue)] = []
+  /// The secrets whose fields are to be searched, and one more if there are too many.
+  var readable: [(folder: SecretFolder, name: String, isResult: Bool)] = []
 
-  init(query: String, limit: Int, access: CompiledACL?, deadline: Deadline) {
-    self.query = query
-    self.limit = limit
-    self.access = access
-    self.deadline = deadline
+  /// - Returns: false if there can be more results.
+  mutating func run(from start: [SecretFolder]) throws -> Bool {
+    guard try searchPaths(from: start) else { return false }
+    return try searchFields()
   }
 
-  mutating func add(_ folder: SecretFolder) { folders.append(folder) }
-
-  /// - Parameter list: returns a page of the names in a folder.
-  mutating func run(_ list: (_ path: String, _ after: String) throws -> [String]) throws {
-    var next = 0
+  private mutating func searchPaths(from start: [SecretFolder]) throws -> Bool {
+    var folders: [SecretFolder] = start
+    var next: Int = 0
     while next < folders.count {
-      let folder = folders[next]
+      let folder: SecretFolder = folders[next]
       next += 1
-      let decision = access?.decide(.list, path: folder.listPath, parameters: [:], wrapTTL: nil)
-      if decision?.isAllowed == false { continue }
-      let parent = String(decoding: folder.path.lowercased().utf8.suffix(query.utf8.count - 1), as: UTF8.self)
-      var after = ""
+      let parent: String = folder.path.lowercased()
+      var after: String = ""
       while true {
-        guard !deadline.hasPassed else {
-          isComplete = false
-          return
-        }
-        let names = try list(folder.listPath, after)
+        if deadline.hasPassed { return false }
+        let names: [String] = try reader.names(in: folder, after: after)
         for name in names {
-          if (parent + name.lowercased()).contains(query) {
-            guard results.count < limit else {
-              isComplete = false
-              return
-            }
+          let isResult: Bool = words.match(name, below: parent)
+          if isResult {
+            guard results.count < limit else { return false }
             results.append(folder.path + name)
           }
-          if name.hasSuffix("/") { folders.append(folder.folder(name)) }
+          if name.hasSuffix("/") {
+            folders.append(folder.folder(name))
+          } else if includesFields, readable.count <= Self.maximumReads, reader.mayRead(name, in: folder) {
+            readable.append((folder, name, isResult))
+          }
         }
-        guard names.count == Int(Self.pageSize), let last = names.last else { break }
+        guard names.count == SecretFolderReader.pageSize, let last: String = names.last else { break }
         after = last
       }
     }
+    return true
+  }
+
+  private mutating func searchFields() throws -> Bool {
+    for (folder, name, isResult) in readable.prefix(Self.maximumReads) {
+      if deadline.hasPassed { return false }
+      let path: String = folder.path + name
+      let parent: String = path.lowercased() + " "
+      let found: [String] = try reader.fieldNames(of: name, in: folder).filter {
+        $0.utf8.count <= Self.maximumFieldBytes && words.match($0, below: parent)
+      }
+      if found.isEmpty { continue }
+      if !isResult {
+        guard results.count < limit else { return false }
+        results.append(path)
+      }
+      fields.append((path, .strings(Array(found.prefix(Self.maximumFieldsPerSecret)))))
+    }
+    return readable.count <= Self.maximumReads
   }
 }

@@ -1,0 +1,57 @@
+internal import EngineAPI
+internal import JSONText
+internal import Primitives
+
+private enum Fields {
+  static let path: Field<String> = .string("path", "The folder, with its mount.", required: true)
+  /// `Field.strings` would trim the names, and so ask for other secrets.
+  static let names: Field<[String]> = Field(
+    "names", kind: .strings, help: "The names of at most 1000 secrets in the folder."
+  ) { (raw) throws(FieldMismatch) in
+    guard let items: [JSONValue] = raw.arrayValue else { return try Coercion.strings(raw, splitting: false) }
+    return try items.map { (item) throws(FieldMismatch) in try Coercion.string(item) }
+  }
+}
+
+extension SystemEngine {
+  static let secretSummaryRoutes: [Route<SystemEngine>] = [
+    Route(
+      "internal/ui/secret-summaries", traits: .optionalToken,
+      fields: [Fields.path.description, Fields.names.description],
+      summary: "The current version, its time and author, and the owner of secrets whose metadata the caller may read",
+      [.update: { try summarizeSecrets($1) }])
+  ]
+
+  private static func summarizeSecrets(_ call: Call) throws -> Reply {
+    let reader: SecretFolderReader = try SecretFolderReader(for: call)
+    let path: String = try SecretFolder.normalized(try call[Fields.path] ?? "")
+    guard !path.isEmpty else { throw EngineError.invalid("missing path") }
+    let names: [String] = try call[Fields.names] ?? []
+    guard names.count <= SecretFolderReader.pageSize else {
+      throw EngineError.invalid("at most \(SecretFolderReader.pageSize) names are allowed")
+    }
+    // The engine could take another spelling for the name of a secret that the policies hide.
+    guard !names.contains(where: { ["", ".", ".."].contains($0) || $0.contains("/") }) else {
+      throw EngineError.invalid("a name cannot be empty, . or .., or contain a slash")
+    }
+    var summaries: [(String, JSONValue)] = []
+    for folder in reader.folders(at: path) where folder.path == path {
+      for name in StringSet(names).sorted() {
+        if let metadata: JSONObject = try reader.metadata(of: name, in: folder) {
+          summaries.append((name, secretSummary(metadata)))
+        }
+      }
+    }
+    return .data(["key_info": .object(JSONObject(summaries))])
+  }
+
+  private static func secretSummary(_ metadata: JSONObject) -> JSONValue {
+    let number: Int64 = metadata["current_version"]?.int64Value ?? 0
+    let version: JSONValue? = metadata["versions"]?[String(number)]
+    var summary: JSONObject = ["version": .int(number)]
+    for name in ["created_time", "deletion_time", "destroyed"] { summary[name] = version?[name] }
+    summary["created_by"] = version?["created_by"]?["actor"]
+    summary["owner"] = metadata["custom_metadata"]?["owner"]
+    return .object(summary)
+  }
+}

@@ -1,0 +1,50 @@
+"""The routes that tell about many secrets at once tell only what the caller could ask the engine for."""
+
+POLICY = """
+path "secret/metadata/*" { capabilities = ["list"] }
+path "secret/data/app/prod/db" { capabilities = ["read"] }
+path "secret/metadata/app/prod/mail" { capabilities = ["read"] }
+"""
+
+
+def add_secrets(bench):
+    for path in ("app/prod/db", "app/prod/mail", "app/test/db"):
+        bench.write("secret/data/" + path, {"data": {"Password": "hunter2", "user": "ann"}})
+
+
+def test_the_search_finds_words_in_any_order_and_readable_fields(bench):
+    add_secrets(bench)
+    bench.write("sys/mounts/plain", {"type": "kv"})
+    bench.write("plain/prod", {"password": "hunter2"})
+
+    def found(query, fields=False, **options):
+        return bench.write("sys/internal/ui/search", {"query": query, "fields": fields}, **options).json["data"]
+
+    assert found("PROD  app") == {"keys": ["secret/app/prod/"], "complete": True}
+    assert found("db prod")["keys"] == ["secret/app/prod/db"]
+    assert found("passw prod")["keys"] == found("hunter2", True)["keys"] == []
+    assert found("passw prod", True)["fields"] == {
+        "plain/prod": ["password"],
+        "secret/app/prod/db": ["Password"],
+        "secret/app/prod/mail": ["Password"],
+    }
+    assert found("passw", True, token=bench.token(POLICY)) == {
+        "keys": ["secret/app/prod/db"],
+        "fields": {"secret/app/prod/db": ["Password"]},
+        "complete": True,
+    }
+
+
+def test_summaries_need_the_right_to_read_the_metadata(bench):
+    add_secrets(bench)
+    bench.write("secret/metadata/app/prod/mail", {"custom_metadata": {"owner": "post"}})
+    route = "sys/internal/ui/secret-summaries"
+    body = {"path": "secret//app/prod", "names": ["db", "mail", "mail ", "absent"]}
+    assert sorted(bench.write(route, body).json["data"]["key_info"]) == ["db", "mail"]
+    found = bench.write(route, body, token=bench.token(POLICY)).json["data"]["key_info"]
+    metadata = bench.read("secret/metadata/app/prod/mail").json["data"]
+    assert list(found) == ["mail"]
+    assert (found["mail"]["owner"], found["mail"]["created_time"]) == ("post", metadata["updated_time"])
+    bench.write(route, body, (403,), token=None)
+    for names in (["db/"], [".."], [""], ["db"] * 1001):
+        bench.write(route, {**body, "names": names}, (400,))

@@ -71,9 +71,7 @@ struct TokenEndpoints: Engine {
         "revoke-orphan", traits: .sudo, fields: [TokenEndpointFields.token.description],
         summary: "Revoke a token, but keep its child tokens as orphans",
         [.update: { engine, call in try engine.revokeOrphan(call) }]),
-      Route(
-        "accessors/", traits: .sudo, summary: "List the accessors of all tokens",
-        [.list: { _, call in .keys(try call.active.state.tokens.accessors()) }]),
+      accessorListRoute,
       Route(
         "tidy", traits: .deletesByAge, summary: "Delete leftover records of expired and revoked tokens",
         help: "Runs in the background.",

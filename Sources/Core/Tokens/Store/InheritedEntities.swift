@@ -6,12 +6,8 @@ extension TokenStore {
   /// Looks at one page of the stored tokens, past the cache.
   /// - Returns: those for which `mayHaveMakersEntity` is true, and the `after` of the next page, if there is one.
   package func orphansWithEntity(after: String?, limit: Int) throws -> (found: [TokenEntry], next: String?) {
-    let keys = try store.list(TokenPaths.tokens, after: after, limit: limit)
-    let now = clock.now()
-    let found = try keys.compactMap { key in
-      try read(key).flatMap { try $0.entry.isAlive(now) && mayHaveMakersEntity($0.entry) ? $0.entry : nil }
-    }
-    return (found, keys.count == limit ? keys.last : nil)
+    let page: (found: [TokenEntry], next: String?) = try unexpiredTokens(after: after, limit: limit)
+    return (try page.found.filter(mayHaveMakersEntity), page.next)
   }
 
   /// True for such an orphan, and for a child that an interrupted removal has left. The records of earlier releases do

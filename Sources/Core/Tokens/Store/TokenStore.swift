@@ -150,6 +150,14 @@ package final class TokenStore: Sendable {
     try store.forEachName(below: TokenPaths.tokens) { key in if let token = try read(key) { try body(token.entry) } }
   }
 
+  /// The unexpired ones of one page of the stored tokens, read past the cache, and the `after` of the next page.
+  package func unexpiredTokens(after: String?, limit: Int) throws -> (found: [TokenEntry], next: String?) {
+    let keys: [String] = try store.list(TokenPaths.tokens, after: after, limit: limit)
+    let now: Timestamp = clock.now()
+    let found: [TokenEntry] = try keys.compactMap { try read($0)?.entry }.filter { $0.isAlive(now) }
+    return (found, keys.count == limit ? keys.last : nil)
+  }
+
   /// The accessors of all stored tokens, sorted.
   package func accessors() throws -> [String] {
     var found: [String] = []

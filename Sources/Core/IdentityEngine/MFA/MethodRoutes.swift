@@ -13,6 +13,7 @@ enum MethodFields {
 extension IdentityEngine {
   static let mfaRoutes: [Route<IdentityEngine>] =
     enrolmentRoutes + MFAMethod.Kind.allCases.flatMap(mfaMethodRoutes) + anyMFAMethodRoutes + enforcementRoutes
+    + enrolmentListRoutes
 
   private static func mfaMethodRoutes(_ kind: MFAMethod.Kind) -> [Route<IdentityEngine>] {
     let path = "mfa/method/\(kind.rawValue)/"

@@ -28,6 +28,10 @@ package struct EnrolmentStore: Sendable {
     return StoredEnrolment(enrolment: enrolment, key: key, index: stored.index)
   }
 
+  package func entityIDs(methodID: String) throws -> [String] {
+    try store.list(Self.folder(methodID: methodID), after: nil, limit: .max)
+  }
+
   /// - Returns: false if the entity is already enrolled. The existing enrolment does not change.
   package func add(_ enrolment: Enrolment, entityID: String, methodID: String) throws -> Bool {
     let key = Self.key(entityID, methodID)

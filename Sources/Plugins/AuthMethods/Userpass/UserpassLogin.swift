@@ -14,7 +14,10 @@ extension UserpassMethod {
     let name = Self.username(call)
     let password = try call[PasswordInput.password] ?? ""
     if password.isEmpty { throw EngineError.invalid("invalid credentials") }
-    let user = try users[name].get()
+    return try login(name, user: try users[name].get(), password: password, call)
+  }
+
+  func login(_ name: String, user: User?, password: String, _ call: Call) throws -> Reply {
     guard let hash = user?.hash ?? Self.dummyHash else { throw EngineError.denied }
     let isCorrect: Bool
     do throws(PasswordHashError) {

@@ -57,6 +57,7 @@ extension UserpassMethod {
           return .none
         }
       ]),
+    passwordChangeRoute,
     checkRoute,
   ]
 

@@ -1,15 +1,23 @@
 package import JSONText
 package import Primitives
 
-/// Data about a request for the kernel's own engines. Other engines can only ask the question below.
+/// Data about a request for the kernel's own engines. Other engines can only ask the questions below.
 package protocol CallOrigin: Sendable {
   /// Whether the caller's policies have a `deny` for this whole path. A handler that walks folders asks for each.
   func denies(_ operation: Operation, _ path: String) throws -> Bool
+
+  /// Checks the caller's credentials again, under the lockout of an auth method. No token is issued.
+  /// - Throws: 403 if the user is locked out, or if the caller's token is not from a login with this auth method.
+  func reauthenticate(mountAccessor: String, name: String, login: () throws -> Reply) throws
 }
 
 extension CallOrigin {
   /// No policy limits what the server does for itself.
   package func denies(_ operation: Operation, _ path: String) throws -> Bool { false }
+
+  package func reauthenticate(mountAccessor: String, name: String, login: () throws -> Reply) throws {
+    throw EngineError.denied
+  }
 }
 
 /// An authorised request, as an engine sees it.

@@ -1,0 +1,36 @@
+internal import Cryptography
+internal import EngineAPI
+internal import Primitives
+
+extension UserpassMethod {
+  private static let currentPassword: Field<String> = Field.string(
+    "current_password", "The password that the user has now.", secret: true
+  ).asFreeText
+
+  static let passwordChangeRoute: Route<UserpassMethod> = Route(
+    "change-password", fields: [currentPassword.description, PasswordInput.password.description],
+    summary: "Change the caller's own password",
+    help: "The token must come from a login with this mount. A wrong current password counts as a failed login.",
+    otherPaths: { _, call in caller(of: call).map { ["users/\($0)", "users/\($0)/password"] } ?? [] },
+    [.update: { engine, call in try engine.changeOwnPassword(call) }])
+
+  private static func caller(of call: Call) -> String? { call.principal?.metadata["username"]?.lowercased() }
+
+  private func changeOwnPassword(_ call: Call) throws -> Reply {
+    let name: String = Self.caller(of: call) ?? ""
+    let current: String = try call.required(Self.currentPassword)
+    _ = try call.required(PasswordInput.password)
+    var proven: User?
+    try call.origin.reauthenticate(mountAccessor: context.accessor, name: name) {
+      proven = try users[name].get()
+      return try login(name, user: proven, password: current, call)
+    }
+    let hash: PasswordHash = try PasswordInput.required(call, random: context.random)
+    try change(name) { user in
+      // Otherwise, the holder of a leaked password could undo its reset.
+      guard user.hash == proven?.hash else { throw EngineError.invalid("the password has changed in the meantime") }
+      user.hash = hash
+    }
+    return .none
+  }
+}

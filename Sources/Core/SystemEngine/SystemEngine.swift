@@ -41,6 +41,7 @@ package struct SystemEngine: Engine {
     auditRoutes,
     hashedAccessorRoutes,
     emergencyAccessRoutes,
+    diagnosticRoutes,
     wrappingRoutes,
     mfaRoutes,
     toolRoutes,

@@ -60,6 +60,7 @@ extension RouteAccess {
         Fact(.sudo, "emergency-access/"),
         Fact(.sudo, "emergency-access/{name}"),
         Fact(.open, "emergency-login"),
+        Fact(.sudo, "kubernetes/status"),
         Fact(.open, "wrapping/lookup"),
         Fact(.open, "wrapping/pubkey"),
         Fact(.open, "mfa/validate"),

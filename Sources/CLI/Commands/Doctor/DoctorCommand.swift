@@ -26,7 +26,8 @@ package struct DoctorCommand: Command {
     "config",
     "Configuration file or folder of the server. By default \(DoctorCommand.standardConfiguration), if it exists.")
   private let all = Flag<Bool>("all", "Show passed checks, too.")
-  package var flags: [any AnyFlag] { [config, all] }
+  private let quick: Flag<Bool> = Flag("quick", "Leave out the checks that read each certificate or token.")
+  package var flags: [any AnyFlag] { [config, all, quick] }
 
   private static let standardConfiguration = "/etc/coffer/coffer.hcl"
   /// The cluster of a workstation's kubeconfig may be gone.
@@ -130,7 +131,7 @@ package struct DoctorCommand: Command {
       ]
     }
     return [DoctorFinding(.ok, "server", "it is unsealed")]
-      + ServerChecks(call: call, client: client, other: other, status: status).findings()
+      + ServerChecks(call: call, client: client, other: other, status: status, isQuick: call[quick]).findings()
   }
 
   // MARK: The cluster

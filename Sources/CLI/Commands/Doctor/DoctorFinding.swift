@@ -30,6 +30,8 @@ struct DoctorFinding {
   let message: String
   /// A command or another step. Empty if there is nothing to do.
   let advice: String
+  /// The API path of the engine or auth method that it concerns.
+  private var mount: String?
 
   init(_ severity: Severity, _ check: String, _ message: String, advice: String = "") {
     self.severity = severity
@@ -38,10 +40,18 @@ struct DoctorFinding {
     self.advice = advice
   }
 
+  func about(mount: String) -> DoctorFinding {
+    var finding: DoctorFinding = self
+    finding.mount = mount
+    return finding
+  }
+
   var json: JSONValue {
-    [
+    var json: JSONObject = [
       "check": .string(check), "result": .string(severity.text), "message": .string(message),
       "advice": .string(advice),
     ]
+    json["mount"] = mount.map { .string($0) }
+    return .object(json)
   }
 }

@@ -9,8 +9,10 @@ struct ServerChecks {
   let client: APIClient
   let other: OtherDiagnoses
   let status: JSONObject
+  let isQuick: Bool
 
   private static let day: Int64 = 86_400
+  private static let checksOfEachCertificate: [String] = ["root_issued_leaves", "leaves_are_renewed", "too_many_certs"]
 
   func findings() -> [DoctorFinding] {
     var findings = version() + (status["warnings"]?.arrayValue ?? []).compactMap(\.stringValue).map(warning)
@@ -152,7 +154,7 @@ struct ServerChecks {
 
   // MARK: Rights
 
-  private func rights() -> [DoctorFinding] { policies() + orphans() }
+  private func rights() -> [DoctorFinding] { policies() + (isQuick ? [] : orphans()) }
 
   private func policies() -> [DoctorFinding] {
     let path = "sys/policies/review"
@@ -240,10 +242,10 @@ struct ServerChecks {
     var findings: [DoctorFinding] = []
     for mount in mounts["auth"]?.objectValue?.members ?? [] {
       guard ["kubernetes", "jwt", "oidc", "ldap"].contains(mount.value["type"]?.stringValue ?? "") else { continue }
-      findings.append(authMethod(Invocation.trimmed(mount.name)))
+      findings.append(authMethod(Invocation.trimmed(mount.name)).about(mount: "auth/" + mount.name))
     }
     for mount in mounts["secret"]?.objectValue?.members ?? [] where mount.value["type"]?.stringValue == "pki" {
-      findings += authority(Invocation.trimmed(mount.name))
+      findings += authority(Invocation.trimmed(mount.name)).map { $0.about(mount: mount.name) }
     }
     return findings
   }
@@ -262,7 +264,9 @@ struct ServerChecks {
   }
 
   private func authority(_ mount: String) -> [DoctorFinding] {
-    DoctorFinding.ofAuthority(mount, healthCheck: other.run(["pki", "health-check"], [mount]).json?.objectValue)
+    let flags: [String] = isQuick ? Self.checksOfEachCertificate.map { "-skip=" + $0 } : []
+    let result: OtherDiagnoses.Result = other.run(["pki", "health-check"], flags + [mount])
+    return DoctorFinding.ofAuthority(mount, healthCheck: result.json?.objectValue)
   }
 
   private func read(_ path: String, _ query: [(name: String, value: String)] = []) -> JSONObject? {

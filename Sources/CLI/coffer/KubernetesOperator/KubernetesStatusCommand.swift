@@ -50,7 +50,7 @@ struct KubernetesStatusCommand: Command {
   }
 
   private func show(_ entries: [StatusEntry], now: Timestamp, _ output: Output) {
-    guard output.isTable else { return output.structured(.array(entries.map(Self.json))) }
+    guard output.isTable else { return output.structured(.array(entries.map(\.json))) }
     if entries.isEmpty { return output.line("There are no resources of the operator, and no pods with an agent.") }
     let rows = entries.map { entry in
       [
@@ -67,30 +67,13 @@ struct KubernetesStatusCommand: Command {
   }
 
   private func show(_ users: [SecretUser], of path: String, _ output: Output) {
-    guard output.isTable else { return output.structured(.array(users.map(Self.json))) }
+    guard output.isTable else { return output.structured(.array(users.map(\.json))) }
     if users.isEmpty { return output.line("No resource and no agent requests \(path).") }
     let rows = users.map { [$0.namespace, $0.workload, $0.source, $0.path ?? "?"].map(PlainText.oneLine) }
     output.line(Table.text(header: ["Namespace", "Workload", "Through", "Secret"], rows: rows))
     if users.contains(where: { $0.path == nil }) {
       output.line("\n? means that some of its paths are not known here, so it may get this secret.")
     }
-  }
-
-  private static func json(_ entry: StatusEntry) -> JSONValue {
-    [
-      "kind": .string(entry.kind), "namespace": .string(entry.name.namespace), "name": .string(entry.name.name),
-      "state": .string(entry.state.rawValue), "cause": .string(entry.cause),
-      "created": entry.created.map { .string($0.rfc3339) } ?? .null, "paths": .strings(entry.secrets.paths),
-      "paths_are_complete": .bool(entry.secrets.isComplete), "secret": .string(entry.target ?? ""),
-      "workloads": .strings(entry.workloads),
-    ]
-  }
-
-  private static func json(_ user: SecretUser) -> JSONValue {
-    [
-      "namespace": .string(user.namespace), "workload": .string(user.workload), "through": .string(user.source),
-      "path": user.path.map { .string($0) } ?? .null,
-    ]
   }
 
   /// In the largest unit of which there are two.

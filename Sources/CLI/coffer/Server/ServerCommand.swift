@@ -120,6 +120,7 @@ struct ServerCommand: Command {
       }
       plan.shutdownTimeout = timeout
     }
+    plan.kubernetes = try ClusterSurvey.access(variables: call.environment.variables)
     try ServerProcess(plan, http: http).run { call.print($0) }
   }
 }

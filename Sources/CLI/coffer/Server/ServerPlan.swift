@@ -4,6 +4,7 @@ internal import Gateway
 internal import HTTPClientAPI
 internal import HTTPServer
 internal import Kernel
+internal import KubernetesClient
 internal import Primitives
 internal import SealAPI
 internal import ServerLogging
@@ -68,6 +69,8 @@ struct ServerPlan {
   var listeners: [Listener]
   /// Nil if the server does not label its pod.
   var podLabels: ((_ http: any HTTPClient, _ log: Logger, _ node: Node) throws -> PodLabels)?
+  /// The cluster of `sys/kubernetes/status`.
+  var kubernetes: ClusterAccess?
   /// The nodes whose cluster an empty node joins.
   var joinTargets: [JoinTarget] = []
   /// For operators on this machine. If it cannot be opened, the server starts without it.

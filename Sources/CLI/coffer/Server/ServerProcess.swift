@@ -48,6 +48,7 @@ struct ServerProcess {
     }
     composition.tracer = tracer
     composition.takeoverSource = opened.takeoverSource
+    composition.diagnostics = ServerDiagnostics(cluster: ClusterSurvey(plan.kubernetes, http: http, clock: .system))
     let node = try Node(composition, settings: plan.settings)
     try plan.restore?.fill(node, plan, log: log.logger("storage"))
     let systemd = SystemdNotifier()

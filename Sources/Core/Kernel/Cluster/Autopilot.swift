@@ -10,6 +10,9 @@ package struct AutopilotState: Sendable {
     let isHealthy: Bool
   }
 
+  /// All nodes that run report to a new leader within this time.
+  private static let firstReports: TimeSpan = .seconds(1)
+
   private let settings: AutopilotSettings
   private let servers: [Server]
   private let leaderSince: Timestamp
@@ -69,6 +72,22 @@ package struct AutopilotState: Sendable {
       "node_type": .string(member.isVoter ? "voter" : "non-voter"), "version": .string(report.version),
     ]
     if !report.problems.isEmpty { json["problems"] = .array(report.problems.map(\.json)) }
+    if !server.isHealthy {
+      let (condition, since): (String, Timestamp?) = condition(ofUnhealthy: server)
+      json["condition"] = .string(condition)
+      json["condition_since"] = since.map { .string($0.rfc3339) } ?? .null
+      json["api_address"] = .string(report.apiAddress)
+    }
     return json
+  }
+
+  /// - Returns: no time if the leader has not seen the condition begin.
+  private func condition(ofUnhealthy server: Server) -> (name: String, since: Timestamp?) {
+    guard let report: ClusterView.Report = server.member.report else { return ("unreachable", nil) }
+    if server.silence > settings.lastContact {
+      return ("unreachable", report.received.flatMap { $0 >= leaderSince ? $0 : nil })
+    }
+    if report.isSealed { return ("sealed", report.since > leaderSince + Self.firstReports ? report.since : nil) }
+    return (report.problems.contains(where: \.kind.isFailure) ? "failing" : "behind", nil)
   }
 }

@@ -31,6 +31,8 @@ package struct Composition: Sendable {
   package var tracer: Tracer?
   /// Where scheduled snapshots can be stored.
   package var snapshotStorages: [SnapshotStorageType] = []
+  /// Nil for a node that serves no clients.
+  package var diagnostics: (any Diagnostics)?
   /// Reloads the configuration, as SIGHUP does. Subsystems are named as in `sys/config/reload`.
   package var reload: @Sendable (_ subsystem: String) throws -> Void
 

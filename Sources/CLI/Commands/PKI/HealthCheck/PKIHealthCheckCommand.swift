@@ -26,7 +26,8 @@ struct PKIHealthCheckCommand: Command {
     "return-indicator", default: "default",
     "What the exit status shows: default, informational, warning or critical for this and more severe results, or "
       + "permission for missing permissions only.")
-  var flags: [any AnyFlag] { [list, defaultDisabled, configuration, indicator] }
+  private let skip: Flag<[String]> = Flag("skip", "Leave out the check with this name.")
+  var flags: [any AnyFlag] { [list, defaultDisabled, configuration, indicator, skip] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
@@ -52,7 +53,7 @@ struct PKIHealthCheckCommand: Command {
 
     let survey = MountSurvey(client, mount: mount, now: call.environment.clock.now())
     var results: [(name: String, findings: [HealthFinding])] = []
-    for check in HealthCheck.all where isEnabled(check, settings, call) {
+    for check in HealthCheck.all where isEnabled(check, settings, call) && !StringSet(call[skip]).contains(check.name) {
       results.append((check.name, findings(check, survey, settings)))
     }
     show(results, call, output)

@@ -10,10 +10,12 @@ struct InProcessClient: HTTPClient {
   static let address = "http://in-process"
 
   private let gateway: HTTPGateway
+  private let remoteAddress: String
   private let isStopped: @Sendable () -> Bool
 
-  init(_ node: Node, isStopped: @escaping @Sendable () -> Bool) {
+  init(_ node: Node, remoteAddress: String = "", isStopped: @escaping @Sendable () -> Bool) {
     gateway = HTTPGateway(node: node, listeners: [ListenerBehaviour()])
+    self.remoteAddress = remoteAddress
     self.isStopped = isStopped
   }
 
@@ -28,7 +30,7 @@ struct InProcessClient: HTTPClient {
       HTTPRequest(
         method: request.method, path: String(decoding: path, as: UTF8.self),
         query: String(decoding: target.dropFirst(path.count + 1), as: UTF8.self),
-        headers: HTTPHeaders(request.headers), body: request.body ?? []))
+        headers: HTTPHeaders(request.headers), body: request.body ?? [], remoteAddress: remoteAddress))
     guard case .bytes(let body) = response.body else { throw HTTPClientError(.tooLarge, "the response is a stream") }
     return OutboundResponse(status: response.status, headers: response.headers, body: body)
   }

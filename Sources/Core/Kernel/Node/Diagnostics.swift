@@ -1,0 +1,15 @@
+package import JSONText
+internal import Primitives
+
+/// The diagnoses of commands that the server offers, too. Their code is in later layers, so the program supplies it.
+package protocol Diagnostics: Sendable {
+  /// The findings of `coffer doctor`, with the token of the session.
+  func doctor(for session: Session, isQuick: Bool) throws -> JSONObject
+
+  /// What `coffer kubernetes status` lists.
+  func kubernetesResources() -> JSONObject
+
+  /// What `coffer kubernetes status PATH` lists.
+  /// - Parameter isHidden: whether the caller must not learn of a path that a workload requests.
+  func kubernetesWorkloads(using path: String, isHidden: (String) throws -> Bool) throws -> JSONObject
+}

@@ -1,0 +1,53 @@
+internal import EngineAPI
+internal import JSONText
+internal import Kernel
+internal import Primitives
+internal import Tokens
+
+private enum Fields {
+  static let quick: Field<Bool> = .bool("quick", "Leave out the checks that read each certificate or token.")
+  static let path: Field<String> = .string("path", "The API path of a secret that the caller may read.")
+}
+
+extension SystemEngine {
+  static let diagnosticRoutes: [Route<SystemEngine>] = [
+    Route(
+      "doctor", outbound: [.read], fields: [Fields.quick.description],
+      summary: "Run the checks of `coffer doctor` with the caller's rights", [.read: { try doctor($1) }]),
+    Route(
+      "kubernetes/status", traits: .sudo, outbound: [.read],
+      summary: "The state of the Kubernetes resources and pods that get secrets",
+      [.read: { .data(try diagnostics($1).kubernetesResources()) }]),
+    Route(
+      "kubernetes/workloads", outbound: [.read], fields: [Fields.path.description],
+      summary: "The Kubernetes workloads that get a secret", [.read: { try workloads($1) }]),
+  ]
+
+  private static func diagnostics(_ call: Call) throws -> any Diagnostics {
+    guard let diagnostics: any Diagnostics = try call.session.node.composition.diagnostics else {
+      throw EngineError.unsupportedPath
+    }
+    return diagnostics
+  }
+
+  private static func doctor(_ call: Call) throws -> Reply {
+    let session: Session = try call.session
+    guard session.token?.numberOfUses == 0 else {
+      throw EngineError.invalid("the checks would use up a token with a limited number of uses")
+    }
+    return .data(try diagnostics(call).doctor(for: session, isQuick: try call[Fields.quick] ?? false))
+  }
+
+  private static func workloads(_ call: Call) throws -> Reply {
+    let session: Session = try call.session
+    guard let path: String = try call[Fields.path], !path.isEmpty,
+      !path.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false).contains(where: \.isEmpty)
+    else { throw EngineError.invalid("path must name one secret") }
+    guard try session.wouldAllow(.read, path: path) else { throw EngineError.denied }
+    // Workloads may leave out the `data/` of the KV engine. The caller may not, because policies have it.
+    guard PathRights(.read, path: path, in: session).hasRoute else {
+      throw EngineError.invalid("path must be an API path, such as secret/data/NAME")
+    }
+    return .data(try diagnostics(call).kubernetesWorkloads(using: path) { try session.denies(.read, $0) })
+  }
+}

@@ -1,0 +1,24 @@
+package import JSONText
+internal import KubernetesClient
+internal import Primitives
+
+extension StatusEntry {
+  package var json: JSONValue {
+    [
+      "kind": .string(kind), "namespace": .string(name.namespace), "name": .string(name.name),
+      "state": .string(state.rawValue), "cause": .string(cause),
+      "created": created.map { .string($0.rfc3339) } ?? .null, "paths": .strings(secrets.paths),
+      "paths_are_complete": .bool(secrets.isComplete), "secret": .string(target ?? ""),
+      "workloads": .strings(workloads),
+    ]
+  }
+}
+
+extension SecretUser {
+  package var json: JSONValue {
+    [
+      "namespace": .string(namespace), "workload": .string(workload), "through": .string(source),
+      "path": path.map { .string($0) } ?? .null,
+    ]
+  }
+}

@@ -17,7 +17,7 @@ extension IdentityEngine {
       [.update: { try writeGroupAlias($1, id: nil) }]),
     Route("group-alias/id/", summary: "The ids of all aliases of groups", [.list: { try listGroupAliases($1) }]),
     Route(
-      "group-alias/id/{id}", fields: groupAliasFields, summary: "An alias of a group",
+      "group-alias/id/{id}", traits: .replacesObject, fields: groupAliasFields, summary: "An alias of a group",
       otherPaths: { try IdentityPaths.groupAlias($1) },
       [
         .read: { try readGroupAlias($1) }, .update: { try writeGroupAlias($1, id: $1.capture("id")) },

@@ -25,7 +25,7 @@ extension IdentityEngine {
         otherPaths: { try methodPaths($1) },
         [.update: { try writeMethod($1, kind) }, .list: { try listMethods($1, kind) }]),
       Route(
-        RoutePattern(stringLiteral: path + "{method_id}"), fields: fields,
+        RoutePattern(stringLiteral: path + "{method_id}"), traits: .replacesObject, fields: fields,
         summary: "An MFA method of type \(kind.rawValue)", otherPaths: { try methodPaths($1) },
         [
           .read: { try readMethod($1, kind) }, .update: { try writeMethod($1, kind) },

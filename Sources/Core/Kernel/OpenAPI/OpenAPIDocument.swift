@@ -113,6 +113,7 @@ package struct OpenAPIDocument {
     ]
     if !route.help.isEmpty { operation["description"] = .string(route.help) }
     if route.sudoOperations.contains(kind) { operation["x-coffer-sudo"] = true }
+    if kind == .update, route.traits.contains(.replacesObject) { operation["x-coffer-replaces"] = true }
     guard !body.isEmpty else { return operation }
     // A route can use one field for two purposes, but an object can contain each name only once.
     var properties = JSONObject()
@@ -149,6 +150,10 @@ package struct OpenAPIDocument {
     // `enum` would change the types of generated clients.
     if !field.choices.isEmpty { property["x-coffer-choices"] = .strings(field.choices) }
     property["x-coffer-read-as"] = field.responseName.map { .string($0) }
+    // `required` would also apply to updates, which keep most fields that they do not contain.
+    if field.isRequired { property["x-coffer-required"] = true }
+    if field.resetsIfMissing { property["x-coffer-resets"] = true }
+    if field.isTTL { property["x-coffer-ttl"] = true }
     if field.isFixed { property["x-coffer-fixed"] = true }
     if field.isDeprecated { property["deprecated"] = true }
     if field.isRefused { property["x-coffer-refused"] = true }

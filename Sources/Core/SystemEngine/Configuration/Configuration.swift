@@ -16,7 +16,7 @@ private enum Fields {
 extension SystemEngine {
   static let configurationRoutes: [Route<SystemEngine>] = [
     Route(
-      "config/cors", traits: [.sudo, .dataAtTop],
+      "config/cors", traits: [.sudo, .dataAtTop, .replacesObject],
       fields: [Fields.enable.description, Fields.origins.description, Fields.headers.description],
       summary: "The settings for cross-origin requests (CORS)",
       [.read: { try cors($1) }, .update: { try setCORS($1) }, .delete: { try clearCORS($1) }]),
@@ -58,7 +58,8 @@ extension SystemEngine {
       "Content-Type", "X-Requested-With", "X-Vault-AWS-IAM-Server-ID", "X-Vault-MFA", "X-Vault-No-Request-Forwarding",
       "X-Vault-Wrap-Format", "X-Vault-Wrap-TTL", "X-Vault-Policy-Override", "Authorization", "X-Vault-Token",
     ]
-    let additional = try call[Fields.headers] ?? []
+    // A read returns the standard headers, too, and clients write them back.
+    let additional: [String] = (try call[Fields.headers] ?? []).filter { name in !standard.contains { $0 == name } }
     try state.cors.change { configuration in
       configuration = [
         "enabled": true, "allowed_origins": .strings(origins), "allowed_headers": .strings(standard + additional),

@@ -14,7 +14,7 @@ extension SystemEngine {
   static let passwordPolicyRoutes: [Route<SystemEngine>] = [
     Route("policies/password/", summary: "List the password policies", [.list: { try passwordNames($1) }]),
     Route(
-      "policies/password/{name...}",
+      "policies/password/{name...}", traits: .replacesObject,
       fields: [Fields.name.description, Fields.policy.description, Fields.entropy.description],
       summary: "Read, write and delete a password policy, or generate a password (below /generate)",
       [

@@ -8,7 +8,8 @@ extension SystemEngine {
 
   static let quotaRoutes: [Route<SystemEngine>] = [
     Route(
-      "quotas/config", fields: Quotas.Configuration.fields, summary: "The settings for all rate limits",
+      "quotas/config", traits: .replacesObject, fields: Quotas.Configuration.fields,
+      summary: "The settings for all rate limits",
       [
         .read: { .data(try $1.active.state.quotas.configuration.responseFields) },
         .update: { try configureQuotas($1) },
@@ -17,7 +18,7 @@ extension SystemEngine {
       "quotas/rate-limit/", summary: "List the rate limits",
       [.list: { .keys(try $1.active.state.quotas.rules.map(\.name)) }]),
     Route(
-      "quotas/rate-limit/{name}", fields: RateLimit.fields + [quotaType],
+      "quotas/rate-limit/{name}", traits: .replacesObject, fields: RateLimit.fields + [quotaType],
       summary: "Read, write and delete a rate limit",
       [
         .read: { try rateLimit($1) }, .update: { try setRateLimit($1) }, .delete: { try removeRateLimit($1) },
@@ -26,7 +27,7 @@ extension SystemEngine {
       "quotas/lease-count/", summary: "List the lease-count quotas",
       [.list: { .keys(try $1.active.state.leaseCounts.rules.map(\.name)) }]),
     Route(
-      "quotas/lease-count/{name}", fields: LeaseCount.fields + [quotaType],
+      "quotas/lease-count/{name}", traits: .replacesObject, fields: LeaseCount.fields + [quotaType],
       summary: "Read, write and delete a lease-count quota",
       [
         .read: { try leaseCount($1) }, .update: { try setLeaseCount($1) }, .delete: { try removeLeaseCount($1) },

@@ -85,13 +85,13 @@ package final class MountedEngine: Sendable {
           throw route.traits.contains(.errorsWithoutMessage)
             ? EngineError(status: 405, messages: []) : EngineError.unsupportedOperation
         }
-        if let error = Self.typeError(in: call, route) { throw EngineError.invalidField(error) }
+        if let error = Self.typeError(in: call, route) { throw error }
         return try handler(engine, call)
       }
       if let check = route.exists {
         exists = { call in
           // Clients match the text without the prefix here.
-          if let error = Self.typeError(in: call, route) { throw EngineError.invalid(error) }
+          if let error = Self.typeError(in: call, route) { throw error.withoutFieldPrefix }
           return try check(engine, call)
         }
       } else {
@@ -103,10 +103,12 @@ package final class MountedEngine: Sendable {
 
     /// The first type error in a request's fields. This also checks fields that the handler ignores for this request,
     /// so that a client learns about its error.
-    private static func typeError<E: Engine>(in call: Call, _ route: Route<E>) -> String? {
+    private static func typeError<E: Engine>(in call: Call, _ route: Route<E>) -> EngineError? {
       if !route.traits.isDisjoint(with: [.freeFields, .errorsWithoutMessage]) { return nil }
       for member in call.fields.members where !member.value.isNull && call.captures[member.name] == nil {
-        if let error = route.fields.first(where: { $0.name == member.name })?.typeError(member.value) { return error }
+        if let reason = route.fields.first(where: { $0.name == member.name })?.typeError(member.value) {
+          return EngineError.invalidField(reason).concerning(member.name)
+        }
       }
       return nil
     }

@@ -10,7 +10,6 @@ package final class FieldDeclaration<Value: RecordValue, Sent: Sendable>: ValueD
   private var adjustments: [(Value) throws -> Value] = []
   private var emptyError: String?
   private var changeError: String?
-  private var resetsIfMissing: Bool = false
   private var ignoresEmpty: Bool = false
 
   init(_ field: Field<Sent>, _ defaultValue: Value, _ units: StoredUnits, _ parse: @escaping (Sent) throws -> Value) {
@@ -53,9 +52,9 @@ package final class FieldDeclaration<Value: RecordValue, Sent: Sendable>: ValueD
     return self
   }
 
-  /// A write without the field sets the default, although other fields keep their values.
+  /// See `FieldDescription.resetsIfMissing`.
   @discardableResult package func resetIfMissing() -> Self {
-    resetsIfMissing = true
+    description.resetsIfMissing = true
     return self
   }
 
@@ -98,12 +97,18 @@ package final class FieldDeclaration<Value: RecordValue, Sent: Sendable>: ValueD
   }
 
   func update(_ value: inout Value, from call: Call, isNew: Bool) throws {
+    do { try assign(&value, from: call, isNew: isNew) } catch let error as EngineError {
+      throw error.concerning(field.name)
+    }
+  }
+
+  private func assign(_ value: inout Value, from call: Call, isNew: Bool) throws {
     if let sent = try sent(in: call) {
       if let changeError, !isNew { throw EngineError.invalid(changeError) }
       // An empty text need not be valid for the type.
       let parsed: Value? = ignoresEmpty && (sent as? String)?.isEmpty == true ? .none : .some(try parse(sent))
       if let parsed, !ignoresEmpty || !isEmpty(parsed) { value = try adjustments.reduce(parsed) { try $1($0) } }
-    } else if resetsIfMissing {
+    } else if description.resetsIfMissing {
       value = defaultValue
     }
     if let emptyError, isEmpty(value) { throw EngineError.invalid(emptyError) }

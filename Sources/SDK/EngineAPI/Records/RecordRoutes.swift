@@ -68,6 +68,7 @@ extension Route {
     assert(check == nil || handlers[.update] == nil, "the route's own handler would skip the check")
     var route: Route = self
     route.fields += R.fields
+    if mode == .whole { route.traits.insert(.replacesObject) }
     route.handlers.merge(standard.filter { operations.contains($0.key) }) { own, _ in own }
     if operations.contains(.create), exists == nil { route.exists = { try place($0, $1).exists() } }
     return route

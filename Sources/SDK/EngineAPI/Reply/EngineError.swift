@@ -11,6 +11,8 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
   package var code: Code?
   /// The delay in seconds after which the client may retry (`Retry-After`, RFC 9110); nil for no such header.
   package var retryAfterSeconds: Int?
+  /// The declared name of the one field that is wrong, for forms.
+  package private(set) var field: String?
 
   /// Replaces the usual JSON object with the errors, for protocols that have an error format of their own.
   package var body: Body?
@@ -45,6 +47,19 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
     self.code = code
   }
 
+  /// `field` only points at what the messages say, so it does not make errors differ.
+  package static func == (left: EngineError, right: EngineError) -> Bool {
+    guard left.status == right.status, left.messages == right.messages, left.data == right.data else { return false }
+    return left.code == right.code && left.retryAfterSeconds == right.retryAfterSeconds && left.body == right.body
+  }
+
+  /// Names the field, unless the error already has one.
+  package func concerning(_ name: String) -> EngineError {
+    var error: EngineError = self
+    error.field = field ?? name
+    return error
+  }
+
   /// 400 with this message.
   package static func invalid(_ message: String) -> EngineError { EngineError(status: 400, messages: [message]) }
   /// 503 for a request that exceeds the current capacity.
@@ -74,7 +89,10 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
 
   /// On some routes, Vault sends only the reason of an `invalidField`.
   package var withoutFieldPrefix: EngineError {
-    if case .invalidField(let reason) = code { .invalid(reason) } else { self }
+    guard case .invalidField(let reason) = code else { return self }
+    var error: EngineError = .invalid(reason)
+    error.field = field
+    return error
   }
 
   /// Vault's format for a list of errors: a count, then one line for each error.

@@ -97,7 +97,9 @@ package final class Call: Sendable {
 
   /// The text of a field that must not be missing or empty.
   package func required(_ field: Field<String>, _ message: String? = nil) throws(EngineError) -> String {
-    guard let text = try self[field], !text.isEmpty else { throw .invalid(message ?? "missing \(field.name)") }
+    guard let text = try self[field], !text.isEmpty else {
+      throw EngineError.invalid(message ?? "missing \(field.name)").concerning(field.name)
+    }
     return text
   }
 

@@ -75,7 +75,7 @@ package struct Field<Value: Sendable>: Sendable {
 
   package func decode(_ raw: JSONValue) throws(EngineError) -> Value {
     do throws(FieldMismatch) { return try reader(raw) } catch {
-      throw .invalidField(error.description(of: name))
+      throw EngineError.invalidField(error.description(of: name)).concerning(name)
     }
   }
 }

@@ -40,6 +40,8 @@ package struct FieldDescription: Sendable {
   package var responseName: String?
   /// Only the write that creates the object can set it.
   package var isFixed: Bool = false
+  /// A write without the field sets its default, although other fields keep their values.
+  package var resetsIfMissing: Bool = false
   /// The texts to choose from. Empty for any text.
   package var choices: [String] = []
   package var minimum: Int64?

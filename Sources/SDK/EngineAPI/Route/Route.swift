@@ -55,6 +55,8 @@ package struct RouteTraits: OptionSet, Sendable {
   /// The path ends with data, in which empty segments count, too. Only for routes that need no token: policies are
   /// written for normalised paths.
   package static let dataInPath = RouteTraits(rawValue: 1 << 21)
+  /// A write sets the fields that it does not contain to their defaults. Forms therefore send all of them.
+  package static let replacesObject: RouteTraits = RouteTraits(rawValue: 1 << 25)
   /// Reads and lists change nothing, in Coffer or elsewhere. So the request and its response can be recorded together.
   package static let pureReads: RouteTraits = [.nonBlocking, RouteTraits(rawValue: 1 << 15)]
   /// Updates change nothing either; they only compute a response.
@@ -90,7 +92,7 @@ package struct Route<E: Engine>: Sendable {
   /// the body names. A `deny` for one of them refuses the request. It runs before the request is authorised, so it must
   /// change nothing.
   package var otherPaths: OtherPaths?
-  package let traits: RouteTraits
+  package internal(set) var traits: RouteTraits
   package internal(set) var fields: [FieldDescription]
   /// One line without a full stop.
   package let summary: String

@@ -7,7 +7,7 @@ internal import StorageAPI
 extension JWTMethod {
   static let configurationRoutes: [Route<JWTMethod>] = [
     Route(
-      "config", outbound: [.update], fields: Configuration.fields,
+      "config", traits: .replacesObject, outbound: [.update], fields: Configuration.fields,
       summary: "Read and write the keys and the provider that verify tokens",
       help: "A write replaces the whole configuration, unless it contains only oidc_client_secret.",
       [

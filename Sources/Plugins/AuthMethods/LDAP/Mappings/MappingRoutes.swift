@@ -32,7 +32,7 @@ extension LDAPMethod {
         [.list: { engine, _ in try engine.list(kind) }]),
       Route(
         RoutePattern(stringLiteral: "\(kind.rawValue)/{name...}"), names: .lowercased,
-        keepsCase: { try $0.configuration().isCaseSensitive },
+        keepsCase: { try $0.configuration().isCaseSensitive }, traits: .replacesObject,
         fields: [name.description] + Mapping.fields + (isUser ? [groups.description] : []),
         summary: "Read, write and delete the policies of a \(noun)", help: "A write replaces all values.",
         [

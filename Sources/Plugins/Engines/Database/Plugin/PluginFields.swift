@@ -15,11 +15,39 @@ enum PluginFields {
     fields(.string, ConnectionRecord.secretNames.sorted(), secret: true, isFreeText: true),
   ].flatMap { $0 }
 
+  private static let helpTexts: StringMap<String> = [
+    "ca_cert": "Redis: the CA certificate of the server, in PEM.",
+    "connect_timeout": "MongoDB: the time limit for opening a connection.",
+    "connection_url": "The address of the database. {{username}} and {{password}} stand for the login.",
+    "disable_escaping": "The user name and the password are already escaped for the URL.",
+    "host": "Redis: the host name of the server.",
+    "insecure_tls": "Redis: do not verify the server's certificate.",
+    "max_connection_lifetime": "The maximum age of a connection. By default there is no limit.",
+    "max_idle_connections": "How many connections stay open without work. Negative for none.",
+    "max_open_connections": "The size of the connection pool. The default is 4.",
+    "password": "The password of the engine's own user.",
+    "password_authentication": "PostgreSQL: with scram-sha-256, the database gets verifiers instead of passwords.",
+    "port": "Redis: the port of the server.",
+    "private_key": "PostgreSQL: the key of the client certificate, in PEM.",
+    "server_selection_timeout": "MongoDB: the time limit for finding the primary.",
+    "socket_timeout": "MongoDB: the time limit for a response.",
+    "tls": "Redis: connect with TLS.",
+    "tls_ca": "The CA certificate of the server, in PEM.",
+    "tls_certificate": "PostgreSQL: the client certificate, in PEM.",
+    "tls_certificate_key": "MySQL and MongoDB: the client certificate and its key, in PEM.",
+    "tls_server_name": "MySQL: the name that the server's certificate must have.",
+    "tls_skip_verify": "MySQL: do not verify the server's certificate.",
+    "username": "The engine's own user, which creates and deletes the others.",
+    "username_template": "The template for the names of new users.",
+    "write_concern": "MongoDB: the write concern, as JSON.",
+  ]
+
   private static func fields(
     _ kind: FieldKind, _ names: [String], secret: Bool = false, isFreeText: Bool = false
   ) -> [FieldDescription] {
     names.map { name in
-      let field = Field<JSONValue>(name, kind: kind, help: "A setting of the plugin.", secret: secret) {
+      let help: String = helpTexts[name] ?? "A setting of the plugin."
+      let field = Field<JSONValue>(name, kind: kind, help: help, secret: secret) {
         (raw) throws(FieldMismatch) in raw
       }
       return (isFreeText ? field.asFreeText : field).description

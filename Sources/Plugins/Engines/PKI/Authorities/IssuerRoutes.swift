@@ -25,7 +25,8 @@ extension PKIMount {
         }
       ]),
     Route(
-      "issuer/{issuer_ref}", fields: IssuerFields.all, summary: "Read, change and delete an issuer",
+      "issuer/{issuer_ref}", traits: .replacesObject, fields: IssuerFields.all,
+      summary: "Read, change and delete an issuer",
       help: """
         A write sets all settings that it does not name to their defaults, also the name. A patch \
         (application/merge-patch+json) changes only what it contains.

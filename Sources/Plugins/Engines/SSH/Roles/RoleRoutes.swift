@@ -9,7 +9,7 @@ extension SSHMount {
       "roles/", fields: ListPage.fields, summary: "List the roles",
       [.list: { engine, call in try engine.listRoles(call) }]),
     Route(
-      "roles/{role:any}", fields: Role.fields, summary: "Read, write and delete a role",
+      "roles/{role:any}", traits: .replacesObject, fields: Role.fields, summary: "Read, write and delete a role",
       help: "A write replaces the complete role. Fields that the request does not contain get their defaults.",
       [
         .read: { engine, call in try engine.role(named: roleName(call)).map { .data($0.responseFields) } ?? .none },

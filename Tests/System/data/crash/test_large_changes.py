@@ -16,8 +16,6 @@ from .changes import CHANGES, ShamirProgram
 
 pytestmark = [pytest.mark.optimised, pytest.mark.independent]
 
-ROUNDS = 30
-
 
 @pytest.fixture
 def program(binary, servers):
@@ -53,7 +51,8 @@ def restart_and_check(change, was_answered):
 
 
 @pytest.mark.parametrize("kind", CHANGES)
-def test_a_change_is_never_half_done(program, kind, seed):
+@pytest.mark.parametrize("rounds", [10, pytest.param(60, marks=pytest.mark.long)])
+def test_a_change_is_never_half_done(program, kind, rounds, seed):
     generator, change = random.Random(seed), kind(program)
     # Once without an interruption, to learn how long it takes.
     change.prepare()
@@ -63,7 +62,7 @@ def test_a_change_is_never_half_done(program, kind, seed):
     program.kill()
     restart_and_check(change, was_answered=True)
 
-    for _ in range(ROUNDS):
+    for _ in range(rounds):
         change.prepare()
         was_answered = perform_and_kill(change, delay * (0.5 + generator.random()))
         # Towards the moment at which it happens.

@@ -39,9 +39,12 @@
   FILE("parts/fields.js") \
   FILE("parts/filter.js") \
   FILE("parts/frame/areas.js") \
+  FILE("parts/frame/bookmarks.js") \
   FILE("parts/frame/calls.js") \
   FILE("parts/frame/finder.js") \
   FILE("parts/frame/frame.js") \
+  FILE("parts/frame/search-index.js") \
+  FILE("parts/frame/search.js") \
   FILE("parts/handed-over.js") \
   FILE("parts/identity/group-dialog.js") \
   FILE("parts/identity/identity.js") \
@@ -93,6 +96,7 @@
   FILE("texts/setup.js") \
   FILE("views/absent.js") \
   FILE("views/area.js") \
+  FILE("views/bookmark.js") \
   FILE("views/credentials/credential.js") \
   FILE("views/credentials/credentials.js") \
   FILE("views/identity/entity.js") \

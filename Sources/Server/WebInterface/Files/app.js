@@ -89,15 +89,16 @@ function preload(name) {
 /** Begins to load what a person who is logged in needs at a place. @param {import('./lib/paths.js').Place} place */
 function prepare({ path }) {
   preload('frame');
-  if (path !== '' && !path.startsWith('secrets/')) return;
+  if (path === '' || path === 'home') preload('home');
+  if (!path.startsWith('secrets/')) return;
   preload('browse');
-  preload(path === '' || path.endsWith('/') ? 'folder' : 'secret');
+  preload(path.endsWith('/') ? 'folder' : 'secret');
 }
 
 /** @param {AbortSignal} aborted */
 async function showPlace(aborted) {
   const here = router.place.peek();
-  if (here.path === '') return router.go(href('secrets/'), { replace: true });
+  if (here.path === '') return router.go(href('home'), { replace: true });
   const isOpen = isPublic(here);
   if (session.isSealed.peek() && needsUnsealed(here)) return showSealed();
   if (!isOpen && !session.person.peek()) return router.go(href('login', { to: address() }), { replace: true });
@@ -266,13 +267,16 @@ async function start() {
     await restored;
   }
   router.start();
+  session.shareWithTabs(() => router.place.peek().path === 'login' || !isPublic(router.place.peek()));
   effect(() => {
     document.title = [title.value, session.cluster.value || texts.product].filter(Boolean).join(' · ');
   });
   // The renewal of a token changes the person's details, but not who it is.
   const who = computed(() => session.identify(session.person.value));
   effect(() => {
-    void router.place.value;
+    const { path } = router.place.value;
+    // These pages show secrets only once. They stay when somebody logs out in another tab.
+    if (!who.value && owner && ['open', 'start'].includes(path) && shownAddress === address()) return void (owner = '');
     if (who.value !== owner) {
       endView();
       endView = () => {};

@@ -46,5 +46,6 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
 
   // Addresses that lead elsewhere
   ['vault/identity/oidc/provider/:name/authorize', () => import('./views/session/authorize.js')],
+  ['vault/...', () => import('./views/bookmark.js')],
   [':area/', () => import('./views/area.js')],
 ]);

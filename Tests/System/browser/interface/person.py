@@ -59,6 +59,14 @@ class Person(webdriver.Browser):
     def go(self, path):
         self.open(self.address + path)
 
+    def open_tab(self, path):
+        """Continues in a new tab, and returns its handle."""
+        tab = self.call("POST", "/window/new", {"type": "tab"})["handle"]
+        self.switch(tab)
+        self.begin(self.address)
+        self.go(path)
+        return tab
+
     def follow(self, path):
         """Goes to another page like a link of the interface does, without loading the document again."""
         self.run("""const link = Object.assign(document.createElement('a'), {href: arguments[0]});

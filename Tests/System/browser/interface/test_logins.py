@@ -48,7 +48,6 @@ def test_logs_in_with_a_password_returns_to_the_page_and_logs_out(site, person):
     person.press("Log in")
     person.await_text("invalid username or password")
     person.fill("Password", "correct-horse")
-    person.press("Keep me logged in until I close this tab")
     person.press("Log in")
     person.await_text("Version 1")
     person.open(person.url)
@@ -60,6 +59,43 @@ def test_logs_in_with_a_password_returns_to_the_page_and_logs_out(site, person):
     person.press("Log out")
     person.await_text("Method")
     person.wait("the token stays", lambda: not tokens_from(site, "auth/userpass/login/ann"))
+
+
+def test_tabs_share_a_login_and_its_end(site, person):
+    page = "/ui/secrets/secret/web/session"
+    (waiting,) = person.windows()
+    person.go(page)
+    person.await_text("Method")
+    person.open_tab(page)
+    log_in_as_ann(person)
+    person.element("Show key")
+    later = person.open_tab(page)
+    person.element("Show key")
+    person.switch(waiting)
+    person.element("Show key")
+    assert len(tokens_from(site, "auth/userpass/login/ann")) == 1
+    assert "hvs." not in person.run("return JSON.stringify(localStorage) + document.cookie")
+    person.press("Account")
+    person.press("Log out")
+    person.await_text("Method")
+    person.switch(later)
+    person.await_text("Method")
+    assert person.run("return sessionStorage.getItem('coffer.token')") is None
+
+
+def test_a_login_can_stay_in_its_tab(person):
+    (first,) = person.windows()
+    person.go("/ui/secrets/")
+    person.choose("Method", "Token")
+    person.fill("Token", "root")
+    person.press("Stay logged in, also in other tabs")
+    person.press("Log in")
+    person.element("Account: token")
+    person.open_tab("/ui/secrets/")
+    log_in_as_ann(person)
+    person.element("Account: ann")
+    person.switch(first)
+    assert person.has("Account: token")
 
 
 def test_logs_in_with_an_account_of_a_directory(site, person):
@@ -134,7 +170,7 @@ def test_asks_for_the_second_factor(site, person):
     person.await_text("passcode")
     person.fill("Passcode", passcode(secret))
     person.press("Log in")
-    person.await_text("Select a secret")
+    person.element("Account: ann")
 
 
 def single_sign_on(site, person, mode="query", keep=False):
@@ -150,8 +186,8 @@ def single_sign_on(site, person, mode="query", keep=False):
     person.go("/ui/secrets/secret/web/session")
     person.await_text("Method")
     person.choose("Method", "Single sign-on (OIDC)")
-    if keep:
-        person.press("Keep me logged in until I close this tab")
+    if not keep:
+        person.press("Stay logged in, also in other tabs")
     person.press("Continue to the provider")
     type_login(person)
     person.click("button")
@@ -185,12 +221,12 @@ def test_continues_after_the_session_has_expired(site, person):
 def test_is_the_login_page_for_other_applications(site, person):
     """Another application sends people here: the page logs them in, and sends them back with a code."""
     root = site.root
-    root.write("identity/oidc/client/wiki", redirect_uris=[site.address + "/ui/login"], assignments=["allow_all"])
+    root.write("identity/oidc/client/wiki", redirect_uris=[site.address + "/v1/sys/health"], assignments=["allow_all"])
     client = root.read("identity/oidc/client/wiki")["client_id"]
     root.write("identity/oidc/provider/company", allowed_client_ids=["*"])
     query = {
         "client_id": client,
-        "redirect_uri": site.address + "/ui/login",
+        "redirect_uri": site.address + "/v1/sys/health",
         "response_type": "code",
         "scope": "openid",
         "state": "s1",
@@ -200,10 +236,9 @@ def test_is_the_login_page_for_other_applications(site, person):
     log_in_as_ann(person)
     person.wait(
         "the page does not go back",
-        lambda: "code=" in person.url and "state=s1" in person.url and "/ui/login" in person.url,
+        lambda: "code=" in person.url and "state=s1" in person.url and "/v1/sys/health" in person.url,
     )
     person.go(page + urllib.parse.urlencode({**query, "redirect_uri": "https://evil.example/"}))
-    log_in_as_ann(person)
     person.await_text("The application cannot log you in")
 
 

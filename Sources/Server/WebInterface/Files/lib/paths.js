@@ -57,7 +57,7 @@ function decode(segment) {
 
 /**
  * Compares a place with the `path` of a view: `:name` stands for a segment, `**` for the rest, a slash at the end for a
- * folder, and `?name` for a field that the address must have.
+ * folder, `...` for any rest, and `?name` for a field that the address must have.
  * @param {string} pattern
  * @param {Place} place
  * @returns {Place | null}
@@ -69,6 +69,7 @@ export function match(pattern, place) {
   /** @type {Record<string, string>} */
   const params = {};
   for (const [index, name] of wanted.entries()) {
+    if (name === '...') return { ...place, params };
     if (name === '**') {
       const rest = place.segments.slice(index).join('/');
       const isFolder = wanted.length > index + 1;

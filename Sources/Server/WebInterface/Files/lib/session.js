@@ -14,12 +14,20 @@ import { signal } from './signals.js';
  * @property {boolean} isIssued A login issued the token, so logging out revokes it.
  */
 
+/**
+ * @typedef {{ kind: 'wanted' } | { kind: 'ended', token: string } | { kind: 'offered', token: string, who: Person }}
+ *   TabMessage
+ */
+
 let token = '';
 let isRenewable = false;
 let period = 0;
 let lastUse = 0;
 /** @type {ReturnType<typeof setTimeout> | undefined} */
 let timer;
+
+/** Reaches the other tabs, and stores nothing. @type {BroadcastChannel | undefined} */
+let tabs;
 
 export const person = signal(/** @type {Person | null} */ (null));
 /** The token has ended while somebody used the page. A dialog then logs in again over it. */
@@ -32,7 +40,7 @@ export const cluster = signal('');
 const STORED = 'coffer.token';
 /** Present if a login issued the stored token. */
 const ISSUED = 'coffer.issued';
-/** Present if the person wants the session to outlast a reload. It also outlasts the visit to a provider. */
+/** Present if the person wants the session in all tabs and after a reload. It outlasts the visit to a provider. */
 const KEEP = 'coffer.keep';
 
 connect({
@@ -54,7 +62,8 @@ export async function checkServer() {
   const { body } = await read('sys/seal-status', { token: '', quiet: true }).catch(() => ({ body: null }));
   if (!body) return false;
   isSealed.value = body.sealed || !body.initialized;
-  if (body.cluster_name) cluster.value = body.cluster_name;
+  // A name that the server made up tells people nothing.
+  if (body.cluster_name && !/^vault-cluster-[\da-f]{8}$/.test(body.cluster_name)) cluster.value = body.cluster_name;
   return true;
 }
 
@@ -85,7 +94,7 @@ export const beginWithToken = (pasted) => use(pasted.trim(), false);
 /** @param {string} name @param {boolean} isSet */
 const mark = (name, isSet) => (isSet ? sessionStorage.setItem(name, 'yes') : sessionStorage.removeItem(name));
 
-/** Whether the next session lasts until the tab is closed. @param {boolean} isWanted */
+/** Whether the next session outlasts a reload, and other tabs get it. @param {boolean} isWanted */
 export function keep(isWanted) {
   mark(KEEP, isWanted);
   if (!isWanted) sessionStorage.removeItem(STORED);
@@ -95,7 +104,8 @@ export function keep(isWanted) {
  * The single-use token that `coffer kubernetes login -ui` has left in a cookie. Under any other name than the loopback
  * address, another host of the domain could have set it.
  */
-const handedOver = () => location.hostname === '127.0.0.1' && /(?:^|; )coffer\.handover=([^;]+)/.exec(document.cookie)?.[1];
+const handedOver = () =>
+  location.hostname === '127.0.0.1' && /(?:^|; )coffer\.handover=([^;]+)/.exec(document.cookie)?.[1];
 
 /** Whether there is a session to restore. */
 export const isKept = () => Boolean(sessionStorage.getItem(STORED) || handedOver());
@@ -152,6 +162,37 @@ async function use(next, isIssued, known, since = Date.now()) {
     since,
     isIssued,
   };
+  if (since) offer();
+}
+
+/** @param {TabMessage} message */
+const tell = (message) => tabs?.postMessage(message);
+
+function offer() {
+  const who = person.peek();
+  if (who && sessionStorage.getItem(KEEP) && !isExpired.peek()) tell({ kind: 'offered', token, who });
+}
+
+/**
+ * Lets tabs share a login, its renewals and its end. A tab never changes from one person to another by itself.
+ * @param {() => boolean} needsLogin whether the present page does
+ */
+export function shareWithTabs(needsLogin) {
+  tabs = new BroadcastChannel('coffer-session');
+  tabs.onmessage = (/** @type {MessageEvent<TabMessage>} */ { data }) => {
+    const own = person.peek();
+    if (data.kind === 'wanted') return offer();
+    if (data.kind === 'ended') return data.token === token && forget();
+    if (own && data.token === token) {
+      person.value = { ...own, expires: data.who.expires };
+      return schedule(data.who.expires);
+    }
+    if (own ? !isExpired.peek() || identify(own) !== identify(data.who) : !needsLogin()) return;
+    keep(true);
+    // If the token does not work, the login form stays.
+    use(data.token, data.who.isIssued, undefined, 0).catch(() => {});
+  };
+  if (!person.peek()) tell({ kind: 'wanted' });
 }
 
 /** @param {number | null} expires */
@@ -183,6 +224,7 @@ async function renew(expires) {
       // A token near its last end is not prolonged any more.
       if (next - expires < 1000) isRenewable = false;
       schedule(next);
+      offer();
       return;
     }
     // A refusal is final. After an outage, the next try may work.
@@ -197,6 +239,7 @@ async function renew(expires) {
  */
 export async function end(revoke) {
   const ended = token;
+  tell({ kind: 'ended', token });
   forget();
   if (revoke) await write('auth/token/revoke-self', {}, { token: ended, quiet: true }).catch(() => {});
 }

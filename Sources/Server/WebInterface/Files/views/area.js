@@ -10,7 +10,7 @@ export const path = ':area/';
 /** @param {import('../lib/paths.js').Place} place */
 export async function load({ params }) {
   const first = (await allowedAreas()).find(({ id }) => id === params.area)?.pages[0];
-  return first ? `${params.area}/${first.id}` : 'secrets/';
+  return first?.path ?? 'home';
 }
 
 /** @param {{ data: string }} shown */

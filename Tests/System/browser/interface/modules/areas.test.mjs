@@ -10,12 +10,11 @@ const { cleanAPIPath } = await import(`${FILES}api-path.js`);
 const { fits } = await import(`${FILES}filter.js`);
 const { inBatches } = await import(`${FILES}batches.js`);
 const { nameOf } = await import(`${FILES}identity/identity.js`);
-const { AREAS } = await import(`${FILES}frame/areas.js`);
+const { CREDENTIAL_ENGINES } = await import(`${FILES}frame/areas.js`);
 const { ENGINES } = await import(`${FILES}credentials/credentials.js`);
 
 test('the navigation offers credentials of every engine', () => {
-  const area = AREAS.find(({ id }) => id === 'credentials');
-  assert.deepEqual(area.engines, Object.keys(ENGINES).sort());
+  assert.deepEqual(CREDENTIAL_ENGINES, Object.keys(ENGINES).sort());
 });
 
 test('the coloured copy of a policy has the same text', () => {

@@ -3,43 +3,71 @@
 import { rights } from '../../lib/rights.js';
 import { isVersioned, mounts } from '../mounts/mounts.js';
 
+/** @typedef {import('../mounts/mounts.js').Mount} Mount */
 /**
  * @typedef {object} Page
- * @property {string} id
- * @property {[path: string, ...capabilities: string[]]} need
- * @property {boolean} [isInEngines] The path is in each engine for secrets, and one of them is enough.
+ * @property {string} path below `/ui/`. It is also the key of the page's name in `texts.pages`.
+ * @property {[path: string, ...capabilities: string[]]} [need]
+ * @property {(mount: Mount) => boolean} [engine] The person has to see such an engine. `need` is relative to it.
  */
 /**
  * @typedef {object} Area
- * @property {string} id The first part of its pages' addresses, and its text in `texts.areas`.
+ * @property {string} id The key of its name in `texts.areas`. `/ui/ID/` leads to its first page.
  * @property {import('../../lib/icons.js').IconName} icon
  * @property {string} key after `g`
- * @property {Page[]} pages Their texts are in `texts.pages`; an empty list for an area that is one page.
- * @property {string[]} [engines] The person has to see an engine of one of these types.
+ * @property {Page[]} pages
+ * @property {boolean} [isOnePage] The navigation does not list its pages.
  */
+
+export const CREDENTIAL_ENGINES = ['aws', 'database', 'kubernetes', 'ldap', 'pki', 'rabbitmq', 'ssh', 'totp'];
 
 /** @type {Area[]} */
 export const AREAS = [
-  { id: 'secrets', icon: 'key', key: 's', pages: [] },
+  { id: 'home', icon: 'home', key: 'h', isOnePage: true, pages: [{ path: 'home' }] },
+  { id: 'secrets', icon: 'key', key: 's', isOnePage: true, pages: [{ path: 'secrets/' }] },
   {
     id: 'credentials',
     icon: 'database',
     key: 'c',
-    pages: [],
-    engines: ['aws', 'database', 'kubernetes', 'ldap', 'pki', 'rabbitmq', 'ssh', 'totp'],
+    isOnePage: true,
+    pages: [{ path: 'credentials/', engine: ({ type }) => CREDENTIAL_ENGINES.includes(type) }],
   },
   {
     id: 'access',
     icon: 'shield',
     key: 'a',
     pages: [
-      { id: 'policies', need: ['sys/policies/acl/', 'list'] },
-      { id: 'explain', need: ['sys/policies/explain-self', 'update'] },
-      { id: 'refusals', need: ['sys/policies/explain/', 'sudo'] },
-      { id: 'logins', need: ['sys/auth', 'read'] },
-      { id: 'people', need: ['identity/entity/id/', 'list'] },
-      { id: 'tokens', need: ['auth/token/accessors/', 'sudo'] },
-      { id: 'leases', need: ['sys/leases/lookup/', 'sudo'] },
+      { path: 'access/policies', need: ['sys/policies/acl/', 'list'] },
+      { path: 'access/logins', need: ['sys/auth', 'read'] },
+      { path: 'access/people', need: ['identity/entity/id/', 'list'] },
+      { path: 'access/tokens', need: ['auth/token/accessors/', 'sudo'] },
+      { path: 'access/mfa', need: ['identity/mfa/method/', 'list'] },
+      { path: 'access/oidc', need: ['identity/oidc/client/', 'list'] },
+      { path: 'access/explain', need: ['sys/policies/explain-self', 'update'] },
+      { path: 'access/refusals', need: ['sys/policies/explain/', 'sudo'] },
+    ],
+  },
+  {
+    id: 'inventory',
+    icon: 'list',
+    key: 'i',
+    pages: [
+      { path: 'inventory/certificates', engine: ({ type }) => type === 'pki', need: ['certs/', 'list'] },
+      { path: 'access/leases', need: ['sys/leases/lookup/', 'sudo'] },
+      { path: 'inventory/shares', need: ['sys/wrapping/wrap', 'update'] },
+      { path: 'operations/overdue', engine: isVersioned, need: ['rotation/', 'list'] },
+      { path: 'inventory/kubernetes', need: ['sys/ha-status', 'read'] },
+      { path: 'inventory/audit', need: ['sys/audit', 'sudo'] },
+    ],
+  },
+  {
+    id: 'tools',
+    icon: 'terminal',
+    key: 't',
+    pages: [
+      { path: 'tools/compare', engine: ({ type }) => type === 'kv' },
+      { path: 'tools/transit', engine: ({ type }) => type === 'transit' },
+      { path: 'tools/console' },
     ],
   },
   {
@@ -47,33 +75,47 @@ export const AREAS = [
     icon: 'pulse',
     key: 'o',
     pages: [
-      { id: 'health', need: ['sys/ha-status', 'read'] },
-      { id: 'overdue', need: ['rotation/', 'list'], isInEngines: true },
-      { id: 'seals', need: ['sys/key-status', 'read'] },
-      { id: 'snapshots', need: ['sys/storage/raft/snapshot', 'read'] },
-      { id: 'audit', need: ['sys/audit', 'sudo'] },
+      { path: 'operations/health', need: ['sys/ha-status', 'read'] },
+      { path: 'operations/seals', need: ['sys/key-status', 'read'] },
+      { path: 'operations/snapshots', need: ['sys/storage/raft/snapshot', 'read'] },
+      { path: 'operations/audit', need: ['sys/audit', 'sudo'] },
+    ],
+  },
+  {
+    id: 'setup',
+    icon: 'settings',
+    key: 'u',
+    pages: [
+      { path: 'setup/guides', need: ['sys/mounts', 'read'] },
+      { path: 'setup/engines', need: ['sys/mounts', 'read'] },
+      { path: 'setup/server', need: ['sys/quotas/rate-limit/', 'list'] },
     ],
   },
 ];
 
+/** Whether a path is that of the page, or of one below it. @param {string} path @param {Page} page */
+export const isAt = (path, page) => `${path}/`.startsWith(page.path.replace(/\/?$/, '/'));
+
+/** @param {Page} page @param {Mount[]} engines */
+async function isAllowed({ need, engine }, engines) {
+  const prefixes = engine ? engines.filter(engine).map(({ path }) => path) : [''];
+  if (!need) return prefixes.length > 0;
+  const [path, ...capabilities] = need;
+  const can = await rights(Object.fromEntries(prefixes.map((prefix) => [prefix, [prefix + path, ...capabilities]])));
+  return Object.values(can).includes(true);
+}
+
 /** @returns {Promise<Area[]>} the areas that the person may open, with those pages */
 export async function allowedAreas() {
-  const all = await mounts().catch((error) => {
+  const engines = await mounts().catch((error) => {
     if (error.status !== 403) throw error;
     return [];
   });
-  const pathsOf = (/** @type {Page} */ { need: [path], isInEngines }) =>
-    isInEngines ? all.filter(isVersioned).map((engine) => engine.path + path) : [path];
-  /** @type {import('../../lib/rights.js').Needs} */
-  const needs = {};
-  for (const page of AREAS.flatMap(({ pages }) => pages)) {
-    for (const path of pathsOf(page)) needs[path] = [path, ...page.need.slice(1)];
-  }
-  const can = await rights(needs);
-  return AREAS.map((area) => ({
-    ...area,
-    pages: area.pages.filter((page) => pathsOf(page).some((path) => can[path])),
-  })).filter(({ id, pages, engines }) =>
-    engines ? all.some(({ type }) => engines.includes(type)) : id === 'secrets' || pages.length > 0,
+  const areas = await Promise.all(
+    AREAS.map(async (area) => {
+      const allowed = await Promise.all(area.pages.map((page) => isAllowed(page, engines)));
+      return { ...area, pages: area.pages.filter((_, index) => allowed[index]) };
+    }),
   );
+  return areas.filter(({ pages }) => pages.length > 0);
 }

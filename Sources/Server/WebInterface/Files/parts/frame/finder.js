@@ -1,148 +1,87 @@
-// Search: areas and pages, secrets in the tree, and whatever somebody pastes.
+// The search box and its results.
 
-import { fill, h } from '../../lib/dom.js';
+import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
-import { href } from '../../lib/paths.js';
 import { go } from '../../lib/router.js';
-import { effect, signal } from '../../lib/signals.js';
+import { signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
-import { allowedAreas } from './areas.js';
 import { openDialog } from '../dialog.js';
-import { cleanPath, isRequestId } from '../secrets/pasted.js';
-import { secretTree } from '../secrets/secret-tree.js';
+import { search } from './search.js';
 
-/** @typedef {{ label: string, hint: string, icon: import('../../lib/icons.js').IconName, address: string }} Result */
+/** @typedef {import('./search-index.js').Result} Result */
 
-const MOST = 12;
-const t = texts.finder;
+export const openFinder = () => openDialog(texts.frame.search, finder, { kind: 'finder' });
 
-/**
- * @param {string} text
- * @param {import('./areas.js').Area[]} areas what the person may open
- * @returns {Result[]}
- */
-function results(text, areas) {
-  const wanted = text.trim().toLowerCase();
-  if (isRequestId(text)) {
-    const explain = areas.some(({ pages }) => pages.some(({ id }) => id === 'refusals'));
-    return explain
-      ? [{ label: text.trim(), hint: t.request, icon: 'shield', address: href(`access/refusals/${text.trim()}`) }]
-      : [];
-  }
-  const pages = areas
-    .flatMap((area) => [
-      { label: texts.areas[area.id], hint: t.area, icon: area.icon, address: href(`${area.id}/`) },
-      ...area.pages.map(({ id }) => ({
-        label: texts.pages[id],
-        hint: texts.areas[area.id],
-        icon: area.icon,
-        address: href(`${area.id}/${id}`),
-      })),
-    ])
-    .filter(({ label }) => label.toLowerCase().includes(wanted));
-  if (!wanted) return pages;
-  const path = cleanPath(text);
-  const names = secretTree()
-    .rows(cleanPath(wanted))
-    .slice(0, MOST)
-    .map(
-      ({ id, isFolder }) =>
-        /** @type {Result} */ ({
-          label: id,
-          hint: isFolder ? t.folder : t.secret,
-          icon: isFolder ? 'folder' : 'key',
-          address: href(`secrets/${id}`),
-        }),
+/** @param {() => void} close */
+function finder(close) {
+  const text = signal('');
+  const found = search(text);
+  const results = () => found.value.results;
+  // By its address, so that results which arrive later do not move the selection.
+  const selected = signal('');
+  const active = () =>
+    Math.max(
+      0,
+      results().findIndex(({ address }) => address === selected.value),
     );
-  const typed =
-    path.includes('/') && !names.some(({ label }) => label === path)
-      ? [/** @type {Result} */ ({ label: path, hint: t.path, icon: 'right', address: href(`secrets/${path}`) })]
-      : [];
-  return [...names, ...typed, ...pages].slice(0, MOST);
-}
-
-export function openFinder() {
-  const areas = signal(/** @type {import('./areas.js').Area[]} */ ([]));
-  void allowedAreas()
-    .catch(() => [])
-    .then((allowed) => {
-      areas.value = allowed;
-    });
-  return openDialog(
-    texts.frame.search,
-    (close) => {
-      /** @type {Result[]} */
-      let found = results('', areas.peek());
-      let active = 0;
-      const list = h('ul', { role: 'listbox', id: 'found', 'aria-label': t.results });
-      const status = h('p', { class: 'muted', role: 'status' });
-      const choose = (/** @type {Result | undefined} */ result) => {
-        if (!result) return;
-        close();
-        void go(result.address);
-      };
-      const draw = () => {
-        fill(
-          list,
-          ...found.map((result, index) =>
-            h(
-              'li',
-              {
-                role: 'option',
-                id: `found-${index}`,
-                'aria-selected': String(index === active),
-                onclick: () => choose(result),
-              },
-              icon(result.icon),
-              h('span', { class: 'grow' }, result.label),
-              h('span', { class: 'small muted' }, result.hint),
-            ),
-          ),
-        );
-        list.hidden = !found.length;
-        status.textContent = found.length ? '' : t.nothing;
-        input.setAttribute('aria-expanded', String(found.length > 0));
-        if (found.length) input.setAttribute('aria-activedescendant', `found-${active}`);
-        else input.removeAttribute('aria-activedescendant');
-      };
-      const input = h('input', {
-        type: 'text',
-        role: 'combobox',
-        'aria-controls': 'found',
-        'aria-label': texts.frame.search,
-        placeholder: texts.frame.search,
-        autofocus: true,
-        autocomplete: 'off',
-        spellcheck: 'false',
-        autocapitalize: 'none',
-        oninput: (/** @type {any} */ event) => {
-          found = results(event.target.value, areas.peek());
-          active = 0;
-          draw();
-          tree.search(cleanPath(event.target.value));
-        },
-        onkeydown: (/** @type {KeyboardEvent} */ event) => {
-          const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-          if (event.key === 'Enter') choose(found[active]);
-          else if (step && found.length) active = (active + step + found.length) % found.length;
-          else return;
-          event.preventDefault();
-          draw();
-        },
-      });
-      const tree = secretTree();
-      effect(() => {
-        void tree.changes.value;
-        found = results(input.value, areas.value);
-        draw();
-      });
-      return h(
-        'div',
-        { class: 'stack tight' },
-        h('label', { class: 'with-icon' }, icon('search'), input),
-        h('div', null, list, status),
-      );
+  const choose = (/** @type {Result} */ { address }) => {
+    close();
+    void go(address);
+  };
+  const option = (/** @type {Result} */ result, /** @type {number} */ index) =>
+    h(
+      'li',
+      {
+        role: 'option',
+        id: `found-${index}`,
+        'aria-selected': () => String(index === active()),
+        onclick: () => choose(result),
+      },
+      icon(result.icon),
+      h('span', { class: 'grow' }, result.label),
+      h('span', { class: 'small muted' }, result.hint),
+    );
+  const list = h(
+    'ul',
+    { role: 'listbox', id: 'found', 'aria-label': texts.finder.results, hidden: () => !results().length },
+    () => results().map(option),
+  );
+  const input = h('input', {
+    type: 'text',
+    role: 'combobox',
+    'aria-controls': 'found',
+    'aria-label': texts.frame.search,
+    'aria-expanded': () => String(results().length > 0),
+    'aria-activedescendant': () => results().length > 0 && `found-${active()}`,
+    placeholder: texts.finder.placeholder,
+    autofocus: true,
+    autocomplete: 'off',
+    spellcheck: 'false',
+    autocapitalize: 'none',
+    oninput: () => {
+      selected.value = '';
+      text.value = input.value;
     },
-    { kind: 'finder' },
+    onkeydown: (/** @type {KeyboardEvent} */ event) => {
+      const step = { Enter: 0, ArrowDown: 1, ArrowUp: -1 }[event.key];
+      const count = results().length;
+      if (step === undefined || count === 0) return;
+      event.preventDefault();
+      const index = (active() + step + count) % count;
+      if (step === 0) return choose(results()[index]);
+      selected.value = results()[index].address;
+      list.children[index].scrollIntoView({ block: 'nearest' });
+    },
+  });
+  return h(
+    'div',
+    { class: 'stack tight' },
+    h('label', { class: 'with-icon' }, icon('search'), input),
+    h(
+      'div',
+      null,
+      list,
+      h('p', { class: 'muted', role: 'status' }, () => found.value.note),
+    ),
   );
 }

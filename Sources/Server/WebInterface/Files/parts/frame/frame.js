@@ -6,9 +6,9 @@ import * as keys from '../../lib/keys.js';
 import { href } from '../../lib/paths.js';
 import { go, place } from '../../lib/router.js';
 import { cluster, end, person } from '../../lib/session.js';
-import { effect, signal, untracked } from '../../lib/signals.js';
+import { computed, effect, signal, untracked } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
-import { AREAS, allowedAreas } from './areas.js';
+import { AREAS, allowedAreas, isAt } from './areas.js';
 import { attempt, button, check } from '../fields.js';
 import { menu } from '../menu.js';
 import { duration } from '../time.js';
@@ -50,13 +50,14 @@ export function frame(outlet) {
       ),
       h(
         'a',
-        { class: 'home', href: href('secrets/') },
+        { class: 'home', href: href('home') },
         h('img', { src: import.meta.resolve('../../icon.svg'), alt: '' }),
-        h('span', null, () => cluster.value || texts.product),
+        h('span', null, texts.product),
       ),
       h('button', { type: 'button', class: 'button search only-wide', onclick: find }, icon('search'), t.search),
       button(null, () => void find(), { kind: 'quiet only-narrow', icon: icon('search'), name: t.search }),
       h('span', { class: 'push only-wide' }),
+      () => cluster.value && h('span', { class: 'badge only-wide', title: t.cluster }, cluster.value),
       account(),
     ),
     navigation(isOpen),
@@ -71,7 +72,7 @@ async function find() {
 
 /** @param {import('../../lib/signals.js').Signal<boolean>} isOpen */
 function navigation(isOpen) {
-  const areas = signal(AREAS.slice(0, 1));
+  const areas = signal(AREAS.slice(0, 2));
   // Rights and engines change, and a question that got no answer is asked again on the next page.
   effect(() => {
     void place.value;
@@ -82,39 +83,33 @@ function navigation(isOpen) {
       () => {},
     );
   });
-  const link = (
-    /** @type {string} */ to,
-    /** @type {import('../../lib/dom.js').Child} */ label,
-    /** @type {() => boolean} */ isCurrent,
-  ) => h('a', { href: href(to), 'aria-current': () => (isCurrent() ? 'page' : null) }, label);
   return h(
     'nav',
     { class: () => `nav${isOpen.value ? ' open' : ''}`, 'aria-label': t.menu },
-    h('ul', null, () =>
-      areas.value.map(({ id: area, icon: image, pages }) => {
-        const isHere = () => place.value.segments[0] === area;
-        const first = pages.length ? `${area}/${pages[0].id}` : `${area}/`;
-        return h(
-          'li',
-          null,
-          link(first, [icon(image), texts.areas[area]], () => isHere() && !pages.length),
-          () =>
-            isHere() &&
-            pages.length > 0 &&
-            h(
-              'ul',
-              null,
-              ...pages.map(({ id }) =>
-                h(
-                  'li',
-                  null,
-                  link(`${area}/${id}`, texts.pages[id], () => place.value.segments[1] === id),
-                ),
-              ),
-            ),
-        );
-      }),
+    h('ul', null, () => areas.value.map(areaEntry)),
+  );
+}
+
+/** Only the present area lists its pages. @param {import('./areas.js').Area} area */
+function areaEntry({ id, icon: image, pages, isOnePage }) {
+  const current = computed(() => pages.find((page) => isAt(place.value.path, page)));
+  const isOpen = computed(() => !isOnePage && current.value !== undefined);
+  const entry = (/** @type {import('./areas.js').Page} */ page) =>
+    h(
+      'li',
+      null,
+      h('a', { href: href(page.path), 'aria-current': () => current.value === page && 'page' }, texts.pages[page.path]),
+    );
+  return h(
+    'li',
+    null,
+    h(
+      'a',
+      { href: href(pages[0].path), 'aria-current': () => isOnePage && current.value && 'page' },
+      icon(image),
+      texts.areas[id],
     ),
+    () => isOpen.value && h('ul', null, pages.map(entry)),
   );
 }
 
@@ -139,6 +134,7 @@ function account() {
           ),
         ),
         'line',
+        { label: t.myAccount, icon: 'person', action: () => go(href('account')) },
         { label: t.requests, icon: 'terminal', action: async () => (await import('./calls.js')).showCalls() },
         { label: t.keys, icon: 'info', action: showKeys },
         { label: t.theme(isDark()), icon: 'show', action: changeTheme },

@@ -4,6 +4,7 @@ import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
 import { go, refresh } from '../../lib/router.js';
 import { forget, isExpired, person } from '../../lib/session.js';
+import { effect } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { openDialog } from '../dialog.js';
 import { button } from '../fields.js';
@@ -19,15 +20,19 @@ export async function logInAgain() {
   const all = await methods();
   const hasWorked = await openDialog(
     texts.expired.title,
-    (close) => [
-      h('p', null, texts.expired.text),
-      loginForm({ methods: all, isDialog: true, done: () => close(true) }),
-      h(
-        'div',
-        null,
-        button(texts.expired.leave, () => close(false), { kind: 'quiet' }),
-      ),
-    ],
+    (close) => {
+      // The login may also happen in another tab.
+      effect(() => void (isExpired.value || queueMicrotask(() => close(true))));
+      return [
+        h('p', null, texts.expired.text),
+        loginForm({ methods: all, isDialog: true, done: () => close(true) }),
+        h(
+          'div',
+          null,
+          button(texts.expired.leave, () => close(false), { kind: 'quiet' }),
+        ),
+      ];
+    },
     { isFirm: true },
   );
   isOpen = false;

@@ -68,7 +68,7 @@ export function loginForm({ methods: all, done, isDialog = false }) {
     /** @param {Record<string, string>} data */
     const at = (data) => (data.mount || mount).replace(/^(auth\/)?\/*|\/+$/g, '');
     // A session that continues in a dialog stays as it was.
-    const stay = !isDialog && check(t.keep, { name: 'keep' });
+    const stay = !isDialog && check(t.keep, { name: 'keep', checked: true });
     /** @param {Record<string, string>} data */
     const remember = (data) => isDialog || keep(data.keep === 'on');
     if (type === 'token') {

@@ -26,6 +26,6 @@ export function render({ place, data }) {
       h('h1', null, () => texts.login.title(cluster.value)),
     ),
     h('div', { class: 'card' }, loginForm({ methods: data, done: () => go(to, { replace: true }) })),
-    h('p', { class: 'muted small' }, [BASE, href('secrets/')].includes(to) ? texts.login.about : texts.login.returning),
+    h('p', { class: 'muted small' }, [BASE, href('home')].includes(to) ? texts.login.about : texts.login.returning),
   );
 }

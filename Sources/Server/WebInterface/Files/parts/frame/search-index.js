@@ -1,0 +1,137 @@
+// The names that the search finds besides secrets: pages, mounts, policies, people and roles.
+
+import { href } from '../../lib/paths.js';
+import { rights } from '../../lib/rights.js';
+import { texts } from '../../texts.js';
+import { addressOf, roles } from '../credentials/credentials.js';
+import { entities, groups, nameOf } from '../identity/identity.js';
+import { COLLECTIONS, authMethods } from '../mounts/auth-methods.js';
+import { mounts } from '../mounts/mounts.js';
+import { namesAt } from '../name-picker.js';
+import { allowedAreas } from './areas.js';
+
+/**
+ * @typedef {object} Result
+ * @property {string} label
+ * @property {string} hint what it is
+ * @property {import('../../lib/icons.js').IconName} icon
+ * @property {string} address
+ * @property {string} [keywords] find it, too
+ */
+/** @typedef {(signal: AbortSignal) => Promise<Result[]>} Source */
+
+const t = texts.finder;
+
+/** @param {string} capability @param {string} path */
+const may = async (capability, path) => (await rights({ it: [path, capability] })).it;
+
+/**
+ * The names in a list of the API.
+ * @param {string} path @param {string} page their pages are below it @param {Pick<Result, 'hint' | 'icon'>} kind
+ * @returns {Promise<Result[]>}
+ */
+const listed = async (path, page, kind) =>
+  ((await namesAt(path)) ?? []).map(([label]) => ({ ...kind, label, address: href(page + label) }));
+
+/** @type {Source} */
+export async function pages() {
+  const found = (await allowedAreas()).flatMap(({ id, icon, pages }) =>
+    pages.map(({ path }) => ({
+      label: texts.pages[path] ?? texts.areas[id],
+      hint: t.page,
+      icon,
+      address: href(path),
+      keywords: `${texts.areas[id]} ${t.keywords[path] ?? ''}`,
+    })),
+  );
+  return [
+    ...found,
+    {
+      label: texts.frame.myAccount,
+      hint: t.page,
+      icon: 'person',
+      address: href('account'),
+      keywords: t.keywords.account,
+    },
+  ];
+}
+
+/** @type {Source} */
+const policies = () => listed('sys/policies/acl/', 'access/policies/', { hint: t.policy, icon: 'shield' });
+
+/** @type {Source} */
+async function people(signal) {
+  if (!(await may('list', 'identity/entity/id/'))) return [];
+  return (await entities(signal)).map((entity) => ({
+    label: nameOf(entity),
+    hint: t.person,
+    icon: 'person',
+    address: href(`access/people/${entity.id}`),
+    keywords: entity.aliases?.map(({ name }) => name).join(' '),
+  }));
+}
+
+/** @type {Source} */
+async function identityGroups(signal) {
+  if (!(await may('list', 'identity/group/id/'))) return [];
+  return (await groups(signal)).map(({ id, name }) => ({
+    label: name,
+    hint: t.group,
+    icon: 'people',
+    address: href(`access/people/group/${id}`),
+  }));
+}
+
+/** @type {Source} */
+async function engines() {
+  if (!(await may('read', 'sys/mounts'))) return [];
+  return (await mounts())
+    .filter(({ type }) => !['system', 'identity', 'cubbyhole'].includes(type))
+    .map(({ path, type }) => ({
+      label: path,
+      hint: t.engine,
+      icon: 'settings',
+      address: href(`setup/engines/${path}`),
+      keywords: type,
+    }));
+}
+
+/** @type {Source} */
+const engineRoles = async (signal) =>
+  (await roles(signal)).map((role) => ({
+    label: role.name,
+    hint: t.roleIn(role.mount.path),
+    icon: 'database',
+    address: addressOf(role),
+  }));
+
+/** @type {Source} */
+async function transitKeys() {
+  const lists = (await mounts())
+    .filter(({ type }) => type === 'transit')
+    .map(({ path }) => listed(`${path}keys/`, `tools/transit/${path}`, { hint: t.keyIn(path), icon: 'exchange' }));
+  return (await Promise.all(lists)).flat();
+}
+
+/** @type {Source} */
+async function authMethodsAndRoles(signal) {
+  if (!(await may('read', 'sys/auth'))) return [];
+  const methods = await authMethods(signal);
+  const lists = methods.flatMap(({ path, type }) =>
+    (COLLECTIONS[type] ?? []).map((name) =>
+      listed(`auth/${path}${name}/`, `access/logins/${path}${name}/`, { hint: `auth/${path}${name}`, icon: 'lock' }),
+    ),
+  );
+  /** @type {Result[]} */
+  const own = methods.map(({ path, type }) => ({
+    label: path,
+    hint: t.authMethod,
+    icon: 'lock',
+    address: href(`access/logins/${path}`),
+    keywords: type,
+  }));
+  return own.concat(...(await Promise.all(lists)));
+}
+
+/** Each asks only for what the person may list. @type {Source[]} */
+export const SOURCES = [policies, people, identityGroups, engineRoles, transitKeys, authMethodsAndRoles, engines];

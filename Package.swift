@@ -116,6 +116,7 @@ let sdk = Folder(
   [
     Module("AuditAPI"),
     Module("AuditChain", imports: ["AuditAPI", "Cryptography"]),
+    Module("AuditSearch"),
     Module("DirectoryAccess", imports: ["Cryptography", "EngineAPI", "LDAPClient", "NameTemplates", "StorageAPI"]),
     Module("EngineAPI", imports: ["HTTPClientAPI", "StorageAPI"]),
     Module("IdentityTokens", imports: ["AccessPolicy", "Cryptography", "JOSE"]),
@@ -243,8 +244,8 @@ let core = Folder(
     Module(
       "SystemEngine",
       imports: [
-        "AccessPolicy", "Barrier", "Cryptography", "CSystem", "EngineAPI", "Events", "Identity", "Kernel", "Leases",
-        "ServerLogging", "ServerMetrics", "StorageAPI", "TokenParameters", "Tokens", "UserLockout",
+        "AccessPolicy", "AuditSearch", "Barrier", "Cryptography", "CSystem", "EngineAPI", "Events", "Identity",
+        "Kernel", "Leases", "ServerLogging", "ServerMetrics", "StorageAPI", "TokenParameters", "Tokens", "UserLockout",
       ]),
     Module("TokenMethod", imports: ["EngineAPI", "Identity", "Kernel", "Tokens"]),
     Module(
@@ -360,7 +361,8 @@ let workloads = Folder(
 let cli = Folder(
   "CLI",
   [
-    Module("AuditCommands", imports: ["AuditAPI", "AuditChain", "Client", "CommandFramework", "Commands"]),
+    Module(
+      "AuditCommands", imports: ["AuditAPI", "AuditChain", "AuditSearch", "Client", "CommandFramework", "Commands"]),
     Module(
       "CommandFramework",
       imports: [

@@ -1,3 +1,4 @@
+internal import AuditSearch
 internal import JSONText
 internal import Primitives
 

@@ -1,3 +1,4 @@
+internal import AuditSearch
 internal import Client
 internal import CommandFramework
 internal import JSONText
@@ -95,7 +96,8 @@ struct AuditQueryCommand: Command {
 
   private func query(_ call: Invocation) throws(CommandFailure) -> AuditQuery {
     var query = AuditQuery()
-    query.paths = Self.paths(call[path]).map { PathGlob($0) }
+    let patterns: [PathGlob] = Self.paths(call[path]).map { PathGlob($0) }
+    query.includesPath = { path in patterns.isEmpty || patterns.contains { $0.matches(path) } }
     query.type = try Self.choice(call[kind], of: ["request", "response"], "entry type")
     for part in call[operation].split(separator: ",") {
       query.operations.append(try Self.choice(String(part), of: Self.operations, "operation"))
@@ -118,7 +120,7 @@ struct AuditQueryCommand: Command {
         text == "-" ? Self.withAndWithoutLineEnds(call.environment.readInput()) : [text], call)
     }
     let hashPath = "sys/audit-hash/\(Invocation.trimmed(call[device]))"
-    query.skipsHashRequests = call.isSet(device) && !query.paths.contains { $0.matches(hashPath) }
+    query.skipsHashRequests = call.isSet(device) && !patterns.contains { $0.matches(hashPath) }
     return query
   }
 

@@ -1,4 +1,5 @@
 internal import AuditChain
+internal import AuditSearch
 internal import CommandFramework
 internal import JSONText
 internal import Primitives

@@ -47,6 +47,12 @@ extension TokenStore {
 
   package func ownerExists(_ id: String) throws -> Bool { try store.get(TokenPaths.accessor(id)) != nil }
 
+  /// The token with this `LeaseOwner.id`; nil if it no longer exists.
+  package func entry(ownerID id: String) throws -> TokenEntry? {
+    guard !id.isEmpty, let stored: StoredValue = try store.get(TokenPaths.accessor(id)) else { return nil }
+    return try AccessorRecord(stored.bytes).flatMap { try read($0.key)?.entry }
+  }
+
   package func ownerID(accessor: String) throws -> String { try secrets().key(accessor) }
 }
 

@@ -12,6 +12,8 @@ internal import Primitives
 /// | `expiry/<hour>/<key>` | the time at which the token expires |
 /// | `path/<path>/<key>` | a marker: this API path created the token |
 /// | `revoke/<key>` | a marker: the revocation of the token and its descendants is not complete |
+/// | `share/<sender>/<id>/` | `link`: a wrapping token that its sender tracks; `end`: how it ended |
+/// | `share-due/<hour>/<id>` | the folder of a share, by the time at which it is forgotten |
 enum TokenPaths {
   static let root = "sys/token/"
   static let keys = root + "keys"
@@ -21,6 +23,8 @@ enum TokenPaths {
   static let expiry = HourlyIndex(prefix: root + "expiry/")
   static let revocations = root + "revoke/"
   static let origins = root + "path/"
+  static let shares: String = root + "share/"
+  static let dueShares: HourlyIndex = HourlyIndex(prefix: root + "share-due/")
 
   static func token(_ key: String) -> String { tokens + key }
   static func accessor(_ digest: String) -> String { accessors + digest }

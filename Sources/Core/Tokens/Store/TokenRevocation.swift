@@ -183,7 +183,8 @@ extension TokenStore {
   }
 
   /// The writes that delete a token's own records. The records of its children remain.
-  func removal(_ entry: TokenEntry) -> [WriteBatch.Write] {
+  /// - Parameter isOpened: for a wrapping token whose response is handed out without a use of the token.
+  func removal(_ entry: TokenEntry, isOpened: Bool = false) -> [WriteBatch.Write] {
     var batch = WriteBatch()
     batch.delete(TokenPaths.token(entry.key))
     if let secrets = try? secrets() { batch.delete(TokenPaths.accessor(secrets.key(entry.accessor))) }
@@ -194,6 +195,7 @@ extension TokenStore {
       batch.delete(TokenPaths.origin(entry.path) + entry.key)
     }
     if !entry.cubbyholeID.isEmpty { batch.writes.append(.deletePrefix(cubbyholePrefix + entry.cubbyholeID + "/")) }
+    batch.writes += endOfShare(entry, isOpened: isOpened)
     return batch.writes + writesOnRevocation(entry)
   }
 

@@ -154,7 +154,7 @@ package final class Wrapping: Sendable {
     let (wrapped, content) = try open(token, now: now)
     guard let unwrapped = content.unwrapped else { throw Self.invalidToken }
     var batch = WriteBatch()
-    batch.writes = tokens.removal(wrapped.entry)
+    batch.writes = tokens.removal(wrapped.entry, isOpened: true)
     guard try tokens.commit(batch, ifUnchanged: [wrapped]) else { throw Self.invalidToken }
     recordOpening(token, wrapped.entry, now: now)
     return unwrapped
@@ -272,7 +272,7 @@ package final class Wrapping: Sendable {
         .put(key: folder(entry) + "response", value: response),
         .put(key: folder(entry) + "wrapinfo", value: JSONText(information).bytes),
       ]
-      return (writes + (old.map { tokens.removal($0.entry) } ?? []), old.map { [$0] } ?? [])
+      return (writes + (old.map { tokens.removal($0.entry, isOpened: true) } ?? []), old.map { [$0] } ?? [])
     }
     return WrapInfo(
       token: asJWT ? try signer.sign(text, of: entry) : text, accessor: entry.accessor, ttl: ttl, creationTime: now,

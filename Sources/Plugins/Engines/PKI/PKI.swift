@@ -28,7 +28,7 @@ final class PKIMount: Engine {
   // `cert/crl` comes before `cert/SERIAL`.
   static let routes =
     (publicationRoutes + tidyRoutes + protocolRoutes + certificateRoutes + authorityRoutes + roleRoutes + issueRoutes
-    + verbatimRoutes).map(withOtherPathsOfIssuer)
+    + verbatimRoutes + inventoryRoutes).map(withOtherPathsOfIssuer)
 
   /// So no route that names an issuer can forget them.
   private static func withOtherPathsOfIssuer(_ route: Route<PKIMount>) -> Route<PKIMount> {

@@ -130,6 +130,9 @@ extension VersionedSecrets {
       summary: "Secrets that are due for rotation",
       [.list: upgradeFirst { engine, call in try engine.listRotations(call) }]),
     Route(
+      "ages/", traits: .hidden, fields: KeyPage.fields, summary: "When each secret got its current value",
+      [.list: upgradeFirst { engine, call in try engine.listAges(call) }]),
+    Route(
       "subkeys", traits: [.hidden, .freeFields], summary: "No endpoint", handlers { _, call in try noEndpoint(call) }),
     Route(
       "subkeys/{path...?}", names: .withoutTrailingSlashes, traits: .pureReads,

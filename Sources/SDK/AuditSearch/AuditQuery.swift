@@ -1,33 +1,39 @@
-internal import CommandFramework
-internal import Primitives
+package import Primitives
 
 /// Conditions for audit entries. An entry must match all of them.
-struct AuditQuery {
-  /// Matches any of these.
-  var paths: [PathGlob] = []
-  var type = ""
+package struct AuditQuery {
+  package var includesPath: (String) -> Bool = { _ in true }
+  /// In lower case. Each is a part of the path, the operation, the caller's name or address, or the request's ID.
+  package var words: [String] = []
+  package var type = ""
   /// Matches any of these; empty for all operations.
-  var operations: [String] = []
-  var entityID = ""
-  var requestID = ""
+  package var operations: [String] = []
+  package var entityID = ""
+  package var requestID = ""
   /// Accessors in plain text, and as the device hashes them.
-  var accessors: [String] = []
+  package var accessors: [String] = []
   /// The value's HMAC and, for devices that do not hash, the value.
-  var values: [String] = []
+  package var values: [String] = []
   /// Skips the requests that this command sent to hash the search text: they contain it, too.
-  var skipsHashRequests = false
-  var addresses: AddressBlock?
-  var since: Timestamp?
-  var until: Timestamp?
-  var isDenied = false
+  package var skipsHashRequests = false
+  package var addresses: AddressBlock?
+  package var since: Timestamp?
+  package var until: Timestamp?
+  package var isDenied = false
 
-  func matches(_ entry: AuditEntry) -> Bool {
+  package init() {}
+
+  package func matches(_ entry: AuditEntry) -> Bool {
     if isDenied, !entry.isDenied { return false }
     if !type.isEmpty, entry.type != type { return false }
     if !operations.isEmpty, !operations.contains(entry.operation) { return false }
     if !entityID.isEmpty, entry.entityID != entityID { return false }
     if !requestID.isEmpty, entry.requestID != requestID { return false }
-    if !paths.isEmpty, !paths.contains(where: { $0.matches(entry.path) }) { return false }
+    if !includesPath(entry.path) { return false }
+    if !words.isEmpty {
+      let texts: [String] = [entry.path, entry.operation, entry.displayName, entry.remoteAddress, entry.requestID]
+      if !words.allSatisfy({ word in texts.contains { $0.lowercased().contains(word) } }) { return false }
+    }
     if skipsHashRequests, entry.path.hasPrefix("sys/audit-hash/") { return false }
     if let addresses, !addresses.contains(entry.remoteAddress) { return false }
     if since != nil || until != nil {

@@ -1,0 +1,47 @@
+package import EngineAPI
+internal import JSONText
+internal import Primitives
+internal import StorageAPI
+package import Tokens
+
+/// Flat lists of the leases of secrets engines, in pages.
+extension LeaseStore {
+  /// - Parameter hides: whether the caller must not see the leases in a folder, such as `database/creds/shop/`.
+  package func listAll(_ call: Call, hides: (String) throws -> Bool) throws -> Reply {
+    let page: KeyPage = try KeyPage(call, below: LeasePaths.leases, in: view) { key in
+      try (key.isEmpty || key.hasSuffix("/")) && hides(key)
+    }
+    return try page.reply { id in
+      guard let lease: Lease = try read(id)?.lease else { return nil }
+      var details: JSONObject = Self.details(lease, holder: try tokens.entry(ownerID: lease.owner), now: call.now)
+      // Only for operators: the error can describe the other system.
+      details["error"] = .string(lease.revocation?.failure ?? "")
+      return (id, details)
+    }
+  }
+
+  /// A batch token has none: its leases belong to its parent.
+  package func list(_ call: Call, heldBy token: TokenEntry) throws -> Reply {
+    guard token.type == .service else { return .none }
+    let folder: String = LeasePaths.owner(try tokens.ownerID(accessor: token.accessor))
+    return try KeyPage(call, below: folder, in: view).reply { name in
+      guard let id: StoredValue = try store.get(folder + name),
+        let lease: Lease = try read(String(decoding: id.bytes, as: UTF8.self))?.lease
+      else { return nil }
+      return (lease.id, Self.details(lease, holder: token, now: call.now))
+    }
+  }
+
+  private var view: StorageView { StorageView(store, prefix: "") }
+
+  private static func details(_ lease: Lease, holder: TokenEntry?, now: Timestamp) -> JSONObject {
+    let state: String = FailureState(lease)?.rawValue ?? (lease.isAlive(now) ? "active" : "revoking")
+    return [
+      "issue_time": .string(lease.issued.rfc3339), "expire_time": .string(lease.expires.rfc3339),
+      "renewable": .bool(lease.renewable), "state": .string(state),
+      "holder": .string(holder?.displayName ?? ""), "entity_id": .string(holder?.entityID ?? ""),
+      // The rest of an engine's data can be secret.
+      "username": .string(lease.data["username"]?.stringValue ?? ""),
+    ]
+  }
+}

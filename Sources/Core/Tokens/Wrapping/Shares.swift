@@ -1,0 +1,150 @@
+internal import EngineAPI
+package import JSONText
+package import Primitives
+internal import StorageAPI
+
+/// A wrapping token that its sender has passed on and keeps track of. Its record outlives it, and does not contain it.
+package struct Share: Sendable {
+  package enum State: String, Sendable {
+    case waiting, opened, expired, withdrawn
+    /// The token was removed by a release that does not know shares.
+    case unknown
+  }
+
+  package let id: String
+  package fileprivate(set) var state: State
+  fileprivate var ended: Timestamp?
+  fileprivate let description: String
+  fileprivate let created: Timestamp
+  fileprivate let expires: Timestamp
+  fileprivate let token: CachedToken?
+
+  package var json: JSONObject {
+    [
+      "description": .string(description), "state": .string(state.rawValue),
+      "creation_time": .string(created.rfc3339), "expire_time": .string(expires.rfc3339),
+      "end_time": ended.map { .string($0.rfc3339) } ?? .null,
+    ]
+  }
+}
+
+extension TokenStore {
+  /// The member of a wrapping token's `methodData` that has the folder of its share.
+  private static let shareMember: String = "share"
+  private static let sharesPerSender: Int = 500
+  /// Counted from the token's expiry.
+  private static let shareRetention: TimeSpan = .hours(30 * 24)
+
+  /// Starts to track a wrapping token, and returns the ID of the share.
+  package func addShare(_ text: String, description: String, sender: TokenEntry, now: Timestamp) throws -> String {
+    guard let senderFolder: String = try shareFolder(of: sender) else {
+      throw EngineError.invalid("a batch token without an entity cannot track shares")
+    }
+    guard let token: CachedToken = try live(try secrets().key(text), now: now), token.entry.isWrapping,
+      let expires: Timestamp = token.entry.expireTime
+    else { throw Wrapping.invalidToken }
+    // Otherwise a recipient could hide the opening from the sender.
+    guard token.entry.methodData[Self.shareMember] == nil else {
+      throw EngineError.invalid("the wrapping token is already tracked")
+    }
+    let id: String = random.base62(24)
+    let folder: String = senderFolder + id + "/"
+    var entry: TokenEntry = token.entry
+    entry.methodData[Self.shareMember] = .string(folder)
+    let link: JSONObject = [
+      "key": .string(entry.key), "description": .string(description),
+      "created": .int(entry.creationTime.nanoseconds), "expires": .int(expires.nanoseconds),
+    ]
+    var batch: WriteBatch = try roomForShare(in: senderFolder, now: now)
+    batch.put(TokenPaths.token(entry.key), TokenRecord.encode(entry))
+    batch.put(folder + "link", JSONText(link).bytes)
+    batch.put(TokenPaths.dueShares.key(id, at: expires + Self.shareRetention), Array(folder.utf8))
+    guard try commit(batch, ifUnchanged: [token]) else { throw Wrapping.invalidToken }
+    return id
+  }
+
+  /// The newest first.
+  package func shares(of sender: TokenEntry, now: Timestamp) throws -> [Share] {
+    try shareFolder(of: sender).map { try shares(in: $0, now: now) } ?? []
+  }
+
+  /// Revokes the token if it is still waiting.
+  /// - Returns: the share afterwards; nil if the sender has none with this ID.
+  package func withdrawShare(_ id: String, of sender: TokenEntry, now: Timestamp) throws -> Share? {
+    guard let folder: String = try shareFolder(of: sender) else { return nil }
+    while let share: Share = try share(id, in: folder, now: now) {
+      guard share.state == .waiting, let token: CachedToken = share.token else { return share }
+      if try commit(WriteBatch(writes: removal(token.entry)), ifUnchanged: [token]) {
+        announceRevocation([token.entry])
+      }
+    }
+    return nil
+  }
+
+  /// Part of every removal of a token, so that no way to open a share goes unnoticed.
+  func endOfShare(_ entry: TokenEntry, isOpened: Bool) -> [WriteBatch.Write] {
+    guard let folder: String = entry.methodData[Self.shareMember]?.stringValue, entry.isWrapping,
+      folder.hasPrefix(TokenPaths.shares)
+    else { return [] }
+    let now: Timestamp = clock.now()
+    let state: Share.State = isOpened ? .opened : Self.shareState(entry, now: now)
+    let end: JSONObject = [
+      "state": .string((state == .waiting ? .withdrawn : state).rawValue),
+      "time": .int(min(now, entry.expireTime ?? now).nanoseconds),
+    ]
+    return [.put(key: folder + "end", value: JSONText(end).bytes)]
+  }
+
+  private static func shareState(_ entry: TokenEntry, now: Timestamp) -> Share.State {
+    entry.numberOfUses < 0 ? .opened : entry.isAlive(now) ? .waiting : .expired
+  }
+
+  /// Shares belong to the entity, so that the next login finds them.
+  private func shareFolder(of sender: TokenEntry) throws -> String? {
+    let name: String = sender.entityID.isEmpty ? sender.accessor : sender.entityID
+    return name.isEmpty ? nil : TokenPaths.shares + (try secrets().key(name)) + "/"
+  }
+
+  private func shares(in folder: String, now: Timestamp) throws -> [Share] {
+    try store.list(folder, after: nil, limit: .max).compactMap {
+      try share(String($0.dropLast()), in: folder, now: now)
+    }
+    .sorted { $0.created > $1.created }
+  }
+
+  private func share(_ id: String, in folder: String, now: Timestamp) throws -> Share? {
+    func record(_ name: String) throws -> JSONValue? {
+      try store.get(folder + id + "/" + name).map { try JSONText(trusted: $0.bytes).parsed() }
+    }
+    func time(_ value: JSONValue?) -> Timestamp? { value?.int64Value.map { Timestamp(nanoseconds: $0) } }
+    guard let link: JSONValue = try record("link") else { return nil }
+    guard let key: String = link["key"]?.stringValue, let created: Timestamp = time(link["created"]),
+      let expires: Timestamp = time(link["expires"])
+    else { throw StoreError.damaged("the record of a share cannot be read") }
+    let token: CachedToken? = try read(key)
+    var share: Share = Share(
+      id: id, state: token.map { Self.shareState($0.entry, now: now) } ?? .unknown,
+      description: link["description"]?.stringValue ?? "", created: created, expires: expires, token: token)
+    if token == nil, let end: JSONValue = try record("end") {
+      share.state = end["state"]?.stringValue.flatMap(Share.State.init) ?? .unknown
+      share.ended = time(end["time"])
+    }
+    return share
+  }
+
+  /// Deletes some of anybody's outdated shares, and the oldest ended one of a sender who is at the limit.
+  private func roomForShare(in folder: String, now: Timestamp) throws -> WriteBatch {
+    var batch: WriteBatch = WriteBatch()
+    try TokenPaths.dueShares.forEachEntry(in: store, through: HourlyIndex.hour(of: now) - 1) { _, _, key in
+      guard batch.writes.count < 64, let outdated: StoredValue = try store.get(key) else { return }
+      batch.writes += [.deletePrefix(String(decoding: outdated.bytes, as: UTF8.self)), .delete(key: key)]
+    }
+    if try store.list(folder, after: nil, limit: Self.sharesPerSender).count < Self.sharesPerSender { return batch }
+    guard let oldest: Share = try shares(in: folder, now: now).last(where: { $0.token == nil }) else {
+      throw EngineError.invalid("\(Self.sharesPerSender) of your shares are still waiting: withdraw one")
+    }
+    batch.writes.append(.deletePrefix(folder + oldest.id + "/"))
+    batch.delete(TokenPaths.dueShares.key(oldest.id, at: oldest.expires + Self.shareRetention))
+    return batch
+  }
+}

@@ -29,7 +29,7 @@ struct LeafConstraints: Sendable, Equatable {
       throw .invalid("serial_number \(request.serialNumber) not allowed by this role")
     }
     guard request.commonName.isEmpty || role.allows(commonName: request.commonName) else {
-      throw .invalid("common name \(request.commonName) not allowed by this role")
+      throw .invalid("common name \(request.commonName) not allowed by this role").concerning("common_name")
     }
 
     var names = request.names

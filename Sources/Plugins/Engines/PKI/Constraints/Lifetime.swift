@@ -65,7 +65,8 @@ struct Lifetime: Sendable, Equatable {
     case .err, .alwaysEnforceErr:
       throw .invalid(
         "cannot satisfy request, as TTL would result in notAfter of \(notAfter.rfc3339) that is beyond the expiration "
-          + "of the CA certificate at \(issuer.notAfter.rfc3339)")
+          + "of the CA certificate at \(issuer.notAfter.rfc3339)"
+      ).concerning("ttl")
     }
   }
 

@@ -24,10 +24,10 @@ extension Role {
 
   func check(_ names: AlternativeNames, from source: LeafRequest.Source) throws(EngineError) {
     for name in names.emailAddresses where !domains.allows(name) {
-      throw .invalid("email address \(name) not allowed by this role")
+      throw .invalid("email address \(name) not allowed by this role").concerning("alt_names")
     }
     for name in names.dnsNames where !domains.allows(name) {
-      throw .invalid("subject alternate name \(name) not allowed by this role")
+      throw .invalid("subject alternate name \(name) not allowed by this role").concerning("alt_names")
     }
     try check(otherNames: names.otherNames)
     if !names.ipAddresses.isEmpty, !allowsIPAddresses {

@@ -16,12 +16,17 @@ extension DoctorFinding {
     let advice = "coffer pki health-check \(mount)"
     let (critical, warnings) = (checks(with: .critical), checks(with: .warning))
     var findings: [DoctorFinding] = []
-    for (severity, names, text) in [
-      (Severity.failure, critical, "critical problems"), (.warning, warnings, "warnings"),
+    for (severity, status, text) in [
+      (Severity.failure, HealthFinding.Status.critical, "critical problems"), (.warning, .warning, "warnings"),
     ] {
-      let list = names.filter { $0 != tidyCheck }.joined(separator: ", ")
-      if list.isEmpty { continue }
-      findings.append(DoctorFinding(severity, mount, "the certificate authority has \(text): \(list)", advice: advice))
+      let names: [String] = checks(with: status).filter { $0 != tidyCheck }
+      if names.isEmpty { continue }
+      var finding: DoctorFinding = DoctorFinding(
+        severity, mount, "the certificate authority has \(text): \(names.joined(separator: ", "))", advice: advice)
+      let results: [JSONValue] = names.flatMap { healthCheck?[$0]?.arrayValue ?? [] }
+      finding.details = results.filter { $0["status_code"]?.int64Value == status.rawValue }
+        .compactMap { $0["message"]?.stringValue }
+      findings.append(finding)
     }
     if healthCheck == nil || !checks(with: .insufficientPermissions).isEmpty {
       findings.append(DoctorFinding(.skipped, mount, "the certificate authority could not be checked", advice: advice))

@@ -30,6 +30,8 @@ struct DoctorFinding {
   let message: String
   /// A command or another step. Empty if there is nothing to do.
   let advice: String
+  /// What the command in the advice would print. Only JSON has it.
+  var details: [String] = []
   /// The API path of the engine or auth method that it concerns.
   private var mount: String?
 
@@ -52,6 +54,7 @@ struct DoctorFinding {
       "advice": .string(advice),
     ]
     json["mount"] = mount.map { .string($0) }
+    if !details.isEmpty { json["details"] = .strings(details) }
     return .object(json)
   }
 }

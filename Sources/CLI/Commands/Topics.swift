@@ -52,7 +52,8 @@ extension CommandTopic {
     CommandTopic("policy", "Manage and test policies") {
       [
         PolicyListCommand(), PolicyReadCommand(), PolicyWriteCommand(), PolicyDeleteCommand(), PolicyFormatCommand(),
-        PolicyExplainCommand(), PolicyTestCommand(), PolicySimulateCommand(),
+        PolicyExplainCommand(), PolicyTestCommand(), PolicySimulateCommand(), PolicyCheckCommand(),
+        PolicyEffectiveCommand(), PolicyHoldersCommand(), PolicyWhoCanCommand(),
       ]
     }
   }

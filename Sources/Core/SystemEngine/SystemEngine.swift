@@ -36,6 +36,7 @@ package struct SystemEngine: Engine {
     passwordPolicyRoutes,
     explanationRoutes,
     policyReviewRoutes,
+    holderRoutes,
     manifestCheckRoutes,
     capabilityRoutes,
     lockedUserRoutes,

@@ -8,6 +8,7 @@ enum ExplanationText {
     let isAllowed = explanation["allowed"] == true
     let request = "\(text(explanation, "operation")) \(text(explanation, "path"))"
     var lines = ["\(isAllowed ? "Allowed" : "Denied"): \(request)", "  \(text(explanation, "reason"))"]
+    lines += section("Likely cause", (explanation["hint"]?.stringValue).map { ["  " + $0] } ?? [])
     lines += section("Policies", policies(explanation["policies"]?.arrayValue ?? []))
     lines += section("Rules that match the path", rules(explanation["rules"]?.arrayValue ?? []))
     let skipped = (explanation["skipped_rules"]?.arrayValue ?? []).map { "  " + reference($0) }

@@ -63,18 +63,7 @@ struct PolicyWriteCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let typed = call.argument(0)
     let name = PolicyName.normalized(typed)
-    let bytes: [UInt8]
-    if call.argument(1) == "-" {
-      bytes = call.environment.readInput()
-    } else {
-      do throws(FileError) {
-        bytes = try call.environment.files.read(call.environment.expanded(call.argument(1))).get()
-      } catch {
-        throw .remote("Error opening policy file: \(error)")
-      }
-    }
-    let rules: String
-    do throws(FileError) { rules = try TextFile.text(bytes) } catch { throw .remote("Error reading policy: \(error)") }
+    let rules: String = try call.policyText(inFile: call.argument(1))
     let client = try call.client()
     let secret = try call.attempt("Error uploading policy") { () throws(APIError) in
       try client.put("sys/policies/acl/\(name)", ["policy": .string(rules)])
@@ -108,6 +97,23 @@ struct PolicyDeleteCommand: Command {
       try client.delete("sys/policies/acl/\(name)")
     }
     call.print("Success! Deleted policy: \(name)")
+  }
+}
+
+extension Invocation {
+  /// The file "-" is standard input.
+  func policyText(inFile path: String) throws(CommandFailure) -> String {
+    let bytes: [UInt8]
+    if path == "-" {
+      bytes = environment.readInput()
+    } else {
+      do throws(FileError) {
+        bytes = try environment.files.read(environment.expanded(path)).get()
+      } catch {
+        throw .remote("Error opening policy file: \(error)")
+      }
+    }
+    do throws(FileError) { return try TextFile.text(bytes) } catch { throw .remote("Error reading policy: \(error)") }
   }
 }
 

@@ -70,6 +70,7 @@ struct PolicyExplainCommand: Command {
     if !output.isTable { return output.structured(.object(data)) }
     if let secret { output.warnings(of: secret) }
     for line in ExplanationText.lines(data) { output.line(line) }
+    if data["hint"] != nil { return }
     // The hint needs another request and is only useful for people.
     if data["allowed"] != true, call.environment.isErrorTerminal, let hint = Self.hint(client, path: call.path(1)) {
       call.warn("\n" + hint)

@@ -63,10 +63,6 @@ struct AccessQuestion {
   }
 }
 
-extension Mount {
-  fileprivate var isVersionedKV: Bool { entry.type == "kv" && entry.options?["version"].map { $0 == "2" } ?? false }
-}
-
 /// Whether there is a secret, found out without creating one.
 private struct SecretPresence {
   /// Nil if the engine cannot tell.

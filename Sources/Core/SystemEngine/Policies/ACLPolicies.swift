@@ -9,6 +9,8 @@ private enum Fields {
   static let rules = Field.string("rules", "The legacy name of `policy`.", deprecated: true).olderName(of: "policy")
     .asFreeText
   static let name = Field.string("name", "The policy's name.")
+  static let checkPaths: Field<Bool> = Field.bool(
+    "check_paths", "Also compare the rules with the mounts that the caller may see, and return `findings`.")
 }
 
 extension SystemEngine {
@@ -35,7 +37,7 @@ extension SystemEngine {
         .delete: { try delete($1) },
       ]),
     Route(
-      "policies/check", traits: [.noPolicy], fields: [Fields.policy.description],
+      "policies/check", traits: [.noPolicy], fields: [Fields.policy.description, Fields.checkPaths.description],
       summary: "Check the text of a policy without storing it", [.update: { try check($1) }]),
   ]
 
@@ -82,12 +84,13 @@ extension SystemEngine {
   /// For editors. An invalid policy is an answer here, not an error.
   private static func check(_ call: Call) throws -> Reply {
     let text = try call[Fields.policy] ?? ""
-    do {
-      let policy = try Policy(new: "checked", text: PolicyText.decoded(text))
-      return .data(["valid": true, "error": "", "warnings": .strings(policy.warnings)])
-    } catch {
+    let policy: Policy
+    do { policy = try Policy(new: "checked", text: PolicyText.decoded(text)) } catch {
       return .data(["valid": false, "error": .string(error.description), "warnings": []])
     }
+    var data: JSONObject = ["valid": true, "error": "", "warnings": .strings(policy.warnings)]
+    if try call[Fields.checkPaths] == true { data["findings"] = .array(try RuleCheck(policy, call).findings()) }
+    return .data(data)
   }
 
   private static func delete(_ call: Call) throws -> Reply {

@@ -92,7 +92,7 @@ extension SystemEngine {
     let rights = PathRights(
       operation, path: path, parameters: try call[Fields.parameters] ?? [:], acl: set.acl, in: session)
     let explanation = set.explain(rights.request(access, wrapTTL: try call[Fields.wrapTTL]))
-    var data = explanation.json
+    var data: JSONObject = try withHint(explanation.json, path: rights.path, set, call)
     if let token {
       data["token"] = description(of: token, state)
       if let reason = unusableReason(token, state) { deny(&data, reason) }
@@ -103,6 +103,17 @@ extension SystemEngine {
       allow(&data, "any valid token may use the path")
     }
     return .data(data, warnings: warnings(rights, access))
+  }
+
+  private static func withHint(
+    _ explanation: JSONObject, path: String, _ set: PolicySet, _ call: Call
+  ) throws -> JSONObject {
+    guard explanation["allowed"] == false,
+      let hint: String = try VersionedPathHint(path, in: call.namespace)?.text(forRefusalBy: set, call)
+    else { return explanation }
+    var data: JSONObject = explanation
+    data["hint"] = .string(hint)
+    return data
   }
 
   private static func allow(_ data: inout JSONObject, _ reason: String) {
@@ -191,7 +202,8 @@ extension SystemEngine {
     let set = try namespace.policySet(denial.policies.filter { $0 != Policy.rootName }, entityID: denial.entityID)
     // The denial does not store the parameters of the request, so reuse the recorded refusal. After a change of
     // policies, it may be outdated.
-    data["explanation"] = .object(set.explain(question, refusal: hasChanged ? nil : refusal).json)
+    let explanation: JSONObject = set.explain(question, refusal: hasChanged ? nil : refusal).json
+    data["explanation"] = .object(try withHint(explanation, path: question.path, set, call))
     return .data(data)
   }
 }

@@ -32,6 +32,16 @@ extension TokenRole {
     return policies
   }
 
+  /// The policies that a token can get from the role although its parent lacks them.
+  /// - Parameter names: the candidates besides those that the role names.
+  package func grantablePolicies(among names: [String]) -> [String] {
+    guard hasPolicyLists else { return [] }
+    return (allowedPolicies + names).filter { name in
+      (tokenPolicies.isEmpty || name == "default" || tokenPolicies.contains(name))
+        && (try? policies(requested: [name], withoutDefault: noDefaultPolicy, parent: [])) != nil
+    }
+  }
+
   private static func quoted(_ names: [String]) -> String {
     "[" + names.map { "\"\($0)\"" }.joined(separator: " ") + "]"
   }

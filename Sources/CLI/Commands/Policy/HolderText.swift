@@ -1,0 +1,88 @@
+internal import CommandFramework
+internal import JSONText
+internal import Primitives
+
+/// Formats the server's answers about the holders of policies as paragraphs.
+enum HolderText {
+  /// - Throws: after printing, if the answer is incomplete. A script must not take it for the whole truth.
+  static func print(
+    _ answer: JSONObject, as paragraphs: (JSONObject) -> [String], to output: Output
+  ) throws(CommandFailure) {
+    if output.isTable {
+      let caveats: String = (["Not covered"] + texts(answer["caveats"])).joined(separator: "\n  ")
+      output.line((paragraphs(answer) + [caveats]).joined(separator: "\n\n"))
+    } else {
+      output.structured(.object(answer))
+    }
+    guard answer["complete"] == true else {
+      throw .remote((["The answer is incomplete."] + texts(answer["gaps"])).joined(separator: " "))
+    }
+  }
+
+  static func effective(_ answer: JSONObject) -> [String] {
+    func policy(_ row: JSONValue) -> [String] {
+      [text(row["name"]) + (row["exists"] == false ? " (does not exist)" : ""), sources(row)]
+    }
+    return [
+      answer["disabled"] == true ? "The entity is disabled, so its tokens are refused." : nil,
+      table(["Policy", "From"], answer["policies"], policy) ?? "The entity has no policies.",
+      table(["Possible policy", "If admitted to"], answer["possible_policies"], policy),
+      table(["Live token", "Expires", "Policies"], answer["tokens"]) {
+        [name($0), $0["details"]?["expire_time"]?.stringValue ?? "", texts($0["policies"]).joined(separator: ", ")]
+      } ?? "The entity has no live tokens.",
+    ].compactMap { $0 }
+  }
+
+  static func holders(_ answer: JSONObject) -> [String] {
+    [
+      answer["exists"] == false ? "No policy with this name exists." : nil,
+      table(["Kind", "Holder", "From", "Bound to"], answer["holders"]) {
+        [text($0["kind"]), name($0), sources($0), bounds($0)]
+      } ?? "No holder was found.",
+    ].compactMap { $0 }
+  }
+
+  static func access(_ answer: JSONObject) -> [String] {
+    [
+      answer["open_to"] == "everybody" ? "Everybody can use this path, also without a token." : nil,
+      answer["open_to"] == "any_token" ? "Every token can use this path, whatever its policies are." : nil,
+      table(["Kind", "Holder", "Can", "Depends on", "Policies", "Bound to"], answer["holders"]) { row in
+        let actions: [String] = texts(row["allowed"]) + texts(row["possible"]).map { $0 + "?" }
+        let isAll: Bool = actions.count > 1 && row["allowed"] == answer["actions"]
+        let lists: [[String]] = [isAll ? ["everything"] : actions, texts(row["conditions"]), texts(row["policies"])]
+        return [text(row["kind"]), name(row)] + lists.map { $0.joined(separator: ", ") } + [bounds(row)]
+      } ?? "No holder was found.",
+    ].compactMap { $0 }
+  }
+
+  /// Nil without rows.
+  private static func table(_ header: [String], _ rows: JSONValue?, _ cells: (JSONValue) -> [String]) -> String? {
+    guard let rows: [JSONValue] = rows?.arrayValue, !rows.isEmpty else { return nil }
+    return Table.text(header: header, rows: rows.map(cells).sorted { $0.lexicographicallyPrecedes($1) })
+  }
+
+  private static func name(_ holder: JSONValue) -> String {
+    if holder["hidden"] == true { return "(hidden by your policies)" }
+    if holder["kind"] == "token" { return "\(text(holder["name"])) (\(text(holder["id"])))" }
+    return text(holder[text(holder["id"]).isEmpty ? "path" : "name"])
+  }
+
+  /// Tokens have rows of their own, so they are named together.
+  private static func sources(_ row: JSONValue) -> String {
+    let named: [String] = (row["sources"]?.arrayValue ?? []).map {
+      $0["kind"] == "token" ? "live tokens" : text($0["kind"]) + " " + name($0)
+    }
+    let more: Int64 = row["more_sources"]?.int64Value ?? 0
+    let own: [String] = row["direct"] == true ? ["itself"] : []
+    return (own + named.withoutDuplicates() + (more > 0 ? ["\(more) more"] : [])).joined(separator: ", ")
+  }
+
+  private static func bounds(_ holder: JSONValue) -> String {
+    (holder["details"]?.objectValue?.members ?? []).compactMap { member in
+      member.name.after(prefix: "bound_").map { "\($0)=\(JSONText(member.value).string)" }
+    }.joined(separator: " ")
+  }
+
+  private static func text(_ value: JSONValue?) -> String { value?.stringValue ?? "" }
+  private static func texts(_ value: JSONValue?) -> [String] { value?.arrayValue?.compactMap(\.stringValue) ?? [] }
+}

@@ -1,0 +1,40 @@
+internal import Client
+internal import CommandFramework
+internal import JSONText
+internal import Primitives
+
+struct PolicyCheckCommand: Command {
+  let words: [String] = ["policy", "check"]
+  let synopsis: String = "Find rules that can never match on this server"
+  let usage: String = "FILE"
+  let details: String = """
+    Compares the rules with the mounts that you may see, and stores nothing. Finds paths of KV
+    version 2 without data/, paths without a mount or route, and capabilities that a path has no use
+    for. The exit status is 2 if it finds any, or cannot check a rule. The file "-" is standard input.
+
+        $ coffer policy check team.hcl
+        $ coffer policy read team | coffer policy check -
+    """
+  let arity: Arity = .exactly(1)
+  let argumentKinds: [ArgumentKind] = [.file]
+  let sharedFlags: SharedFlags = [.client, .format]
+
+  func run(_ call: Invocation) throws(CommandFailure) {
+    let output: Output = try call.output()
+    let rules: String = try call.policyText(inFile: call.argument(0))
+    let client: APIClient = try call.client()
+    let answer: JSONObject = try call.attempt("Error checking policy") { () throws(APIError) in
+      try client.post("sys/policies/check", ["policy": .string(rules), "check_paths": true])?.data ?? [:]
+    }
+    if !output.isTable { output.structured(.object(answer)) }
+    guard answer["valid"] == true else { throw .remote(answer["error"]?.stringValue ?? "The policy is invalid") }
+    guard let findings: [JSONValue] = answer["findings"]?.arrayValue else {
+      throw .remote("This server is too old to check paths")
+    }
+    let lines: [String] =
+      (answer["warnings"]?.arrayValue ?? []).compactMap(\.stringValue)
+      + findings.map { "Line \($0["line"]?.int64Value ?? 0): \($0["text"]?.stringValue ?? "")" }
+    if output.isTable { output.line(lines.isEmpty ? "Success! Every rule can match." : lines.joined(separator: "\n")) }
+    if !lines.isEmpty { throw .remote("Rules that need attention: \(lines.count)") }
+  }
+}

@@ -1,0 +1,84 @@
+internal import Client
+internal import CommandFramework
+internal import JSONText
+internal import Primitives
+
+struct PolicyEffectiveCommand: Command {
+  let words: [String] = ["policy", "effective"]
+  let synopsis: String = "List all policies of an entity with their sources"
+  let usage: String = "ENTITY"
+  let details: String = """
+    Shows the policies from the entity itself, its groups, the users and roles of its aliases, and
+    its live tokens. ENTITY is an ID or a name. Needs sudo. The exit status is 2 if the answer is
+    incomplete.
+
+        $ coffer policy effective alice
+    """
+  let arity: Arity = .exactly(1)
+  let sharedFlags: SharedFlags = [.client, .format]
+
+  func run(_ call: Invocation) throws(CommandFailure) {
+    let output: Output = try call.output()
+    let client: APIClient = try call.client()
+    let entity: String = call.argument(0).trimmingWhitespace()
+    let answer: JSONObject? = try call.attempt("Error reading the policies of \(entity)") { () throws(APIError) in
+      if let data: JSONObject = try client.read("sys/policies/effective/\(entity)")?.data { return data }
+      guard let id: String = try client.read("identity/entity/name/\(entity)")?.data?["id"]?.stringValue else {
+        return nil
+      }
+      return try client.read("sys/policies/effective/\(id)")?.data
+    }
+    guard let answer else { throw .remote("No entity with the ID or name: \(entity)") }
+    try HolderText.print(answer, as: HolderText.effective, to: output)
+  }
+}
+
+struct PolicyHoldersCommand: Command {
+  let words: [String] = ["policy", "holders"]
+  let synopsis: String = "List who holds a policy"
+  let usage: String = "NAME"
+  let details: String = """
+    Shows the entities, groups, roles, users, mappings and live tokens that have the policy. Needs
+    sudo. The exit status is 2 if the answer is incomplete.
+
+        $ coffer policy holders team
+    """
+  let arity: Arity = .exactly(1)
+  let argumentKinds: [ArgumentKind] = [.policy]
+  let sharedFlags: SharedFlags = [.client, .format]
+
+  func run(_ call: Invocation) throws(CommandFailure) {
+    let output: Output = try call.output()
+    let client: APIClient = try call.client()
+    let secret: Secret? = try call.attempt("Error listing the holders") { () throws(APIError) in
+      try client.secret(APIRequest("GET", "sys/policies/holders/\(call.argument(0))"))
+    }
+    try HolderText.print(secret?.data ?? [:], as: HolderText.holders, to: output)
+  }
+}
+
+struct PolicyWhoCanCommand: Command {
+  let words: [String] = ["policy", "who-can"]
+  let synopsis: String = "List who can read or change a path"
+  let usage: String = "PATH"
+  let details: String = """
+    Evaluates all policies of each entity, group, role, user and live token together, as for a
+    request. PATH is one API path, without wildcards. A question mark follows what depends on a
+    future login. Needs sudo. The exit status is 2 if the answer is incomplete.
+
+        $ coffer policy who-can secret/data/team/db
+    """
+  let arity: Arity = .exactly(1)
+  let argumentKinds: [ArgumentKind] = [.path]
+  let sharedFlags: SharedFlags = [.client, .format]
+
+  func run(_ call: Invocation) throws(CommandFailure) {
+    let output: Output = try call.output()
+    let client: APIClient = try call.client()
+    let request: APIRequest = APIRequest("GET", "sys/policies/who-can", query: [("path", call.path(0))])
+    let secret: Secret? = try call.attempt("Error listing who has access") { () throws(APIError) in
+      try client.secret(request)
+    }
+    try HolderText.print(secret?.data ?? [:], as: HolderText.access, to: output)
+  }
+}

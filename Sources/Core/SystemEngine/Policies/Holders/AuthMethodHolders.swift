@@ -1,0 +1,147 @@
+internal import EngineAPI
+internal import JSONText
+internal import Kernel
+internal import Primitives
+internal import Tokens
+
+/// The roles, users and mappings of one auth method, read through its own routes.
+struct AuthMethodHolders {
+  /// How a type of auth method finds the policies of a login.
+  enum Layout {
+    case userpass, appRole, kubernetes, ldap, github, token
+    /// Roles for which another system vouches. The alias has the last one in its metadata.
+    case roles(folder: String, metadataKey: String)
+
+    init?(type: String) {
+      switch type {
+      case "userpass": self = .userpass
+      case "approle": self = .appRole
+      case "kubernetes": self = .kubernetes
+      case "ldap": self = .ldap
+      case "github": self = .github
+      case "token": self = .token
+      case "cert": self = .roles(folder: "certs/", metadataKey: "cert_name")
+      case "jwt", "oidc", "aws", "azure", "gcp": self = .roles(folder: "role/", metadataKey: "role")
+      default: return nil
+      }
+    }
+
+    fileprivate var folders: [(path: String, kind: PolicyHolder.Kind)] {
+      switch self {
+      case .userpass: [("users/", .user)]
+      case .appRole, .kubernetes: [("role/", .role)]
+      case .ldap: [("users/", .user), ("groups/", .groupMapping)]
+      case .github: [("map/users/", .user), ("map/teams/", .groupMapping)]
+      case .token: [("roles/", .tokenRole)]
+      case .roles(let folder, _): [(folder, .role)]
+      }
+    }
+  }
+
+  let layout: Layout
+  private let mount: Mount
+  private(set) var all: [PolicyHolder] = []
+  /// Those that apply to every login.
+  private(set) var common: [PolicyHolder] = []
+  /// Users by their name and roles by their role ID, as `key` spells them.
+  private(set) var byAlias: StringMap<PolicyHolder> = [:]
+  private(set) var groupMappings: StringMap<PolicyHolder> = [:]
+  /// False if something could not be read, or not in time.
+  private(set) var isComplete: Bool = true
+  private var isCaseSensitive: Bool = false
+
+  /// Nil for an unknown type.
+  /// - Parameter policyNames: those that the patterns of token roles are compared with.
+  init?(_ mount: Mount, policyNames: [String], until deadline: Deadline, _ call: Call) {
+    guard mount.hasEngine, let layout: Layout = Layout(type: mount.type.name) else { return nil }
+    self.layout = layout
+    self.mount = mount
+    if layout.folders.contains(where: { $0.kind == .groupMapping }), let fields: JSONObject = ask(.read, "config", call)
+    {
+      isCaseSensitive = fields["case_sensitive_names"] == true
+      common = [holder(.authMethod, mount.entry.path, at: "config", fields, policyNames)]
+      all = common
+    }
+    for (folder, kind) in layout.folders {
+      for name in ask(.list, folder, call)?.texts("keys") ?? [] {
+        guard !deadline.hasPassed, let fields: JSONObject = ask(.read, folder + name, call) else {
+          isComplete = false
+          continue
+        }
+        var roleID: JSONValue? = fields["role_id"]
+        if case .appRole = layout { roleID = ask(.read, folder + name + "/role-id", call)?["role_id"] }
+        add(holder(kind, name, at: folder + name, fields, policyNames), roleID: roleID?.stringValue)
+      }
+    }
+  }
+
+  func key(_ name: String) -> String { isCaseSensitive ? name : name.lowercased() }
+
+  private mutating func add(_ holder: PolicyHolder, roleID: String?) {
+    all.append(holder)
+    if case .github = layout, holder.name == "default" {
+      common.append(holder)
+    } else if holder.kind == .groupMapping {
+      groupMappings[key(holder.name)] = holder
+    } else if let alias: String = holder.kind == .user ? holder.name : roleID {
+      // Role IDs can differ only in their case. Then it is open which role an alias belongs to.
+      if byAlias[key(alias)] != nil { isComplete = false }
+      byAlias[key(alias)] = holder
+    }
+  }
+
+  /// One damaged record must not hide all others.
+  private mutating func ask(_ operation: Operation, _ path: String, _ call: Call) -> JSONObject? {
+    do {
+      let namespace: Namespace = try call.namespace
+      if namespace.mounts.resolve(mount.entry.requestPath)?.mount !== mount { isComplete = false }
+      return try namespace.ask(operation, mount.entry.requestPath + path, for: call)
+    } catch {
+      isComplete = false
+      return nil
+    }
+  }
+
+  private func holder(
+    _ kind: PolicyHolder.Kind, _ name: String, at path: String, _ fields: JSONObject, _ policyNames: [String]
+  ) -> PolicyHolder {
+    let policies: [String]
+    if kind == .tokenRole {
+      policies = TokenRole(name: name, fields).grantablePolicies(among: policyNames)
+    } else if let withoutDefault: JSONValue = fields["token_no_default_policy"] {
+      policies = PolicyNames.normalized(fields.texts("token_policies"), addingDefault: withoutDefault != true)
+    } else {
+      policies = PolicyNames.normalized(fields.texts("policies") + fields.texts("value"), addingDefault: false)
+    }
+    return PolicyHolder(
+      kind, name: name, path: mount.entry.requestPath + path, mount: mount, policies: policies,
+      details: JSONObject(members: fields.members.filter(Self.tellsWhoLogsIn)))
+  }
+
+  private static func tellsWhoLogsIn(_ field: JSONObject.Member) -> Bool {
+    let value: JSONValue = field.value
+    if value.stringValue?.isEmpty ?? value.arrayValue?.isEmpty ?? value.objectValue?.isEmpty ?? true { return false }
+    return (field.name.hasPrefix("bound_") && field.name != "bound_claims_type")
+      || ["alias_name_source", "allowed_common_names", "allowed_entity_aliases", "groups"].contains(field.name)
+  }
+}
+
+extension TokenRole {
+  fileprivate init(name: String, _ fields: JSONObject) {
+    self.init(name: name)
+    allowedPolicies = fields.texts("allowed_policies")
+    allowedPoliciesGlob = fields.texts("allowed_policies_glob")
+    disallowedPolicies = fields.texts("disallowed_policies")
+    disallowedPoliciesGlob = fields.texts("disallowed_policies_glob")
+    tokenPolicies = fields.texts("token_policies")
+    noDefaultPolicy = fields["token_no_default_policy"] == true
+  }
+}
+
+extension JSONObject {
+  /// The items of a list, or of a text with commas.
+  func texts(_ name: String) -> [String] {
+    self[name]?.arrayValue?.compactMap(\.stringValue)
+      ?? (self[name]?.stringValue ?? "").split(separator: ",").map(String.init)
+  }
+}

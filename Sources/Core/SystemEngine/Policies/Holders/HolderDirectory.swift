@@ -1,0 +1,131 @@
+internal import EngineAPI
+internal import Identity
+internal import JSONText
+internal import Kernel
+internal import Primitives
+internal import StorageAPI
+internal import Tokens
+
+/// The holders of policies in a namespace, and how their policies come together in tokens.
+struct HolderDirectory {
+  /// For each stage: auth methods, tokens, and the evaluation.
+  static let timeLimit: TimeSpan = .seconds(5)
+  private static let maxTokens: Int = 50_000
+
+  private let identity: IdentityStore
+  /// By the accessor of their mount.
+  private var methods: StringMap<AuthMethodHolders> = [:]
+  private var groups: StringMap<PolicyHolder> = [:]
+  private(set) var tokensByEntity: StringMap<[PolicyHolder]> = [:]
+  /// The numerous kinds come last, so that a limit of time cuts off only those.
+  private(set) var all: [PolicyHolder] = []
+  /// What could not be read.
+  private(set) var gaps: [String] = []
+
+  /// - Parameters:
+  ///   - entity: reads only what concerns it.
+  ///   - policy: a name that counts even if no such policy is stored.
+  init(for entity: Entity? = nil, policy: String? = nil, _ call: Call) throws {
+    let namespace: Namespace = try call.namespace
+    identity = namespace.identity
+    let mounts: [Mount] = namespace.mounts.all(.auth)
+    readMethods(
+      mounts.filter { mount in entity?.aliases.contains { $0.mountAccessor == mount.entry.accessor } ?? true },
+      policyNames: try namespace.policies.names() + (policy.map { [$0] } ?? []), call)
+    for group in entity.map({ namespace.identity.groups(of: $0.id) }) ?? namespace.identity.groups {
+      let mount: Mount? = group.alias.flatMap { alias in mounts.first { $0.entry.accessor == alias.mountAccessor } }
+      let holder: PolicyHolder = PolicyHolder(group, mount: mount)
+      groups[group.id] = holder
+      all.append(holder)
+    }
+    if entity == nil {
+      all += try Self.emergencyAccesses(call) + namespace.identity.entities.map { PolicyHolder($0) }
+    }
+    try readTokens(of: entity, call)
+  }
+
+  /// The sets of policies with which the holder can send requests.
+  func combinations(of holder: PolicyHolder) -> [PolicyCombination] {
+    switch holder.kind {
+    case .entity:
+      let inherited: [PolicyHolder] = [holder] + groups(ofEntity: holder.id)
+      var logins: [PolicyCombination] = (holder.entity?.aliases ?? []).flatMap {
+        methods[$0.mountAccessor]?.logins(of: $0) ?? []
+      }
+      if logins.allSatisfy({ $0.doubtful != nil }) { logins.append(PolicyCombination(sources: [])) }
+      logins += (tokensByEntity[holder.id] ?? []).map { PolicyCombination(sources: [$0]) }
+      return logins.map { PolicyCombination(sources: inherited + $0.sources, doubtful: $0.doubtful) }
+    case .token:
+      let inherited: [PolicyHolder] = holder.entity.map { [PolicyHolder($0)] + groups(ofEntity: $0.id) } ?? []
+      return [PolicyCombination(sources: [holder] + inherited)]
+    case .group: return [PolicyCombination(sources: lineage(ofGroup: holder.id))]
+    case .role, .user, .groupMapping, .authMethod, .tokenRole, .emergencyAccess:
+      let method: AuthMethodHolders? = holder.mount.flatMap { methods[$0.entry.accessor] }
+      return [PolicyCombination(sources: method?.sources(with: holder) ?? [holder])]
+    }
+  }
+
+  private func groups(ofEntity id: String) -> [PolicyHolder] { identity.groups(of: id).compactMap { groups[$0.id] } }
+
+  /// The group, and all that contain it.
+  private func lineage(ofGroup id: String) -> [PolicyHolder] {
+    var found: StringSet = [id]
+    var open: [String] = [id]
+    while let next: String = open.popLast() {
+      open += identity.parentIDs(of: next).filter { found.insert($0).inserted }
+    }
+    return found.sorted().compactMap { groups[$0] }
+  }
+
+  private mutating func readMethods(_ mounts: [Mount], policyNames: [String], _ call: Call) {
+    let deadline: Deadline = Deadline(after: Self.timeLimit)
+    for mount in mounts {
+      let method: AuthMethodHolders? = AuthMethodHolders(mount, policyNames: policyNames, until: deadline, call)
+      methods[mount.entry.accessor] = method
+      all += method?.all ?? []
+      if method?.isComplete != true {
+        gaps.append("Not all roles and users of \(mount.entry.requestPath) could be read.")
+      }
+    }
+  }
+
+  private static func emergencyAccesses(_ call: Call) throws -> [PolicyHolder] {
+    let store: EmergencyAccess = try call.active.state.emergencyAccess
+    return store.names.compactMap { name in
+      guard let fields: JSONObject = store.properties(name, now: call.now), fields["state"] == "ready" else {
+        return nil
+      }
+      return PolicyHolder(
+        .emergencyAccess, name: name, path: "sys/emergency-access/" + name, policies: fields.texts("policies"))
+    }
+  }
+
+  private mutating func readTokens(of wanted: Entity?, _ call: Call) throws {
+    struct LimitReached: Error {}
+    let state: ActiveState = try call.active.state
+    let namespace: Namespace = try call.namespace
+    let deadline: Deadline = Deadline(after: Self.timeLimit)
+    var found: [PolicyHolder] = []
+    do {
+      try state.tokens.forEachStored { token in
+        if found.count == Self.maxTokens || deadline.hasPassed { throw LimitReached() }
+        let entity: Entity? = namespace.identity.entity(ofTokens: token.entityID)
+        if let wanted, wanted.id != entity?.id ?? "" { return }
+        guard state.namespace(of: token) === namespace, !token.isWrapping, token.entityID.isEmpty || entity != nil,
+          token.isAlive(call.now), token.numberOfUses >= 0,
+          // Only the check of a parent needs the cache, from which it would push the tokens in use.
+          try token.orphan || state.tokens.revalidated(token, now: call.now) != nil
+        else { return }
+        found.append(PolicyHolder(token, entity: entity))
+      }
+    } catch is LimitReached {
+      gaps.append("There are too many tokens to examine them all.")
+    } catch StoreError.damaged {
+      gaps.append("The record of a token is damaged, so not all tokens were examined.")
+    }
+    all += found
+    for token in found {
+      if let id: String = token.entity?.id { tokensByEntity[id, default: []].append(token) }
+    }
+  }
+}

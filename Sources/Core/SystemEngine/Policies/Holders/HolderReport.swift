@@ -1,0 +1,89 @@
+internal import AccessPolicy
+internal import EngineAPI
+internal import JSONText
+internal import Kernel
+internal import Primitives
+internal import Tokens
+
+/// Builds an answer about holders. It has a limited size, and says what it leaves out.
+final class HolderReport {
+  private static let maxRowsOfKind: Int = 2000
+  private static let maxSources: Int = 20
+  private static let caveats: [String] = [
+    "Batch tokens are not stored. They keep their policies until they expire, also after a role has changed.",
+    "Other systems decide who can log in with a role, and who is in an external group. Memberships and values for "
+      + "templates are those of the last login.",
+    "Whoever can change policies, auth methods or identities, or can create tokens, may get more access.",
+  ]
+
+  private let session: Session
+  /// The caller's policies, if they deny anything.
+  private let denials: CompiledACL?
+  private var gaps: [String]
+
+  init(_ directory: HolderDirectory, _ call: Call) throws {
+    session = try call.session
+    let acl: CompiledACL? = try session.token.flatMap { $0.isRoot ? nil : try call.active.state.acl(for: $0) }
+    denials = acl?.hasDenials == true ? acl : nil
+    gaps = directory.gaps
+  }
+
+  /// - Parameter fields: what the row says about the holder; nil to leave it out.
+  func rows(_ holders: [PolicyHolder], fields: (PolicyHolder) throws -> JSONObject?) rethrows -> JSONValue {
+    let deadline: Deadline = Deadline(after: HolderDirectory.timeLimit)
+    var rows: [JSONValue] = []
+    var counts: [PolicyHolder.Kind: Int] = [:]
+    for (index, holder) in holders.enumerated() {
+      if deadline.hasPassed {
+        gaps.append("\(holders.count - index) of \(holders.count) holders were not examined in time.")
+        break
+      }
+      guard let more: JSONObject = try fields(holder) else { continue }
+      counts[holder.kind, default: 0] += 1
+      if counts[holder.kind, default: 0] > Self.maxRowsOfKind { continue }
+      rows.append(.object(JSONObject(members: description(of: holder).members + more.members)))
+    }
+    gaps += counts.filter { $0.value > Self.maxRowsOfKind }.map {
+      "Only \(Self.maxRowsOfKind) of \($0.value) holders of the kind \"\($0.key.rawValue)\" are listed."
+    }.sorted()
+    return .array(rows)
+  }
+
+  /// The fields `sources` and `more_sources`. Tokens come last, because there can be thousands.
+  func sources(_ holders: [PolicyHolder]) -> JSONObject {
+    let all: [PolicyHolder] = (holders.filter { $0.kind != .token } + holders.filter { $0.kind == .token }).distinct
+    return [
+      "sources": .array(all.prefix(Self.maxSources).map { .object(description(of: $0)) }),
+      "more_sources": .int(max(0, all.count - Self.maxSources)),
+    ]
+  }
+
+  func reply(_ fields: JSONObject, caveats more: [String] = []) -> Reply {
+    var data: JSONObject = fields
+    data["complete"] = .bool(gaps.isEmpty)
+    data["gaps"] = .strings(gaps)
+    data["caveats"] = .strings(more + Self.caveats)
+    return .data(data)
+  }
+
+  /// True if the caller's policies have a `deny` for the object, at any of its paths.
+  func hides(_ holder: PolicyHolder) -> Bool {
+    guard let denials else { return false }
+    let isList: Bool = holder.kind == .token
+    let rights: PathRights = PathRights(isList ? .list : .read, path: holder.path, acl: denials, in: session)
+    let own: RequestMeaning.OtherPath = RequestMeaning.OtherPath(rights.path, meaning: rights.meaning)
+    return ([own] + rights.meaning.otherNames + rights.meaning.otherPaths).contains {
+      denials.denies(isList ? .list : .read, $0.path, meaning: $0.meaning)
+    }
+  }
+
+  /// A hidden holder keeps its row, so that the answer does not understate access.
+  private func description(of holder: PolicyHolder) -> JSONObject {
+    if hides(holder) { return ["kind": .string(holder.kind.rawValue), "hidden": true] }
+    return [
+      "kind": .string(holder.kind.rawValue), "name": .string(holder.name), "id": .string(holder.id),
+      "path": .string(holder.path), "mount": .string(holder.mount?.entry.path ?? ""),
+      "mount_type": .string(holder.mount?.entry.type ?? ""), "details": .object(holder.details),
+    ]
+  }
+}

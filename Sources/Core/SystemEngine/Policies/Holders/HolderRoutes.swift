@@ -1,0 +1,126 @@
+internal import EngineAPI
+internal import Identity
+internal import JSONText
+internal import Kernel
+internal import Primitives
+
+private enum Fields {
+  static let entity: Field<String> = Field.string("entity_id", "The ID of the entity.")
+  static let name: Field<String> = Field.string("name", "The policy's name.")
+  static let path: Field<String> = Field.string("path", "The API path, without /v1/.", required: true)
+}
+
+/// Who has which access. The answers tell about identities, roles and tokens of others, so they need `sudo`.
+extension SystemEngine {
+  private static let maxQuestionBytes: Int = 4096
+
+  static let holderRoutes: [Route<SystemEngine>] = [
+    Route(
+      "policies/effective/{entity_id}", traits: .sudo, fields: [Fields.entity.description],
+      summary: "List all policies of an entity with their sources, and its live tokens",
+      [.read: { try effectivePolicies($1) }]),
+    Route(
+      "policies/holders/{name...}", names: [.lowercased, .trimmed], traits: .sudo, fields: [Fields.name.description],
+      summary: "List the entities, groups, roles, users and live tokens that hold a policy",
+      [.read: { try policyHolders($1) }]),
+    Route(
+      "policies/who-can", traits: .sudo, fields: [Fields.path.description],
+      summary: "List who can read or change a path", [.read: { try whoCan($1) }]),
+  ]
+
+  private static func effectivePolicies(_ call: Call) throws -> Reply {
+    let namespace: Namespace = try call.namespace
+    guard let entity: Entity = namespace.identity.entity(id: call.capture("entity_id")) else { return .none }
+    let directory: HolderDirectory = try HolderDirectory(for: entity, call)
+    let report: HolderReport = try HolderReport(directory, call)
+    let holder: PolicyHolder = PolicyHolder(entity)
+    if report.hides(holder) { throw EngineError.denied }
+    let combinations: [PolicyCombination] = directory.combinations(of: holder)
+
+    func policies(of sources: [PolicyHolder], except known: StringSet = []) throws -> JSONValue {
+      var byPolicy: StringMap<[PolicyHolder]> = [:]
+      for source in sources.distinct.sorted(by: { $0.name < $1.name }) {
+        for name in source.policies where !known.contains(name) { byPolicy[name, default: []].append(source) }
+      }
+      return .array(
+        try byPolicy.keys.sorted().map { name in
+          var row: JSONObject = report.sources(byPolicy[name] ?? [])
+          row["name"] = .string(name)
+          row["exists"] = .bool(try namespace.policies.exists(name))
+          return .object(row)
+        })
+    }
+    let certain: [PolicyHolder] = combinations.flatMap(\.sources).distinct
+    let tokens: JSONValue = report.rows(directory.tokensByEntity[entity.id] ?? []) {
+      ["policies": .strings($0.policies)]
+    }
+    return report.reply([
+      "id": .string(entity.id), "name": .string(entity.name), "disabled": .bool(entity.isDisabled),
+      "policies": try policies(of: certain),
+      "possible_policies": try policies(
+        of: combinations.compactMap(\.doubtful), except: StringSet(certain.flatMap(\.policies))),
+      "inherited_group_ids": .strings(namespace.identity.inheritedGroupIDs(of: entity.id)), "tokens": tokens,
+    ])
+  }
+
+  private static func policyHolders(_ call: Call) throws -> Reply {
+    let name: String = call.capture("name")
+    let directory: HolderDirectory = try HolderDirectory(policy: name, call)
+    let report: HolderReport = try HolderReport(directory, call)
+    let holders: JSONValue = report.rows(directory.all) { holder in
+      let sources: [PolicyHolder] = directory.combinations(of: holder).flatMap(\.sources).filter {
+        $0.policies.contains(name)
+      }
+      if sources.isEmpty { return nil }
+      var row: JSONObject = report.sources(sources.filter { $0 !== holder })
+      row["direct"] = .bool(holder.policies.contains(name))
+      return row
+    }
+    return report.reply([
+      "name": .string(name), "exists": .bool(try call.namespace.policies.exists(name)), "holders": holders,
+    ])
+  }
+
+  private static func whoCan(_ call: Call) throws -> Reply {
+    let path: String = String(
+      decoding: try call.required(Fields.path).utf8.drop { $0 == UInt8(ascii: "/") }, as: UTF8.self)
+    guard path.utf8.count <= maxQuestionBytes, !path.containsByte(where: { $0 < 0x20 || $0 == 0x7F }) else {
+      throw EngineError.invalid("the path can have at most \(maxQuestionBytes) bytes, and no control characters")
+    }
+    var access: PathAccess = try PathAccess(path, call)
+    let names: [String] = access.actions.map(\.name)
+    let directory: HolderDirectory = try HolderDirectory(call)
+    let report: HolderReport = try HolderReport(directory, call)
+    let holders: JSONValue = try report.rows(directory.all) { holder in
+      let verdict: PathAccess.Verdict = try access.verdict(of: holder, directory.combinations(of: holder))
+      if verdict.isEmpty { return nil }
+      var row: JSONObject = report.sources(verdict.sources.filter { $0 !== holder })
+      row["direct"] = .bool(verdict.sources.contains { $0 === holder })
+      row["allowed"] = .strings(names.filter { verdict.allowed.contains($0) })
+      row["possible"] = .strings(names.filter { verdict.possible.contains($0) })
+      row["conditions"] = .strings(verdict.conditions.map(\.rawValue).sorted())
+      row["policies"] = .strings(verdict.policies.sorted())
+      return row
+    }
+    let rights: [PathRights] = access.actions.map(\.rights)
+    let openTo: String =
+      rights.contains(where: \.isOpen) ? "everybody" : rights.contains(where: \.isForAnyToken) ? "any_token" : ""
+    var caveats: [String] = [
+      "The row of a role, user or group leaves out what an entity adds or denies. Entities have their own rows."
+    ]
+    if path.contains("*") || path.contains("+") {
+      caveats.append("The answer is for exactly this path: * and + are not wildcards here.")
+    }
+    if rights.contains(where: \.needsSudo) {
+      caveats.append("A future token can get sudo from one group or policy, and the capability from another.")
+    }
+    if rights.contains(where: { $0.hasOtherPaths || !$0.meaning.otherNames.isEmpty }) {
+      caveats.append("Other paths lead to the same object. Those who may use only these are not listed.")
+    }
+    return report.reply(
+      [
+        "path": .string(rights.first?.path ?? path), "actions": .strings(names), "open_to": .string(openTo),
+        "holders": holders,
+      ], caveats: caveats)
+  }
+}

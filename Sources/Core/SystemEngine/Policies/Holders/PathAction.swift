@@ -1,0 +1,56 @@
+internal import AccessPolicy
+internal import EngineAPI
+internal import Kernel
+internal import Primitives
+
+/// A kind of request that reads or changes what is at a path.
+struct PathAction {
+  private static let operations: [(route: Operation, access: AccessOperation)] = [
+    (.read, .read), (.list, .list), (.create, .create), (.update, .update), (.patch, .patch), (.delete, .delete),
+  ]
+
+  /// Requests that change a secret of KV version 2 without any capability on `data/`.
+  private static let versionActions: [(name: String, area: String, route: Operation, access: AccessOperation)] = [
+    ("delete_versions", "delete/", .update, .update), ("undelete", "undelete/", .update, .update),
+    ("destroy", "destroy/", .update, .update), ("update_metadata", "metadata/", .update, .update),
+    ("patch_metadata", "metadata/", .patch, .patch), ("delete_metadata", "metadata/", .delete, .delete),
+  ]
+
+  let name: String
+  let access: AccessOperation
+  let rights: PathRights
+  private let operation: Operation
+
+  /// - Throws: if no request to the path does anything. An empty answer would look like a well protected secret.
+  static func all(at path: String, _ call: Call) throws -> [PathAction] {
+    let namespace: Namespace = try call.namespace
+    let session: Session = try call.session
+    guard let (mount, rest) = namespace.mounts.resolve(path) else {
+      throw EngineError.invalid("nothing is mounted at this path")
+    }
+    let actions: [PathAction] = try operations.filter { try mount.supports($0.route, at: rest) }.map {
+      PathAction($0.route.rawValue, $0.route, $0.access, at: path, session)
+    }
+    guard !actions.isEmpty else {
+      throw EngineError.invalid(VersionedPathHint(path, in: namespace)?.advice ?? "the engine has no such path")
+    }
+    guard mount.isVersionedKV, let key: Substring = rest.after(prefix: "data/") else { return actions }
+    return actions
+      + versionActions.map {
+        PathAction($0.name, $0.route, $0.access, at: "\(mount.entry.requestPath)\($0.area)\(key)", session)
+      }
+  }
+
+  private init(_ name: String, _ operation: Operation, _ access: AccessOperation, at path: String, _ session: Session) {
+    self.name = name
+    self.operation = operation
+    self.access = access
+    rights = PathRights(operation, path: path, in: session)
+  }
+
+  func grant(by acl: CompiledACL, in session: Session) -> Grant? {
+    guard rights.hasOtherPaths, acl.hasDenials else { return acl.grant(for: rights.request(access)) }
+    // The other paths of a route can depend on what the policies deny.
+    return acl.grant(for: PathRights(operation, path: rights.path, acl: acl, in: session).request(access))
+  }
+}

@@ -1,0 +1,90 @@
+internal import AccessPolicy
+internal import Identity
+internal import JSONText
+internal import Kernel
+internal import Primitives
+internal import Tokens
+
+/// Something to which policies are attached. It is a class, because many others refer to one group or role.
+final class PolicyHolder {
+  enum Kind: String {
+    case entity, group, role, user, token
+    /// A group of a directory, or a team.
+    case groupMapping = "group_mapping"
+    /// The configuration of an auth method that gives policies to all of its logins.
+    case authMethod = "auth_method"
+    case tokenRole = "token_role"
+    case emergencyAccess = "emergency_access"
+  }
+
+  let kind: Kind
+  let name: String
+  /// The ID of an entity or group, or the accessor of a token.
+  let id: String
+  /// Where the API has the object.
+  let path: String
+  /// The auth method of a role, a user, a mapping or an external group.
+  let mount: Mount?
+  /// For entities and their tokens.
+  let entity: Entity?
+  /// Only its own. For a token role, those from which a request can choose.
+  let policies: [String]
+  /// What tells people who is behind it, such as the ServiceAccounts of a role.
+  let details: JSONObject
+
+  init(
+    _ kind: Kind, name: String, id: String = "", path: String, mount: Mount? = nil, entity: Entity? = nil,
+    policies: [String], details: JSONObject = [:]
+  ) {
+    self.kind = kind
+    self.name = name
+    self.id = id
+    self.path = path
+    self.mount = mount
+    self.entity = entity
+    // `root` has an effect only in a token.
+    self.policies = StringSet(policies.map { $0.lowercased() }).sorted().filter {
+      kind == .token || $0 != Policy.rootName
+    }
+    self.details = details
+  }
+
+  convenience init(_ entity: Entity) {
+    self.init(
+      .entity, name: entity.name, id: entity.id, path: "identity/entity/id/" + entity.id, entity: entity,
+      policies: entity.policies, details: ["disabled": .bool(entity.isDisabled)])
+  }
+
+  convenience init(_ group: Group, mount: Mount?) {
+    self.init(
+      .group, name: group.name, id: group.id, path: "identity/group/id/" + group.id, mount: mount,
+      policies: group.policies, details: ["type": .string(group.kind.rawValue)])
+  }
+
+  convenience init(_ token: TokenEntry, entity: Entity?) {
+    self.init(
+      .token, name: token.displayName, id: token.accessor, path: "auth/token/accessors/", entity: entity,
+      policies: token.policies,
+      details: [
+        "created_by": .string(token.path), "issue_time": .string(token.issueTime.rfc3339),
+        "expire_time": token.expireTime.map { .string($0.rfc3339) } ?? JSONValue.null,
+        "entity_id": .string(entity?.id ?? ""),
+      ])
+  }
+}
+
+/// The holders whose policies one token has together.
+struct PolicyCombination {
+  var sources: [PolicyHolder]
+  /// The role or group mapping of which only another system knows whether it applies.
+  var doubtful: PolicyHolder?
+
+  var all: [PolicyHolder] { sources + (doubtful.map { [$0] } ?? []) }
+}
+
+extension [PolicyHolder] {
+  var distinct: [PolicyHolder] {
+    var seen: Set<ObjectIdentifier> = []
+    return filter { seen.insert(ObjectIdentifier($0)).inserted }
+  }
+}

@@ -1,0 +1,43 @@
+internal import AccessPolicy
+internal import EngineAPI
+internal import Kernel
+internal import Primitives
+
+/// What a policy can usefully grant in a mount.
+extension Mount {
+  private static let areasWithoutList: StringSet = ["config", "data", "delete", "undelete", "destroy"]
+
+  var isVersionedKV: Bool { entry.type == "kv" && entry.options?["version"].map { $0 == "2" } ?? false }
+
+  /// The operations that do something at the route. Some handlers only tell clients that their path is wrong.
+  func operations(of route: MountedEngine.BoundRoute) -> Set<Operation> {
+    if hasEngine, route.traits.isSuperset(of: [.hidden, .freeFields]) { return [] }
+    var operations: Set<Operation> = route.operations
+    if route.exists != nil { operations.insert(.create) }
+    if isVersionedKV, case .literal(let area)? = route.pattern.segments.first, Self.areasWithoutList.contains(area) {
+      operations.remove(.list)
+    }
+    return operations
+  }
+
+  /// - Parameter rest: the path below the mount.
+  func supports(_ operation: Operation, at rest: String) throws -> Bool {
+    let path: String = operation == .list && !rest.isEmpty && !rest.hasSuffix("/") ? rest + "/" : rest
+    return try engine.match(path, isList: operation == .list).map { operations(of: $0.route).contains(operation) }
+      ?? false
+  }
+
+  /// The paths with which a rule can name the route: with and without a final slash.
+  func shapes(of route: MountedEngine.BoundRoute) -> [PathShape] {
+    let slash: PathShape = PathShape("/")
+    var shape: PathShape = PathShape(String(entry.requestPath.dropLast()))
+    for segment in route.pattern.segments {
+      switch segment {
+      case .literal(let text): shape = shape + slash + PathShape(text)
+      case .name, .any: shape = shape + slash + .anySegment
+      case .rest(_, let mayBeEmpty): return [shape + slash + .anyText] + (mayBeEmpty ? [shape] : [])
+      }
+    }
+    return [shape, shape + slash]
+  }
+}

@@ -1,0 +1,139 @@
+internal import AccessPolicy
+internal import EngineAPI
+internal import JSONText
+internal import Kernel
+internal import Primitives
+internal import Tokens
+
+/// Finds the rules that no request to this server can match. It uses only the mounts that the caller may see.
+struct RuleCheck {
+  private enum Kind: String {
+    case missingData = "missing_data"
+    case noMount = "no_mount"
+    case noRoute = "no_route"
+    case unusedCapability = "unused_capability"
+    case unchecked
+  }
+
+  /// Every token may ask, so the work is small.
+  private static let timeLimit: TimeSpan = .seconds(2)
+  private static let maxRules: Int = 1000
+  private static let maxPathBytes: Int = 512
+
+  private let namespace: Namespace
+  private let mounts: [Mount]
+  /// The classes of which the caller may list all mounts.
+  private let listed: [MountClass]
+  private let rules: [RuleOutline]
+  private let deadline: Deadline = Deadline(after: timeLimit)
+
+  init(_ policy: Policy, _ call: Call) throws {
+    let (session, state): (Session, ActiveState) = try call.active
+    guard let token: TokenEntry = session.token else { throw EngineError.denied }
+    let acl: CompiledACL? = token.isRoot ? nil : try state.acl(for: token)
+    let listed: [MountClass] = [.secret, .auth].filter {
+      acl?.decide(.read, path: $0 == .auth ? "sys/auth" : "sys/mounts", parameters: [:], wrapTTL: nil).isAllowed ?? true
+    }
+    self.listed = listed
+    namespace = try call.namespace
+    mounts = try (namespace.mounts.all(.secret) + namespace.mounts.all(.auth)).filter {
+      try $0.type.isSingleton || listed.contains($0.entry.mountClass)
+        || SystemEngine.visibility(of: $0, token, state) != .hidden
+    }
+    rules = policy.outlines
+  }
+
+  func findings() -> [JSONValue] {
+    var found: [JSONValue] = []
+    for (index, rule) in rules.enumerated() {
+      if index == Self.maxRules || deadline.hasPassed {
+        return found + [finding(.unchecked, rule, "and the later rules were not checked: there are too many.")]
+      }
+      if let finding: JSONValue = check(rule) { found.append(finding) }
+    }
+    return found
+  }
+
+  private func check(_ rule: RuleOutline) -> JSONValue? {
+    guard rule.path.utf8.count <= Self.maxPathBytes else {
+      return finding(.unchecked, rule, "was not checked: it is too long.")
+    }
+    if rule.isMalformed { return nil }
+    let home: Mount? = mounts.first { (rule.path + "/").hasPrefix($0.entry.requestPath) }
+    // Nobody means `secret/{{…}}/*` for an entity with the name "data".
+    let shape: PathShape = home?.isVersionedKV == true ? rule.sampleShape : rule.shape
+    let reached: [Mount] =
+      home.map { [$0] }
+      ?? mounts.filter { (shape + PathShape("/")).overlaps(PathShape($0.entry.requestPath) + .anyText) }
+    guard let offered: Set<Operation> = operations(at: shape, in: reached) else {
+      return finding(.unchecked, rule, "was not checked: it concerns too many mounts.")
+    }
+    let unused: [Operation] = unusedOperations(of: rule, offered: offered, in: home)
+    if !offered.isEmpty, unused.isEmpty { return nil }
+    guard home != nil || seesAllMounts(for: rule) else {
+      return finding(.unchecked, rule, "was not checked: you may not see all mounts.")
+    }
+    if reached.isEmpty { return finding(.noMount, rule, "matches nothing: nothing is mounted there.") }
+    if offered.isEmpty {
+      guard let hint: VersionedPathHint = VersionedPathHint(rule.path, in: namespace) else {
+        return finding(.noRoute, rule, "matches nothing: the engine has no such path.")
+      }
+      return finding(.missingData, rule, "matches nothing. " + hint.advice, suggestion: hint.dataPath)
+    }
+    var text: String = "has no use for \(Self.names(Set(unused))). It supports \(Self.names(offered))."
+    if unused.contains(.list), let path: String = listPath(for: rule, in: home) { text += " Lists need \"\(path)\"." }
+    return finding(.unusedCapability, rule, text)
+  }
+
+  private func seesAllMounts(for rule: RuleOutline) -> Bool {
+    (listed.contains(.secret) || rule.path.hasPrefix("auth/"))
+      && (listed.contains(.auth) || !rule.shape.overlaps(PathShape("auth/") + .anyText))
+  }
+
+  /// Nil if the time is over.
+  private func operations(at shape: PathShape, in mounts: [Mount]) -> Set<Operation>? {
+    var found: Set<Operation> = []
+    for mount in mounts {
+      if deadline.hasPassed { return nil }
+      for route in mount.engine.routes {
+        let operations: Set<Operation> = mount.operations(of: route)
+        if !found.isSuperset(of: operations), mount.shapes(of: route).contains(where: shape.overlaps) {
+          found.formUnion(operations)
+        }
+      }
+    }
+    return found
+  }
+
+  private func unusedOperations(of rule: RuleOutline, offered: Set<Operation>, in mount: Mount?) -> [Operation] {
+    let granted: [Operation] = rule.capabilities.compactMap { Operation(rawValue: $0) }
+    return granted.filter { operation in
+      if offered.contains(operation) { return false }
+      // The two are written as a pair, which does what its author means.
+      if operation == .create { return !(granted.contains(.update) && offered.contains(.update)) }
+      guard operation == .list else { return true }
+      // Subscriptions to events need `list` on the path of the object.
+      if rule.capabilities.contains("subscribe") { return false }
+      guard let path: String = listPath(for: rule, in: mount) else { return true }
+      return !rules.prefix(Self.maxRules).contains { $0.path == path && $0.capabilities.contains("list") }
+    }
+  }
+
+  /// Where KV version 2 lists the secrets of a rule for `data/`.
+  private func listPath(for rule: RuleOutline, in mount: Mount?) -> String? {
+    guard let mount, mount.isVersionedKV else { return nil }
+    let point: String = mount.entry.requestPath
+    return rule.path.after(prefix: point + "data/").map { "\(point)metadata/\($0)" }
+  }
+
+  private static func names(_ operations: Set<Operation>) -> String {
+    operations.subtracting([.header]).map(\.rawValue).sorted().joined(separator: ", ")
+  }
+
+  private func finding(_ kind: Kind, _ rule: RuleOutline, _ text: String, suggestion: String = "") -> JSONValue {
+    [
+      "kind": .string(kind.rawValue), "line": .int(rule.line), "path": .string(rule.path),
+      "text": .string("path \"\(rule.path)\" \(text)"), "suggested_path": .string(suggestion),
+    ]
+  }
+}

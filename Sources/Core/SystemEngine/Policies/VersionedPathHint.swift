@@ -1,0 +1,52 @@
+internal import AccessPolicy
+internal import EngineAPI
+internal import Kernel
+internal import Primitives
+
+/// Explains the most common mistake in policies: a path of KV version 2 as `kv get` spells it, without `data/`.
+struct VersionedPathHint {
+  /// Longer paths are not typed by people, and would be costly to compare with each rule.
+  private static let maxPathBytes: Int = 1024
+
+  private let mount: Mount
+  private let rest: String
+
+  /// Nil if the path is not in such an engine.
+  init?(_ path: String, in namespace: Namespace) {
+    guard path.utf8.count <= Self.maxPathBytes, let (mount, rest) = namespace.mounts.resolve(path), mount.isVersionedKV
+    else { return nil }
+    self.mount = mount
+    self.rest = rest
+  }
+
+  var dataPath: String { mount.entry.requestPath + "data/" + rest }
+
+  var advice: String {
+    let point: String = mount.entry.requestPath
+    return "\(point) is a KV engine of version 2: use \"\(dataPath)\" for values, and \"\(point)metadata/\(rest)\" "
+      + "for lists."
+  }
+
+  /// Nil if neither the request nor a rule has the mistake, or if the caller may not see the mount.
+  func text(forRefusalBy set: PolicySet, _ call: Call) throws -> String? {
+    guard try SystemEngine.visibility(of: mount, call.session.token, call.active.state) != .hidden else { return nil }
+    guard try Operation.allCases.contains(where: { try mount.supports($0, at: rest) }) else {
+      return "The path of the request lacks \"data/\". " + advice
+    }
+    let point: String = mount.entry.requestPath
+    guard let area: String = ["data/", "metadata/"].first(where: { rest.hasPrefix($0) }),
+      let key: Substring = rest.after(prefix: area)
+    else { return nil }
+    for policy in set.policies {
+      for rule in policy.outlines where !rule.capabilities.contains("deny") {
+        guard let written: Substring = rule.path.after(prefix: point),
+          rule.canMatch(point + key, value: { _ in nil }),
+          !rule.sampleShape.overlaps(PathShape(point + area) + .anyText)
+        else { continue }
+        return "The rule \"\(rule.path)\" in line \(rule.line) of the policy \"\(policy.name)\" lacks \"\(area)\". "
+          + "\(point) is a KV engine of version 2, so this request needs \"\(point)\(area)\(written)\"."
+      }
+    }
+    return nil
+  }
+}

@@ -20,6 +20,8 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
   ['operations/audit', () => import('./views/mounts/audit.js')],
 
   // Guides and tools
+  ['setup/guides', () => import('./views/guides/guides.js')],
+  ['setup/guides/:id', () => import('./views/guides/guide.js')],
 
   // Policies
   ['access/policies?new', () => import('./views/policies/policy-new.js')],

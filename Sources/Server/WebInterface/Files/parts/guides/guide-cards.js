@@ -1,0 +1,49 @@
+// Links to the guides that this person can follow.
+
+import { h } from '../../lib/dom.js';
+import { mountIcon } from '../../lib/icons.js';
+import { href } from '../../lib/paths.js';
+import { rights } from '../../lib/rights.js';
+import { signal } from '../../lib/signals.js';
+import { guides } from '../../texts/guides.js';
+import { failure } from '../states.js';
+
+/** @typedef {import('../../lib/dom.js').Child} Child */
+/** @typedef {'secret' | 'kubernetes' | 'sso' | 'postgresql' | 'ca'} GuideId */
+
+/** The path stands for all that a guide writes. @type {[id: GuideId, type: string, path: string][]} */
+const CARDS = [
+  ['secret', 'kv', 'sys/mounts/secret'],
+  ['kubernetes', 'kubernetes', 'auth/kubernetes/role/new'],
+  ['sso', 'oidc', 'auth/oidc/role/people'],
+  ['postgresql', 'database', 'database/roles/new'],
+  ['ca', 'pki', 'pki/roles/web'],
+];
+
+/** @param {Child} [otherwise] for people who can follow none */
+export function guideCards(otherwise) {
+  const content = signal(/** @type {Child} */ (null));
+  const load = async () => {
+    try {
+      const can = await rights(Object.fromEntries(CARDS.map(([id, , path]) => [id, [path, 'create', 'update']])));
+      const allowed = CARDS.filter(([id]) => can[id]);
+      content.value = allowed.length ? h('div', { class: 'cards' }, allowed.map(card)) : otherwise;
+    } catch (error) {
+      content.value = failure(error, load);
+    }
+  };
+  void load();
+  return h('div', null, () => content.value);
+}
+
+/** @param {(typeof CARDS)[number]} guide */
+function card([id, type]) {
+  const { title, about } = guides[id];
+  return h(
+    'a',
+    { class: 'card guide-card', href: href(`setup/guides/${id}`), 'aria-label': `${title}: ${about}` },
+    h('span', { class: 'tile' }, mountIcon(type)),
+    h('b', null, title),
+    h('span', { class: 'muted' }, about),
+  );
+}

@@ -1,0 +1,194 @@
+// The guide to dynamic credentials for PostgreSQL.
+
+import { read, write } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { href } from '../../lib/paths.js';
+import { guides } from '../../texts/guides.js';
+import { HOUR, differences, mount, policy, record, stored } from './items.js';
+import { existing } from './plan.js';
+import { more, pair } from './questions.js';
+import { snippet } from './snippet.js';
+import { createGroup, createManager, createUser, groupOf } from './sql.js';
+import { finding } from './trial.js';
+
+/** @typedef {import('./questions.js').Answers} Answers */
+/** @typedef {import('./plan.js').Item} Item */
+
+const t = guides.postgresql;
+const PLUGIN = 'postgresql-database-plugin';
+const SCHEME_AND_USER = 'postgresql://{{username}}:{{password}}@';
+
+/** @param {Answers} answers */
+const nameOf = ({ connection, database }) => connection || database;
+/** @param {Answers} answers */
+const configOf = (answers) => `${answers.mount}/config/${nameOf(answers)}`;
+/** @param {Answers} answers */
+const credentialsOf = (answers) => `${answers.mount}/creds/${answers.application}`;
+/** @param {Answers} answers */
+const policyOf = ({ application }) => `${application}-database`;
+
+const randomPassword = () => btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(24))));
+
+/** The connection, and the rotation of its password. @param {Answers} answers @returns {Item[]} */
+function connectionItems(answers) {
+  const { host, database, tls, user, password } = answers;
+  const [path, rotate] = [configOf(answers), `${answers.mount}/rotate-root/${nameOf(answers)}`];
+  const details = { connection_url: `${SCHEME_AND_USER}${host}/${database}?sslmode=${tls}`, username: user };
+  /** The server does not tell whether a password was rotated, and that of somebody else's connection must stay. */
+  let hasFirstPassword = false;
+  /** @type {Item} */
+  const config = {
+    kind: guides.kinds.connection,
+    name: nameOf(answers),
+    detail: t.connectionDetail(host, user),
+    page: `setup/engines/${path}`,
+    reads: [[path, 'read']],
+    writes: [[path, 'create', 'update']],
+    async inspect() {
+      const found = await stored(path);
+      return found ? existing(differences(details, found.connection_details)) : { state: 'missing' };
+    },
+    async create() {
+      await write(path, {
+        ...details,
+        plugin_name: PLUGIN,
+        password,
+        password_authentication: 'scram-sha-256',
+        allowed_roles: [answers.application],
+        tls_ca: (tls === 'verify-full' && answers.authority) || undefined,
+      });
+      hasFirstPassword = true;
+    },
+  };
+  /** @type {Item} */
+  const rotation = {
+    kind: t.rotation,
+    name: user,
+    detail: t.rotationDetail,
+    reads: config.reads,
+    writes: [[rotate, 'update']],
+    inspect: async () => ({ state: hasFirstPassword || !(await stored(path)) ? 'missing' : 'present' }),
+    async create() {
+      await write(rotate);
+      hasFirstPassword = false;
+    },
+  };
+  return answers.rotation === 'rotate' ? [config, rotation] : [config];
+}
+
+/** Adds the role to those that may use the connection. @param {Answers} answers @returns {Item} */
+function allowedRole(answers) {
+  const path = configOf(answers);
+  /** @returns {Promise<string[] | undefined>} */
+  const allowed = async () => {
+    const found = await stored(path);
+    return found ? (found.allowed_roles ?? []) : undefined;
+  };
+  return {
+    kind: t.allowed,
+    name: nameOf(answers),
+    detail: t.allowedDetail(answers.application),
+    reads: [[path, 'read']],
+    writes: [[path, 'update', 'create']],
+    async inspect() {
+      const roles = await allowed();
+      if (!roles) return { state: 'missing' };
+      return { state: roles.includes(answers.application) || roles.includes('*') ? 'present' : 'extend' };
+    },
+    create: async () => write(path, { allowed_roles: [...((await allowed()) ?? []), answers.application] }),
+  };
+}
+
+/** @type {import('./wizard.js').Connection} */
+const connection = {
+  title: t.second,
+  mount: (answers) => mount('secret', answers.mount, { type: 'database' }),
+  needs: (answers) => [[configOf(answers), 'read']],
+  async find(answers) {
+    const found = await stored(configOf(answers));
+    if (found && found.plugin_name !== PLUGIN) throw new Error(t.otherPlugin(nameOf(answers)));
+    return found && t.connected(nameOf(answers), found.connection_details.connection_url);
+  },
+  questions: (ask) => [
+    pair(ask.text('host', { rule: 'host' }), ask.choice('tls')),
+    () => ask.answer('tls').value === 'verify-full' && ask.text('authority', { rule: 'certificate', isOptional: true }),
+    pair(
+      ask.text('user', { rule: 'identifier' }),
+      ask.text('password', { isSecret: true, suggestion: randomPassword() }),
+    ),
+    ask.choice('rotation'),
+    () => {
+      const user = ask.answer('user').value;
+      return snippet(t.manager, createManager(user, ask.answer('password').value), {
+        shown: createManager(user, '••••••••••••'),
+      });
+    },
+  ],
+  items: connectionItems,
+};
+
+/** @type {import('./wizard.js').Guide} */
+export const postgresql = {
+  id: 'postgresql',
+  defaults: () => ({
+    mount: 'database',
+    schema: 'public',
+    user: 'coffer',
+  }),
+  questions: (ask) => [
+    pair(ask.text('application', { rule: 'name' }), ask.text('database', { rule: 'identifier' })),
+    pair(ask.choice('access'), ask.text('schema', { rule: 'identifier' })),
+    more(pair(ask.text('mount', { rule: 'path' }), ask.text('connection', { rule: 'identifier', isOptional: true }))),
+  ],
+  connection,
+  items: (answers) => [
+    record({
+      kind: guides.kinds.role,
+      name: answers.application,
+      detail: t.roleDetail(groupOf(answers)),
+      path: `${answers.mount}/roles/${answers.application}`,
+      fields: {
+        db_name: nameOf(answers),
+        creation_statements: [createUser(answers)],
+        default_ttl: HOUR,
+        max_ttl: 24 * HOUR,
+      },
+    }),
+    allowedRole(answers),
+    policy(policyOf(answers), [credentialsOf(answers)], ['read']),
+  ],
+  async preparation(answers) {
+    const user = (await stored(configOf(answers))).connection_details.username ?? answers.user;
+    return snippet(t.group(answers.database), createGroup({ ...answers, user }), { file: 'privileges.sql' });
+  },
+  test: {
+    needs: (answers) => [
+      [credentialsOf(answers), 'read'],
+      ['sys/leases/revoke', 'update'],
+    ],
+    introduction: () => h('p', null, t.test),
+    async *run(answers) {
+      const { data, body } = await read(credentialsOf(answers));
+      yield finding(t.credentials, t.created(data.username));
+      await write('sys/leases/revoke', { lease_id: body.lease_id, sync: true });
+      yield finding(guides.trial.cleanUp, t.dropped);
+    },
+  },
+  async usage(answers) {
+    /** @type {string} */
+    const url = (await stored(configOf(answers))).connection_details.connection_url;
+    const target = url.startsWith(SCHEME_AND_USER) ? url.replace(SCHEME_AND_USER, 'postgresql://') : answers.database;
+    const path = credentialsOf(answers);
+    const lines = [
+      `coffer exec -address='${location.origin}'`,
+      `-env=PGUSER=${path}#username`,
+      `-env=PGPASSWORD=${path}#password`,
+      `-- psql '${target.replaceAll("'", `'\\''`)}'`,
+    ];
+    const page = href(`credentials/${answers.mount}/${answers.application}`);
+    return [
+      h('p', null, guides.givePolicy(policyOf(answers)), ' ', h('a', { href: page }, t.open)),
+      snippet(t.command, lines.join(' \\\n  ')),
+    ];
+  },
+};

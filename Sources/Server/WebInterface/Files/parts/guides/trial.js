@@ -1,0 +1,78 @@
+// The step of a guide that uses what it has created, as a client would.
+
+import { write } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { signal } from '../../lib/signals.js';
+import { guides } from '../../texts/guides.js';
+import { button, form } from '../fields.js';
+import { message } from '../states.js';
+
+/** @typedef {import('../../lib/dom.js').Child} Child */
+/**
+ * As the route `config/check` of auth methods returns it.
+ * @typedef {{ name: string, result: 'ok' | 'failed' | 'skipped', found: string, expected?: string }} Finding
+ */
+/** @typedef {AsyncGenerator<Finding, void>} Findings */
+/** @typedef {{ client_token: string, policies: string[], identity_policies?: string[], mfa_requirement?: object }} Login */
+
+const t = guides.trial;
+const COLOURS = { ok: 'good', failed: 'error', skipped: '' };
+
+/** @param {string} name @param {string} found @param {Finding['result']} [result] @returns {Finding} */
+export const finding = (name, found, result = 'ok') => ({ name, found, result });
+
+/**
+ * Examines a login, and revokes its token. The token never becomes the session's.
+ * @param {Login} login
+ * @param {(token: string) => Findings} examine
+ * @returns {Findings}
+ */
+export async function* trialLogin({ client_token: token, policies, mfa_requirement }, examine) {
+  if (mfa_requirement) return yield finding(t.login, t.secondFactor, 'skipped');
+  try {
+    yield finding(t.login, t.policies(policies));
+    yield* examine(token);
+  } finally {
+    await write('auth/token/revoke-self', {}, { token });
+  }
+  yield finding(t.cleanUp, t.revoked);
+}
+
+/** @param {Child} introduction @param {{ run: () => Findings, back: Node, next: () => unknown }} options */
+export function trial(introduction, { run, back, next }) {
+  const findings = signal(/** @type {Finding[]} */ ([]));
+  const verdict = signal(/** @type {'good' | 'warning' | 'error' | null} */ (null));
+  const submit = async () => {
+    verdict.value = null;
+    findings.value = [];
+    for await (const one of run()) findings.value = [...findings.peek(), one];
+    const results = findings.peek().map(({ result }) => result);
+    verdict.value = results.includes('failed') ? 'error' : results.includes('skipped') ? 'warning' : 'good';
+  };
+  const forward = () =>
+    verdict.value && verdict.value !== 'error'
+      ? button(guides.next, next, { kind: 'primary' })
+      : button(t.skip, next, { kind: 'quiet' });
+  return form(
+    { label: t.run, kind: '', submit, more: [forward, back] },
+    introduction,
+    () => findings.value.length > 0 && h('ul', { class: 'checklist' }, findings.value.map(row)),
+    h('div', { role: 'status' }, () => verdict.value && message(verdict.value, t.verdicts[verdict.value])),
+  );
+}
+
+/** @param {Finding} finding */
+const row = ({ name, result, found, expected }) =>
+  h(
+    'li',
+    null,
+    h(
+      'div',
+      null,
+      h('b', null, name[0].toUpperCase() + name.slice(1)),
+      ' ',
+      h('span', { class: 'muted' }, found),
+      result === 'failed' && expected && h('div', { class: 'caution' }, t.expected(expected)),
+    ),
+    h('span', { class: `badge ${COLOURS[result]}` }, t.results[result]),
+  );

@@ -42,6 +42,8 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
   ['operations/overdue', () => import('./views/inventories/overdue.js')],
 
   // Operations
+  ['home', () => import('./views/operations/home.js')],
+  ['inventory/kubernetes', () => import('./views/operations/kubernetes.js')],
   ['operations/health', () => import('./views/operations/health.js')],
   ['operations/seals', () => import('./views/operations/seals.js')],
   ['operations/snapshots', () => import('./views/operations/snapshots.js')],

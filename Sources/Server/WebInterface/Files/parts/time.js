@@ -20,10 +20,12 @@ let relative;
  */
 export function ago(milliseconds) {
   const seconds = milliseconds / 1000;
-  const [size, unit] = UNITS.find(([least]) => Math.abs(seconds) >= least) ?? [1, 'second'];
+  // Rounding says too little about fewer than two of a unit: 1 h 29 min is not "1 hour".
+  const fits = (/** @type {number} */ count) => count >= 1.95 || Math.abs(count - 1) <= 0.025;
+  const [size, unit] = UNITS.find(([length]) => fits(Math.abs(seconds) / length)) ?? [1, 'second'];
   if (Math.abs(seconds) < 10) return texts.now;
-  relative ??= new Intl.RelativeTimeFormat(texts.language, { numeric: 'auto', style: 'long' });
-  return relative.format(Math.trunc(seconds / size), unit);
+  relative ??= new Intl.RelativeTimeFormat(texts.language, { style: 'long' });
+  return relative.format(Math.sign(seconds) * Math.round(Math.abs(seconds) / size), unit);
 }
 
 /** "2 hours ago", with the exact time on hover and focus. @param {string | number | Date} moment */

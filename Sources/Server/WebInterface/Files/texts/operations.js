@@ -3,33 +3,7 @@
 export const operations = {
   health: {
     title: 'Health',
-    fine: 'Everything works',
-    /** @param {string} version */
-    fineText: (version) => `No problems found. Coffer ${version}`,
-    partly: 'No problems that you can see',
-    partlyText: 'Your policies hide a part of the server’s state.',
-    problems: 'Problems',
-    open: 'Show details',
     reload: 'Load again',
-    /** @param {string} name */
-    unlock: (name) => `Unlock ${name}`,
-    /** @param {string} name */
-    unlocked: (name) => `Unlocked ${name}`,
-    command: 'the command',
-    nodes: 'Nodes',
-    node: 'Node',
-    role: 'Role',
-    leader: 'Leader',
-    follower: 'Follower',
-    observer: 'Follower without a vote',
-    single: 'Only node',
-    state: 'State',
-    healthy: 'healthy',
-    unhealthy: 'does not answer',
-    version: 'Version',
-    address: 'Address',
-    contact: 'Last contact',
-    here: 'now',
     lastHour: 'The last hour',
     noCharts: 'There are no measurements yet',
     noChartsHint: 'The server measures every ten seconds, and forgets values after an hour.',
@@ -49,41 +23,143 @@ export const operations = {
     now: 'now',
   },
 
+  attention: {
+    title: 'Needs attention',
+    checking: 'The server is checking itself…',
+    fine: 'The server has passed all checks.',
+    quickFine: 'The server has passed its quick checks. The page Health runs all of them.',
+    partly: 'No problem is known, but not everything was checked.',
+    gaps: 'Some checks were left out',
+    /** @param {string[]} paths */
+    forbidden: (paths) => `Your policies do not allow ${paths.join(', ')}.`,
+    urgent: 'urgent',
+    began: 'Began',
+    /** @param {string} name */
+    unlock: (name) => `Unlock ${name}`,
+    /** @param {string} name */
+    unlocked: (name) => `Unlocked ${name}`,
+    command: 'the command',
+  },
+
+  nodes: {
+    title: 'Nodes',
+    node: 'Node',
+    role: 'Role',
+    roles: { leader: 'Leader', follower: 'Follower', observer: 'Follower without a vote', single: 'Only node' },
+    state: 'State',
+    states: {
+      healthy: 'healthy',
+      sealed: 'sealed',
+      unreachable: 'unreachable',
+      failing: 'failing',
+      behind: 'behind',
+      unhealthy: 'unhealthy',
+      unknown: 'unknown',
+    },
+    since: 'Since',
+    version: 'Version',
+    address: 'API address',
+    actions: 'Actions',
+    partly: 'Sealed nodes are missing here, because your policies do not allow sys/storage/raft/autopilot/state.',
+    add: 'Add a node',
+    addSteps: [
+      'Start Coffer on the new machine with empty Raft storage, a node_id of its own, and the same seal.',
+      'Open its web interface, choose “Join a cluster”, and enter the address below.',
+      'Unseal it with the keys of this cluster, unless it unseals itself.',
+    ],
+    clusterAddress: 'the address',
+    /** @param {string} name */
+    remove: (name) => `Remove ${name}`,
+    removeText: 'The node leaves the cluster for good. It can join again only with empty storage.',
+    losesQuorum: 'Too few of the other nodes are healthy: without this one, the cluster may lose its quorum and stop.',
+    removeAction: 'Remove',
+    /** @param {string} name */
+    removed: (name) => `Removed ${name}`,
+    stepDown: 'Step down',
+    /** @param {string} name */
+    stepDownText: (name) => `${name} hands the leadership to another node. Requests wait for a moment.`,
+    /** @param {string} name */
+    steppedDown: (name) => `${name} is no longer the leader`,
+  },
+
+  kubernetes: {
+    title: 'Kubernetes',
+    about: 'The resources and pods that get secrets.',
+    readAt: 'Read from the cluster',
+    hidden: 'You may not see the cluster',
+    hiddenHint: 'This needs read and sudo on sys/kubernetes/status.',
+    unknown: 'The state of Kubernetes is unknown',
+    reasons: {
+      no_cluster: 'The server does not run in a pod, and its variable COFFER_STATUS_KUBECONFIG names no cluster.',
+      forbidden: 'The server may not list pods. The Helm value server.workloadStatus=true allows it.',
+      failed: 'The server could not read the cluster.',
+    },
+    /** @param {string[]} kinds */
+    partial: (kinds) => `This list is incomplete, because the server may not list ${kinds.join(', ')}.`,
+    none: 'No resource and no pod with an agent was found',
+    noneHint: 'VaultStaticSecrets, ExternalSecrets and pods with the injector’s annotations appear here.',
+    filter: 'Filter resources',
+    noMatch: 'Nothing fits the filter',
+    resource: 'Resource',
+    namespace: 'Namespace',
+    state: 'State',
+    states: { Ready: 'ready', NotReady: 'out of sync', Unknown: 'unknown', NoAgent: 'no agent' },
+    paths: 'Secrets',
+    morePaths: 'some paths are unknown',
+    workloads: 'Workloads',
+    workload: 'Workload',
+    through: 'Through',
+    noWorkload: 'None refers to its Secret',
+    possibly: 'possibly: some of its paths are unknown',
+    noUses: 'No resource or agent was found that requests this secret.',
+    usesHint: 'Programs that ask the server themselves appear only in the audit log.',
+    usesHidden: 'To see the workloads, you need read on this secret and on sys/kubernetes/workloads.',
+  },
+
   problems: {
-    server: 'The server warns',
-    overdueText: 'Replace the values, or ask their owners.',
+    subjects: /** @type {Record<string, string>} */ ({
+      cluster: 'Cluster',
+      policies: 'Policy',
+      server: 'Server',
+      snapshots: 'Snapshots',
+      token: 'Your login',
+      tokens: 'Tokens',
+    }),
+    node: 'Node',
+    remedies: /** @type {Record<string, string>} */ ({
+      'access/leases': 'Review leases',
+      'access/logins': 'Set up a login',
+      'access/policies': 'Review policies',
+      'access/tokens': 'Review tokens',
+      'inventory/certificates': 'Review certificates',
+      'operations/audit': 'Manage audit devices',
+      'operations/health': 'Review nodes',
+      'operations/overdue': 'Review secrets',
+      'operations/seals': 'Review seals',
+      'operations/snapshots': 'Manage snapshots',
+    }),
+    /** @param {string} mount */
+    open: (mount) => `Open ${mount}`,
     noRecoveryKeys: 'There are no recovery keys',
     noRecoveryKeysText:
       'Nobody could make a root token or change the seal. If the administrators’ logins stop working, all data is out of reach.',
     devServer: 'This server keeps everything in memory',
     devServerText: 'All data is lost when it stops. Use a server with a configuration file for real secrets.',
-    noAudit: 'No audit device is enabled',
-    noAuditText: 'Nobody can find out later who read or changed a secret.',
-    /** @param {string[]} names */
-    nodes: (names) =>
-      names.length === 1 ? `The node ${names[0]} does not answer` : `These nodes do not answer: ${names.join(', ')}`,
-    nodesText: 'Check whether the program runs there, and whether the other nodes can reach it.',
-    noTolerance: 'The cluster stops if one more node fails',
-    noToleranceText: 'Repair a node, or add one.',
-    /** @param {number} count */
-    leases: (count) => (count === 1 ? 'One lease could not be revoked' : `${count} leases could not be revoked`),
-    leasesText: 'Their credentials may still work. Check the system that issued them, then revoke them again.',
-    /** @param {string} name @param {string} mount @param {boolean} isOver */
-    issuer: (name, mount, isOver) => `The issuer ${name} of ${mount} ${isOver ? 'has expired' : 'expires soon'}`,
-    /** @param {string} time */
-    issuerText: (time) => `Its certificate ends on ${time}. Create a successor, and let clients trust it before that.`,
+    /** @param {string} name @param {string} state */
+    nodeIs: (name, state) => `The node ${name} is ${state}`,
+    nodeAdvice: {
+      sealed: 'It runs, but serves no requests and cannot take over until it is unsealed.',
+      unreachable: 'Check whether the program runs there, and whether it can reach the leader.',
+      behind: 'It has not yet got all changes. If this lasts, check its disk and its network.',
+    },
+    /** @param {string} name */
+    unseal: (name) => `Unseal ${name}`,
     /** @param {string} name */
     seal: (name) => `The seal ${name} does not answer`,
     sealText: 'Without it, the server cannot unseal itself after the next start.',
-    /** @param {string} path @param {number} percent */
-    disk: (path, percent) => `The disk at ${path} is ${percent} % full`,
-    diskText: 'If the disk is full, the server refuses all writes.',
     /** @param {number} count */
     locked: (count) => (count === 1 ? 'One person is locked out' : `${count} people are locked out`),
     lockedText: 'They failed to log in several times. They can try again after a while.',
-    /** @param {string} name */
-    keys: (name) => `Nobody has approved the new unseal keys “${name}”`,
-    keysText: 'They will work after a waiting time. If you do not know who added them, stop them now:',
   },
 
   seals: {
@@ -131,16 +207,74 @@ export const operations = {
     title: 'Snapshots',
     about: 'A snapshot contains all data of the server, encrypted.',
     download: 'Download a snapshot',
-    downloadHint: 'Keep it in another place than the server. To read it, you need the present unseal keys or seal key.',
+    keepHint: 'Keep snapshots away from the server. To read one, you need the unseal keys or the seal key of its time.',
     /** @param {string} size */
     done: (size) => `Downloaded ${size}`,
     none: 'This server has no storage to save',
     noneHint: 'Snapshots need integrated storage. A development server keeps its data in memory.',
-    regular: 'Save snapshots regularly',
-    regularHint: 'Run this command from a timer on another machine:',
+    standby: 'This node is a standby. Only the leader hands out snapshots, and takes those of more than 128 MB.',
+    openLeader: 'Open this page on the leader',
     restore: 'Restore a snapshot',
-    restoreHint: 'This replaces all data of the server, so it works only on the command line:',
-    command: 'the command',
+    restoreText:
+      'This replaces all data on all nodes. What was stored since the snapshot is lost, and tokens that were revoked ' +
+      'since then work again. You may have to log in again.',
+    file: 'Snapshot file',
+    force: 'Force: accept a snapshot with other keys',
+    forceHint: 'The server is sealed afterwards, and only the keys of that snapshot open it.',
+    restoreWord: 'restore',
+    restoreAction: 'Restore',
+    /** @param {string} name */
+    restored: (name) => `Restored ${name}`,
+  },
+
+  schedules: {
+    title: 'Schedules',
+    add: 'New schedule',
+    none: 'No snapshots are scheduled',
+    noneHint: 'The leader can store them regularly in a folder, or in a bucket of S3, Google Cloud or Azure.',
+    hidden: 'Your policies hide the schedules.',
+    name: 'Name',
+    when: 'When',
+    /** @param {string} interval */
+    every: (interval) => `every ${interval}`,
+    storage: 'Storage',
+    storages: /** @type {Record<string, string>} */ ({
+      local: 'Folder on the server',
+      'aws-s3': 'S3',
+      'google-gcs': 'Google Cloud Storage',
+      'azure-blob': 'Azure Blob Storage',
+    }),
+    last: 'Last snapshot',
+    next: 'Next',
+    never: 'none yet',
+    fails: 'fails',
+    unknown: 'unknown',
+    actions: 'Actions',
+    /** @param {string} name */
+    edit: (name) => `Edit ${name}`,
+    saved: 'Saved the schedule',
+    /** @param {string} name */
+    remove: (name) => `Delete ${name}`,
+    removeText: 'The server takes no more snapshots for this schedule. The existing files stay.',
+    removeAction: 'Delete',
+    removed: 'Deleted the schedule',
+  },
+
+  join: {
+    title: 'Join a cluster',
+    text: 'This node gets the data of a cluster that runs already. The keys of that cluster will unseal it.',
+    address: 'Address of a node of the cluster',
+    addressHint: 'As this node reaches its API, for example https://coffer-1.example.com:8200',
+    wrongAddress: 'The address has to begin with https:// or http://.',
+    initialised: 'Somebody has set up this server in the meantime.',
+    /** @param {string} reason */
+    failed: (reason) => `Check that an unsealed node answers there, and that its certificate is trusted (${reason}).`,
+    tls: 'TLS settings',
+    authority: 'CA certificate (PEM)',
+    serverName: 'Name in the node’s certificate',
+    certificate: 'Client certificate (PEM)',
+    key: 'Client key (PEM)',
+    action: 'Join',
   },
 
   start: {
@@ -153,7 +287,28 @@ export const operations = {
     recoveryText: 'This server unseals itself. Recovery keys confirm important operations, such as a new root token.',
     shares: 'Shares',
     threshold: 'Needed to unseal',
-    numbersHint: 'With 5 shares of which 3 are needed, two can be lost, and two people alone cannot unseal the server.',
+    recoveryThreshold: 'Needed to confirm',
+    /** @param {number} all @param {number} needed */
+    numbersHint: (all, needed) =>
+      all === 1
+        ? 'One person holds the whole key, and must not lose it.'
+        : `With ${all} shares of which ${needed} are needed, ${all - needed || 'none'} may be lost.`,
+    newCluster: 'Create a cluster',
+    pgp: 'Encrypt the keys with PGP',
+    shareKeys: 'Public keys for the shares',
+    shareKeysHint: 'One file for each share. Then only its holder can read a share.',
+    tokenKey: 'Public key for the root token',
+    /** @param {string} file */
+    noPublicKey: (file) => `${file} is not a single public PGP key of at most 256 kB.`,
+    /** @param {number} shares @param {number} files */
+    wrongKeyCount: (shares, files) => `Choose one public key for each share: ${shares}, not ${files}.`,
+    /** @param {string} name @param {string} file */
+    encryptedFor: (name, file) => `${name} for ${file}`,
+    decryptHint: 'Holders decrypt their value with: base64 --decode | gpg --decrypt',
+    download: 'Download all',
+    downloadHint: 'Delete the file when everybody has their share.',
+    removed: 'This node was removed from its cluster',
+    removedText: 'To let it join again, stop it, empty its data folder, and start it.',
     wrongNumbers: 'At least 2 shares have to be needed, and not more than there are.',
     initialise: 'Set up',
     unsealKeys: 'Hand out the unseal keys',
@@ -179,11 +334,6 @@ export const operations = {
     /** @param {number} given @param {number} needed */
     progress: (given, needed) => `${given} of ${needed} shares`,
     ready: 'The server is ready',
-    readyText: 'Log in with the root token, then do this:',
-    next: [
-      ['Record who does what:', 'coffer audit enable file file_path=/var/log/coffer/audit.log'],
-      ['Let people log in:', 'coffer auth enable userpass'],
-      ['Add a place for secrets:', 'coffer secrets enable -path=secret -version=2 kv'],
-    ],
+    readyText: 'Log in with the root token. The home page then guides you through the next steps.',
   },
 };

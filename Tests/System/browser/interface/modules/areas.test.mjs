@@ -3,7 +3,6 @@ import { test } from 'node:test';
 
 const FILES = '../../../../../Sources/Server/WebInterface/Files/parts/';
 const { colourLines, problemsIn } = await import(`${FILES}policies/hcl-colours.js`);
-const { nodesOf, problemsOf } = await import(`${FILES}operations/cluster.js`);
 const { pathsOf, withUnit } = await import(`${FILES}operations/chart.js`);
 const { readCertificate } = await import(`${FILES}credentials/ssh-certificate.js`);
 const { cleanAPIPath } = await import(`${FILES}api-path.js`);
@@ -40,88 +39,6 @@ test('errors in policies know their lines', () => {
   );
   assert.equal(find('path "b": invalid capability "creat"')[0].line, 4);
   assert.equal(find('something else')[0].line, 0);
-});
-
-const HA = {
-  nodes: [
-    { hostname: 'one', api_address: 'https://10.0.0.1:8200', cluster_address: 'https://10.0.0.1:8201', version: '1' },
-    {
-      hostname: 'two',
-      api_address: 'https://10.0.0.2:8200',
-      cluster_address: 'https://10.0.0.2:8201',
-      version: '1',
-      last_echo: '2026-01-01T00:00:00Z',
-    },
-  ],
-};
-const RAFT = {
-  config: {
-    servers: [
-      { node_id: 'a', address: '10.0.0.1:8201', leader: true, voter: true },
-      { node_id: 'b', address: '10.0.0.2:8201', leader: false, voter: true },
-      { node_id: 'c', address: '10.0.0.3:8201', leader: false, voter: true },
-    ],
-  },
-};
-
-test('members of the cluster are joined with their reports', () => {
-  const nodes = nodesOf({ ha: HA, raft: RAFT });
-  assert.deepEqual(
-    nodes.map(({ name, role, isHealthy, address }) => [name, role, isHealthy, address]),
-    [
-      ['a', 'leader', true, 'https://10.0.0.1:8200'],
-      ['b', 'follower', true, 'https://10.0.0.2:8200'],
-      ['c', 'follower', false, '10.0.0.3:8201'],
-    ],
-  );
-  assert.equal(nodesOf({ ha: { nodes: [HA.nodes[0]] } })[0].role, 'single');
-  assert.deepEqual(nodesOf({}), []);
-});
-
-test('warnings are known by their commands, whatever their sentences say', () => {
-  const issuers = [{ mount: 'pki/', issuer_id: '1', issuer_name: 'root', expiration: '2020-01-01T00:00:00Z' }];
-  const seal = { warnings: ['any words: coffer read MOUNT/issuers/expiring', 'others: coffer kv stale'] };
-  const steps = (facts) => problemsOf({ seal, ...facts }).map(({ page, command }) => page?.path ?? command);
-  const [named, general] = ['coffer pki health-check pki/', 'coffer read MOUNT/issuers/expiring'];
-  assert.deepEqual(steps({ issuers, seesAllIssuers: true }), [named, 'operations/overdue']);
-  assert.deepEqual(steps({ issuers, seesAllIssuers: false }), [named, general, 'operations/overdue']);
-  assert.deepEqual(steps({ issuers: [], seesAllIssuers: true }), [general, 'operations/overdue']);
-});
-
-test('problems come first, each with its next step', () => {
-  const healthy = { seal: { storage_type: 'raft' }, audit: { 'file/': {} }, irrevocable: { lease_count: 0 } };
-  assert.deepEqual(problemsOf(healthy), []);
-  const warnings = ['2 secrets are overdue for rotation: coffer kv stale', 'the key could not be stored'];
-  assert.deepEqual(
-    problemsOf({ seal: { warnings } }).map(({ title, text, page }) => page?.path ?? `${title}: ${text}`),
-    ['operations/overdue', 'The server warns: the key could not be stored'],
-  );
-  assert.deepEqual(problemsOf({}), [], 'what a person may not see is no problem');
-  const found = problemsOf({
-    seal: { warnings: ['1 PKI issuer needs a successor: coffer read MOUNT/issuers/expiring'] },
-    ha: HA,
-    raft: RAFT,
-    audit: {},
-    irrevocable: { lease_count: 2 },
-    host: {
-      disk: [
-        { path: '/', usedPercent: 98.2 },
-        { path: '/data', usedPercent: 20 },
-      ],
-    },
-    backends: { backends: [{ name: 'cloud', healthy: false, disabled: false }] },
-    locked: {
-      total: 1,
-      by_namespace: [{ mount_accessors: [{ mount_accessor: 'auth_1', alias_identifiers: ['ann'] }] }],
-    },
-    seesAllIssuers: true,
-    issuers: [{ mount: 'pki/', issuer_id: '1', issuer_name: 'root', expiration: '2020-01-01T00:00:00Z' }],
-    keys: { key_info: { default: { counts_from: null }, safe: { counts_from: '2027-01-01T00:00:00Z' } } },
-  });
-  assert.equal(found.length, 8);
-  assert.equal(found[0].kind, 'error');
-  assert.ok(found.every(({ title, text }) => title && text));
-  assert.deepEqual(found.at(-1).locked, [{ accessor: 'auth_1', names: ['ann'] }]);
 });
 
 test('charts have gaps where the server was not running', () => {

@@ -27,7 +27,7 @@ export const needs = () => ({ seal: ['sys/seal', 'sudo'], rotate: ['sys/rotate',
 
 /** @param {unknown} _place @param {AbortSignal} signal */
 export async function load(_place, signal) {
-  const can = await rights({ key: ['sys/key-status', 'read'], sets: ['sys/unseal-keys', 'sudo'] });
+  const can = await rights({ key: ['sys/key-status', 'read'], sets: ['sys/unseal-keys', 'root'] });
   const ask = async (/** @type {string} */ path) => (await read(path, { signal, accept: [400, 404] })).body;
   const [seal, backends, key, sets] = await Promise.all([
     ask('sys/seal-status'),

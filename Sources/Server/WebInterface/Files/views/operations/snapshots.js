@@ -3,13 +3,17 @@
 import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
-import { signal } from '../../lib/signals.js';
-import { withUnit } from '../../parts/operations/chart.js';
-import { command } from '../../parts/command.js';
+import { refresh } from '../../lib/router.js';
+import { cluster } from '../../lib/session.js';
 import { download } from '../../parts/download.js';
-import { button, errorBox } from '../../parts/fields.js';
+import { button } from '../../parts/fields.js';
+import { withUnit } from '../../parts/operations/chart.js';
+import { pageAt } from '../../parts/operations/cluster.js';
+import { restoreDialog } from '../../parts/operations/restore.js';
+import { editSchedule, scheduleTable } from '../../parts/operations/schedule-table.js';
+import { mayUseSchedule, readSchedules } from '../../parts/operations/schedules.js';
 import { page, section } from '../../parts/page.js';
-import { empty } from '../../parts/states.js';
+import { empty, message } from '../../parts/states.js';
 import { toast } from '../../parts/toast.js';
 import { operations } from '../../texts/operations.js';
 
@@ -22,48 +26,51 @@ export const title = () => t.title;
 export const needs = () => ({
   save: ['sys/storage/raft/snapshot', 'read'],
   restore: ['sys/storage/raft/snapshot', 'update'],
+  force: ['sys/storage/raft/snapshot-force', 'update'],
 });
 
-/** @param {unknown} _place @param {AbortSignal} signal */
-export const load = async (_place, signal) => (await read('sys/seal-status', { signal, quiet: true })).body;
+/** Null for a server without Raft. @param {unknown} _place @param {AbortSignal} signal */
+export async function load(_place, signal) {
+  if ((await read('sys/seal-status', { signal, quiet: true })).body.storage_type !== 'raft') return null;
+  const [{ body: leader }, schedules, canSchedule] = await Promise.all([
+    read('sys/leader', { signal, quiet: true }),
+    readSchedules(signal),
+    mayUseSchedule('new', 'update'),
+  ]);
+  // A standby redirects downloads to the leader, and the content security policy forbids following it.
+  const isStandby = Boolean(leader.ha_enabled && !leader.is_self);
+  return { isStandby, atLeader: pageAt(leader.leader_address, path), schedules, canSchedule };
+}
 
-/** @param {{ data: any, can: Record<string, boolean> }} shown */
-export function render({ data: { storage_type: storage, cluster_name: cluster }, can }) {
-  if (storage !== 'raft')
+async function save() {
+  const { data } = await read('sys/storage/raft/snapshot', { isFile: true });
+  const day = new Date().toISOString().slice(0, 10);
+  download(`${cluster.peek() || 'coffer'}-${day}.snap`, data);
+  toast(t.done(withUnit('memory_bytes', data.size)));
+}
+
+/** @param {{ data: Awaited<ReturnType<typeof load>>, can: Record<string, boolean> }} shown */
+export function render({ data, can }) {
+  if (!data)
     return page({ title: t.title, about: t.about }, empty({ icon: 'database', title: t.none, text: t.noneHint }));
-  const problem = signal(/** @type {unknown} */ (null));
-  const save = async () => {
-    problem.value = null;
-    try {
-      const { data } = await read('sys/storage/raft/snapshot', { isFile: true });
-      const day = new Date().toISOString().slice(0, 10);
-      download(`${cluster || 'coffer'}-${day}.snap`, data);
-      toast(t.done(withUnit('memory_bytes', data.size)));
-    } catch (error) {
-      problem.value = error;
-    }
-  };
+  const { isStandby, atLeader, schedules, canSchedule } = data;
+  const actions = [
+    can.restore && button(t.restore, () => restoreDialog(can.force), { icon: icon('upload') }),
+    can.save && !isStandby && button(t.download, save, { kind: 'primary', icon: icon('download') }),
+  ];
   return page(
-    { title: t.title, about: t.about },
-    can.save && [
+    { title: t.title, about: t.about, actions },
+    isStandby && message('info', t.standby, ' ', atLeader && h('a', { href: atLeader }, t.openLeader)),
+    section(
+      operations.schedules.title,
       h(
         'div',
-        { class: 'stack' },
-        h('div', null, button(t.download, save, { kind: 'primary', icon: icon('database') })),
-        h('p', { class: 'muted' }, t.downloadHint),
-        () => problem.value && errorBox(problem.value),
+        { class: 'toolbar' },
+        canSchedule && button(operations.schedules.add, () => editSchedule(), { icon: icon('plus') }),
+        button(null, refresh, { icon: icon('reload'), name: operations.health.reload }),
       ),
-      section(
-        t.regular,
-        h('p', { class: 'muted' }, t.regularHint),
-        command('coffer operator raft snapshot save "coffer-$(date +%F).snap"', t.command),
-      ),
-    ],
-    can.restore &&
-      section(
-        t.restore,
-        h('p', { class: 'muted' }, t.restoreHint),
-        command('coffer operator raft snapshot restore FILE', t.command),
-      ),
+      schedules ? scheduleTable(schedules) : h('p', { class: 'muted' }, operations.schedules.hidden),
+    ),
+    h('p', { class: 'muted' }, t.keepHint),
   );
 }

@@ -2,13 +2,18 @@
 
 import { read, request } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
+import { icon } from '../../lib/icons.js';
 import { href, safeTarget } from '../../lib/paths.js';
 import { go, guardWith } from '../../lib/router.js';
 import { checkServer, cluster, isSealed, restore } from '../../lib/session.js';
 import { computed, onEnd, signal } from '../../lib/signals.js';
 import { confirm } from '../../parts/dialog.js';
+import { download } from '../../parts/download.js';
 import { button, check, field, form } from '../../parts/fields.js';
+import { initialiseForm } from '../../parts/operations/initialise.js';
+import { joinForm } from '../../parts/operations/join.js';
 import { message } from '../../parts/states.js';
+import { tabs } from '../../parts/tabs.js';
 import { valueRow } from '../../parts/value-row.js';
 import { texts } from '../../texts.js';
 import { operations } from '../../texts/operations.js';
@@ -23,9 +28,10 @@ const INTERVAL = 3000;
 
 /**
  * @typedef {{ initialized: boolean, sealed: boolean, type: string, t: number, n: number, progress: number,
- *   recovery_seal: boolean, initializes_itself?: boolean, warnings?: string[] }} Status
+ *   recovery_seal: boolean, storage_type: string, removed_from_cluster: boolean, initializes_itself?: boolean,
+ *   warnings?: string[] }} Status
  */
-/** @typedef {{ shares: string[], token: string, isRecovery: boolean }} Keys */
+/** @typedef {import('../../parts/operations/initialise.js').Keys} Keys */
 
 /** Stays when the page is drawn again, which happens as soon as the server is unsealed. */
 const keys = signal(/** @type {Keys | null} */ (null));
@@ -45,6 +51,7 @@ export function render({ place, data }) {
   // The status arrives again and again, but a form stays until the next step.
   const step = computed(() => {
     if (keys.value) return 'keys';
+    if (status.value.removed_from_cluster) return 'removed';
     if (!status.value.initialized) return status.value.initializes_itself ? 'waiting' : 'new';
     return status.value.sealed ? 'sealed' : 'ready';
   });
@@ -64,11 +71,9 @@ export function render({ place, data }) {
         case 'keys':
           return handOut(/** @type {Keys} */ (keys.peek()));
         case 'new':
-          return initialise(status.peek(), async (next) => {
-            isFirstStart = true;
-            keys.value = next;
-            await refresh();
-          });
+          return setUp(status.peek(), refresh);
+        case 'removed':
+          return message('warning', h('b', null, t.removed), h('p', null, t.removedText));
         case 'waiting':
           return message(
             'info',
@@ -87,45 +92,35 @@ export function render({ place, data }) {
   );
 }
 
-/** @param {Status} status @param {(keys: Keys) => Promise<void>} done */
-function initialise(status, done) {
+/** @param {Status} status @param {() => Promise<void>} refresh */
+function setUp(status, refresh) {
   const isRecovery = status.recovery_seal || !['shamir', ''].includes(status.type);
-  return form(
-    {
-      label: t.initialise,
-      submit: async (data) => {
-        const [shares, threshold] = [Number(data.shares), Number(data.threshold)];
-        if (!(threshold >= 1 && threshold <= shares && shares <= 255) || (shares > 1 && threshold < 2))
-          throw new Error(t.wrongNumbers);
-        const body = isRecovery
-          ? { recovery_shares: shares, recovery_threshold: threshold }
-          : { secret_shares: shares, secret_threshold: threshold };
-        const answer = (await request('PUT', 'sys/init', { body, token: '' })).body;
-        await done({
-          shares: (isRecovery ? answer.recovery_keys_base64 : answer.keys_base64) ?? [],
-          token: answer.root_token,
-          isRecovery,
-        });
-      },
-    },
-    h(
-      'div',
-      { class: 'stack tight' },
-      h('h2', null, t.initialiseTitle),
-      h('p', null, isRecovery ? t.recoveryText : t.initialiseText),
-    ),
-    h(
-      'div',
-      { class: 'pair' },
-      field(t.shares, { name: 'shares', type: 'number', min: 1, max: 255, value: 5 }),
-      field(t.threshold, { name: 'threshold', type: 'number', min: 1, max: 255, value: 3 }),
-    ),
-    h('p', { class: 'muted' }, t.numbersHint),
+  const initialise = () =>
+    initialiseForm(isRecovery, async (made) => {
+      isFirstStart = true;
+      keys.value = made;
+      await refresh();
+    });
+  return h(
+    'div',
+    { class: 'stack' },
+    h('h2', null, t.initialiseTitle),
+    status.storage_type === 'raft'
+      ? tabs(t.initialiseTitle, [
+          { id: 'new', label: t.newCluster, content: initialise },
+          { id: 'join', label: operations.join.title, content: () => joinForm(refresh) },
+        ])
+      : initialise(),
   );
 }
 
 /** @param {Keys} made */
 function handOut({ shares, token, isRecovery }) {
+  const rows = [...shares, token].map(({ value, recipient }, index) => {
+    const name = index < shares.length ? t.share(index + 1) : t.rootToken;
+    return [recipient ? t.encryptedFor(name, recipient) : name, value];
+  });
+  const save = () => download('coffer-keys.txt', rows.map(([name, value]) => `${name}: ${value}\n`).join(''));
   guardWith(async () => {
     const leaves = await confirm({ title: t.leaveTitle, text: t.onlyOnce, action: t.leave });
     if (leaves) keys.value = null;
@@ -146,11 +141,13 @@ function handOut({ shares, token, isRecovery }) {
       h('h2', null, isRecovery ? t.recoveryKeys : t.unsealKeys),
       h('p', null, t.handOut),
     ),
+    h('div', { class: 'values' }, ...rows.map(([name, value]) => valueRow(name, value).element)),
+    [...shares, token].some(({ recipient }) => recipient) && h('p', { class: 'muted' }, t.decryptHint),
     h(
       'div',
-      { class: 'values' },
-      ...shares.map((share, index) => valueRow(t.share(index + 1), share).element),
-      valueRow(t.rootToken, token).element,
+      { class: 'row' },
+      button(t.download, save, { icon: icon('download') }),
+      h('span', { class: 'muted' }, t.downloadHint),
     ),
     message('warning', t.onlyOnce),
     check(t.kept, { name: 'kept' }),
@@ -199,11 +196,6 @@ function ready() {
     'div',
     { class: 'stack' },
     h('div', { class: 'stack tight' }, h('h2', null, t.ready), h('p', null, t.readyText)),
-    h(
-      'ol',
-      { class: 'instructions' },
-      ...t.next.map(([text, command]) => h('li', null, text, ' ', h('code', null, command))),
-    ),
     h(
       'div',
       null,

@@ -1,0 +1,111 @@
+// What needs attention, each with the page of its remedy. The server judges; this module only words and sorts.
+
+import { href } from '../../lib/paths.js';
+import { operations } from '../../texts/operations.js';
+import { pageAt } from './cluster.js';
+
+const t = operations.problems;
+
+/**
+ * @typedef {{ check: string, result: string, message: string, advice: string, mount?: string, details?: string[] }}
+ *   Finding of `sys/doctor`
+ * @typedef {{ mount_accessor: string, alias_identifiers: string[] }} LockedUsers
+ */
+/**
+ * @typedef {object} Problem
+ * @property {'error' | 'warning' | 'info'} kind
+ * @property {string} title
+ * @property {string[]} lines
+ * @property {string | null} [since]
+ * @property {string} [command] only where no page helps
+ * @property {{ label: string, href: string }} [remedy]
+ * @property {LockedUsers[]} [locked]
+ */
+
+/** The worst first. @type {Record<string, Problem['kind']>} */
+const KINDS = { failure: 'error', warning: 'warning', info: 'info' };
+
+/** @type {Record<string, string>} */
+const PAGES_OF_CHECKS = {
+  audit: 'operations/audit',
+  leases: 'access/leases',
+  policies: 'access/policies',
+  snapshots: 'operations/snapshots',
+  token: 'access/logins',
+  tokens: 'access/tokens',
+};
+
+/** @type {Record<string, string>} */
+const PAGES_OF_COMMANDS = {
+  'coffer kv stale': 'operations/overdue',
+  'coffer read MOUNT/issuers/expiring': 'inventory/certificates',
+};
+
+/** @param {string} text */
+const capitalised = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+
+/** @param {string} path */
+const remedyAt = (path) => ({ label: t.remedies[path], href: href(path) });
+
+/**
+ * A warning of the server is a sentence, and may end with the command that helps. Sentences get reworded, but commands
+ * keep working, so the command says what the warning is about.
+ * @param {string} warning
+ * @returns {Problem}
+ */
+function ofWarning(warning) {
+  const [, text = warning, command] = /^(.*): (coffer .*)$/s.exec(warning) ?? [];
+  if (command === 'coffer operator recovery-keys create')
+    return { kind: 'warning', title: t.noRecoveryKeys, lines: [t.noRecoveryKeysText], command };
+  const path = PAGES_OF_COMMANDS[command ?? ''];
+  return { kind: 'warning', title: capitalised(text), lines: [], ...(path ? { remedy: remedyAt(path) } : { command }) };
+}
+
+/** @param {Finding} finding @returns {Problem} */
+function ofFinding({ check, result, message, advice, mount, details = [] }) {
+  const kind = KINDS[result];
+  if (mount) {
+    const path = mount.startsWith('auth/') ? `access/logins/${mount.slice('auth/'.length)}` : `setup/engines/${mount}`;
+    return { kind, title: `${check}: ${message}`, lines: details, remedy: { label: t.open(check), href: href(path) } };
+  }
+  if (check === 'status') return ofWarning(message);
+  const path = PAGES_OF_CHECKS[check];
+  const isReplacedByPage = path && check !== 'tokens' && /^(coffer |docs\/)/.test(advice);
+  return {
+    kind,
+    title:
+      check === 'audit' || check === 'leases' ? capitalised(message) : `${t.subjects[check] ?? t.node}: ${message}`,
+    lines: advice && !isReplacedByPage ? [advice] : [],
+    remedy: remedyAt(path ?? 'operations/health'),
+  };
+}
+
+/** @param {import('./cluster.js').ClusterNode} node @returns {Problem[]} */
+function ofNode({ name, state, since, address }) {
+  if (state !== 'sealed' && state !== 'unreachable' && state !== 'behind') return [];
+  const unsealing = state === 'sealed' && pageAt(address, 'start');
+  const remedy = unsealing ? { label: t.unseal(name), href: unsealing } : remedyAt('operations/health');
+  return [{ kind: 'error', title: t.nodeIs(name, state), lines: [t.nodeAdvice[state]], since, remedy }];
+}
+
+/**
+ * @param {import('./cluster.js').Cluster} cluster
+ * @param {{ findings?: Finding[], failingSeals?: string[], locked?: LockedUsers[] }} facts that the person may see
+ * @returns {Problem[]} the worst first
+ */
+export function problemsOf({ seal, nodes }, { findings, failingSeals = [], locked = [] }) {
+  const found = nodes.flatMap(ofNode);
+  const namesNodes = found.length > 0;
+  for (const finding of findings ?? []) {
+    // That finding has all unhealthy nodes in one line, without their states.
+    const isKnown = namesNodes && finding.check === 'cluster' && finding.result === 'failure' && !finding.mount;
+    if (KINDS[finding.result] && !isKnown) found.push(ofFinding(finding));
+  }
+  if (!findings) found.push(...(seal.warnings ?? []).map(ofWarning));
+  for (const name of failingSeals)
+    found.push({ kind: 'error', title: t.seal(name), lines: [t.sealText], remedy: remedyAt('operations/seals') });
+  if (seal.storage_type === 'inmem') found.push({ kind: 'warning', title: t.devServer, lines: [t.devServerText] });
+  const lockedCount = locked.flatMap((mount) => mount.alias_identifiers).length;
+  if (lockedCount) found.push({ kind: 'info', title: t.locked(lockedCount), lines: [t.lockedText], locked });
+  return Object.values(KINDS).flatMap((kind) => found.filter((problem) => problem.kind === kind));
+}

@@ -46,6 +46,8 @@ export class ApiError extends Error {
     this.call = call;
     this.requestId = requestId;
     this.body = body;
+    /** The field of the request that is wrong, if the server has named one. */
+    this.field = '';
   }
 
   get isSealed() {
@@ -131,6 +133,7 @@ export async function request(method, path, options = {}) {
   let body = null;
   let status = 0;
   let requestId = '';
+  let field = '';
   const waiting = watch(options.signal);
   try {
     const response = await fetch(address, {
@@ -143,6 +146,7 @@ export async function request(method, path, options = {}) {
     });
     status = response.status;
     requestId = response.headers.get('X-Vault-Request-Id') ?? '';
+    field = response.headers.get('X-Coffer-Field') ?? '';
     // Browsers join the values of several such headers with commas.
     const warning = response.headers.get('X-Coffer-Warning');
     if (warning) hooks.warned(warning);
@@ -163,6 +167,7 @@ export async function request(method, path, options = {}) {
   }
   const hasWorked = status >= 200 && status < 300;
   const error = new ApiError(status, body?.errors ?? [], call, body, requestId);
+  error.field = field;
   if (options.token === undefined) hasWorked ? hooks.worked() : hooks.failed(error);
   if (hasWorked && options.body !== undefined && !options.quiet && !options.showsWarnings) {
     for (const warning of body?.warnings ?? []) hooks.warned(warning);
@@ -227,5 +232,5 @@ export function describe({ method, path, query, fields, wrapTTL }) {
   return { request: `${method} ${addressOf(path, query)}`, command: words.join(' ') };
 }
 
-/** @param {string} word */
-const quoted = (word) => (/^[\w./:@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
+/** One word for a shell. @param {string} word */
+export const quoted = (word) => (/^[\w./:@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);

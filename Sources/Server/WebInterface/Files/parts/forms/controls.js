@@ -1,0 +1,155 @@
+// The input for one field, chosen by its type.
+
+import { h } from '../../lib/dom.js';
+import { icon } from '../../lib/icons.js';
+import { isEqual } from '../../lib/json.js';
+import { forms as t } from '../../texts/forms.js';
+import { button, check, field as labelled, select } from '../fields.js';
+import { namePicker, namesAt } from '../name-picker.js';
+import { labelOf } from './labels.js';
+import { textOf, valueOf } from './typed-text.js';
+
+/** @typedef {import('./values.js').Field} Field */
+/**
+ * @typedef {object} Control
+ * @property {HTMLElement} element
+ * @property {() => import('./values.js').Json | undefined} value Exactly the initial value while the input is as it
+ *   was. Throws a `FieldError` if the text does not have the field's type.
+ */
+/**
+ * @typedef {object} Setting
+ * @property {any} initial Its type is that of the field. Undefined if it is unknown.
+ * @property {() => string} error
+ * @property {string} mount
+ * @property {'kept' | 'needed'} [stored] For a secret that the server may have: what a write without it does.
+ */
+/** @typedef {Setting & { label: string, hint: import('../../lib/dom.js').Child }} Parts */
+
+const PLAIN = { autocomplete: 'off', spellcheck: 'false', autocapitalize: 'none' };
+
+/** @param {Field} field @param {Setting} setting @returns {Control} */
+export function controlFor(field, setting) {
+  const hint = [
+    field.help.split('`').map((part, index) => (index % 2 ? h('code', null, part) : part)),
+    field.type === 'map' && ` ${t.mapHint}`,
+    !field.label && [' ', h('code', { class: 'api-name' }, field.name)],
+  ];
+  const control = drawerOf(field, setting)(field, { ...setting, label: field.label ?? labelOf(field.name), hint });
+  control.element.dataset.field = field.name;
+  if (field.isRequired && setting.stored !== 'kept') inputOf(control).setAttribute('aria-required', 'true');
+  return control;
+}
+
+/** @param {Control} control */
+export const inputOf = ({ element }) => /** @type {HTMLElement} */ (element.querySelector('input, select, textarea'));
+
+/** @param {Field} field @param {Setting} setting @returns {(field: Field, parts: Parts) => Control} */
+function drawerOf({ type, choices, isSecret }, { initial }) {
+  if (type === 'flag') return initial === undefined ? choice : flag;
+  if (type === 'list') return names;
+  if (type === 'texts') return severalTexts;
+  if (isSecret) return secret;
+  return choices ? choice : text;
+}
+
+/** @param {Field} field @param {string} mount */
+const suggestionsFor = (field, mount) =>
+  field.namesAt ? namesAt(field.namesAt.replace('{mount}', () => mount)) : undefined;
+
+/** @param {Field} _field @param {Parts} parts @returns {Control} */
+function flag(_field, { label, hint, error, initial }) {
+  const control = h('input', { type: 'checkbox', checked: initial });
+  const element = labelled(label, { control, hint, error });
+  element.classList.add('flag');
+  return { element, value: () => control.checked };
+}
+
+/** @param {Field} field @param {Parts} parts @returns {Control} */
+function choice({ choices }, { label, hint, error, initial }) {
+  /** @type {(string | boolean | undefined)[]} */
+  const offered = choices ?? [true, false];
+  const values = offered.includes(initial) ? offered : [initial, ...offered];
+  const control = select(
+    values.map((value) => [String(value ?? ''), typeof value === 'boolean' ? t.flag(value) : value || t.notSet]),
+  );
+  const box = /** @type {HTMLSelectElement} */ (control);
+  box.selectedIndex = values.indexOf(initial);
+  return { element: labelled(label, { control, hint, error }), value: () => values[box.selectedIndex] };
+}
+
+/** @param {Field} field @param {Parts} parts @returns {Control} */
+function names(field, { label, hint, error, initial, mount }) {
+  const choices = suggestionsFor(field, mount);
+  const { element, values } = namePicker(label, { chosen: initial, choices, hint, error });
+  element.querySelector('input')?.setAttribute('placeholder', t.listHint);
+  const first = values();
+  return { element, value: () => (isEqual(values(), first) ? initial : values()) };
+}
+
+/** @param {Field} field @param {Parts} parts @returns {Control} */
+function severalTexts({ isLong }, { label, hint, error, initial }) {
+  /** @type {HTMLTextAreaElement[]} */
+  const inputs = [];
+  const another = (value = '') => {
+    const name = inputs.length > 0 && `${label} ${inputs.length + 1}`;
+    const input = h('textarea', { ...PLAIN, value, class: isLong && 'long', 'aria-label': name });
+    inputs.at(-1)?.after(input);
+    inputs.push(input);
+    return input;
+  };
+  const element = labelled(label, { control: another(initial?.[0]), hint, error });
+  for (const value of initial?.slice(1) ?? []) another(value);
+  element.append(
+    h(
+      'div',
+      null,
+      button(t.add, () => another().focus(), { kind: 'quiet', icon: icon('plus'), name: t.addTo(label) }),
+    ),
+  );
+  const values = () => inputs.map(({ value }) => value).filter((value) => value.trim());
+  const first = values();
+  return { element, value: () => (isEqual(values(), first) ? initial : values()) };
+}
+
+/** @param {Field} field @param {Parts} parts @returns {Control} */
+function secret(field, { label, hint, error, initial, stored }) {
+  const attributes = { ...PLAIN, value: textOf(field, initial), placeholder: stored && t.stored[stored] };
+  // An input for passwords would drop the line breaks of a key.
+  const control = field.isLong
+    ? h('textarea', { ...attributes, class: 'long masked' })
+    : h('input', { ...attributes, type: 'password', autocomplete: 'new-password' });
+  const element = labelled(label, { control, hint, error });
+  let isRemoved = false;
+  const onchange = () => (control.disabled = isRemoved = !isRemoved);
+  if (stored && !field.isRequired && field.isRemovable !== false) element.append(check(t.removeSecret, { onchange }));
+  return { element, value: () => (isRemoved ? '' : control.value ? valueOf(field, control.value) : undefined) };
+}
+
+/** @param {Field} field @param {Parts} parts @returns {Control} */
+function text(field, { label, hint, error, initial, mount }) {
+  const value = textOf(field, initial);
+  const isLong = field.isLong || field.type === 'map' || field.type === 'json' || value.includes('\n');
+  const placeholder = (typeof field.default === 'number' && textOf(field, field.default)) || t.examples[field.type];
+  const control = isLong
+    ? h('textarea', { ...PLAIN, value, placeholder, class: 'long' })
+    : h('input', { ...PLAIN, value, placeholder, type: 'text' });
+  const element = labelled(label, { control, hint, error });
+  element.classList.toggle('short', field.type === 'duration' || field.type === 'number');
+  suggestionsFor(field, mount)?.then(
+    (found) => {
+      const id = `${control.id}-names`;
+      control.setAttribute('list', id);
+      element.append(
+        h(
+          'datalist',
+          { id },
+          found?.map(([name]) => h('option', { value: name })),
+        ),
+      );
+    },
+    // A name can be typed without suggestions.
+    () => {},
+  );
+  const first = control.value;
+  return { element, value: () => (control.value === first ? initial : valueOf(field, control.value)) };
+}

@@ -1,0 +1,22 @@
+// Deletes an object after a question.
+
+import { remove } from '../../lib/api.js';
+import { forms as t } from '../../texts/forms.js';
+import { confirm } from '../dialog.js';
+import { toast, warn } from '../toast.js';
+import { pathOf } from './subject.js';
+
+/**
+ * @param {import('./subject.js').Location} location
+ * @param {string} name as the person knows it
+ * @returns {Promise<boolean>} whether it is deleted
+ */
+export async function deleteObject(location, name) {
+  const { isDangerous } = location.kind;
+  const text = isDangerous ? t.deleteKey : location.mount.path.startsWith('auth/') ? t.deleteLogin : t.deleteHint;
+  if (!(await confirm({ title: t.deleteTitle(name), text, action: t.delete, name: isDangerous ? name : '' })))
+    return false;
+  (await remove(pathOf(location))).warnings.forEach(warn);
+  toast(t.deleted(name));
+  return true;
+}

@@ -38,6 +38,9 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
   ['access/tokens', () => import('./views/identity/tokens.js')],
 
   // Inventories
+  ['inventory/certificates', () => import('./views/inventories/certificates.js')],
+  ['inventory/shares', () => import('./views/inventories/shares.js')],
+  ['inventory/audit', () => import('./views/inventories/audit.js')],
   ['access/leases', () => import('./views/inventories/leases.js')],
   ['operations/overdue', () => import('./views/inventories/overdue.js')],
 

@@ -119,6 +119,19 @@ def add_pki(site):
     site.root.write("pki/roles/web", allowed_domains="example.com", allow_subdomains=True, max_ttl="720h")
 
 
+def add_certificates(site):
+    """Returns their serial numbers by the first part of their names."""
+    site.root.write("pki/roles/quick", allow_any_name=True, key_type="ec", generate_lease=True)
+    return {
+        name: site.root.write("pki/issue/quick", common_name=name + ".example.com", ttl=ttl)["serial_number"]
+        for name, ttl in {"shop": "600h", "mail": "48h", "test": "10s"}.items()
+    }
+
+
+def add_audit_log(site):
+    site.root.write("sys/audit/recent", type="file", options={"file_path": f"{site.server.folder}/recent.log"})
+
+
 def add_database(site):
     database = PostgreSQL()
     site.servers.callback(database.remove)

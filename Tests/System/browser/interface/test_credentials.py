@@ -183,10 +183,12 @@ def test_issues_and_revokes_a_certificate(site, person):
     person.log_in(to="/ui/credentials/pki/web")
     person.fill("Common name", "shop.other.example")
     person.press("Issue a certificate")
-    person.wait("no error", lambda: person.run("return document.querySelector('form [role=alert]') !== null"))
+    person.await_text("not allowed by this role")
+    assert person.focus == "Common name" and "subdomains of example.com" in person.text
     person.fill("Common name", "shop.example.com")
-    person.fill("Valid for", "24h")
+    person.fill("Valid for", "90 days")
     person.press("Issue a certificate")
+    person.await_text('TTL "2160h0m0s" is longer than permitted')
     person.await_text("Valid for another")
     assert "PRIVATE KEY" not in person.run("return document.documentElement.outerHTML"), "a masked value is in the page"
     person.press("Show certificate")
@@ -194,6 +196,7 @@ def test_issues_and_revokes_a_certificate(site, person):
     person.press("Revoke")
     person.confirm("Revoke")
     person.await_text("The certificate is revoked")
+    assert "Valid for another" not in person.text and not person.has("Revoke")
     assert site.root.request("LIST", "pki/certs/revoked")["data"]["keys"]
 
 

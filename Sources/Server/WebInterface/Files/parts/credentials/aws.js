@@ -11,6 +11,7 @@ import { isStatic } from './credentials.js';
 import { field, form, select } from '../fields.js';
 import { lease } from './lease.js';
 import { message } from '../states.js';
+import { requestedTTL } from './ttl.js';
 import { valueRow } from '../value-row.js';
 
 const t = credentials.aws;
@@ -62,6 +63,7 @@ export function accessKey({ api, kind }, settings, can) {
         label: isFixed ? t.show : t.create,
         submit: async (typed) => {
           const fields = Object.fromEntries(Object.entries(typed).filter(([, value]) => value.trim()));
+          if (fields.ttl) fields.ttl = requestedTTL(fields.ttl) ?? '';
           // Addresses are in logs, so a code of a second factor does not belong there.
           answer.value = fields.mfa_code ? await write(api, fields) : await read(api, { query: fields });
           hasEnded.value = false;

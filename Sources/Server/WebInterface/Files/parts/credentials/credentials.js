@@ -9,7 +9,7 @@ import { namesFromPolicies, rules } from '../secrets/secret-tree.js';
 /** @typedef {import('../mounts/mounts.js').Mount} Mount */
 /**
  * @typedef {'login' | 'static' | 'account' | 'staticAccount' | 'loan' | 'queue' | 'aws' | 'staticAWS' | 'kubernetes' | 'code' |
- *   'sign' | 'password' | 'certificate'} Kind
+ *   'sign' | 'password' | 'certificate' | 'request'} Kind
  */
 /** @typedef {{ mount: Mount, name: string, kind: Kind, api: string }} Role `api` is the path that creates credentials. */
 
@@ -32,6 +32,7 @@ const KINDS = {
   sign: { list: 'roles', use: 'sign', capability: 'update' },
   password: { list: 'roles', use: 'creds', capability: 'update' },
   certificate: { list: 'roles', use: 'issue', capability: 'update' },
+  request: { list: 'roles', use: 'sign', capability: 'update' },
 };
 /** The kinds of each engine. @type {Record<string, Kind[]>} */
 export const ENGINES = {
@@ -42,7 +43,7 @@ export const ENGINES = {
   kubernetes: ['kubernetes'],
   totp: ['code'],
   ssh: ['sign', 'password'],
-  pki: ['certificate'],
+  pki: ['certificate', 'request'],
 };
 
 /** Whether the user always exists. @param {Kind} kind */
@@ -101,7 +102,10 @@ export async function roles(signal) {
   const allowed = await rights(
     Object.fromEntries(candidates.map(({ api, kind }) => [api, [api, KINDS[kind].capability]])),
   );
-  return candidates.filter(({ api }) => allowed[api]);
+  // The page of a certificate also takes requests.
+  const isCovered = (/** @type {Role} */ { mount, kind, name }) =>
+    kind === 'request' && allowed[roleOf(mount, 'certificate', name).api];
+  return candidates.filter((role) => allowed[role.api] && !isCovered(role));
 }
 
 /**

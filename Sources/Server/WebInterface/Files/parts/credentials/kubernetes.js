@@ -8,6 +8,7 @@ import { check, field, form } from '../fields.js';
 import { lease } from './lease.js';
 import { facts } from '../page.js';
 import { message } from '../states.js';
+import { requestedTTL } from './ttl.js';
 import { valueRow } from '../value-row.js';
 
 const t = credentials.kubernetes;
@@ -37,7 +38,7 @@ export function kubernetesToken({ api }, settings, can) {
           [t.namespace, data.service_account_namespace],
         ]),
         h('div', { class: 'values' }, valueRow(t.token, data.service_account_token).element),
-        lease(now, { ...can, revoke: can.revoke && !cannotEnd }, () => {
+        lease(now, { ...can, revoke: !cannotEnd }, () => {
           hasEnded.value = true;
         }),
         h('p', { class: 'small muted' }, credentials.once, cannotEnd && ` ${t.noEnd}`),
@@ -48,10 +49,9 @@ export function kubernetesToken({ api }, settings, can) {
         label: t.action,
         submit: async ({ namespace, ttl, everywhere }) => {
           if (!namespace.trim()) throw new Error(t.noNamespace);
-          const limit = ttl.trim() ? { ttl: ttl.trim() } : {};
           answer.value = await write(api, {
             kubernetes_namespace: namespace.trim(),
-            ...limit,
+            ttl: requestedTTL(ttl),
             ...(everywhere ? { cluster_role_binding: true } : {}),
           });
           hasEnded.value = false;

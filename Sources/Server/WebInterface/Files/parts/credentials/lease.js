@@ -2,6 +2,7 @@
 
 import { write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
+import { rights } from '../../lib/rights.js';
 import { signal } from '../../lib/signals.js';
 import { credentials } from '../../texts/credentials.js';
 import { countdown } from './countdown.js';
@@ -11,8 +12,18 @@ import { toast } from '../toast.js';
 const t = credentials.lease;
 
 /**
+ * What revokes a lease; null if the person may not. A policy limits this to one role by a path with the ID.
+ * @param {string} id
+ */
+export async function revocationOf(id) {
+  const can = await rights({ any: ['sys/leases/revoke', 'update'], one: [`sys/leases/revoke/${id}`, 'update'] });
+  if (can.any) return () => write('sys/leases/revoke', { lease_id: id, sync: true });
+  return can.one ? () => write(`sys/leases/revoke/${id}`, { sync: true }) : null;
+}
+
+/**
  * @param {import('../../lib/api.js').Answer} answer
- * @param {Record<string, boolean>} can `renew` and `revoke`
+ * @param {Record<string, boolean>} can `renew`; `revoke` is false if that would not end the credentials
  * @param {() => void} ended
  * @param {() => Promise<unknown>} [end] instead of revoking the lease
  */
@@ -34,8 +45,10 @@ export function lease({ body }, can, ended, end) {
     isLongest.value = answer.body.lease_duration < body.lease_duration;
     if (!isLongest.peek()) toast(t.renewed);
   });
+  const ending = signal(/** @type {typeof end | null} */ (end));
+  if (!end && can.revoke !== false) void attempt(async () => void (ending.value = await revocationOf(id)))();
   const revoke = attempt(async () => {
-    await (end?.() ?? write('sys/leases/revoke', { lease_id: id, sync: true }));
+    await ending.peek()?.();
     ended();
   });
   return h(
@@ -46,8 +59,9 @@ export function lease({ body }, can, ended, end) {
       'div',
       { class: 'row' },
       body.renewable && can.renew && button(t.renew, renew),
-      (end || can.revoke) && button(t.revoke, revoke, { kind: 'danger' }),
+      () => ending.value && button(t.revoke, revoke, { kind: 'danger' }),
     ),
+    () => ending.value === null && h('p', { class: 'small muted' }, t.mayNotEnd),
     h('div', { role: 'status', class: 'hint' }, () => isLongest.value && t.longest),
     () => problem.value && errorBox(problem.value),
   );

@@ -1,110 +1,166 @@
-// A TLS certificate with its private key.
+// A TLS certificate: with a new private key, or for a certificate signing request.
 
-import { write } from '../../lib/api.js';
+import { ApiError, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { signal } from '../../lib/signals.js';
 import { credentials } from '../../texts/credentials.js';
-import { countdown } from './countdown.js';
-import { confirm } from '../dialog.js';
-import { download } from '../download.js';
-import { button, field, form } from '../fields.js';
-import { facts } from '../page.js';
+import { button, errorText, field, form, select } from '../fields.js';
+import { pemButton, revokeCertificate } from '../inventories/certificate-actions.js';
+import { badges, facts } from '../page.js';
 import { message } from '../states.js';
+import { duration } from '../time.js';
 import { valueRow } from '../value-row.js';
+import { allowedNames, alternativeNames } from './certificate-names.js';
+import { countdown } from './countdown.js';
+import { requestedTTL } from './ttl.js';
+
+/** @typedef {import('./credentials.js').Role} Role */
+/** @typedef {import('./certificate-names.js').Settings} Settings */
+/**
+ * @typedef {{ certificate: string, ca_chain?: string[], issuing_ca: string, private_key?: string,
+ *   serial_number: string, expiration: number, name: string, warnings: string[] }} Issued `name` is empty for a CSR
+ */
 
 const t = credentials.certificate;
 
-/** @param {import('./credentials.js').Role} role @param {any} _settings @param {Record<string, boolean>} can */
-export function certificate({ api, mount }, _settings, can) {
-  const result = signal(/** @type {any} */ (null));
-  const isRevoked = signal(false);
-  const again = () => {
-    isRevoked.value = false;
-    result.value = null;
-  };
-  return h('div', null, () =>
+/** @param {Role} role @param {Settings | null} settings @param {Record<string, boolean>} can */
+export function certificate(role, settings, can) {
+  const result = signal(/** @type {Issued | null} */ (null));
+  return h('div', { class: 'stack wide' }, () =>
     result.value
-      ? h(
-          'div',
-          { class: 'stack wide' },
-          () => isRevoked.value && message('info', t.revoked),
-          issued(result.value, can.revokeCertificate && revocation(mount.path, result.value, isRevoked)),
-          h('div', null, button(t.again, again, { icon: icon('plus') })),
-        )
-      : form(
-          {
-            label: t.action,
-            submit: async ({ name, others, ttl }) => {
-              if (!name.trim()) throw new Error(t.noName);
-              const body = {
-                common_name: name.trim(),
-                alt_names: others.trim() || undefined,
-                ttl: ttl.trim() || undefined,
-              };
-              result.value = { ...(await write(api, body)).data, name: name.trim(), from: Date.now() };
-            },
-          },
-          field(t.commonName, { name: 'name', hint: t.commonNameHint, autofocus: true }),
+      ? [
+          ...result.value.warnings.map((warning) => message('warning', warning)),
+          issued(role, result.value, can.revokeCertificate),
           h(
             'div',
-            { class: 'pair' },
-            field(t.others, { name: 'others', hint: t.othersHint }),
-            field(credentials.ttl, { name: 'ttl', hint: credentials.ttlHint }),
+            null,
+            button(t.again, () => void (result.value = null), { icon: icon('plus') }),
           ),
-        ),
+        ]
+      : [limits(settings), requestForm(role, settings, can.signRequest, (made) => (result.value = made))],
   );
 }
 
-/** @param {any} made @param {import('../../lib/dom.js').Child} revoke */
-function issued(
-  {
-    certificate: own,
-    ca_chain: chain,
-    issuing_ca: issuer,
-    private_key: key,
-    serial_number: serial,
-    expiration,
-    name,
-    from,
-  },
-  revoke,
-) {
-  const above = (chain ?? [issuer]).filter(Boolean).join('\n');
-  const all = [key, own, above].filter(Boolean).join('\n');
+/** @param {Settings | null} role */
+const limits = (role) =>
+  role
+    ? h(
+        'div',
+        { class: 'card' },
+        facts([
+          [t.allowed, badges(allowedNames(role))],
+          [t.defaultTTL, role.ttl > 0 && duration(role.ttl)],
+          [t.maxTTL, role.max_ttl > 0 ? duration(role.max_ttl) : t.engineLimit],
+          [t.keyType, `${role.key_type.toUpperCase()} ${role.key_bits || ''}`],
+        ]),
+      )
+    : h('p', { class: 'muted' }, t.unknownLimits);
+
+/** @param {Role} role @param {Settings | null} settings @param {boolean} maySign @param {(made: Issued) => void} done */
+function requestForm({ mount, name: role, kind }, settings, maySign, done) {
+  const hasRequest = signal(kind === 'request');
+  const problem = signal({ name: '', text: '' });
+  const errorOf = (/** @type {string} */ name) => () => (problem.value.name === name ? problem.value.text : '');
+  /** @param {Record<string, string>} typed @param {HTMLFormElement} element */
+  async function submit({ common_name: typedName, alt_names: others, ttl, csr }, element) {
+    const refuse = (/** @type {string} */ name, /** @type {string} */ text) => {
+      problem.value = { name, text };
+      element[name].focus();
+    };
+    problem.value = { name: '', text: '' };
+    const name = typedName.trim();
+    if (hasRequest.peek()) {
+      if (csr.includes('PRIVATE KEY')) return refuse('csr', t.isPrivate);
+      if (!csr.includes('CERTIFICATE REQUEST-----')) return refuse('csr', t.noRequest);
+    } else if (!name && settings?.require_cn) return refuse('common_name', t.noName);
+    try {
+      const body = {
+        common_name: name || undefined,
+        ...alternativeNames(others),
+        ttl: requestedTTL(ttl),
+        csr: csr?.trim(),
+      };
+      const { data, warnings } = await write(`${mount.path}${csr ? 'sign' : 'issue'}/${role}`, body, {
+        showsWarnings: true,
+      });
+      done({ ...data, name: csr ? '' : name, warnings });
+    } catch (error) {
+      const wrong = error instanceof RangeError ? 'ttl' : error instanceof ApiError ? error.field : '';
+      if (!wrong || !element.elements.namedItem(wrong)) throw error;
+      // The server has taken the names from the request.
+      refuse(csr && !element[wrong].value && wrong !== 'ttl' ? 'csr' : wrong, errorText(error));
+    }
+  }
+  return form(
+    { label: t.action, submit },
+    kind === 'certificate' &&
+      maySign &&
+      field(t.keySource, {
+        control: select(
+          [
+            ['', t.newKey],
+            ['csr', t.ownKey],
+          ],
+          { onchange: () => (hasRequest.value = !hasRequest.peek()) },
+        ),
+      }),
+    () =>
+      hasRequest.value &&
+      field(t.request, {
+        control: h('textarea', { name: 'csr', rows: 6, class: 'mono', spellcheck: 'false' }),
+        hint: t.requestHint,
+        error: errorOf('csr'),
+      }),
+    field(t.commonName, {
+      name: 'common_name',
+      hint: () => (hasRequest.value ? t.namesFromRequest : t.commonNameHint),
+      error: errorOf('common_name'),
+      autofocus: true,
+    }),
+    h(
+      'div',
+      { class: 'pair' },
+      field(t.others, { name: 'alt_names', hint: t.othersHint, error: errorOf('alt_names') }),
+      field(credentials.ttl, { name: 'ttl', hint: credentials.ttlHint, error: errorOf('ttl') }),
+    ),
+  );
+}
+
+/** @param {Role} role @param {Issued} made @param {boolean} mayRevoke */
+function issued(role, made, mayRevoke) {
+  const isRevoked = signal(false);
+  const name = made.name || role.name;
+  const chain = (made.ca_chain ?? [made.issuing_ca]).join('\n');
+  const parts = [
+    [t.certificate, `${name}.crt`, made.certificate],
+    [t.chain, `${name}-chain.crt`, chain],
+    [t.key, `${name}.key`, made.private_key ?? ''],
+  ].filter(([, , pem]) => pem);
+  const revoke = async () => {
+    isRevoked.value = Boolean(await revokeCertificate({ ...made, name, mount: role.mount.path }));
+  };
   return h(
     'div',
     { class: 'card stack' },
-    countdown({ from, to: expiration * 1000, label: t.left, ended: t.ended }),
+    () =>
+      isRevoked.value
+        ? message('error', t.revoked)
+        : countdown({ from: Date.now(), to: made.expiration * 1000, label: t.left, ended: t.ended }),
     facts([
-      [t.commonName, name],
-      [t.serial, h('code', null, serial)],
+      [t.commonName, made.name],
+      [t.serial, h('code', null, made.serial_number)],
     ]),
-    h(
-      'div',
-      { class: 'values' },
-      valueRow(t.certificate, own).element,
-      above && valueRow(t.chain, above).element,
-      key && valueRow(t.key, key).element,
-    ),
-    h('p', { class: 'small muted' }, credentials.once),
-    h(
-      'div',
-      { class: 'row' },
-      button(t.download, () => download(`${name.replace(/^\*/, 'wildcard')}.pem`, all), { kind: 'primary' }),
-      revoke,
-    ),
+    () =>
+      !isRevoked.value && [
+        h('div', { class: 'values' }, ...parts.map(([what, , pem]) => valueRow(what, pem).element)),
+        made.private_key && h('p', { class: 'small muted' }, t.once),
+        h(
+          'div',
+          { class: 'row' },
+          ...parts.map(([what, file, pem]) => pemButton(t.download(what), file, pem)),
+          mayRevoke && button(t.revoke, revoke, { kind: 'danger' }),
+        ),
+      ],
   );
 }
-
-/** @param {string} mount @param {any} made @param {import('../../lib/signals.js').Signal<boolean>} isRevoked */
-const revocation = (mount, { serial_number: serial }, isRevoked) =>
-  button(
-    t.revoke,
-    async () => {
-      if (!(await confirm({ title: t.revokeTitle, text: t.revokeHint, action: t.revoke }))) return;
-      await write(`${mount}revoke`, { serial_number: serial });
-      isRevoked.value = true;
-    },
-    { kind: 'danger' },
-  );

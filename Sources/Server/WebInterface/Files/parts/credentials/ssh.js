@@ -14,6 +14,7 @@ import { lease } from './lease.js';
 import { badges, facts } from '../page.js';
 import { readCertificate } from './ssh-certificate.js';
 import { message } from '../states.js';
+import { requestedTTL } from './ttl.js';
 import { valueRow } from '../value-row.js';
 
 /** @typedef {import('./credentials.js').Role} Role */
@@ -61,7 +62,7 @@ export function signedKey({ api }, settings) {
           const body = {
             public_key: key.trim(),
             valid_principals: user.trim() || undefined,
-            ttl: ttl.trim() || undefined,
+            ttl: requestedTTL(ttl),
           };
           result.value = (await write(api, body)).data;
         },

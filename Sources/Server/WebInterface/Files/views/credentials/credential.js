@@ -31,6 +31,7 @@ const PARTS = {
   sign: signedKey,
   password: oneTimePassword,
   certificate,
+  request: certificate,
 };
 
 /** @param {import('../../lib/paths.js').Place} place @returns {Promise<import('../../lib/rights.js').Needs>} */
@@ -38,7 +39,7 @@ export async function needs({ rest }) {
   const mount = locate(await mounts(), rest)?.mount.path ?? '';
   return {
     renew: ['sys/leases/renew', 'update'],
-    revoke: ['sys/leases/revoke', 'update'],
+    signRequest: [`${mount}sign/${rest.slice(mount.length)}`, 'update'],
     checkIn: [`${mount}library/${rest.slice(mount.length)}/check-in`, 'update'],
     revokeCertificate: [`${mount}revoke`, 'update'],
   };

@@ -2,8 +2,10 @@
 
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
+import { href } from '../../lib/paths.js';
 import { signal } from '../../lib/signals.js';
 import { addressOf, roles } from '../../parts/credentials/credentials.js';
+import { linkButton } from '../../parts/fields.js';
 import { filterBox, fits } from '../../parts/filter.js';
 import { page } from '../../parts/page.js';
 import { empty } from '../../parts/states.js';
@@ -29,23 +31,40 @@ const ICONS = {
   code: 'history',
   sign: 'terminal',
   password: 'terminal',
-  certificate: 'shield',
+  certificate: 'certificate',
+  request: 'certificate',
 };
+
+/** Guides by their names. @returns {import('../../lib/rights.js').Needs} */
+export const needs = () => ({ postgresql: ['sys/mounts/database', 'update'], ca: ['sys/mounts/pki', 'update'] });
 
 /** @param {unknown} _place @param {AbortSignal} signal */
 export const load = (_place, signal) => roles(signal);
 
-/** @param {{ data: Role[] }} shown */
-export function render({ data }) {
+/** @param {{ data: Role[], can: Record<string, boolean> }} shown */
+export function render({ data, can }) {
+  const guides = Object.entries(t.guides)
+    .filter(([name]) => can[name])
+    .map(([name, label]) => linkButton(label, href(`setup/guides/${name}`)));
+  const none = guides.length
+    ? empty({
+        icon: 'database',
+        title: t.notSetUp,
+        text: t.notSetUpHint,
+        action: h('div', { class: 'row' }, ...guides, linkButton(t.otherEngines, href('setup/engines'))),
+      })
+    : empty({ icon: 'lock', title: t.none, text: t.noneHint });
   const filter = signal('');
   return page(
-    { title: t.title, about: t.about },
+    {
+      title: t.title,
+      about: t.about,
+      actions: [data.length > 0 && linkButton(t.ownLeases, href('access/leases', { own: '' }))],
+    },
     data.length > 5 && filterBox(filter, t.filter),
     table({
       rows: () => data.filter(({ name, kind, mount }) => fits(filter.value, [name, t.kinds[kind], mount.path])),
-      empty: data.length
-        ? empty({ icon: 'search', title: t.noMatch })
-        : empty({ icon: 'lock', title: t.none, text: t.noneHint }),
+      empty: data.length ? empty({ icon: 'search', title: t.noMatch }) : none,
       columns: [
         {
           label: t.name,

@@ -1,153 +1,144 @@
-// Credentials that end by themselves, in the folders of their paths.
+// Credentials that end by themselves, and who holds them.
 
-import { list, write } from '../../lib/api.js';
+import { write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
 import { go } from '../../lib/router.js';
-import { signal } from '../../lib/signals.js';
-import { inBatches } from '../../parts/batches.js';
+import { revocationOf } from '../../parts/credentials/lease.js';
 import { confirm } from '../../parts/dialog.js';
-import { button } from '../../parts/fields.js';
+import { button, linkButton } from '../../parts/fields.js';
+import { inventoryTable, textColumn, timeColumn, withDetail } from '../../parts/inventories/inventory-table.js';
+import { leases } from '../../parts/inventories/leases.js';
 import { page } from '../../parts/page.js';
-import { empty } from '../../parts/states.js';
-import { table } from '../../parts/table.js';
-import { time } from '../../parts/time.js';
+import { empty, message } from '../../parts/states.js';
 import { toast } from '../../parts/toast.js';
+import { credentials } from '../../texts/credentials.js';
 import { inventories } from '../../texts/inventories.js';
 
-/** @typedef {{ name: string, isFolder: boolean, issue_time?: string, expire_time?: string | null }} Row */
+/** @typedef {import('../../lib/paths.js').Place} Place */
+/** @typedef {import('../../parts/inventories/leases.js').Lease} Lease */
 
 export const path = 'access/leases';
 
 const t = inventories.leases;
 export const title = () => t.title;
 
-/** Each lease costs a request. */
-const STEP = 100;
+/** Empty, or with a slash at its end. @param {Place} place */
+const folderOf = ({ query }) => (query.get('in') ?? '').replace(/[^/]$/, '$&/');
+/** @param {Lease} lease */
+const roleOf = ({ id }) => id.slice(0, id.lastIndexOf('/'));
+/** @param {Lease} lease */
+const nameOf = ({ id }) => id.slice(id.lastIndexOf('/') + 1);
 
-/** @param {import('../../lib/paths.js').Place} place */
-const folderOf = ({ query }) => query.get('in') ?? '';
-
-/** @param {import('../../lib/paths.js').Place} place @returns {import('../../lib/rights.js').Needs} */
+/** @param {Place} place @returns {import('../../lib/rights.js').Needs} */
 export const needs = (place) => ({
+  renew: ['sys/leases/renew', 'update'],
   revoke: ['sys/leases/revoke', 'update'],
   revokeAll: [`sys/leases/revoke-prefix/${folderOf(place)}`, 'sudo'],
+  people: ['identity/entity/id/*', 'read'],
 });
 
-/** @param {string} folder @param {string[]} names @param {AbortSignal} [signal] @returns {Promise<Row[]>} */
-const look = async (folder, names, signal) =>
-  (
-    await inBatches(
-      names,
-      (name) =>
-        name.endsWith('/')
-          ? Promise.resolve({ name, isFolder: true })
-          : write('sys/leases/lookup', { lease_id: folder + name }, { signal, quiet: true, accept: [400, 403] }).then(
-              ({ data }) => data && { ...data, name, isFolder: false },
-            ),
-      signal,
-    )
-  ).filter(Boolean);
-
-/** @param {import('../../lib/paths.js').Place} place @param {AbortSignal} signal */
+/** @param {Place} place @param {AbortSignal} signal */
 export async function load(place, signal) {
-  const folder = folderOf(place);
-  const names = await list(`sys/leases/lookup/${folder}`, { signal });
-  return { names, first: await look(folder, names.slice(0, STEP), signal) };
+  const found = await leases(folderOf(place), place.query.has('own'), signal);
+  // The rest of an ID is random, so one lease answers for all of its role.
+  const samples = new Map(found.listing.rows.peek().map((lease) => [roleOf(lease), lease.id]));
+  const allowed = await Promise.all([...samples].map(async ([role, id]) => ((await revocationOf(id)) ? [role] : [])));
+  return { ...found, revocable: new Set(allowed.flat()) };
 }
 
-/** @param {{ place: import('../../lib/paths.js').Place, data: { names: string[], first: Row[] }, can: Record<string, boolean> }} shown */
-export function render({ place, data: { names, first }, can }) {
+/** @param {{ place: Place, data: Awaited<ReturnType<typeof load>>, can: Record<string, boolean> }} shown */
+export function render({ place, data: { listing, scope, seesOthers, revocable }, can }) {
   const folder = folderOf(place);
-  const rows = signal(first);
-  const asked = signal(Math.min(STEP, names.length));
-  const more = async () => {
-    const next = await look(folder, names.slice(asked.peek(), asked.peek() + STEP));
-    rows.value = [...rows.peek(), ...next];
-    asked.value = Math.min(asked.peek() + STEP, names.length);
-  };
-  const revoke = async (/** @type {Row} */ row) => {
-    if (!(await confirm({ title: t.revokeTitle, text: t.revokeHint, action: t.revoke }))) return;
-    await write('sys/leases/revoke', { lease_id: folder + row.name, sync: true });
-    rows.value = rows.peek().filter((one) => one !== row);
+  const isOwn = scope === 'own';
+  const mayRevoke = (/** @type {Lease} */ lease) => can.revoke || revocable.has(roleOf(lease));
+  const revoke = async (/** @type {Lease} */ lease) => {
+    if (!(await confirm({ title: t.revokeTitle, text: t.revokeHint(lease.username || lease.id), action: t.revoke })))
+      return;
+    const action = await revocationOf(lease.id);
+    if (!action) throw new Error(credentials.lease.mayNotEnd);
+    await action();
+    listing.rows.value = listing.rows.peek().filter(({ id }) => id !== lease.id);
     toast(t.revoked);
+  };
+  const renew = async (/** @type {Lease} */ { id }) => {
+    const { body } = await write('sys/leases/renew', { lease_id: id });
+    const end = new Date(Date.now() + body.lease_duration * 1000).toISOString();
+    listing.rows.value = listing.rows.peek().map((one) => (one.id === id ? { ...one, expire_time: end } : one));
+    if (!body.warnings?.length) toast(credentials.lease.renewed);
   };
   const revokeAll = async () => {
     if (!(await confirm({ title: t.revokeAllTitle(folder), text: t.revokeAllHint, action: t.revokeAll }))) return;
     await write(`sys/leases/revoke-prefix/${folder.slice(0, -1)}`, { sync: true });
-    await go(href('access/leases'), { replace: true });
+    await go(href(path), { replace: true });
     toast(t.revokedAll(folder));
   };
+  const rows = () =>
+    listing.rows.value
+      .filter(({ id }) => id.startsWith(folder))
+      .sort((one, other) => Date.parse(one.expire_time ?? '') - Date.parse(other.expire_time ?? ''));
   return page(
     {
-      title: folder ? (folder.split('/').at(-2) ?? '') : t.title,
-      about: folder ? '' : t.about,
-      above: folder ? above(folder) : [],
-      // Tokens have a page of their own, and ending all of them would also end this session.
+      title: folder.slice(0, -1) || (isOwn ? t.own : t.title),
+      about: isOwn ? t.aboutOwn : t.about,
+      above: folder ? [[t.title, path]] : [],
       actions: [
+        !folder && seesOthers && linkButton(isOwn ? t.all : t.own, href(path, isOwn ? {} : { own: '' })),
+        // Tokens have a page of their own, and ending all of them would also end this session.
         folder &&
           !folder.startsWith('auth/') &&
+          !isOwn &&
           can.revokeAll &&
-          names.length > 0 &&
           button(t.revokeAll, revokeAll, { kind: 'danger', icon: icon('trash') }),
       ],
     },
-    table({
-      rows: () => rows.value,
-      empty: empty({ icon: 'history', title: t.none, text: t.noneHint }),
+    scope === 'withoutHolders' && !folder.startsWith('auth/') && message('info', t.withoutHolders),
+    () => isOwn && !rows().every(mayRevoke) && message('info', credentials.lease.mayNotEnd),
+    inventoryTable({
+      listing,
+      rows,
+      filter: t.filter,
+      words: (lease) => [lease.id, lease.holder, lease.entity_id, lease.username],
+      none: empty({
+        icon: 'history',
+        title: t.none,
+        text: t.noneHint,
+        action: linkButton(t.toCredentials, href('credentials/')),
+      }),
       columns: [
         {
           label: t.name,
-          sort: ({ name }) => name,
-          content: ({ name, isFolder }) =>
-            h(
-              'span',
-              { class: 'row fixed' },
-              icon(isFolder ? 'folder' : 'history'),
-              isFolder
-                ? h('a', { href: href('access/leases', { in: folder + name }) }, name.slice(0, -1))
-                : h('code', null, name),
+          sort: ({ id }) => id,
+          content: (lease) =>
+            withDetail(
+              isOwn ? roleOf(lease) : h('a', { href: href(path, { in: `${roleOf(lease)}/` }) }, roleOf(lease)),
+              [nameOf(lease), lease.error && h('div', { class: 'caution' }, lease.error)],
             ),
         },
         {
-          label: t.issued,
-          sort: (row) => row.issue_time ?? '',
-          content: (row) => row.issue_time && time(row.issue_time),
+          label: t.holder,
+          sort: ({ holder }) => holder ?? '',
+          content: ({ holder, entity_id: id }) =>
+            id && can.people ? h('a', { href: href(`access/people/${id}`) }, holder || id) : holder || '–',
         },
+        textColumn(t.user, (lease) => lease.username),
+        timeColumn(t.issued, (lease) => lease.issue_time),
+        timeColumn(t.ends, (lease) => lease.expire_time),
         {
-          label: t.ends,
-          sort: (row) => row.expire_time ?? '',
-          content: (row) => (row.isFolder ? '' : row.expire_time ? time(row.expire_time) : t.never),
-        },
-        {
-          label: t.actions,
+          label: inventories.actions,
           isActions: true,
-          content: (row) =>
-            !row.isFolder &&
-            can.revoke &&
-            button(null, () => revoke(row), { kind: 'quiet', icon: icon('trash'), name: t.revokeOf(row.name) }),
+          content: (lease) => [
+            isOwn &&
+              can.renew &&
+              lease.renewable &&
+              lease.state === 'active' &&
+              button(credentials.lease.renew, () => renew(lease), { kind: 'quiet', name: t.renewOf(nameOf(lease)) }),
+            mayRevoke(lease) &&
+              button(t.revoke, () => revoke(lease), { kind: 'quiet danger', name: t.revokeOf(nameOf(lease)) }),
+          ],
         },
       ],
     }),
-    () => asked.value < names.length && h('div', null, button(t.more, more)),
   );
 }
-
-/** The folders above a folder. @param {string} folder @returns {import('../../parts/page.js').Above[]} */
-const above = (folder) => {
-  const parts = folder.split('/').slice(0, -1);
-  return [
-    [t.all, 'access/leases'],
-    ...parts
-      .slice(0, -1)
-      .map(
-        (name, index) =>
-          /** @type {import('../../parts/page.js').Above} */ ([
-            name,
-            'access/leases',
-            { in: `${parts.slice(0, index + 1).join('/')}/` },
-          ]),
-      ),
-  ];
-};

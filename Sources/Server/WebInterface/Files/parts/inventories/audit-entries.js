@@ -1,0 +1,183 @@
+// The latest requests in the audit log, and which part of the log the server has searched.
+
+import { write } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { href } from '../../lib/paths.js';
+import { rights } from '../../lib/rights.js';
+import { computed, onEnd, signal } from '../../lib/signals.js';
+import { inventories } from '../../texts/inventories.js';
+import { copyButton } from '../clipboard.js';
+import { button, check, linkButton, select } from '../fields.js';
+import { filterBox } from '../filter.js';
+import { empty, failure, message } from '../states.js';
+import { table } from '../table.js';
+import { stateBadge, textColumn, timeColumn } from './inventory-table.js';
+
+/**
+ * @typedef {Record<'time' | 'request_id' | 'operation' | 'path' | 'display_name' | 'entity_id' | 'remote_address',
+ *   string> & { denied: boolean, failed: boolean }} Entry
+ */
+/**
+ * @typedef {{ entries: Entry[], node: string, device: string, devices: string[], since: string | null, next: string,
+ *   filtered: boolean, skipped_lines: number }} Found
+ */
+/** @typedef {{ paths?: string[], entityId?: string }} Subject `paths` are exact paths of the API. */
+/** @typedef {{ people: boolean, devices: boolean }} Links The pages that the person may open. */
+
+const t = inventories.audit;
+const PATH = 'sys/audit-entries';
+/** What these pages ask all the time. */
+const ROUTINE = [PATH, 'sys/capabilities-self', 'sys/internal/ui/', 'auth/token/lookup-self', 'auth/token/renew-self'];
+
+/** @param {Subject} [subject] */
+export function auditEntries(subject = {}) {
+  const content = signal(/** @type {() => import('../../lib/dom.js').Child} */ (() => null));
+  /** @returns {Promise<unknown>} */
+  const start = () =>
+    rights({
+      sudo: [PATH, 'sudo'],
+      search: [PATH, 'update'],
+      people: ['identity/entity/id/*', 'read'],
+      devices: ['sys/audit', 'sudo'],
+    }).then(
+      (can) =>
+        (content.value = () => (can.sudo && can.search ? searchable(subject, can) : message('info', t.forbidden))),
+      (error) => (content.value = () => failure(error, start)),
+    );
+  void start();
+  return h('div', null, () => content.value());
+}
+
+/** @param {Subject} subject @param {Links} can */
+function searchable({ paths, entityId }, can) {
+  const typed = signal('');
+  const found = signal(/** @type {Found | null} */ (null));
+  const problem = signal(/** @type {unknown} */ (null));
+  const choices = { denied: false, hidesRoutine: !paths, device: '' };
+  let running = new AbortController();
+  let timer = 0;
+  const stop = () => {
+    clearTimeout(timer);
+    running.abort();
+  };
+  onEnd(stop);
+  /** What `found` answers. Older entries have to answer the same. */
+  let question = {};
+
+  /** @param {object} body @param {Found} [newer] */
+  async function ask(body, newer) {
+    running.abort();
+    const { signal } = (running = new AbortController());
+    try {
+      const { data } = await write(PATH, { ...body, after: newer?.next }, { signal });
+      question = body;
+      found.value = newer ? joined(newer, data) : data;
+      problem.value = null;
+    } catch (error) {
+      if (!signal.aborted) problem.value = error;
+    }
+  }
+  const search = (/** @type {Partial<typeof choices>} */ changes = {}) => {
+    const { denied, hidesRoutine, device } = Object.assign(choices, changes);
+    return ask({
+      paths,
+      entity_id: entityId,
+      search: typed.peek(),
+      denied,
+      device,
+      except: hidesRoutine ? ROUTINE : [],
+    });
+  };
+  const toggle = (/** @type {string} */ label, /** @type {'denied' | 'hidesRoutine'} */ name) =>
+    check(label, { checked: choices[name], onchange: () => search({ [name]: !choices[name] }) });
+  const box = filterBox(typed, t.search);
+  box.addEventListener('input', () => {
+    stop();
+    timer = setTimeout(search, 300);
+  });
+  const deviceCount = computed(() => found.value?.devices.length ?? -1);
+  const devices = () =>
+    select(found.peek()?.devices.map((name) => [name, name]) ?? [], {
+      'aria-label': t.device,
+      value: found.peek()?.device,
+      onchange: (/** @type {{ target: HTMLSelectElement }} */ { target }) => search({ device: target.value }),
+    });
+  void search();
+  return h(
+    'div',
+    { class: 'stack inventory' },
+    () =>
+      deviceCount.value === 0 &&
+      empty({
+        icon: 'file',
+        title: t.noDevice,
+        text: t.noDeviceHint,
+        action: can.devices && linkButton(t.toDevices, href('operations/audit'), { kind: 'primary' }),
+      }),
+    h(
+      'div',
+      { class: 'toolbar', hidden: () => deviceCount.value < 1 },
+      box,
+      () => deviceCount.value > 1 && devices(),
+      toggle(t.onlyDenied, 'denied'),
+      !paths && toggle(t.hideRoutine, 'hidesRoutine'),
+      button(inventories.reload, () => search()),
+    ),
+    () => problem.value && failure(problem.value, () => search()),
+    h(
+      'div',
+      { class: 'stack', hidden: () => deviceCount.value < 1 || Boolean(problem.value) },
+      h('p', { class: 'small muted', role: 'status' }, () => found.value && coverage(found.value)),
+      table({
+        rows: () => found.value?.entries ?? [],
+        empty: empty({ icon: 'search', title: t.none }),
+        columns: columns(can),
+      }),
+      h(
+        'div',
+        { hidden: () => !found.value?.next },
+        button(t.older, () => ask(question, found.peek() ?? undefined)),
+      ),
+    ),
+  );
+}
+
+/** @param {Found} newer @param {Found} older @returns {Found} */
+const joined = (newer, older) => ({
+  ...older,
+  entries: [...newer.entries, ...older.entries],
+  since: older.since ?? newer.since,
+  skipped_lines: newer.skipped_lines + older.skipped_lines,
+});
+
+/** @param {Found} found */
+const coverage = ({ device, node, since, next, filtered, skipped_lines: skipped }) =>
+  [
+    t.source(device, node),
+    since && t.since(new Date(since).toLocaleString()),
+    !next && t.rotated,
+    t.otherNodes,
+    filtered && t.filtered,
+    skipped && t.skipped(skipped),
+  ]
+    .filter(Boolean)
+    .join(' ');
+
+/** @param {Entry} entry */
+const resultOf = ({ denied, failed }) => (denied ? 'denied' : failed ? 'failed' : 'allowed');
+
+/** @param {Links} can @returns {import('../table.js').Column<Entry>[]} */
+const columns = (can) => [
+  timeColumn(t.time, (entry) => entry.time),
+  {
+    label: t.who,
+    sort: (entry) => entry.display_name,
+    content: ({ display_name: name, entity_id: id }) =>
+      id && can.people ? h('a', { href: href(`access/people/${id}`) }, name || id) : name || '–',
+  },
+  textColumn(t.operation, (entry) => entry.operation),
+  { label: t.path, sort: ({ path }) => path, content: ({ path }) => h('code', null, path) },
+  { label: t.result, sort: resultOf, content: (entry) => stateBadge(resultOf(entry)) },
+  textColumn(t.address, (entry) => entry.remote_address),
+  { label: inventories.actions, isActions: true, content: (entry) => copyButton(() => entry.request_id, t.requestId) },
+];

@@ -14,6 +14,11 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
   ['credentials/**', () => import('./views/credentials/credential.js')],
 
   // Engines, auth methods and audit devices
+  ['setup/engines', () => import('./views/mounts/engines.js')],
+  ['setup/engines/**/', () => import('./views/mounts/engine.js')],
+  ['setup/engines/**', () => import('./views/mounts/engine-object.js')],
+  ['setup/server', () => import('./views/mounts/server.js')],
+  ['setup/server/**', () => import('./views/mounts/server-object.js')],
   ['access/logins', () => import('./views/mounts/logins.js')],
   ['access/logins/**/', () => import('./views/mounts/login-method.js')],
   ['access/logins/**', () => import('./views/mounts/login-role.js')],

@@ -111,6 +111,7 @@ export const forms = {
     vhosts: 'Virtual hosts',
   }),
 
+  listingHelp: 'With `unauth`, the login page offers this method.',
   lockout: /** @type {ByName} */ ({
     lockout_threshold: 'The number of failed logins that lock a user out.',
     lockout_duration: 'How long a user stays locked out.',

@@ -7,8 +7,7 @@ import { command } from '../command.js';
 import { asBlock, asCommand } from './as-code.js';
 import { withName } from './kinds.js';
 import { labelOf } from './labels.js';
-import { NAME_FIELD } from './saving.js';
-import { FieldError } from './values.js';
+import { FieldError, NAME_FIELD } from './values.js';
 
 /** @typedef {import('./subject.js').Subject} Subject */
 /** @typedef {import('./values.js').Values} Values */

@@ -8,6 +8,7 @@ import { button, check, field as labelled, select } from '../fields.js';
 import { namePicker, namesAt } from '../name-picker.js';
 import { labelOf } from './labels.js';
 import { textOf, valueOf } from './typed-text.js';
+import { NAME_FIELD } from './values.js';
 
 /** @typedef {import('./values.js').Field} Field */
 /**
@@ -32,7 +33,7 @@ export function controlFor(field, setting) {
   const hint = [
     field.help.split('`').map((part, index) => (index % 2 ? h('code', null, part) : part)),
     field.type === 'map' && ` ${t.mapHint}`,
-    !field.label && [' ', h('code', { class: 'api-name' }, field.name)],
+    field.name !== NAME_FIELD && [' ', h('code', { class: 'api-name' }, field.name)],
   ];
   const control = drawerOf(field, setting)(field, { ...setting, label: field.label ?? labelOf(field.name), hint });
   control.element.dataset.field = field.name;

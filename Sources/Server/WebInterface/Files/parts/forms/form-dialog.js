@@ -26,7 +26,7 @@ export const formDialog = (title, options, about) =>
     { kind: 'wide' },
   );
 
-/** @param {string} title @param {Answer} answer */
+/** @param {string} title @param {Pick<Answer, 'data' | 'warnings'>} answer */
 export async function showAnswer(title, { data, warnings }) {
   if (!data) return;
   await openDialog(

@@ -9,7 +9,7 @@ import { controlFor, inputOf } from './controls.js';
 import { words } from './kinds.js';
 import { labelOf } from './labels.js';
 import { mayHaveSecret } from './update.js';
-import { FieldError, isEmpty, isSet, normalised, valuesIn } from './values.js';
+import { FieldError, isEmpty, isSet, NAME_FIELD, normalised, valuesIn } from './values.js';
 
 /** @typedef {import('./values.js').Field} Field */
 /** @typedef {import('./values.js').Values} Values */
@@ -68,7 +68,7 @@ export function inputsFor(subject, { usual = words(subject.kind.usual), preset =
   });
 
   const first = new Set([
-    ...shown.filter((field) => field.label),
+    ...shown.filter(({ name }) => name === NAME_FIELD),
     ...(usual.length ? usual.flatMap((name) => shown.filter((field) => field.name === name)) : shown.slice(0, FEW)),
     ...shown.filter((field) => field.isRequired || hasValue(field) || field.name in preset),
   ]);

@@ -38,7 +38,7 @@ import { SERVER_KINDS } from './server-kinds.js';
  * @property {boolean} [isImmutable] It can only be created and deleted.
  * @property {boolean} [isGenerated] Actions create it.
  * @property {boolean} [isDangerous] The action, or deleting the object, destroys a key or a password.
- * @property {boolean} [isSudo] Its list needs `sudo`.
+ * @property {boolean} [isSudo] It needs `sudo`.
  */
 /** @typedef {{ path: string, type: string, options?: Values | null }} Owner A mount. `path` is that in the API. */
 

@@ -15,10 +15,10 @@ import { NAME, words } from './kinds.js';
 import { labelOf } from './labels.js';
 import { loaded } from './loaded.js';
 import { membersView } from './members.js';
-import { NAME_FIELD, pathFor, requireAbsent, saveChanges } from './saving.js';
+import { pathFor, requireAbsent, saveChanges } from './saving.js';
 import { subjectAt } from './subject.js';
 import { Conflict } from './update.js';
-import { bodyOf, FieldError, isEmpty } from './values.js';
+import { bodyOf, FieldError, isEmpty, NAME_FIELD } from './values.js';
 
 /** @typedef {import('../../lib/api.js').Answer} Answer */
 /** @typedef {import('./subject.js').Subject} Subject */
@@ -40,7 +40,7 @@ import { bodyOf, FieldError, isEmpty } from './values.js';
  */
 
 /** @type {Answer} */
-export const UNCHANGED = {
+const UNCHANGED = {
   status: 304,
   data: null,
   auth: null,
@@ -49,6 +49,9 @@ export const UNCHANGED = {
   requestId: '',
   body: null,
 };
+
+/** What to tell the person after `saved`. @param {Answer} answer @param {string} name */
+export const savedText = (answer, name) => (answer === UNCHANGED ? t.unchanged : t.saved(name));
 
 /** @param {FormOptions} options */
 export function objectForm(options) {

@@ -17,7 +17,7 @@ import { kindsOf, listPathOf, NAME, words } from './kinds.js';
 import { labelOf } from './labels.js';
 import { loaded } from './loaded.js';
 import { memberView } from './members.js';
-import { UNCHANGED } from './object-form.js';
+import { savedText } from './object-form.js';
 import { ANY_NAME, may, mayRead, ownerOf, pathOf, readObject } from './subject.js';
 
 /** @typedef {import('./subject.js').Location} Location */
@@ -27,6 +27,7 @@ import { ANY_NAME, may, mayRead, ownerOf, pathOf, readObject } from './subject.j
  * @typedef {object} ListOptions
  * @property {string} path
  * @property {string} title
+ * @property {import('./kinds.js').Owner} [mount] Spares a request.
  * @property {string} [about]
  * @property {string} [newLabel]
  * @property {(name: string) => string} [hrefOf] The page of an object. Without one, it opens in a dialog.
@@ -67,9 +68,9 @@ async function entriesIn(folder) {
 }
 
 /** @param {ListOptions} options */
-async function load({ path, form }) {
+async function load({ path, form, mount: known }) {
   const folder = path.replace(/\/?$/, '/');
-  const mount = await ownerOf(folder);
+  const mount = known ?? (await ownerOf(folder));
   const kind = kindsOf(mount).find(
     (one) => NAME.test(one.path) && [path, folder].includes(mount.path + listPathOf(one)),
   ) ?? { path: `${folder.slice(mount.path.length)}{name}` };
@@ -111,11 +112,11 @@ function draw({ title, about, newLabel, hrefOf, form }, list, filter, reload) {
       ? formDialog(row.label, { ...form, path: pathOf(row), preset: undefined })
       : formDialog(newLabel ?? t.addTo(title), { ...form, path: newPath, isNew: true }));
     if (!result) return;
-    const saved = t.saved(row?.label ?? result.path.split('/').at(-1) ?? '');
+    const saved = savedText(result.answer, row?.label ?? result.path.split('/').at(-1) ?? '');
     // The server returns a generated key only now.
     if (kind.isImmutable) await showAnswer(saved, result.answer);
     await reload();
-    toast(result.answer === UNCHANGED ? t.unchanged : saved);
+    toast(saved);
     await form?.saved?.(result.answer, result.path);
   };
   const link = (/** @type {Row} */ row) =>

@@ -7,13 +7,10 @@ import { routeAt } from './declarations.js';
 import { NAME, withName } from './kinds.js';
 import { locationOf, may, mayRead, pathOf, readObject } from './subject.js';
 import { updateOf } from './update.js';
-import { bodyOf, FieldError, valuesIn } from './values.js';
+import { bodyOf, FieldError, NAME_FIELD, valuesIn } from './values.js';
 
 /** @typedef {import('./subject.js').Subject} Subject */
 /** @typedef {import('./values.js').Values} Values */
-
-/** The key of the input for `{name}`. No field of the API has it. */
-export const NAME_FIELD = '{name}';
 
 /** The path of a new object. Names such as `a/config` or `..` would lead to another route. @param {Subject} subject @param {string} name */
 export async function pathFor({ path: pattern, route, mount, kind }, name) {

@@ -45,7 +45,7 @@ const mount = (table, block) => ({
   fields: {
     default_lease_ttl: MOUNT_TTL,
     max_lease_ttl: MOUNT_TTL,
-    listing_visibility: { choices: ['', 'hidden', 'unauth'] },
+    listing_visibility: { ...(table === 'auth' && { help: t.listingHelp }), choices: ['', 'hidden', 'unauth'] },
     token_type: { choices: ['default-service', 'default-batch', 'service', 'batch'], default: 'default-service' },
   },
   fixed: 'type local seal_wrap external_entropy_access',
@@ -147,7 +147,7 @@ export const SERVER_KINDS = {
       unpack: (data) => Object.values(data)[0],
     },
     { path: 'quotas/config', text: 'quotaConfig', block: 'rate_limit_config' },
-    { path: 'config/cors', text: 'cors', fields: { enable: { readAs: 'enabled' } } },
+    { path: 'config/cors', text: 'cors', isSudo: true, fields: { enable: { readAs: 'enabled' } } },
     { path: 'rotate/config', text: 'keyRotation' },
     {
       path: 'storage/raft/snapshot-auto/config/{name}',

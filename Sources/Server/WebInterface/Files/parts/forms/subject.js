@@ -25,12 +25,10 @@ import { EMPTY } from './values.js';
 /** Stands for the name of an object that has none yet. */
 export const ANY_NAME = 'new';
 
+/** @type {Owner} */
+export const SYSTEM = { path: 'sys/', type: 'system' };
 /** @type {Owner[]} */
-const BUILT_IN = [
-  { path: 'sys/', type: 'system' },
-  { path: 'identity/', type: 'identity' },
-  { path: 'auth/token/', type: 'token' },
-];
+const BUILT_IN = [SYSTEM, { path: 'identity/', type: 'identity' }, { path: 'auth/token/', type: 'token' }];
 
 /** @param {string} path @returns {Promise<Owner>} */
 export const ownerOf = async (path) =>

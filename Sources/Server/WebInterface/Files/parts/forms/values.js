@@ -30,6 +30,9 @@ import { forServer, secondsOf } from './durations.js';
  * @property {boolean} [isLong] It usually has several lines.
  */
 
+/** The key of the input for `{name}`. No field of the API has it. */
+export const NAME_FIELD = '{name}';
+
 /** An error that belongs below one field. */
 export class FieldError extends Error {
   /** @param {string} field @param {string} message */

@@ -1,56 +1,113 @@
 // Where the server records its requests.
 
-import { read, write } from '../../lib/api.js';
+import { read, remove, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
+import { icon, mountIcon } from '../../lib/icons.js';
+import { refresh } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { command } from '../../parts/command.js';
-import { field, form, select } from '../../parts/fields.js';
+import { confirm } from '../../parts/dialog.js';
+import { button, field, form, select } from '../../parts/fields.js';
+import { formDialog, showAnswer } from '../../parts/forms/form-dialog.js';
+import { ANY_NAME, may } from '../../parts/forms/subject.js';
 import { page, section } from '../../parts/page.js';
 import { empty } from '../../parts/states.js';
 import { table } from '../../parts/table.js';
+import { toast } from '../../parts/toast.js';
 import { setup } from '../../texts/setup.js';
 
-/** @typedef {{ path: string, type: string, description: string, options: Record<string, string> }} Device */
+/**
+ * @typedef {{ path: string, type: string, description: string, options: Record<string, string>, canDisable: boolean }}
+ *   Device
+ */
 
 export const path = 'operations/audit';
 
-const t = setup.audit;
+const { audit: t, mounts } = setup;
 export const title = () => t.title;
 
 /** @returns {import('../../lib/rights.js').Needs} */
 export const needs = () => ({ hash: ['sys/audit-hash/device', 'update'] });
 
-/** @param {unknown} _place @param {AbortSignal} signal @returns {Promise<Device[]>} */
-export const load = async (_place, signal) =>
-  Object.entries((await read('sys/audit', { signal })).data).map(([path, device]) => ({
-    ...device,
-    path: path.slice(0, -1),
-  }));
+/** @param {unknown} _place @param {AbortSignal} signal */
+export async function load(_place, signal) {
+  const { data } = await read('sys/audit', { signal });
+  /** @type {Promise<Device>[]} */
+  const entries = Object.keys(data)
+    .sort()
+    .map(async (key) => {
+      const path = key.slice(0, -1);
+      return { ...data[key], path, canDisable: await may(`sys/audit/${path}`, true, 'delete') };
+    });
+  const [devices, canEnable] = await Promise.all([Promise.all(entries), may(`sys/audit/${ANY_NAME}`, true, 'update')]);
+  return { devices, canEnable };
+}
 
-/** @param {{ data: Device[], can: Record<string, boolean> }} shown */
-export const render = ({ data, can }) =>
+/** @param {{ data: { devices: Device[], canEnable: boolean }, can: Record<string, boolean> }} shown */
+export const render = ({ data: { devices, canEnable }, can }) =>
   page(
-    { title: t.title, about: t.about },
+    {
+      title: t.title,
+      about: t.about,
+      actions: [canEnable && button(t.enable, enable, { kind: 'primary', icon: icon('plus') })],
+    },
     table({
-      rows: data,
-      empty: empty({
-        icon: 'warning',
-        title: t.none,
-        text: t.noneHint,
-        action: command('coffer audit enable file file_path=/var/log/coffer/audit.log', t.command),
-      }),
+      rows: devices,
+      empty: empty({ icon: 'warning', title: t.none, text: t.noneHint }),
       columns: [
-        { label: t.path, sort: ({ path }) => path, content: ({ path }) => h('b', null, path) },
+        {
+          label: t.path,
+          sort: ({ path }) => path,
+          content: (device) =>
+            h(
+              'span',
+              { class: 'row' },
+              h('span', { class: 'tile' }, mountIcon(device.type)),
+              button(device.path, () => showOptions(device), { kind: 'link' }),
+            ),
+        },
         { label: t.type, sort: ({ type }) => type, content: ({ type }) => type },
         {
           label: t.target,
           content: ({ options }) => h('code', null, options?.file_path ?? options?.address ?? options?.uri ?? '–'),
         },
         { label: t.description, content: ({ description }) => description || '–' },
+        {
+          label: mounts.disable,
+          isActions: true,
+          content: ({ path, canDisable }) =>
+            canDisable &&
+            button(null, () => disable(path, devices.length === 1), {
+              kind: 'quiet',
+              icon: icon('trash'),
+              name: mounts.disableTitle(path),
+            }),
+        },
       ],
     }),
-    can.hash && data.length > 0 && section(t.find, h('p', { class: 'muted' }, t.findHint), finder(data)),
+    can.hash && devices.length > 0 && section(t.find, h('p', { class: 'muted' }, t.findHint), finder(devices)),
   );
+
+async function enable() {
+  const options = { path: 'sys/audit/{name}', isNew: true, label: mounts.enable, naming: { help: t.nameHint } };
+  const result = await formDialog(t.enable, options, t.enableHint);
+  if (!result) return;
+  refresh();
+  toast(mounts.enabled(result.path.slice('sys/audit/'.length)));
+}
+
+/** Headers can contain a token. @param {Device} device */
+const showOptions = ({ path, type, options }) =>
+  showAnswer(path, { data: { type, ...options, headers: options?.headers && '••••' }, warnings: [t.optionsHint] });
+
+/** @param {string} name @param {boolean} isLast */
+async function disable(name, isLast) {
+  const text = [t.disableHint, isLast && ` ${t.lastDevice}`];
+  if (!(await confirm({ title: mounts.disableTitle(name), text, action: mounts.disable, name }))) return;
+  await remove(`sys/audit/${name}`);
+  refresh();
+  toast(mounts.disabled(name));
+}
 
 /** @param {Device[]} devices */
 function finder(devices) {

@@ -19,7 +19,12 @@ export const access = {
     unchanged: 'No changes',
     /** @param {string} name */
     saved: (name) => `Saved ${name}`,
+    rules: 'Rules',
+    holders: 'Holders',
     delete: 'Delete',
+    /** @param {string} name */
+    deleteTitle: (name) => `Delete the policy ${name}?`,
+    deleteHint: 'Its rules stop applying at once, also those that deny.',
     /** @param {string} name */
     deleted: (name) => `Deleted ${name}`,
     copy: 'the policy',
@@ -38,14 +43,101 @@ export const access = {
   editor: {
     valid: 'The policy is valid',
     checking: 'Checking',
+    unchecked: 'The server could not check the policy',
+    correct: 'Add data/',
     empty: 'A policy needs at least one rule.',
     /** @param {number} line */
     line: (line) => `Line ${line}`,
   },
 
+  rule: {
+    title: 'Add a rule',
+    mount: 'Mount',
+    anywhere: 'Any mount',
+    path: 'Path',
+    pathHint: 'Pick or type a path. * at the end matches everything below, and + matches one segment.',
+    capabilities: 'Capabilities',
+    noCapability: 'Tick at least one capability.',
+    action: 'Add',
+  },
+
+  review: {
+    /** In the order of lists. */
+    kinds: {
+      entity: 'Entity',
+      group: 'Group',
+      user: 'User',
+      role: 'Role',
+      group_mapping: 'Group mapping',
+      auth_method: 'Auth method',
+      token_role: 'Token role',
+      emergency_access: 'Emergency access',
+      token: 'Token',
+    },
+    externalGroup: 'External group',
+    bounds: /** @type {Record<string, string>} */ ({
+      bound_service_account_names: 'ServiceAccounts',
+      bound_service_account_namespaces: 'Namespaces',
+      bound_service_account_namespace_selector: 'Namespaces with labels',
+      bound_audiences: 'Audiences',
+      bound_subject: 'Subject',
+      bound_claims: 'Claims',
+    }),
+    /** @param {string} mount */
+    in: (mount) => ` in ${mount}`,
+    nested: ', through a subgroup',
+    hidden: 'hidden by your policies',
+    disabled: 'disabled',
+    disabledHint: 'These policies apply again when the entity is enabled.',
+    holder: 'Holder',
+    from: 'From',
+    direct: 'Assigned directly',
+    /** @param {number} count */
+    tokens: (count) => (count === 1 ? '1 live token' : `${count} live tokens`),
+    /** @param {number} count */
+    more: (count) => `${count} more`,
+    filter: 'Filter holders',
+    filterTokens: 'Filter tokens',
+    noMatch: 'Nothing fits the filter.',
+    nobody: 'No entity, group, role, user or live token was found.',
+    can: 'Can',
+    everything: 'everything',
+    /** @param {string} action */
+    perhaps: (action) => `perhaps ${action}`,
+    conditions: {
+      parameters: 'Limited by rules on parameters or wrapping',
+      template: 'Depends on who logs in',
+      login: 'If another system admits them to the role or group',
+    },
+    openTo: {
+      everybody: 'Everybody can use this path, also without a token.',
+      any_token: 'Every token can use this path, whatever its policies are.',
+    },
+    policy: 'Policy',
+    policies: 'Policies',
+    effective: 'Effective policies',
+    noPolicies: 'No policy was found.',
+    possible: 'Possible policies',
+    possibleHint:
+      'A login gets these if another system admits the entity to the role or group. Coffer cannot know that.',
+    liveTokens: 'Live tokens',
+    noTokens: 'No live token was found.',
+    ownPolicies: 'Token policies',
+    issued: 'Issued',
+    expires: 'Expires',
+    never: 'never',
+    incomplete: 'This answer is incomplete. There may be more access.',
+    caveats: 'What this answer does not cover',
+    entityForbidden: 'Groups, auth methods and tokens can give this entity more policies. You may not see them.',
+    holdersForbidden: 'You may not see who holds this policy.',
+    pathForbidden: 'You may not see who has access.',
+    /** @param {string} path */
+    needs: (path) => `That needs read and sudo on ${path}.`,
+  },
+
   explain: {
     title: 'Explain',
-    about: 'Find out whether a request is allowed, and which rule decides.',
+    about: 'Find out whether a request is allowed and which rule decides, or who has access to a path.',
     who: 'Who',
     me: 'Me',
     accessor: 'The holder of a token',
@@ -53,7 +145,10 @@ export const access = {
     accessorOf: 'Accessor of the token',
     accessorHint: 'The accessor names a token without giving it away. The page “Tokens” lists them.',
     policyNames: 'Policies',
-    policyHint: 'Separated by commas',
+    everybody: 'Everybody who has access',
+    /** @param {string} path */
+    whoCan: (path) => `Who can use ${path}`,
+    cause: 'Likely cause',
     operation: 'Operation',
     operations: /** @type {[string, string][]} */ ([
       ['read', 'Read'],
@@ -82,6 +177,15 @@ export const access = {
     add: 'Add to a policy',
     addTo: 'Policy',
     addHint: 'These lines are added to the end of the policy.',
+    choose: 'Select a policy',
+    noChoice: 'Select the policy that gets the rule.',
+    /** @param {string} name */
+    held: (name) => `${name} (used by this request)`,
+    notHeld: 'The request did not use this policy. The rule helps only after the policy is assigned.',
+    isDefault: 'Nearly every token has the policy default.',
+    isJSON: 'This policy is written in JSON. Open it to add the rule.',
+    gain: 'All holders gain this access',
+    gainUnknown: 'All holders of the policy gain this access, and you may not see who they are.',
     addAction: 'Add the rule',
     noPolicies: 'There is no policy that you may change.',
   },

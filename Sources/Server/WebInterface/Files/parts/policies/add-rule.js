@@ -2,12 +2,16 @@
 
 import { list } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
+import { rights } from '../../lib/rights.js';
 import { effect, signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { access } from '../../texts/access.js';
 import { openDialog } from '../dialog.js';
 import { button, field, form, select } from '../fields.js';
 import { readPolicy, replacePolicy, writePolicy } from './policy-editor.js';
+import { concerned, holdersPath } from './policy-holders.js';
+import { review } from './review.js';
+import { isJSON, withRule } from './rule-text.js';
 import { message } from '../states.js';
 import { toast } from '../toast.js';
 
@@ -19,19 +23,20 @@ const t = access.explain;
  * @param {() => unknown} [after]
  */
 export async function addRule(rule, known, after) {
-  const all = (await list('sys/policies/acl', { quiet: true })).filter((name) => name !== 'root');
-  const names = [
-    ...all.filter((name) => known.includes(name) && name !== 'default'),
-    ...all.filter((name) => !known.includes(name) || name === 'default'),
-  ];
+  const all = await changeablePolicies();
+  /** @type {[string, string][]} */
+  const choices = all.map((name) => [name, known.includes(name) ? t.held(name) : name]);
+  choices.sort(([one], [other]) => Number(known.includes(other)) - Number(known.includes(one)));
   await openDialog(
     t.add,
     (close) => {
-      if (!names.length) return message('info', t.noPolicies);
-      const chosen = signal(names[0]);
+      if (!all.length) return message('info', t.noPolicies);
+      const chosen = signal('');
       const text = signal('');
       effect(() => {
         const name = chosen.value;
+        text.value = '';
+        if (!name) return;
         void readPolicy(name).then((found) => {
           if (chosen.peek() === name) text.value = found ?? '';
         });
@@ -42,9 +47,11 @@ export async function addRule(rule, known, after) {
           more: button(texts.cancel, () => close()),
           submit: async () => {
             const name = chosen.peek();
+            if (!name) throw new Error(t.noChoice);
             const before = await readPolicy(name);
             if (before === null) throw new Error(texts.changedMeanwhile(name));
-            const extended = `${before.trimEnd()}\n\n${rule.trim()}\n`;
+            if (isJSON(before)) throw new Error(t.isJSON);
+            const extended = withRule(before, rule);
             await writePolicy(name, extended);
             close();
             await after?.();
@@ -55,17 +62,14 @@ export async function addRule(rule, known, after) {
           },
         },
         field(t.addTo, {
-          control: select(
-            names.map((name) => [name, name]),
-            {
-              value: names[0],
-              onchange: (/** @type {any} */ event) => {
-                chosen.value = event.target.value;
-              },
+          control: select([['', t.choose], ...choices], {
+            onchange: (/** @type {any} */ event) => {
+              chosen.value = event.target.value;
             },
-          ),
+          }),
           hint: t.addHint,
         }),
+        () => chosen.value && consequences(chosen.value, known),
         h('div', { class: 'diff' }, () => {
           // The end of the policy shows where the rule goes.
           const end = text.value.trimEnd().split('\n').slice(-4);
@@ -86,3 +90,23 @@ export async function addRule(rule, known, after) {
     { kind: 'wide' },
   );
 }
+
+async function changeablePolicies() {
+  const names = (await list('sys/policies/acl', { quiet: true })).filter((name) => name !== 'root');
+  const can = await Promise.all(
+    names.map((name) =>
+      rights({ read: [`sys/policies/acl/${name}`, 'read'], edit: [`sys/policies/acl/${name}`, 'update'] }),
+    ),
+  );
+  return names.filter((_, index) => can[index].read && can[index].edit);
+}
+
+/** @param {string} name @param {string[]} known */
+const consequences = (name, known) => [
+  name === 'default' && message('warning', t.isDefault),
+  !known.includes(name) && message('warning', t.notHeld),
+  review(
+    { path: holdersPath(name), forbidden: t.gainUnknown },
+    (/** @type {import('./policy-holders.js').Holders} */ answer) => concerned(answer, t.gain),
+  ),
+];

@@ -32,6 +32,7 @@ const t = access.explain;
  * @property {{ text: string }[]} missing
  * @property {string} smallest_rule
  * @property {string} note
+ * @property {string} [hint]
  */
 
 /**
@@ -52,6 +53,7 @@ export function explained(explanation, { warnings = [], canEdit = false, after }
       h('div', null, sentence(reason)),
       ...warnings.map((warning) => h('div', { class: 'muted' }, warning)),
     ),
+    explanation.hint && message('warning', h('b', null, t.cause), h('div', null, explanation.hint)),
     deciding.length > 0 && section(t.decides, ...deciding.map(ruleCard)),
     !allowed &&
       missing.length > 0 &&

@@ -14,6 +14,9 @@ import { codeEditor } from '../code-editor.js';
 import { confirm } from '../dialog.js';
 import { busy, button, errorBox } from '../fields.js';
 import { problemsIn } from './hcl-colours.js';
+import { isJSON, withRule, withSuggestion } from './rule-text.js';
+
+/** @typedef {{ kind: string, line: number, path: string, text: string, suggested_path: string }} Finding */
 
 const t = access.editor;
 const PAUSE = 300;
@@ -51,7 +54,8 @@ export function policyEditor({ label, text: saved, save, cancel, isNew = false }
   const text = signal(saved);
   const problems = signal(/** @type {import('../code-editor.js').Problem[]} */ ([]));
   const warnings = signal(/** @type {string[]} */ ([]));
-  const state = signal(/** @type {'' | 'valid' | 'wrong'} */ (''));
+  const findings = signal(/** @type {Finding[]} */ ([]));
+  const state = signal(/** @type {'' | 'valid' | 'wrong' | 'unknown'} */ (''));
   const failure = signal(/** @type {unknown} */ (null));
   const isChanged = () => isNew || text.value !== saved;
 
@@ -60,11 +64,17 @@ export function policyEditor({ label, text: saved, save, cancel, isNew = false }
     number += 1;
     const mine = number;
     const checked = text.peek();
-    const answer = await write('sys/policies/check', { policy: checked }, { quiet: true }).catch(() => null);
+    const body = { policy: checked, check_paths: true };
+    const answer = await write('sys/policies/check', body, { quiet: true }).catch(() => null);
     // Somebody typed meanwhile.
-    if (mine !== number || !answer) return;
+    if (mine !== number) return;
+    if (!answer) {
+      state.value = 'unknown';
+      return;
+    }
     problems.value = answer.data.valid ? [] : problemsIn(answer.data.error, checked);
     warnings.value = answer.data.warnings ?? [];
+    findings.value = answer.data.findings ?? [];
     state.value = answer.data.valid ? 'valid' : 'wrong';
   };
   /** @type {ReturnType<typeof setTimeout> | undefined} */
@@ -105,14 +115,24 @@ export function policyEditor({ label, text: saved, save, cancel, isNew = false }
     if (cancel) return cancel();
     text.value = saved;
   };
+  const addRule = async () => {
+    const rule = await (await import('./rule-dialog.js')).pickRule();
+    // The example of a new policy must not become a real rule by accident.
+    if (rule) text.value = withRule(isNew && text.peek() === saved ? '' : text.peek(), rule);
+  };
   return h(
     'div',
     { class: 'stack' },
+    h(
+      'div',
+      { class: 'toolbar', hidden: () => isJSON(text.value) },
+      button(access.rule.title, addRule, { icon: icon('plus') }),
+    ),
     codeEditor(label, text, { problems }),
     h('div', { role: 'status' }, () =>
-      state.value === 'valid' && !warnings.value.length
+      state.value === 'valid' && !warnings.value.length && !findings.value.length
         ? h('div', { class: 'row good-text' }, icon('check'), t.valid)
-        : problems.value.length || warnings.value.length
+        : problems.value.length || warnings.value.length || findings.value.length
           ? h(
               'ul',
               { class: 'stack tight' },
@@ -127,12 +147,26 @@ export function policyEditor({ label, text: saved, save, cancel, isNew = false }
               ...warnings.value.map((warning) =>
                 h('li', { class: 'row fixed warning-text' }, icon('warning'), h('span', null, warning)),
               ),
+              ...findings.value.map((finding) => findingRow(finding, text)),
             )
-          : h('div', { class: 'row muted' }, t.checking),
+          : h('div', { class: 'row muted' }, state.value === 'unknown' ? t.unchecked : t.checking),
     ),
     () => failure.value && errorBox(failure.value, secrets.edit.kept),
     h('div', { class: 'footer' }, saveButton, () =>
       isChanged() ? button(texts.cancel, reset) : h('span', { class: 'muted' }, access.policies.unchanged),
     ),
+  );
+}
+
+/** @param {Finding} finding @param {import('../../lib/signals.js').Signal<string>} text */
+function findingRow(finding, text) {
+  const isUnchecked = finding.kind === 'unchecked';
+  const corrected = () => withSuggestion(text.peek(), finding);
+  return h(
+    'li',
+    { class: `row fixed rule-finding ${isUnchecked ? 'muted' : 'warning-text'}` },
+    icon(isUnchecked ? 'info' : 'warning'),
+    h('span', null, `${t.line(finding.line)}: `, finding.text),
+    finding.suggested_path && corrected() !== text.peek() && button(t.correct, () => (text.value = corrected())),
   );
 }

@@ -5,7 +5,9 @@ import { signal } from '../../lib/signals.js';
 import { explained } from '../../parts/policies/explanation.js';
 import { field, form, select } from '../../parts/fields.js';
 import { accessorToExplain } from '../../parts/handed-over.js';
-import { page } from '../../parts/page.js';
+import { namePicker, policyNames } from '../../parts/name-picker.js';
+import { pathAccess } from '../../parts/policies/path-access.js';
+import { page, section } from '../../parts/page.js';
 import { cleanAPIPath } from '../../parts/api-path.js';
 import { access } from '../../texts/access.js';
 
@@ -18,6 +20,7 @@ export const title = () => t.title;
 export const needs = () => ({
   me: ['sys/policies/explain-self', 'update'],
   others: ['sys/policies/explain', 'sudo'],
+  everybody: ['sys/policies/who-can', 'sudo'],
   list: ['sys/policies/acl/', 'list'],
   edit: ['sys/policies/acl/new', 'update'],
 });
@@ -31,17 +34,26 @@ export function render({ place: { query }, can }) {
     accessor: accessorToExplain.value,
   };
   accessorToExplain.value = '';
-  const who = signal(asked.accessor ? 'accessor' : asked.policies ? 'policies' : can.me ? 'me' : 'policies');
+  const usual =
+    can.everybody && (query.has('everybody') || !(can.me || can.others)) ? 'everybody' : can.me ? 'me' : 'policies';
+  const who = signal(asked.accessor ? 'accessor' : asked.policies ? 'policies' : usual);
+  const policies = namePicker(t.policyNames, {
+    chosen: asked.policies.split(',').filter(Boolean),
+    choices: policyNames(),
+  });
+  const reviewed = signal(/** @type {{ path: string } | null} */ (null));
   const answer = signal(/** @type {{ data: any, warnings: string[] } | null} */ (null));
   /** @type {Record<string, string>} */
   let question = {};
   const ask = async () => {
-    const { operation, path, accessor, policies } = question;
+    const { operation, path, accessor } = question;
     const body = { operation, path: cleanAPIPath(path) };
-    const subject = () =>
-      who.peek() === 'accessor'
-        ? { accessor: accessor.trim() }
-        : { policies: policies.split(/[\s,]+/).filter(Boolean) };
+    reviewed.value = who.peek() === 'everybody' ? body : null;
+    if (reviewed.peek()) {
+      answer.value = null;
+      return;
+    }
+    const subject = () => (who.peek() === 'accessor' ? { accessor: accessor.trim() } : { policies: policies.values() });
     const options = { showsWarnings: true };
     answer.value =
       who.peek() === 'me'
@@ -56,7 +68,11 @@ export function render({ place: { query }, can }) {
           ['accessor', t.accessor],
         ]
       : []),
+    ...(can.everybody ? [['everybody', t.everybody]] : []),
   ]);
+  const operationField = field(t.operation, {
+    control: select(t.operations, { name: 'operation', value: asked.operation }),
+  });
   const questions = form(
     {
       label: t.action,
@@ -75,18 +91,18 @@ export function render({ place: { query }, can }) {
           },
         }),
       }),
-    field(t.operation, { control: select(t.operations, { name: 'operation', value: asked.operation }) }),
+    () => who.value !== 'everybody' && operationField,
     field(t.path, { name: 'path', value: asked.path, hint: t.pathHint, autofocus: true }),
     () =>
       who.value === 'accessor' &&
       field(t.accessorOf, { name: 'accessor', value: asked.accessor, hint: t.accessorHint }),
-    () =>
-      who.value === 'policies' && field(t.policyNames, { name: 'policies', value: asked.policies, hint: t.policyHint }),
+    () => who.value === 'policies' && policies.element,
   );
   if (asked.path) queueMicrotask(() => questions.requestSubmit());
   return page(
     { title: t.title, about: t.about },
     questions,
+    () => reviewed.value && section(t.whoCan(reviewed.value.path), pathAccess(reviewed.value.path)),
     () =>
       answer.value &&
       explained(answer.value.data, { warnings: answer.value.warnings, canEdit: can.edit && can.list, after: ask }),

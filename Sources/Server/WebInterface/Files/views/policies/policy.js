@@ -11,10 +11,13 @@ import { copyButton } from '../../parts/clipboard.js';
 import { codeEditor } from '../../parts/code-editor.js';
 import { confirm } from '../../parts/dialog.js';
 import { button, linkButton } from '../../parts/fields.js';
-import { page } from '../../parts/page.js';
+import { page, section } from '../../parts/page.js';
 import { policyEditor, readPolicy, replacePolicy, writePolicy } from '../../parts/policies/policy-editor.js';
+import { concerned, holdersPath, policyHolders } from '../../parts/policies/policy-holders.js';
 import { policyChanges, policyList } from '../../parts/policies/policy-list.js';
+import { gapsOf, readReview } from '../../parts/policies/review.js';
 import { empty, message } from '../../parts/states.js';
+import { tabs } from '../../parts/tabs.js';
 import { toast } from '../../parts/toast.js';
 import { secrets } from '../../texts/secrets.js';
 import { access } from '../../texts/access.js';
@@ -31,6 +34,7 @@ export const needs = ({ rest }) => ({
   edit: [`sys/policies/acl/${rest}`, 'update'],
   remove: [`sys/policies/acl/${rest}`, 'delete'],
   explain: ['sys/policies/explain', 'sudo'],
+  holders: [holdersPath(rest), 'sudo'],
 });
 
 /** @param {import('../../lib/paths.js').Place} place @param {AbortSignal} signal */
@@ -38,9 +42,16 @@ export const load = ({ rest }, signal) => readPolicy(rest, signal);
 
 /** @param {{ place: import('../../lib/paths.js').Place, data: string | null, can: Record<string, boolean> }} shown */
 export function render({ place: { rest: name }, data: text, can }) {
+  const holders = () => can.holders && section(t.holders, policyHolders(name));
+  // Whoever still has the name gets the next policy that is created with it.
   if (text === null)
-    return h('div', { class: 'page' }, empty({ icon: 'search', isPage: true, title: t.absent, text: t.absentHint }));
-  if (name === 'root') return page({ title: name }, message('info', t.root));
+    return h(
+      'div',
+      { class: 'page' },
+      empty({ icon: 'search', isPage: true, title: t.absent, text: t.absentHint }),
+      holders(),
+    );
+  if (name === 'root') return page({ title: name }, message('info', t.root), holders());
   const above = /** @type {[string, string][]} */ ([[t.title, 'access/policies']]);
   const actions = [
     can.explain && linkButton(t.explain, href('access/explain', { policies: name }), { icon: icon('search') }),
@@ -69,16 +80,41 @@ export function render({ place: { rest: name }, data: text, can }) {
       refresh();
     });
   };
+  // Made once, so that a look at the holders keeps what was typed.
+  const rules = can.edit
+    ? policyEditor({ label: t.text(name), text, save })
+    : h(
+        'div',
+        { class: 'stack' },
+        message('info', t.readOnly),
+        codeEditor(t.text(name), signal(text), { isReadOnly: true }),
+      );
   return page(
     { title: name, actions, above },
-    can.edit
-      ? policyEditor({ label: t.text(name), text, save })
-      : [message('info', t.readOnly), codeEditor(t.text(name), signal(text), { isReadOnly: true })],
+    can.holders
+      ? tabs(name, [
+          { id: 'rules', label: t.rules, content: () => rules },
+          { id: 'holders', label: t.holders, content: () => policyHolders(name) },
+        ])
+      : rules,
   );
+}
+
+/** Asks unless it is known that nobody holds the policy. @param {string} name @param {boolean} canUndo */
+async function confirmDeletion(name, canUndo) {
+  /** @type {import('../../parts/policies/policy-holders.js').Holders | null} */
+  const answer = await readReview(holdersPath(name));
+  if (canUndo && answer && !answer.holders.length && !answer.gaps.length) return true;
+  const holders = answer
+    ? [gapsOf(answer), concerned(answer, t.holders)]
+    : h('p', null, access.review.holdersForbidden);
+  const text = h('div', { class: 'stack' }, h('p', null, t.deleteHint), holders);
+  return confirm({ title: t.deleteTitle(name), text, action: t.delete });
 }
 
 /** @param {string} name @param {string} text @param {boolean} canUndo */
 async function discard(name, text, canUndo) {
+  if (!(await confirmDeletion(name, canUndo))) return;
   // The page may be old, and an undo must bring back what was really deleted.
   const deleted = (await readPolicy(name)) ?? text;
   await remove(`sys/policies/acl/${name}`);

@@ -1,0 +1,182 @@
+// Entities, groups, roles, users and tokens in the answers about access.
+
+import { h } from '../../lib/dom.js';
+import { icon, mountIcon } from '../../lib/icons.js';
+import { href } from '../../lib/paths.js';
+import { rights } from '../../lib/rights.js';
+import { signal } from '../../lib/signals.js';
+import { texts } from '../../texts.js';
+import { access } from '../../texts/access.js';
+import { filterBox, fits } from '../filter.js';
+import { badges } from '../page.js';
+import { table } from '../table.js';
+
+/** @typedef {keyof typeof access.review.kinds} Kind */
+/**
+ * @typedef {object} Holder One that the person's policies hide has only its kind.
+ * @property {Kind} kind
+ * @property {boolean} [hidden]
+ * @property {string} [name]
+ * @property {string} [id]
+ * @property {string} [path]
+ * @property {string} [mount]
+ * @property {string} [mount_type]
+ * @property {{ type?: string, disabled?: boolean, issue_time?: string, expire_time?: string | null,
+ *   created_by?: string }} [details] Roles have their bounds here.
+ */
+/** @typedef {{ sources: Holder[], more_sources: number, direct?: boolean }} Sourced */
+
+const t = access.review;
+const KINDS = Object.keys(t.kinds);
+/** Shorter lists are read at a glance. */
+const FILTERED_FROM = 6;
+/** @type {Partial<Record<Kind, import('../../lib/icons.js').IconName>>} */
+const ICONS = { entity: 'person', group: 'people', token: 'key', emergency_access: 'warning' };
+
+/**
+ * Text that becomes a link if the person may read the object.
+ * @param {string} name
+ * @param {string} path
+ * @param {string} page
+ */
+function linkIfReadable(name, path, page) {
+  const link = h('a', null, name);
+  rights({ read: [path, 'read'] }).then(
+    ({ read }) => read && link.setAttribute('href', href(page)),
+    // The name says enough.
+    () => {},
+  );
+  return link;
+}
+
+/** @param {string} name */
+export const policyLink = (name) => linkIfReadable(name, `sys/policies/acl/${name}`, `access/policies/${name}`);
+
+/** @param {string[]} names */
+export const policyBadges = (names) => badges(names.map(policyLink));
+
+/** @param {Holder} holder */
+function nameOf({ kind, hidden, name = '', id, path = '', mount }) {
+  if (hidden) return h('i', null, t.hidden);
+  if (kind === 'entity') return linkIfReadable(name, path, `access/people/${id}`);
+  if (kind === 'group') return linkIfReadable(name, path, `access/people/group/${id}`);
+  return mount ? linkIfReadable(name, path, `access/logins/${path.slice('auth/'.length)}`) : name;
+}
+
+/** @param {Holder} holder */
+const kindOf = ({ kind, details }) => (details?.type === 'external' ? t.externalGroup : t.kinds[kind]);
+
+/** @param {Holder} holder */
+const placeOf = ({ kind, mount }) => (mount && kind !== 'auth_method' && kind !== 'token_role' ? t.in(mount) : '');
+
+/** Who can log in with a role, such as its ServiceAccounts and namespaces. @param {Holder} holder */
+const boundsOf = ({ details = {} }) =>
+  Object.entries(details)
+    .filter(([name]) => /^(bound|allowed)_/.test(name))
+    .map(([name, value]) => {
+      const shown = [value].flat().map((one) => (typeof one === 'string' ? one : JSON.stringify(one)));
+      return `${t.bounds[name] ?? name.replaceAll('_', ' ')}: ${shown.join(', ')}`;
+    });
+
+/** @param {Holder} holder */
+export function holderCell(holder) {
+  const { kind, id, mount_type: type = '', details } = holder;
+  const about = kind === 'token' && id ? id : kindOf(holder) + placeOf(holder);
+  return h(
+    'div',
+    { class: 'holder' },
+    h('span', { class: 'tile' }, ICONS[kind] ? icon(ICONS[kind]) : mountIcon(type)),
+    h(
+      'div',
+      null,
+      h('div', null, nameOf(holder), details?.disabled && [' ', h('span', { class: 'badge warning' }, t.disabled)]),
+      ...[about, ...boundsOf(holder)].map((line) => h('div', { class: 'small muted' }, line)),
+    ),
+  );
+}
+
+/**
+ * Where a policy comes from.
+ * @param {Sourced} row
+ * @param {string[]} [inherited] the IDs of groups that count only through other groups
+ */
+export function sourceList({ sources, more_sources: more, direct }, inherited = []) {
+  const named = sources.filter(({ kind }) => kind !== 'token');
+  const tokens = sources.length - named.length;
+  const lines = [
+    direct && t.direct,
+    ...named.map((source) => [
+      `${kindOf(source)} `,
+      nameOf(source),
+      h('span', { class: 'muted' }, placeOf(source), inherited.includes(source.id ?? '') && t.nested),
+    ]),
+    // Tokens come last, so everything after the first one is a token, too.
+    tokens > 0 ? t.tokens(tokens + more) : more > 0 && t.more(more),
+  ];
+  return h('ul', { class: 'sources' }, ...lines.filter(Boolean).map((line) => h('li', null, line)));
+}
+
+/**
+ * A table with a filter if it is long.
+ * @template T
+ * @param {T[]} rows
+ * @param {import('../table.js').Column<T>[]} columns
+ * @param {{ label: string, textsOf: (row: T) => (string | undefined)[] }} search
+ */
+export function filteredTable(rows, columns, { label, textsOf }) {
+  const filter = signal('');
+  return h(
+    'div',
+    { class: 'stack tight' },
+    rows.length >= FILTERED_FROM && h('div', { class: 'toolbar' }, filterBox(filter, label)),
+    table({
+      columns,
+      rows: () => rows.filter((row) => fits(filter.value, textsOf(row))),
+      empty: h('p', { class: 'muted' }, t.noMatch),
+    }),
+  );
+}
+
+/** People first. @template {Holder} T @param {T[]} holders */
+export const inOrder = (holders) =>
+  [...holders].sort(
+    (one, other) =>
+      KINDS.indexOf(one.kind) - KINDS.indexOf(other.kind) ||
+      (one.name ?? '').localeCompare(other.name ?? '', texts.language),
+  );
+
+/**
+ * The holders, and the tokens folded below them.
+ * @template {Holder & Sourced & { policies?: string[], allowed?: string[] }} T
+ * @param {T[]} holders
+ * @param {import('../table.js').Column<T>[]} columns those between the name and the sources
+ */
+export function holderTables(holders, columns) {
+  const textsOf = (/** @type {T} */ row) =>
+    [row.name, row.id, row.mount, kindOf(row), boundsOf(row), row.policies, row.allowed]
+      .flat()
+      .concat(row.sources.map(({ name }) => name));
+  const draw = (/** @type {T[]} */ rows, /** @type {string} */ label) =>
+    filteredTable(
+      inOrder(rows),
+      [
+        { label: t.holder, content: holderCell, sort: ({ name }) => name ?? '' },
+        ...columns,
+        { label: t.from, content: sourceList },
+      ],
+      { label, textsOf },
+    );
+  const tokens = holders.filter(({ kind }) => kind === 'token');
+  const others = holders.filter(({ kind }) => kind !== 'token');
+  return [
+    holders.length === 0 && h('p', { class: 'muted' }, t.nobody),
+    others.length > 0 && draw(others, t.filter),
+    tokens.length > 0 &&
+      h(
+        'details',
+        { class: 'fold', open: others.length === 0 },
+        h('summary', null, t.tokens(tokens.length)),
+        draw(tokens, t.filterTokens),
+      ),
+  ];
+}

@@ -1,0 +1,46 @@
+// Who can read or change a path.
+
+import { h } from '../../lib/dom.js';
+import { access } from '../../texts/access.js';
+import { message } from '../states.js';
+import { holderTables, policyBadges } from './holders.js';
+import { review } from './review.js';
+
+/**
+ * @typedef {import('./policy-holders.js').Row & { allowed: string[], possible: string[], policies: string[],
+ *   conditions: (keyof typeof t.conditions)[] }} Row
+ */
+/** @typedef {import('./review.js').Review & { holders: Row[], open_to: '' | keyof typeof t.openTo }} Answer */
+
+const t = access.review;
+
+/** @param {string} path of the API, such as `secret/data/team/database` */
+export const pathAccess = (path) =>
+  review(
+    { path: 'sys/policies/who-can', query: { path }, forbidden: t.pathForbidden },
+    (/** @type {Answer} */ { holders, open_to: openTo }) => [
+      openTo && message('warning', t.openTo[openTo]),
+      holderTables(holders, [
+        { label: t.can, content: actionsOf, sort: ({ allowed }) => allowed.length },
+        { label: t.policies, content: ({ policies }) => policyBadges(policies) },
+      ]),
+    ],
+  );
+
+/** @param {Row} row */
+function actionsOf({ allowed, possible, conditions, policies }) {
+  const badge = (/** @type {string} */ kind, /** @type {string} */ text) =>
+    h('span', { class: `badge ${kind}` }, text.replaceAll('_', ' '));
+  if (policies.includes('root')) return badge('error', t.everything);
+  return h(
+    'div',
+    null,
+    h(
+      'span',
+      { class: 'row badges' },
+      allowed.map((action) => badge(action === 'read' || action === 'list' ? 'good' : 'warning', action)),
+      possible.map((action) => badge('', t.perhaps(action))),
+    ),
+    conditions.map((condition) => h('div', { class: 'small muted' }, t.conditions[condition])),
+  );
+}

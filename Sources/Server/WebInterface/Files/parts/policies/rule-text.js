@@ -47,7 +47,7 @@ export function capabilitiesAt(path, targets) {
   const near = targets.filter((target) => {
     const theirs = target.path.split('/');
     for (const [index, segment] of mine.entries()) {
-      if (index === theirs.length) return false;
+      if (index === theirs.length) return segment === '*' && target.capabilities.includes('list');
       if (segment.endsWith('*') || theirs[index] === '*') return true;
       if (segment !== theirs[index] && segment !== '+' && theirs[index] !== '+') return false;
     }

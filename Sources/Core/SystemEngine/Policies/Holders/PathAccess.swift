@@ -35,13 +35,19 @@ struct PathAccess {
     }
   }
 
+  private struct CacheKey: Hashable {
+    let policies: [ByteKey]
+    /// Nil if no template concerns the mount.
+    let subject: ByteKey?
+  }
+
   let actions: [PathAction]
   private let session: Session
   private let namespace: Namespace
   /// All paths of the mount, because a rule for another path of a route counts, too.
   private let mountShape: PathShape
-  /// For sets of policies whose templates do not concern the mount. Most holders share a few of them.
-  private var verdicts: [[ByteKey]: Verdict] = [:]
+  /// Most holders share a few sets of policies.
+  private var verdicts: [CacheKey: Verdict] = [:]
   private var templatesByPolicy: StringMap<[RuleOutline]> = [:]
 
   init(_ path: String, _ call: Call) throws {
@@ -85,13 +91,16 @@ struct PathAccess {
 
   private mutating func verdict(of holder: PolicyHolder, policies: [String]) throws -> Verdict {
     let names: [String] = policies.contains(Policy.rootName) ? [Policy.rootName] : StringSet(policies).sorted()
-    let key: [ByteKey] = names.map(ByteKey.init)
+    let isTemplated: Bool = try names.contains { try !templates(of: $0).isEmpty }
+    let key: CacheKey = CacheKey(
+      policies: names.map(ByteKey.init), subject: isTemplated ? ByteKey(holder.entity?.id ?? holder.path) : nil)
     if let known: Verdict = verdicts[key] { return known }
-    guard try names.contains(where: { try !templates(of: $0).isEmpty }) else {
-      let result: Verdict = try evaluate(names, subject: nil)
-      verdicts[key] = result
-      return result
-    }
+    let result: Verdict = isTemplated ? try evaluate(names, for: holder) : try evaluate(names, subject: nil)
+    verdicts[key] = result
+    return result
+  }
+
+  private mutating func evaluate(_ names: [String], for holder: PolicyHolder) throws -> Verdict {
     guard let mount: Mount = holder.mount else {
       return try evaluate(names, subject: holder.entity.flatMap { namespace.templateSubject($0.id) })
     }

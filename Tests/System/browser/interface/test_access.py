@@ -72,6 +72,11 @@ def test_explains_a_refusal_and_adds_the_missing_rule(site, person):
     person.await_text("Not allowed to read secret/data/missing/rule")
     person.press("Add to a policy")
     person.press("Add the rule")
+    person.await_text("Select the policy that gets the rule")
+    person.choose("Policy", "team (used by this request)")
+    person.await_text("All holders gain this access")
+    assert "bob" in person.text
+    person.press("Add the rule")
     person.await_text("Allowed to read secret/data/missing/rule")
     client.is_refused("GET", "secret/data/missing/rule", status=404, error="")
     person.press("Undo")

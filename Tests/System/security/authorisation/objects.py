@@ -350,6 +350,8 @@ KINDS = [
         probes=[("LIST", "sys/leases/lookup/ssh/creds/NAME", None)],
     ),
     Kind("sys/policies/explain/NAME", None, given="DENIAL"),
+    Kind("sys/policies/holders/NAME", "sys/policies/acl/NAME", POLICY),
+    Kind("sys/policies/effective/NAME", "identity/entity/id/NAME", {}, {}, "identity/entity/name/LABEL", "id"),
     Kind(
         r"sys/locked-users/\{mount_accessor\}/unlock/NAME",
         None,

@@ -17,6 +17,7 @@ import { signal } from './signals.js';
 /**
  * @typedef {object} Options
  * @property {any} [body]
+ * @property {Blob} [file] Is sent as it is, instead of `body`.
  * @property {Record<string, string | number | undefined>} [query] Never values of secrets: these are in logs.
  * @property {string} [token] Instead of the session's, for example a wrapping token. Empty for none.
  * @property {string} [wrapTTL]
@@ -135,13 +136,15 @@ export async function request(method, path, options = {}) {
   let requestId = '';
   let field = '';
   const waiting = watch(options.signal);
+  // Only the server can tell a slow upload from a broken one.
+  if (options.file) waiting.stop();
   try {
     const response = await fetch(address, {
       method: method === 'LIST' ? 'GET' : method,
       headers,
       cache: 'no-store',
       credentials: 'omit',
-      body: options.body === undefined ? undefined : JSON.stringify(options.body),
+      body: options.body === undefined ? options.file : JSON.stringify(options.body),
       signal: waiting.signal,
     });
     status = response.status;

@@ -1,0 +1,1 @@
+"""What people do for themselves, and what administrators learn about them."""

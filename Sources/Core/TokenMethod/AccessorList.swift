@@ -26,7 +26,8 @@ extension TokenEndpoints {
       after: try call[Fields.page].flatMap { $0.isEmpty ? nil : $0 }, limit: detailsPerPage)
     let valid: [TokenEntry] = try page.found.compactMap { try state.tokens.revalidated($0, now: call.now) }
     let details: [JSONObject.Member] = try valid.filter { entry in
-      try session.mayUpdate(call.mountPoint + "lookup-accessor", parameters: ["accessor": .string(entry.accessor)])
+      try session.wouldAllow(
+        .update, path: call.mountPoint + "lookup-accessor", parameters: ["accessor": .string(entry.accessor)])
     }.map { entry in
       JSONObject.Member(
         name: entry.accessor,

@@ -32,8 +32,8 @@ extension IdentityEngine {
     for method in try call.mfa.configuration.methods {
       guard case .totp(let settings) = method.settings else { continue }
       let isEnrolled: Bool = try call.mfa.enrolments.existing(entityID: entity.id, methodID: method.id) != nil
-      let mayEnrol: Bool = try call.session.mayUpdate(
-        call.mountPoint + "mfa/method/totp/generate", parameters: ["method_id": .string(method.id)])
+      let mayEnrol: Bool = try call.session.wouldAllow(
+        .update, path: call.mountPoint + "mfa/method/totp/generate", parameters: ["method_id": .string(method.id)])
       guard isEnrolled || mayEnrol else { continue }
       methods.append([
         "id": .string(method.id), "name": .string(method.name), "issuer": .string(settings.issuer),

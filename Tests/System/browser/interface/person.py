@@ -16,7 +16,7 @@ ELEMENTS = f"button, a, summary, {FIELDS}, [role=treeitem], [role=option]"
 FIND = """
 if (!window.instruments?.isIdle()) return null;
 const wanted = arguments[0], all = [...document.querySelectorAll(arguments[1])];
-const top = document.querySelector('dialog:modal') ?? document;
+const top = [...document.querySelectorAll('dialog:modal')].at(-1) ?? document;
 const name = element => (element.getAttribute('aria-label') ?? element.labels?.[0]?.innerText ?? element.textContent ?? '').trim();
 return all.filter(element => top.contains(element) && element.checkVisibility({visibilityProperty: true}))
   .findLast(element => name(element) === wanted || name(element).startsWith(wanted + ':')) ?? null;

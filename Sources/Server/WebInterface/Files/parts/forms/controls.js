@@ -8,6 +8,7 @@ import { button, check, field as labelled, select } from '../fields.js';
 import { namePicker, namesAt } from '../name-picker.js';
 import { labelOf } from './labels.js';
 import { textOf, valueOf } from './typed-text.js';
+import { nameAmong } from './values.js';
 import { NAME_FIELD } from './values.js';
 
 /** @typedef {import('./values.js').Field} Field */
@@ -45,12 +46,12 @@ export function controlFor(field, setting) {
 export const inputOf = ({ element }) => /** @type {HTMLElement} */ (element.querySelector('input, select, textarea'));
 
 /** @param {Field} field @param {Setting} setting @returns {(field: Field, parts: Parts) => Control} */
-function drawerOf({ type, choices, isSecret }, { initial }) {
+function drawerOf({ type, choices, among, isSecret }, { initial }) {
   if (type === 'flag') return initial === undefined ? choice : flag;
   if (type === 'list') return names;
   if (type === 'texts') return severalTexts;
   if (isSecret) return secret;
-  return choices ? choice : text;
+  return choices || among ? choice : text;
 }
 
 /** @param {Field} field @param {string} mount */
@@ -66,12 +67,15 @@ function flag(_field, { label, hint, error, initial }) {
 }
 
 /** @param {Field} field @param {Parts} parts @returns {Control} */
-function choice({ choices }, { label, hint, error, initial }) {
+function choice(field, { label, hint, error, initial }) {
   /** @type {(string | boolean | undefined)[]} */
-  const offered = choices ?? [true, false];
+  const offered = field.among?.map(([id]) => id) ?? field.choices ?? [true, false];
   const values = offered.includes(initial) ? offered : [initial, ...offered];
   const control = select(
-    values.map((value) => [String(value ?? ''), typeof value === 'boolean' ? t.flag(value) : value || t.notSet]),
+    values.map((value) => [
+      String(value ?? ''),
+      typeof value === 'boolean' ? t.flag(value) : value ? (nameAmong(field, value) ?? value) : t.notSet,
+    ]),
   );
   const box = /** @type {HTMLSelectElement} */ (control);
   box.selectedIndex = values.indexOf(initial);
@@ -80,7 +84,7 @@ function choice({ choices }, { label, hint, error, initial }) {
 
 /** @param {Field} field @param {Parts} parts @returns {Control} */
 function names(field, { label, hint, error, initial, mount }) {
-  const choices = suggestionsFor(field, mount);
+  const choices = field.among ?? suggestionsFor(field, mount);
   const { element, values } = namePicker(label, { chosen: initial, choices, hint, error });
   element.querySelector('input')?.setAttribute('placeholder', t.listHint);
   const first = values();

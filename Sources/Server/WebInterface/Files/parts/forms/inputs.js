@@ -9,7 +9,7 @@ import { controlFor, inputOf } from './controls.js';
 import { words } from './kinds.js';
 import { labelOf } from './labels.js';
 import { mayHaveSecret } from './update.js';
-import { FieldError, isEmpty, isSet, NAME_FIELD, normalised, valuesIn } from './values.js';
+import { FieldError, isEmpty, isSet, nameAmong, NAME_FIELD, normalised, valuesIn } from './values.js';
 
 /** @typedef {import('./values.js').Field} Field */
 /** @typedef {import('./values.js').Values} Values */
@@ -114,6 +114,16 @@ export function inputsFor(subject, { usual = words(subject.kind.usual), preset =
       for (const { name, label, isRequired, type } of [...first].filter(applies)) {
         if (isRequired && type !== 'flag' && (isNew || name in changes) && isEmpty(changes[name]))
           throw new FieldError(name, texts.errors.missing(label ?? labelOf(name)));
+      }
+    },
+
+    /** Some routes would store a misspelled name as an ID. @param {Values} changes @throws {FieldError} */
+    requireKnown(changes) {
+      for (const field of fields.filter(({ among, takesOthers }) => among && !takesOthers)) {
+        const unknown = [changes[field.name] ?? []]
+          .flat()
+          .find((id) => !nameAmong(field, id) && !stored[field.name]?.includes(id));
+        if (unknown) throw new FieldError(field.name, t.notAmong(unknown));
       }
     },
 

@@ -36,6 +36,8 @@ import { SERVER_KINDS } from './server-kinds.js';
  * @property {string} [of] The `path` of the kind on whose page the action is.
  * @property {boolean} [isNeeded] The mount does not work without it.
  * @property {boolean} [isImmutable] It can only be created and deleted.
+ * @property {string} [builtIn] The name of an object that cannot be deleted.
+ * @property {boolean} [locksBuiltIn] That object cannot be changed either.
  * @property {boolean} [isGenerated] Actions create it.
  * @property {boolean} [isDangerous] The action, or deleting the object, destroys a key or a password.
  * @property {boolean} [isSudo] It needs `sudo`.

@@ -34,6 +34,8 @@ import { bodyOf, FieldError, isEmpty, NAME_FIELD } from './values.js';
  * @property {Record<string, Partial<Field>>} [fields] Additions to the declarations, such as `choices`.
  * @property {{ label?: string, help?: string }} [naming] The texts of the field for `{name}`.
  * @property {string} [label] Of the button.
+ * @property {(changes: import('./values.js').Values) => Promise<boolean>} [check] Runs before changes are sent. It
+ *   returns false or throws, for example a `FieldError`, to keep the form open.
  * @property {() => void} [cancel]
  * @property {boolean} [isGuarded] Asks before the person leaves the page with changes.
  * @property {(answer: Answer, path: string) => unknown} saved The status is 304 if there was nothing to send.
@@ -122,10 +124,12 @@ function editor(subject, options, reload) {
   if (options.isGuarded) guardChanges(inputs.changes);
   const hasConflict = signal(false);
 
-  /** @returns {Promise<[Answer, string]>} */
+  /** @returns {Promise<[Answer, string] | null>} */
   const send = async () => {
     const changes = inputs.changes();
     inputs.requireFilled(changes);
+    inputs.requireKnown(changes);
+    if (options.check && !isEmpty(changes) && !(await options.check(changes))) return null;
     if (state !== 'new') return [isEmpty(changes) ? UNCHANGED : await saveChanges(subject, changes), subject.path];
     const path = lacksName ? await pathFor(subject, changes[NAME_FIELD].replace(/^\/+|\/+$/g, '')) : subject.path;
     // Some configurations exist from the start, with their defaults.

@@ -19,6 +19,7 @@ import { loaded } from './loaded.js';
 import { memberView } from './members.js';
 import { savedText } from './object-form.js';
 import { ANY_NAME, may, mayRead, ownerOf, pathOf, readObject } from './subject.js';
+import { nameAmong } from './values.js';
 
 /** @typedef {import('./subject.js').Location} Location */
 /** @typedef {Location & { label: string, isDefault?: boolean }} Entry */
@@ -30,6 +31,7 @@ import { ANY_NAME, may, mayRead, ownerOf, pathOf, readObject } from './subject.j
  * @property {import('./kinds.js').Owner} [mount] Spares a request.
  * @property {string} [about]
  * @property {string} [newLabel]
+ * @property {(name: string) => import('../../lib/dom.js').Child} [actions] Further buttons of a row.
  * @property {(name: string) => string} [hrefOf] The page of an object. Without one, it opens in a dialog.
  * @property {Partial<import('./object-form.js').FormOptions>} [form] Its `path` and `preset` are for new objects.
  */
@@ -87,8 +89,8 @@ async function load({ path, form, mount: known }) {
     entries.map(async (entry, index) => {
       const asked = pathOf(index < MOST_ASKED ? entry : { ...entry, name: ANY_NAME });
       const [canOpen, canDelete] = await Promise.all([
-        may(asked, kind.isSudo, 'read', 'update'),
-        may(asked, kind.isSudo, 'delete'),
+        !(entry.name === kind.builtIn && kind.locksBuiltIn) && may(asked, kind.isSudo, 'read', 'update'),
+        entry.name !== kind.builtIn && may(asked, kind.isSudo, 'delete'),
       ]);
       // A damaged object must stay in the list, so that it can be deleted. Its form shows the error.
       const data = columns.length && (await mayRead(entry)) ? await readObject(entry, true).catch(() => null) : null;
@@ -104,7 +106,7 @@ async function load({ path, form, mount: known }) {
  * @param {import('../../lib/signals.js').Signal<string>} filter
  * @param {() => Promise<void>} reload
  */
-function draw({ title, about, newLabel, hrefOf, form }, list, filter, reload) {
+function draw({ title, about, newLabel, hrefOf, form, actions }, list, filter, reload) {
   const { kind, rows, columns, newPath, canAdd, isIncomplete } = list;
   if (isIncomplete && !canAdd && rows.length === 0) return null;
   const open = async (/** @type {Row | null} */ row) => {
@@ -121,6 +123,13 @@ function draw({ title, about, newLabel, hrefOf, form }, list, filter, reload) {
   };
   const link = (/** @type {Row} */ row) =>
     hrefOf ? h('a', { href: hrefOf(row.name) }, row.label) : button(row.label, () => open(row), { kind: 'link' });
+  const cell = (/** @type {string} */ name, /** @type {import('./values.js').Values} */ data) => {
+    const field = form?.fields?.[name];
+    return memberView(
+      name,
+      field?.among ? data[name]?.map((/** @type {string} */ id) => nameAmong(field, id) ?? id) : data[name],
+    );
+  };
   const discard = async (/** @type {Row} */ row) => (await deleteObject(row, row.label)) && reload();
   return h(
     'section',
@@ -154,8 +163,11 @@ function draw({ title, about, newLabel, hrefOf, form }, list, filter, reload) {
         },
         ...columns.map((name) => ({
           label: labelOf(name),
-          content: (/** @type {Row} */ { data }) => (data ? memberView(name, data[name]) : t.unknown),
+          content: (/** @type {Row} */ { data }) => (data ? cell(name, data) : t.unknown),
         })),
+        ...(actions
+          ? [{ label: t.rowActions, isActions: true, content: (/** @type {Row} */ row) => actions(row.name) }]
+          : []),
         {
           label: t.delete,
           isActions: true,

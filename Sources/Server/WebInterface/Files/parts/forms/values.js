@@ -14,6 +14,8 @@ import { forServer, secondsOf } from './durations.js';
  * @property {string} [label]
  * @property {Json} [default] Missing if only the server knows it.
  * @property {string[]} [choices]
+ * @property {import('../name-picker.js').Choice[]} [among] The IDs that it takes, with the names that people pick.
+ * @property {boolean} [takesOthers] It also takes IDs that are not among those.
  * @property {string} [namesAt] Where the names are listed that it refers to. `{mount}` stands for the mount's path.
  * @property {string} [readAs] Its member in a read, if that has another name.
  * @property {string[]} [sentAt] Its place in a request, if that is inside an object.
@@ -47,6 +49,9 @@ export const EMPTY = { text: '', flag: false, number: 0, duration: 0, list: [], 
 
 /** @param {Json | undefined} value */
 export const isEmpty = (value) => !value || (typeof value === 'object' && Object.keys(value).length === 0);
+
+/** The name of an ID. @param {Partial<Field>} field @param {string} id */
+export const nameAmong = ({ among }, id) => among?.find(([one]) => one === id)?.[1];
 
 /** Whether a value differs from the default. @param {Field} field @param {Json | undefined} value */
 export const isSet = (field, value) =>

@@ -9,6 +9,7 @@ extension Session {
   package func wouldAllow(_ operation: Operation, path: String, parameters: JSONObject = [:]) throws -> Bool {
     guard let state: ActiveState, let token: TokenEntry, let access: AccessOperation = AccessOperation(operation)
     else { return false }
+    if token.isRoot { return true }
     let acl: CompiledACL = try state.acl(for: token)
     let rights: PathRights = PathRights(operation, path: path, parameters: parameters, acl: acl, in: self)
     if rights.isOpen || rights.isForAnyToken { return true }

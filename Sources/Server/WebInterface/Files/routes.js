@@ -41,6 +41,10 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
   ['access/people/group/:id', () => import('./views/identity/group.js')],
   ['access/people/:id', () => import('./views/identity/entity.js')],
   ['access/tokens', () => import('./views/identity/tokens.js')],
+  ['access/mfa', () => import('./views/identity/mfa.js')],
+  ['access/oidc', () => import('./views/identity/oidc.js')],
+  ['access/oidc/:name', () => import('./views/identity/oidc-client.js')],
+  ['account', () => import('./views/identity/account.js')],
 
   // Inventories
   ['inventory/certificates', () => import('./views/inventories/certificates.js')],

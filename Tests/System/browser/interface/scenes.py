@@ -38,6 +38,28 @@ def group(site):
     return "/ui/access/people/group/" + site.root.read("identity/group/name/platform")["id"]
 
 
+def second_factors(site):
+    """For an entity that never logs in, so that other scenes need no code."""
+    method = site.root.write("identity/mfa/method/totp", issuer="Acme", method_name="phone")["method_id"]
+    site.root.write("identity/entity/name/contractor")
+    subject = site.root.read("identity/entity/name/contractor")["id"]
+    site.root.write("identity/mfa/method/totp/admin-destroy", method_id=method, entity_id=subject)
+    site.root.write("identity/mfa/login-enforcement/guests", mfa_method_ids=[method], identity_entity_ids=[subject])
+    return "/ui/access/mfa"
+
+
+def oidc_clients(site):
+    site.root.write("identity/oidc/client/wiki", redirect_uris=["https://wiki.example.com/callback"])
+    return "/ui/access/oidc"
+
+
+def own_account(site, person):
+    site.root.write("sys/policies/acl/own", policy='path "auth/userpass/change-password" { capabilities = ["update"] }')
+    site.root.write("auth/userpass/users/noah", password="pa55", token_policies="own")
+    person.log_in(site.root.login("auth/userpass/login/noah", password="pa55").token, to="/ui/account")
+    person.element("Change password")
+
+
 def deleted(site):
     site.root.write("secret/data/web/retired", data={"key": "value"})
     site.root.request("DELETE", "secret/data/web/retired")
@@ -196,6 +218,12 @@ WITH_DATA = [
     ("access-groups", "/ui/access/people", ["Groups"]),
     ("access-entity", entity, []),
     ("access-group", group, []),
+    ("access-group-edit", group, ["Edit"]),
+    ("access-mfa", second_factors, []),
+    ("access-mfa-key", second_factors, ["Enrol: contractor, phone"]),
+    ("access-oidc", oidc_clients, []),
+    ("access-oidc-client", oidc_clients, ["wiki"]),
+    ("account-page", "/ui/account", [own_account]),
     ("access-tokens", "/ui/access/tokens", []),
     ("access-tokens-failed", "/ui/access/tokens", [failing("auth/token/accessors*")]),
     ("access-leases", "/ui/access/leases", []),

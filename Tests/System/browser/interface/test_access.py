@@ -174,7 +174,7 @@ def test_disables_people_and_puts_them_into_groups(site, person):
     person.fill("Name", "night shift")
     person.fill("Members", "lea, nobody")
     person.press("Create")
-    person.await_text("There is no entity called nobody")
+    person.await_text("Replace “nobody”")
     person.fill("Members", "lea, bob")
     person.fill("Name", "platform")
     person.press("Create")

@@ -1,10 +1,23 @@
 // Entities and groups.
 
 import { request } from '../../lib/api.js';
+import { texts } from '../../texts.js';
 
-/** @typedef {{ mount_path: string, mount_type: string, name: string }} Alias */
-/** @typedef {{ id: string, name: string, aliases: Alias[] }} Entity */
-/** @typedef {{ id: string, name: string, num_member_entities: number }} Group */
+/** @typedef {{ id: string, name: string, mount_accessor: string, mount_path: string, mount_type: string }} Alias */
+/** @typedef {{ id: string, name: string, aliases?: Alias[] }} Entity As a list has it. */
+/** @typedef {{ id: string, name: string, num_member_entities: number, alias?: Alias }} Group As a list has it. */
+/**
+ * @typedef {{ id: string, name: string, policies: string[] | null, metadata: Record<string, string> | null,
+ *   creation_time: string, last_update_time: string }} Details
+ */
+/**
+ * @typedef {Details & { aliases: Alias[], disabled: boolean, direct_group_ids: string[], inherited_group_ids:
+ *   string[] }} WholeEntity
+ */
+/**
+ * @typedef {Details & { type: 'internal' | 'external', alias: Alias | { id: undefined }, member_entity_ids: string[] |
+ *   null, member_group_ids: string[] | null, parent_group_ids: string[] | null }} WholeGroup
+ */
 
 /**
  * A name that Coffer made up says nothing, so the name at the login stands for it.
@@ -12,39 +25,52 @@ import { request } from '../../lib/api.js';
  */
 export const nameOf = ({ name, aliases }) => (/^entity_[0-9a-f]{8}$/.test(name) && aliases?.[0]?.name) || name;
 
-/**
- * The entity that somebody means: by its ID, its name, or a name at the login that no other entity has.
- * @param {string} text
- * @param {Entity[]} all
- */
-export function entityCalled(text, all) {
-  const exact = all.find(({ id, name }) => id === text || name === text);
-  const similar = all.filter((entity) => nameOf(entity) === text);
-  return exact ?? (similar.length === 1 ? similar[0] : undefined);
+/** The auth method of an alias; its accessor if it is disabled. @param {Alias} alias */
+export const methodOf = ({ mount_path: path, mount_accessor: accessor }) =>
+  path.replace(/^auth\/|\/$/g, '') || accessor;
+
+/** @param {Alias} alias */
+export const aliasText = (alias) => `${methodOf(alias)}: ${alias.name}`;
+
+/** @template {Entity} T @param {T[]} items */
+export function sortedByName(items) {
+  const { compare } = new Intl.Collator(texts.language, { numeric: true });
+  return [...items].sort((one, other) => compare(nameOf(one), nameOf(other)));
 }
 
 /**
- * What stands for an entity in a list with commas, and for no other one.
- * @param {Entity} entity
- * @param {Entity[]} all
+ * IDs with labels for a picker. Namesakes get their auth methods and their ID, so a label never means two of them.
+ * @param {Entity[]} items
+ * @returns {import('../name-picker.js').Choice[]}
  */
-export const uniqueName = (entity, all) =>
-  [nameOf(entity), entity.name].find((name) => !name.includes(',') && entityCalled(name, all) === entity) ?? entity.id;
+export function choicesOf(items) {
+  /** @type {Map<string, number>} */
+  const counts = new Map();
+  for (const name of items.map(nameOf)) counts.set(name, (counts.get(name) ?? 0) + 1);
+  return items.map((item) => {
+    const name = nameOf(item);
+    // Somebody can choose a name that looks like the label of another person.
+    const isClear = counts.get(name) === 1 && !/[0-9a-f]{8}\)$/.test(name);
+    return [
+      item.id,
+      isClear ? name : `${name} (${[...(item.aliases ?? []).map(methodOf), item.id.slice(0, 8)].join(' ')})`,
+    ];
+  });
+}
 
 /**
+ * The objects of a list with `key_info`, sorted. The key stands for a missing ID or name.
+ * @template {Entity} T
  * @param {string} path
  * @param {AbortSignal} [signal]
- * @returns {Promise<any[]>}
+ * @returns {Promise<T[]>}
  */
-async function listWithInfo(path, signal) {
+export async function listWithInfo(path, signal) {
   const { data } = await request('LIST', path, { signal, accept: [404] });
-  return (data?.keys ?? []).map((/** @type {string} */ id) => ({ id, ...data.key_info?.[id] }));
+  return sortedByName((data?.keys ?? []).map((/** @type {string} */ id) => ({ id, name: id, ...data.key_info?.[id] })));
 }
 
 /** @param {AbortSignal} [signal] @returns {Promise<Entity[]>} */
 export const entities = (signal) => listWithInfo('identity/entity/id', signal);
 /** @param {AbortSignal} [signal] @returns {Promise<Group[]>} */
 export const groups = (signal) => listWithInfo('identity/group/id', signal);
-
-/** Names that somebody typed with commas. @param {string} text */
-export const namesIn = (text) => text.split(/[\s,]+/).filter(Boolean);

@@ -1,22 +1,29 @@
-// One entity: how it logs in, and what it may do.
+// One entity: how it logs in, what it may do, and what it has done.
 
 import { read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
-import { href } from '../../lib/paths.js';
-import { forgetRights } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
-import { changesOf } from '../../parts/changes.js';
-import { openDialog } from '../../parts/dialog.js';
-import { button, field, form } from '../../parts/fields.js';
-import { nameOf, namesIn } from '../../parts/identity/identity.js';
-import { badges, facts, page, section } from '../../parts/page.js';
-import { empty, message } from '../../parts/states.js';
-import { table } from '../../parts/table.js';
-import { time } from '../../parts/time.js';
+import { person } from '../../lib/session.js';
+import { signal } from '../../lib/signals.js';
+import { button } from '../../parts/fields.js';
+import { aliasSection } from '../../parts/identity/aliases.js';
+import { loadDirectory } from '../../parts/identity/directory.js';
+import { discard, editEntity } from '../../parts/identity/editing.js';
+import { ENROLMENT_NEEDS, enrolmentState, loadEnrolments, mfaMethods } from '../../parts/identity/enrolment.js';
+import { mergeInto } from '../../parts/identity/entity-merge.js';
+import { nameOf } from '../../parts/identity/identity.js';
+import { detailsOf, groupBadges } from '../../parts/identity/lists.js';
+import { auditEntries } from '../../parts/inventories/audit-entries.js';
+import { facts, page, section } from '../../parts/page.js';
+import { entityAccess } from '../../parts/policies/entity-access.js';
+import { policyBadges } from '../../parts/policies/holders.js';
+import { message } from '../../parts/states.js';
+import { tabs } from '../../parts/tabs.js';
 import { toast } from '../../parts/toast.js';
-import { texts } from '../../texts.js';
 import { identity } from '../../texts/identity.js';
+
+/** @typedef {Awaited<ReturnType<typeof load>>} Data */
 
 export const path = 'access/people/:id';
 
@@ -24,110 +31,86 @@ const t = identity.people;
 export const title = () => t.title;
 
 /** @param {import('../../lib/paths.js').Place} place @returns {import('../../lib/rights.js').Needs} */
-export const needs = ({ params: { id } }) => ({ edit: [`identity/entity/id/${id}`, 'update'] });
+export const needs = ({ params: { id } }) => ({
+  edit: [`identity/entity/id/${id}`, 'update'],
+  remove: [`identity/entity/id/${id}`, 'delete'],
+  merge: ['identity/entity/merge', 'update'],
+  addAlias: ['identity/entity-alias', 'update'],
+  audit: ['sys/audit-entries', 'sudo'],
+  ...ENROLMENT_NEEDS,
+});
 
 /** @param {import('../../lib/paths.js').Place} place @param {AbortSignal} signal */
 export async function load({ params: { id } }, signal) {
-  const { data } = await read(`identity/entity/id/${id}`, { signal });
-  const groups = await Promise.all(
-    (data.group_ids ?? []).map((/** @type {string} */ group) =>
-      read(`identity/group/id/${group}`, { signal, quiet: true }).then(
-        (answer) => ({ id: group, name: answer.data.name }),
-        () => ({ id: group, name: group }),
-      ),
-    ),
-  );
-  return { ...data, groups };
+  const [{ data }, directory, methods, enrolments] = await Promise.all([
+    read(`identity/entity/id/${id}`, { signal }),
+    loadDirectory(signal),
+    mfaMethods(signal),
+    loadEnrolments(signal),
+  ]);
+  const entity = /** @type {import('../../parts/identity/identity.js').WholeEntity} */ (data);
+  return { entity, directory, methods: methods.filter(({ type }) => type === 'totp'), enrolments };
 }
 
-/** @param {{ data: any, can: Record<string, boolean> }} shown */
+/** @param {{ data: Data, can: Record<string, boolean> }} shown */
 export function render({ data, can }) {
-  const name = nameOf(data);
-  const change = async (/** @type {Record<string, any>} */ body) => {
-    await write(`identity/entity/id/${data.id}`, body);
-    forgetRights();
-    refresh();
-  };
-  const disable = async (/** @type {boolean} */ disabled) => {
-    await change({ disabled });
-    toast((disabled ? t.wasDisabled : t.wasEnabled)(name), () => change({ disabled: !disabled }));
-  };
+  const { entity, directory, methods } = data;
+  const { id, aliases } = entity;
+  const enrolments = signal(data.enrolments);
+  const overview = () =>
+    h(
+      'div',
+      { class: 'stack wide' },
+      aliasSection({ kind: 'entity', id, aliases }, directory, can.addAlias),
+      entityAccess(id),
+      methods.length > 0 &&
+        section(
+          identity.mfa.title,
+          facts(methods.map((method) => [method.name, enrolmentState(entity, method, enrolments, can)])),
+        ),
+      section(
+        t.details,
+        detailsOf(entity, [
+          [t.groups, groupBadges(entity.direct_group_ids, directory) ?? '–'],
+          [t.inheritedGroups, groupBadges(entity.inherited_group_ids, directory)],
+          [t.ownPolicies, Boolean(entity.policies?.length) && policyBadges(entity.policies ?? [])],
+          [t.entityName, entity.name !== nameOf(entity) && entity.name],
+        ]),
+      ),
+    );
   return page(
     {
-      title: name,
-      above: [[t.title, 'access/people']],
-      actions: can.edit
-        ? [
-            button(t.edit, () => void edit(data, change), { kind: 'primary', icon: icon('edit') }),
-            button(data.disabled ? t.enable : t.disable, () => disable(!data.disabled)),
-          ]
-        : [],
+      title: nameOf(entity),
+      above: directory.entities ? [[t.title, 'access/people']] : [],
+      actions: actions(data, can),
     },
-    data.disabled && message('warning', h('b', null, t.disabled), h('div', null, t.disabledHint)),
-    section(
-      t.logins,
-      table({
-        rows: /** @type {any[]} */ (data.aliases ?? []),
-        empty: empty({ icon: 'person', title: t.noLogins, text: t.noLoginsHint }),
-        columns: [
-          { label: t.loginName, sort: (alias) => alias.name, content: (alias) => alias.name },
-          {
-            label: t.method,
-            sort: (alias) => alias.mount_path,
-            content: ({ mount_path: mount }) =>
-              h(
-                'a',
-                { href: href(`access/logins/${mount.replace(/^auth\//, '')}`) },
-                mount.replace(/^auth\/|\/$/g, ''),
-              ),
-          },
-          { label: t.created, sort: (alias) => alias.creation_time, content: (alias) => time(alias.creation_time) },
-        ],
-      }),
-    ),
-    facts([
-      [t.policies, badges(data.policies ?? [])],
-      [
-        t.inGroups,
-        data.groups.length
-          ? h(
-              'span',
-              { class: 'row' },
-              ...data.groups.map((/** @type {any} */ group) =>
-                h('a', { href: href(`access/people/group/${group.id}`) }, group.name),
-              ),
-            )
-          : '–',
-      ],
-      ...Object.entries(data.metadata ?? {}).map(
-        ([key, value]) => /** @type {[string, string]} */ ([key, String(value)]),
-      ),
-      [t.created, time(data.creation_time)],
-      [t.updated, time(data.last_update_time)],
-      [t.id, h('code', null, data.id)],
-    ]),
+    entity.disabled && message('warning', h('b', null, t.disabled), h('div', null, t.disabledHint)),
+    can.audit
+      ? tabs(nameOf(entity), [
+          { id: 'overview', label: t.overview, content: overview },
+          { id: 'activity', label: t.activity, content: () => auditEntries({ entityId: id }) },
+        ])
+      : overview(),
   );
 }
 
-/** @param {any} data @param {(body: Record<string, any>) => Promise<unknown>} change */
-const edit = (data, change) =>
-  openDialog(t.editTitle, (close) =>
-    form(
-      {
-        label: t.save,
-        more: button(texts.cancel, () => close()),
-        submit: async ({ name, policies }) => {
-          const body = changesOf(
-            { name: data.name.trim(), policies: namesIn((data.policies ?? []).join()) },
-            { name: name.trim() || data.name.trim(), policies: namesIn(policies) },
-            (await read(`identity/entity/id/${data.id}`)).data,
-          );
-          if (Object.keys(body).length) await change(body);
-          close();
-          toast(t.saved(name.trim() || data.name));
-        },
-      },
-      field(t.name, { name: 'name', value: data.name, autofocus: true }),
-      field(t.policies, { name: 'policies', value: (data.policies ?? []).join(', '), hint: t.policiesHint }),
-    ),
-  );
+/** @param {Data} data @param {Record<string, boolean>} can */
+function actions({ entity, directory }, can) {
+  const [path, name] = [`identity/entity/id/${entity.id}`, nameOf(entity)];
+  // People who disable or delete themselves could not undo it.
+  const isOther = entity.id !== person.peek()?.entity;
+  const setDisabled = (/** @type {boolean} */ disabled) => write(path, { disabled }).then(refresh);
+  const toggle = async () => {
+    await setDisabled(!entity.disabled);
+    toast((entity.disabled ? t.wasEnabled : t.wasDisabled)(name), () => setDisabled(entity.disabled));
+  };
+  const remove = () => discard({ path, name, text: t.deleteEntityHint, next: 'access/people' });
+  return [
+    can.edit && button(t.edit, () => editEntity(entity), { kind: 'primary', icon: icon('edit') }),
+    can.edit && isOther && button(entity.disabled ? t.enable : t.disable, toggle),
+    can.merge &&
+      (directory.entities?.length ?? 0) > 1 &&
+      button(identity.merge.action, () => mergeInto(entity, directory)),
+    can.remove && isOther && button(null, remove, { icon: icon('trash'), name: t.deleteTitle(name) }),
+  ];
+}

@@ -1,23 +1,16 @@
 // One group with its members.
 
-import { read, remove } from '../../lib/api.js';
-import { h } from '../../lib/dom.js';
+import { read } from '../../lib/api.js';
 import { icon } from '../../lib/icons.js';
-import { href } from '../../lib/paths.js';
-import { forgetRights } from '../../lib/rights.js';
-import { go } from '../../lib/router.js';
-import { confirm } from '../../parts/dialog.js';
 import { button } from '../../parts/fields.js';
-import { editGroup } from '../../parts/identity/group-dialog.js';
-import { entities, nameOf, uniqueName } from '../../parts/identity/identity.js';
-import { badges, facts, page, section } from '../../parts/page.js';
+import { aliasSection } from '../../parts/identity/aliases.js';
+import { loadDirectory, resolved } from '../../parts/identity/directory.js';
+import { discard, editGroup } from '../../parts/identity/editing.js';
+import { detailsOf, entityTable, groupBadges } from '../../parts/identity/lists.js';
+import { page, section } from '../../parts/page.js';
+import { policyBadges } from '../../parts/policies/holders.js';
 import { empty } from '../../parts/states.js';
-import { table } from '../../parts/table.js';
-import { time } from '../../parts/time.js';
-import { toast } from '../../parts/toast.js';
 import { identity } from '../../texts/identity.js';
-
-/** @typedef {{ id: string, name: string, uniqueName: string }} Member */
 
 export const path = 'access/people/group/:id';
 
@@ -28,71 +21,44 @@ export const title = () => t.groups;
 export const needs = ({ params: { id } }) => ({
   edit: [`identity/group/id/${id}`, 'update'],
   remove: [`identity/group/id/${id}`, 'delete'],
+  addAlias: ['identity/group-alias', 'update'],
 });
 
 /** @param {import('../../lib/paths.js').Place} place @param {AbortSignal} signal */
 export async function load({ params: { id } }, signal) {
-  const [{ data }, all] = await Promise.all([
-    read(`identity/group/id/${id}`, { signal }),
-    entities(signal).catch(() => []),
-  ]);
-  const members = (data.member_entity_ids ?? []).map((/** @type {string} */ member) => {
-    const entity = all.find((one) => one.id === member);
-    return {
-      id: member,
-      name: entity ? nameOf(entity) : member,
-      uniqueName: entity ? uniqueName(entity, all) : member,
-    };
-  });
-  return { group: data, members };
+  const [{ data }, directory] = await Promise.all([read(`identity/group/id/${id}`, { signal }), loadDirectory(signal)]);
+  return { group: /** @type {import('../../parts/identity/identity.js').WholeGroup} */ (data), directory };
 }
 
-/** @param {{ data: { group: any, members: Member[] }, can: Record<string, boolean> }} shown */
-export const render = ({ data: { group, members }, can }) =>
-  page(
+/** @param {{ data: Awaited<ReturnType<typeof load>>, can: Record<string, boolean> }} shown */
+export function render({ data: { group, directory }, can }) {
+  const { id, name, type, alias } = group;
+  const remove = () =>
+    discard({ path: `identity/group/id/${id}`, name, text: t.deleteGroupHint, next: 'access/people' });
+  const hint = type === 'external' ? t.joinAtLogin : can.edit && t.noMembersHint;
+  return page(
     {
-      title: group.name,
+      title: name,
+      about: t.aboutGroup[type],
       above: [[t.title, 'access/people']],
       actions: [
-        can.edit &&
-          button(t.edit, () => void editGroup({ ...group, members: members.map((member) => member.uniqueName) }), {
-            kind: 'primary',
-            icon: icon('edit'),
-          }),
-        can.remove && button(null, () => discard(group), { icon: icon('trash'), name: t.deleteTitle(group.name) }),
+        can.edit && button(t.edit, () => editGroup(group, directory), { kind: 'primary', icon: icon('edit') }),
+        can.remove && button(null, remove, { icon: icon('trash'), name: t.deleteTitle(name) }),
       ],
     },
-    section(
-      t.members,
-      table({
-        rows: members,
-        empty: empty({
-          icon: 'person',
-          title: t.noMembers,
-          text: group.type === 'external' ? t.external : can.edit && t.noMembersHint,
-        }),
-        columns: [
-          {
-            label: t.name,
-            sort: ({ name }) => name,
-            content: ({ id, name }) => h('a', { href: href(`access/people/${id}`) }, name),
-          },
-        ],
-      }),
-    ),
-    facts([
-      [t.policies, badges(group.policies ?? [])],
-      [t.created, time(group.creation_time)],
-      [t.updated, time(group.last_update_time)],
-      [t.id, h('code', null, group.id)],
+    type === 'external' &&
+      aliasSection({ kind: 'group', id, aliases: alias.id === undefined ? [] : [alias] }, directory, can.addAlias),
+    detailsOf(group, [
+      [t.policies, policyBadges(group.policies ?? [])],
+      [t.parents, groupBadges(group.parent_group_ids, directory)],
+      [t.subgroups, groupBadges(group.member_group_ids, directory)],
     ]),
+    section(
+      t.directMembers,
+      entityTable(
+        resolved(group.member_entity_ids, directory.entities),
+        empty({ icon: 'person', title: t.noMembers, text: hint }),
+      ),
+    ),
   );
-
-/** @param {{ id: string, name: string }} group */
-async function discard({ id, name }) {
-  if (!(await confirm({ title: t.deleteTitle(name), text: t.deleteGroupHint, action: t.delete }))) return;
-  await remove(`identity/group/id/${id}`);
-  forgetRights();
-  await go(href('access/people'), { replace: true });
-  toast(t.deleted(name));
 }

@@ -1,21 +1,18 @@
 // Entities and groups.
 
-import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
-import { href } from '../../lib/paths.js';
 import { signal } from '../../lib/signals.js';
 import { button } from '../../parts/fields.js';
-import { filterBox, fits } from '../../parts/filter.js';
-import { editGroup } from '../../parts/identity/group-dialog.js';
-import { entities, groups, nameOf } from '../../parts/identity/identity.js';
+import { groupLink, loadDirectory } from '../../parts/identity/directory.js';
+import { newEntity, newGroup } from '../../parts/identity/editing.js';
+import { aliasText } from '../../parts/identity/identity.js';
+import { entityTable, withTile } from '../../parts/identity/lists.js';
+import { SELF_SERVICE_NEEDS, selfServiceMenu } from '../../parts/identity/self-service.js';
 import { badges, page } from '../../parts/page.js';
-import { empty } from '../../parts/states.js';
-import { table } from '../../parts/table.js';
+import { filteredTable } from '../../parts/policies/holders.js';
+import { empty, message } from '../../parts/states.js';
 import { tabs } from '../../parts/tabs.js';
 import { identity } from '../../texts/identity.js';
-
-/** @typedef {import('../../parts/identity/identity.js').Entity} Entity */
-/** @typedef {import('../../parts/identity/identity.js').Group} Group */
 
 export const path = 'access/people';
 
@@ -27,76 +24,55 @@ const selected = signal('entities');
 
 /** @returns {import('../../lib/rights.js').Needs} */
 export const needs = () => ({
-  groups: ['identity/group/id/', 'list'],
-  create: ['identity/group', 'create', 'update'],
+  addEntity: ['identity/entity', 'update'],
+  addGroup: ['identity/group', 'update'],
+  ...SELF_SERVICE_NEEDS,
 });
 
 /** @param {unknown} _place @param {AbortSignal} signal */
-export async function load(_place, signal) {
-  const [people, all] = await Promise.all([entities(signal), groups(signal).catch(() => [])]);
-  return { people, all };
-}
+export const load = (_place, signal) => loadDirectory(signal);
 
-/** @param {{ data: { people: Entity[], all: Group[] }, can: Record<string, boolean> }} shown */
-export function render({ data: { people, all }, can }) {
-  const filter = signal('');
-  const create = () =>
-    can.create && button(t.newGroup, () => void editGroup(), { kind: 'primary', icon: icon('plus') });
+/** @param {{ data: import('../../parts/identity/directory.js').Directory, can: Record<string, boolean> }} shown */
+export function render({ data: directory, can }) {
+  const { entities, groups } = directory;
+  const primary = () => ({ kind: 'primary', icon: icon('plus') });
+  const actions = () =>
+    selected.value === 'entities'
+      ? [selfServiceMenu(directory, can), entities && can.addEntity && button(t.newEntity, newEntity, primary())]
+      : groups &&
+        can.addGroup && [
+          button(t.newGroup.external, () => newGroup('external', directory)),
+          button(t.newGroup.internal, () => newGroup('internal', directory), primary()),
+        ];
+  const nobody = empty({ icon: 'person', title: t.noEntities, text: t.noEntitiesHint });
+  const forbidden = message('info', t.forbidden);
   return page(
-    {
-      title: t.title,
-      about: t.about,
-      actions: [() => selected.value === 'groups' && all.length > 0 && create()],
-    },
+    { title: t.title, about: t.about, actions: [actions] },
     tabs(
       t.title,
       [
-        { id: 'entities', label: t.entities, content: () => entityTable(people, filter) },
-        ...(can.groups ? [{ id: 'groups', label: t.groups, content: () => groupTable(all, create) }] : []),
+        { id: 'entities', label: t.entities, content: () => (entities ? entityTable(entities, nobody) : forbidden) },
+        { id: 'groups', label: t.groups, content: () => (groups ? groupTable(groups) : forbidden) },
       ],
       { selected },
     ),
   );
 }
 
-/** @param {Entity[]} people @param {import('../../lib/signals.js').Signal<string>} filter */
-const entityTable = (people, filter) =>
-  h(
-    'div',
-    { class: 'stack' },
-    people.length > 0 && filterBox(filter, t.filter),
-    table({
-      rows: () =>
-        people.filter(({ name, aliases }) => fits(filter.value, [name, ...(aliases ?? []).map((alias) => alias.name)])),
-      empty: people.length
-        ? empty({ icon: 'search', title: t.noMatch })
-        : empty({ icon: 'person', title: t.noEntities, text: t.noEntitiesHint }),
-      columns: [
-        {
-          label: t.name,
-          sort: nameOf,
-          content: (entity) => h('a', { href: href(`access/people/${entity.id}`) }, nameOf(entity)),
-        },
-        {
-          label: t.logins,
-          content: ({ aliases }) =>
-            badges((aliases ?? []).map(({ name, mount_path: path }) => `${path.replace(/^auth\/|\/$/g, '')}: ${name}`)),
-        },
-      ],
-    }),
-  );
-
-/** @param {Group[]} all @param {() => import('../../lib/dom.js').Child} create */
-const groupTable = (all, create) =>
-  table({
-    rows: all,
-    empty: empty({ icon: 'person', title: t.noGroups, text: t.noGroupsHint, action: create() }),
-    columns: [
-      {
-        label: t.name,
-        sort: ({ name }) => name,
-        content: ({ id, name }) => h('a', { href: href(`access/people/group/${id}`) }, name),
-      },
-      { label: t.members, sort: (group) => group.num_member_entities, content: (group) => group.num_member_entities },
-    ],
-  });
+/** @param {import('../../parts/identity/identity.js').Group[]} rows */
+const groupTable = (rows) =>
+  rows.length === 0
+    ? empty({ icon: 'people', title: t.noGroups, text: t.noGroupsHint })
+    : filteredTable(
+        rows,
+        [
+          { label: t.name, sort: ({ name }) => name, content: (group) => withTile(icon('people'), groupLink(group)) },
+          {
+            label: t.directMembers,
+            sort: (group) => group.num_member_entities,
+            content: (group) => group.num_member_entities,
+          },
+          { label: t.externalAlias, content: ({ alias }) => badges(alias ? [aliasText(alias)] : []) },
+        ],
+        { label: t.filter, textsOf: ({ id, name, alias }) => [id, name, alias && aliasText(alias)] },
+      );

@@ -1,162 +1,181 @@
 // Who holds a token, and until when.
 
-import { list, write } from '../../lib/api.js';
+import { request, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
+import { icon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
-import { go } from '../../lib/router.js';
+import { go, refresh } from '../../lib/router.js';
 import { person } from '../../lib/session.js';
 import { signal } from '../../lib/signals.js';
-import { inBatches } from '../../parts/batches.js';
-import { confirm, openDialog } from '../../parts/dialog.js';
+import { confirm } from '../../parts/dialog.js';
 import { button } from '../../parts/fields.js';
 import { filterBox, fits } from '../../parts/filter.js';
+import { objectList } from '../../parts/forms/object-list.js';
 import { accessorToExplain } from '../../parts/handed-over.js';
+import { actionIfAllowed } from '../../parts/identity/row-actions.js';
+import {
+  createToken,
+  expiryOf,
+  metadataOf,
+  policiesOf,
+  renewToken,
+  showToken,
+} from '../../parts/identity/token-dialogs.js';
 import { menu } from '../../parts/menu.js';
-import { badges, facts, page } from '../../parts/page.js';
-import { empty } from '../../parts/states.js';
+import { badges, page } from '../../parts/page.js';
+import { empty, message } from '../../parts/states.js';
 import { table } from '../../parts/table.js';
-import { time } from '../../parts/time.js';
+import { tabs } from '../../parts/tabs.js';
+import { duration, time } from '../../parts/time.js';
 import { toast } from '../../parts/toast.js';
-import { texts } from '../../texts.js';
 import { identity } from '../../texts/identity.js';
 
-/**
- * @typedef {{ accessor: string, display_name: string, policies: string[], identity_policies?: string[], creation_time:
- *   number, expire_time: string | null, path: string, num_uses: number, entity_id: string }} Token
- */
+/** @typedef {import('../../parts/identity/token-dialogs.js').Token} Token */
+/** @typedef {{ tokens: Token[], hidden: number, next: string, pages: number }} Found `hidden` may not be looked up. */
 
 export const path = 'access/tokens';
 
 const t = identity.tokens;
 export const title = () => t.title;
 
-/** Each token costs a request. */
-const STEP = 100;
+/** The server's pages that are loaded at a time. */
+const STEP = 5;
+/** @type {Found} */
+const NOTHING = { tokens: [], hidden: 0, next: '', pages: 0 };
 
 /** @returns {import('../../lib/rights.js').Needs} */
 export const needs = () => ({
+  create: ['auth/token/create', 'update'],
+  renew: ['auth/token/renew-accessor', 'update'],
   revoke: ['auth/token/revoke-accessor', 'update'],
+  roles: ['auth/token/roles/', 'list'],
   explain: ['sys/policies/explain', 'sudo'],
 });
 
-/** @param {string[]} accessors @param {AbortSignal} [signal] @returns {Promise<Token[]>} without those that have ended */
-const look = async (accessors, signal) =>
-  (
-    await inBatches(
-      accessors,
-      (accessor) =>
-        write('auth/token/lookup-accessor', { accessor }, { signal, quiet: true, accept: [400, 403, 404] }).then(
-          ({ data }) => data,
-        ),
-      signal,
-    )
-  ).filter(Boolean);
-
-/** @param {unknown} _place @param {AbortSignal} signal */
-export async function load(_place, signal) {
-  const accessors = await list('auth/token/accessors', { signal });
-  return { accessors, first: await look(accessors.slice(0, STEP), signal) };
+/** @param {Found} before @param {number} count of pages @param {AbortSignal} [signal] @returns {Promise<Found>} */
+async function extended(before, count, signal) {
+  const query = { detailed: 'true', page: before.next || undefined };
+  const { data } = await request('LIST', 'auth/token/accessors', { query, signal });
+  /** @type {Token[]} */
+  const added = Object.values(data.key_info);
+  const found = {
+    tokens: [...before.tokens, ...added].sort((one, other) => other.creation_time - one.creation_time),
+    hidden: before.hidden + data.keys.length - added.length,
+    next: data.next,
+    pages: before.pages + 1,
+  };
+  return found.next && count > 1 ? extended(found, count - 1, signal) : found;
 }
 
-/** @param {{ data: { accessors: string[], first: Token[] }, can: Record<string, boolean> }} shown */
-export function render({ data: { accessors, first }, can }) {
-  const filter = signal('');
-  const tokens = signal(first);
-  const asked = signal(Math.min(STEP, accessors.length));
-  const more = async () => {
-    const next = await look(accessors.slice(asked.peek(), asked.peek() + STEP));
-    tokens.value = [...tokens.peek(), ...next];
-    asked.value = Math.min(asked.peek() + STEP, accessors.length);
-  };
-  const isMine = (/** @type {Token} */ { accessor }) => accessor === person.peek()?.accessor;
-  const revoke = async (/** @type {Token} */ token) => {
-    const name = token.display_name || t.unnamed;
-    if (!(await confirm({ title: t.revokeTitle, text: t.revokeHint(name), action: t.revoke }))) return;
-    await write('auth/token/revoke-accessor', { accessor: token.accessor });
-    tokens.value = tokens.peek().filter((one) => one !== token);
-    toast(t.revoked(name));
-  };
-  const explain = (/** @type {Token} */ { accessor }) => {
-    accessorToExplain.value = accessor;
-    return go(href('access/explain'));
-  };
+/** @param {unknown} _place @param {AbortSignal} signal */
+export const load = (_place, signal) => extended(NOTHING, STEP, signal);
+
+/** @param {{ data: Found, can: Record<string, boolean> }} shown */
+export function render({ data, can }) {
+  const found = signal(data);
+  const create = async (/** @type {string | undefined} */ role = undefined) => (await createToken(role)) && refresh();
+  const actions = (/** @type {string} */ role) =>
+    actionIfAllowed(`auth/token/create/${role}`, t.useRole, role, () => create(role));
+  const roles = () =>
+    objectList({ path: 'auth/token/roles/', title: t.roles, about: t.aboutRoles, newLabel: t.newRole, actions });
   return page(
-    { title: t.title, about: t.about },
-    filterBox(filter, t.filter),
-    table({
-      rows: () =>
-        tokens.value.filter(({ display_name: name, policies, accessor }) =>
-          fits(filter.value, [name, accessor, ...policies]),
-        ),
-      empty: empty({ icon: 'key', title: accessors.length ? t.noMatch : t.none }),
-      columns: [
-        {
-          label: t.name,
-          sort: (token) => token.display_name,
-          content: (token) =>
-            h(
-              'span',
-              { class: 'row' },
-              token.display_name || '–',
-              isMine(token) && h('span', { class: 'badge good' }, t.yours),
-            ),
-        },
-        { label: t.policies, content: ({ policies }) => badges(policies) },
-        {
-          label: t.created,
-          sort: (token) => token.creation_time,
-          content: (token) => time(token.creation_time * 1000),
-        },
-        {
-          label: t.ends,
-          sort: (token) => token.expire_time ?? '9',
-          content: (token) => (token.expire_time ? time(token.expire_time) : t.never),
-        },
-        {
-          label: t.actions,
-          isActions: true,
-          content: (token) =>
-            menu({
-              name: `${t.actions}: ${token.display_name || token.accessor}`,
-              kind: 'quiet',
-              items: () => [
-                { label: t.details, icon: 'info', action: () => details(token) },
-                can.explain && { label: t.explain, icon: 'search', action: () => explain(token) },
-                can.revoke &&
-                  !isMine(token) && { label: t.revoke, icon: 'trash', kind: 'danger', action: () => revoke(token) },
-              ],
-            }),
-        },
-      ],
-    }),
-    () =>
-      asked.value < accessors.length &&
-      h(
-        'div',
-        { class: 'row' },
-        button(t.more, more),
-        h('span', { class: 'muted' }, t.count(asked.value, accessors.length)),
-      ),
+    {
+      title: t.title,
+      about: t.about,
+      actions: [can.create && button(t.add, () => create(), { kind: 'primary', icon: icon('plus') })],
+    },
+    can.roles
+      ? tabs(t.title, [
+          { id: 'tokens', label: t.valid, content: () => tokenList(found, can) },
+          { id: 'roles', label: t.roles, content: roles },
+        ])
+      : tokenList(found, can),
   );
 }
 
 /** @param {Token} token */
-const details = (token) =>
-  openDialog(token.display_name || t.details, (close) => [
-    facts([
-      [t.path, h('code', null, token.path)],
-      [t.policies, badges([...token.policies, ...(token.identity_policies ?? [])])],
-      [t.uses, token.num_uses || t.unlimited],
-      [
-        t.entity,
-        token.entity_id &&
-          h('a', { href: href(`access/people/${token.entity_id}`), onclick: () => close() }, token.entity_id),
-      ],
-      [t.accessor, h('code', null, token.accessor)],
-    ]),
+const wordsOf = (token) => [
+  token.display_name,
+  token.accessor,
+  token.path,
+  token.entity_id,
+  ...policiesOf(token),
+  ...metadataOf(token),
+];
+
+/** @param {Token} token */
+const isMine = ({ accessor }) => accessor === person.peek()?.accessor;
+
+/** @param {import('../../lib/signals.js').Signal<Found>} found @param {Record<string, boolean>} can */
+function tokenList(found, can) {
+  const filter = signal('');
+  const more = async () => (found.value = await extended(found.peek(), STEP));
+  const reload = async () => (found.value = await extended(NOTHING, Math.max(STEP, found.peek().pages)));
+  const name = (/** @type {Token} */ token) =>
+    h(
+      'span',
+      { class: 'row' },
+      button(token.display_name || t.unnamed, () => void showToken(token), { kind: 'link' }),
+      isMine(token) && h('span', { class: 'badge good' }, t.yours),
+    );
+  return h(
+    'div',
+    { class: 'stack tight' },
     h(
       'div',
-      null,
-      button(texts.close, () => close()),
+      { class: 'toolbar' },
+      filterBox(filter, t.filter),
+      h('span', { class: 'muted' }, () => t.count(found.value.tokens.length)),
     ),
-  ]);
+    () => found.value.next && message('warning', t.cut, ' ', button(t.more, more, { kind: 'link' })),
+    () => found.value.hidden > 0 && message('warning', t.hidden(found.value.hidden)),
+    table({
+      rows: () => found.value.tokens.filter((token) => fits(filter.value, wordsOf(token))),
+      empty: empty({ icon: 'key', title: t.noMatch }),
+      columns: [
+        { label: identity.people.name, sort: (token) => token.display_name, content: name },
+        { label: t.policies, content: (token) => badges(policiesOf(token)) },
+        { label: t.path, sort: (token) => token.path, content: (token) => h('code', { class: 'muted' }, token.path) },
+        {
+          label: identity.people.created,
+          sort: (token) => token.creation_time,
+          content: (token) => time(token.creation_time * 1000),
+        },
+        { label: t.ends, sort: (token) => token.expire_time ?? '9999', content: expiryOf },
+        { label: identity.people.actions, isActions: true, content: (token) => tokenMenu(token, can, reload) },
+      ],
+    }),
+  );
+}
+
+/** @param {Token} token @param {Record<string, boolean>} can @param {() => Promise<unknown>} reload */
+function tokenMenu(token, can, reload) {
+  const name = token.display_name || t.unnamed;
+  const revoke = async () => {
+    if (!(await confirm({ title: t.revokeTitle, text: t.revokeHint(name), action: t.revoke }))) return;
+    await write('auth/token/revoke-accessor', { accessor: token.accessor });
+    // Its children are gone, too.
+    await reload();
+    toast(t.revoked(name));
+  };
+  const renew = async () => {
+    const seconds = await renewToken(token);
+    if (seconds === undefined) return;
+    await reload();
+    toast(t.renewed(duration(seconds)));
+  };
+  const explain = () => {
+    accessorToExplain.value = token.accessor;
+    return go(href('access/explain'));
+  };
+  return menu({
+    name: `${identity.people.actions}: ${name}`,
+    kind: 'quiet',
+    items: () => [
+      { label: t.details, icon: 'info', action: () => showToken(token) },
+      can.renew && token.renewable && !isMine(token) && { label: t.renew, icon: 'reload', action: renew },
+      can.explain && { label: t.explain, icon: 'search', action: explain },
+      can.revoke && !isMine(token) && { label: t.revoke, icon: 'trash', kind: 'danger', action: revoke },
+    ],
+  });
+}

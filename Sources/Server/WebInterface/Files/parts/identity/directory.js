@@ -1,0 +1,51 @@
+// The entities, groups and auth methods that the person may see, to turn IDs into names.
+
+import { read } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { href } from '../../lib/paths.js';
+import { may } from '../forms/subject.js';
+import { choicesOf, listWithInfo, nameOf, sortedByName } from './identity.js';
+
+/** @typedef {import('./identity.js').Entity} Entity */
+/** @typedef {{ id: string, name: string, type: string }} AuthMethod `id` is its accessor. */
+/**
+ * Null stands for a list that the person may not see.
+ * @typedef {{ entities: Entity[] | null, groups: import('./identity.js').Group[] | null, mounts: AuthMethod[] | null }}
+ *   Directory
+ */
+
+/** @template T @param {string} path @param {AbortSignal} [signal] @returns {Promise<T | null>} null if it is absent, too */
+export const readIfAllowed = async (path, signal) =>
+  (await may(path, false, 'read')) ? (await read(path, { signal, accept: [404] })).data : null;
+
+/** @template {Entity} T @param {string} path @param {AbortSignal} [signal] @returns {Promise<T[] | null>} */
+export const listIfAllowed = async (path, signal) =>
+  (await may(`${path}/`, false, 'list')) ? listWithInfo(path, signal) : null;
+
+/** @param {AbortSignal} [signal] @returns {Promise<Directory>} */
+export async function loadDirectory(signal) {
+  const [entities, groups, table] = await Promise.all([
+    listIfAllowed('identity/entity/id', signal),
+    /** @type {Promise<Directory['groups']>} */ (listIfAllowed('identity/group/id', signal)),
+    readIfAllowed('sys/auth', signal),
+  ]);
+  const mounts =
+    table &&
+    Object.entries(table).map(([path, { accessor, type }]) => ({ id: accessor, name: path.slice(0, -1), type }));
+  return { entities, groups, mounts: mounts && sortedByName(mounts) };
+}
+
+/** Sorted. An ID that is not in the list is its own name. @param {string[] | null} ids @param {Entity[] | null} all */
+export function resolved(ids, all) {
+  const byId = new Map(all?.map((item) => [item.id, item]));
+  return sortedByName((ids ?? []).map((id) => byId.get(id) ?? { id, name: id }));
+}
+
+/** For a field of a generated form that takes IDs. @param {Entity[] | null | undefined} items */
+export const pickedFrom = (items) => (items ? { among: choicesOf(items) } : {});
+
+/** @param {Entity} entity */
+export const entityLink = (entity) => h('a', { href: href(`access/people/${entity.id}`) }, nameOf(entity));
+
+/** @param {{ id: string, name: string }} group */
+export const groupLink = ({ id, name }) => h('a', { href: href(`access/people/group/${id}`) }, name);

@@ -1,0 +1,97 @@
+// Creates, changes and deletes entities and groups.
+
+import { remove } from '../../lib/api.js';
+import { href } from '../../lib/paths.js';
+import { forgetRights } from '../../lib/rights.js';
+import { go, refresh } from '../../lib/router.js';
+import { identity } from '../../texts/identity.js';
+import { confirm } from '../dialog.js';
+import { formDialog } from '../forms/form-dialog.js';
+import { savedText } from '../forms/object-form.js';
+import { FieldError } from '../forms/values.js';
+import { toast } from '../toast.js';
+import { pickedFrom } from './directory.js';
+import { listWithInfo, nameOf } from './identity.js';
+
+/** @typedef {import('./directory.js').Directory} Directory */
+/** @typedef {Parameters<typeof formDialog>[1]} FormOptions */
+
+const t = identity.people;
+
+/** A change of identities can change the person's own rights. @param {string} news @param {string} [next] a page */
+export async function changed(news, next) {
+  forgetRights();
+  await (next ? go(href(next)) : refresh());
+  toast(news);
+}
+
+/** @param {string} name @param {FormOptions} options @param {string} [about] */
+export async function edit(name, options, about) {
+  const result = await formDialog(t.editTitle(name), options, about);
+  if (result) await changed(savedText(result.answer, name));
+}
+
+/** @param {{ path: string, name: string, text: string, next?: string }} object */
+export async function discard({ path, name, text, next }) {
+  if (!(await confirm({ title: t.deleteTitle(name), text, action: t.delete }))) return;
+  await remove(path);
+  await changed(t.deleted(name), next);
+}
+
+/**
+ * The server would change the object that has this name.
+ * @param {string} path of its list @param {string} field @param {string} message
+ * @returns {NonNullable<FormOptions['check']>}
+ */
+export const unusedName = (path, field, message) => async (changes) => {
+  const wanted = changes[field].trim().toLowerCase();
+  if ((await listWithInfo(path)).some(({ name }) => name.toLowerCase() === wanted))
+    throw new FieldError(field, message);
+  return true;
+};
+
+const ENTITY = {
+  usual: ['name', 'policies', 'metadata'],
+  required: ['name'],
+  omit: ['id', 'disabled'],
+  fields: t.entityFields,
+};
+
+export async function newEntity() {
+  const check = unusedName('identity/entity/id', 'name', t.entityExists);
+  const result = await formDialog(t.newEntity, {
+    ...ENTITY,
+    path: 'identity/entity',
+    isNew: true,
+    label: t.create,
+    check,
+  });
+  if (result) await changed(t.saved(result.answer.data.name), `access/people/${result.answer.data.id}`);
+}
+
+/** @param {import('./identity.js').Entity} entity */
+export const editEntity = (entity) => edit(nameOf(entity), { ...ENTITY, path: `identity/entity/id/${entity.id}` });
+
+/** @param {{ id?: string, type: string }} group @param {Directory} directory */
+const groupForm = ({ id, type }, { entities, groups }) => ({
+  usual: ['name', 'policies', 'member_entity_ids', 'member_group_ids'],
+  required: ['name'],
+  omit: ['id', 'type', ...(type === 'external' ? ['member_entity_ids', 'member_group_ids'] : [])],
+  fields: {
+    ...t.groupFields,
+    member_entity_ids: pickedFrom(entities),
+    member_group_ids: pickedFrom(groups?.filter((group) => group.id !== id)),
+  },
+});
+
+/** @param {'internal' | 'external'} type @param {Directory} directory */
+export async function newGroup(type, directory) {
+  const check = unusedName('identity/group/id', 'name', t.groupExists);
+  const options = { ...groupForm({ type }, directory), path: 'identity/group', isNew: true, label: t.create };
+  const result = await formDialog(t.newGroup[type], { ...options, preset: { type }, check }, t.aboutGroup[type]);
+  if (result) await changed(t.saved(result.answer.data.name), `access/people/group/${result.answer.data.id}`);
+}
+
+/** @param {import('./identity.js').WholeGroup} group @param {Directory} directory */
+export const editGroup = (group, directory) =>
+  edit(group.name, { ...groupForm(group, directory), path: `identity/group/id/${group.id}` });

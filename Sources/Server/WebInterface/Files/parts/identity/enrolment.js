@@ -1,0 +1,102 @@
+// Gives a person the key of a TOTP method, and takes it away.
+
+import { write } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { identity } from '../../texts/identity.js';
+import { confirm, openDialog } from '../dialog.js';
+import { button } from '../fields.js';
+import { message } from '../states.js';
+import { toast } from '../toast.js';
+import { valueRow } from '../value-row.js';
+import { listIfAllowed, readIfAllowed } from './directory.js';
+import { nameOf } from './identity.js';
+
+/** @typedef {{ id: string, name: string, type: string, issuer?: string }} Method */
+/** @typedef {import('./identity.js').Entity} Entity */
+/** @typedef {import('./lockout.js').Enrolments} Enrolments */
+
+const t = identity.mfa;
+const TOTP = 'identity/mfa/method/totp';
+
+/** @type {import('../../lib/rights.js').Needs} */
+export const ENROLMENT_NEEDS = {
+  enrol: [`${TOTP}/admin-generate`, 'update'],
+  reset: [`${TOTP}/admin-destroy`, 'update'],
+};
+
+/** A name is optional. @param {Omit<Method, 'type'>} method */
+export const methodName = ({ id, name, issuer }) => name || issuer || id;
+
+/** @param {AbortSignal} [signal] @returns {Promise<Method[]>} */
+export async function mfaMethods(signal) {
+  /** @type {Method[] | null} */
+  const methods = await listIfAllowed('identity/mfa/method', signal);
+  return (methods ?? []).map((method) => ({ ...method, name: methodName(method) }));
+}
+
+/** @param {AbortSignal} [signal] @returns {Promise<Enrolments | null>} */
+export const loadEnrolments = async (signal) =>
+  (await readIfAllowed('identity/mfa/enrolments', signal))?.entity_ids ?? null;
+
+/** @param {boolean | undefined} isEnrolled */
+export const enrolmentBadge = (isEnrolled) =>
+  h(
+    'span',
+    { class: isEnrolled ? 'badge good' : 'badge' },
+    isEnrolled === undefined ? t.unknown : isEnrolled ? t.enrolled : t.notEnrolled,
+  );
+
+/** @param {string} methodId @param {Entity} [entity] without one, the person who is logged in */
+export async function enrol(methodId, entity) {
+  const body = { method_id: methodId, entity_id: entity?.id };
+  const { data } = await write(`${TOTP}/${entity ? 'admin-generate' : 'generate'}`, body, { showsWarnings: true });
+  if (!data?.url) throw new Error(t.alreadyEnrolled);
+  await openDialog(
+    entity ? t.keyOf(nameOf(entity)) : t.ownKey,
+    (close) => [
+      h('p', null, data.barcode ? t.scan : t.enter),
+      data.barcode && h('img', { class: 'qr-code', src: `data:image/png;base64,${data.barcode}`, alt: t.qrCode }),
+      h(
+        'div',
+        null,
+        valueRow(t.key, new URL(data.url).searchParams.get('secret')).element,
+        valueRow(t.url, data.url).element,
+      ),
+      message('warning', t.once),
+      h(
+        'div',
+        null,
+        button(t.done, () => close(), { kind: 'primary' }),
+      ),
+    ],
+    { isFirm: true },
+  );
+}
+
+/**
+ * Whether an entity is enrolled in a method, with the button that changes this.
+ * @param {Entity} entity @param {Method} method
+ * @param {import('../../lib/signals.js').Signal<Enrolments | null>} enrolments is read again after a change
+ * @param {Record<string, boolean>} can the answers to `ENROLMENT_NEEDS`
+ */
+export function enrolmentState(entity, method, enrolments, can) {
+  const name = nameOf(entity);
+  const reset = async () => {
+    if (!(await confirm({ title: t.resetTitle(name), text: t.resetHint, action: t.reset }))) return;
+    await write(`${TOTP}/admin-destroy`, { method_id: method.id, entity_id: entity.id });
+    toast(t.wasReset(name));
+  };
+  const action = (/** @type {string} */ label, /** @type {() => Promise<void>} */ change) =>
+    button(label, () => change().finally(async () => (enrolments.value = await loadEnrolments())), {
+      kind: 'link',
+      name: `${label}: ${name}, ${method.name}`,
+    });
+  return h('span', { class: 'row' }, () => {
+    const isEnrolled = enrolments.value?.[method.id]?.includes(entity.id);
+    return [
+      enrolmentBadge(isEnrolled),
+      can.enrol && isEnrolled !== true && action(t.enrol, () => enrol(method.id, entity)),
+      can.reset && isEnrolled !== false && action(t.reset, reset),
+    ];
+  });
+}

@@ -1,0 +1,68 @@
+// The tables and facts that the pages about people share.
+
+import { h } from '../../lib/dom.js';
+import { icon } from '../../lib/icons.js';
+import { identity } from '../../texts/identity.js';
+import { copyButton } from '../clipboard.js';
+import { badges, facts } from '../page.js';
+import { filteredTable } from '../policies/holders.js';
+import { time } from '../time.js';
+import { entityLink, groupLink, resolved } from './directory.js';
+import { aliasText, nameOf } from './identity.js';
+
+/** @typedef {import('../../lib/dom.js').Child} Child */
+/** @typedef {import('./identity.js').Entity} Entity */
+
+const t = identity.people;
+
+/** @param {Node} picture @param {...Child} children */
+export const withTile = (picture, ...children) =>
+  h('span', { class: 'with-tile' }, h('span', { class: 'tile' }, picture), h('span', null, children));
+
+/** @param {string} text @param {string} name */
+export const copyable = (text, name) =>
+  h(
+    'span',
+    { class: 'copyable' },
+    h('code', null, text),
+    copyButton(() => text, name),
+  );
+
+/** A part of a page with buttons beside its title. @param {string} title @param {Child} actions @param {...Child} children */
+export const sectionWith = (title, actions, ...children) =>
+  h(
+    'section',
+    { class: 'stack tight', 'aria-label': title },
+    h('div', { class: 'toolbar' }, h('h2', { class: 'grow' }, title), actions),
+    children,
+  );
+
+/** @param {Entity[]} rows @param {Child} none @param {import('../table.js').Column<Entity>[]} [more] */
+export const entityTable = (rows, none, more = []) =>
+  rows.length === 0
+    ? none
+    : filteredTable(
+        rows,
+        [
+          { label: t.name, sort: nameOf, content: (entity) => withTile(icon('person'), entityLink(entity)) },
+          { label: identity.aliases.title, content: ({ aliases = [] }) => badges(aliases.map(aliasText)) },
+          ...more,
+        ],
+        { label: t.filter, textsOf: ({ id, name, aliases = [] }) => [id, name, ...aliases.map(aliasText)] },
+      );
+
+/** @param {string[] | null} ids @param {import('./directory.js').Directory} directory */
+export const groupBadges = (ids, { groups }) =>
+  ids?.length ? badges(resolved(ids, groups).map((group) => (groups ? groupLink(group) : group.id))) : null;
+
+/** @param {import('./identity.js').Details} details @param {[string, Child][]} first */
+export function detailsOf({ id, metadata, creation_time: created, last_update_time: updated }, first) {
+  const pairs = Object.entries(metadata ?? {}).map(([key, value]) => `${key}: ${value}`);
+  return facts([
+    ...first,
+    [t.metadata, pairs.length > 0 && badges(pairs)],
+    [t.created, time(created)],
+    [t.updated, time(updated)],
+    [t.id, copyable(id, t.id)],
+  ]);
+}

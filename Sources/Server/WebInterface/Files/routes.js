@@ -8,6 +8,7 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
   ['secrets/**?edit', () => import('./views/secrets/secret-edit.js')],
   ['secrets/**?compare', () => import('./views/secrets/secret-compare.js')],
   ['secrets/**', () => import('./views/secrets/secret.js')],
+  ['tools/compare', () => import('./views/secrets/compare.js')],
 
   // Credentials
   ['credentials/', () => import('./views/credentials/credentials.js')],

@@ -236,6 +236,13 @@ export const texts = {
     hint: 'Tell the people who run the application.',
   },
 
+  pager: {
+    previous: 'Previous part',
+    next: 'Next part',
+    /** @param {number} number @param {number} count */
+    part: (number, count) => `Part ${number} of ${count}`,
+  },
+
   value: {
     masked: 'Hidden value',
     empty: 'Empty text',

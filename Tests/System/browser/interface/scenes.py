@@ -172,6 +172,10 @@ WITHOUT_LOGIN = [
 WITH_DATA = [
     ("secrets", "/ui/secrets/", []),
     ("secrets-folder", "/ui/secrets/secret/billing/", []),
+    ("secrets-table", "/ui/secrets/secret/billing/production/", ["Select smtp", "Actions for 1 selected"]),
+    ("secrets-move", SECRET, ["More actions", "Move or rename"]),
+    ("secrets-compared", "/ui/tools/compare?left=secret/billing/staging&right=secret/billing/production", []),
+    ("secrets-password", SECRET + "?edit", ["Generate a password for password"]),
     ("secrets-failed", "/ui/secrets/secret/", [failing("secret/metadata/*")]),
     ("secret", SECRET, []),
     ("secret-shown", SECRET, ["Show certificate"]),

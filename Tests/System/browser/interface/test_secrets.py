@@ -16,14 +16,13 @@ def prepared(site):
 
 
 def test_finds_a_secret_in_the_tree_and_shows_and_copies_its_values(site, person):
-    person.log_in(to="/ui/")
+    person.log_in(to="/ui/secrets/")
     person.press("secret")
     with person.cut_off("secret/metadata/billing/*"):
         person.press("billing")
         person.await_text("The list could not be loaded")
-    # Closing and opening the folder tries again.
-    person.press("billing")
-    person.press("billing")
+        person.await_quiet()
+    person.press("Try again")
     person.press("production")
     person.press("database")
     person.await_text("Version 3")
@@ -169,7 +168,7 @@ def test_keeps_details_that_somebody_else_has_saved(site, person):
     person.log_in(to="/ui/secrets/secret/both")
     person.press("Details")
     person.press("Edit details")
-    person.fill("Your own details", "a= 1\nmine=2")
+    person.fill("Custom metadata", "a= 1\nmine=2")
     site.root.write("secret/metadata/both", max_versions=3, custom_metadata={"a": " 1", "theirs": "3"})
     person.press("Save")
     person.await_text("theirs")
@@ -233,18 +232,25 @@ def test_destroys_a_version_and_edits_the_details(site, person):
     person.press("Edit details")
     person.fill("Versions to keep", "5")
     person.fill("Delete versions after", "720h")
-    person.press("Writes must name the version that they replace")
-    person.fill("Your own details", "owner")
+    person.press("Require check-and-set")
+    person.fill("Custom metadata", "owner")
     person.press("Save")
     person.await_text("This line has no “=”: owner")
-    person.fill("Your own details", "owner = payments\nwiki=https://wiki.example/?page=1")
+    person.fill("Custom metadata", "wiki = https://wiki.example/?page=1")
+    person.fill("Owner", "payments")
+    person.fill("Rotation interval", "90d")
     person.press("Save")
     person.await_text("https://wiki.example/?page=1")
     saved = site.root.read("secret/metadata/kept")
     assert (saved["max_versions"], saved["delete_version_after"], saved["cas_required"]) == (5, "720h0m0s", True), saved
-    assert saved["custom_metadata"] == {"owner": "payments", "wiki": "https://wiki.example/?page=1"}, saved
+    assert saved["custom_metadata"] == {
+        "owner": "payments",
+        "rotation_interval": "90d",
+        "wiki": "https://wiki.example/?page=1",
+    }, saved
     person.press("Edit details")
-    person.fill("Your own details", "")
+    for name in ("Owner", "Rotation interval", "Custom metadata"):
+        person.fill(name, "")
     person.press("Save")
     person.wait("the details stay", lambda: not site.root.read("secret/metadata/kept")["custom_metadata"])
     assert site.root.read("secret/metadata/kept")["max_versions"] == 5
@@ -273,7 +279,7 @@ def test_shows_people_with_few_rights_only_what_they_may_do(site, person):
     token = site.root.request("POST", "auth/token/create", {"policies": ["reader"], "ttl": "1h"})["auth"][
         "client_token"
     ]
-    person.log_in(token, to="/ui/")
+    person.log_in(token, to="/ui/secrets/")
     for name in ("billing", "production", "stripe"):
         person.press(name)
     person.await_text("Version 1")
@@ -356,22 +362,22 @@ def test_shares_a_secret_by_a_link_that_works_once(site, person):
     person.await_text("It was opened")
 
 
-def test_shows_the_tree_or_the_secret_on_a_small_screen(site, person):
-    """The tree fills the page, a secret has a page of its own, and Back returns to the same row."""
+def test_shows_the_folder_or_the_secret_on_a_small_screen(site, person):
+    """The folder fills the page, a secret has a page of its own, and Back returns to the same row."""
     for number in range(60):
         site.root.write(f"secret/data/rows/{number:02}", data={"a": "1"})
     person.show_as(400)
     person.log_in(to="/ui/secrets/secret/rows/")
     person.element("05")
-    person.run("document.querySelector('coffer-tree').scrollTop = 1500")
+    person.run("document.querySelectorAll('tbody tr')[40].scrollIntoView({block: 'center'})")
+    person.await_quiet()
+    position = person.run("return scrollY")
     person.press("40")
     person.await_text("Version 1")
     assert not person.has("41"), "the tree is beside the secret"
     person.run("history.back()")
     person.element("40")
-    person.wait(
-        "the tree has moved", lambda: person.run("return document.querySelector('coffer-tree').scrollTop") == 1500
-    )
+    person.wait("the folder has moved", lambda: person.run("return scrollY") == position)
 
 
 def test_searches_everywhere_and_follows_keys(site, person):
@@ -406,6 +412,9 @@ def test_opens_a_large_folder(site, person, count):
     _, empty = person.run(SCROLLING)
     assert empty == 0, f"{empty} frames without names"
     person.fill("Filter names", f"{count - 1:06}")
-    person.press(f"secret/many/{count - 1:06}")
+    person.press(f"{count - 1:06}")
     person.await_text("This secret has no fields")
     assert person.run("return document.querySelectorAll('coffer-tree [role=treeitem]').length") < 100
+    is_visible = """const {top} = document.querySelector('coffer-tree [aria-selected=true]').getBoundingClientRect();
+      return top > 0 && top < innerHeight"""
+    person.wait("the tree has not scrolled to the secret", lambda: person.run(is_visible))

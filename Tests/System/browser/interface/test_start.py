@@ -38,8 +38,8 @@ def test_shows_the_keys_of_a_server_that_unseals_itself(site, person):
     person.press("Log in")
     person.await_text("There is no place for secrets yet")
     Client(server, token).write("sys/mounts/secret", type="kv")
-    person.press("Look again")
-    person.await_text("Select a secret")
+    person.follow("/ui/secrets/")
+    person.await_text("KV version 1")
 
 
 def test_says_what_a_server_that_initialises_itself_lacks(site, person, tmp_path):

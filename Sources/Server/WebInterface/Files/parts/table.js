@@ -10,6 +10,7 @@ import { texts } from '../texts.js';
  * @property {string} label
  * @property {(row: T) => import('../lib/dom.js').Child} content
  * @property {(row: T) => string | number} [sort] what to sort by; without it, the column cannot sort
+ * @property {() => Promise<boolean>} [prepare] loads what `sort` needs, and answers whether that has worked
  * @property {boolean} [isActions] The column has buttons, and its label is only for screen readers.
  */
 
@@ -28,15 +29,16 @@ export function table({ columns, rows, empty }) {
     const { column, isDown } = order.value;
     const by = columns[column]?.sort;
     if (!by) return all;
-    const compare = (/** @type {T} */ one, /** @type {T} */ other) => {
-      const [left, right] = [by(one), by(other)];
-      const result =
-        typeof left === 'number'
-          ? left - Number(right)
-          : left.localeCompare(String(right), texts.language, { numeric: true });
-      return isDown ? -result : result;
-    };
-    return [...all].sort(compare);
+    // `localeCompare` with options would set up a collator for each pair.
+    const { compare } = new Intl.Collator(texts.language, { numeric: true });
+    const sign = isDown ? -1 : 1;
+    return all
+      .map((row) => ({ row, key: by(row) }))
+      .sort(
+        ({ key: left }, { key: right }) =>
+          sign * (typeof left === 'number' ? left - Number(right) : compare(left, String(right))),
+      )
+      .map(({ row }) => row);
   };
   const body = h('tbody');
   const end = h('div', { class: 'table-end' });
@@ -58,7 +60,7 @@ export function table({ columns, rows, empty }) {
     h(
       'tr',
       null,
-      ...columns.map(({ label, sort, isActions }, index) => {
+      ...columns.map(({ label, sort, prepare, isActions }, index) => {
         const direction = () =>
           order.value.column === index ? (order.value.isDown ? 'descending' : 'ascending') : null;
         if (isActions) return h('th', null, h('span', { class: 'hidden-text' }, label));
@@ -71,7 +73,8 @@ export function table({ columns, rows, empty }) {
                 'button',
                 {
                   type: 'button',
-                  onclick: () => {
+                  onclick: async () => {
+                    if (prepare && !(await prepare())) return;
                     order.value = { column: index, isDown: order.peek().column === index && !order.peek().isDown };
                   },
                 },

@@ -60,7 +60,10 @@ export class Tree extends HTMLElement {
   /** Scrolls to the selected row, if it is not visible. */
   reveal() {
     const index = this.#index();
-    if (index >= 0) this.scrollTop = scrollToRow(this.#view(), index);
+    const view = this.#view();
+    if (index < 0 || scrollToRow(view, index) === view.top) return;
+    // What is in a folder needs room below it.
+    this.scrollTop = index * view.rowHeight - view.height / 3;
   }
 
   #index() {
@@ -142,7 +145,8 @@ export class Tree extends HTMLElement {
     const row = element && this.#rowOf.get(element);
     if (!row || event.ctrlKey || event.metaKey || event.shiftKey || event.button) return;
     event.preventDefault();
-    this.#activate(row.id);
+    if (/** @type {Element} */ (event.target).closest('.icon-right')) this.toggle(row);
+    else this.#activate(row.id);
   }
 
   /** @param {string} id */
@@ -150,7 +154,8 @@ export class Tree extends HTMLElement {
     const row = this.#rows.find((one) => one.id === id);
     if (!row || row.isNote) return;
     this.#active = id;
-    if (row.isFolder) this.toggle(row);
+    // An open folder shows its page first, and closes the next time.
+    if (row.isFolder && (!row.isOpen || id === this.#selected)) this.toggle(row);
     else this.choose(row);
     this.#draw();
   }

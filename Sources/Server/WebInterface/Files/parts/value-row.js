@@ -21,7 +21,7 @@ export function valueRow(name, content) {
   });
   const element = h(
     'div',
-    { class: 'value-row' },
+    { class: 'value-row reading' },
     h('div', { class: 'name' }, name),
     value,
     h(

@@ -1,8 +1,14 @@
 // <coffer-value>: a value that enters the page only when somebody asks to see it.
 
-import { h } from '../lib/dom.js';
+import { h, listen } from '../lib/dom.js';
 import { asText, typeOf } from '../lib/json.js';
+import { signal } from '../lib/signals.js';
 import { texts } from '../texts.js';
+import { button } from './fields.js';
+import { pagedText } from './pager.js';
+
+/** The number of dots says nothing about the length of the value. */
+export const dots = () => h('span', { class: 'dots', role: 'img', 'aria-label': texts.value.masked }, '••••••••••••');
 
 export class Value extends HTMLElement {
   #value = /** @type {any} */ ('');
@@ -41,16 +47,10 @@ export class Value extends HTMLElement {
 
   #draw() {
     const type = typeOf(this.#value);
-    const text = this.text;
-    // The number of dots says nothing about the length of the value.
+    const shown = () =>
+      this.#value === '' ? h('span', { class: 'shown muted' }, texts.value.empty) : pagedText(this.text);
     this.replaceChildren(
-      this.#isShown
-        ? h(
-            'span',
-            { class: text ? 'shown' : 'shown muted', tabindex: text.length > 1000 ? 0 : null },
-            text || texts.value.empty,
-          )
-        : h('span', { class: 'dots', role: 'img', 'aria-label': texts.value.masked }, '••••••••••••'),
+      this.#isShown ? shown() : dots(),
       type === 'string' ? '' : h('span', { class: 'badge' }, texts.value.types[type]),
     );
   }
@@ -64,3 +64,17 @@ export function maskedValue(value) {
   element.value = value;
   return element;
 }
+
+/** Whether a group of values is shown. The end of the session hides them. @param {boolean} [atFirst] */
+export function shownSignal(atFirst = false) {
+  const areShown = signal(atFirst);
+  listen(window, 'coffer-mask', () => (areShown.value = false));
+  return areShown;
+}
+
+/** @param {import('../lib/signals.js').Signal<boolean>} areShown */
+export const showButton = (areShown) =>
+  button(
+    () => (areShown.value ? texts.value.hideAll : texts.value.showAll),
+    () => (areShown.value = !areShown.peek()),
+  );

@@ -1,30 +1,61 @@
 // The texts of folders and secrets.
 
+/** @param {number} count */
+const grouped = (count) => (count < 1000 ? String(count) : count.toLocaleString('en'));
+
 export const secrets = {
   browse: {
     tree: 'Secrets',
-    filter: 'Filter names',
-    /** @param {number} count */
-    found: (count) => (count === 1 ? '1 name in open folders' : `${count} names in open folders`),
-    goTo: 'Go to path',
-    go: 'Go',
-    create: 'New secret',
     empty: 'Empty',
     noList: 'You may not list this folder',
     failed: 'The list could not be loaded',
   },
 
+  engines: {
+    about: 'Select a secrets engine.',
+    filter: 'Filter engines',
+    stored: 'Stored secrets',
+    others: 'Credentials and encryption',
+    /** @param {number} version */
+    keyValue: (version) => `KV version ${version}`,
+    cubbyhole: 'Private to your token, and deleted when the token ends',
+    compare: 'Compare',
+    enable: 'Enable an engine',
+    none: 'There is no place for secrets yet',
+    noneHint: 'Secrets that a team shares are kept in a key-value engine. The guide enables one.',
+    guide: 'Store a first secret',
+    noneVisible: 'You cannot see any shared secrets',
+    noneVisibleHint: 'Your policies mention no key-value engine. If you know a path, paste it into the search.',
+  },
+
   folder: {
-    choose: 'Select a secret',
-    chooseHint: 'Open a folder on the left, or go to a path that you know.',
-    folderHint: 'The folder is open on the left.',
-    noEngine: 'There is no place for secrets yet',
-    noEngineHint: 'Enable a key-value engine with this command.',
-    enable: 'coffer secrets enable -path=secret -version=2 kv',
-    lookAgain: 'Look again',
-    noMount: 'You cannot see any secrets',
-    noMountHint: 'Your policies mention no key-value engine. If you know the path of a secret, go to it.',
     create: 'New secret',
+    name: 'Name',
+    version: 'Version',
+    updated: 'Updated',
+    author: 'Author',
+    owner: 'Owner',
+    noMetadata: 'no access',
+    filter: 'Filter names',
+    noMatch: 'Nothing matches the filter',
+    /** @param {number} shown @param {number} all */
+    count: (shown, all) =>
+      `${shown < all ? `${grouped(shown)} of ` : ''}${grouped(all)} ${all === 1 ? 'entry' : 'entries'}`,
+    /** @param {number} count */
+    sorting: (count) => `Sorting: ${grouped(count)} read …`,
+    /** @param {string} name */
+    select: (name) => `Select ${name}`,
+    selectAll: 'Select all',
+    /** @param {number} count */
+    selected: (count) => `Actions for ${grouped(count)} selected`,
+    actions: 'Actions for this folder',
+    /** @param {string} name */
+    actionsFor: (name) => `Actions for ${name}`,
+    empty: 'This folder is empty',
+    emptyHint: 'With “New secret” you can type values, or import a .env or JSON file.',
+    noList: 'You may not list this folder, so you see only what your policies name. Paste other paths into the search.',
+    noEngine: 'You can see no key-value engine at this path',
+    allEngines: 'Show all engines',
   },
 
   secret: {
@@ -37,6 +68,9 @@ export const secrets = {
     values: 'Values',
     versions: 'Versions',
     details: 'Details',
+    access: 'Access',
+    activity: 'Activity',
+    filter: 'Filter fields',
     /** @param {number} version */
     version: (version) => `Version ${version}`,
     /** @param {string} name */
@@ -54,7 +88,7 @@ export const secrets = {
     deletedHint: 'Its values are kept until somebody destroys them.',
     destroyed: 'This version is destroyed',
     destroyedHint: 'Its values are gone for good.',
-    undelete: 'Restore',
+    undelete: 'Undelete',
     noFields: 'This secret has no fields',
   },
 
@@ -105,6 +139,8 @@ export const secrets = {
     destroyed: 'destroyed',
     /** @param {number} version */
     actions: (version) => `Actions for version ${version}`,
+    restore: 'Restore',
+    editVersion: 'Edit as a new version',
     compare: 'Compare with the newest',
     comparePrevious: 'Compare with the one before',
     delete: 'Delete',
@@ -115,19 +151,31 @@ export const secrets = {
     /** @param {number} version */
     destroyedVersion: (version) => `Destroyed version ${version}`,
     maxVersions: 'Versions to keep',
-    engineDefault: 'As the engine is set',
+    engineUnknown: 'You may not read the settings of the engine, which can override the last three.',
+    owner: 'Owner',
+    ownerHint: 'The person or team to ask about this secret. It grants no access.',
+    interval: 'Rotation interval',
+    intervalHint: 'For example 90d. The secret is overdue when its current version is older.',
+    due: 'Rotation due',
+    overdue: 'overdue',
+    wrongTime: 'Write a time such as 90d, 12h or 1h30m.',
+    wrongNumber: 'Type a whole number.',
     deleteAfter: 'Delete versions after',
     never: 'Never',
-    needsCas: 'Writes must name the version',
-    casLabel: 'Writes must name the version that they replace',
+    needsCas: 'Check-and-set required',
+    casLabel: 'Require check-and-set: writes must name the version that they replace',
     yes: 'Yes',
     no: 'No',
     edit: 'Edit details',
     save: 'Save',
-    maxHint: '0 means the setting of the engine.',
-    afterHint: 'For example 720h. Leave this empty to keep them.',
-    custom: 'Your own details',
-    customHint: 'One per line, as name=value. Everybody who may list the secret can see them.',
+    /** @param {number | undefined} engine @param {number} usual */
+    maxHint: (engine, usual) =>
+      engine
+        ? `The engine keeps ${engine}. Only a larger number has an effect.`
+        : `Empty means ${usual}${engine === 0 ? '' : ', unless the engine has another setting'}.`,
+    afterHint: 'For example 30d. If the engine sets a shorter time, that applies.',
+    custom: 'Custom metadata',
+    customHint: 'One per line, as name=value. Everybody who may read the secret or its metadata can see them.',
     /** @param {string} line */
     wrongLine: (line) => `This line has no “=”: ${line}`,
   },
@@ -137,7 +185,11 @@ export const secrets = {
     summary: (count) => (count === 0 ? 'No differences' : count === 1 ? '1 field differs' : `${count} fields differ`),
     kinds: /** @type {Record<string, string>} */ ({ added: 'added', removed: 'removed', changed: 'changed' }),
     /** @param {string[]} names */
-    same: (names) => `Unchanged: ${names.join(', ')}`,
+    same: (names) => `Unchanged: ${names.length > 100 ? `${grouped(names.length)} fields` : names.join(', ')}`,
+    /** @param {number} count */
+    equal: (count) => `… ${grouped(count)} equal characters …`,
+    /** @param {string} before @param {string} after */
+    type: (before, after) => `The type differs: “${before}” and “${after}”`,
   },
 
   compare: {
@@ -146,9 +198,11 @@ export const secrets = {
     /** @param {number} version */
     restore: (version) => `Restore version ${version}`,
     /** @param {number} version */
-    restoreHint: (version) => `This writes the old values as version ${version}. Nothing is lost.`,
+    restoreHint: (version) => `This writes the old values as version ${version}.`,
     /** @param {number} version */
     restored: (version) => `Restored the values of version ${version}`,
+    /** @param {number} version */
+    unreadable: (version) => `Version ${version} is deleted, or you may not read it.`,
     incomplete: 'These versions cannot be compared',
     incompleteHint: 'One of them is deleted, or you may not read it.',
   },
@@ -157,6 +211,9 @@ export const secrets = {
     new: 'New secret',
     /** @param {number} version */
     basedOn: (version) => `Editing version ${version}`,
+    /** @param {number} old @param {number} newest */
+    fromOld: (old, newest) =>
+      `These are the values of version ${old}. Saving puts them in the place of version ${newest}, as a new version.`,
     denied: 'You may not change this secret',
     blind: 'You may write this secret, but not read it. Saving replaces all fields that it has now.',
     replacesDeleted: 'The newest version is deleted. Saving writes the next one.',
@@ -187,6 +244,9 @@ export const secrets = {
     secretName: 'Name of the secret',
     secretNameHint: 'A slash creates a folder: app/database',
     noSecretName: 'The secret needs a name.',
+    wrongPath: 'A path cannot contain two slashes in a row, or a part that is “.” or “..”.',
+    noMount: 'Begin the path with one of your key-value engines, such as secret/.',
+    mayExist: 'You may not read this path, so saving could replace a secret. To do that, open the path in the search.',
     exists: 'There is a secret with this name. Open it to change it.',
   },
 
@@ -194,6 +254,7 @@ export const secrets = {
     refused: 'Nothing was pasted.',
     text: 'The text',
     empty: 'The text has no line with NAME=value.',
+    longName: 'A name in the text is so long that it is probably a value.',
     notHere: 'This is not the name of a secret. Paste a .env file into “Name” below.',
     /** @param {number} line @param {string} reason */
     malformed: (line, reason) => `This is not a .env file that can be read safely. In line ${line}, ${reason}.`,

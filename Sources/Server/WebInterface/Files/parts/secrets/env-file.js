@@ -19,6 +19,8 @@ export class MalformedEnv extends Error {
 
 /** @type {Record<string, string>} */
 const ESCAPES = { n: '\n', r: '\r', t: '\t' };
+/** Characters without a meaning, and the spaces between them. Taking them one by one would block the page. */
+const PLAIN_WORDS = /[^\0-\x1f\\`=$#]*[^\0- \\`=$#]/y;
 
 /**
  * @param {string} text
@@ -156,7 +158,9 @@ class Reader {
       if (this.#peek(/\\\n/y)) throw this.#failure('continuation');
       // After a blank, a shell would begin the next assignment.
       if (this.#peek(/[\\`]/y) || (hasBlank && this.#peek(/=/y))) this.#doubts.add('asWritten');
-      value += this.#peek(/\$/y) ? this.#reference() : this.#take(/\\\$|[\w+/]+|[^]/y);
+      const words = this.#take(PLAIN_WORDS);
+      hasBlank ||= words.includes(' ');
+      value += words || (this.#peek(/\$/y) ? this.#reference() : this.#take(/\\\$|[^]/y));
     }
     return value;
   }

@@ -13,6 +13,18 @@ import { locate, mounts } from '../mounts/mounts.js';
  *   boolean, isDenied?: boolean, isAbsent?: boolean, requestId?: string }} Content
  */
 
+/** @param {Mount} mount */
+export const isKeyValue = ({ type }) => type === 'kv' || type === 'generic';
+
+/** The cubbyhole works like version 1 of the engine. @param {Mount} mount */
+export const holdsSecrets = (mount) => isKeyValue(mount) || mount.type === 'cubbyhole';
+
+/** Browser and server would turn a path with an empty segment, `.` or `..` into another one. @param {string} path */
+export const isPlainPath = (path) => !/(^|\/)\.{0,2}\/|(^|\/)\.{1,2}$/.test(path);
+
+/** A version's time of deletion can be empty, or in the future. @param {string} time */
+export const hasPassed = (time) => Date.parse(time) <= Date.now();
+
 /** @param {string} full the path with its mount @returns {Promise<Secret>} */
 export async function secretAt(full) {
   const found = locate(await mounts(), full);
@@ -57,6 +69,7 @@ export function secretNeeds(secret) {
     ...needs,
     patch: [data, 'patch'],
     remove: [apiPath(secret, 'delete'), 'update'],
+    removeCurrent: [data, 'delete'],
     undelete: [apiPath(secret, 'undelete'), 'update'],
     destroy: [apiPath(secret, 'destroy'), 'update'],
     metadata: [metadata, 'read'],

@@ -31,7 +31,8 @@ export function compare(before, after) {
  * @returns {{ values: Values, conflicts: string[] }} Fields that both changed differently keep `theirs` for now.
  */
 export function merge(base, mine, theirs) {
-  const values = { ...theirs };
+  // An assignment to an object would drop a field with the name `__proto__`.
+  const values = new Map(Object.entries(theirs));
   const conflicts = [];
   const changedByThem = new Set(
     compare(base, theirs)
@@ -42,10 +43,10 @@ export function merge(base, mine, theirs) {
     if (kind === 'same') continue;
     const isAgreed = has(mine, name) === has(theirs, name) && (!has(mine, name) || isEqual(mine[name], theirs[name]));
     if (changedByThem.has(name) && !isAgreed) conflicts.push(name);
-    else if (has(mine, name)) values[name] = mine[name];
-    else delete values[name];
+    else if (has(mine, name)) values.set(name, mine[name]);
+    else values.delete(name);
   }
-  return { values, conflicts };
+  return { values: Object.fromEntries(values), conflicts };
 }
 
 /**
@@ -55,8 +56,8 @@ export function merge(base, mine, theirs) {
  * @returns {Values | null}
  */
 export function patchFor(before, after) {
-  /** @type {Values} */
-  const patch = {};
+  /** @type {[string, unknown][]} */
+  const patch = [];
   for (const change of compare(before, after)) {
     if (change.kind === 'same') continue;
     const isObject = [change.before, change.after].some(
@@ -64,9 +65,9 @@ export function patchFor(before, after) {
     );
     // Objects would be merged, and null removes a field.
     if (isObject || (change.kind !== 'removed' && change.after === null)) return null;
-    patch[change.name] = change.kind === 'removed' ? null : change.after;
+    patch.push([change.name, change.kind === 'removed' ? null : change.after]);
   }
-  return patch;
+  return Object.fromEntries(patch);
 }
 
 /** Longer values are compared as a whole. */
@@ -110,4 +111,18 @@ export function lines(before, after) {
     }
   }
   return result;
+}
+
+/**
+ * How many characters are equal at the start of two texts, and how many others at their end.
+ * @param {string} one
+ * @param {string} other
+ */
+export function equalEnds(one, other) {
+  const most = Math.min(one.length, other.length);
+  let [start, end] = [0, 0];
+  while (start < most && one.charCodeAt(start) === other.charCodeAt(start)) start += 1;
+  while (start + end < most && one.charCodeAt(one.length - end - 1) === other.charCodeAt(other.length - end - 1))
+    end += 1;
+  return [start, end];
 }

@@ -8,6 +8,7 @@ import { asText } from '../../lib/json.js';
 import { signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { secrets } from '../../texts/secrets.js';
+import { transferActions } from './bulk-actions.js';
 import { showCalls } from '../frame/calls.js';
 import { copy, copyButton } from '../clipboard.js';
 import { confirm, openDialog } from '../dialog.js';
@@ -47,6 +48,7 @@ export function more(secret, content, can) {
         toast(texts.copied(t.env));
       },
     },
+    ...(values ? ['line', ...transferActions([secret.full], secret.isVersioned, can)] : []),
     (values || content.isAbsent) && can.remove && 'line',
     values &&
       can.remove && {

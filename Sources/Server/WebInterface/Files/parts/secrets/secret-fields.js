@@ -1,14 +1,20 @@
 // The inputs for a secret's fields: one row each, or all of them as JSON.
 
-import { each, h, listen } from '../../lib/dom.js';
+import { each, h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { asText, parse, typeOf } from '../../lib/json.js';
-import { signal } from '../../lib/signals.js';
+import { computed, effect, signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
+import { tools } from '../../texts/secret-tools.js';
 import { secrets } from '../../texts/secrets.js';
 import { isMoreThanName, pastedFields, textOf } from './env-paste.js';
 import { button, errorBox } from '../fields.js';
+import { pagedRows, pager, ROWS_IN_PART } from '../pager.js';
+import { askForPassword } from './password-dialog.js';
 import { message } from '../states.js';
+import { chooseFile, contentOf } from './upload.js';
+import { showButton, shownSignal } from '../value.js';
+import { valueInput } from './value-input.js';
 
 /**
  * @typedef {{ id: number, name: string, text: string, type: string, isNew: boolean }} Row `type` is the JSON type of
@@ -19,9 +25,10 @@ const t = secrets.edit;
 
 export class SecretFields {
   #next = 0;
-  #areShown = signal(false);
-  /** What became of the last pasted file. */
-  #pasted = signal(/** @type {{ count?: number, notes?: string[], error?: unknown } | null} */ (null));
+  #areShown = shownSignal();
+  #part = signal(0);
+  /** What became of the last file or generated password. */
+  #news = signal(/** @type {{ text: string, notes?: string[], error?: unknown } | null} */ (null));
   rows = signal(/** @type {Row[]} */ ([]));
   /** Changes with every key, for those who want to know whether there is something to save. */
   edits = signal(0);
@@ -30,7 +37,6 @@ export class SecretFields {
   constructor(values) {
     this.replace(values);
     if (!this.rows.peek().length) this.add();
-    listen(window, 'coffer-mask', () => (this.#areShown.value = false));
   }
 
   /** @param {Record<string, any>} values */
@@ -48,6 +54,7 @@ export class SecretFields {
 
   add() {
     this.rows.value = [...this.rows.peek(), this.#row('', '', 'string', true)];
+    this.#part.value = Math.ceil(this.rows.peek().length / ROWS_IN_PART) - 1;
   }
 
   /**
@@ -55,14 +62,14 @@ export class SecretFields {
    * @returns {Record<string, any>}
    */
   read() {
-    /** @type {[string, any][]} */
-    const values = [];
+    /** @type {Map<string, unknown>} */
+    const values = new Map();
     for (const { name, text, type } of this.rows.peek()) {
       if (!name && !text) continue;
       if (!name) throw new Error(t.noName);
-      if (values.some(([other]) => other === name)) throw new Error(t.twice(name));
+      if (values.has(name)) throw new Error(t.twice(name));
       try {
-        values.push([name, type === 'string' ? text : parse(text)]);
+        values.set(name, type === 'string' ? text : parse(text));
       } catch {
         throw new Error(t.noJSON(name, texts.value.types[type]));
       }
@@ -71,15 +78,17 @@ export class SecretFields {
   }
 
   render() {
+    const parts = computed(() => Math.max(1, Math.ceil(this.rows.value.length / ROWS_IN_PART)));
+    effect(() => (this.#part.value = Math.min(this.#part.peek(), parts.value - 1)));
     return h(
       'div',
       { class: 'stack' },
-      () => this.#drawPasted(),
+      () => this.#drawNews(),
       h(
         'div',
         { class: 'values' },
         each(
-          () => this.rows.value,
+          () => this.rows.value.slice(this.#part.value * ROWS_IN_PART, (this.#part.value + 1) * ROWS_IN_PART),
           ({ id }) => id,
           (row) => this.#draw(row),
         ),
@@ -95,17 +104,9 @@ export class SecretFields {
           },
           { icon: icon('plus') },
         ),
-        h(
-          'button',
-          {
-            type: 'button',
-            class: 'button',
-            onclick: () => {
-              this.#areShown.value = !this.#areShown.value;
-            },
-          },
-          () => (this.#areShown.value ? texts.value.hideAll : texts.value.showAll),
-        ),
+        button(tools.upload.import, () => this.#import(), { icon: icon('upload') }),
+        showButton(this.#areShown),
+        () => pager(this.#part, parts.value),
       ),
     );
   }
@@ -115,6 +116,7 @@ export class SecretFields {
     const changed = () => {
       this.edits.value += 1;
     };
+    /** @type {HTMLInputElement} */
     const name = h('input', {
       value: row.name,
       'aria-label': t.name,
@@ -126,77 +128,113 @@ export class SecretFields {
         row.name = event.target.value;
         changed();
       },
-      onpaste: (/** @type {ClipboardEvent} */ event) => this.#paste(event, row),
-      ondrop: (/** @type {DragEvent} */ event) => this.#paste(event, row),
+      onpaste: (/** @type {ClipboardEvent} */ event) => this.#paste(event),
+      ondrop: (/** @type {DragEvent} */ event) => this.#paste(event),
     });
-    const text = h('textarea', {
-      value: row.text,
-      rows: 1,
-      autofocus: row.id === 1 && !row.isNew,
-      'aria-label': t.valueOf(row.name),
-      placeholder: t.value,
-      autocomplete: 'off',
-      spellcheck: 'false',
-      autocapitalize: 'none',
-      class: () => (this.#areShown.value ? 'mono' : 'mono masked'),
-      oninput: (/** @type {any} */ event) => {
-        row.text = event.target.value;
-        changed();
-      },
-    });
+    const typed = (/** @type {string} */ text) => {
+      row.text = text;
+      changed();
+    };
+    /** Counts the values that were not typed. */
+    const replaced = signal(0);
+    const put = (/** @type {string} */ text) => {
+      row.type = 'string';
+      typed(text);
+      replaced.value += 1;
+    };
+    const generate = async () => {
+      const password = await askForPassword();
+      if (!password) return;
+      put(password);
+      this.#news.value = { text: tools.password.done };
+    };
+    const upload = () =>
+      this.#withFile(({ text, isBase64 }, file) => {
+        name.value = row.name ||= file;
+        put(text);
+        this.#news.value = { text: tools.upload.done(file), notes: isBase64 ? [tools.upload.base64] : [] };
+      });
+    const remove = () => {
+      this.rows.value = this.rows.peek().filter(({ id }) => id !== row.id);
+      changed();
+    };
     return h(
       'div',
       { class: 'value-row editing' },
       name,
-      h(
-        'div',
-        { class: 'stack tight' },
-        text,
-        row.type !== 'string' && h('span', { class: 'hint' }, texts.value.types[row.type]),
-      ),
+      h('div', { class: 'stack tight' }, () => {
+        void replaced.value;
+        const input = valueInput(row.text, typed, {
+          rows: 1,
+          autofocus: row.id === 1 && !row.isNew,
+          'aria-label': t.valueOf(row.name),
+          placeholder: t.value,
+          class: () => (this.#areShown.value ? 'mono' : 'mono masked'),
+        });
+        return [input, row.type !== 'string' && h('span', { class: 'hint' }, texts.value.types[row.type])];
+      }),
       h(
         'div',
         { class: 'tools' },
-        button(
-          null,
-          () => {
-            this.rows.value = this.rows.peek().filter(({ id }) => id !== row.id);
-            changed();
-          },
-          { kind: 'quiet', icon: icon('trash'), name: t.remove(row.name) },
-        ),
+        button(null, generate, { kind: 'quiet', icon: icon('reload'), name: tools.password.action(row.name) }),
+        button(null, upload, { kind: 'quiet', icon: icon('upload'), name: tools.upload.action(row.name) }),
+        button(null, remove, { kind: 'quiet', icon: icon('trash'), name: t.remove(row.name) }),
       ),
     );
   }
 
-  #drawPasted() {
-    if (!this.#pasted.value) return null;
-    const { count = 0, notes = [], error } = this.#pasted.value;
-    if (error) return errorBox(error, secrets.paste.refused);
-    const lines = [secrets.paste.done(count), ...notes].map((text) => h('div', null, text));
-    return h('div', { role: 'status' }, message(notes.length ? 'warning' : 'info', ...lines));
+  #drawNews() {
+    if (!this.#news.value) return null;
+    const { text, notes = [], error } = this.#news.value;
+    if (error) return errorBox(error, text);
+    const lines = pagedRows([text, ...notes], (line) => h('div', null, line));
+    return h('div', { role: 'status' }, message(notes.length ? 'warning' : 'info', lines));
   }
 
-  /** The variables of a `.env` file become rows. @param {ClipboardEvent | DragEvent} event @param {Row} row */
-  #paste(event, row) {
+  /** @param {(content: Awaited<ReturnType<typeof contentOf>>, name: string) => void} use */
+  async #withFile(use) {
+    try {
+      const file = await chooseFile();
+      if (file) use(await contentOf(file), file.name);
+    } catch (error) {
+      this.#news.value = { text: tools.upload.refused, error };
+    }
+  }
+
+  #import() {
+    return this.#withFile(({ text, isBase64 }) => {
+      if (isBase64) throw new Error(tools.upload.noText);
+      this.#addFields(text, tools.upload.imported);
+    });
+  }
+
+  /** @param {ClipboardEvent | DragEvent} event */
+  #paste(event) {
     const text = textOf(event);
     if (!isMoreThanName(text)) return;
     event.preventDefault();
     try {
-      const { values, notes } = pastedFields(text);
-      const rows = this.rows.peek().filter((other) => other !== row || row.name || row.text);
-      const replaced = rows.filter(({ name, text }) => text && (values.get(name) ?? text) !== text);
-      this.rows.value = [
-        ...rows.filter(({ name }) => !values.has(name)),
-        ...[...values].map(([name, text]) => this.#row(name, text, 'string', true)),
-      ];
-      this.edits.value += 1;
-      this.#pasted.value = {
-        count: values.size,
-        notes: [...notes, ...replaced.map(({ name }) => secrets.paste.replaced(name))],
-      };
+      this.#addFields(text, secrets.paste.done);
     } catch (error) {
-      this.#pasted.value = { error };
+      this.#news.value = { text: secrets.paste.refused, error };
     }
+  }
+
+  /** The entries of a `.env` or JSON file become rows. @param {string} file @param {(count: number) => string} done */
+  #addFields(file, done) {
+    const { values, notes } = pastedFields(file);
+    const rows = this.rows.peek().filter(({ name, text }) => name || text);
+    const replaced = rows.filter(
+      ({ name, text }) => text && values.has(name) && asText(values.get(name) ?? null) !== text,
+    );
+    this.rows.value = [
+      ...rows.filter(({ name }) => !values.has(name)),
+      ...[...values].map(([name, value]) => this.#row(name, asText(value), typeOf(value), true)),
+    ];
+    this.edits.value += 1;
+    this.#news.value = {
+      text: done(values.size),
+      notes: [...notes, ...replaced.map(({ name }) => secrets.paste.replaced(name))],
+    };
   }
 }

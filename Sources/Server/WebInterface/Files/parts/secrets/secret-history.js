@@ -1,24 +1,20 @@
-// The tabs Versions and Details of a secret.
+// The tab Versions of a secret.
 
-import { read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { icon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
 import { refresh } from '../../lib/router.js';
-import { texts } from '../../texts.js';
 import { secrets } from '../../texts/secrets.js';
-import { changesOf } from '../changes.js';
-import { confirm, openDialog } from '../dialog.js';
-import { button, check, field, form } from '../fields.js';
-import { apiPath, changeVersions } from './kv.js';
+import { confirm } from '../dialog.js';
+import { changeVersions, hasPassed } from './kv.js';
 import { menu } from '../menu.js';
+import { restore } from './restore.js';
 import { undelete } from './secret-actions.js';
 import { table } from '../table.js';
 import { time } from '../time.js';
 import { toast } from '../toast.js';
 
 /** @typedef {import('./kv.js').Secret} Secret */
-/** @typedef {import('../../lib/signals.js').Signal<import('./kv.js').Metadata | null>} Metadata */
+/** @typedef {import('./kv.js').Metadata} Metadata */
 
 const t = secrets.history;
 
@@ -26,15 +22,15 @@ const t = secrets.history;
 
 /** @param {Secret} secret @param {Record<string, boolean>} can @param {Metadata} metadata */
 export function versions(secret, can, metadata) {
-  const current = () => metadata.value?.current ?? 0;
+  const { current } = metadata;
   /** @returns {Row[]} */
   const rows = () =>
-    (metadata.value?.versions ?? []).map((version) => {
-      const isDeleted = version.deleted !== '' && Date.parse(version.deleted) <= Date.now();
+    metadata.versions.map((version) => {
+      const isDeleted = hasPassed(version.deleted);
       return {
         ...version,
         isDeleted,
-        isCurrent: version.version === current(),
+        isCurrent: version.version === current,
         isReadable: can.read && !isDeleted && !version.isDestroyed,
       };
     });
@@ -67,11 +63,11 @@ export function versions(secret, can, metadata) {
         label: secrets.secret.more,
         isActions: true,
         content: (row) =>
-          versionActions(secret, can, row, current()).length > 0 &&
+          versionActions(secret, can, row, current).length > 0 &&
           menu({
             name: t.actions(row.version),
             kind: 'quiet',
-            items: () => versionActions(secret, can, row, current()),
+            items: () => versionActions(secret, can, row, current),
           }),
       },
     ],
@@ -84,6 +80,16 @@ function versionActions(secret, can, { version, isCurrent, isDeleted, isDestroye
     href(`secrets/${secret.full}`, { compare: `${from}..${to}` });
   return /** @type {import('../menu.js').Item[]} */ (
     [
+      isReadable &&
+        !isCurrent &&
+        can.update && { label: t.restore, icon: 'reload', action: () => restore(secret, version) },
+      isReadable &&
+        !isCurrent &&
+        (can.update || can.patch) && {
+          label: t.editVersion,
+          icon: 'edit',
+          href: href(`secrets/${secret.full}`, { edit: '', version: String(version) }),
+        },
       isReadable && !isCurrent && { label: t.compare, icon: 'history', href: compare(version, current) },
       isReadable && version > 1 && { label: t.comparePrevious, icon: 'history', href: compare(version - 1, version) },
       isDeleted &&
@@ -114,104 +120,4 @@ async function destroy(secret, version) {
   await changeVersions(secret, 'destroy', [version]);
   refresh();
   toast(t.destroyedVersion(version));
-}
-
-/** @param {Secret} secret @param {Record<string, boolean>} can @param {Metadata} metadata */
-export const details = (secret, can, metadata) => () => {
-  const known = metadata.value;
-  if (!known) return null;
-  const custom = Object.entries(known.custom);
-  /** @type {[string, import('../../lib/dom.js').Child][]} */
-  const facts = [
-    [t.created, time(known.created)],
-    [t.updated, time(known.updated)],
-    [t.maxVersions, known.maxVersions ? String(known.maxVersions) : t.engineDefault],
-    [t.deleteAfter, known.deleteAfter === '0s' ? t.never : known.deleteAfter],
-    [t.needsCas, known.needsCas ? t.yes : t.no],
-    ...custom.map(([name, value]) => /** @type {[string, string]} */ ([name, value])),
-  ];
-  return h(
-    'div',
-    { class: 'stack' },
-    h('dl', { class: 'facts' }, ...facts.map(([name, value]) => [h('dt', null, name), h('dd', null, value)])),
-    can.editMetadata &&
-      h(
-        'div',
-        null,
-        button(t.edit, () => void editDetails(secret, known), { icon: icon('edit') }),
-      ),
-  );
-};
-
-/** @param {[string, string]} entry */
-const lineOf = ([name, value]) => `${name}=${value}`.replace(/[\r\n]+/g, ' ').trim();
-
-/** @param {string} text */
-const linesOf = (text) =>
-  text
-    .split('\n')
-    .map((line) => line.trim())
-    .filter(Boolean);
-
-/**
- * A line cannot show every entry exactly, so an unchanged line stands for its old entry.
- * @param {string} text
- * @param {Record<string, string>} old
- */
-const customIn = (text, old) =>
-  Object.fromEntries(
-    linesOf(text).map(
-      (line) =>
-        Object.entries(old).find((entry) => lineOf(entry) === line) ?? [
-          line.slice(0, line.indexOf('=')).trim(),
-          line.slice(line.indexOf('=') + 1).trim(),
-        ],
-    ),
-  );
-
-/** @param {Secret} secret @param {import('./kv.js').Metadata} known */
-function editDetails(secret, known) {
-  const custom = Object.entries(known.custom).map(lineOf).join('\n');
-  return openDialog(t.edit, (close) =>
-    form(
-      {
-        label: t.save,
-        more: button(texts.cancel, () => close()),
-        submit: async (data) => {
-          const wrong = linesOf(data.custom).find((line) => !line.includes('='));
-          if (wrong) throw new Error(t.wrongLine(wrong));
-          const path = apiPath(secret, 'metadata');
-          const body = changesOf(
-            {
-              max_versions: known.maxVersions,
-              delete_version_after: known.deleteAfter,
-              cas_required: known.needsCas,
-              custom_metadata: known.custom,
-            },
-            {
-              max_versions: Number(data.max) || 0,
-              delete_version_after: data.after || '0s',
-              cas_required: data.cas === 'on',
-              custom_metadata: customIn(data.custom, known.custom),
-            },
-            (await read(path)).data,
-          );
-          if (Object.keys(body).length) await write(path, body);
-          close();
-          refresh();
-        },
-      },
-      field(t.maxVersions, { name: 'max', type: 'number', min: 0, value: known.maxVersions, hint: t.maxHint }),
-      field(t.deleteAfter, {
-        name: 'after',
-        value: known.deleteAfter === '0s' ? '' : known.deleteAfter,
-        hint: t.afterHint,
-      }),
-      check(t.casLabel, { name: 'cas', checked: known.needsCas }),
-      field(t.custom, {
-        control: h('textarea', { name: 'custom', rows: 4, value: custom, spellcheck: 'false' }),
-        hint: t.customHint,
-      }),
-    ),
-  );
 }

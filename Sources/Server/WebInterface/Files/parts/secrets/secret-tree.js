@@ -5,7 +5,7 @@ import { rights } from '../../lib/rights.js';
 import { identify, person } from '../../lib/session.js';
 import { batch, signal } from '../../lib/signals.js';
 import { secrets } from '../../texts/secrets.js';
-import { listFolder, listPath } from './kv.js';
+import { holdsSecrets, isKeyValue, listFolder, listPath } from './kv.js';
 import { mounts } from '../mounts/mounts.js';
 
 const t = secrets.browse;
@@ -20,7 +20,10 @@ const t = secrets.browse;
  * @property {boolean} isOpen
  * @property {boolean} [isNote] a text instead of a name
  */
-/** @typedef {{ names: string[], isLoading: boolean, isDenied?: boolean, error?: unknown, isStale?: boolean }} Folder */
+/**
+ * @typedef {{ names: string[], isLoading: boolean, isDenied?: boolean, error?: unknown, isStale?: boolean,
+ *   loaded?: Promise<void> }} Folder
+ */
 
 /** The first names appear before the rest of a large folder has arrived. */
 const FIRST = 1000;
@@ -39,14 +42,15 @@ export class SecretTree {
     /** Paths that the server found. @type {string[]} */
     this.found = [];
     this.timer = 0;
-    this.scroll = 0;
     /** Changes whenever the rows do. */
     this.changes = signal(0);
   }
 
   async start() {
-    this.mounts = (await mounts()).filter(({ type }) => type === 'kv' || type === 'generic');
-    if (this.mounts.length === 1 && !this.open.size) await this.expand(this.mounts[0].path);
+    const isFirst = !this.mounts.length;
+    this.mounts = (await mounts()).filter(holdsSecrets);
+    const shared = this.mounts.filter(isKeyValue);
+    if (isFirst && shared.length === 1) void this.expand(shared[0].path);
     this.changes.value += 1;
   }
 
@@ -62,7 +66,7 @@ export class SecretTree {
     this.open.add(path);
     this.changes.value += 1;
     const known = this.folders.get(path);
-    if (!known || known.error || known.isStale) await this.load(path);
+    await (!known || known.error || known.isStale ? this.load(path) : known.loaded);
   }
 
   /** @param {string} path */
@@ -106,18 +110,29 @@ export class SecretTree {
   async load(path) {
     const mount = this.mountOf(path);
     if (!mount) return;
-    const below = path.slice(mount.path.length);
     /** @type {Folder} */
     const folder = { names: this.folders.get(path)?.names ?? [], isLoading: true };
     this.folders.set(path, folder);
+    folder.loaded = this.#fill(folder, mount, path);
+    await folder.loaded;
+  }
+
+  /** @param {Folder} folder @param {Mount} mount @param {string} path */
+  async #fill(folder, mount, path) {
+    const below = path.slice(mount.path.length);
     try {
       if (await this.mayList(path)) {
-        const first = await listFolder(mount, below, { limit: FIRST });
-        folder.names = first;
-        if (first.length === FIRST) {
+        // The cubbyhole has no pages.
+        const limit = folder.names.length || !isKeyValue(mount) ? undefined : FIRST;
+        let names = await listFolder(mount, below, { limit });
+        if (names.length === limit) {
+          folder.names = names;
           this.changes.value += 1;
-          folder.names = first.concat(await listFolder(mount, below, { after: first.at(-1) }));
+          names = names.concat(await listFolder(mount, below, { after: names.at(-1) }));
         }
+        // Another array would draw the folder's table again.
+        if (names.length !== folder.names.length || names.some((name, at) => name !== folder.names[at]))
+          folder.names = names;
       } else {
         folder.names = namesFromPolicies(await rules(), mount, below);
         folder.isDenied = true;
@@ -142,6 +157,12 @@ export class SecretTree {
       this.found = data?.keys ?? [];
       this.changes.value += 1;
     }, TYPING_PAUSE);
+  }
+
+  /** After changes in many folders. */
+  async refreshAll() {
+    for (const folder of this.folders.values()) folder.isStale = true;
+    await Promise.all([...this.open].map((path) => this.load(path)));
   }
 
   /** After a secret was written or deleted. @param {string} path */

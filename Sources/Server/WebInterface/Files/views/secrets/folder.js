@@ -1,17 +1,20 @@
-// A folder of secrets. The tree beside it shows what is inside.
+// A folder of secrets. The top one lists the engines.
 
 import { href } from '../../lib/paths.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { rights } from '../../lib/rights.js';
-import { refresh } from '../../lib/router.js';
+import { computed, untracked } from '../../lib/signals.js';
 import { browse } from '../../parts/secrets/browse.js';
-import { command } from '../../parts/command.js';
-import { button, linkButton } from '../../parts/fields.js';
-import { mayCreate } from '../../parts/secrets/kv.js';
+import { engineDescription, engineList, engineType } from '../../parts/secrets/engine-list.js';
+import { linkButton } from '../../parts/fields.js';
+import { actionsFor, folderTable } from '../../parts/secrets/folder-table.js';
+import { isKeyValue, mayCreate, secretAt } from '../../parts/secrets/kv.js';
+import { menu } from '../../parts/menu.js';
 import { forgetMounts, mounts } from '../../parts/mounts/mounts.js';
 import { pathTitle } from '../../parts/secrets/path-title.js';
-import { empty } from '../../parts/states.js';
+import { secretTree } from '../../parts/secrets/secret-tree.js';
+import { empty, failure, message } from '../../parts/states.js';
 import { texts } from '../../texts.js';
 import { secrets } from '../../texts/secrets.js';
 
@@ -25,43 +28,64 @@ export const title = ({ rest }) => rest || texts.areas.secrets;
 
 /** @param {import('../../lib/paths.js').Place} place */
 export async function load({ rest }) {
-  const hasSecrets = (await mounts()).some(({ type }) => type === 'kv' || type === 'generic');
-  const canEnable = !hasSecrets && (await rights({ enable: ['sys/mounts/secret', 'create', 'update'] })).enable;
-  return { hasSecrets, canEnable, canCreate: rest !== '' && (await mayCreate(rest)) };
-}
-
-function lookAgain() {
-  forgetMounts();
-  refresh();
+  const tree = secretTree();
+  // Somebody may have enabled the first engine just now.
+  if (!(await mounts()).some(isKeyValue)) forgetMounts();
+  await tree.start();
+  if (!tree.mountOf(rest)) {
+    const { canEnable } = await rights({ canEnable: ['sys/mounts/secret', 'create', 'update'] });
+    // The path of a mount can have several segments.
+    return { engines: (await mounts()).filter((mount) => mount.path.startsWith(rest)), canEnable };
+  }
+  if (!tree.folders.get(rest)?.isLoading) void tree.load(rest);
+  return { folder: await secretAt(rest), canCreate: await mayCreate(rest) };
 }
 
 /** @param {{ place: import('../../lib/paths.js').Place, data: Awaited<ReturnType<typeof load>> }} shown */
-export function render({ place: { rest }, data }) {
-  const { hasSecrets, canEnable } = data;
-  if (!rest) {
-    return h(
-      'div',
-      { class: 'page' },
-      empty({
-        icon: 'key',
-        isPage: true,
-        title: hasSecrets ? t.choose : canEnable ? t.noEngine : t.noMount,
-        text: hasSecrets ? t.chooseHint : canEnable ? t.noEngineHint : t.noMountHint,
-        action: canEnable && [command(t.enable, texts.frame.command), button(t.lookAgain, lookAgain)],
-      }),
-    );
+export function render({ place: { rest }, data: { engines, canEnable, folder, canCreate } }) {
+  if (!folder) {
+    if (!rest || engines.some(isKeyValue)) return engineList(engines, canEnable);
+    const action = linkButton(t.allEngines, href('secrets/'));
+    return h('div', { class: 'page' }, empty({ icon: 'search', isPage: true, title: t.noEngine, action }));
   }
+  const tree = secretTree();
+  const listing = () => {
+    void tree.changes.value;
+    return tree.folders.get(rest) ?? { names: [], isLoading: true };
+  };
+  const names = computed(() => listing().names);
+  const hasNames = computed(() => names.value.length > 0);
   return h(
     'div',
     { class: 'page' },
-    h('header', { class: 'head' }, h('div', { class: 'titles' }, pathTitle(rest))),
-    empty({
-      icon: 'folder',
-      title: t.choose,
-      text: t.folderHint,
-      action:
-        data.canCreate &&
-        linkButton(t.create, href(`secrets/${rest}`, { new: '' }), { kind: 'primary', icon: icon('plus') }),
-    }),
+    h(
+      'header',
+      { class: 'head' },
+      h(
+        'div',
+        { class: 'titles' },
+        pathTitle(rest),
+        h(
+          'div',
+          { class: 'muted row' },
+          h('span', { class: 'badge' }, engineType(folder.mount)),
+          engineDescription(folder.mount),
+        ),
+      ),
+      h(
+        'div',
+        { class: 'actions bar' },
+        canCreate &&
+          linkButton(t.create, href(`secrets/${rest}`, { new: '' }), { kind: 'primary', icon: icon('plus') }),
+        () => hasNames.value && menu({ name: t.actions, items: () => actionsFor([rest]) }),
+      ),
+    ),
+    () => {
+      const { error, isDenied, isLoading } = listing();
+      if (error) return failure(error, () => tree.load(rest));
+      if (isDenied) return message('info', t.noList);
+      return !isLoading && !hasNames.value && empty({ icon: 'folder', title: t.empty, text: canCreate && t.emptyHint });
+    },
+    () => hasNames.value && untracked(() => folderTable(folder, names)),
   );
 }

@@ -3,15 +3,13 @@
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
-import { go } from '../../lib/router.js';
 import { browse } from '../../parts/secrets/browse.js';
-import { openDialog } from '../../parts/dialog.js';
 import { diff } from '../../parts/secrets/diff.js';
-import { button, form, linkButton } from '../../parts/fields.js';
-import { readSecret, secretAt, secretNeeds, writeSecret } from '../../parts/secrets/kv.js';
+import { button, linkButton } from '../../parts/fields.js';
+import { readSecret, secretAt, secretNeeds } from '../../parts/secrets/kv.js';
 import { pathTitle } from '../../parts/secrets/path-title.js';
+import { restore } from '../../parts/secrets/restore.js';
 import { empty } from '../../parts/states.js';
-import { toast } from '../../parts/toast.js';
 import { texts } from '../../texts.js';
 import { secrets } from '../../texts/secrets.js';
 
@@ -42,25 +40,6 @@ export async function load({ rest, query }, signal) {
  */
 export function render({ data: { secret, before, after, newest }, can }) {
   const address = href(`secrets/${secret.full}`);
-  const restore = () =>
-    void openDialog(
-      t.restore(before.version),
-      (close) => [
-        h('p', null, t.restoreHint(newest.version + 1)),
-        diff(newest.values ?? {}, before.values ?? {}),
-        form({
-          label: t.restore(before.version),
-          more: button(texts.cancel, () => close()),
-          submit: async () => {
-            await writeSecret(secret, before.values ?? {}, newest.version);
-            close();
-            toast(t.restored(before.version));
-            await go(address);
-          },
-        }),
-      ],
-      { kind: 'wide' },
-    );
   const isComplete = before.values && after.values;
   return h(
     'div',
@@ -80,7 +59,10 @@ export function render({ data: { secret, before, after, newest }, can }) {
         isComplete &&
           can.update &&
           before.version < newest.version &&
-          button(t.restore(before.version), restore, { icon: icon('history'), kind: 'primary' }),
+          button(t.restore(before.version), () => restore(secret, before.version), {
+            icon: icon('history'),
+            kind: 'primary',
+          }),
         linkButton(texts.back, address),
       ),
     ),

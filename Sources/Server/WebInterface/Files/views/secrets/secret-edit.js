@@ -1,8 +1,8 @@
 // Changes a secret, or writes a new one. Somebody else's changes since then are merged.
 
 import { ApiError } from '../../lib/api.js';
-import { h, listen } from '../../lib/dom.js';
-import { isEqual, parse } from '../../lib/json.js';
+import { h } from '../../lib/dom.js';
+import { isEqual } from '../../lib/json.js';
 import { onKeys } from '../../lib/keys.js';
 import { href } from '../../lib/paths.js';
 import { go, guardWith } from '../../lib/router.js';
@@ -10,6 +10,7 @@ import { effect, signal } from '../../lib/signals.js';
 import { browse } from '../../parts/secrets/browse.js';
 import { confirm, openDialog } from '../../parts/dialog.js';
 import { diff } from '../../parts/secrets/diff.js';
+import { parseObject } from '../../parts/secrets/env-paste.js';
 import { busy, button, errorBox, linkButton } from '../../parts/fields.js';
 import { patchSecret, readSecret, secretAt, secretNeeds, writeSecret } from '../../parts/secrets/kv.js';
 import { merge, patchFor } from '../../parts/secrets/merge.js';
@@ -20,6 +21,8 @@ import { secretTree } from '../../parts/secrets/secret-tree.js';
 import { empty, message } from '../../parts/states.js';
 import { tabs } from '../../parts/tabs.js';
 import { toast } from '../../parts/toast.js';
+import { showButton, shownSignal } from '../../parts/value.js';
+import { valueInput } from '../../parts/secrets/value-input.js';
 import { texts } from '../../texts.js';
 import { secrets } from '../../texts/secrets.js';
 
@@ -37,13 +40,17 @@ const t = secrets.edit;
 export const needs = async ({ rest }) => secretNeeds(await secretAt(rest));
 
 /** @param {import('../../lib/paths.js').Place} place @param {AbortSignal} signal */
-export async function load({ rest }, signal) {
+export async function load({ rest, query }, signal) {
   const secret = await secretAt(rest);
-  return { secret, content: await readSecret(secret, { signal }) };
+  const version = Number(query.get('version'));
+  const content = await readSecret(secret, { signal });
+  const old = version && version !== content.version ? await readSecret(secret, { version, signal }) : null;
+  if (old && !old.values) throw new Error(secrets.compare.unreadable(version));
+  return { secret, content, old };
 }
 
-/** @param {{ data: { secret: Secret, content: Content }, can: Record<string, boolean> }} shown */
-export function render({ data: { secret, content }, can }) {
+/** @param {{ data: Awaited<ReturnType<typeof load>>, can: Record<string, boolean> }} shown */
+export function render({ data: { secret, content, old }, can }) {
   const address = href(`secrets/${secret.full}`);
   if (!can.create && !can.update && !can.patch) {
     const back = linkButton(texts.back, address);
@@ -66,21 +73,28 @@ export function render({ data: { secret, content }, can }) {
         'div',
         { class: 'titles' },
         pathTitle(secret.full),
-        h('div', { class: 'muted' }, content.version ? t.basedOn(content.version) : t.new),
+        h('div', { class: 'muted' }, content.version ? t.basedOn((old ?? content).version) : content.isAbsent && t.new),
       ),
     ),
-    hint,
-    editor({ secret, content, can, cancel: () => go(address), done: () => go(address, { replace: true }) }),
+    old ? message('warning', t.fromOld(old.version, content.version)) : hint,
+    editor({
+      secret,
+      content,
+      start: old?.values,
+      can,
+      cancel: () => go(address),
+      done: () => go(address, { replace: true }),
+    }),
   );
 }
 
 /**
  * @param {{ secret: Secret, content: Content, can: Record<string, boolean>, cancel: () => unknown, done: () => unknown,
- *   check?: () => Promise<void> }} options
+ *   check?: () => Promise<void>, start?: Content['values'] }} options `start` is in the inputs instead of `content`
  */
-export function editor({ secret, content, can, cancel, done, check }) {
+export function editor({ secret, content, can, cancel, done, check, start }) {
   const base = content.values ?? {};
-  const fields = new SecretFields(base);
+  const fields = new SecretFields(start ?? base);
   const problem = signal(/** @type {unknown} */ (null));
   const selected = signal('fields');
   /** The text of the JSON tab, while it is open. */
@@ -148,41 +162,31 @@ export function editor({ secret, content, can, cancel, done, check }) {
   };
   const saveButton = button(t.save, save, { kind: 'primary' });
   const area = () => {
-    json = JSON.stringify(safely(() => fields.read()) ?? base, null, 2);
-    const areShown = signal(false);
-    listen(window, 'coffer-mask', () => (areShown.value = false));
-    return h(
-      'div',
-      { class: 'stack' },
-      h('textarea', {
-        value: json,
-        rows: 16,
-        spellcheck: 'false',
-        'aria-label': t.json,
-        class: () => (areShown.value ? 'mono' : 'mono masked'),
-        oninput: (/** @type {any} */ event) => {
-          json = event.target.value;
-          const values = safely(() => parseObject(json));
-          if (values) fields.replace(values);
-          fields.edits.value += 1;
-        },
-      }),
-      h(
-        'div',
-        null,
-        h(
-          'button',
-          {
-            type: 'button',
-            class: 'button',
-            onclick: () => {
-              areShown.value = !areShown.value;
-            },
-          },
-          () => (areShown.value ? texts.value.hideAll : texts.value.showAll),
-        ),
-      ),
-    );
+    const areShown = shownSignal();
+    const typed = (/** @type {string} */ text) => {
+      json = text;
+      fields.edits.value += 1;
+    };
+    const attributes = { rows: 16, 'aria-label': t.json, class: () => (areShown.value ? 'mono' : 'mono masked') };
+    return h('div', { class: 'stack' }, valueInput(json, typed, attributes), h('div', null, showButton(areShown)));
+  };
+  /** A tab with an error stays open, because the other one could not show what was typed. */
+  const tab = {
+    peek: selected.peek,
+    get value() {
+      return selected.value;
+    },
+    set value(next) {
+      if (next === selected.peek()) return;
+      try {
+        if (next === 'json') json = JSON.stringify(read(), null, 2);
+        else fields.replace(read());
+        problem.value = null;
+        selected.value = next;
+      } catch (error) {
+        problem.value = error;
+      }
+    },
   };
   return h(
     'div',
@@ -193,7 +197,7 @@ export function editor({ secret, content, can, cancel, done, check }) {
         { id: 'fields', label: t.fields, content: () => fields.render() },
         { id: 'json', label: t.json, content: area },
       ],
-      { selected },
+      { selected: tab },
     ),
     () => problem.value && errorBox(problem.value, t.kept),
     h(
@@ -205,22 +209,6 @@ export function editor({ secret, content, can, cancel, done, check }) {
       button(texts.cancel, cancel, { kind: 'quiet' }),
     ),
   );
-}
-
-/** @template T @param {() => T} action @returns {T | null} */
-function safely(action) {
-  try {
-    return action();
-  } catch {
-    return null;
-  }
-}
-
-/** @param {string} text */
-function parseObject(text) {
-  const values = safely(() => parse(text));
-  if (!values || typeof values !== 'object' || Array.isArray(values)) throw new Error(t.noObject);
-  return values;
 }
 
 /**

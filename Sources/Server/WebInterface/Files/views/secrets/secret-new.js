@@ -2,12 +2,13 @@
 
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
+import { rights } from '../../lib/rights.js';
 import { go } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { browse } from '../../parts/secrets/browse.js';
 import { isMoreThanName, textOf } from '../../parts/secrets/env-paste.js';
 import { errorBox, field } from '../../parts/fields.js';
-import { readSecret, secretAt, secretNeeds } from '../../parts/secrets/kv.js';
+import { isPlainPath, readSecret, secretAt, secretNeeds } from '../../parts/secrets/kv.js';
 import { pathTitle } from '../../parts/secrets/path-title.js';
 import { secrets } from '../../texts/secrets.js';
 import { editor } from './secret-edit.js';
@@ -56,8 +57,12 @@ export function render({ place: { rest }, can }) {
       cancel: () => go(href(`secrets/${rest}`)),
       check: async () => {
         if (!name.peek()) throw new Error(t.noSecretName);
-        // Version 1 of the engine cannot refuse to replace a secret.
-        if (!secret.isVersioned && (await readSecret(secret)).values) throw new Error(t.exists);
+        if (!isPlainPath(name.peek())) throw new Error(t.wrongPath);
+        if (secret.isVersioned) return;
+        // Version 1 of the engine refuses to replace a secret only for people who may not update it.
+        const { read, update } = await rights(secretNeeds(secret));
+        if (read && (await readSecret(secret)).values) throw new Error(t.exists);
+        if (!read && update) throw new Error(t.mayExist);
       },
       done: () => go(href(`secrets/${secret.full}`), { replace: true }),
     }),

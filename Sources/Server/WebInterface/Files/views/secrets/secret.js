@@ -1,28 +1,34 @@
-// A secret: its values, versions and details.
+// A secret: its values, versions and details, who can read it, and who did.
 
+import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { onKeys } from '../../lib/keys.js';
 import { href } from '../../lib/paths.js';
+import { rights } from '../../lib/rights.js';
 import { go } from '../../lib/router.js';
-import { signal } from '../../lib/signals.js';
+import { effect, onEnd, signal, untracked } from '../../lib/signals.js';
 import { browse } from '../../parts/secrets/browse.js';
 import { copy } from '../../parts/clipboard.js';
 import { attempt, button, linkButton } from '../../parts/fields.js';
+import { filterBox, fits } from '../../parts/filter.js';
 import { apiPath, readMetadata, readSecret, secretAt, secretNeeds } from '../../parts/secrets/kv.js';
 import { menu } from '../../parts/menu.js';
+import { pagedRows } from '../../parts/pager.js';
 import { pathTitle } from '../../parts/secrets/path-title.js';
 import { empty, failure, message } from '../../parts/states.js';
 import { tabs } from '../../parts/tabs.js';
 import { time } from '../../parts/time.js';
 import { toast } from '../../parts/toast.js';
+import { showButton, shownSignal } from '../../parts/value.js';
 import { valueRow } from '../../parts/value-row.js';
 import { texts } from '../../texts.js';
 import { secrets } from '../../texts/secrets.js';
 
 /** @typedef {import('../../parts/secrets/kv.js').Secret} Secret */
 /** @typedef {import('../../parts/secrets/kv.js').Content} Content */
-/** @typedef {{ secret: Secret, content: Content }} Data */
+/** @typedef {{ secret: Secret, content: Content, newest: number }} Data */
+/** @typedef {import('../../lib/dom.js').Child} Child */
 
 export const path = 'secrets/**';
 export const layout = browse;
@@ -31,9 +37,11 @@ export const title = ({ rest }) => rest;
 
 const t = secrets.secret;
 
-// The values appear without waiting for these.
+// The values appear without waiting for menus, dialogs and the other tabs.
 const actions = () => import('../../parts/secrets/secret-actions.js');
-const history = () => import('../../parts/secrets/secret-history.js');
+
+/** Fewer fields need no filter. */
+const MANY_FIELDS = 5;
 
 /** The open tab stays when the page is drawn again after a change. Each new visit has its own `query`. */
 let visit = { query: new URLSearchParams(), selected: signal('values') };
@@ -47,30 +55,37 @@ export const needs = async ({ rest }) => ({
 /** @param {import('../../lib/paths.js').Place} place @param {AbortSignal} signal @returns {Promise<Data>} */
 export async function load({ rest, query }, signal) {
   const secret = await secretAt(rest);
-  return { secret, content: await readSecret(secret, { version: query.get('version') ?? '', signal }) };
+  const version = query.get('version') ?? '';
+  const [content, newest] = await Promise.all([
+    readSecret(secret, { version, signal }),
+    version ? newestVersion(secret, signal) : 0,
+  ]);
+  return { secret, content, newest };
+}
+
+/**
+ * From the metadata if possible: the audit log should not name a read of values that nobody sees.
+ * @param {Secret} secret
+ * @param {AbortSignal} signal
+ */
+async function newestVersion(secret, signal) {
+  if (!(await rights(secretNeeds(secret))).metadata) return (await readSecret(secret, { signal })).version;
+  return (await read(apiPath(secret, 'metadata'), { signal, accept: [404] })).data?.current_version ?? 0;
 }
 
 /** @param {{ place: import('../../lib/paths.js').Place, data: Data, can: Record<string, boolean> }} shown */
-export function render({ place, data: { secret, content }, can }) {
+export function render({ place, data: { secret, content, newest }, can }) {
   const canWrite = can.update || can.patch || (can.create && content.isAbsent);
-  const edit = href(`secrets/${secret.full}`, { edit: '' });
+  const isOld = content.version > 0 && content.version < newest;
+  const version = isOld && content.values ? String(content.version) : undefined;
+  const edit = href(`secrets/${secret.full}`, { edit: '', version });
   if (canWrite) onKeys('e', () => go(edit));
   const metadata = signal(/** @type {import('../../parts/secrets/kv.js').Metadata | null} */ (null));
-  const panels = signal(/** @type {Awaited<ReturnType<typeof history>> | null} */ (null));
-  const problem = signal(/** @type {unknown} */ (null));
-  const loadHistory = async () => {
-    problem.value = null;
-    try {
-      metadata.value = await readMetadata(secret);
-      panels.value = await history();
-    } catch (error) {
-      problem.value = error;
-    }
-  };
-  if (can.metadata && !content.isAbsent) void loadHistory();
-  /** @param {'versions' | 'details'} name */
-  const panel = (name) => () => () =>
-    problem.value ? failure(problem.value, loadHistory) : panels.value?.[name](secret, can, metadata);
+  const loadMetadata = async () => (metadata.value = metadata.peek() ?? (await readMetadata(secret)));
+  const hasMetadata = can.metadata && !content.isAbsent;
+  // The tabs that need it try again, and show the error.
+  if (hasMetadata) loadMetadata().catch(() => {});
+  const restore = async () => (await import('../../parts/secrets/restore.js')).restore(secret, content.version);
   const share = async () => (await actions()).share(secret, content);
 
   const buttons = h(
@@ -84,12 +99,7 @@ export function render({ place, data: { secret, content }, can }) {
   );
   const parts = [
     { id: 'values', label: t.values, content: () => values(secret, content, can, edit) },
-    ...(can.metadata && !content.isAbsent
-      ? [
-          { id: 'versions', label: t.versions, content: panel('versions') },
-          { id: 'details', label: t.details, content: panel('details') },
-        ]
-      : []),
+    ...(hasMetadata ? metadataTabs(secret, can, loadMetadata) : []),
   ];
   if (visit.query !== place.query) visit = { query: place.query, selected: signal('values') };
   return h(
@@ -106,7 +116,19 @@ export function render({ place, data: { secret, content }, can }) {
       ),
       buttons,
     ),
-    older(secret, content, metadata),
+    isOld &&
+      message(
+        'info',
+        h(
+          'div',
+          { class: 'row' },
+          t.older(content.version),
+          h('a', { href: href(`secrets/${secret.full}`) }, t.newest(newest)),
+          content.values &&
+            can.update &&
+            button(secrets.compare.restore(content.version), restore, { kind: 'push', icon: icon('history') }),
+        ),
+      ),
     parts.length > 1 ? tabs(secret.name, parts, { selected: visit.selected }) : parts[0].content(),
   );
 }
@@ -125,15 +147,42 @@ function about(content, metadata) {
   ];
 }
 
-/** @param {Secret} secret @param {Content} content @param {import('../../lib/signals.js').Signal<any>} metadata */
-const older = (secret, content, metadata) => () => {
-  const current = metadata.value?.current;
-  return (
-    content.version > 0 &&
-    current > content.version &&
-    message('info', t.older(content.version), ' ', h('a', { href: href(`secrets/${secret.full}`) }, t.newest(current)))
-  );
-};
+/**
+ * A tab that loads its modules and data when somebody opens it.
+ * @param {'versions' | 'details' | 'access' | 'activity'} id
+ * @param {() => Promise<() => Child>} prepare
+ */
+function lazyTab(id, prepare) {
+  const content = () => {
+    const draw = signal(/** @type {() => Child} */ (() => null));
+    /** @returns {Promise<void>} */
+    const start = async () => {
+      draw.value = await prepare().catch((error) => () => failure(error, start));
+    };
+    void untracked(start);
+    return () => untracked(draw.value);
+  };
+  return { id, label: t[id], content };
+}
+
+/**
+ * @param {Secret} secret
+ * @param {Record<string, boolean>} can
+ * @param {() => Promise<import('../../parts/secrets/kv.js').Metadata>} loadMetadata
+ */
+const metadataTabs = (secret, can, loadMetadata) => [
+  lazyTab('versions', async () => {
+    const metadata = await loadMetadata();
+    const { versions } = await import('../../parts/secrets/secret-history.js');
+    return () => versions(secret, can, metadata);
+  }),
+  lazyTab('details', async () => {
+    const metadata = await loadMetadata();
+    const { details, engineSettings } = await import('../../parts/secrets/secret-details.js');
+    const engine = await engineSettings(secret);
+    return () => details(secret, can, metadata, engine);
+  }),
+];
 
 /** @param {Secret} secret @param {Content} content @param {Record<string, boolean>} can @param {string} edit */
 function values(secret, content, can, edit) {
@@ -169,17 +218,37 @@ function values(secret, content, can, edit) {
       action: restore,
     });
   }
-  const names = Object.keys(content.values);
-  if (!names.length) return empty({ icon: 'key', title: t.noFields });
-  const rows = names.map((name) => valueRow(name, content.values?.[name]));
-  onKeys('v', () => {
-    const isHidden = rows.some(({ value }) => !value.isShown);
-    rows.forEach(({ value }) => value.show(isHidden));
-  });
+  return Object.keys(content.values).length ? fieldList(content.values) : empty({ icon: 'key', title: t.noFields });
+}
+
+/** @param {NonNullable<Content['values']>} fields */
+function fieldList(fields) {
+  const names = Object.keys(fields);
+  const filter = signal('');
+  const areShown = shownSignal();
+  /** Those in the page. @type {Set<ReturnType<typeof valueRow>>} */
+  const rows = new Set();
+  const draw = (/** @type {string} */ name) => {
+    const row = valueRow(name, fields[name]);
+    rows.add(row);
+    onEnd(() => rows.delete(row));
+    effect(() => row.value.show(areShown.value));
+    return row.element;
+  };
+  onKeys('v', () => (areShown.value = !areShown.peek()));
   onKeys('c', async () => {
-    const focused = rows.find(({ element }) => element.contains(document.activeElement)) ?? rows[0];
+    const focused = [...rows].find(({ element }) => element.contains(document.activeElement)) ?? [...rows].at(0);
+    if (!focused) return;
     await copy(focused.value.text);
     toast(texts.copied(focused.name));
   });
-  return h('div', { class: 'values' }, ...rows.map(({ element }) => element));
+  return h(
+    'div',
+    { class: 'stack tight' },
+    h('div', { class: 'toolbar' }, names.length >= MANY_FIELDS && filterBox(filter, t.filter), showButton(areShown)),
+    h('div', { class: 'values' }, () => {
+      const found = names.filter((name) => fits(filter.value, [name]));
+      return found.length ? pagedRows(found, draw) : empty({ icon: 'search', title: secrets.folder.noMatch });
+    }),
+  );
 }

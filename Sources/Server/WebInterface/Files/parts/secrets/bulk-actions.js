@@ -1,0 +1,105 @@
+// What a person can do with a selection of secrets and folders.
+
+import { remove, write } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { href } from '../../lib/paths.js';
+import { rights } from '../../lib/rights.js';
+import { refresh } from '../../lib/router.js';
+import { texts } from '../../texts.js';
+import { tools } from '../../texts/secret-tools.js';
+import { confirm, openDialog } from '../dialog.js';
+import { button, field, form } from '../fields.js';
+import { message } from '../states.js';
+import { runForEach } from './bulk-run.js';
+import { apiPath, readMetadata, secretAt, secretNeeds } from './kv.js';
+import { askToTransfer } from './transfer-dialog.js';
+import { secretsIn } from './walk.js';
+
+/** @typedef {import('../menu.js').Item | false} Item */
+
+const t = tools.bulk;
+/** The rights on so many paths decide what the menu offers. */
+const SAMPLE = 20;
+
+/** @param {string[]} paths in one folder @returns {Promise<Item[]>} */
+export async function bulkActions(paths) {
+  // As in `mayCreate`, a name that nobody uses stands for the secrets of a folder.
+  const sample = await Promise.all(paths.slice(0, SAMPLE).map((path) => secretAt(path.replace(/\/$/, '/new'))));
+  const answers = await Promise.all(sample.map((secret) => rights(secretNeeds(secret))));
+  const can = Object.fromEntries(Object.keys(answers[0]).map((name) => [name, answers.some((one) => one[name])]));
+  const { isVersioned } = sample[0];
+  /** @type {Item[]} */
+  const items = [
+    ...transferActions(paths, isVersioned, can),
+    can.metadata && can.editMetadata && { label: t.setOwner, icon: 'person', action: () => setOwner(paths) },
+    can.removeCurrent && { label: t.delete, icon: 'trash', kind: 'danger', action: () => deleteEach(paths, false) },
+    (isVersioned ? can.removeAll : can.remove) && {
+      label: t.purge,
+      icon: 'warning',
+      kind: 'danger',
+      action: () => deleteEach(paths, true),
+    },
+  ];
+  return items.some(Boolean) ? items : [h('div', { class: 'about muted' }, t.nothingAllowed)];
+}
+
+/** @param {string[]} paths @param {boolean} isVersioned @param {Record<string, boolean>} can @returns {Item[]} */
+export function transferActions(paths, isVersioned, can) {
+  if (!can.read) return [];
+  const [left, right] = paths;
+  const isPair = paths.length === 2 && left.endsWith('/') === right.endsWith('/');
+  return [
+    (isVersioned ? can.removeAll : can.remove) && {
+      label: right ? t.move : t.rename,
+      icon: 'edit',
+      action: () => askToTransfer(paths, true),
+    },
+    { label: t.copy, icon: 'copy', action: () => askToTransfer(paths, false) },
+    (isPair || !right) && {
+      label: isPair ? t.compare : t.compareWith,
+      icon: 'exchange',
+      href: href('tools/compare', { left, right }),
+    },
+  ];
+}
+
+/** @param {string[]} paths @param {boolean} isPermanent */
+async function deleteEach(paths, isPermanent) {
+  const walk = await secretsIn(paths);
+  const title = t.deleteTitle(t.subject(paths, walk.found.length));
+  const text = h(
+    'div',
+    { class: 'stack tight' },
+    h('p', null, isPermanent ? t.purgeHint : t.deleteHint),
+    h('pre', null, t.some(walk.found, '\n')),
+    walk.denied.length > 0 && message('warning', t.partly(walk.denied)),
+  );
+  const question = isPermanent ? { action: t.purge, name: t.purgeWord } : { action: t.delete };
+  if (!(await confirm({ title, text, ...question }))) return;
+  await runForEach(title, walk, async (path) => {
+    await remove(apiPath(await secretAt(path), isPermanent ? 'metadata' : 'data'));
+    return { text: isPermanent ? t.purged : t.deleted };
+  });
+  refresh();
+}
+
+/** @param {string[]} paths */
+async function setOwner(paths) {
+  const walk = await secretsIn(paths);
+  const title = t.ownerTitle(t.subject(paths, walk.found.length));
+  /** @type {string | undefined} */
+  const owner = await openDialog(title, (close) =>
+    form(
+      { label: t.setOwner, more: button(texts.cancel, () => close()), submit: (data) => close(data.owner) },
+      field(t.owner, { name: 'owner', required: true, hint: t.ownerHint }),
+    ),
+  );
+  if (!owner) return;
+  await runForEach(title, walk, async (path) => {
+    const secret = await secretAt(path);
+    const { custom } = await readMetadata(secret);
+    await write(apiPath(secret, 'metadata'), { custom_metadata: { ...custom, owner } });
+    return { text: t.ownerSet(owner, custom.owner) };
+  });
+  refresh();
+}

@@ -1,0 +1,75 @@
+// The secrets engines that a person can see.
+
+import { h } from '../../lib/dom.js';
+import { icon, mountIcon } from '../../lib/icons.js';
+import { href } from '../../lib/paths.js';
+import { signal } from '../../lib/signals.js';
+import { texts } from '../../texts.js';
+import { secrets } from '../../texts/secrets.js';
+import { linkButton } from '../fields.js';
+import { filterBox, fits } from '../filter.js';
+import { page, section } from '../page.js';
+import { empty } from '../states.js';
+import { holdsSecrets, isKeyValue } from './kv.js';
+
+/** @typedef {import('../mounts/mounts.js').Mount} Mount */
+
+const t = secrets.engines;
+const BUILT_IN = ['sys/', 'identity/', 'agent-registry/'];
+
+/** @param {Mount[]} mounts @param {boolean} canEnable */
+export function engineList(mounts, canEnable) {
+  const filter = signal('');
+  const engines = mounts.filter(({ path }) => !BUILT_IN.includes(path));
+  const hasSecrets = engines.some(isKeyValue);
+  /** @param {string} title @param {Mount[]} members */
+  const group = (title, members) =>
+    members.length > 0 && section(title, h('div', { class: 'cards' }, members.map(card)));
+  return page(
+    {
+      title: texts.areas.secrets,
+      about: t.about,
+      actions: [
+        hasSecrets && linkButton(t.compare, href('tools/compare'), { icon: icon('exchange') }),
+        canEnable && linkButton(t.enable, href('setup/engines', { new: '' }), { icon: icon('plus') }),
+      ],
+    },
+    !hasSecrets &&
+      empty({
+        icon: 'key',
+        title: canEnable ? t.none : t.noneVisible,
+        text: canEnable ? t.noneHint : t.noneVisibleHint,
+        action: canEnable && linkButton(t.guide, href('setup/guides/secret'), { kind: 'primary' }),
+      }),
+    engines.length > 1 && filterBox(filter, t.filter),
+    () => {
+      const found = engines.filter(({ path, type, description }) => fits(filter.value, [path, type, description]));
+      if (engines.length && !found.length) return empty({ icon: 'search', title: secrets.folder.noMatch });
+      return [
+        group(t.stored, found.filter(holdsSecrets)),
+        group(
+          t.others,
+          found.filter((one) => !holdsSecrets(one)),
+        ),
+      ];
+    },
+  );
+}
+
+/** @param {Mount} mount */
+export const engineType = (mount) => (isKeyValue(mount) ? t.keyValue(mount.version) : mount.type);
+
+/** @param {Mount} mount */
+export const engineDescription = ({ type, description }) => (type === 'cubbyhole' ? t.cubbyhole : description);
+
+/** @param {Mount} mount */
+function card(mount) {
+  const elsewhere = mount.type === 'transit' ? 'tools/transit' : 'credentials/';
+  return h(
+    'a',
+    { class: 'card engine-card', href: href(holdsSecrets(mount) ? `secrets/${mount.path}` : elsewhere) },
+    h('span', { class: 'tile' }, mountIcon(mount.type)),
+    h('span', { class: 'row' }, h('b', null, mount.path), h('span', { class: 'badge' }, engineType(mount))),
+    h('span', { class: 'muted' }, engineDescription(mount)),
+  );
+}

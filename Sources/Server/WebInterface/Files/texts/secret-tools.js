@@ -1,0 +1,167 @@
+// The texts of the tools for secrets, which the first view does not need.
+
+/** @param {number} count */
+const secretCount = (count) => (count === 1 ? '1 secret' : `${count.toLocaleString('en')} secrets`);
+
+/** @param {string[]} names @param {string} separator */
+const some = (names, separator) =>
+  [...names.slice(0, 8), ...(names.length > 8 ? [`and ${names.length - 8} more`] : [])].join(separator);
+
+const WITHOUT_HISTORY = 'Untick “Include versions and metadata” to take only the current values.';
+
+export const tools = {
+  long: {
+    /** @param {number} count */
+    size: (count) => `A long text of ${count.toLocaleString('en')} characters`,
+    edit: 'Edit in parts',
+    clear: 'Clear',
+    lineBreaks: 'This value has carriage returns. If you edit it, all its line breaks become line feeds.',
+  },
+
+  password: {
+    title: 'Generate a password',
+    /** @param {string} name */
+    action: (name) => (name ? `Generate a password for ${name}` : 'Generate a password'),
+    generate: 'Generate',
+    policy: 'Password policy',
+    noPolicy: 'None: choose length and characters',
+    length: 'Length',
+    sets: { lower: 'Lowercase letters', upper: 'Uppercase letters', digits: 'Digits', symbols: 'Symbols' },
+    /** @param {number} least @param {number} most */
+    wrongLength: (least, most) => `Type a whole number from ${least} to ${most}.`,
+    noCharacters: 'Tick at least one kind of characters.',
+    done: 'Generated a password. It is stored when you save.',
+  },
+
+  upload: {
+    import: 'Import .env or JSON',
+    /** @param {string} name */
+    action: (name) => (name ? `Upload a file as ${name}` : 'Upload a file as the value'),
+    refused: 'Nothing was taken from the file.',
+    /** @param {number} size */
+    tooLarge: (size) => `The file is larger than ${size} MiB.`,
+    noText: 'The file is not text in UTF-8. To store it as one value, use the upload button of a field.',
+    /** @param {string} file */
+    done: (file) => `The value is now the content of ${file}.`,
+    base64: 'The file is binary, so the value is its base64. Programs that read it have to decode it.',
+    /** @param {number} count */
+    imported: (count) => `Imported ${count === 1 ? '1 field' : `${count} fields`}. Check the values before you save.`,
+  },
+
+  bulk: {
+    some,
+    /** @param {string[]} paths @param {number} count */
+    subject: (paths, count) =>
+      paths.length > 1 ? secretCount(count) : paths[0] + (paths[0].endsWith('/') ? ` (${secretCount(count)})` : ''),
+    rename: 'Move or rename',
+    move: 'Move to',
+    copy: 'Copy to',
+    compare: 'Compare',
+    compareWith: 'Compare with another',
+    nothingAllowed: 'Your policies allow no action here.',
+    delete: 'Delete current version',
+    /** @param {string} subject */
+    deleteTitle: (subject) => `Delete ${subject}`,
+    deleteHint: 'Programs can no longer read these secrets. Each can be restored on its page.',
+    deleted: 'Deleted the current version',
+    purge: 'Delete permanently',
+    purgeHint: 'This deletes these secrets with all their versions and metadata. It cannot be undone.',
+    purgeWord: 'delete',
+    purged: 'Deleted permanently',
+    setOwner: 'Set owner',
+    /** @param {string} subject */
+    ownerTitle: (subject) => `Set the owner of ${subject}`,
+    owner: 'Owner',
+    ownerHint: 'A person or a team. It replaces the present owner, and grants no access.',
+    /** @param {string} owner @param {string} [before] */
+    ownerSet: (owner, before) => `The owner is ${owner}${before && before !== owner ? ` instead of ${before}` : ''}`,
+    /** @param {string[]} folders */
+    partly: (folders) => `Secrets may be left out, because you may not list ${some(folders, ', ')}`,
+    stop: 'Stop',
+    /** @param {number} done @param {number} all */
+    progress: (done, all) => `${done} of ${secretCount(all)}`,
+    /** @param {number} done @param {number} failed */
+    summary: (done, failed) => `${done} done${failed ? `, ${failed} not done` : ''}`,
+    secret: 'Secret',
+    result: 'Result',
+    details: 'Details',
+    done: 'done',
+    notDone: 'not done',
+    noList: 'You may not list this folder.',
+    stopped: 'Stopped before its turn.',
+  },
+
+  transfer: {
+    move: 'Move',
+    copy: 'Copy',
+    path: 'New path',
+    folder: 'Destination folder',
+    pathHint: 'It can be in another engine. Secrets that exist there are not overwritten.',
+    samePlace: 'Choose a path outside of what you selected.',
+    history: 'Include versions and metadata',
+    historyKept:
+      'Versions are numbered from 1 again, with today’s date and you as their author. A rotation interval starts anew.',
+    currentOnly: 'The copy has only the current values.',
+    historyLost: 'Only the current values move. Older versions and the metadata are deleted permanently.',
+    cubbyhole: 'The cubbyhole is deleted when your token ends, for example when you log out.',
+    moveHint: 'Policies and programs that name the old path do not follow. The policies of the new path apply.',
+    copyHint: 'The policies of the new path decide who can read the copy.',
+    /** @param {string} path */
+    moved: (path) => `Moved to ${path}`,
+    /** @param {string} path */
+    copied: (path) => `Copied to ${path}`,
+    mayNotRead: 'You may not read it.',
+    mayNotReadHistory: `You may not read its history. ${WITHOUT_HISTORY}`,
+    mayNotWriteHistory: `You may not write versions or metadata at the new path. ${WITHOUT_HISTORY}`,
+    noHistoryThere: `The other engine stores no versions and no metadata. ${WITHOUT_HISTORY}`,
+    mayNotRemove: 'You may not delete it, so you cannot move it.',
+    /** @param {string} path */
+    mayNotCreate: (path) => `You may not create ${path}.`,
+    /** @param {string} path */
+    mayNotCheck: (path) => `You may not read ${path}, which is needed to check that nothing gets lost.`,
+    /** @param {string} path */
+    exists: (path) => `${path} already exists.`,
+    noValue: 'It has no current version, or that is deleted.',
+    /** @param {number[]} versions */
+    deletedVersions: (versions) => `Deleted versions would be lost (${versions.join(', ')}). Undelete or destroy them.`,
+    /** @param {number[]} versions */
+    leftOut: (versions) => `Deleted versions were left out (${versions.join(', ')}).`,
+    expires: 'The copy will be deleted after a time, as “Delete versions after” says.',
+    expiresNoMore: 'Unlike the original, the current version of the copy is not deleted after a time.',
+    unchecked: 'You may not read the copy, so it was not checked.',
+    differs: 'The copy differs from the original.',
+    fewerVersions: 'The other engine keeps fewer versions, so the copy lacks the oldest ones.',
+    changed: 'Somebody has changed the original meanwhile.',
+    /** @param {string} path @param {string} reason */
+    unfinished: (path, reason) => `${path} was created, but check it and the original before you delete one. ${reason}`,
+  },
+
+  compare: {
+    title: 'Compare secrets',
+    about: 'Two secrets, or two folders such as staging and production. Values stay hidden until you ask for them.',
+    left: 'First',
+    right: 'Second',
+    action: 'Compare',
+    choose: 'Choose two paths',
+    chooseHint: 'For example secret/app/staging/ and secret/app/production/. You can also tick two rows in a folder.',
+    secret: 'Secret',
+    field: 'Field',
+    result: 'Result',
+    missing: 'missing',
+    kinds: {
+      changed: 'different',
+      removed: 'only in the first',
+      added: 'only in the second',
+      same: 'equal',
+      unknown: 'not readable',
+    },
+    filter: 'Filter secrets and fields',
+    onlyDifferences: 'Only differences',
+    /** @param {string} field @param {string} secret */
+    show: (field, secret) => `Show ${field}${secret && ` of ${secret}`}`,
+    /** @param {number} count */
+    leftOut: (count) => `Not compared: the last ${secretCount(count)}. Choose smaller folders.`,
+    noMatch: 'No field matches',
+    nothing: 'No secrets were found at these paths',
+  },
+};

@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+const part = (name) => import(`../../../../../Sources/Server/WebInterface/Files/parts/${name}.js`);
+const { isLong, partsOf } = await part('pager');
+const { rowsOf } = await part('secrets/comparison');
+const { isMoreThanName, pastedFields } = await part('secrets/env-paste');
+const { isPlainPath } = await part('secrets/kv');
+const { equalEnds, merge, patchFor } = await part('secrets/merge');
+const { CHARACTERS, randomPassword } = await part('secrets/password');
+const { effectiveSettings } = await part('secrets/secret-details');
+const { prefixes } = await part('secrets/transfer-dialog');
+
+test('evenly spread bytes give evenly spread characters', () => {
+  let next = 0;
+  const password = randomPassword(2500, [CHARACTERS.digits], () => next++ % 256);
+  for (const digit of CHARACTERS.digits) assert.equal(password.split(digit).length - 1, 250);
+});
+
+test('a password that lacks a kind of characters is drawn again as a whole', () => {
+  const bytes = [0, 0, 3, 1];
+  assert.equal(
+    randomPassword(2, ['ab', '12'], () => bytes.shift()),
+    '2b',
+  );
+});
+
+test('parts give the whole text, and split no character', () => {
+  for (const text of ['', 'a'.repeat(50_000), '\n'.repeat(5000), '😀'.repeat(9000), `ä${'😀'.repeat(9000)}`]) {
+    assert.equal(partsOf(text).join(''), text);
+    assert.ok(partsOf(text).every((one) => !isLong(one) && !/\p{Surrogate}/u.test(one)));
+  }
+});
+
+test('the equal start and end of two texts do not overlap', () => {
+  assert.deepEqual(equalEnds('abXc', 'abYYc'), [2, 1]);
+  assert.deepEqual(equalEnds('aa', 'aaa'), [2, 0]);
+});
+
+test('pasted JSON becomes fields, and never a name or a part of an error', () => {
+  assert.ok(isMoreThanName('{"a": "hunter2"}') && isMoreThanName('a'.repeat(600)));
+  assert.deepEqual([...pastedFields('\uFEFF{"a": 1}').values], [['a', 1]]);
+  assert.throws(
+    () => pastedFields('{"a": hunter2}'),
+    ({ message }) => !message.includes('hunter2'),
+  );
+  assert.throws(() => pastedFields('{"a": {"b": "x"}, "sops": {"mac": "x"}}'), /SOPS/);
+});
+
+test('a field can have any name', () => {
+  const values = JSON.parse('{"__proto__": "a"}');
+  assert.deepEqual([patchFor({ ['__proto__']: 'b' }, values), merge({}, values, {}).values], [values, values]);
+});
+
+test('paths that would become others are refused', () => {
+  assert.deepEqual(['a//b', 'a/../b', 'a/..', './a', '/a', 'a/.env', 'a../'].filter(isPlainPath), ['a/.env', 'a../']);
+});
+
+test('secrets keep their names in a folder, and a single folder is renamed', () => {
+  assert.deepEqual(prefixes(['s/a'], 's/', 't/b'), ['s/a', 't/b']);
+  assert.deepEqual(prefixes(['s/a'], 's/', 't/b/'), ['s/', 't/b/']);
+  assert.deepEqual(prefixes(['s/a/'], 's/', 't/b'), ['s/a/', 't/b/']);
+  assert.deepEqual(prefixes(['s/a/', 's/c'], 's/', 't/b'), ['s/', 't/b/']);
+});
+
+test('a secret that cannot be read is not missing', () => {
+  assert.deepEqual(rowsOf('a', { b: 1 }, 'denied'), [{ secret: 'a', kind: 'unknown' }]);
+  assert.deepEqual(rowsOf('a', {}, 'absent'), [{ secret: 'a', kind: 'removed' }]);
+});
+
+test('the larger number of versions and the shorter time apply', () => {
+  const own = { maxVersions: 3, deleteAfter: '1h30m0s', needsCas: false };
+  const engine = { max_versions: 5, delete_version_after: '2h0m0s', cas_required: true };
+  assert.deepEqual(effectiveSettings(own, engine), { versions: 5, seconds: 5400, needsCas: true });
+  assert.equal(effectiveSettings(own, { ...engine, delete_version_after: '-1s' }).seconds, 0);
+});

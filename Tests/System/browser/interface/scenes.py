@@ -183,6 +183,8 @@ WITH_DATA = [
     ("secret-destroy", SECRET, ["Versions", "Actions for version 2", "Destroy"]),
     ("secret-details", SECRET, ["Details"]),
     ("secret-details-edit", SECRET, ["Details", "Edit details"]),
+    ("secret-access", SECRET, ["Access"]),
+    ("secret-activity", SECRET, ["Activity"]),
     ("secret-menu", SECRET, ["More actions"]),
     ("secret-share", SECRET, ["Share"]),
     ("secret-commands", SECRET, ["More actions", "Commands for this page"]),

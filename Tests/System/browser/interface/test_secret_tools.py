@@ -184,3 +184,15 @@ def test_does_not_replace_an_unreadable_secret_by_a_new_one(site, person):
     person.press("Save")
     person.await_text("saving could replace a secret")
     assert site.root.read("older/app/config") == {"color": "green"}
+
+
+def test_shows_who_can_read_a_secret_and_who_did(site, person, tmp_path):
+    contents.add_staff(site)
+    site.root.write("sys/audit/file", type="file", options={"file_path": str(tmp_path / "audit.log")})
+    ann = site.root.login("auth/userpass/login/ann", password="correct-horse")
+    ann.read("secret/data/billing/production/database")
+    person.log_in(to=DATABASE)
+    person.press("Activity")
+    person.await_text("userpass-ann")
+    person.press("Access")
+    person.element("staff")

@@ -69,6 +69,7 @@ export const secrets = {
     versions: 'Versions',
     details: 'Details',
     access: 'Access',
+    workloads: 'Kubernetes workloads',
     activity: 'Activity',
     filter: 'Filter fields',
     /** @param {number} version */
@@ -111,21 +112,6 @@ export const secrets = {
     deleted: (name) => `Deleted ${name}`,
     /** @param {number} version */
     restored: (version) => `Restored version ${version}`,
-    share: 'Share with a link',
-    /** @param {string} path */
-    shareHint: (path) =>
-      `The link shows a copy of ${path} once. It needs no login, so send it only to the person who needs it.`,
-    what: 'Fields',
-    allFields: 'All fields',
-    validFor: 'Valid for',
-    /** @param {number} count */
-    minutes: (count) => `${count} minutes`,
-    /** @param {number} count */
-    hours: (count) => (count === 1 ? '1 hour' : `${count} hours`),
-    createLink: 'Create link',
-    copyLink: 'Copy link',
-    link: 'link',
-    shared: 'The link is ready. It works once.',
   },
 
   history: {

@@ -9,7 +9,6 @@ import {
 } from '../../../../../Sources/Server/WebInterface/Files/parts/secrets/merge.js';
 import {
   SecretTree,
-  matches,
   namesFromPolicies,
 } from '../../../../../Sources/Server/WebInterface/Files/parts/secrets/secret-tree.js';
 
@@ -54,14 +53,6 @@ test('texts are compared by line', () => {
   assert.equal(lines(long, long).length, 2000);
 });
 
-test('a filter finds names, also with the end of their folder', () => {
-  const names = ['Database', 'smtp', 'data/'];
-  assert.deepEqual(matches('app/', names, 'DATA'), ['app/Database', 'app/data/']);
-  assert.deepEqual(matches('app/', names, 'p/s'), ['app/smtp']);
-  assert.deepEqual(matches('app/', names, 'app'), []);
-  assert.deepEqual(matches('app/', names, 'p'), ['app/smtp']);
-});
-
 test('long numbers keep their digits, wherever they are', { skip: !('rawJSON' in JSON) }, () => {
   for (const number of ['12345678901234567890', '-0.12345678901234567', '1234567890.123456789e5']) {
     for (const text of [number, `[${number}]`, `[1,${number}]`, `{"a":${number}}`, `{"a": ${number}}`]) {
@@ -84,7 +75,7 @@ test('policies name the secrets that cannot be listed', () => {
   assert.deepEqual(namesFromPolicies(rules, mount, 'app/'), ['db', 'shared/']);
 });
 
-test('the tree shows open folders, and the filter all names', () => {
+test('the tree shows open folders', () => {
   const tree = new SecretTree();
   tree.mounts = [{ path: 'kv/', type: 'kv', version: 2, description: '', accessor: '' }];
   tree.folders.set('kv/', { names: ['a/', 'b'], isLoading: false });
@@ -98,9 +89,5 @@ test('the tree shows open folders, and the filter all names', () => {
   assert.deepEqual(
     tree.rows().map(({ id, level }) => id + level),
     ['kv/0', 'kv/a/1', 'kv/a/bad2', 'kv/b1'],
-  );
-  assert.deepEqual(
-    tree.rows('B').map(({ id }) => id),
-    ['kv/b', 'kv/a/bad'],
   );
 });

@@ -41,10 +41,12 @@ export async function secretAt(full) {
   return { mount, path, full, name: full.slice(end), folder: full.slice(0, end), isVersioned: mount.version === 2 };
 }
 
+export const ENDPOINTS = /** @type {const} */ (['data', 'metadata', 'subkeys', 'delete', 'undelete', 'destroy']);
+
 /**
  * The path of a secret in the API.
  * @param {Secret} secret
- * @param {'data' | 'metadata' | 'delete' | 'undelete' | 'destroy'} part
+ * @param {(typeof ENDPOINTS)[number]} part
  */
 export const apiPath = ({ mount, path, isVersioned }, part) => mount.path + (isVersioned ? `${part}/` : '') + path;
 

@@ -1,22 +1,18 @@
 // What a person can do with a whole secret.
 
-import { remove, write } from '../../lib/api.js';
-import { h } from '../../lib/dom.js';
+import { remove } from '../../lib/api.js';
 import { href } from '../../lib/paths.js';
 import { go, refresh } from '../../lib/router.js';
 import { asText } from '../../lib/json.js';
-import { signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { secrets } from '../../texts/secrets.js';
 import { transferActions } from './bulk-actions.js';
 import { showCalls } from '../frame/calls.js';
-import { copy, copyButton } from '../clipboard.js';
-import { confirm, openDialog } from '../dialog.js';
+import { copy } from '../clipboard.js';
+import { confirm } from '../dialog.js';
 import { fitsEnv, writeEnv } from './env-file.js';
-import { button, field, form, select } from '../fields.js';
 import { apiPath, changeVersions, readSecret, writeSecret } from './kv.js';
 import { secretTree } from './secret-tree.js';
-import { message } from '../states.js';
 import { toast } from '../toast.js';
 
 /** @typedef {import('./kv.js').Secret} Secret */
@@ -128,62 +124,4 @@ async function deleteAll(secret) {
 async function left(secret) {
   await secretTree().refresh(secret.full);
   await go(href(`secrets/${secret.folder}`), { replace: true });
-}
-
-/**
- * A link that shows the secret once. The wrapping token follows `#`, which browsers never send.
- * @param {Secret} secret
- * @param {Content} content
- */
-export function share(secret, content) {
-  const names = Object.keys(content.values ?? {});
-  const link = signal('');
-  return openDialog(
-    t.share,
-    (close) => () =>
-      link.value
-        ? [
-            message('good', t.shared),
-            h(
-              'div',
-              { class: 'row' },
-              copyButton(() => link.value, t.link, { label: t.copyLink, kind: 'primary', autofocus: true }),
-              button(texts.close, () => close()),
-            ),
-          ]
-        : [
-            h('p', null, t.shareHint(secret.full)),
-            form(
-              {
-                label: t.createLink,
-                more: button(texts.cancel, () => close()),
-                submit: async (data) => {
-                  const name = data.what.slice(1);
-                  const body = data.what ? { [name]: content.values?.[name] } : content.values;
-                  const answer = await write('sys/wrapping/wrap', body, { wrapTTL: data.ttl });
-                  link.value = `${location.origin}${href('open')}#${answer.wrap_info.token}`;
-                },
-              },
-              names.length > 1 &&
-                field(t.what, {
-                  control: select(
-                    [['', t.allFields], ...names.map((name) => /** @type {[string, string]} */ ([`=${name}`, name]))],
-                    { name: 'what' },
-                  ),
-                }),
-              names.length > 1 ? null : h('input', { type: 'hidden', name: 'what', value: '' }),
-              field(t.validFor, {
-                control: select(
-                  [
-                    ['15m', t.minutes(15)],
-                    ['1h', t.hours(1)],
-                    ['8h', t.hours(8)],
-                    ['24h', t.hours(24)],
-                  ],
-                  { name: 'ttl', value: '1h' },
-                ),
-              }),
-            ),
-          ],
-  );
 }

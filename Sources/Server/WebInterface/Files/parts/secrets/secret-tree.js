@@ -1,6 +1,6 @@
 // Which folders are open, and what is in them. It stays while the person visits other pages.
 
-import { read, write } from '../../lib/api.js';
+import { read } from '../../lib/api.js';
 import { rights } from '../../lib/rights.js';
 import { identify, person } from '../../lib/session.js';
 import { batch, signal } from '../../lib/signals.js';
@@ -27,9 +27,6 @@ const t = secrets.browse;
 
 /** The first names appear before the rest of a large folder has arrived. */
 const FIRST = 1000;
-const MAXIMUM_FOUND = 200;
-/** A search begins when the person has stopped typing for this time, in milliseconds. */
-const TYPING_PAUSE = 150;
 
 export class SecretTree {
   constructor() {
@@ -39,9 +36,6 @@ export class SecretTree {
     this.open = new Set();
     /** @type {Mount[]} */
     this.mounts = [];
-    /** Paths that the server found. @type {string[]} */
-    this.found = [];
-    this.timer = 0;
     /** Changes whenever the rows do. */
     this.changes = signal(0);
   }
@@ -144,21 +138,6 @@ export class SecretTree {
     this.changes.value += 1;
   }
 
-  /**
-   * Lets the server search all folders, after a short pause. The results appear in `rows`.
-   * @param {string} text
-   */
-  search(text) {
-    clearTimeout(this.timer);
-    if (text.length < 2) return;
-    this.timer = window.setTimeout(async () => {
-      const body = { query: text, limit: MAXIMUM_FOUND };
-      const { data } = await write('sys/internal/ui/search', body, { quiet: true }).catch(() => ({ data: null }));
-      this.found = data?.keys ?? [];
-      this.changes.value += 1;
-    }, TYPING_PAUSE);
-  }
-
   /** After changes in many folders. */
   async refreshAll() {
     for (const folder of this.folders.values()) folder.isStale = true;
@@ -179,16 +158,8 @@ export class SecretTree {
     }
   }
 
-  /** @param {string} [filter] @returns {Row[]} what is open, or all known paths with the text in their last name */
-  rows(filter = '') {
-    if (filter) {
-      const ids = new Set([...this.folders].flatMap(([path, { names }]) => matches(path, names, filter)));
-      for (const id of this.found) {
-        const parent = id.lastIndexOf('/', id.length - 2) + 1;
-        for (const match of matches(id.slice(0, parent), [id.slice(parent)], filter)) ids.add(match);
-      }
-      return [...ids].map((id) => ({ id, name: id, level: 0, isFolder: id.endsWith('/'), isOpen: false }));
-    }
+  /** @returns {Row[]} what is open */
+  rows() {
     /** @type {Row[]} */
     const rows = [];
     for (const { path } of this.mounts) this.add(rows, path, path, 0);
@@ -207,19 +178,6 @@ export class SecretTree {
     const note = folder.error ? t.failed : folder.isDenied ? t.noList : t.empty;
     rows.push({ id: `${id}/`, name: note, level: level + 1, isFolder: false, isOpen: false, isNote: true });
   }
-}
-
-/**
- * The paths in a folder that contain a text. It may begin in the folder's path, but must end in the name: the name of a
- * folder does not find everything in it.
- * @param {string} folder
- * @param {string[]} names
- * @param {string} text
- */
-export function matches(folder, names, text) {
-  const wanted = text.toLowerCase();
-  const before = folder.slice(Math.max(0, folder.length - wanted.length + 1)).toLowerCase();
-  return names.filter((name) => (before + name.toLowerCase()).includes(wanted)).map((name) => folder + name);
 }
 
 /**

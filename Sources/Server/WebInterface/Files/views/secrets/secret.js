@@ -12,7 +12,15 @@ import { browse } from '../../parts/secrets/browse.js';
 import { copy } from '../../parts/clipboard.js';
 import { attempt, button, linkButton } from '../../parts/fields.js';
 import { filterBox, fits } from '../../parts/filter.js';
-import { apiPath, readMetadata, readSecret, secretAt, secretNeeds } from '../../parts/secrets/kv.js';
+import {
+  apiPath,
+  ENDPOINTS,
+  isKeyValue,
+  readMetadata,
+  readSecret,
+  secretAt,
+  secretNeeds,
+} from '../../parts/secrets/kv.js';
 import { menu } from '../../parts/menu.js';
 import { pagedRows } from '../../parts/pager.js';
 import { pathTitle } from '../../parts/secrets/path-title.js';
@@ -50,6 +58,9 @@ let visit = { query: new URLSearchParams(), selected: signal('values') };
 export const needs = async ({ rest }) => ({
   ...secretNeeds(await secretAt(rest)),
   explain: ['sys/policies/explain-self', 'update'],
+  holders: ['sys/policies/who-can', 'sudo'],
+  workloads: ['sys/kubernetes/workloads', 'read'],
+  audit: ['sys/audit-entries', 'sudo'],
 });
 
 /** @param {import('../../lib/paths.js').Place} place @param {AbortSignal} signal @returns {Promise<Data>} */
@@ -86,7 +97,7 @@ export function render({ place, data: { secret, content, newest }, can }) {
   // The tabs that need it try again, and show the error.
   if (hasMetadata) loadMetadata().catch(() => {});
   const restore = async () => (await import('../../parts/secrets/restore.js')).restore(secret, content.version);
-  const share = async () => (await actions()).share(secret, content);
+  const share = async () => (await import('../../parts/inventories/share.js')).share(secret.full, content.values ?? {});
 
   const buttons = h(
     'div',
@@ -100,6 +111,9 @@ export function render({ place, data: { secret, content, newest }, can }) {
   const parts = [
     { id: 'values', label: t.values, content: () => values(secret, content, can, edit) },
     ...(hasMetadata ? metadataTabs(secret, can, loadMetadata) : []),
+    // The same path of the cubbyhole is another secret for each token.
+    ...(isKeyValue(secret.mount) && (can.holders || can.workloads) ? [accessTab(secret)] : []),
+    ...(isKeyValue(secret.mount) && can.audit ? [activityTab(secret)] : []),
   ];
   if (visit.query !== place.query) visit = { query: place.query, selected: signal('values') };
   return h(
@@ -183,6 +197,20 @@ const metadataTabs = (secret, can, loadMetadata) => [
     return () => details(secret, can, metadata, engine);
   }),
 ];
+
+/** @param {Secret} secret */
+const accessTab = (secret) =>
+  lazyTab('access', async () => {
+    const { secretAccess } = await import('../../parts/secrets/secret-access.js');
+    return () => secretAccess(apiPath(secret, 'data'));
+  });
+
+/** @param {Secret} secret */
+const activityTab = (secret) =>
+  lazyTab('activity', async () => {
+    const { auditEntries } = await import('../../parts/inventories/audit-entries.js');
+    return () => auditEntries({ paths: [...new Set(ENDPOINTS.map((endpoint) => apiPath(secret, endpoint)))] });
+  });
 
 /** @param {Secret} secret @param {Content} content @param {Record<string, boolean>} can @param {string} edit */
 function values(secret, content, can, edit) {

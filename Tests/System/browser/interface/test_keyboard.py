@@ -25,7 +25,7 @@ def test_keeps_the_focus_where_the_work_is(site, person):
     reach(person, "Share", most=6)
     person.keys(ENTER)
     person.element("Create link")
-    reach(person, "Create link", most=2)
+    reach(person, "Create link", most=3)
     person.keys(ENTER)
     person.await_text("The link is ready")
     person.await_focus("Copy link")

@@ -49,12 +49,12 @@ def test_lists_overdue_secrets(site, person):
     person.wait(
         "the secret is not overdue", lambda: b"production/stripe" in site.root.answer("LIST", "secret/rotation").body
     )
-    person.log_in(token, to="/ui/")
-    person.press("Operations")
+    person.log_in(token, to="/ui/operations/overdue")
     person.await_text("has the interval “soon”")
     person.element("secret/billing/production/stripe")
+    person.press("Overdue")
     assert "payments" in person.text and "secret/billing/production/smtp" not in person.text
-    person.press("Also show secrets that are not due yet")
+    person.press("All")
     person.await_text("secret/billing/production/smtp")
     person.press("secret/billing/production/stripe")
     person.await_text("You may not read this secret")

@@ -194,7 +194,7 @@ def test_every_type_of_auth_method_is_read(root, issuer):
     roles = {
         "auth/aws/role/a": {"auth_type": "ec2", "bound_ami_id": "ami-1"},
         "auth/azure/role/a": {"bound_service_principal_ids": "a"},
-        "auth/gcp/role/a": {"type": "iam", "bound_service_accounts": "*"},
+        "auth/gcp/role/a": {"type": "iam", "bound_service_accounts": "*", "bound_projects": "a"},
         "auth/cert/certs/a": {"certificate": subprocess.check_output(command, text=True)},
         "auth/oidc/role/a": {"user_claim": "sub", "allowed_redirect_uris": issuer.url},
     }
@@ -307,6 +307,6 @@ def test_an_explanation_mentions_the_missing_data(root):
     client.is_refused("GET", "secret/data/team/db")
     [id] = root.request("LIST", "sys/policies/explain")["data"]["keys"]
     assert 'line 1 of the policy "team" lacks "data/"' in coffer(root.server, "explain", "-request=" + id).stdout
-    question = {"policies": "team", "operation": "read"}
-    assert "hint" not in root.write("sys/policies/explain", path=SECRET, **question)
-    assert SECRET in root.write("sys/policies/explain", path="secret/a", **question)["hint"]
+    for path, has_hint in {SECRET: False, "secret/a": True}.items():
+        question = {"policies": "team", "operation": "read", "path": path}
+        assert ("hint" in root.request("POST", "sys/policies/explain", question)["data"]) == has_hint

@@ -164,6 +164,9 @@ def test_the_answers_agree_with_real_requests(root, issuer, rounds):
         for name in names:
             holders = rows(root.read("sys/policies/holders/" + name))
             assert holders.keys() & held == {id for id in held if name in held[id]}
+    everybody = rows(root.read("sys/policies/holders/default"))
+    assert [everybody[id]["details"]["login_names"] for id in entities] == [["ann"], ["job"], ["bo"], ["shop/web"]]
+    assert "job-id" not in json.dumps(everybody)
     assert len(seen) == 2 * len(requests), "each path must have been allowed and refused"
 
 
@@ -223,7 +226,8 @@ def test_says_what_depends_on_a_login_or_a_request(root):
         bounds = {"bound_service_account_names": "*", "bound_service_account_namespaces": namespaces}
         root.write("auth/kubernetes/role/" + name, token_policies="own", **bounds)
     policy(root, "wrapped", rule(SECRET, "read", more="min_wrapping_ttl = 60"))
-    root.write("identity/entity", name="wrapped", policies="wrapped")
+    id = root.write("identity/entity", name="wrapped", policies="wrapped")["id"]
+    root.write("identity/entity-alias", name="two\nlines", canonical_id=id, mount_accessor=accessor)
     root.write("identity/entity", name="disabled", policies="wrapped", disabled=True)
     found = [row for row in who_can(root, SECRET).values() if row["kind"] != "token"]
     assert {row["name"]: (row["allowed"], row["possible"], row["conditions"]) for row in found} == {
@@ -238,7 +242,7 @@ def test_says_what_depends_on_a_login_or_a_request(root):
     printed = coffer(root.server, "who-can", SECRET).stdout
     assert "read?" in printed and 'service_account_namespaces=["a","b"]' in printed
     assert "auth/kubernetes/role/other" in coffer(root.server, "holders", "own").stdout
-    assert "entity wrapped" in coffer(root.server, "effective", "wrapped").stdout
+    assert "entity wrapped (two?lines)" in coffer(root.server, "effective", "wrapped").stdout
     assert coffer(root.server, "effective", "nobody@example.com").returncode == 2
 
 

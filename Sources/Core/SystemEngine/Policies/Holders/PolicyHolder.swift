@@ -52,7 +52,8 @@ final class PolicyHolder {
   convenience init(_ entity: Entity) {
     self.init(
       .entity, name: entity.name, id: entity.id, path: "identity/entity/id/" + entity.id, entity: entity,
-      policies: entity.policies, details: ["disabled": .bool(entity.isDisabled)])
+      policies: entity.policies,
+      details: ["disabled": .bool(entity.isDisabled), "login_names": .strings(entity.aliases.compactMap(\.loginName))])
   }
 
   convenience init(_ group: Group, mount: Mount?) {
@@ -70,6 +71,17 @@ final class PolicyHolder {
         "expire_time": token.expireTime.map { .string($0.rfc3339) } ?? JSONValue.null,
         "entity_id": .string(entity?.id ?? ""),
       ])
+  }
+}
+
+extension Alias {
+  /// Tells people more than the generated name of an entity. The alias of an AppRole is its role ID, a credential.
+  fileprivate var loginName: String? {
+    if mountAccessor.hasPrefix("auth_approle_") { return metadata?["role_name"] }
+    guard mountAccessor.hasPrefix("auth_kubernetes_"), let namespace: String = metadata?["service_account_namespace"],
+      let account: String = metadata?["service_account_name"]
+    else { return name }
+    return namespace + "/" + account
   }
 }
 

@@ -85,6 +85,8 @@ export const access = {
     }),
     /** @param {string} mount */
     in: (mount) => ` in ${mount}`,
+    /** @param {string[]} names */
+    logsInAs: (names) => `, logs in as ${names.join(', ')}`,
     nested: ', through a subgroup',
     hidden: 'hidden by your policies',
     disabled: 'disabled',

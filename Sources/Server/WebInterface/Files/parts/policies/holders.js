@@ -22,7 +22,7 @@ import { table } from '../table.js';
  * @property {string} [mount]
  * @property {string} [mount_type]
  * @property {{ type?: string, disabled?: boolean, issue_time?: string, expire_time?: string | null,
- *   created_by?: string }} [details] Roles have their bounds here.
+ *   login_names?: string[] }} [details] Roles have their bounds here.
  */
 /** @typedef {{ sources: Holder[], more_sources: number, direct?: boolean }} Sourced */
 
@@ -67,7 +67,10 @@ function nameOf({ kind, hidden, name = '', id, path = '', mount }) {
 const kindOf = ({ kind, details }) => (details?.type === 'external' ? t.externalGroup : t.kinds[kind]);
 
 /** @param {Holder} holder */
-const placeOf = ({ kind, mount }) => (mount && kind !== 'auth_method' && kind !== 'token_role' ? t.in(mount) : '');
+function placeOf({ kind, mount, details }) {
+  if (details?.login_names?.length) return t.logsInAs(details.login_names);
+  return mount && kind !== 'auth_method' && kind !== 'token_role' ? t.in(mount) : '';
+}
 
 /** Who can log in with a role, such as its ServiceAccounts and namespaces. @param {Holder} holder */
 const boundsOf = ({ details = {} }) =>
@@ -78,8 +81,8 @@ const boundsOf = ({ details = {} }) =>
       return `${t.bounds[name] ?? name.replaceAll('_', ' ')}: ${shown.join(', ')}`;
     });
 
-/** @param {Holder} holder */
-export function holderCell(holder) {
+/** @param {Holder} holder @param {{ isLinked?: boolean }} [options] */
+export function holderCell(holder, { isLinked = true } = {}) {
   const { kind, id, mount_type: type = '', details } = holder;
   const about = kind === 'token' && id ? id : kindOf(holder) + placeOf(holder);
   return h(
@@ -89,7 +92,12 @@ export function holderCell(holder) {
     h(
       'div',
       null,
-      h('div', null, nameOf(holder), details?.disabled && [' ', h('span', { class: 'badge warning' }, t.disabled)]),
+      h(
+        'div',
+        null,
+        isLinked ? nameOf(holder) : (holder.name ?? t.hidden),
+        details?.disabled && [' ', h('span', { class: 'badge warning' }, t.disabled)],
+      ),
       ...[about, ...boundsOf(holder)].map((line) => h('div', { class: 'small muted' }, line)),
     ),
   );
@@ -153,7 +161,7 @@ export const inOrder = (holders) =>
  */
 export function holderTables(holders, columns) {
   const textsOf = (/** @type {T} */ row) =>
-    [row.name, row.id, row.mount, kindOf(row), boundsOf(row), row.policies, row.allowed]
+    [row.name, row.id, placeOf(row), kindOf(row), boundsOf(row), row.policies, row.allowed]
       .flat()
       .concat(row.sources.map(({ name }) => name));
   const draw = (/** @type {T[]} */ rows, /** @type {string} */ label) =>

@@ -37,7 +37,7 @@ export function concerned({ holders }, title) {
     'div',
     { class: 'stack tight' },
     h('b', null, title),
-    h('div', { class: 'holders' }, ...named.slice(0, NAMED).map(holderCell)),
+    h('div', { class: 'holders' }, ...named.slice(0, NAMED).map((holder) => holderCell(holder, { isLinked: false }))),
     rest.length > 0 && h('p', null, rest.join(', ')),
   );
 }

@@ -22,7 +22,17 @@ export const forms = {
   notSet: 'Not set',
   listHint: 'Press Enter after each',
   mapHint: 'One name=value on each line, or JSON.',
-  examples: /** @type {ByName} */ ({ duration: 'Such as 30 minutes or 90 days', map: 'name=value', json: 'JSON' }),
+  /** @param {string} origin */
+  ownOrigin: (origin) => `Add ${origin}, or this interface stops working.`,
+  /** By the type or the name of a field. */
+  examples: /** @type {ByName} */ ({
+    connection_url: 'Such as postgresql://{{username}}:{{password}}@db.example.com:5432/shop',
+    creation_statements: `Such as CREATE ROLE "{{name}}" LOGIN PASSWORD '{{password}}' VALID UNTIL '{{expiration}}';`,
+    kubernetes_host: 'Such as https://kubernetes.default.svc',
+    duration: 'Such as 30 minutes or 90 days',
+    map: 'name=value',
+    json: 'JSON',
+  }),
   expected: /** @type {ByName} */ ({
     duration: 'Type a length of time, such as 30 minutes, 12 hours or 90 days.',
     number: 'Type a number.',
@@ -60,7 +70,9 @@ export const forms = {
   /** @param {string[]} names */
   variables: (names) => `Secrets are left out. Set these environment variables first: ${names.join(', ')}.`,
   /** @param {string[]} names */
-  leftOut: (names) => `This does not set: ${names.join(', ')}.`,
+  leftOut: (names) => `Not included, so check them afterwards: ${names.join(', ')}.`,
+  raiseVersion:
+    'To send secrets to an object that exists, raise the version of its block, and declare secret_versions.',
 
   /** @param {string} title */
   filter: (title) => `Filter ${title.toLowerCase()}`,

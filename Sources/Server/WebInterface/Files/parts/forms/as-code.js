@@ -24,18 +24,17 @@ const variableOf = (/** @type {Field} */ { name }) => name.toUpperCase();
  * @param {(field: Field) => boolean} isTaken
  */
 function contentOf(subject, changes, isTaken) {
-  const { fields, data, state, replaces } = subject;
+  const { fields, data, state } = subject;
   const values = { ...valuesIn(fields, data), ...changes };
   const needed =
     state === 'new'
       ? fields.filter((field) => field.isSecret && field.isRequired)
       : endangeredSecrets(subject, changes, data);
-  // A route that replaces the object need not fall back to the defaults that it has at first.
   const isWanted = (/** @type {Field} */ field) =>
     field.name in changes ||
     needed.includes(field) ||
     isSet(field, values[field.name]) ||
-    ((field.isRequired || (replaces && field.type === 'list')) && !isEmpty(values[field.name]));
+    (field.isRequired && !isEmpty(values[field.name]));
   const isSecret = (/** @type {Field} */ field) =>
     needed.includes(field) ||
     (!isEmpty(values[field.name]) &&

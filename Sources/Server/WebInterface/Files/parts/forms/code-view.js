@@ -41,10 +41,12 @@ export function codeView(subject, changes) {
 function bothForms(subject, { [NAME_FIELD]: typedName, ...changes }) {
   const name = typedName || 'NAME';
   const named = typedName === undefined ? subject : { ...subject, name, path: withName(subject.path, name) };
+  // A block describes the whole object.
+  const block = subject.kind.block && subject.state !== 'unread' ? asBlock(named, changes) : null;
   return [
     listing(t.command, asCommand(named, changes)),
-    // A block describes the whole object.
-    subject.kind.block && subject.state !== 'unread' && listing(t.block, asBlock(named, changes)),
+    block && listing(t.block, block),
+    subject.state === 'stored' && !!block?.variables.length && h('div', { class: 'caution' }, t.raiseVersion),
   ];
 }
 

@@ -79,7 +79,9 @@ function choice(field, { label, hint, error, initial }) {
   );
   const box = /** @type {HTMLSelectElement} */ (control);
   box.selectedIndex = values.indexOf(initial);
-  return { element: labelled(label, { control, hint, error }), value: () => values[box.selectedIndex] };
+  const element = labelled(label, { control, hint, error });
+  element.classList.toggle('short', !field.among);
+  return { element, value: () => values[box.selectedIndex] };
 }
 
 /** @param {Field} field @param {Parts} parts @returns {Control} */
@@ -92,12 +94,18 @@ function names(field, { label, hint, error, initial, mount }) {
 }
 
 /** @param {Field} field @param {Parts} parts @returns {Control} */
-function severalTexts({ isLong }, { label, hint, error, initial }) {
+function severalTexts({ isLong, name: key }, { label, hint, error, initial }) {
   /** @type {HTMLTextAreaElement[]} */
   const inputs = [];
   const another = (value = '') => {
     const name = inputs.length > 0 && `${label} ${inputs.length + 1}`;
-    const input = h('textarea', { ...PLAIN, value, class: isLong && 'long', 'aria-label': name });
+    const input = h('textarea', {
+      ...PLAIN,
+      value,
+      class: isLong && 'long',
+      placeholder: !name && t.examples[key],
+      'aria-label': name,
+    });
     inputs.at(-1)?.after(input);
     inputs.push(input);
     return input;
@@ -134,7 +142,9 @@ function secret(field, { label, hint, error, initial, stored }) {
 function text(field, { label, hint, error, initial, mount }) {
   const value = textOf(field, initial);
   const isLong = field.isLong || field.type === 'map' || field.type === 'json' || value.includes('\n');
-  const placeholder = (typeof field.default === 'number' && textOf(field, field.default)) || t.examples[field.type];
+  const placeholder =
+    (typeof field.default === 'number' && textOf(field, field.default)) ||
+    (t.examples[field.name] ?? t.examples[field.type]);
   const control = isLong
     ? h('textarea', { ...PLAIN, value, placeholder, class: 'long' })
     : h('input', { ...PLAIN, value, placeholder, type: 'text' });

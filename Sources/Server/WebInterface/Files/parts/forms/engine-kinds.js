@@ -45,6 +45,9 @@ export const ENGINE_KINDS = {
       variants: ['plugin_name', PLUGINS],
       unpack: (data) => ({ ...data.connection_details, ...data }),
       fields: {
+        rotation_period: { isObsolete: true },
+        rotation_schedule: { isObsolete: true },
+        rotation_window: { isObsolete: true },
         plugin_name: { choices: Object.keys(PLUGINS) },
         connection_url: { isSecret: false, isPrintable: (url) => url.includes('{{password}}') },
       },
@@ -63,7 +66,8 @@ export const ENGINE_KINDS = {
       resent: 'username',
       shows: 'last_vault_rotation',
       notInBlock: 'password skip_import_rotation self_managed_password',
-      fields: DATABASE_ROLE,
+      // Beside a schedule, the server refuses even a period of zero.
+      fields: { ...DATABASE_ROLE, rotation_period: { encode: (text) => (text === '0s' ? null : text) } },
     },
     action('reset/{name}', 'reconnect', { of: 'config/{name}' }),
     action('rotate-root/{name}', 'rotateRoot', { of: 'config/{name}', isDangerous: true }),
@@ -78,6 +82,7 @@ export const ENGINE_KINDS = {
       isDangerous: true,
       usual: 'issuer_name usage leaf_not_after_behavior',
       columns: 'usage',
+      unpack: (data) => ({ ...data, usage: data.usage.split(',') }),
       shows: 'issuer_id key_id certificate',
       fields: { leaf_not_after_behavior: { choices: ['err', 'truncate', 'permit', 'always_enforce_err'] } },
     },

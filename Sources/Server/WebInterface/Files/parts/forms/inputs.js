@@ -110,7 +110,11 @@ export function inputsFor(subject, { usual = words(subject.kind.usual), preset =
     },
 
     /** @param {Values} changes @throws {FieldError} */
-    requireFilled(changes) {
+    requireValid(changes) {
+      for (const { name, problemOf } of fields) {
+        const text = name in changes && problemOf?.(changes[name]);
+        if (text) throw new FieldError(name, text);
+      }
       for (const { name, label, isRequired, type } of [...first].filter(applies)) {
         if (isRequired && type !== 'flag' && (isNew || name in changes) && isEmpty(changes[name]))
           throw new FieldError(name, texts.errors.missing(label ?? labelOf(name)));

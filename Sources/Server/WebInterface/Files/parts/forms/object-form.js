@@ -127,7 +127,7 @@ function editor(subject, options, reload) {
   /** @returns {Promise<[Answer, string] | null>} */
   const send = async () => {
     const changes = inputs.changes();
-    inputs.requireFilled(changes);
+    inputs.requireValid(changes);
     inputs.requireKnown(changes);
     if (options.check && !isEmpty(changes) && !(await options.check(changes))) return null;
     if (state !== 'new') return [isEmpty(changes) ? UNCHANGED : await saveChanges(subject, changes), subject.path];

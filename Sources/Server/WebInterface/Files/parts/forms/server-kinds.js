@@ -76,6 +76,10 @@ const AUDIT_OPTIONS = Object.entries(t.auditOptions).map(([name, help]) => ({
   encode: String,
 }));
 
+/** The server applies CORS to its own pages, too. @param {string[]} origins */
+const lockOut = (origins) =>
+  origins.includes('*') || origins.includes(location.origin) ? '' : t.ownOrigin(location.origin);
+
 /** @type {Record<string, Kind[]>} */
 export const SERVER_KINDS = {
   system: [
@@ -146,8 +150,22 @@ export const SERVER_KINDS = {
       absent: 400,
       unpack: (data) => Object.values(data)[0],
     },
-    { path: 'quotas/config', text: 'quotaConfig', block: 'rate_limit_config' },
-    { path: 'config/cors', text: 'cors', isSudo: true, fields: { enable: { readAs: 'enabled' } } },
+    {
+      path: 'quotas/config',
+      text: 'quotaConfig',
+      block: 'rate_limit_config',
+      // A write without these lists empties them.
+      fields: { rate_limit_exempt_paths: { default: [] }, absolute_rate_limit_exempt_paths: { default: [] } },
+    },
+    {
+      path: 'config/cors',
+      text: 'cors',
+      isSudo: true,
+      required: 'allowed_origins',
+      // With `enable=false`, a write drops the origins. Deleting switches CORS off.
+      reshape: (declared) => declared.filter(({ name }) => name !== 'enable'),
+      fields: { allowed_origins: { problemOf: lockOut } },
+    },
     { path: 'rotate/config', text: 'keyRotation' },
     {
       path: 'storage/raft/snapshot-auto/config/{name}',
@@ -158,7 +176,7 @@ export const SERVER_KINDS = {
     },
   ],
   identity: [
-    { path: 'entity-alias/id/{name}', resent: 'external_id issuer' },
+    { path: 'entity-alias/id/{name}', resent: 'external_id issuer', fixed: 'external_id issuer' },
     { path: 'group/id/{name}', fixed: 'type' },
     { path: 'group/name/{name}', fixed: 'type id' },
     { path: 'entity/name/{name}', fixed: 'id' },

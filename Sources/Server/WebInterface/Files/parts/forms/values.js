@@ -21,6 +21,7 @@ import { forServer, secondsOf } from './durations.js';
  * @property {string[]} [sentAt] Its place in a request, if that is inside an object.
  * @property {(read: any) => Json} [decode] For a value that is read in another form.
  * @property {(value: any) => Json} [encode] For a value that is sent in another form.
+ * @property {(value: any) => string} [problemOf] Why a value that the server accepts must not be saved.
  * @property {boolean} [isSecret]
  * @property {boolean} [isRemovable] False for a secret that can only be replaced.
  * @property {string} [setIf] The member of a read that tells whether the server has this secret.

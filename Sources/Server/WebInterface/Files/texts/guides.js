@@ -69,6 +69,8 @@ export const guides = {
       different: 'Differs',
       forbidden: 'Not allowed',
     },
+    /** @param {string} names */
+    leftOver: (names) => `This stays from your earlier answers, so remove it if it was a mistake: ${names}`,
     keep: 'Use what differs as it is',
     undecided: 'Something exists with other settings. Go back and choose another name, or agree to use it as it is.',
     forbidden: 'Your policies do not allow all of this. Ask an administrator for the rights above.',

@@ -4,9 +4,8 @@ import { h } from '../../lib/dom.js';
 import { mountIcon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
 import { rights } from '../../lib/rights.js';
-import { signal } from '../../lib/signals.js';
 import { guides } from '../../texts/guides.js';
-import { failure } from '../states.js';
+import { loaded } from '../forms/loaded.js';
 
 /** @typedef {import('../../lib/dom.js').Child} Child */
 /** @typedef {'secret' | 'kubernetes' | 'sso' | 'postgresql' | 'ca'} GuideId */
@@ -21,19 +20,12 @@ const CARDS = [
 ];
 
 /** @param {Child} [otherwise] for people who can follow none */
-export function guideCards(otherwise) {
-  const content = signal(/** @type {Child} */ (null));
-  const load = async () => {
-    try {
-      const can = await rights(Object.fromEntries(CARDS.map(([id, , path]) => [id, [path, 'create', 'update']])));
-      const allowed = CARDS.filter(([id]) => can[id]);
-      content.value = allowed.length ? h('div', { class: 'cards' }, allowed.map(card)) : otherwise;
-    } catch (error) {
-      content.value = failure(error, load);
-    }
-  };
-  void load();
-  return h('div', null, () => content.value);
+export const guideCards = (otherwise) =>
+  loaded(allowedCards, (allowed) => (allowed.length ? h('div', { class: 'cards' }, allowed.map(card)) : otherwise));
+
+async function allowedCards() {
+  const can = await rights(Object.fromEntries(CARDS.map(([id, , path]) => [id, [path, 'create', 'update']])));
+  return CARDS.filter(([id]) => can[id]);
 }
 
 /** @param {(typeof CARDS)[number]} guide */

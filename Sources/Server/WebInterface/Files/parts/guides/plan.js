@@ -12,6 +12,7 @@ import { forgetMounts } from '../mounts/mounts.js';
  * @property {string} kind
  * @property {string} name
  * @property {string} [detail]
+ * @property {boolean} [isShared] It belongs to the connection, which a plan leaves out once it exists.
  * @property {string} [page] where people can change it
  * @property {Need[]} reads
  * @property {Need[]} writes
@@ -65,14 +66,17 @@ async function statusOf(item, written) {
  * Looks at each item again just before its turn, and stops at one that is not as the person has seen it.
  * @param {Entry[]} reviewed
  * @param {Written} written
+ * @param {Item[]} created receives what this call writes
  */
-export async function apply(reviewed, written) {
+export async function apply(reviewed, written, created) {
   try {
     for (const { item, state, notes = [] } of reviewed) {
       const now = await item.inspect(written);
       if (now.state === 'present') continue;
       if (now.state !== state || !isEqual(now.notes ?? [], notes)) throw new Error(guides.review.changed(item.name));
-      if (isPending(now)) await item.create(written);
+      if (!isPending(now)) continue;
+      await item.create(written);
+      created.push(item);
     }
   } finally {
     forgetMounts();

@@ -1,9 +1,10 @@
 // The guide to dynamic credentials for PostgreSQL.
 
-import { read, write } from '../../lib/api.js';
+import { quoted, read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
 import { guides } from '../../texts/guides.js';
+import { CHARACTERS, randomPassword } from '../secrets/password.js';
 import { HOUR, differences, mount, policy, record, stored } from './items.js';
 import { existing } from './plan.js';
 import { more, pair } from './questions.js';
@@ -26,8 +27,6 @@ const configOf = (answers) => `${answers.mount}/config/${nameOf(answers)}`;
 const credentialsOf = (answers) => `${answers.mount}/creds/${answers.application}`;
 /** @param {Answers} answers */
 const policyOf = ({ application }) => `${application}-database`;
-
-const randomPassword = () => btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(24))));
 
 /** The connection, and the rotation of its password. @param {Answers} answers @returns {Item[]} */
 function connectionItems(answers) {
@@ -114,7 +113,7 @@ const connection = {
     () => ask.answer('tls').value === 'verify-full' && ask.text('authority', { rule: 'certificate', isOptional: true }),
     pair(
       ask.text('user', { rule: 'identifier' }),
-      ask.text('password', { isSecret: true, suggestion: randomPassword() }),
+      ask.text('password', { isSecret: true, suggestion: randomPassword(32, Object.values(CHARACTERS)) }),
     ),
     ask.choice('rotation'),
     () => {
@@ -183,7 +182,7 @@ export const postgresql = {
       `coffer exec -address='${location.origin}'`,
       `-env=PGUSER=${path}#username`,
       `-env=PGPASSWORD=${path}#password`,
-      `-- psql '${target.replaceAll("'", `'\\''`)}'`,
+      `-- psql ${quoted(target)}`,
     ];
     const page = href(`credentials/${answers.mount}/${answers.application}`);
     return [

@@ -17,9 +17,10 @@ const COLOURS = { present: 'good', different: 'warning', forbidden: 'error' };
 
 /**
  * @param {Entry[]} first
- * @param {{ written: import('./plan.js').Written, back: Node, next: () => unknown }} options
+ * @param {{ written: import('./plan.js').Written, created: import('./plan.js').Item[], back: Node,
+ *   next: () => unknown }} options
  */
-export function review(first, { written, back, next }) {
+export function review(first, { written, created, back, next }) {
   const entries = signal(first);
   const has = (/** @type {Entry['state']} */ wanted) => entries.value.some(({ state }) => state === wanted);
   const list = h('ul', { class: 'checklist' }, () => entries.value.map(row));
@@ -29,7 +30,7 @@ export function review(first, { written, back, next }) {
     // A policy of the same name may allow much more than the person expects.
     if (has('different') && !keep) throw new Error(t.undecided);
     try {
-      await apply(entries.peek(), written);
+      await apply(entries.peek(), written, created);
     } catch (error) {
       entries.value = await inspect(
         first.map(({ item }) => item),
@@ -44,8 +45,24 @@ export function review(first, { written, back, next }) {
     { label: hasWork ? t.create : guides.next, submit, more: back },
     h('p', { class: 'muted' }, hasWork ? t.about : t.complete),
     list,
+    leftOver(created, first),
     () => has('different') && check(t.keep, { name: 'keep' }),
   );
+}
+
+/**
+ * What earlier answers have created may grant access, such as a mistaken group of administrators.
+ * @param {import('./plan.js').Item[]} created
+ * @param {Entry[]} planned
+ */
+function leftOver(created, planned) {
+  const names = created
+    .filter(
+      ({ kind, name, page, isShared }) =>
+        !isShared && !planned.some(({ item }) => item.kind === kind && item.name === name && item.page === page),
+    )
+    .map(({ kind, name }) => `${kind} ${name}`);
+  return names.length > 0 && message('warning', t.leftOver([...new Set(names)].join('; ')));
 }
 
 /** @param {Entry} entry */
@@ -56,7 +73,8 @@ const row = ({ item: { kind, name, detail, page }, state, notes = [] }) =>
     h(
       'div',
       null,
-      h('b', null, kind, ' ', page && state === 'different' ? h('a', { href: href(page) }, name) : name),
+      `${kind} `,
+      h('b', null, page && state === 'different' ? h('a', { href: href(page) }, name) : name),
       detail && h('div', { class: 'muted' }, state === 'different' ? t.planned(detail) : detail),
       notes.map((note) => h('div', { class: 'caution' }, note)),
     ),

@@ -42,12 +42,14 @@ export async function* trialLogin({ client_token: token, policies, mfa_requireme
 export function trial(introduction, { run, back, next }) {
   const findings = signal(/** @type {Finding[]} */ ([]));
   const verdict = signal(/** @type {'good' | 'warning' | 'error' | null} */ (null));
+  const status = h('div', { role: 'status' }, () => verdict.value && message(verdict.value, t.verdicts[verdict.value]));
   const submit = async () => {
     verdict.value = null;
     findings.value = [];
     for await (const one of run()) findings.value = [...findings.peek(), one];
     const results = findings.peek().map(({ result }) => result);
     verdict.value = results.includes('failed') ? 'error' : results.includes('skipped') ? 'warning' : 'good';
+    status.scrollIntoView({ block: 'center' });
   };
   const forward = () =>
     verdict.value && verdict.value !== 'error'
@@ -57,7 +59,7 @@ export function trial(introduction, { run, back, next }) {
     { label: t.run, kind: '', submit, more: [forward, back] },
     introduction,
     () => findings.value.length > 0 && h('ul', { class: 'checklist' }, findings.value.map(row)),
-    h('div', { role: 'status' }, () => verdict.value && message(verdict.value, t.verdicts[verdict.value])),
+    status,
   );
 }
 

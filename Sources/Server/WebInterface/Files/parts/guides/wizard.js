@@ -47,6 +47,8 @@ export function wizard(guide) {
   const ask = new Questions(guide.id, guide.defaults());
   /** @type {import('./plan.js').Written} */
   const written = new Map();
+  /** @type {Item[]} */
+  const created = [];
   /** @type {string | null} */
   let connected = null;
 
@@ -79,8 +81,9 @@ export function wizard(guide) {
   const openReview = async () => {
     const { answers } = ask;
     const shared = connection && !connected ? [connection.mount(answers), ...connection.items(answers)] : [];
-    const entries = await inspect([...shared, ...guide.items(answers)], written);
-    return () => review(entries, { written, back: back(), next });
+    const items = [...shared.map((item) => ({ ...item, isShared: true })), ...guide.items(answers)];
+    const entries = await inspect(items, written);
+    return () => review(entries, { written, created, back: back(), next });
   };
   const openTest = async () => {
     const missing = await lacking(test.needs(ask.answers));

@@ -28,6 +28,9 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
   // Guides and tools
   ['setup/guides', () => import('./views/guides/guides.js')],
   ['setup/guides/:id', () => import('./views/guides/guide.js')],
+  ['tools/transit', () => import('./views/tools/transit.js')],
+  ['tools/transit/**', () => import('./views/tools/transit-key.js')],
+  ['tools/console', () => import('./views/tools/console.js')],
 
   // Policies
   ['access/policies?new', () => import('./views/policies/policy-new.js')],

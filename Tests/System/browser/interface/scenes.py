@@ -25,6 +25,14 @@ def used(site):
     return link
 
 
+def transit(site):
+    if "transit/" not in site.root.read("sys/mounts"):
+        site.root.write("sys/mounts/transit", type="transit")
+    site.root.write("transit/keys/orders", auto_rotate_period="720h")
+    site.root.write("transit/keys/releases", type="rsa-2048")
+    return "/ui/tools/transit"
+
+
 def refusal(site):
     keys = site.root.request("LIST", "sys/policies/explain")["data"]["key_info"]
     return "/ui/access/refusals/" + next(id for id, one in keys.items() if one["path"] == "secret/data/team/database")
@@ -234,6 +242,14 @@ WITH_DATA = [
     ("access-tokens-failed", "/ui/access/tokens", [failing("auth/token/accessors*")]),
     ("access-leases", "/ui/access/leases", []),
     ("access-leases-folder", "/ui/access/leases?in=auth/userpass/login/lea/", []),
+    ("guides", "/ui/setup/guides", []),
+    ("guides-sso", "/ui/setup/guides/sso", ["More options", "Continue"]),
+    ("guides-postgresql", "/ui/setup/guides/postgresql",
+     [typing("Application", "shop", "Schema"), typing("Database", "sales", "Schema"), "Continue"]),
+    ("guides-review", "/ui/setup/guides/ca", [typing("Domain", "acme.test", "Domain"), "Continue", "Continue"]),
+    ("tools-transit", transit, []),
+    ("tools-transit-key", lambda site: transit(site) + "/transit/releases", ["Data key", "Generate"]),
+    ("tools-console", "/ui/tools/console", [typing("Path", "sys/policies/acl/default", "{name}"), "Send", "Show Response"]),
     ("credentials", "/ui/credentials/", []),
     ("credentials-totp", "/ui/credentials/totp/github", ["Show code"]),
     ("credentials-ssh", "/ui/credentials/ssh/deploy", []),

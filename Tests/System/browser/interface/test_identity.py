@@ -202,3 +202,19 @@ def test_sets_up_scopes_providers_and_keys(site, person):
     submit(person, "Rotate: default", {}, "Rotate")
     person.await_text("Rotated default")
     assert site.root.request("GET", published) != before and not person.has("Delete default")
+
+
+@pytest.mark.long
+def test_a_user_with_few_rights_is_never_refused_and_learns_what_a_token_inherits(site, person, ann):
+    site.root.write("sys/policies/acl/maker", policy='path "auth/token/create" { capabilities = ["update"] }')
+    site.root.write(f"identity/entity/id/{entity_of(ann)}", policies=["maker"])
+    person.log_in(ann.token, to=f"/ui/access/people/{entity_of(ann)}")
+    person.await_text("Policies set on the entity")
+    assert not any(map(person.has, ("Edit", "Merge", "Add alias", "Delete userpass: ann")))
+    for page in ("people", "mfa", "oidc", "tokens"):
+        person.follow("/ui/access/" + page)
+        person.await_quiet()
+        person.await_text("do not allow this list")
+    submit(person, "New token", {"Policies": "default"})
+    person.await_text("it also has these policies: maker")
+    assert site.root.answer("LIST", "sys/policies/explain").status == 404

@@ -36,6 +36,7 @@ export const identity = {
     noMembersHint: 'Edit the group to add some.',
     joinAtLogin: 'People join at their next login.',
     newEntity: 'New entity',
+    aboutEntity: 'This prepares policies, groups and MFA for somebody. Users and passwords are under “Auth methods”.',
     newGroup: { internal: 'New group', external: 'New external group' },
     aboutGroup: {
       internal: 'An internal group: you choose its members.',
@@ -79,7 +80,7 @@ export const identity = {
   aliases: {
     title: 'Aliases',
     method: 'Auth method',
-    name: 'Name there',
+    name: 'Alias name',
     add: 'Add alias',
     added: 'Added the alias',
     /** @param {string} name */
@@ -241,6 +242,11 @@ export const identity = {
     clientFields: {
       assignments: { help: 'Who may log in. `allow_all` admits every entity. Without any, nobody can.' },
     },
+    help: {
+      entities: 'These people may log in.',
+      groups: 'Their members may log in, also those of subgroups.',
+      clients: 'The clients that may use it, or “All clients”.',
+    },
     allClients: 'All clients',
     rotate: 'Rotate',
     /** @param {string} name */
@@ -302,12 +308,14 @@ export const identity = {
     add: 'New token',
     /** @param {string} name */
     fromRole: (name) => `New token with the role ${name}`,
-    policiesHelp: 'What the token may do.',
+    policiesHelp: 'Unless it is an orphan, it also gets the policies of your entity and groups.',
     rolePoliciesHelp: 'Without any, the token gets the role’s allowed policies, or yours if the role lists none.',
     orphanHelp: 'The token stays valid when yours expires or you log out.',
     issued: 'The new token',
     once: 'Copy it now. It is not shown again.',
     child: 'It is a child of your token: it ends when yours expires or is revoked, for example by logging out.',
+    /** @param {string[]} names */
+    inherits: (names) => `It belongs to an entity, so it also has these policies: ${names.join(', ')}.`,
     ttl: 'TTL',
     renew: 'Renew',
     renewTitle: 'Renew this token',

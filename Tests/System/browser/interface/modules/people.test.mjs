@@ -30,7 +30,7 @@ test('an enforcement locks out those whom it covers and who have none of its met
     const found = await lockedOut(
       { ...none, mfa_method_ids: ['m'], ...rule },
       all,
-      { m: ['1'], n: ['2'] },
+      { m: new Set(['1']), n: new Set(['2']) },
       (id) => groups[id],
     );
     return found && found.map(({ id }) => id).join();

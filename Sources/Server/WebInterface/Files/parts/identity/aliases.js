@@ -78,7 +78,7 @@ async function add({ kind, id, aliases }, { mounts }) {
     required: ['mount_accessor', 'name'],
     omit: ['id', 'canonical_id'],
     preset: { canonical_id: id },
-    fields: { name: t[kind].name, mount_accessor: offered ? { ...pickedFrom(offered), help: t[kind].methodHelp } : {} },
+    fields: { name: t[kind].name, mount_accessor: pickedFrom(offered, t[kind].methodHelp) },
     check: (changes) => (kind === 'group' ? hasNoAlias(id) : isFree(changes.mount_accessor, changes.name)),
   });
   if (result) await changed(t.added);

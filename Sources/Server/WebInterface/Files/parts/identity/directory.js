@@ -14,7 +14,12 @@ import { choicesOf, listWithInfo, nameOf, sortedByName } from './identity.js';
  *   Directory
  */
 
-/** @template T @param {string} path @param {AbortSignal} [signal] @returns {Promise<T | null>} null if it is absent, too */
+/**
+ * @template T
+ * @param {string} path
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<T | null>} null if it is absent, too
+ */
 export const readIfAllowed = async (path, signal) =>
   (await may(path, false, 'read')) ? (await read(path, { signal, accept: [404] })).data : null;
 
@@ -41,8 +46,8 @@ export function resolved(ids, all) {
   return sortedByName((ids ?? []).map((id) => byId.get(id) ?? { id, name: id }));
 }
 
-/** For a field of a generated form that takes IDs. @param {Entity[] | null | undefined} items */
-export const pickedFrom = (items) => (items ? { among: choicesOf(items) } : {});
+/** For a field of a generated form that takes IDs. @param {Entity[] | null | undefined} items @param {string} [help] */
+export const pickedFrom = (items, help) => (items ? { among: choicesOf(items), ...(help && { help }) } : {});
 
 /** @param {Entity} entity */
 export const entityLink = (entity) => h('a', { href: href(`access/people/${entity.id}`) }, nameOf(entity));

@@ -19,9 +19,9 @@ import { listWithInfo, nameOf } from './identity.js';
 const t = identity.people;
 
 /** A change of identities can change the person's own rights. @param {string} news @param {string} [next] a page */
-export async function changed(news, next) {
+export async function changed(news, next, navigation = { replace: false }) {
   forgetRights();
-  await (next ? go(href(next)) : refresh());
+  await (next ? go(href(next), navigation) : refresh());
   toast(news);
 }
 
@@ -35,7 +35,7 @@ export async function edit(name, options, about) {
 export async function discard({ path, name, text, next }) {
   if (!(await confirm({ title: t.deleteTitle(name), text, action: t.delete }))) return;
   await remove(path);
-  await changed(t.deleted(name), next);
+  await changed(t.deleted(name), next, { replace: true });
 }
 
 /**
@@ -59,13 +59,17 @@ const ENTITY = {
 
 export async function newEntity() {
   const check = unusedName('identity/entity/id', 'name', t.entityExists);
-  const result = await formDialog(t.newEntity, {
-    ...ENTITY,
-    path: 'identity/entity',
-    isNew: true,
-    label: t.create,
-    check,
-  });
+  const result = await formDialog(
+    t.newEntity,
+    {
+      ...ENTITY,
+      path: 'identity/entity',
+      isNew: true,
+      label: t.create,
+      check,
+    },
+    t.aboutEntity,
+  );
   if (result) await changed(t.saved(result.answer.data.name), `access/people/${result.answer.data.id}`);
 }
 

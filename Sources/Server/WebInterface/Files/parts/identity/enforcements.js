@@ -1,5 +1,6 @@
 // Login enforcements, with a warning before they lock people out.
 
+import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { person } from '../../lib/session.js';
@@ -8,11 +9,12 @@ import { changesOf } from '../changes.js';
 import { confirm } from '../dialog.js';
 import { formDialog } from '../forms/form-dialog.js';
 import { loaded } from '../forms/loaded.js';
+import { may } from '../forms/subject.js';
 import { FieldError } from '../forms/values.js';
 import { badges } from '../page.js';
 import { filteredTable } from '../policies/holders.js';
 import { message } from '../states.js';
-import { listIfAllowed, pickedFrom, readIfAllowed, resolved } from './directory.js';
+import { listIfAllowed, pickedFrom, resolved } from './directory.js';
 import { changed, discard, edit } from './editing.js';
 import { loadEnrolments } from './enrolment.js';
 import { listWithInfo, nameOf } from './identity.js';
@@ -37,9 +39,20 @@ const EMPTY = {
   auth_method_types: [],
 };
 
-/** Null if the person's rights do not tell. @param {Rule} rule @param {Names['entities']} entities @param {Enrolments} enrolments */
+/** An enforcement can name a group that is deleted. @param {string} id */
+async function readGroup(id) {
+  const path = `identity/group/id/${id}`;
+  return (await may(path, false, 'read')) ? ((await read(path, { accept: [404] })).data ?? {}) : null;
+}
+
+/**
+ * Null if the person's rights do not tell.
+ * @param {Rule} rule
+ * @param {Names['entities']} entities
+ * @param {Enrolments} enrolments
+ */
 const victimsOf = async (rule, entities, enrolments) =>
-  entities && enrolments && lockedOut(rule, entities, enrolments, (id) => readIfAllowed(`identity/group/id/${id}`));
+  entities && enrolments && lockedOut(rule, entities, enrolments, readGroup);
 
 /** @param {Rule} rule */
 async function confirmLockout(rule) {
@@ -71,17 +84,15 @@ async function confirmLockout(rule) {
 function formWith({ methods, mounts, groups, entities }) {
   const logins = mounts?.filter(({ type }) => type !== 'token');
   const types = logins && [...new Set(logins.map(({ type }) => type))].map((type) => ({ id: type, name: type }));
-  const picker = (/** @type {Names['entities'] | undefined} */ items, /** @type {string} */ help) =>
-    items ? { ...pickedFrom(items), help } : {};
   return {
     usual: Object.keys(EMPTY),
     required: ['mfa_method_ids'],
     fields: {
-      mfa_method_ids: picker(methods, t.help.methods),
-      auth_method_accessors: picker(logins, t.help.mounts),
-      identity_group_ids: picker(groups, t.help.groups),
-      identity_entity_ids: picker(entities, t.help.entities),
-      auth_method_types: picker(types, t.help.types),
+      mfa_method_ids: pickedFrom(methods, t.help.methods),
+      auth_method_accessors: pickedFrom(logins, t.help.mounts),
+      identity_group_ids: pickedFrom(groups, t.help.groups),
+      identity_entity_ids: pickedFrom(entities, t.help.entities),
+      auth_method_types: pickedFrom(types, t.help.types),
     },
   };
 }
@@ -118,7 +129,11 @@ async function editEnforcement(name, names) {
   await edit(name, { ...formWith(names), path: `${ENFORCEMENTS}/${name}`, check }, t.about);
 }
 
-/** @param {Enforcement[]} rows @param {Names} names @param {import('../../lib/signals.js').Signal<Enrolments>} enrolments */
+/**
+ * @param {Enforcement[]} rows
+ * @param {Names} names
+ * @param {import('../../lib/signals.js').Signal<Enrolments>} enrolments
+ */
 export function enforcementTable(rows, names, enrolments) {
   const subjects = (/** @type {Rule} */ rule) => [
     ...resolved(rule.auth_method_accessors, names.mounts).map(({ name }) => t.ofMount(name)),

@@ -35,8 +35,11 @@ export async function mfaMethods(signal) {
 }
 
 /** @param {AbortSignal} [signal] @returns {Promise<Enrolments | null>} */
-export const loadEnrolments = async (signal) =>
-  (await readIfAllowed('identity/mfa/enrolments', signal))?.entity_ids ?? null;
+export async function loadEnrolments(signal) {
+  /** @type {{ entity_ids: Record<string, string[]> } | null} */
+  const data = await readIfAllowed('identity/mfa/enrolments', signal);
+  return data && Object.fromEntries(Object.entries(data.entity_ids).map(([method, ids]) => [method, new Set(ids)]));
+}
 
 /** @param {boolean | undefined} isEnrolled */
 export const enrolmentBadge = (isEnrolled) =>
@@ -92,7 +95,7 @@ export function enrolmentState(entity, method, enrolments, can) {
       name: `${label}: ${name}, ${method.name}`,
     });
   return h('span', { class: 'row' }, () => {
-    const isEnrolled = enrolments.value?.[method.id]?.includes(entity.id);
+    const isEnrolled = enrolments.value?.[method.id]?.has(entity.id);
     return [
       enrolmentBadge(isEnrolled),
       can.enrol && isEnrolled !== true && action(t.enrol, () => enrol(method.id, entity)),

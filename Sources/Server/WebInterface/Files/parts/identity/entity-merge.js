@@ -49,7 +49,11 @@ export const mergeInto = (target, directory) =>
     { kind: 'wide' },
   );
 
-/** @param {WholeEntity[]} pair @param {Directory} directory @param {{ reload: () => unknown, close: () => void }} dialog */
+/**
+ * @param {WholeEntity[]} pair
+ * @param {Directory} directory
+ * @param {{ reload: () => unknown, close: () => void }} dialog
+ */
 function preview(pair, directory, { reload, close }) {
   const [source, target] = pair;
   const conflicts = source.aliases.flatMap((alias) =>

@@ -28,7 +28,12 @@ export const copyable = (text, name) =>
     copyButton(() => text, name),
   );
 
-/** A part of a page with buttons beside its title. @param {string} title @param {Child} actions @param {...Child} children */
+/**
+ * A part of a page with buttons beside its title.
+ * @param {string} title
+ * @param {Child} actions
+ * @param {...Child} children
+ */
 export const sectionWith = (title, actions, ...children) =>
   h(
     'section',

@@ -5,7 +5,7 @@
  * @typedef {Record<'mfa_method_ids' | 'auth_method_accessors' | 'auth_method_types' | 'identity_group_ids' |
  *   'identity_entity_ids', string[]>} Rule
  */
-/** @typedef {Record<string, string[]>} Enrolments The IDs of entities, by the ID of the method. */
+/** @typedef {Record<string, Set<string>>} Enrolments The IDs of entities, by the ID of the method. */
 
 /**
  * The entities to which the rule applies, and which are enrolled in none of its methods.
@@ -25,7 +25,7 @@ export async function lockedOut(rule, entities, enrolments, readGroup) {
     group.member_entity_ids?.forEach((member) => named.add(member));
     group.member_group_ids?.forEach((member) => groupIds.add(member));
   }
-  const enrolled = new Set(rule.mfa_method_ids.flatMap((id) => enrolments[id] ?? []));
+  const enrolled = new Set(rule.mfa_method_ids.flatMap((id) => [...(enrolments[id] ?? [])]));
   const isCovered = (/** @type {import('./identity.js').Alias} */ alias) =>
     rule.auth_method_accessors.includes(alias.mount_accessor) || rule.auth_method_types.includes(alias.mount_type);
   return entities.filter(({ id, aliases }) => !enrolled.has(id) && (named.has(id) || aliases?.some(isCovered)));

@@ -32,7 +32,12 @@ export const rowActions = (describe) => ({
   },
 });
 
-/** @param {string} path that it writes @param {string} label @param {string} name of the row @param {() => unknown} action */
+/**
+ * @param {string} path that it writes
+ * @param {string} label
+ * @param {string} name of the row
+ * @param {() => unknown} action
+ */
 export const actionIfAllowed = (path, label, name, action) =>
   loaded(
     () => rights({ act: [path, 'update'] }),

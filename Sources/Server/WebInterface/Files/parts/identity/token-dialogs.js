@@ -67,7 +67,9 @@ export async function createToken(role) {
           [t.ttl, auth.lease_duration ? duration(auth.lease_duration) : t.unlimited],
         ]),
       ),
-      [...warnings, ...(auth.orphan ? [] : [t.child])].map((text) => message('warning', text)),
+      [...warnings, !auth.orphan && t.child, auth.identity_policies && t.inherits(auth.identity_policies)].map(
+        (text) => text && message('warning', text),
+      ),
       h(
         'div',
         null,

@@ -48,7 +48,11 @@ export async function load(_place, signal) {
   };
 }
 
-/** @param {import('../../lib/icons.js').IconName} picture @param {string} title @param {...import('../../lib/dom.js').Child} children */
+/**
+ * @param {import('../../lib/icons.js').IconName} picture
+ * @param {string} title
+ * @param {...import('../../lib/dom.js').Child} children
+ */
 const card = (picture, title, ...children) =>
   h('section', { class: 'card stack', 'aria-label': title }, h('h2', null, withTile(icon(picture), title)), children);
 
@@ -77,7 +81,7 @@ export const render = ({ data: { entity, login, policies, password, methods } })
 
 const commandLine = () => [
   h('p', null, t.commandHint),
-  command(`export VAULT_ADDR='${location.origin}'; coffer login`, t.command),
+  command(`export VAULT_ADDR='${location.origin}'\ncoffer login`, t.command),
   h(
     'div',
     null,

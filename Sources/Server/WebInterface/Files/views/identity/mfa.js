@@ -18,7 +18,9 @@ import { table } from '../../parts/table.js';
 import { identity } from '../../texts/identity.js';
 
 /** @typedef {import('../../parts/identity/enrolment.js').Method} Method */
-/** @typedef {import('../../lib/signals.js').Signal<import('../../parts/identity/lockout.js').Enrolments | null>} Enrolments */
+/**
+ * @typedef {import('../../lib/signals.js').Signal<import('../../parts/identity/lockout.js').Enrolments | null>} Enrolments
+ */
 
 export const path = 'access/mfa';
 
@@ -70,12 +72,12 @@ export function render({ data, can }) {
     .filter(({ type }) => type === 'totp')
     .map((method) => ({
       label: method.name,
-      sort: ({ id }) => Number(enrolments.peek()?.[method.id]?.includes(id) ?? false),
+      sort: ({ id }) => Number(enrolments.peek()?.[method.id]?.has(id) ?? false),
       content: (entity) => enrolmentState(entity, method, enrolments, can),
     }));
   return page(
     head,
-    () => rules?.length === 0 && steps(Object.values(enrolments.value ?? {}).some((ids) => ids.length) ? 2 : 1),
+    () => rules?.length === 0 && steps(Object.values(enrolments.value ?? {}).some((ids) => ids.size) ? 2 : 1),
     sectionWith(t.methods, add(), methodTable(names.methods, enrolments)),
     sectionWith(
       identity.enforcements.title,
@@ -129,7 +131,7 @@ const methodTable = (rows, enrolments) =>
         content:
           ({ id }) =>
           () =>
-            enrolments.value?.[id]?.length ?? t.unknown,
+            enrolments.value?.[id]?.size ?? t.unknown,
       },
       { label: identity.people.id, content: ({ id }) => copyable(id, identity.people.id) },
       rowActions(({ id, name, type }) => {

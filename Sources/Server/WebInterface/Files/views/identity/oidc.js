@@ -33,7 +33,7 @@ export async function load(_place, signal) {
 
 /** @param {{ data: Awaited<ReturnType<typeof load>>, can: Record<string, boolean> }} shown */
 export function render({ data: { entities, groups, clients }, can }) {
-  const clientIds = pickedFrom(clients && [{ id: '*', name: t.allClients }, ...clients]);
+  const clientIds = pickedFrom(clients && [{ id: '*', name: t.allClients }, ...clients], t.help.clients);
   const hrefOf = (/** @type {string} */ name) => href(`access/oidc/${name}`);
   /** @type {Record<string, Partial<import('../../parts/forms/object-list.js').ListOptions>>} */
   const options = {
@@ -41,7 +41,11 @@ export function render({ data: { entities, groups, clients }, can }) {
       hrefOf,
       form: { fields: t.clientFields, saved: (_answer, path) => go(hrefOf(path.split('/').at(-1) ?? '')) },
     },
-    assignment: { form: { fields: { entity_ids: pickedFrom(entities), group_ids: pickedFrom(groups) } } },
+    assignment: {
+      form: {
+        fields: { entity_ids: pickedFrom(entities, t.help.entities), group_ids: pickedFrom(groups, t.help.groups) },
+      },
+    },
     provider: { form: { fields: { allowed_client_ids: clientIds } } },
     key: {
       // Roles have client IDs, too.

@@ -11,6 +11,7 @@ import { confirm } from '../../parts/dialog.js';
 import { button } from '../../parts/fields.js';
 import { filterBox, fits } from '../../parts/filter.js';
 import { objectList } from '../../parts/forms/object-list.js';
+import { may } from '../../parts/forms/subject.js';
 import { accessorToExplain } from '../../parts/handed-over.js';
 import { actionIfAllowed } from '../../parts/identity/row-actions.js';
 import {
@@ -68,11 +69,13 @@ async function extended(before, count, signal) {
 }
 
 /** @param {unknown} _place @param {AbortSignal} signal */
-export const load = (_place, signal) => extended(NOTHING, STEP, signal);
+export const load = async (_place, signal) =>
+  (await may('auth/token/accessors/', true, 'list')) ? extended(NOTHING, STEP, signal) : null;
 
-/** @param {{ data: Found, can: Record<string, boolean> }} shown */
+/** @param {{ data: Found | null, can: Record<string, boolean> }} shown */
 export function render({ data, can }) {
-  const found = signal(data);
+  const found = data && signal(data);
+  const tokens = () => (found ? tokenList(found, can) : message('info', identity.people.forbidden));
   const create = async (/** @type {string | undefined} */ role = undefined) => (await createToken(role)) && refresh();
   const actions = (/** @type {string} */ role) =>
     actionIfAllowed(`auth/token/create/${role}`, t.useRole, role, () => create(role));
@@ -86,10 +89,10 @@ export function render({ data, can }) {
     },
     can.roles
       ? tabs(t.title, [
-          { id: 'tokens', label: t.valid, content: () => tokenList(found, can) },
+          { id: 'tokens', label: t.valid, content: tokens },
           { id: 'roles', label: t.roles, content: roles },
         ])
-      : tokenList(found, can),
+      : tokens(),
   );
 }
 

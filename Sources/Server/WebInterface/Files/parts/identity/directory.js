@@ -1,9 +1,8 @@
 // The entities, groups and auth methods that the person may see, to turn IDs into names.
 
 import { read } from '../../lib/api.js';
-import { h } from '../../lib/dom.js';
-import { href } from '../../lib/paths.js';
 import { may } from '../forms/subject.js';
+import { linkIfReadable } from '../policies/holders.js';
 import { choicesOf, listWithInfo, nameOf, sortedByName } from './identity.js';
 
 /** @typedef {import('./identity.js').Entity} Entity */
@@ -50,7 +49,8 @@ export function resolved(ids, all) {
 export const pickedFrom = (items, help) => (items ? { among: choicesOf(items), ...(help && { help }) } : {});
 
 /** @param {Entity} entity */
-export const entityLink = (entity) => h('a', { href: href(`access/people/${entity.id}`) }, nameOf(entity));
+export const entityLink = (entity) =>
+  linkIfReadable(nameOf(entity), `identity/entity/id/${entity.id}`, `access/people/${entity.id}`);
 
 /** @param {{ id: string, name: string }} group */
-export const groupLink = ({ id, name }) => h('a', { href: href(`access/people/group/${id}`) }, name);
+export const groupLink = ({ id, name }) => linkIfReadable(name, `identity/group/id/${id}`, `access/people/group/${id}`);

@@ -1,7 +1,7 @@
 // Gives a person the key of a TOTP method, and takes it away.
 
 import { write } from '../../lib/api.js';
-import { h } from '../../lib/dom.js';
+import { h, listen } from '../../lib/dom.js';
 import { identity } from '../../texts/identity.js';
 import { confirm, openDialog } from '../dialog.js';
 import { button } from '../fields.js';
@@ -49,6 +49,13 @@ export const enrolmentBadge = (isEnrolled) =>
     isEnrolled === undefined ? t.unknown : isEnrolled ? t.enrolled : t.notEnrolled,
   );
 
+/** It leaves the screen when values are masked, at the end of a session. @param {string} png in base64 */
+function qrCode(png) {
+  const image = h('img', { class: 'qr-code', src: `data:image/png;base64,${png}`, alt: t.qrCode });
+  listen(window, 'coffer-mask', () => image.remove());
+  return image;
+}
+
 /** @param {string} methodId @param {Entity} [entity] without one, the person who is logged in */
 export async function enrol(methodId, entity) {
   const body = { method_id: methodId, entity_id: entity?.id };
@@ -58,7 +65,7 @@ export async function enrol(methodId, entity) {
     entity ? t.keyOf(nameOf(entity)) : t.ownKey,
     (close) => [
       h('p', null, data.barcode ? t.scan : t.enter),
-      data.barcode && h('img', { class: 'qr-code', src: `data:image/png;base64,${data.barcode}`, alt: t.qrCode }),
+      data.barcode && qrCode(data.barcode),
       h(
         'div',
         null,

@@ -57,8 +57,7 @@ export const entityTable = (rows, none, more = []) =>
       );
 
 /** @param {string[] | null} ids @param {import('./directory.js').Directory} directory */
-export const groupBadges = (ids, { groups }) =>
-  ids?.length ? badges(resolved(ids, groups).map((group) => (groups ? groupLink(group) : group.id))) : null;
+export const groupBadges = (ids, { groups }) => (ids?.length ? badges(resolved(ids, groups).map(groupLink)) : null);
 
 /** @param {import('./identity.js').Details} details @param {[string, Child][]} first */
 export function detailsOf({ id, metadata, creation_time: created, last_update_time: updated }, first) {

@@ -39,7 +39,7 @@ const ICONS = { entity: 'person', group: 'people', token: 'key', emergency_acces
  * @param {string} path
  * @param {string} page
  */
-function linkIfReadable(name, path, page) {
+export function linkIfReadable(name, path, page) {
   const link = h('a', null, name);
   rights({ read: [path, 'read'] }).then(
     ({ read }) => read && link.setAttribute('href', href(page)),

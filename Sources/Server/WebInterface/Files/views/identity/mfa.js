@@ -19,7 +19,8 @@ import { identity } from '../../texts/identity.js';
 
 /** @typedef {import('../../parts/identity/enrolment.js').Method} Method */
 /**
- * @typedef {import('../../lib/signals.js').Signal<import('../../parts/identity/lockout.js').Enrolments | null>} Enrolments
+ * @typedef {import('../../lib/signals.js').Signal<import('../../parts/identity/lockout.js').Enrolments | null>}
+ *   Enrolments
  */
 
 export const path = 'access/mfa';

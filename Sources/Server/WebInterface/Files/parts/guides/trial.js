@@ -13,7 +13,9 @@ import { message } from '../states.js';
  * @typedef {{ name: string, result: 'ok' | 'failed' | 'skipped', found: string, expected?: string }} Finding
  */
 /** @typedef {AsyncGenerator<Finding, void>} Findings */
-/** @typedef {{ client_token: string, policies: string[], identity_policies?: string[], mfa_requirement?: object }} Login */
+/**
+ * @typedef {{ client_token: string, policies: string[], identity_policies?: string[], mfa_requirement?: object }} Login
+ */
 
 const t = guides.trial;
 const COLOURS = { ok: 'good', failed: 'error', skipped: '' };

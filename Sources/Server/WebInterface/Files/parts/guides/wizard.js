@@ -19,7 +19,7 @@ import { trial } from './trial.js';
 /** @typedef {import('./plan.js').Item} Item */
 /** @typedef {import('./plan.js').Need} Need */
 /**
- * @typedef {object} Connection What later runs of a guide share with the first. If it exists, nothing is asked about it.
+ * @typedef {object} Connection What all runs of a guide share. If it exists, nothing is asked about it.
  * @property {string} title
  * @property {(answers: Answers) => Item} mount
  * @property {(answers: Answers) => Need[]} needs
@@ -97,6 +97,8 @@ export function wizard(guide) {
   const openUsage = async () => {
     const usage = await guide.usage(ask.answers);
     ask.forget();
+    // From now on, clients may depend on what this run has written.
+    written.clear();
     return () => [
       usage,
       h('div', { class: 'row' }, linkButton(t.done, href('setup/guides'), { kind: 'primary' }), back()),

@@ -42,7 +42,7 @@ export function readRequest(method, address, json) {
   }
 }
 
-/** The body goes to standard input, which keeps its types and keeps it out of the process list. @param {TypedRequest} request */
+/** On standard input, the body keeps its types and stays out of the process list. @param {TypedRequest} request */
 export function commandOf({ body, ...call }) {
   const { command } = describe({ ...call, fields: [] });
   return body ? `${command} - <<'END'\n${JSON.stringify(body, null, 2)}\nEND` : command;

@@ -1,13 +1,18 @@
 // Finds the endpoints of the server's OpenAPI document that fit a typed path.
 
-/** @typedef {{ type?: string, format?: string, description?: string, deprecated?: boolean, 'x-coffer-refused'?: boolean }} Property */
+/**
+ * @typedef {{ type?: string, format?: string, description?: string, deprecated?: boolean,
+ *   'x-coffer-refused'?: boolean }} Property
+ */
 /**
  * @typedef {object} Operation
  * @property {string} [description]
  * @property {{ name: string, description: string, required?: boolean, schema: Property }[]} [parameters]
  * @property {{ content: Record<string, { schema: { properties: Record<string, Property> } }> }} [requestBody]
  */
-/** @typedef {{ description: string, get?: Operation, post?: Operation, patch?: Operation, delete?: Operation }} PathItem */
+/**
+ * @typedef {{ description: string, get?: Operation, post?: Operation, patch?: Operation, delete?: Operation }} PathItem
+ */
 
 /** @param {string} segment */
 export const isPlaceholder = (segment) => /^\{\w+\}$/.test(segment);

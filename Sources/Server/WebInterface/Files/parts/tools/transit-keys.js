@@ -43,7 +43,12 @@ export const periodText = (seconds) => (seconds ? t.every(duration(seconds)) : t
 export const versionsOf = ({ latest_version: latest, min_available_version: oldest }) =>
   Array.from({ length: latest - Math.max(oldest, 1) + 1 }, (_, index) => latest - index);
 
-/** @param {(typeof NUMBERS)[number]} name @param {number} value @param {number[]} others @param {(value: number) => string} text */
+/**
+ * @param {(typeof NUMBERS)[number]} name
+ * @param {number} value
+ * @param {number[]} others
+ * @param {(value: number) => string} text
+ */
 function numberField(name, value, others, text) {
   const control = select(
     [...new Set([...others, value])].map((one) => [String(one), text(one)]),

@@ -48,7 +48,7 @@ def test_sorts_a_folder_by_metadata_that_the_person_may_read(site, person):
     assert rows(person)[1] == ["000001", "", "no access", "", "", ""]
     press(person, "Owner", "Owner ↑")
     name, version, _, author, owner, _ = rows(person)[0]
-    assert (name, version, owner) == ("000299", "1", "zoe")
+    assert (name, version, owner) == ("000299", "v1", "zoe")
     assert author == site.root.read("secret/metadata/many/000299")["last_updated_by"]["actor"]
 
 

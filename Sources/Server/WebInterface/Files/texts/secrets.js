@@ -32,6 +32,8 @@ export const secrets = {
     create: 'New secret',
     name: 'Name',
     version: 'Version',
+    /** @param {number} version */
+    versionNumber: (version) => `v${version}`,
     updated: 'Updated',
     author: 'Author',
     owner: 'Owner',

@@ -134,7 +134,8 @@ function summaryColumns(summaries, prepare) {
       t.version,
       ({ version }) => version,
       ({ version, destroyed, deletion_time = '' }) => [
-        `${version || '–'} `,
+        version ? t.versionNumber(version) : '–',
+        ' ',
         destroyed
           ? h('span', { class: 'badge error' }, secrets.history.destroyed)
           : hasPassed(deletion_time) && h('span', { class: 'badge warning' }, secrets.history.deleted),

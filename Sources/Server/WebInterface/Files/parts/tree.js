@@ -18,7 +18,7 @@ export class Tree extends HTMLElement {
   /** Where the active row was. */
   #last = -1;
   /** Elements that left the page, for the next rows of their kind. @type {Record<string, HTMLElement[]>} */
-  #spare = { folder: [], key: [], note: [] };
+  #spare = { engine: [], folder: [], key: [], note: [] };
   /** @type {WeakMap<Element, Row>} */
   #rowOf = new WeakMap();
   /** The address of a row. @type {(row: Row) => string} */
@@ -192,15 +192,16 @@ export class Tree extends HTMLElement {
 }
 
 /** @param {Row} row */
-const kindOf = ({ isFolder, isNote }) => (isNote ? 'note' : isFolder ? 'folder' : 'key');
+const kindOf = ({ isFolder, isNote, level }) =>
+  isNote ? 'note' : level === 0 ? 'engine' : isFolder ? 'folder' : 'key';
 
-/** @param {string} kind */
+/** @param {ReturnType<typeof kindOf>} kind */
 const drawRow = (kind) =>
   h(
     'a',
     { class: `node ${kind}`, role: 'treeitem', tabindex: -1 },
-    kind === 'folder' && icon('right'),
-    kind !== 'note' && icon(kind === 'folder' ? 'folder' : 'key'),
+    (kind === 'engine' || kind === 'folder') && icon('right'),
+    kind !== 'note' && icon(kind === 'engine' ? 'database' : kind),
     h('span'),
   );
 

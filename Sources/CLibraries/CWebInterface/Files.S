@@ -25,6 +25,7 @@
   FILE("parts/code-editor.js") \
   FILE("parts/command.js") \
   FILE("parts/credentials/aws.js") \
+  FILE("parts/credentials/certificate-names.js") \
   FILE("parts/credentials/countdown.js") \
   FILE("parts/credentials/credentials.js") \
   FILE("parts/credentials/kubernetes.js") \
@@ -34,10 +35,33 @@
   FILE("parts/credentials/ssh-certificate.js") \
   FILE("parts/credentials/ssh.js") \
   FILE("parts/credentials/totp.js") \
+  FILE("parts/credentials/ttl.js") \
   FILE("parts/dialog.js") \
   FILE("parts/download.js") \
   FILE("parts/fields.js") \
   FILE("parts/filter.js") \
+  FILE("parts/forms/as-code.js") \
+  FILE("parts/forms/auth-kinds.js") \
+  FILE("parts/forms/code-view.js") \
+  FILE("parts/forms/controls.js") \
+  FILE("parts/forms/declarations.js") \
+  FILE("parts/forms/deletion.js") \
+  FILE("parts/forms/durations.js") \
+  FILE("parts/forms/engine-kinds.js") \
+  FILE("parts/forms/form-dialog.js") \
+  FILE("parts/forms/inputs.js") \
+  FILE("parts/forms/kinds.js") \
+  FILE("parts/forms/labels.js") \
+  FILE("parts/forms/loaded.js") \
+  FILE("parts/forms/members.js") \
+  FILE("parts/forms/object-form.js") \
+  FILE("parts/forms/object-list.js") \
+  FILE("parts/forms/saving.js") \
+  FILE("parts/forms/server-kinds.js") \
+  FILE("parts/forms/subject.js") \
+  FILE("parts/forms/typed-text.js") \
+  FILE("parts/forms/update.js") \
+  FILE("parts/forms/values.js") \
   FILE("parts/frame/areas.js") \
   FILE("parts/frame/bookmarks.js") \
   FILE("parts/frame/calls.js") \
@@ -45,35 +69,117 @@
   FILE("parts/frame/frame.js") \
   FILE("parts/frame/search-index.js") \
   FILE("parts/frame/search.js") \
+  FILE("parts/guides/ca.js") \
+  FILE("parts/guides/group-mapping.js") \
+  FILE("parts/guides/guide-cards.js") \
+  FILE("parts/guides/items.js") \
+  FILE("parts/guides/kubernetes.js") \
+  FILE("parts/guides/manifests.js") \
+  FILE("parts/guides/plan.js") \
+  FILE("parts/guides/postgresql.js") \
+  FILE("parts/guides/questions.js") \
+  FILE("parts/guides/review.js") \
+  FILE("parts/guides/rules.js") \
+  FILE("parts/guides/secret.js") \
+  FILE("parts/guides/snippet.js") \
+  FILE("parts/guides/sql.js") \
+  FILE("parts/guides/sso.js") \
+  FILE("parts/guides/trial.js") \
+  FILE("parts/guides/wizard.js") \
   FILE("parts/handed-over.js") \
-  FILE("parts/identity/group-dialog.js") \
+  FILE("parts/identity/aliases.js") \
+  FILE("parts/identity/directory.js") \
+  FILE("parts/identity/editing.js") \
+  FILE("parts/identity/enforcements.js") \
+  FILE("parts/identity/enrolment.js") \
+  FILE("parts/identity/entity-merge.js") \
   FILE("parts/identity/identity.js") \
+  FILE("parts/identity/lists.js") \
+  FILE("parts/identity/lockout.js") \
+  FILE("parts/identity/own-password.js") \
+  FILE("parts/identity/row-actions.js") \
+  FILE("parts/identity/self-service.js") \
+  FILE("parts/identity/token-dialogs.js") \
+  FILE("parts/inventories/audit-entries.js") \
+  FILE("parts/inventories/certificate-actions.js") \
+  FILE("parts/inventories/certificate-states.js") \
+  FILE("parts/inventories/certificates.js") \
+  FILE("parts/inventories/inventory-table.js") \
+  FILE("parts/inventories/leases.js") \
+  FILE("parts/inventories/listing.js") \
+  FILE("parts/inventories/old-secrets.js") \
+  FILE("parts/inventories/share.js") \
   FILE("parts/menu.js") \
+  FILE("parts/mounts/approle.js") \
   FILE("parts/mounts/auth-methods.js") \
-  FILE("parts/mounts/method-dialog.js") \
+  FILE("parts/mounts/contents.js") \
+  FILE("parts/mounts/mount-actions.js") \
+  FILE("parts/mounts/mount-classes.js") \
+  FILE("parts/mounts/mount-page.js") \
+  FILE("parts/mounts/mount-table.js") \
   FILE("parts/mounts/mounts.js") \
+  FILE("parts/mounts/object-page.js") \
+  FILE("parts/mounts/offer.js") \
   FILE("parts/name-picker.js") \
+  FILE("parts/operations/attention.js") \
   FILE("parts/operations/chart.js") \
   FILE("parts/operations/cluster.js") \
+  FILE("parts/operations/initialise.js") \
+  FILE("parts/operations/join.js") \
+  FILE("parts/operations/kubernetes.js") \
+  FILE("parts/operations/loaded.js") \
+  FILE("parts/operations/nodes.js") \
+  FILE("parts/operations/overview.js") \
+  FILE("parts/operations/pgp-key.js") \
+  FILE("parts/operations/problems.js") \
+  FILE("parts/operations/restore.js") \
+  FILE("parts/operations/schedule-table.js") \
+  FILE("parts/operations/schedules.js") \
+  FILE("parts/operations/workloads.js") \
   FILE("parts/page.js") \
+  FILE("parts/pager.js") \
   FILE("parts/policies/add-rule.js") \
+  FILE("parts/policies/entity-access.js") \
   FILE("parts/policies/explanation.js") \
   FILE("parts/policies/hcl-colours.js") \
+  FILE("parts/policies/holders.js") \
+  FILE("parts/policies/path-access.js") \
   FILE("parts/policies/policy-editor.js") \
+  FILE("parts/policies/policy-holders.js") \
   FILE("parts/policies/policy-list.js") \
+  FILE("parts/policies/review.js") \
+  FILE("parts/policies/rule-dialog.js") \
+  FILE("parts/policies/rule-text.js") \
   FILE("parts/secrets/browse.js") \
+  FILE("parts/secrets/bulk-actions.js") \
+  FILE("parts/secrets/bulk-run.js") \
+  FILE("parts/secrets/comparison.js") \
   FILE("parts/secrets/diff.js") \
+  FILE("parts/secrets/engine-list.js") \
   FILE("parts/secrets/env-file.js") \
   FILE("parts/secrets/env-paste.js") \
+  FILE("parts/secrets/folder-table.js") \
   FILE("parts/secrets/kv.js") \
   FILE("parts/secrets/merge-dialog.js") \
   FILE("parts/secrets/merge.js") \
+  FILE("parts/secrets/password-dialog.js") \
+  FILE("parts/secrets/password.js") \
   FILE("parts/secrets/pasted.js") \
+  FILE("parts/secrets/path-field.js") \
   FILE("parts/secrets/path-title.js") \
+  FILE("parts/secrets/restore.js") \
+  FILE("parts/secrets/secret-access.js") \
   FILE("parts/secrets/secret-actions.js") \
+  FILE("parts/secrets/secret-details.js") \
   FILE("parts/secrets/secret-fields.js") \
   FILE("parts/secrets/secret-history.js") \
   FILE("parts/secrets/secret-tree.js") \
+  FILE("parts/secrets/summaries.js") \
+  FILE("parts/secrets/transfer-dialog.js") \
+  FILE("parts/secrets/transfer.js") \
+  FILE("parts/secrets/upload.js") \
+  FILE("parts/secrets/value-input.js") \
+  FILE("parts/secrets/walk.js") \
   FILE("parts/session/expired.js") \
   FILE("parts/session/login.js") \
   FILE("parts/session/oidc.js") \
@@ -82,6 +188,12 @@
   FILE("parts/tabs.js") \
   FILE("parts/time.js") \
   FILE("parts/toast.js") \
+  FILE("parts/tools/bytes.js") \
+  FILE("parts/tools/console-request.js") \
+  FILE("parts/tools/console-response.js") \
+  FILE("parts/tools/endpoints.js") \
+  FILE("parts/tools/transit-keys.js") \
+  FILE("parts/tools/transit-operations.js") \
   FILE("parts/tree.js") \
   FILE("parts/value-row.js") \
   FILE("parts/value.js") \
@@ -89,27 +201,48 @@
   FILE("texts.js") \
   FILE("texts/access.js") \
   FILE("texts/credentials.js") \
+  FILE("texts/forms.js") \
+  FILE("texts/guides.js") \
+  FILE("texts/home.js") \
   FILE("texts/identity.js") \
   FILE("texts/inventories.js") \
   FILE("texts/operations.js") \
+  FILE("texts/secret-tools.js") \
   FILE("texts/secrets.js") \
   FILE("texts/setup.js") \
+  FILE("texts/tools.js") \
   FILE("views/absent.js") \
   FILE("views/area.js") \
   FILE("views/bookmark.js") \
   FILE("views/credentials/credential.js") \
   FILE("views/credentials/credentials.js") \
+  FILE("views/guides/guide.js") \
+  FILE("views/guides/guides.js") \
+  FILE("views/identity/account.js") \
   FILE("views/identity/entity.js") \
   FILE("views/identity/group.js") \
+  FILE("views/identity/mfa.js") \
+  FILE("views/identity/oidc-client.js") \
+  FILE("views/identity/oidc.js") \
   FILE("views/identity/people.js") \
   FILE("views/identity/tokens.js") \
+  FILE("views/inventories/audit.js") \
+  FILE("views/inventories/certificates.js") \
   FILE("views/inventories/leases.js") \
   FILE("views/inventories/overdue.js") \
+  FILE("views/inventories/shares.js") \
   FILE("views/mounts/audit.js") \
+  FILE("views/mounts/engine-object.js") \
+  FILE("views/mounts/engine.js") \
+  FILE("views/mounts/engines.js") \
   FILE("views/mounts/login-method.js") \
   FILE("views/mounts/login-role.js") \
   FILE("views/mounts/logins.js") \
+  FILE("views/mounts/server-object.js") \
+  FILE("views/mounts/server.js") \
   FILE("views/operations/health.js") \
+  FILE("views/operations/home.js") \
+  FILE("views/operations/kubernetes.js") \
   FILE("views/operations/seals.js") \
   FILE("views/operations/snapshots.js") \
   FILE("views/operations/start.js") \
@@ -119,6 +252,7 @@
   FILE("views/policies/policy.js") \
   FILE("views/policies/refusal.js") \
   FILE("views/policies/refusals.js") \
+  FILE("views/secrets/compare.js") \
   FILE("views/secrets/folder.js") \
   FILE("views/secrets/secret-compare.js") \
   FILE("views/secrets/secret-edit.js") \
@@ -127,7 +261,10 @@
   FILE("views/session/authorize.js") \
   FILE("views/session/callback.js") \
   FILE("views/session/login.js") \
-  FILE("views/session/open.js")
+  FILE("views/session/open.js") \
+  FILE("views/tools/console.js") \
+  FILE("views/tools/transit-key.js") \
+  FILE("views/tools/transit.js")
 
 // The preprocessor notes every file that it was asked about, so a change to one of them causes a new build.
 #define FILE(path) && __has_include(path)

@@ -74,7 +74,7 @@ export const texts = {
   pages: /** @type {Record<string, string>} */ ({
     'access/policies': 'Policies',
     'access/logins': 'Auth methods',
-    'access/people': 'People and groups',
+    'access/people': 'People',
     'access/tokens': 'Tokens',
     'access/mfa': 'MFA',
     'access/oidc': 'OIDC provider',
@@ -172,7 +172,7 @@ export const texts = {
       account: 'change password copy token',
       'access/policies': 'acl policy',
       'access/logins': 'logins users approle ldap',
-      'access/people': 'entity entities aliases identity',
+      'access/people': 'groups entity entities aliases identity',
       'access/mfa': 'totp 2fa second factor',
       'access/refusals': 'permission denied 403',
       'operations/overdue': 'overdue rotation',

@@ -126,6 +126,11 @@ test('the lists of the page name exactly the modules of secrets and folders', ()
   }
 });
 
+test('a list of the page names the modules of the home page', () => {
+  const frame = ['app.js', 'views/session/login.js', 'parts/frame/frame.js', 'routes.js'];
+  assert.deepEqual(preloaded('frame', 'home'), withImports(...frame, 'views/operations/home.js'));
+});
+
 test('what is imported on demand has arrived before the server can be away', () => {
   const known = preloaded('frame', 'later');
   for (const name of withImports('app.js', 'parts/frame/frame.js', 'views/secrets/secret.js')) {

@@ -53,11 +53,11 @@ export const AREAS = [
     key: 'i',
     pages: [
       { path: 'inventory/certificates', engine: ({ type }) => type === 'pki', need: ['certs/', 'list'] },
-      { path: 'access/leases', need: ['sys/leases/lookup/', 'sudo'] },
+      { path: 'access/leases' },
       { path: 'inventory/shares', need: ['sys/wrapping/wrap', 'update'] },
       { path: 'operations/overdue', engine: isVersioned, need: ['rotation/', 'list'] },
-      { path: 'inventory/kubernetes', need: ['sys/ha-status', 'read'] },
-      { path: 'inventory/audit', need: ['sys/audit', 'sudo'] },
+      { path: 'inventory/kubernetes', need: ['sys/kubernetes/status', 'sudo'] },
+      { path: 'inventory/audit', need: ['sys/audit-entries', 'sudo'] },
     ],
   },
   {

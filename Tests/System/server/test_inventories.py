@@ -124,6 +124,10 @@ def test_shares_belong_to_the_person_who_sent_them(root):
     bob.is_refused("POST", SHARES, {"token": token}, 400, "already tracked")
     bob.is_refused("POST", SHARES, {"token": again.token}, 400, "not valid")
     holder(root, "cy", no_default_policy=True).is_refused("LIST", SHARES)
+    barred = holder(root, "dee", EVERYTHING, [SHARES])
+    for path in (SHARES, SHARES + "/"):
+        barred.is_refused("LIST", path)
+    barred.is_refused("POST", SHARES, {"token": token})
     assert again.request("LIST", SHARES)["data"]["key_info"][number]["state"] == "waiting"
 
 

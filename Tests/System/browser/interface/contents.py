@@ -121,7 +121,7 @@ def add_pki(site):
 
 def add_certificates(site):
     """Returns their serial numbers by the first part of their names."""
-    site.root.write("pki/roles/quick", allow_any_name=True, key_type="ec", generate_lease=True)
+    site.root.write("pki/roles/quick", allow_any_name=True, key_type="ec")
     return {
         name: site.root.write("pki/issue/quick", common_name=name + ".example.com", ttl=ttl)["serial_number"]
         for name, ttl in {"shop": "600h", "mail": "48h", "test": "10s"}.items()

@@ -8,6 +8,7 @@ import os
 
 from harness.client import Client
 
+from . import contents
 from .site import UNSEAL_KEYS
 
 SECRET = "/ui/secrets/secret/billing/production/database"
@@ -17,6 +18,22 @@ def shared(site):
     """A link that works once."""
     answer = site.root.request("POST", "sys/wrapping/wrap", {"username": "ann", "password": "pa55"}, [("X-Vault-Wrap-TTL", "1h")])
     return "/ui/open#" + answer["wrap_info"]["token"]
+
+
+def tracked(site):
+    site.root.write("sys/wrapping/shares", token=shared(site).partition("#")[2], description="secret/web/session for Ann")
+    return "/ui/inventory/shares"
+
+
+def certified(site):
+    contents.add_certificates(site)
+    return "/ui/inventory/certificates"
+
+
+def audited(site):
+    if "recent/" not in site.root.read("sys/audit"):
+        contents.add_audit_log(site)
+    return "/ui/inventory/audit"
 
 
 def used(site):
@@ -240,6 +257,10 @@ WITH_DATA = [
     ("account-page", "/ui/account", [own_account]),
     ("access-tokens", "/ui/access/tokens", []),
     ("access-tokens-failed", "/ui/access/tokens", [failing("auth/token/accessors*")]),
+    ("inventory-certificates", certified, []),
+    ("inventory-authority", "/ui/inventory/certificates", ["Example CA"]),
+    ("inventory-shares", tracked, []),
+    ("inventory-audit", audited, []),
     ("access-leases", "/ui/access/leases", []),
     ("access-leases-folder", "/ui/access/leases?in=auth/userpass/login/lea/", []),
     ("guides", "/ui/setup/guides", []),
@@ -258,7 +279,6 @@ WITH_DATA = [
     ("credentials-aws-role", "/ui/credentials/aws/audit", []),
     ("credentials-absent", "/ui/credentials/pki/nothing", []),
     ("operations-health", "/ui/operations/health", []),
-    ("operations-overdue-all", "/ui/operations/overdue?all", []),
     ("operations-overdue", "/ui/operations/overdue", []),
     ("operations-seals", "/ui/operations/seals", []),
     ("operations-snapshots", "/ui/operations/snapshots", []),

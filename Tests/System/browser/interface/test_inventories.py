@@ -74,13 +74,12 @@ def test_searches_the_audit_log(site, person):
 def test_shows_leases_as_far_as_policies_allow(site, person):
     contents.add_database(site)
 
-    def allow(path, capabilities):
-        rules = (
-            f'path "database/creds/*" {{ capabilities = ["read"] }} path "{path}" {{ capabilities = [{capabilities}] }}'
-        )
-        site.root.write("sys/policies/acl/ann", policy=rules)
+    def allow(capabilities, *paths):
+        rules = "".join(f'path "{path}" {{ capabilities = [{capabilities}] }} ' for path in paths)
+        site.root.write("sys/policies/acl/ann", policy=rules + 'path "database/creds/*" { capabilities = ["read"] }')
 
-    allow("sys/leases/lookup/*", '"list", "sudo"')
+    # For the top folder, the exact rule of the policy `default` wins against a pattern.
+    allow('"list", "sudo"', "sys/leases/lookup/", "sys/leases/lookup/*")
     ann = site.root.login("auth/token/create", policies=["ann"], display_name="ann")
     login = ann.request("GET", "database/creds/reporting")
     name = login["lease_id"].rpartition("/")[2]
@@ -90,7 +89,7 @@ def test_shows_leases_as_far_as_policies_allow(site, person):
     person.press("My leases")
     person.await_text("do not let you end this early")
     assert login["data"]["username"] in person.text
-    allow("sys/leases/revoke/database/creds/reporting/*", '"update"')
+    allow('"update"', "sys/leases/revoke/database/creds/reporting/*")
     person.go("/ui/access/leases")
     person.press("Revoke " + name)
     person.confirm("Revoke")

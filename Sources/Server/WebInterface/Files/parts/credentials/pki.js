@@ -45,16 +45,12 @@ export function certificate(role, settings, can) {
 /** @param {Settings | null} role */
 const limits = (role) =>
   role
-    ? h(
-        'div',
-        { class: 'card' },
-        facts([
-          [t.allowed, badges(allowedNames(role))],
-          [t.defaultTTL, role.ttl > 0 && duration(role.ttl)],
-          [t.maxTTL, role.max_ttl > 0 ? duration(role.max_ttl) : t.engineLimit],
-          [t.keyType, `${role.key_type.toUpperCase()} ${role.key_bits || ''}`],
-        ]),
-      )
+    ? facts([
+        [t.allowed, badges(allowedNames(role))],
+        [t.defaultTTL, role.ttl > 0 && duration(role.ttl)],
+        [t.maxTTL, role.max_ttl > 0 ? duration(role.max_ttl) : t.engineLimit],
+        [t.keyType, `${role.key_type.toUpperCase()} ${role.key_bits || ''}`],
+      ])
     : h('p', { class: 'muted' }, t.unknownLimits);
 
 /** @param {Role} role @param {Settings | null} settings @param {boolean} maySign @param {(made: Issued) => void} done */

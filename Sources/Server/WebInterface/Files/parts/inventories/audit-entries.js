@@ -11,7 +11,7 @@ import { button, check, linkButton, select } from '../fields.js';
 import { filterBox } from '../filter.js';
 import { empty, failure, message } from '../states.js';
 import { table } from '../table.js';
-import { stateBadge, textColumn, timeColumn } from './inventory-table.js';
+import { stateBadge, textColumn } from './inventory-table.js';
 
 /**
  * @typedef {Record<'time' | 'request_id' | 'operation' | 'path' | 'display_name' | 'entity_id' | 'remote_address',
@@ -85,7 +85,8 @@ function searchable({ paths, entityId }, can) {
       search: typed.peek(),
       denied,
       device,
-      except: hidesRoutine ? ROUTINE : [],
+      // A refusal is never routine.
+      except: hidesRoutine && !denied ? ROUTINE : [],
     });
   };
   const toggle = (/** @type {string} */ label, /** @type {'denied' | 'hidesRoutine'} */ name) =>
@@ -150,11 +151,14 @@ const joined = (newer, older) => ({
   skipped_lines: newer.skipped_lines + older.skipped_lines,
 });
 
+/** @param {string} moment */
+const exact = (moment) => new Date(moment).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
+
 /** @param {Found} found */
 const coverage = ({ device, node, since, next, filtered, skipped_lines: skipped }) =>
   [
     t.source(device, node),
-    since && t.since(new Date(since).toLocaleString()),
+    since && t.since(exact(since)),
     !next && t.rotated,
     t.otherNodes,
     filtered && t.filtered,
@@ -168,7 +172,11 @@ const resultOf = ({ denied, failed }) => (denied ? 'denied' : failed ? 'failed' 
 
 /** @param {Links} can @returns {import('../table.js').Column<Entry>[]} */
 const columns = (can) => [
-  timeColumn(t.time, (entry) => entry.time),
+  {
+    label: t.time,
+    sort: ({ time }) => Date.parse(time),
+    content: ({ time }) => h('time', { datetime: time }, exact(time)),
+  },
   {
     label: t.who,
     sort: (entry) => entry.display_name,

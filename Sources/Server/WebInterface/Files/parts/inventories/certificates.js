@@ -28,12 +28,12 @@ export async function certificates(signal) {
   return gather(sources, sources.length < lists.length);
 }
 
-/** Certificates that end soon and have no successor, and issuers that end soon. The most urgent first. */
+/** Certificates that end soon and have no successor, issuers that end soon, and default issuers that have ended. */
 export async function expiringCertificates() {
   const listing = await certificates();
   const all = assess(listing.rows.peek(), Date.now());
   return excerpt(
     listing,
-    all.filter((one) => one.state === 'expiring' && !one.is_issuer),
+    all.filter((one) => (one.state === 'expiring' && !one.is_issuer) || (one.state === 'expired' && one.is_default)),
   );
 }

@@ -288,6 +288,9 @@ server:
   # Lets the server check tokens of ServiceAccounts, for logins from the cluster.
   authDelegator:
     enabled: true
+  # Lets the server list pods, workloads, Events and the operator's resources in all namespaces, but no Secrets. The web
+  # interface then shows what is out of sync. "-": if this release has an operator for the whole cluster.
+  workloadStatus: "-"
   serviceAccount:
     create: true
     name: ""

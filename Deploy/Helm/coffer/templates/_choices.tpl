@@ -37,6 +37,11 @@ would compete for the same pods and resources, so a second release leaves them t
 {{- end }}
 {{- end }}
 
+{{- define "coffer.showsWorkloads" -}}
+{{- if ne (toString .Values.server.workloadStatus) "-" }}{{ if .Values.server.workloadStatus }}true{{ end }}
+{{- else if not .Values.operator.namespaces }}{{ include "coffer.hasOperator" . }}{{ end }}
+{{- end }}
+
 {{- define "coffer.looksAfterAgents" }}{{ include "coffer.followsPreset" (dict "root" . "value" .Values.operator.injectedWorkloads) }}{{ end }}
 
 {{- define "coffer.restartsOnChange" }}{{ include "coffer.followsPreset" (dict "root" . "value" .Values.server.includeConfigAnnotation) }}{{ end }}

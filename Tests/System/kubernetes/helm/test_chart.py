@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 
 from harness import paths, server_logs
+from harness.client import Client
 from harness.ports import free_port
 from harness.programs import find
 from harness.waiting import eventually
@@ -320,6 +321,51 @@ def test_the_preset_renders_the_same_each_time_and_no_key(api_server, helm):
         if kind in ("Deployment", "StatefulSet"):
             each["spec"]["template"]["spec"] |= {"serviceAccountName": "pod", "serviceAccount": "pod"}
             check_pod(api_server, each)
+
+
+def test_the_server_may_see_workloads_only_where_the_operator_sees_all(helm):
+    def has_role(*words):
+        return "name: coffer-coffer-status" in helm.run("template", "coffer", CHART, *words)
+
+    assert has_role(PRESET) and has_role("--set=server.workloadStatus=true")
+    assert not has_role() and not has_role(PRESET, "--set=server.workloadStatus=false")
+    assert not has_role(PRESET, "--set=operator.namespaces={shop},operator.serve={vso}")
+
+
+def test_the_server_reads_workloads_with_the_rights_of_the_chart(api_server, install, servers):
+    def server_as(account):
+        settings = json.loads(api_server.kubectl("config", "view", "--flatten", "--minify", "-o=json"))
+        settings["users"][0]["user"] = {"token": api_server.token(account, "coffer")}
+        api_server.write(f"{account}.kubeconfig", json.dumps(settings))
+        server = servers.prepare(dev=True)
+        server.environment["COFFER_STATUS_KUBECONFIG"] = api_server.path(f"{account}.kubeconfig")
+        server.start()
+        return Client(server, server.root)
+
+    install("--set=server.workloadStatus=true,injector.enabled=false")
+    eventually(lambda: api_server.may("coffer", "coffer", "list", "pods", "-A"), "the role counts")
+    assert not any(api_server.may("coffer", "coffer", verb, "secrets", "-A") for verb in ("get", "list"))
+    wishes = {"agent-inject": "true", "role": "web", "agent-inject-secret-a": "secret/data/shop/a"}
+    annotations = {f"vault.hashicorp.com/{name}": value for name, value in wishes.items()}
+    api_server.kubectl("-n", "shop", "create", "deployment", "reader", "--image=none")
+    servers.callback(api_server.kubectl, "-n", "shop", "delete", "deployment", "reader")
+    patch = json.dumps({"spec": {"template": {"metadata": {"annotations": annotations}}}})
+    api_server.kubectl("-n", "shop", "patch", "deployment", "reader", "-p", patch)
+
+    root, question = server_as("coffer"), "sys/kubernetes/workloads?path="
+    assert root.read("sys/kubernetes/status")["state"] == "complete"
+    assert [use["workload"] for use in root.read(question + "secret/data/shop/a")["workloads"]] == ["Deployment/reader"]
+    policy = 'path "*" { capabilities = ["read"] }\npath "secret/data/shop/a" { capabilities = ["deny"] }'
+    root.write("sys/policies/acl/other", policy=policy)
+    other = root.login("auth/token/create", policies=["other"])
+    other.is_refused("GET", "sys/kubernetes/status")
+    other.is_refused("GET", question + "secret/data/shop/a")
+    other.is_refused("GET", question + "secret/data/shop/", status=400, error="one secret")
+    for path in ("secret/shop/a", "secret/data/data/shop/a"):
+        assert b"reader" not in other.answer("GET", question + path).body
+
+    unknown = server_as("pod").read("sys/kubernetes/status")
+    assert (unknown["state"], unknown["resources"]) == ("forbidden", None)
 
 
 def test_the_preset_uses_the_seal_of_the_values(helm):

@@ -37,6 +37,11 @@ subjects:
     namespace: {{ $namespace }}
 ---
 {{- end }}
+{{- if include "coffer.showsWorkloads" . }}
+{{ include "coffer.role" (dict "root" . "name" (printf "%s-%s-status" $namespace (include "coffer.fullname" .))
+  "account" $account "namespace" "" "rules" (include "coffer.server.rulesForStatus" .)) }}
+---
+{{- end }}
 {{- if include "coffer.labelsItself" . }}
 # Labels the server's own pods, so that Services find the leader. `coffer doctor` checks the Services.
 apiVersion: rbac.authorization.k8s.io/v1

@@ -1,0 +1,23 @@
+{{/* What `sys/kubernetes/status` reads. Secrets and ConfigMaps are not among it. */}}
+{{- define "coffer.server.rulesForStatus" -}}
+# Finds the workloads that get secrets, and the causes of failures.
+- apiGroups: [""]
+  resources: [events, pods]
+  verbs: [list]
+- apiGroups: [apps]
+  resources: [daemonsets, deployments, statefulsets]
+  verbs: [list]
+- apiGroups: [batch]
+  resources: [cronjobs, jobs]
+  verbs: [list]
+# Reads the paths and the state of the operator's resources.
+- apiGroups: [secrets.hashicorp.com]
+  resources: {{ include "coffer.operator.vaultResources" . }}
+  verbs: [list]
+- apiGroups: [external-secrets.io]
+  resources: [clusterexternalsecrets, clusterpushsecrets, clustersecretstores, externalsecrets, pushsecrets, secretstores]
+  verbs: [get, list]
+- apiGroups: [generators.external-secrets.io]
+  resources: [vaultdynamicsecrets]
+  verbs: [get]
+{{- end }}

@@ -8,7 +8,7 @@ import os
 
 from harness.client import Client
 
-from . import contents
+from . import contents, kubernetes_cluster
 from .site import UNSEAL_KEYS
 
 SECRET = "/ui/secrets/secret/billing/production/database"
@@ -143,12 +143,23 @@ def gallery(_, person):
     person.await_text("Gallery")
 
 
+def with_schedule(site, person):
+    server = site.servers.start()
+    schedule = {"interval": "1h", "storage_type": "local", "path_prefix": server.folder}
+    Client(server, server.root).write("sys/storage/raft/snapshot-auto/config/disk", **schedule)
+    person.address = site.address_of(server)
+    person.log_in(server.root, to="/ui/operations/snapshots")
+
+
 def first_start(site, person, look=lambda name: None):
     """Sets up and unseals a new server, and calls `look` at each of its scenes."""
     site.uninitialised(person, seal=UNSEAL_KEYS)
     person.go("/ui/")
     person.await_text("Set up this server")
     look("start-new")
+    person.press("Join a cluster")
+    look("start-join")
+    person.press("Create a cluster")
     person.fill("Shares", "3")
     person.fill("Needed to unseal", "2")
     person.press("Set up")
@@ -278,10 +289,13 @@ WITH_DATA = [
     ("credentials-aws", "/ui/credentials/aws/upload", ["Create an access key"]),
     ("credentials-aws-role", "/ui/credentials/aws/audit", []),
     ("credentials-absent", "/ui/credentials/pki/nothing", []),
+    ("home", "/ui/home", [lambda site, person: person.await_text("Expiring certificates")]),
+    ("operations-kubernetes", "/ui/inventory/kubernetes", [kubernetes_cluster.visit]),
     ("operations-health", "/ui/operations/health", []),
     ("operations-overdue", "/ui/operations/overdue", []),
     ("operations-seals", "/ui/operations/seals", []),
     ("operations-snapshots", "/ui/operations/snapshots", []),
+    ("operations-restore", "/ui/operations/snapshots", [with_schedule, "Restore a snapshot"]),
     ("operations-audit", "/ui/operations/audit", []),
 ]
 

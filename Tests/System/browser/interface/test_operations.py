@@ -20,7 +20,7 @@ def test_shows_problems_nodes_and_charts(site, person):
     site.root.write("sys/audit/file", type="file", options={"file_path": path})
     person.press("Load again")
     person.await_gone("No audit device is enabled")
-    person.press("Audit")
+    person.press("Audit devices")
     person.await_text(path)
     person.fill("Value", "find me")
     person.press("Calculate the hash")

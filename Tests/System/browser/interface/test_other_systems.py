@@ -97,7 +97,7 @@ def test_creates_tokens_for_kubernetes(site, person, api_server):
 
 
 def test_knows_the_warnings_of_the_server(site, person):
-    """An issuer appears once, and overdue secrets lead to their page."""
+    """Expiring issuers and overdue secrets lead to their pages."""
     root = site.root
     root.write("sys/mounts/pki", type="pki")
     root.write("pki/root/generate/internal", common_name="Short", issuer_name="short", key_type="ec", ttl="20s")
@@ -105,6 +105,6 @@ def test_knows_the_warnings_of_the_server(site, person):
     root.write("secret/metadata/old", custom_metadata={"rotation_interval": "1s"})
     person.wait("no warnings", lambda: len(root.request("GET", "sys/seal-status").get("warnings") or []) == 2, 180)
     person.log_in(to="/ui/operations/health")
-    person.await_text("coffer pki health-check pki/")
-    assert "The server warns" not in person.text
-    assert person.run("return document.querySelector('.message a[href$=\"/overdue\"]') !== null")
+    person.element("Open pki")
+    person.element("Review certificates")
+    assert person.run("return document.querySelector('.findings a[href$=\"/overdue\"]') !== null")

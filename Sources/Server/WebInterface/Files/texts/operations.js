@@ -33,6 +33,8 @@ export const operations = {
     /** @param {string[]} paths */
     forbidden: (paths) => `Your policies do not allow ${paths.join(', ')}.`,
     urgent: 'urgent',
+    /** @param {number} count */
+    more: (count) => `${count} more`,
     began: 'Began',
     /** @param {string} name */
     unlock: (name) => `Unlock ${name}`,
@@ -138,6 +140,9 @@ export const operations = {
       'operations/seals': 'Review seals',
       'operations/snapshots': 'Manage snapshots',
     }),
+    /** @param {string} mount @param {boolean} isCritical */
+    authority: (mount, isCritical) =>
+      `The certificate authority ${mount} has ${isCritical ? 'critical problems' : 'warnings'}`,
     /** @param {string} mount */
     open: (mount) => `Open ${mount}`,
     noRecoveryKeys: 'There are no recovery keys',
@@ -244,6 +249,10 @@ export const operations = {
       'google-gcs': 'Google Cloud Storage',
       'azure-blob': 'Azure Blob Storage',
     }),
+    folder: 'Folder',
+    retain: 'Snapshots to keep',
+    cronHelp: 'In UTC, such as “0 3 * * *”. Empty the interval to use it.',
+    cron: 'Cron schedule',
     last: 'Last snapshot',
     next: 'Next',
     never: 'none yet',
@@ -287,7 +296,6 @@ export const operations = {
     recoveryText: 'This server unseals itself. Recovery keys confirm important operations, such as a new root token.',
     shares: 'Shares',
     threshold: 'Needed to unseal',
-    recoveryThreshold: 'Needed to confirm',
     /** @param {number} all @param {number} needed */
     numbersHint: (all, needed) =>
       all === 1

@@ -19,6 +19,7 @@ import { problemsOf } from './problems.js';
 /** @typedef {import('./problems.js').LockedUsers} LockedUsers */
 
 const t = operations.attention;
+const OPEN_LINES = 2;
 
 /**
  * A failure is a gap like others, so that the page still shows the states of the nodes.
@@ -83,6 +84,9 @@ export const attention = (cluster, { isQuick }) =>
     message('info', t.checking),
   );
 
+/** @param {string} line */
+const drawLine = (line) => h('div', { class: 'muted' }, line);
+
 /** @param {import('./problems.js').Problem} problem @param {boolean} canUnlock */
 const drawProblem = ({ kind, title, lines, since, command: next, remedy, locked }, canUnlock) =>
   h(
@@ -94,7 +98,14 @@ const drawProblem = ({ kind, title, lines, since, command: next, remedy, locked 
       null,
       h('div', null, kind === 'error' && [h('span', { class: 'badge error' }, t.urgent), ' '], h('b', null, title)),
       since && h('div', { class: 'muted' }, t.began, ' ', time(since)),
-      lines.map((line) => h('div', { class: 'muted' }, line)),
+      lines.slice(0, OPEN_LINES).map(drawLine),
+      lines.length > OPEN_LINES &&
+        h(
+          'details',
+          null,
+          h('summary', null, t.more(lines.length - OPEN_LINES)),
+          lines.slice(OPEN_LINES).map(drawLine),
+        ),
       next && command(next, t.command),
       canUnlock && locked && h('div', { class: 'row' }, locked.map(unlockButtons)),
     ),

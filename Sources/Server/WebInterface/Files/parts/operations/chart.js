@@ -42,7 +42,7 @@ const round = (value) => Math.round(value * 10) / 10;
 export function withUnit(name, value) {
   const number = (/** @type {number} */ size) =>
     new Intl.NumberFormat(undefined, { maximumFractionDigits: size < 10 && size % 1 ? 1 : 0 }).format(size);
-  if (name === 'memory_bytes') return `${number(value / 2 ** 20)} MB`;
+  if (name === 'memory_bytes') return value < 2 ** 20 ? `${number(value / 1024)} kB` : `${number(value / 2 ** 20)} MB`;
   return name === 'milliseconds_per_request' ? `${number(value)} ms` : number(value);
 }
 

@@ -75,12 +75,9 @@ export function nodeSection({ seal, nodes, isComplete }, can) {
   const hasSuccessor = nodes.some(({ role, state }) => role === 'follower' && state === 'healthy');
   const canChange = can.removeNode && isComplete && seal.storage_type === 'raft';
   const actionOf = (/** @type {ClusterNode} */ node) =>
-    node === leader
-      ? can.stepDown &&
-        hasSuccessor &&
-        button(null, () => stepDown(node), { kind: 'quiet', icon: icon('exchange'), name: t.stepDown })
-      : canChange &&
-        button(null, () => removeNode(node, nodes), { kind: 'quiet', icon: icon('trash'), name: t.remove(node.name) });
+    canChange &&
+    node !== leader &&
+    button(null, () => removeNode(node, nodes), { kind: 'quiet', icon: icon('trash'), name: t.remove(node.name) });
   return section(
     t.title,
     table({
@@ -96,11 +93,11 @@ export function nodeSection({ seal, nodes, isComplete }, can) {
       ],
     }),
     !isComplete && h('p', { class: 'muted' }, t.partly),
-    canChange &&
-      h(
-        'div',
-        null,
-        button(t.add, () => explainJoining(leader?.address || location.origin), { icon: icon('plus') }),
-      ),
+    h(
+      'div',
+      { class: 'row' },
+      canChange && button(t.add, () => explainJoining(leader?.address || location.origin), { icon: icon('plus') }),
+      can.stepDown && leader && hasSuccessor && button(t.stepDown, () => stepDown(leader), { icon: icon('exchange') }),
+    ),
   );
 }

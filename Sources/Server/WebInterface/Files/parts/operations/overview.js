@@ -146,7 +146,7 @@ export async function overview(signal) {
   const cards = all.filter(([, , path]) => pages.includes(path));
   return () => [
     isOperator && section(operations.attention.title, attention(cluster, { isQuick: true })),
-    isFresh && pages.includes('setup/guides') && drawGuides(),
     cards.length > 0 && section(t.overview, h('div', { class: 'cards overviews' }, cards.map(drawCard))),
+    isFresh && pages.includes('setup/guides') && drawGuides(),
   ];
 }

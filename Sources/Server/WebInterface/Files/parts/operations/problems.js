@@ -66,7 +66,8 @@ function ofFinding({ check, result, message, advice, mount, details = [] }) {
   const kind = KINDS[result];
   if (mount) {
     const path = mount.startsWith('auth/') ? `access/logins/${mount.slice('auth/'.length)}` : `setup/engines/${mount}`;
-    return { kind, title: `${check}: ${message}`, lines: details, remedy: { label: t.open(check), href: href(path) } };
+    const title = details.length ? t.authority(check, kind === 'error') : `${check}: ${message}`;
+    return { kind, title, lines: [...new Set(details)], remedy: { label: t.open(check), href: href(path) } };
   }
   if (check === 'status') return ofWarning(message);
   const path = PAGES_OF_CHECKS[check];

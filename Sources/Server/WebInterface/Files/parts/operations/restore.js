@@ -26,25 +26,29 @@ async function restore(file, isForced) {
 
 /** @param {boolean} canForce */
 export const restoreDialog = (canForce) =>
-  void openDialog(t.restore, (close) => {
-    /** @type {HTMLInputElement} */
-    const picker = h('input', { type: 'file', required: true });
-    const cancel = button(texts.cancel, () => close());
-    const submit = async (/** @type {Record<string, string>} */ { word, force }) => {
-      if (word !== t.restoreWord) throw new Error(texts.typeName(t.restoreWord));
-      const [file] = picker.files ?? [];
-      // Closing the dialog would not stop the server.
-      cancel.hidden = true;
-      await restore(file, Boolean(force)).finally(() => (cancel.hidden = false));
-      close();
-      refresh();
-      toast(t.restored(file.name));
-    };
-    return form(
-      { label: t.restoreAction, kind: 'primary danger', more: cancel, submit },
-      message('warning', t.restoreText),
-      field(t.file, { control: picker }),
-      canForce && h('div', null, check(t.force, { name: 'force' }), h('p', { class: 'small muted' }, t.forceHint)),
-      field(texts.typeName(t.restoreWord), { name: 'word' }),
-    );
-  });
+  void openDialog(
+    t.restore,
+    (close) => {
+      /** @type {HTMLInputElement} */
+      const picker = h('input', { type: 'file', required: true });
+      const cancel = button(texts.cancel, () => close());
+      const submit = async (/** @type {Record<string, string>} */ { word, force }) => {
+        if (word !== t.restoreWord) throw new Error(texts.typeName(t.restoreWord));
+        const [file] = picker.files ?? [];
+        // Closing the dialog would not stop the server.
+        cancel.hidden = true;
+        await restore(file, Boolean(force)).finally(() => (cancel.hidden = false));
+        close();
+        refresh();
+        toast(t.restored(file.name));
+      };
+      return form(
+        { label: t.restoreAction, kind: 'primary danger', more: cancel, submit },
+        message('warning', t.restoreText),
+        field(t.file, { control: picker }),
+        canForce && h('div', null, check(t.force, { name: 'force' }), h('p', { class: 'small muted' }, t.forceHint)),
+        field(texts.typeName(t.restoreWord), { name: 'word' }),
+      );
+    },
+    { isFirm: true },
+  );

@@ -46,6 +46,11 @@ export async function editSchedule(schedule) {
         usual: ['interval', 'schedule', 'retain', ...(STORAGE_FIELDS[type] ?? [])],
         required: STORAGE_FIELDS[type]?.slice(0, 1),
         preset: schedule ? {} : { storage_type: type, interval: '6h', retain: 28 },
+        fields: {
+          path_prefix: { label: t.folder },
+          retain: { label: t.retain },
+          schedule: { label: t.cron, help: t.cronHelp },
+        },
         omit: ['storage_type'],
         cancel: () => close(),
         saved: () => {

@@ -60,7 +60,8 @@ function secretLink(apiPath, engines) {
 }
 
 /** @param {import('../../lib/dom.js').Child[]} items */
-const lines = (items) => (items.length ? h('div', null, ...items.map((item) => item && h('div', null, item))) : '–');
+const lines = (items) =>
+  items.length ? h('div', { class: 'cell-lines' }, ...items.map((item) => item && h('div', null, item))) : '–';
 
 /** @param {string} text */
 const note = (text) => text && h('span', { class: 'small muted' }, text);

@@ -48,3 +48,10 @@ def test_summaries_need_the_right_to_read_the_metadata(bench):
     bench.write(route, body, (403,), token=None)
     for names in (["db/"], [".."], [""], ["db"] * 1001):
         bench.write(route, {**body, "names": names}, (400,))
+
+
+def test_a_rule_for_the_top_folder_does_not_reveal_the_names_below_it(bench):
+    add_secrets(bench)
+    token = bench.token('path "secret/+/" { capabilities = ["list"] }')
+    for path, status in {"metadata": 200, "metadata/app": 403, "ages": 403}.items():
+        assert bench.root.request("LIST", "/v1/secret/" + path, token=token).status == status, path

@@ -129,8 +129,9 @@ extension VersionedSecrets {
       "rotation/{path...?}", traits: .hidden, fields: [Fields.path.description, Fields.all.description],
       summary: "Secrets that are due for rotation",
       [.list: upgradeFirst { engine, call in try engine.listRotations(call) }]),
+    // Without sudo, a rule for the top folder, such as `secret/+/`, would reveal the names in all folders.
     Route(
-      "ages/", traits: .hidden, fields: KeyPage.fields, summary: "When each secret got its current value",
+      "ages/", traits: [.hidden, .sudo], fields: KeyPage.fields, summary: "When each secret got its current value",
       [.list: upgradeFirst { engine, call in try engine.listAges(call) }]),
     Route(
       "subkeys", traits: [.hidden, .freeFields], summary: "No endpoint", handlers { _, call in try noEndpoint(call) }),

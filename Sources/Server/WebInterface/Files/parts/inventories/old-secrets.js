@@ -16,8 +16,12 @@ export async function secretAges(signal) {
   const engines = (await mounts()).filter(isVersioned).map(({ path }) => path);
   const sources = await Promise.all(
     engines.map(async (mount) => {
-      const can = await rights({ all: [`${mount}ages/`, 'list'], tracked: [`${mount}rotation/`, 'list'] });
-      if (can.all)
+      const can = await rights({
+        all: [`${mount}ages/`, 'list'],
+        sudo: [`${mount}ages/`, 'sudo'],
+        tracked: [`${mount}rotation/`, 'list'],
+      });
+      if (can.all && can.sudo)
         return [pagesOf(`${mount}ages`, (key) => /** @type {Partial<Secret>} */ ({ path: mount + key }), signal)];
       return can.tracked ? [withIntervals(mount, signal)] : [];
     }),

@@ -11,10 +11,11 @@ struct VersionedPathHint {
   private let mount: Mount
   private let rest: String
 
-  /// Nil if the path is not in such an engine.
+  /// Nil if the path is not in such an engine, or is `data/` itself, which lacks only a name.
   init?(_ path: String, in namespace: Namespace) {
     guard path.utf8.count <= Self.maxPathBytes, let (mount, rest) = namespace.mounts.resolve(path), mount.isVersionedKV
     else { return nil }
+    if rest == "data" || rest == "data/" { return nil }
     self.mount = mount
     self.rest = rest
   }

@@ -311,6 +311,6 @@ def test_an_explanation_mentions_the_missing_data(root):
     client.is_refused("GET", "secret/data/team/db")
     [id] = root.request("LIST", "sys/policies/explain")["data"]["keys"]
     assert 'line 1 of the policy "team" lacks "data/"' in coffer(root.server, "explain", "-request=" + id).stdout
-    for path, has_hint in {SECRET: False, "secret/a": True}.items():
+    for path, has_hint in {SECRET: False, "secret/data/": False, "secret/a": True}.items():
         question = {"policies": "team", "operation": "read", "path": path}
         assert ("hint" in root.request("POST", "sys/policies/explain", question)["data"]) == has_hint

@@ -58,8 +58,9 @@ enum HolderText {
   /// Nil without rows.
   private static func table(_ header: [String], _ rows: JSONValue?, _ cells: (JSONValue) -> [String]) -> String? {
     guard let rows: [JSONValue] = rows?.arrayValue, !rows.isEmpty else { return nil }
+    // Users of other systems choose their names, which must not move the cursor or forge a row.
     return Table.text(
-      header: header, rows: rows.map { cells($0).map(printable) }.sorted { $0.lexicographicallyPrecedes($1) })
+      header: header, rows: rows.map { cells($0).map(PlainText.oneLine) }.sorted { $0.lexicographicallyPrecedes($1) })
   }
 
   private static func name(_ holder: JSONValue) -> String {
@@ -83,11 +84,6 @@ enum HolderText {
     (holder["details"]?.objectValue?.members ?? []).compactMap { member in
       member.name.after(prefix: "bound_").map { "\($0)=\(JSONText(member.value).string)" }
     }.joined(separator: " ")
-  }
-
-  /// Users of other systems choose their names, which must not move the cursor or forge a row.
-  private static func printable(_ cell: String) -> String {
-    String(String.UnicodeScalarView(cell.unicodeScalars.map { $0.properties.generalCategory == .control ? "?" : $0 }))
   }
 
   private static func text(_ value: JSONValue?) -> String { value?.stringValue ?? "" }

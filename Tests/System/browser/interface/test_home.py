@@ -13,7 +13,7 @@ def test_leads_an_administrator_to_each_remedy_without_a_refusal(site, person):
     root.write("sys/policies/acl/admin", policy='path "*" { capabilities = ["read", "list", "update", "sudo"] }')
     person.log_in(root.login("auth/token/create", policies=["admin"]).token)
     person.await_text("Get started")
-    person.element("Old secrets: 1, secret/old")
+    person.await_text("1\nsecret/old")
     person.element("Open pki")
     assert person.text.index("critical problems") < person.text.index("No audit device is enabled")
     person.press("Manage audit devices")

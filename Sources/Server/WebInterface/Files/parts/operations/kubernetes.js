@@ -9,8 +9,8 @@ import { message } from '../states.js';
 const t = operations.kubernetes;
 
 /**
- * @typedef {{ state: 'complete' | 'partial' | 'no_cluster' | 'forbidden' | 'failed', error: string, forbidden: string[],
- *   read_at: string | null }} Reading
+ * @typedef {{ state: 'complete' | 'partial' | 'no_cluster' | 'forbidden' | 'failed', error: string,
+ *   forbidden: string[], read_at: string | null }} Reading
  * @typedef {{ kind: string, namespace: string, name: string, state: 'Ready' | 'NotReady' | 'Unknown' | 'NoAgent',
  *   cause: string, paths: string[], paths_are_complete: boolean, secret: string, workloads: string[] }} Resource
  * @typedef {Reading & { resources: Resource[] | null }} Status `resources` is null if the cluster was not read.

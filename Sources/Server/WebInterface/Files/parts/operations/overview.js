@@ -103,8 +103,8 @@ function drawCard([title, iconName, path, load]) {
   const draw = (/** @type {Summary} */ { figure, lines, isAlarming }) =>
     h(
       'a',
-      { class: 'card overview', href: href(path), 'aria-label': `${title}: ${[figure, ...lines].join(', ')}` },
-      h('div', { class: 'row fixed muted' }, icon(iconName), title),
+      { class: 'card overview', href: href(path) },
+      h('div', { class: 'row fixed muted' }, icon(iconName), title, h('span', { class: 'hidden-text' }, ': ')),
       h('div', { class: 'row figure' }, figure, isAlarming && icon('warning')),
       h('div', { class: 'small muted' }, ...lines.map((line) => h('div', null, line))),
     );

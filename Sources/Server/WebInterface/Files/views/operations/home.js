@@ -74,7 +74,13 @@ const shortcuts = (heading, all, pathOfAll) =>
 const drawShortcut = ({ name, type, about, address }) =>
   h(
     'a',
-    { class: 'card shortcut', href: address, 'aria-label': `${name}: ${about}` },
+    { class: 'card shortcut', href: address },
     h('span', { class: 'tile' }, mountIcon(type)),
-    h('div', null, h('b', null, name), h('div', { class: 'small muted' }, about)),
+    h(
+      'div',
+      null,
+      h('b', null, name),
+      h('span', { class: 'hidden-text' }, ': '),
+      h('div', { class: 'small muted' }, about),
+    ),
   );

@@ -16,9 +16,9 @@ UNSEAL_KEYS = "# Unseal keys."
 class Site:
     """A development server, and the address of its pages. What `servers` is told to remove ends with it."""
 
-    def __init__(self, servers, from_disk):
+    def __init__(self, servers, from_disk, dev=True):
         self.servers, self.from_disk = servers, from_disk
-        self.server = servers.start(dev=True)
+        self.server = servers.start(dev=dev)
         self.root = Client(self.server, self.server.root)
         self.address = self.address_of(self.server)
 

@@ -6,7 +6,7 @@ import tempfile
 from pathlib import Path
 
 
-def run_pasted(client, command):
+def run_pasted(client, command, **variables):
     """The output of a shell in which `coffer` is the program under test, with the client's token."""
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "coffer").symlink_to(client.server.binary)
@@ -15,7 +15,12 @@ def run_pasted(client, command):
             "HOME": folder,
             "VAULT_ADDR": client.server.url,
             "VAULT_TOKEN": client.token,
+            **variables,
         }
         done = subprocess.run(["sh", "-ec", command], env=environment, capture_output=True, text=True, timeout=60)
     assert done.returncode == 0, done.stderr
     return done.stdout
+
+
+def apply_block(client, block, **variables):
+    run_pasted(client, f"cd\ncat > form.hcl <<'END'\n{block}\nEND\ncoffer config apply form.hcl", **variables)

@@ -28,12 +28,12 @@ export const formDialog = (title, options, about) =>
 
 /** @param {string} title @param {Pick<Answer, 'data' | 'warnings'>} answer */
 export async function showAnswer(title, { data, warnings }) {
-  if (!data) return;
+  if (!data && warnings.length === 0) return;
   await openDialog(
     title,
     (close) => [
       warnings.map((text) => message('warning', text)),
-      membersView(data),
+      data && membersView(data),
       h(
         'div',
         null,

@@ -37,6 +37,7 @@ import { bodyOf, FieldError, isEmpty, NAME_FIELD } from './values.js';
  * @property {(changes: import('./values.js').Values) => Promise<boolean>} [check] Runs before changes are sent. It
  *   returns false or throws, for example a `FieldError`, to keep the form open.
  * @property {() => void} [cancel]
+ * @property {boolean} [showsWarnings] For an action: `saved` shows the server's warnings, so no toast does.
  * @property {boolean} [isGuarded] Asks before the person leaves the page with changes.
  * @property {(answer: Answer, path: string) => unknown} saved The status is 304 if there was nothing to send.
  */
@@ -134,7 +135,7 @@ function editor(subject, options, reload) {
     const path = lacksName ? await pathFor(subject, changes[NAME_FIELD].replace(/^\/+|\/+$/g, '')) : subject.path;
     // Some configurations exist from the start, with their defaults.
     if (!options.isNew || route.pattern.endsWith('}')) await requireAbsent(subject, path);
-    return [await write(path, bodyOf(fields, changes)), path];
+    return [await write(path, bodyOf(fields, changes), { showsWarnings: options.showsWarnings }), path];
   };
   const submit = async () => {
     inputs.blame(null);

@@ -42,7 +42,11 @@ export const actionsOf = ({ mount, kind: parent, name = '' }) =>
 /** @param {Location} action */
 export async function perform(action) {
   const [title, about] = textsOf(action.kind);
-  const result = await formDialog(title, { path: pathOf(action), isNew: true, label: title }, about);
+  const result = await formDialog(
+    title,
+    { path: pathOf(action), isNew: true, label: title, showsWarnings: true },
+    about,
+  );
   if (!result) return;
   await showAnswer(title, result.answer);
   refresh();

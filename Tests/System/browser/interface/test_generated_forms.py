@@ -257,11 +257,14 @@ def fill(trials, schemas):
     return expanded(trials, fields)
 
 
+def seconds(value):
+    units = {"h": 3600, "m": 60, "s": 1, "": 1}
+    return sum(int(count) * units[unit] for count, unit in re.findall(r"(\d+)([hms]?)", str(value)))
+
+
 def means(value, typed):
     if str(typed).endswith(" minutes"):
-        units = {"h": 3600, "m": 60, "s": 1, "": 1}
-        seconds = sum(int(count) * units[unit] for count, unit in re.findall(r"(\d+)([hms]?)", str(value)))
-        return seconds == int(typed.split()[0]) * 60
+        return seconds(value) == int(typed.split()[0]) * 60
     return str(typed) in (value if isinstance(value, list) else str(value).split(","))
 
 
@@ -334,9 +337,11 @@ def test_the_printed_code_does_the_same(site, driver, declared, subject, trials)
     apply_block(site.root, block, **variables)
 
     def comparable(name, value):
-        """`config apply` sorts lists, and resets some of the fields that the form says are not included."""
+        """`config apply` sorts lists, sends seconds, and resets some fields that the form says are not included."""
         if name in RESET_BY_APPLY and name in cautions:
             return None
+        if re.fullmatch(r"\d+[hms]?", str(value)):
+            return seconds(value)
         return sorted(map(str, value)) if isinstance(value, list) else sorted(json.dumps(value).strip('"').split(","))
 
     check(comparable)

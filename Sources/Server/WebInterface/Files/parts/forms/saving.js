@@ -12,7 +12,11 @@ import { bodyOf, FieldError, NAME_FIELD, valuesIn } from './values.js';
 /** @typedef {import('./subject.js').Subject} Subject */
 /** @typedef {import('./values.js').Values} Values */
 
-/** The path of a new object. Names such as `a/config` or `..` would lead to another route. @param {Subject} subject @param {string} name */
+/**
+ * The path of a new object. Names such as `a/config` or `..` would lead to another route.
+ * @param {Subject} subject
+ * @param {string} name
+ */
 export async function pathFor({ path: pattern, route, mount, kind }, name) {
   const path = withName(pattern, name);
   const invalid = new FieldError(NAME_FIELD, t.invalidName);

@@ -278,6 +278,8 @@ async function start() {
     // These pages show secrets only once. They stay when somebody logs out in another tab.
     if (!who.value && owner && ['open', 'start'].includes(path) && shownAddress === address()) return void (owner = '');
     if (who.value !== owner) {
+      // Work in a dialog must not go on with the next person's token.
+      if (owner) untracked(() => dispatchEvent(new Event('coffer-mask')));
       endView();
       endView = () => {};
       arrange([]);

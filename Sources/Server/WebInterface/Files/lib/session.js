@@ -28,6 +28,8 @@ let timer;
 
 /** Reaches the other tabs, and stores nothing. @type {BroadcastChannel | undefined} */
 let tabs;
+/** Tokens of other tabs whose lookup is under way. @type {Set<string>} */
+const offers = new Set();
 
 export const person = signal(/** @type {Person | null} */ (null));
 /** The token has ended while somebody used the page. A dialog then logs in again over it. */
@@ -129,6 +131,9 @@ export async function restore() {
   });
 }
 
+/** @param {string} next */
+const lookUp = (next) => read('auth/token/lookup-self', { token: next, quiet: true });
+
 /**
  * @param {string} next
  * @param {boolean} isIssued
@@ -136,10 +141,19 @@ export async function restore() {
  * @param {number} [since]
  */
 async function use(next, isIssued, known, since = Date.now()) {
-  const self = await read('auth/token/lookup-self', { token: next, quiet: true }).catch((error) => {
+  const self = await lookUp(next).catch((error) => {
     if (!known) throw error;
     return null;
   });
+  enter(next, self, { isIssued, known, since });
+}
+
+/**
+ * @param {string} next
+ * @param {import('./api.js').Answer | null} self its lookup
+ * @param {{ isIssued: boolean, known?: Parameters<typeof use>[2], since: number }} origin
+ */
+function enter(next, self, { isIssued, known, since }) {
   const data = self?.data;
   token = next;
   if (sessionStorage.getItem(KEEP)) {
@@ -173,6 +187,18 @@ function offer() {
   if (who && sessionStorage.getItem(KEEP) && !isExpired.peek()) tell({ kind: 'offered', token, who });
 }
 
+/** Continues the session of another tab, if its token works. @param {string} next @param {boolean} isIssued */
+async function adopt(next, isIssued) {
+  if (offers.has(next)) return;
+  offers.add(next);
+  const before = token;
+  const self = await lookUp(next).catch(() => null);
+  // Meanwhile, that session may have ended, or another one may have begun here.
+  if (!offers.delete(next) || !self || token !== before) return;
+  keep(true);
+  enter(next, self, { isIssued, since: 0 });
+}
+
 /**
  * Lets tabs share a login, its renewals and its end. A tab never changes from one person to another by itself.
  * @param {() => boolean} needsLogin whether the present page does
@@ -182,15 +208,16 @@ export function shareWithTabs(needsLogin) {
   tabs.onmessage = (/** @type {MessageEvent<TabMessage>} */ { data }) => {
     const own = person.peek();
     if (data.kind === 'wanted') return offer();
-    if (data.kind === 'ended') return data.token === token && forget();
+    if (data.kind === 'ended') {
+      offers.delete(data.token);
+      return data.token === token && forget();
+    }
     if (own && data.token === token) {
       person.value = { ...own, expires: data.who.expires };
       return schedule(data.who.expires);
     }
     if (own ? !isExpired.peek() || identify(own) !== identify(data.who) : !needsLogin()) return;
-    keep(true);
-    // If the token does not work, the login form stays.
-    use(data.token, data.who.isIssued, undefined, 0).catch(() => {});
+    void adopt(data.token, data.who.isIssued);
   };
   if (!person.peek()) tell({ kind: 'wanted' });
 }

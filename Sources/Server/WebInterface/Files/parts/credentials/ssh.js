@@ -1,6 +1,6 @@
 // Access to servers by SSH: a signed key, or a password that works once.
 
-import { write } from '../../lib/api.js';
+import { quoted, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { signal } from '../../lib/signals.js';
@@ -110,7 +110,7 @@ export function oneTimePassword({ api }, settings, can) {
                 'div',
                 { class: 'card stack' },
                 h('p', null, t.hint),
-                command(`ssh ${port && port !== 22 ? `-p ${port} ` : ''}${username}@${ip}`, t.command),
+                command(`ssh ${port && port !== 22 ? `-p ${port} ` : ''}${quoted(`${username}@${ip}`)}`, t.command),
                 h('div', { class: 'values' }, valueRow(t.password, key).element),
                 lease(now, can, () => void (hasEnded.value = true)),
               ),

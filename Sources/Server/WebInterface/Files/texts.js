@@ -39,6 +39,7 @@ export const texts = {
     why: 'Why?',
     denied: 'Your policies do not allow this.',
     absent: 'There is nothing at this path.',
+    dots: 'A path cannot contain the segments “.” and “..”.',
     /** @param {number} status */
     status: (status) => `The server answered with status ${status}.`,
     /** @param {string} id */

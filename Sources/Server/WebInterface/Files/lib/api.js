@@ -1,6 +1,6 @@
 // The HTTP API. Nothing else in the web interface sends requests.
 
-import { encodePath } from './paths.js';
+import { encodePath, hasDotSegment } from './paths.js';
 import { parse } from './json.js';
 import { signal } from './signals.js';
 
@@ -60,6 +60,9 @@ export class ApiError extends Error {
   }
 }
 
+/** The request was not sent, because its path has `.` or `..`. */
+export class DotSegmentError extends Error {}
+
 /** The requests of the present page, without secrets. */
 export const calls = signal(/** @type {Call[]} */ ([]));
 
@@ -115,6 +118,8 @@ export const connect = (added) => Object.assign(hooks, added);
  * @returns {Promise<Answer>}
  */
 export async function request(method, path, options = {}) {
+  // Names come from links, in which `..%2F` survives.
+  if (hasDotSegment(path)) throw new DotSegmentError(path);
   const query = Object.entries(options.query ?? {})
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => /** @type {[string, string]} */ ([name, String(value)]));

@@ -13,6 +13,9 @@ export const BASE = '/ui/';
  */
 export const encodePath = (path) => path.split('/').map(encodeURIComponent).join('/');
 
+/** A browser resolves `.` and `..`, so a request would go to another path. @param {string} path */
+export const hasDotSegment = (path) => /(^|\/)\.\.?(\/|$)/.test(path);
+
 /**
  * The address of a page.
  * @param {string} path below `/ui/`, not encoded

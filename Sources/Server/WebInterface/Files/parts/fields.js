@@ -1,6 +1,6 @@
 // Buttons, fields and forms.
 
-import { ApiError } from '../lib/api.js';
+import { ApiError, DotSegmentError } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { href } from '../lib/paths.js';
 import { isExpired, person } from '../lib/session.js';
@@ -196,6 +196,7 @@ export function refusal(error) {
 
 /** Errors for people. @param {unknown} error */
 export function errorText(error) {
+  if (error instanceof DotSegmentError) return texts.errors.dots;
   if (!(error instanceof ApiError)) return error instanceof Error ? error.message : String(error);
   if (!error.status) return /^(GET|LIST)$/.test(error.call.method) ? texts.errors.offline : texts.errors.unconfirmed;
   if (error.isSealed) return texts.errors.sealed;

@@ -148,7 +148,6 @@ export const tools = {
     noHelp: 'Type or pick a path to see its methods and fields.',
     noPath: 'Type a path.',
     percent: 'Write a percent sign as %25.',
-    dots: 'A path cannot contain the segments “.” and “..”.',
     repeated: 'Name each parameter once, and separate its values with commas.',
     queryWithBody: 'This method takes its fields in the body, not in a query.',
     noObject: 'The body must be a JSON object: {"name": "value"}.',

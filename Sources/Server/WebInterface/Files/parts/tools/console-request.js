@@ -2,6 +2,8 @@
 
 import { describe } from '../../lib/api.js';
 import { parse, typeOf } from '../../lib/json.js';
+import { hasDotSegment } from '../../lib/paths.js';
+import { texts } from '../../texts.js';
 import { tools } from '../../texts/tools.js';
 import { cleanAPIPath } from '../api-path.js';
 import { isPlaceholder } from './endpoints.js';
@@ -25,12 +27,10 @@ export function readRequest(method, address, json) {
     return wrongPath(t.percent);
   }
   const query = [...new URLSearchParams(/\?.*/.exec(address.trim())?.[0])];
-  const segments = path.split('/');
-  const placeholder = segments.find(isPlaceholder);
+  const placeholder = path.split('/').find(isPlaceholder);
   if (!path) return wrongPath(t.noPath);
   if (placeholder) return wrongPath(t.placeholder(placeholder));
-  // The browser would resolve them, and send the token to another path than the one that was confirmed.
-  if (segments.includes('.') || segments.includes('..')) return wrongPath(t.dots);
+  if (hasDotSegment(path)) return wrongPath(texts.errors.dots);
   if (new Map(query).size < query.length) return wrongPath(t.repeated);
   if (!hasBody(method)) return { method, path, query };
   if (query.length) return wrongPath(t.queryWithBody);

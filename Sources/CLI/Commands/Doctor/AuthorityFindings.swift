@@ -25,7 +25,7 @@ extension DoctorFinding {
         severity, mount, "the certificate authority has \(text): \(names.joined(separator: ", "))", advice: advice)
       let results: [JSONValue] = names.flatMap { healthCheck?[$0]?.arrayValue ?? [] }
       finding.details = results.filter { $0["status_code"]?.int64Value == status.rawValue }
-        .compactMap { $0["message"]?.stringValue }
+        .map { "\($0["message"]?.stringValue ?? "") (\($0["endpoint"]?.stringValue ?? ""))" }
       findings.append(finding)
     }
     if healthCheck == nil || !checks(with: .insufficientPermissions).isEmpty {

@@ -7,7 +7,7 @@ package import Primitives
 /// Every call has a deadline. After an error, the connection is unusable.
 package final class SocketStream: @unchecked Sendable {
   // Unchecked, because only one thread at a time uses a connection, but not always the same one.
-  private let descriptor: Int32
+  private var descriptor: Int32
   private var tls: OpaquePointer?
   private let host: String
 
@@ -15,8 +15,7 @@ package final class SocketStream: @unchecked Sendable {
     self.host = host
     descriptor = try ServerSocket.connect(to: host, port: port, until: end)
     try ServerSocket.setBlocking(descriptor, false)
-    var yes: Int32 = 1
-    setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY, &yes, socklen_t(MemoryLayout<Int32>.size))
+    sendWithoutDelay()
   }
 
   /// Connects without a lookup. With datagrams, each write and each read is one message.
@@ -31,7 +30,19 @@ package final class SocketStream: @unchecked Sendable {
 
   deinit {
     if let tls { SSL_free(tls) }
-    close(descriptor)
+    if descriptor >= 0 { close(descriptor) }
+  }
+
+  /// Turns Nagle's algorithm off.
+  package func sendWithoutDelay() {
+    var yes: Int32 = 1
+    setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY, &yes, socklen_t(MemoryLayout<Int32>.size))
+  }
+
+  /// Gives up the non-blocking socket and its TLS state. The caller must free both.
+  package func release() -> (descriptor: Int32, tls: OpaquePointer?) {
+    defer { (descriptor, tls) = (-1, nil) }
+    return (descriptor, tls)
   }
 
   /// Whether the server closed the connection while it was idle, or sent something that nobody asked for.

@@ -60,6 +60,20 @@ struct Transport {
     return SSL_want(tls) == SSL_WRITING
   }
 
+  /// Whether OpenSSL has read more from the socket than `read` has returned.
+  var hasBufferedInput: Bool { tls.map { SSL_has_pending($0) == 1 } ?? false }
+
+  /// For many small messages: OpenSSL keeps its buffers, and reads a record with one system call instead of two.
+  func prepareForMessages() {
+    guard let tls else { return }
+    SSL_ctrl(tls, SSL_CTRL_MODE, Int(SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER), nil)
+    SSL_ctrl(tls, SSL_CTRL_CLEAR_MODE, Int(SSL_MODE_RELEASE_BUFFERS), nil)
+    SSL_set_read_ahead(tls, 1)
+  }
+
+  /// Sends with a new key from now on. Call it directly after a successful write.
+  func updateKey() { if let tls { SSL_key_update(tls, SSL_KEY_UPDATE_NOT_REQUESTED) } }
+
   /// Returns the first bytes without consuming them, at most the length of the HTTP/2 preface.
   func peek() -> [UInt8] {
     [UInt8](unsafeUninitializedCapacity: 24) { buffer, filled in

@@ -68,6 +68,7 @@ format: ## lay out the code as lint wants it
 bench: build ## throughput beside nginx, latency and memory of a server as users start it
 	@Scripts/test-programs tests bench
 	@Benchmarks/run && Benchmarks/Credentials/run && Benchmarks/Migrate/run && Benchmarks/Operator/run
+	@$(if $(AGAINST),Benchmarks/run --only cluster --against "$(abspath $(AGAINST))")
 	@static=$$PWD/$$(Scripts/static-program) && Benchmarks/Static/run "$$static" .build/release/coffer && \
 		Benchmarks/run --against "$$static"
 	@/usr/bin/python3 -m pytest Tests/System -m bench -q -s --bin=.build/release/coffer

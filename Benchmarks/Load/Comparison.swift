@@ -3,6 +3,7 @@ internal import Glibc
 /// Another build of the program beside this one, so that a change can be judged by its figures.
 extension Bench {
   func compare(with other: String) throws {
+    if only == "cluster" { return try cluster(against: other) }
     var bench = inFolder("other")
     bench.binary = other
     let (otherServer, otherWorks) = try bench.served(mayLackEngines: true)

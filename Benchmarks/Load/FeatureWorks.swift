@@ -1,5 +1,8 @@
 /// What is measured beside secrets and tokens, with the mounts and keys that it needs.
 extension Bench {
+  static let limitedRead: String = "read, rate limit"
+  static let encryption: String = "transit encrypt"
+
   /// Reads that have more to be decided about, and wrapping.
   func rightsWorks(_ client: Client) throws -> [Work] {
     try client.done("POST", "/v1/sys/mounts/limited", "{\"type\":\"kv\",\"options\":{\"version\":\"2\"}}")
@@ -10,7 +13,7 @@ extension Bench {
       "POST", "/v1/sys/wrapping/wrap", token: client.token, body: "{\"value\":\"v\"}",
       headers: "X-Vault-Wrap-TTL: 60\r\n")
     return [
-      Work(name: "read, rate limit", requests: [limited]),
+      Work(name: Self.limitedRead, requests: [limited]),
       Work(name: "wrap", requests: [wrap]),
     ]
   }
@@ -61,7 +64,7 @@ extension Bench {
       throw Problem("transit gave no signature")
     }
     return [
-      work("transit encrypt", "encrypt/aes256-gcm96", plain),
+      work(Self.encryption, "encrypt/aes256-gcm96", plain),
       work("transit decrypt", "decrypt/aes256-gcm96", "{\"ciphertext\":\"\(sealed)\"}"),
       work("transit, 100 at once", "encrypt/aes256-gcm96", batch),
       work("sign, Ed25519", "sign/ed25519", input),

@@ -41,27 +41,24 @@ struct LoadGenerator {
     var isWaiting = false
   }
 
-  /// - Parameters:
-  ///   - others: get their part of the connections, too.
-  ///   - answered: is given the body of each answer, where anybody wants to see it.
+  /// - Parameter answered: is given the body of each answer, where anybody wants to see it.
   func run(
-    against server: ServedProcess, with others: [ServedProcess] = [], expecting status: Int,
+    against server: ServedProcess, expecting status: Int,
     answered: (([UInt8]) -> Void)? = nil, _ source: Source
   ) throws -> Measurement {
-    let servers = [server] + others
     let poll = epoll_create1(0)
     defer { close(poll) }
     var slots: [Slot] = []
     defer { for slot in slots { close(slot.descriptor) } }
     for number in 0..<connections {
-      let descriptor = try connectedSocket(port: servers[number % servers.count].port)
+      let descriptor = try connectedSocket(port: server.port)
       _ = fcntl(descriptor, F_SETFL, fcntl(descriptor, F_GETFL) | O_NONBLOCK)
       slots.append(Slot(descriptor: descriptor, parser: AnswerParser(keepsBody: answered != nil)))
       try watch(poll, descriptor, number, EPOLL_CTL_ADD, writing: false)
     }
     var result = Measurement()
     result.latencies.reserveCapacity(1 << 20)
-    let before = servers.reduce(0) { $0 + $1.processorSeconds }
+    let before = server.processorSeconds
     let began = now()
     let end = began + seconds
     var sent = 0
@@ -100,7 +97,7 @@ struct LoadGenerator {
       }
     }
     result.seconds = now() - began
-    result.serverSeconds = servers.reduce(0) { $0 + $1.processorSeconds } - before
+    result.serverSeconds = server.processorSeconds - before
     result.megabytes = server.residentMegabytes
     result.latencies.sort()
     return result

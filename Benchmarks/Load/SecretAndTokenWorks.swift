@@ -9,6 +9,7 @@ struct Work {
 extension Bench {
   /// Just under what a JSON string may have by default, 1 MiB.
   private static let largeValue = 1_040_000
+  static let read: String = "KV v2 read"
   static let durableWrite = "KV v2 durable write"
 
   /// Everything that is measured beside nginx, with the mounts and keys that it needs.
@@ -33,13 +34,13 @@ extension Bench {
 
   private var largeSecret: String { "{\"data\":{\"value\":\"\(String(repeating: "y", count: Self.largeValue))\"}}" }
 
-  private func secretAndTokenWorks(token: String?) -> [Work] {
+  func secretAndTokenWorks(token: String?) -> [Work] {
     let reads = (0..<Self.keys).map { request("GET", "/v1/kv/data/k\($0)", token: token) }
     let writes = (0..<Self.keys).map { request("POST", "/v1/kv/data/k\($0)", token: token, body: Self.secret($0)) }
     let creation = "{\"policies\":[\"default\"],\"ttl\":\"1h\"}"
     return [
       Work(name: "sys/health", requests: [request("GET", "/v1/sys/health", token: nil)]),
-      Work(name: "KV v2 read", requests: reads),
+      Work(name: Self.read, requests: reads),
       Work(name: Self.durableWrite, requests: writes),
       Work(name: "token lookup-self", requests: [request("GET", "/v1/auth/token/lookup-self", token: token)]),
       Work(name: "token create", requests: [request("POST", "/v1/auth/token/create", token: token, body: creation)]),

@@ -1,18 +1,18 @@
 internal import Glibc
 
 let usage = """
-  usage: coffer-bench --bin COFFER [--against BINARY] [--seconds 1] [--rounds 3] [--connections 32] [--secrets 100000]
+  usage: coffer-bench --bin COFFER [--against BINARY] [--seconds 1] [--rounds 5] [--connections 32] [--secrets 100000]
     [--tokens 100000] [--leases 200000] [--certificates 20000] [--only "KV v2 read"]
 
   --only cluster measures three nodes beside a single one, and --only large a node with many secrets and tokens.
   Measures a durable server as users run it (Raft storage, audit to a file, a static seal) and prints each figure as a
   share of what nginx does on this machine with a fixed answer. The load comes from wrk, which takes its part of the
   machine.
-  With --against, it measures another build in turns with this one instead (5 rounds) and prints how the figures differ.
+  With --against, it measures another build in turns with this one instead and prints how the figures differ.
   """
 
 var options = [
-  "bin": "", "against": "", "seconds": "1", "rounds": "", "connections": "32", "secrets": "100000", "leases": "200000",
+  "bin": "", "against": "", "seconds": "1", "rounds": "5", "connections": "32", "secrets": "100000", "leases": "200000",
   "tokens": "100000", "certificates": "20000", "only": "",
 ]
 var words = CommandLine.arguments.dropFirst()
@@ -23,7 +23,6 @@ while let word = words.popFirst() {
   options[String(word.dropFirst(2))] = value
 }
 let other = options["against"] ?? ""
-if options["rounds"] == "" { options["rounds"] = other.isEmpty ? "3" : "5" }
 guard let binary = options["bin"], !binary.isEmpty,
   let seconds = options["seconds"].flatMap(Double.init), let rounds = options["rounds"].flatMap(Int.init), rounds > 0,
   let connections = options["connections"].flatMap(Int.init), connections > 0,

@@ -267,7 +267,8 @@ let server = Folder(
       ],
       tests: []),
     Module(
-      "ClusterTransport", imports: ["Consensus", "Cryptography", "HTTPClientAPI", "HTTPServer", "X509"],
+      "ClusterTransport",
+      imports: ["Consensus", "Cryptography", "HTTPClientAPI", "HTTPServer", "SocketStream", "X509"],
       tests: ["HTTPClient"]),
     Module("Consensus", imports: ["CRaft"], tests: []),
     Module(

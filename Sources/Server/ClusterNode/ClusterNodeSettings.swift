@@ -1,3 +1,4 @@
+internal import ClusterTransport
 internal import Consensus
 package import Primitives
 
@@ -30,6 +31,14 @@ package struct ClusterNodeSettings: Sendable {
     var replica = ReplicaSettings()
     if let leaderTimeout { replica.patience = Milliseconds(clamping: leaderTimeout.nanoseconds / 1_000_000) }
     return replica
+  }
+
+  var network: PeerNetwork.Settings {
+    var network: PeerNetwork.Settings = PeerNetwork.Settings()
+    network.usesFrames = protocolVersion >= ProtocolVersion.frames
+    // A new connection must be there before the followers give up on their leader.
+    network.timeout = max(network.timeout, .milliseconds(Int64(clamping: replica.patience / 2)))
+    return network
   }
 
   /// Host and port of the cluster address.

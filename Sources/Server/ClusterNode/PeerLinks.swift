@@ -48,25 +48,35 @@ extension ClusterNode {
     try requireClustering()
     try RemovalMarker.makeFolder(settings.folder)
     let identity = try NodeIdentity(folder: settings.folder, random: random)
-    let network = PeerNetwork(
-      identity, http: http, reached: { [weak self] in self?.reached($0, failure: $1) },
-      lost: { [weak self] in self?.store.lost($0) })
+    let network = try PeerNetwork(identity, http: http, settings: settings.network, events: events)
     var limits = ServerLimits()
     limits.headerBytes = 256 << 10
     limits.maxConnections = min(limits.maxConnections, DescriptorBudget.peers)
     let server = try HTTPServer(
       listeners: [PeerServer.listener(host: settings.host, port: settings.port, identity)], limits: limits,
-      handler: PeerServer(calls), log: { [log] level, message in log.log(LogLevel(api: level) ?? .info, message) })
+      handler: PeerServer(network, calls),
+      log: { [log] level, message in log.log(LogLevel(api: level) ?? .info, message) })
     try server.start()
     let made = Links(identity: identity, network: network, server: server)
     links.withLock { $0 = made }
     return made
   }
 
+  private var events: PeerNetwork.Events {
+    var events: PeerNetwork.Events = PeerNetwork.Events(
+      members: { [weak self] in self?.peers ?? [] }, receive: { [weak self] in self?.store.receive($0) })
+    events.answer = { [weak self] in self?.answerRateLimitCall($0) ?? [] }
+    events.lost = { [weak self] in self?.store.lost($0) }
+    events.reached = { [weak self] member, failure in
+      // Otherwise, `report` judges the member. Two opinions could alternate in the log.
+      guard let self, let leader: NodeID = store.clusterStatus?.leader, leader != member.id else { return }
+      reached(member, failure: failure)
+    }
+    return events
+  }
+
   private var calls: PeerServer.Calls {
-    var calls = PeerServer.Calls(
-      members: { [weak self] in self?.peers ?? [] }, receive: { [weak self] in self?.store.receive($0) },
-      sendState: { [weak self] output in try self?.store.sendState(to: output) })
+    var calls = PeerServer.Calls(sendState: { [weak self] output in try self?.store.sendState(to: output) })
     calls.knowsAllMembers = { [weak self] in
       guard let self, store.clusterStatus?.isLeading == true else { return false }
       return (try? store.confirmReads()) != nil

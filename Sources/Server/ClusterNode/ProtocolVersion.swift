@@ -4,12 +4,15 @@ internal import Primitives
 /// The versions of what the nodes tell each other. A node uses a feature only when all members know it. So during an
 /// upgrade, the previous release can be put back until all nodes run the new one.
 package enum ProtocolVersion {
-  package static let newest = 2
+  package static let newest = 3
 
   /// Standbys ask the leader what is committed, and serve reads.
   static let standbyReads = 2
   /// A snapshot can be restored from several log entries.
   static let largeRestores = 2
+  /// Messages travel on long-lived connections, on which standbys also ask about rate limits. None of it is stored,
+  /// so any two nodes that know it use it.
+  static let frames: Int = 3
 }
 
 extension ClusterNode {

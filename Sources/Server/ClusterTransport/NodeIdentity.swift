@@ -46,6 +46,17 @@ package struct NodeIdentity: Sendable {
     try Self.write(made, to: path)
   }
 
+  var certificatePEM: String { PEM.encode("CERTIFICATE", (try? Base64.decode(certificate)) ?? []) }
+
+  /// PEM.
+  var certificateAndKey: SecretBytes {
+    let certificate: [UInt8] = Array((certificatePEM + "\n").utf8)
+    return SecretBytes(count: certificate.count + key.count) { memory in
+      memory.copyBytes(from: certificate)
+      key.withBytes { UnsafeMutableRawBufferPointer(rebasing: memory[certificate.count...]).copyMemory(from: $0) }
+    }
+  }
+
   /// The first bytes of the certificate's hash.
   private static func id(of certificate: [UInt8]) -> NodeID {
     HashFunction.sha256.digest(of: certificate).prefix(8).reduce(0) { $0 << 8 | NodeID($1) } >> 1 | 1

@@ -1,60 +1,71 @@
 package import Consensus
 internal import Cryptography
 package import HTTPClientAPI
-internal import Primitives
+package import Primitives
 internal import X509
 
-/// Reaches the other nodes over mutual TLS. Each node has a queue with a thread, so a node that does not answer delays
-/// nobody else. Messages that wait together travel in one request.
+/// Reaches the other nodes over mutual TLS. Messages travel as frames on one long-lived connection for each member.
+/// Snapshots and forwarded requests have connections of their own, so they delay no heartbeat.
 package final class PeerNetwork: ClusterNetwork {
+  package struct Settings: Sendable {
+    /// False to send and accept messages only as HTTP requests, like older releases.
+    package var usesFrames: Bool = true
+    /// A connection that is silent for this long is replaced.
+    package var timeout: TimeSpan = .seconds(1)
+
+    package init() {}
+  }
+
+  /// The threads of the connections call these, so they must not wait.
+  package struct Events: Sendable {
+    /// The members that this node knows. All others are refused, and lose their connections.
+    package var members: @Sendable () -> [Member]
+    package var receive: @Sendable ([Envelope]) -> Void
+    /// Replies to a `call` of a member.
+    package var answer: @Sendable ([UInt8]) -> [UInt8] = { _ in [] }
+    /// Gets each failure to reach a member, and nil a few times a second while there is contact.
+    package var reached: @Sendable (Member, _ failure: String?) -> Void = { _, _ in }
+    /// Gets the nodes whose process has ended.
+    package var lost: @Sendable (NodeID) -> Void = { _ in }
+
+    package init(members: @escaping @Sendable () -> [Member], receive: @escaping @Sendable ([Envelope]) -> Void) {
+      self.members = members
+      self.receive = receive
+    }
+  }
+
+  let settings: Settings
+  let events: Events
   private let identity: NodeIdentity
   private let http: any HTTPClient
-  /// Gets the nodes whose process has ended.
-  private let lost: @Sendable (NodeID) -> Void
-  private let reached: @Sendable (Member, _ failure: String?) -> Void
-  private let queues = Locked<[NodeID: PeerQueue]>([:])
+  private let dialer: PeerDialer
+  /// Nil after `stop`.
+  private let peers: Locked<[NodeID: Peer]?> = Locked([:])
 
-  /// - Parameter reached: gets the outcome of each attempt to send messages.
-  package init(
-    _ identity: NodeIdentity, http: any HTTPClient, reached: (@Sendable (Member, _ failure: String?) -> Void)? = nil,
-    lost: @escaping @Sendable (NodeID) -> Void
-  ) {
-    self.reached = reached ?? { _, _ in }
+  package init(_ identity: NodeIdentity, http: any HTTPClient, settings: Settings, events: Events) throws {
+    dialer = try PeerDialer(identity, http: http, timeout: settings.timeout)
     self.identity = identity
     self.http = http
-    self.lost = lost
+    self.settings = settings
+    self.events = events
   }
 
-  package func send(_ envelope: Envelope, to member: Member) {
-    let queue = queues.withLock { queues -> PeerQueue in
-      if let queue = queues[member.id] { return queue }
-      let prepared = Locked<(member: Member, request: OutboundRequest)?>(nil)
-      let queue = PeerQueue { [http, identity, lost, reached] member, body in
-        var request = prepared.withLock { prepared -> OutboundRequest in
-          if let prepared, prepared.member == member { return prepared.request }
-          let request = Self.request("POST", "/raft", to: member, identity)
-          prepared = (member, request)
-          return request
-        }
-        request.body = body
-        request.limits.connect = .milliseconds(500)
-        // After an interruption, TCP waits for seconds before it sends again. A new connection does not.
-        request.limits.total = body.count < 64 << 10 ? .seconds(1) : .seconds(10)
-        do throws(HTTPClientError) {
-          let status = try http.send(request).status
-          reached(member, Self.refusal(status))
-          return status == 204
-        } catch {
-          reached(member, error.description)
-          if error.kind == .unreachable { lost(member.id) }
-          return false
-        }
-      }
-      queues[member.id] = queue
-      return queue
+  func peer(_ id: NodeID) -> Peer? {
+    peers.withLock { peers in
+      if let peer: Peer = peers?[id] { return peer }
+      peers?[id] = Peer(of: identity.id, dialer, settings, events)
+      return peers?[id]
     }
-    queue.add(envelope.encoded, member)
   }
+
+  package func send(_ envelope: Envelope, to member: Member) { peer(member.id)?.enqueue(envelope.encoded, to: member) }
+
+  package func flush() {
+    for peer in peers.withLock({ $0 ?? [:] }).values { peer.connection?.flush() }
+  }
+
+  /// Waits for what the member's `Events.answer` returns. Nil without a connection, or if no reply comes in time.
+  package func call(_ member: NodeID, _ body: [UInt8]) -> [UInt8]? { peer(member)?.connection?.call(body) }
 
   package func fetchState(from member: Member, receive: (ArraySlice<UInt8>) -> Bool) {
     var request = Self.request("GET", "/state", to: member, identity)
@@ -76,7 +87,7 @@ package final class PeerNetwork: ClusterNetwork {
     var request = OutboundRequest(method, "https://\(member.address)\(path)")
     request.tls.pinnedKey = pin(member.certificate)
     request.tls.serverName = NodeIdentity.serverName
-    request.tls.certificate = pem(identity.certificate)
+    request.tls.certificate = identity.certificatePEM
     request.tls.key = identity.key
     request.proxy = .none
     return request
@@ -88,53 +99,7 @@ package final class PeerNetwork: ClusterNetwork {
     return HashFunction.sha256.digest(of: key)
   }
 
-  private static func pem(_ certificate: String) -> String {
-    PEM.encode("CERTIFICATE", (try? Base64.decode(certificate)) ?? [])
-  }
-
   package func stop() {
-    for queue in queues.withLock({ $0.values }) { queue.stop() }
+    for peer in peers.withLock({ $0.take() ?? [:] }).values { peer.stop() }
   }
-}
-
-/// The messages for one node.
-private final class PeerQueue: Sendable {
-  private struct Waiting {
-    var member: Member?
-    var bytes: [UInt8] = []
-    var isStopped = false
-  }
-
-  /// If more is waiting, the node does not keep up. It asks again for what it lacks.
-  private static let limit = 128 << 20
-  private static let retryDelay = TimeSpan.milliseconds(50)
-
-  private let waiting = ConditionLocked(Waiting())
-
-  /// - Parameter send: returns false if the messages did not arrive.
-  init(_ send: @escaping @Sendable (Member, [UInt8]) -> Bool) {
-    let waiting = waiting
-    BackgroundThread {
-      while let (member, bytes) = waiting.wait(until: { waiting -> (Member, [UInt8])?? in
-        if waiting.isStopped { return .some(nil) }
-        guard let member = waiting.member, !waiting.bytes.isEmpty else { return nil }
-        defer { waiting.bytes = [] }
-        return (member, waiting.bytes)
-      }) ?? nil {
-        if send(member, bytes) { continue }
-        // Old messages are of no use by then.
-        _ = waiting.wait(atMost: Self.retryDelay) { $0.isStopped ? true : nil }
-        waiting.withLock { $0.bytes = [] }
-      }
-    }?.detach()
-  }
-
-  func add(_ message: [UInt8], _ member: Member) {
-    waiting.update { waiting in
-      waiting.member = member
-      if waiting.bytes.count + message.count <= Self.limit { waiting.bytes += message }
-    }
-  }
-
-  func stop() { waiting.update { $0.isStopped = true } }
 }

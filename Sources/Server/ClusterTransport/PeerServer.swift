@@ -3,30 +3,29 @@ package import HTTPServer
 internal import Primitives
 
 /// Answers the other nodes on the cluster address. Only members get anything, and each speaks only for itself.
-package struct PeerServer: HTTPHandler {
+package struct PeerServer: HTTPUpgradeHandler {
   package struct Calls: Sendable {
-    /// The members that this node knows.
-    package var members: @Sendable () -> [Member]
-    package var receive: @Sendable (Envelope) -> Void
     package var sendState: @Sendable (_ output: ([UInt8]) throws -> Void) throws -> Void
     /// True if this node is certainly the leader, so that all others are no members.
     package var knowsAllMembers: @Sendable () -> Bool = { false }
     /// Answers all other requests of members.
     package var answer: @Sendable (HTTPRequest, Member) -> HTTPResponse = { _, _ in HTTPResponse(status: 404) }
 
-    package init(
-      members: @escaping @Sendable () -> [Member], receive: @escaping @Sendable (Envelope) -> Void,
-      sendState: @escaping @Sendable (_ output: ([UInt8]) throws -> Void) throws -> Void
-    ) {
-      self.members = members
-      self.receive = receive
+    package init(sendState: @escaping @Sendable (_ output: ([UInt8]) throws -> Void) throws -> Void) {
       self.sendState = sendState
     }
   }
 
+  static let framesPath: String = "/frames"
+  static let framesProtocol: String = "coffer-frames"
+
+  private let network: PeerNetwork
   private let calls: Calls
 
-  package init(_ calls: Calls) { self.calls = calls }
+  package init(_ network: PeerNetwork, _ calls: Calls) {
+    self.network = network
+    self.calls = calls
+  }
 
   /// The settings of the listener on the cluster address.
   package static func listener(host: String, port: Int, _ identity: NodeIdentity) -> ListenerSettings {
@@ -37,10 +36,12 @@ package struct PeerServer: HTTPHandler {
   }
 
   package func handle(_ request: HTTPRequest) -> HTTPResponse {
-    guard let shown = request.clientCertificates.first.map({ Base64.encode($0) }),
-      let member = calls.members().first(where: { $0.certificate == shown })
-    else { return HTTPResponse(status: calls.knowsAllMembers() ? 410 : 403) }
+    guard let member: Member = sender(of: request) else {
+      return HTTPResponse(status: calls.knowsAllMembers() ? 410 : 403)
+    }
     switch (request.method, request.path) {
+    case ("GET", Self.framesPath) where network.settings.usesFrames && request.headers["upgrade"] == upgradeProtocol:
+      return HTTPResponse(status: 101)
     case ("POST", "/raft"): return receive(request.body, from: member)
     case ("GET", "/state"):
       return HTTPResponse(status: 200, body: .stream { [calls] writer in try calls.sendState { try writer.write($0) } })
@@ -48,19 +49,24 @@ package struct PeerServer: HTTPHandler {
     }
   }
 
+  package var upgradeProtocol: String { Self.framesProtocol }
+
+  package func take(_ connection: UpgradedConnection, of request: HTTPRequest) {
+    guard let member: Member = sender(of: request) else { return }
+    network.peer(member.id)?.adopt(connection, with: member, opener: member.id)
+  }
+
+  private func sender(of request: HTTPRequest) -> Member? {
+    guard let shown: String = request.clientCertificates.first.map({ Base64.encode($0) }) else { return nil }
+    return network.events.members().first { $0.certificate == shown }
+  }
+
   private func receive(_ body: [UInt8], from member: Member) -> HTTPResponse {
-    let isComplete = body.withUnsafeBytes { bytes -> Bool in
-      var at = 0
-      while at < bytes.count {
-        let rest = UnsafeRawBufferPointer(rebasing: bytes[at...])
-        guard let size = Envelope.size(rest), let message = rest.bytes(at: 0, count: size) else { return false }
-        // Later versions can send kinds of messages that this one does not know.
-        if let envelope = Envelope(message), envelope.sender == member.id { calls.receive(envelope) }
-        at += size
-      }
-      return true
-    }
-    return HTTPResponse(status: isComplete ? 204 : 400)
+    var reader: FrameReader = FrameReader()
+    body.withUnsafeBytes { reader.add($0) }
+    guard let frames: [Frame] = reader.takeFrames(), reader.isBetweenFrames else { return HTTPResponse(status: 400) }
+    network.events.receive(frames.messages(of: member.id))
+    return HTTPResponse(status: 204)
   }
 
   package func failure(_ failure: HTTPFailure, listener: Int) -> HTTPResponse { HTTPResponse(status: failure.status) }

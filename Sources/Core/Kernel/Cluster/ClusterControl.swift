@@ -59,6 +59,11 @@ package protocol ClusterControl: Sendable {
   /// Answers the two calls of a node that joins.
   func challenge(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject
   func admit(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject
+
+  // MARK: Rate limits
+
+  /// Has the leader count a request that this standby serves. Nil if it exceeds the quota, or if there is no answer.
+  func admitOnLeader(quota: String, client: String) -> RateLimit.Decision?
 }
 
 extension ClusterControl {

@@ -12,11 +12,16 @@ extension Exchange {
   }
 
   /// Nil if no rate limit applies to this request.
-  func checkRateLimits() -> RateLimitResult? {
-    let result = state.quotas.count(
+  func checkRateLimits() -> RateLimitResult? { countRequest().map(rateLimitResult) }
+
+  /// Uses the counters of this node.
+  func countRequest() -> Quotas.Finding? {
+    state.quotas.count(
       path: path, mount: mountPoint, rest: rest, client: request.remoteAddress, role: { self.role },
       now: WallClock.monotonicNanoseconds())
-    guard let result else { return nil }
+  }
+
+  func rateLimitResult(_ result: Quotas.Finding) -> RateLimitResult {
     let decision = result.decision
     var limit = RateLimitResult()
     limit.isRecorded = result.configuration.auditsRefusals

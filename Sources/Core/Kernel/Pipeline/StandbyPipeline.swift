@@ -27,8 +27,10 @@ extension Exchange {
   fileprivate func read(from reads: StandbyReads) throws -> WireResponse? {
     defer { mount?.leave() }
     try resolve()
-    // Each node would count the requests for itself.
-    guard isPure, state.quotas.isEmpty, !exceedsStrangersBudget, let mark = try reads.begin() else { return nil }
+    guard isPure, !exceedsStrangersBudget else { return nil }
+    // This node's own counters only bound its work for a client that the leader is going to refuse.
+    let limit: Quotas.Finding? = countRequest()
+    guard limit?.decision.isAllowed != false, let mark = try reads.begin() else { return nil }
     fields = try readFields()
     // A token with limited uses is an error here, because its use has to be stored.
     try identify()
@@ -36,13 +38,26 @@ extension Exchange {
     try authorise()
     guard isPure else { return nil }
     let outcome = try performAndFinish()
-    guard reads.isValid(since: mark) else { return nil }
+    // The leader counts last, because it would count a request again that is passed on to it.
+    guard reads.isValid(since: mark), let admission: RateLimitResult = admitOnLeader(limit) else { return nil }
     if state.audit.isEnabled {
       var record = RequestRecord(self, broker: state.audit.broker)
       try record.request(refusal: nil)
       try record.response(outcome)
     }
     measure()
-    return outcome.response(log: node.log)
+    var response: WireResponse = outcome.response(log: node.log)
+    response.headers += admission.headers
+    return response
+  }
+
+  /// Nil unless the request is within its limit for the whole cluster.
+  private func admitOnLeader(_ limit: Quotas.Finding?) -> RateLimitResult? {
+    guard var limit else { return RateLimitResult() }
+    let decision: RateLimit.Decision? = node.composition.cluster?.admitOnLeader(
+      quota: limit.quota, client: request.remoteAddress)
+    guard let decision else { return nil }
+    limit.decision = decision
+    return rateLimitResult(limit)
   }
 }

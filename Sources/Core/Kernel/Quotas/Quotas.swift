@@ -86,9 +86,6 @@ package final class Quotas: Sendable {
     self.published = Locked(published)
   }
 
-  /// True if no rate limits exist.
-  var isEmpty: Bool { !hasRules.load(ordering: .acquiring) }
-
   // MARK: Rules
 
   /// Sorted by name.
@@ -146,6 +143,7 @@ package final class Quotas: Sendable {
   // MARK: Requests
 
   struct Finding {
+    let quota: String
     var decision: RateLimit.Decision
     var configuration: Configuration
   }
@@ -159,6 +157,12 @@ package final class Quotas: Sendable {
     guard !current.configuration.exempts(path),
       let limiter = current.limiters.first(where: { $0.rule.covers(mount: mount, rest: rest, role: role) })
     else { return nil }
-    return Finding(decision: limiter.take(client, now: now), configuration: current.configuration)
+    return Finding(
+      quota: limiter.rule.name, decision: limiter.take(client, now: now), configuration: current.configuration)
+  }
+
+  /// Counts a request that a standby serves. Nil if there is no such quota.
+  package func count(quota: String, client: String, now: UInt64) -> RateLimit.Decision? {
+    published.withLock { $0.limiters }.first { $0.rule.name == quota }?.take(client, now: now)
   }
 }

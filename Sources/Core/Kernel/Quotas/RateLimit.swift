@@ -75,12 +75,19 @@ package struct RateLimit: ScopedRule {
     var blockedUntil: UInt64 = 0
   }
 
-  struct Decision: Sendable, Equatable {
-    var isAllowed: Bool
-    var limit: UInt64
-    var remaining: UInt64
+  package struct Decision: Sendable, Equatable {
+    package var isAllowed: Bool
+    package var limit: UInt64
+    package var remaining: UInt64
     /// Nanoseconds until the next request is allowed.
-    var wait: UInt64
+    package var wait: UInt64
+
+    package init(isAllowed: Bool, limit: UInt64, remaining: UInt64, wait: UInt64) {
+      self.isAllowed = isAllowed
+      self.limit = limit
+      self.remaining = remaining
+      self.wait = wait
+    }
   }
 
   func take(_ count: inout Count, now: UInt64) -> Decision {

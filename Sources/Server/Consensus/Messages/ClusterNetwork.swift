@@ -2,8 +2,11 @@ internal import Primitives
 
 /// How a node reaches the other nodes of its cluster.
 package protocol ClusterNetwork: Sendable {
-  /// Sends a message, or loses it. Never waits.
+  /// Queues a message, which can get lost. Never waits.
   func send(_ envelope: Envelope, to member: Member)
+
+  /// Sends the queued messages, those for one node together. Never waits, but makes system calls.
+  func flush()
 
   /// Fetches the whole state of a node, and passes it on while it arrives. Waits until `receive` returns false, the
   /// state is complete, or the connection breaks.

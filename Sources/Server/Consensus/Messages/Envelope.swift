@@ -16,7 +16,7 @@ package struct Envelope: Sendable, Equatable {
   package static let version: UInt16 = 2
   package static let headerSize = 64
   /// The largest batch of a store, and some space.
-  package static let largestSize = 80 << 20
+  package static let largestSize = 128 << 20
 
   package var sender: NodeID
   package var committed: UInt64

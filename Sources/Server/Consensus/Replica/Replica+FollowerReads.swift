@@ -50,7 +50,7 @@ extension Replica {
 
   /// The follower knew no newer term when it sent the request. If it and this node are a majority, there was no other
   /// leader then. Otherwise, this node first asks more of them.
-  func answerReadIndex(_ request: ConfirmationRound, to follower: NodeID) {
+  func answerReadIndex(_ request: ConfirmationRound, to follower: NodeID, at now: Milliseconds) {
     guard request.term == core.term, isLeading else { return }
     let voters = configuration.voters
     if voters.filter({ $0 == id || $0 == follower }).count > voters.count / 2 {
@@ -59,7 +59,7 @@ extension Replica {
     remoteReads.count += 1
     let read = Self.firstRemoteRead + remoteReads.count
     remoteReads.requests[read] = (follower, request)
-    confirmRead(read)
+    confirmRead(read, at: now)
   }
 
   private func sendReadIndex(_ request: ConfirmationRound, to follower: NodeID) {

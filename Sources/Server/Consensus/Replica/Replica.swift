@@ -98,7 +98,7 @@ package final class Replica {
   package func matchIndex(of member: NodeID) -> UInt64 { member == id ? core.lastStored : core.matchIndex(of: member) }
 
   /// When to call `tick`, unless another event comes first.
-  package var deadline: Milliseconds { min(electionDeadline, followerReads.deadline ?? .max) }
+  package var deadline: Milliseconds { min(electionDeadline, followerReads.deadline ?? .max, reads.deadline ?? .max) }
 
   private var electionDeadline: Milliseconds {
     guard core.state == .follower, core.leader != nil, !isLeaderGone else { return core.deadline }
@@ -118,6 +118,7 @@ package final class Replica {
     refuseFollowerReads(followerReads.takeExpired(at: now))
     requestReadIndex(at: now)
     try watchProgress(at: now)
+    if now >= reads.deadline ?? .max { repeatRound() }
     guard now >= electionDeadline else { return }
     let update = try core.timeout(at: now)
     // Learners, and nodes that still write entries, do not become candidates. They must be free to vote.
@@ -125,7 +126,7 @@ package final class Replica {
     try take(update, at: now)
     guard core.state == .leader else { return }
     if let end = office.handoverEnd, now >= end { office.handoverEnd = nil }
-    if reads.isRunning { sendRound() }
+    if reads.isRunning { repeatRound() }
     try promoteLearners(at: now)
   }
 
@@ -136,8 +137,8 @@ package final class Replica {
       return
     case .confirmed(let round):
       if round.term == core.term, core.state == .leader { reads.answer(sender, round: round.number) }
-      return finishReads()
-    case .readIndexRequest(let request): return answerReadIndex(request, to: sender)
+      return finishReads(at: now)
+    case .readIndexRequest(let request): return answerReadIndex(request, to: sender, at: now)
     case .readIndex(let answer): return try receive(answer, at: now)
     case .snapshotOffer(let offer): return try consider(offer, from: sender, at: now)
     case .loss(let notice): return try receive(notice, from: sender)
@@ -279,31 +280,32 @@ package final class Replica {
   }
 
   /// Asks the other nodes whether this one is still the leader. `confirmed` or `refused` answers.
-  package func confirmRead(_ read: ReadID) {
+  package func confirmRead(_ read: ReadID, at now: Milliseconds) {
     guard office.isReady else { return emit(.refused([read])) }
     reads.add(read)
-    beginRound()
+    beginRound(at: now)
   }
 
-  private func beginRound() {
+  private func beginRound(at now: Milliseconds) {
     guard reads.isDue else { return }
-    reads.begin()
-    sendRound()
-    finishReads()
+    sendRound(to: reads.begin(voters: configuration.voters, own: id, at: now))
+    finishReads(at: now)
   }
 
-  private func sendRound() {
+  private func repeatRound() { sendRound(to: reads.widen(voters: configuration.voters, own: id)) }
+
+  private func sendRound(to members: [NodeID]) {
     let round = ConfirmationRound(term: core.term, number: reads.round)
-    for member in configuration.voters where member != id { emit(.send(.confirm(round), to: member)) }
+    for member in members { emit(.send(.confirm(round), to: member)) }
   }
 
-  private func finishReads() {
+  private func finishReads(at now: Milliseconds) {
     let confirmed = reads.takeConfirmed(voters: configuration.voters, own: id)
     guard !confirmed.isEmpty else { return }
     let own = answerFollowers(confirmed)
     if !own.isEmpty { confirmedReads.append((core.commitIndex, own)) }
     releaseReads()
-    beginRound()
+    beginRound(at: now)
   }
 
   /// A follower can apply an entry before this node has stored it. Reads must not go back behind what others have seen.

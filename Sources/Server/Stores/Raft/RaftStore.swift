@@ -156,6 +156,7 @@ package final class RaftStore: PhysicalStore {
         if let cluster = store.cluster.withLock({ $0 }) { return cluster.commit(batches, complete) }
         return store.process(batches)
       },
+      blocks: { reference.withLock { $0.store }?.cluster.withLock { $0 == nil } ?? false },
       finished: { outcomes, nanoseconds in
         reference.withLock({ $0.store })?.count(outcomes, nanoseconds)
       })

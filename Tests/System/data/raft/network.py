@@ -48,6 +48,11 @@ class Namespace:
     def run(self, *words):
         subprocess.run(self.command(*words), check=True)
 
+    def hasten_arp(self):
+        """Linux looks for a lost neighbour once a second, so a partition would outlast its cut by up to that time."""
+        device = "eth-" + self.peers.name
+        self.run("ip", "ntable", "change", "name", "arp_cache", "dev", device, "retrans", "30", "mcast_probes", "100")
+
     def close(self):
         self.holder.kill()
         self.holder.wait()

@@ -63,10 +63,10 @@ def isolate_leader(cluster):
         link.cut(False)
 
 
-def separate_all(cluster):
+def separate_all(cluster, seconds=4):
     for node in cluster.nodes:
         node.namespace.peers.cut(True)
-    time.sleep(4)
+    time.sleep(seconds)
     for node in cluster.nodes:
         node.namespace.peers.cut(False)
 
@@ -134,3 +134,24 @@ def test_no_write_is_lost_and_no_read_is_stale(cluster, fault, seed, request):
 def test_the_longest_time_without_a_write(cluster, fault, seed):
     gaps = [check_under_load(cluster, fault, f"{seed}/{fault.__name__}/{number}") for number in range(3)]
     print(f"{fault.__name__}: median {statistics.median(gaps):.2f} s, longest {max(gaps):.2f} s")
+
+
+@pytest.mark.bench
+def test_a_leader_serves_within_a_second_after_a_partition_of_all_nodes(cluster):
+    """The shorter partitions end before the leader has given up."""
+
+    def takes_writes(node):
+        is_active = node.call("GET", "/v1/sys/health")[0] == 200
+        return is_active and node.call("PUT", "/v1/kv/healed", {"a": "b"})[0] == 204
+
+    for node in cluster.nodes:
+        node.namespace.hasten_arp()
+    times = []
+    for seconds in (0.8, 2.1, 4, 5.3, 6.5, 7.7, 9.9):
+        cluster.serving()
+        separate_all(cluster, seconds)
+        healed = time.monotonic()
+        eventually(lambda: any(map(takes_writes, cluster.nodes)), "a leader takes a write", every=0.02)
+        times.append(time.monotonic() - healed)
+    print("from the end of a partition to a write:", ", ".join(f"{taken:.2f} s" for taken in times))
+    assert statistics.median(times) < 1

@@ -63,6 +63,11 @@ def test_the_leader_serves_all_reads_while_a_node_is_older(standbys):
     eventually(lambda: read_through(standbys[0]) == 0, "the leader serves all reads", every=0.3)
 
 
+def test_a_standby_without_frames_serves_reads(standbys):
+    restart(standbys[1], "protocol_version = 2")
+    eventually(lambda: read_through(standbys[1]) == READS, "the standby serves all reads", every=0.3)
+
+
 def test_a_standby_serves_reads_again_after_the_upgrade(standbys):
     restart(standbys[1], "")
     eventually(lambda: read_through(standbys[0]) == READS, "the standby serves all reads", every=0.3)

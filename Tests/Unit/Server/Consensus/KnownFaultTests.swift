@@ -25,7 +25,7 @@ import Testing
     var changed = elected.configuration
     changed.members.append(ReplicaGroup.member(4, .learner))
     #expect(throws: ConsensusError.notLeader) { try elected.change(to: changed, at: group.now) }
-    elected.confirmRead(1)
+    elected.confirmRead(1, at: group.now)
     #expect(elected.takeActions() == [.refused([1])])
     group.loses = { _, _, _ in false }
     try group.pass(2000)
@@ -192,13 +192,13 @@ import Testing
   @Test func readsNeedAMajority() throws {
     let group = try ReplicaGroup()
     let leader = try group.waitForLeader()
-    leader.confirmRead(1)
-    leader.confirmRead(2)
+    leader.confirmRead(1, at: group.now)
+    leader.confirmRead(2, at: group.now)
     try group.settle()
     #expect(group.actions[leader.id]?.contains(.confirmed([1])) == true)
     #expect(group.actions[leader.id]?.contains(.confirmed([2])) == true)
     group.loses = { sender, receiver, _ in sender == leader.id || receiver == leader.id }
-    leader.confirmRead(3)
+    leader.confirmRead(3, at: group.now)
     try group.pass(6000)
     #expect(group.actions[leader.id]?.contains(.confirmed([3])) == false)
     #expect(group.actions[leader.id]?.contains(.refused([3])) == true)

@@ -40,7 +40,7 @@ import Testing
     #expect(leader.condition.obstacle == (isFull ? .full : .stalled))
     #expect(throws: ConsensusError.self) { try leader.propose([[2]], at: group.now) }
     leader.giveUp()
-    leader.confirmRead(1)
+    leader.confirmRead(1, at: group.now)
     try group.settle()
     #expect(group.actions[leader.id]?.contains(.confirmed([1])) == true)
 

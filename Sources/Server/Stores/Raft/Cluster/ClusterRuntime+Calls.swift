@@ -28,6 +28,8 @@ extension ClusterRuntime {
     _ call: (ReplicatedState, _ number: UInt64, _ now: Milliseconds) throws(StoreError) -> Void
   ) throws(StoreError) {
     let number = running.withLock { running -> UInt64 in
+      // Their confirmation travels with the entries.
+      if running.machine?.replica.isLeading == true { _ = Self.submitOpenReads(asLeader: true, &running) }
       running.calls += 1
       running.commits[running.calls] = answer
       return running.calls
@@ -67,19 +69,26 @@ extension ClusterRuntime {
   }
 
   private func submit(_ read: Confirmation, asLeader: Bool) {
-    let isAccepted = running.withLock { running -> Bool in
-      running.openReads[asLeader] = nil
-      guard let machine = running.machine, machine.replica.isLeading == asLeader else { return false }
-      running.calls += 1
-      running.reads[running.calls] = read
-      if asLeader {
-        machine.replica.confirmRead(running.calls)
-      } else {
-        machine.replica.confirmFollowerRead(running.calls, at: Self.now())
-      }
-      return true
+    let isAccepted: Bool = running.withLock { running in
+      running.openReads[asLeader] !== read || Self.submitOpenReads(asLeader: asLeader, &running)
     }
     if isAccepted { perform { _, _ in } } else { read.done.open() }
+  }
+
+  /// Later reads need another confirmation.
+  /// - Returns: false if no reads wait, or if this node does not have the role that they rely on.
+  private static func submitOpenReads(asLeader: Bool, _ running: inout Running) -> Bool {
+    guard let read: Confirmation = running.openReads.removeValue(forKey: asLeader),
+      let replica: Replica = running.machine?.replica, replica.isLeading == asLeader
+    else { return false }
+    running.calls += 1
+    running.reads[running.calls] = read
+    if asLeader {
+      replica.confirmRead(running.calls, at: now())
+    } else {
+      replica.confirmFollowerRead(running.calls, at: now())
+    }
+    return true
   }
 
   /// The state database has advanced. Removes old entries from the log.
@@ -100,8 +109,12 @@ extension ClusterRuntime {
 
   // MARK: For other nodes and operators
 
-  func receive(_ envelope: Envelope) {
-    perform { try $0.replica.receive(envelope.message, from: envelope.sender, at: $1) }
+  func receive(_ envelopes: [Envelope]) {
+    var later: [Later] = []
+    for envelope in envelopes {
+      later += step { try $0.replica.receive(envelope.message, from: envelope.sender, at: $1) }
+    }
+    finish(later)
   }
 
   func lost(_ member: NodeID) { perform { machine, _ in machine.replica.lost(member) } }

@@ -40,7 +40,7 @@ final class ClusterRuntime: Sendable {
   }
 
   /// Work that must not run under the lock.
-  private typealias Later = () -> Void
+  typealias Later = () -> Void
 
   let id: NodeID
   let folder: String
@@ -133,7 +133,16 @@ final class ClusterRuntime: Sendable {
   // MARK: Events
 
   /// Runs an event of the state machine, and does what it asks for.
-  func perform(_ event: (ReplicatedState, Milliseconds) throws -> Void) {
+  func perform(_ event: (ReplicatedState, Milliseconds) throws -> Void) { finish(step(event)) }
+
+  /// Sends the messages of one or more steps together, and does the rest of their work.
+  func finish(_ later: [Later]) {
+    network.flush()
+    for work in later { work() }
+  }
+
+  /// The part of `perform` that needs the lock. `finish` must follow.
+  func step(_ event: (ReplicatedState, Milliseconds) throws -> Void) -> [Later] {
     var later: [Later] = []
     let next = running.withLock { running -> Milliseconds? in
       guard let machine = running.machine else { return nil }
@@ -150,6 +159,8 @@ final class ClusterRuntime: Sendable {
           publish(machine)
         }
       } catch {
+        // Further steps can come before `finish`.
+        running.machine = nil
         later.append { [self] in fail("\(error)") }
       }
       return machine.replica.deadline
@@ -157,7 +168,7 @@ final class ClusterRuntime: Sendable {
     // Almost every message moves the deadline. A tick that comes too early does nothing, so only an earlier deadline
     // has to wake the timer's thread.
     if let next, deadline.withLock({ next < $0 }) { deadline.update { $0 = min($0, next) } }
-    for work in later { work() }
+    return later
   }
 
   private func carryOut(
@@ -173,9 +184,11 @@ final class ClusterRuntime: Sendable {
     switch replicaAction {
     case .save, .sendStored: running.worker?.add(replicaAction)
     case .append:
-      running.worker?.add(replicaAction)
+      running.worker?.hold(replicaAction)
       // A follower must accept a new member as its leader, also before it knows that the change is committed.
       if !machine.replica.isLeading, status.configuration != machine.replica.configuration { publish(machine) }
+      // The messages go first, because they have the longer way. Entries that have arrived together share a write.
+      return [{ [worker = running.worker] in worker?.wake() }]
     case .saveLoss(let needed):
       running.worker?.add { [folder, id, report] in
         do throws(FileError) { try LossFile(folder: folder).write(needed, of: id) } catch {
@@ -247,6 +260,7 @@ final class ClusterRuntime: Sendable {
         deliver(.append(part), to: receiver, machine, running)
       }
     }
+    network.flush()
   }
 
   func fail(_ text: String) {

@@ -57,6 +57,11 @@ final class LogWorker: Sendable {
 
   func add(_ action: ReplicaAction) { queue.update { $0.work.append(.action(action)) } }
 
+  /// Keeps the action's place in the order, but may leave it undone until `wake`.
+  func hold(_ action: ReplicaAction) { queue.withLock { $0.work.append(.action(action)) } }
+
+  func wake() { queue.update { _ in } }
+
   /// Runs `body` between two actions, and does not wait for it.
   func add(job body: @escaping @Sendable () -> Void) { queue.update { $0.work.append(.job(body)) } }
 

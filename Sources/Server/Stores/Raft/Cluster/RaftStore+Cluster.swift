@@ -231,7 +231,7 @@ extension RaftStore {
 
   // MARK: Calls of other nodes
 
-  package func receive(_ envelope: Envelope) { cluster.withLock { $0 }?.receive(envelope) }
+  package func receive(_ envelopes: [Envelope]) { cluster.withLock { $0 }?.receive(envelopes) }
 
   /// The process of this node has ended.
   package func lost(_ member: NodeID) { cluster.withLock { $0 }?.lost(member) }

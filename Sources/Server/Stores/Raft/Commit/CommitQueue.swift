@@ -42,20 +42,26 @@ final class CommitQueue: Sendable {
 
   private let state = Locked(State())
   private let process: @Sendable ([WriteBatch], @escaping Completion) -> [Outcome]?
+  private let blocks: @Sendable () -> Bool
   private let finished: @Sendable (_ outcomes: [Outcome], _ waitedNanoseconds: UInt64) -> Void
 
   private static let groupBytes = 8 << 20
   private static let groupCount = 1024
+  /// Copying a larger group would hold up the other fibers of a carrier.
+  private static let fiberBytes: Int = 256 << 10
 
   /// - Parameters:
   ///   - process: gets the batches of a group in order, and returns an outcome for each. If it returns nil, it calls
   ///     the completion with them later. Then the next group can already begin, so groups do not wait for other nodes.
+  ///   - blocks: whether `process` waits for the disk, and so needs a thread.
   ///   - finished: gets the outcomes, and the sum of the times that their callers waited.
   init(
     process: @escaping @Sendable ([WriteBatch], @escaping Completion) -> [Outcome]?,
+    blocks: @escaping @Sendable () -> Bool = { true },
     finished: @escaping @Sendable (_ outcomes: [Outcome], _ waitedNanoseconds: UInt64) -> Void
   ) {
     self.process = process
+    self.blocks = blocks
     self.finished = finished
   }
 
@@ -109,13 +115,15 @@ final class CommitQueue: Sendable {
     // Other requests of this carrier can join the group first.
     Fiber.yield()
     state.withLock { _ in group.isOpen = false }
-    Blocking.run {
-      let outcomes = process(group.batches) { [self] in complete(group, $0) }
-      // The next group can begin before this group's members continue.
-      finish(group)
-      if let outcomes { complete(group, outcomes) }
-    }
+    if blocks() || group.bytes > Self.fiberBytes { Blocking.run { run(group) } } else { run(group) }
     group.done.wait()
+  }
+
+  private func run(_ group: Group) {
+    let outcomes = process(group.batches) { [self] in complete(group, $0) }
+    // The next group can begin before this group's members continue.
+    finish(group)
+    if let outcomes { complete(group, outcomes) }
   }
 
   private func complete(_ group: Group, _ outcomes: [Outcome]) {

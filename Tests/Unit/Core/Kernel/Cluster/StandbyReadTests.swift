@@ -59,6 +59,12 @@ private final class FollowedCluster: ClusterControl {
   func enter(rootKey: SecretBytes) throws(EngineError) {}
   func challenge(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject { [:] }
   func admit(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject { [:] }
+
+  let quotas = Locked<Quotas?>(nil)
+  func admitOnLeader(quota: String, client: String) -> RateLimit.Decision? {
+    let decision = quotas.withLock { $0 }?.count(quota: quota, client: client, now: WallClock.monotonicNanoseconds())
+    return decision?.isAllowed == true ? decision : nil
+  }
 }
 
 /// A leader and a standby with the same storage.
@@ -239,10 +245,17 @@ private final class Pair {
     #expect(pair.read("kv/a", token: token) == nil)
   }
 
-  @Test func rateLimitsNeedTheLeader() throws {
+  @Test func theLeaderCountsForRateLimits() throws {
     let pair = try Pair()
-    pair.leader.send(.update, "sys/quotas/rate-limit/all", #"{"rate":1000}"#)
+    pair.leader.send(.update, "sys/quotas/rate-limit/kv", #"{"path":"kv/","rate":3,"interval":"1h"}"#)
     pair.standby.clusterRole.prepareStandbyReads()
+    // The leader does not answer yet.
+    #expect(pair.read("kv/a") == nil)
+    #expect(pair.read("auth/token/lookup-self")?.status == 200)
+    let quotas = pair.leader.node.state?.quotas
+    pair.cluster.quotas.withLock { $0 = quotas }
+    #expect(pair.read("kv/a")?.status == 200)
+    #expect((0..<3).map { _ in pair.leader.send(.read, "kv/a").status } == [200, 200, 429])
     #expect(pair.read("kv/a") == nil)
   }
 

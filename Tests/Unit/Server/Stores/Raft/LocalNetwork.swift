@@ -23,7 +23,7 @@ final class LocalNetwork: ClusterNetwork {
           return node.messages
         }
         guard let messages, !messages.isEmpty else { return }
-        for message in messages { message.withUnsafeBytes { Envelope($0) }.map(store.receive) }
+        store.receive(messages.compactMap { $0.withUnsafeBytes { Envelope($0) } })
       }
     }?.detach()
   }
@@ -39,12 +39,14 @@ final class LocalNetwork: ClusterNetwork {
   func cutOff(_ id: NodeID, _ isCutOff: Bool) { nodes.update { $0[id]?.isCutOff = isCutOff } }
 
   func send(_ envelope: Envelope, to member: Member) {
-    nodes.update { nodes in
+    nodes.withLock { nodes in
       if nodes[envelope.sender]?.isCutOff != true, nodes[member.id]?.isCutOff != true {
         nodes[member.id]?.messages.append(envelope.encoded)
       }
     }
   }
+
+  func flush() { nodes.update { _ in } }
 
   func fetchState(from member: Member, receive: (ArraySlice<UInt8>) -> Bool) {
     guard let store = nodes.withLock({ $0[member.id]?.store }) else { return }

@@ -372,8 +372,8 @@ final class Simulation {
     // The client gives up. So does one whose server has crashed.
     after(1000, end)
     try? perform(node) {
-      let replica = $0.machine.replica
-      if replica.isLeading { replica.confirmRead(id) } else { replica.confirmFollowerRead(id, at: self.time(of: node)) }
+      let (replica, now) = ($0.machine.replica, self.time(of: node))
+      if replica.isLeading { replica.confirmRead(id, at: now) } else { replica.confirmFollowerRead(id, at: now) }
     }
   }
 

@@ -1,0 +1,114 @@
+internal import Consensus
+internal import HTTPClientAPI
+internal import HTTPServer
+internal import Primitives
+internal import SecretMemory
+internal import SocketStream
+
+/// Opens connections to members, and posts messages to those that take no frames. Its calls block the thread.
+final class PeerDialer: Sendable {
+  struct Failure: Error {
+    let cause: String
+    /// Nothing listens at the member's address.
+    var isGone: Bool = false
+  }
+
+  private static let longestHead: Int = 4096
+
+  private let identity: NodeIdentity
+  private let http: any HTTPClient
+  private let tls: TLSClientContext
+  private let timeout: TimeSpan
+  /// Where each member was reached last, so that a slow name server does not delay the next connection.
+  private let known: Locked<[NodeID: (name: String, address: SystemAddress)]> = Locked([:])
+
+  init(_ identity: NodeIdentity, http: any HTTPClient, timeout: TimeSpan) throws(SocketError) {
+    var settings: TLSClientSettings = TLSClientSettings()
+    settings.certificateAndKey = identity.certificateAndKey
+    settings.serverName = NodeIdentity.serverName
+    // `dial` compares the whole certificate. Any authority keeps OpenSSL from loading those of the system.
+    settings.skipsVerification = true
+    settings.authorities = identity.certificatePEM
+    tls = try TLSClientContext(settings)
+    self.identity = identity
+    self.http = http
+    self.timeout = timeout
+  }
+
+  /// Nil if the member speaks a version of the protocol without frames.
+  func dial(_ member: Member) throws(Failure) -> UpgradedConnection? {
+    let (stream, address): (SocketStream, SystemAddress) = try connect(to: member)
+    let status: Int
+    do throws(SocketError) { status = try requestUpgrade(on: stream, of: member) } catch {
+      throw Failure(cause: error.description)
+    }
+    known.withLock { $0[member.id] = (member.address, address) }
+    if let refusal: String = PeerNetwork.refusal(status) { throw Failure(cause: refusal) }
+    return status == 101 ? UpgradedConnection(taking: stream) : nil
+  }
+
+  /// The causes have the words of the HTTP client, because the log reports each change of a cause.
+  private func connect(to member: Member) throws(Failure) -> (SocketStream, SystemAddress) {
+    var failure: Failure = Failure(cause: "dial tcp \(member.address): i/o timeout")
+    for address in try addresses(of: member) {
+      // TCP would repeat a lost attempt only after a second.
+      let end: Deadline = Deadline(after: TimeSpan(nanoseconds: timeout.nanoseconds / 4))
+      do throws(SocketError) { return (try SocketStream(.stream, to: address, until: end), address) } catch {
+        guard error.kind == .unreachable else { continue }
+        failure = Failure(cause: "dial tcp \(member.address): connect: \(error.description.lowercased())", isGone: true)
+      }
+    }
+    throw failure
+  }
+
+  private func addresses(of member: Member) throws(Failure) -> [SystemAddress] {
+    if let (name, address) = known.withLock({ $0.removeValue(forKey: member.id) }), name == member.address {
+      return [address]
+    }
+    guard let target: HostAndPort = HostAndPort(member.address) else { throw Failure(cause: "the URL is not valid") }
+    do throws(SocketError) { return try NameLookup.addresses(of: target.host, port: target.port ?? "443") } catch {
+      let isGone: Bool = error.kind == .unreachable
+      throw Failure(
+        cause: "dial tcp: lookup \(target.host): \(isGone ? "no such host" : "i/o timeout")", isGone: isGone)
+    }
+  }
+
+  /// - Returns: the status of the response.
+  private func requestUpgrade(on stream: SocketStream, of member: Member) throws(SocketError) -> Int {
+    let end: Deadline = Deadline(after: timeout)
+    stream.sendWithoutDelay()
+    try stream.startTLS(tls, until: end)
+    guard !member.certificate.isEmpty, Base64.encode(stream.serverCertificate) == member.certificate else {
+      throw SocketError(.tls, "tls: failed to verify certificate: the server has another key than the pinned one")
+    }
+    let request: String =
+      "GET \(PeerServer.framesPath) HTTP/1.1\r\nHost: \(NodeIdentity.serverName)\r\n"
+      + "Connection: Upgrade\r\nUpgrade: \(PeerServer.framesProtocol)\r\n\r\n"
+    try stream.write(Array(request.utf8), until: end)
+    let malformed: SocketError = SocketError(.closed, "malformed HTTP response")
+    var head: [UInt8] = []
+    while !head.suffix(4).elementsEqual("\r\n\r\n".utf8) {
+      guard head.count < Self.longestHead else { throw malformed }
+      // Frames can follow at once, and must stay in the stream.
+      head += try stream.read(atMost: 1, until: end)
+    }
+    let code: Substring? = String(decoding: head.prefix(12), as: UTF8.self).cut(at: " ").after
+    guard let status: Int = code.flatMap({ Int($0) }) else { throw malformed }
+    return status
+  }
+
+  func post(_ messages: [UInt8], with request: OutboundRequest) throws(Failure) {
+    var request: OutboundRequest = request
+    request.body = messages
+    request.limits.connect = .milliseconds(500)
+    request.limits.total = messages.count < 64 << 10 ? .seconds(1) : .seconds(10)
+    let status: Int
+    do throws(HTTPClientError) { status = try http.send(request).status } catch {
+      throw Failure(cause: error.description, isGone: error.kind == .unreachable)
+    }
+    if status != 204 { throw Failure(cause: PeerNetwork.refusal(status) ?? "it responds with status \(status)") }
+  }
+
+  /// For `post`.
+  func request(to member: Member) -> OutboundRequest { PeerNetwork.request("POST", "/raft", to: member, identity) }
+}

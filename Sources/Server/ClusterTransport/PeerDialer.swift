@@ -19,8 +19,13 @@ final class PeerDialer: Sendable {
   private let http: any HTTPClient
   private let tls: TLSClientContext
   private let timeout: TimeSpan
-  /// Where each member was reached last, so that a slow name server does not delay the next connection.
-  private let known: Locked<[NodeID: (name: String, address: SystemAddress)]> = Locked([:])
+  private let cache: AddressCache = AddressCache { (name: String) throws(SocketError) in
+    guard let target: HostAndPort = HostAndPort(name) else { throw SocketError(.usage, "the URL is not valid") }
+    do throws(SocketError) { return try NameLookup.addresses(of: target.host, port: target.port ?? "443") } catch {
+      let reason: String = error.kind == .unreachable ? "no such host" : "i/o timeout"
+      throw SocketError(error.kind, "dial tcp: lookup \(target.host): \(reason)")
+    }
+  }
 
   init(_ identity: NodeIdentity, http: any HTTPClient, timeout: TimeSpan) throws(SocketError) {
     var settings: TLSClientSettings = TLSClientSettings()
@@ -37,40 +42,37 @@ final class PeerDialer: Sendable {
 
   /// Nil if the member speaks a version of the protocol without frames.
   func dial(_ member: Member) throws(Failure) -> UpgradedConnection? {
-    let (stream, address): (SocketStream, SystemAddress) = try connect(to: member)
+    var isReached: Bool = false
+    defer { if !isReached { cache.refresh(member.address) } }
+    let stream: SocketStream = try connect(to: member)
     let status: Int
     do throws(SocketError) { status = try requestUpgrade(on: stream, of: member) } catch {
       throw Failure(cause: error.description)
     }
-    known.withLock { $0[member.id] = (member.address, address) }
+    isReached = true
     if let refusal: String = PeerNetwork.refusal(status) { throw Failure(cause: refusal) }
     return status == 101 ? UpgradedConnection(taking: stream) : nil
   }
 
   /// The causes have the words of the HTTP client, because the log reports each change of a cause.
-  private func connect(to member: Member) throws(Failure) -> (SocketStream, SystemAddress) {
-    var failure: Failure = Failure(cause: "dial tcp \(member.address): i/o timeout")
-    for address in try addresses(of: member) {
+  private func connect(to member: Member) throws(Failure) -> SocketStream {
+    let addresses: [SystemAddress]
+    do throws(SocketError) { addresses = try cache.addresses(of: member.address) } catch {
+      throw Failure(cause: error.description, isGone: error.kind == .unreachable)
+    }
+    var errors: [SocketError] = []
+    for address in addresses {
       // TCP would repeat a lost attempt only after a second.
       let end: Deadline = Deadline(after: TimeSpan(nanoseconds: timeout.nanoseconds / 4))
-      do throws(SocketError) { return (try SocketStream(.stream, to: address, until: end), address) } catch {
-        guard error.kind == .unreachable else { continue }
-        failure = Failure(cause: "dial tcp \(member.address): connect: \(error.description.lowercased())", isGone: true)
+      do throws(SocketError) { return try SocketStream(.stream, to: address, until: end) } catch {
+        errors.append(error)
       }
     }
-    throw failure
-  }
-
-  private func addresses(of member: Member) throws(Failure) -> [SystemAddress] {
-    if let (name, address) = known.withLock({ $0.removeValue(forKey: member.id) }), name == member.address {
-      return [address]
+    // The member may be alive behind an address that is only silent.
+    guard let last: SocketError = errors.last, errors.allSatisfy({ $0.kind == .unreachable }) else {
+      throw Failure(cause: "dial tcp \(member.address): i/o timeout")
     }
-    guard let target: HostAndPort = HostAndPort(member.address) else { throw Failure(cause: "the URL is not valid") }
-    do throws(SocketError) { return try NameLookup.addresses(of: target.host, port: target.port ?? "443") } catch {
-      let isGone: Bool = error.kind == .unreachable
-      throw Failure(
-        cause: "dial tcp: lookup \(target.host): \(isGone ? "no such host" : "i/o timeout")", isGone: isGone)
-    }
+    throw Failure(cause: "dial tcp \(member.address): connect: \(last.description.lowercased())", isGone: true)
   }
 
   /// - Returns: the status of the response.
@@ -100,8 +102,8 @@ final class PeerDialer: Sendable {
   func post(_ messages: [UInt8], with request: OutboundRequest) throws(Failure) {
     var request: OutboundRequest = request
     request.body = messages
-    request.limits.connect = .milliseconds(500)
-    request.limits.total = messages.count < 64 << 10 ? .seconds(1) : .seconds(10)
+    request.limits.connect = TimeSpan(nanoseconds: timeout.nanoseconds / 2)
+    request.limits.total = messages.count < 64 << 10 ? timeout : max(timeout, .seconds(10))
     let status: Int
     do throws(HTTPClientError) { status = try http.send(request).status } catch {
       throw Failure(cause: error.description, isGone: error.kind == .unreachable)

@@ -147,9 +147,9 @@ class Program:
     """A server of its own in a folder of its own, in memory (`dev`) or durable."""
 
     def __init__(self, binary, dev=False, audit=False, folder=None, extra="", listener="", key_id="trial", node="one", joins=None,
-                 tls=None, seal=None):
+                 tls=None, seal=None, storage=""):
         """`tls` is a ServerCertificate, and `seal` a stanza in place of the static seal. Both are for durable servers."""
-        self.tls, self.seal = tls, seal
+        self.tls, self.seal, self.storage_settings = tls, seal, storage
         self.binary = os.path.abspath(binary)
         self.dev, self.audit, self.key_id, self.node = dev, audit, key_id, node
         self.port = free_port()
@@ -187,6 +187,7 @@ storage "raft" {{
   path = "{self.store}"
   node_id = "{self.node}"
   {join}
+  {self.storage_settings}
 }}
 listener "tcp" {{
   address = "127.0.0.1:{self.port}"

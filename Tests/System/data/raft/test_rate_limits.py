@@ -24,7 +24,8 @@ def served(node, path):
 
 @pytest.fixture(scope="module")
 def nodes(module_servers):
-    nodes = module_servers.start_three()
+    # A read counts twice if the leader's answer takes half of this time.
+    nodes = module_servers.start_three(storage='leader_timeout = "30s"')
     changes = {
         "sys/mounts/kv": {"type": "kv"},
         "sys/quotas/config": {"enable_rate_limit_response_headers": True},

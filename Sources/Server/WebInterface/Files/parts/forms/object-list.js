@@ -138,7 +138,7 @@ function draw({ title, about, newLabel, hrefOf, form, actions }, list, filter, r
       'div',
       { class: 'toolbar' },
       h('div', { class: 'grow' }, h('h2', null, title), about && h('div', { class: 'muted' }, about)),
-      (rows.length > 5 || filter.peek()) && filterBox(filter, t.filter(title)),
+      rows.length > 0 && filterBox(filter, t.filter(title)),
       canAdd &&
         button(newLabel ?? t.add, () => open(null), {
           icon: icon('plus'),

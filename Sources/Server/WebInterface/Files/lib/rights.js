@@ -1,6 +1,6 @@
 // What this person may do. Pages draw only actions that the server would accept.
 
-import { refusals, write } from './api.js';
+import { read, refusals, write } from './api.js';
 import { person } from './session.js';
 import { effect } from './signals.js';
 
@@ -70,3 +70,18 @@ export async function rights(needs) {
   );
   return Object.fromEntries(results);
 }
+
+/** @param {string} path @param {boolean | undefined} isSudo @param {...string} capabilities one is enough */
+export async function may(path, isSudo, ...capabilities) {
+  const can = await rights({ act: [path, ...capabilities], sudo: [path, 'sudo'] });
+  return can.act && (can.sudo || !isSudo);
+}
+
+/**
+ * @template T
+ * @param {string} path
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<T | null>} null if it is absent, too
+ */
+export const readIfAllowed = async (path, signal) =>
+  (await may(path, false, 'read')) ? (await read(path, { signal, accept: [404] })).data : null;

@@ -2,6 +2,7 @@
 
 import { h } from '../lib/dom.js';
 import { icon } from '../lib/icons.js';
+import { onEnd, signal, untracked } from '../lib/signals.js';
 import { texts } from '../texts.js';
 import { button, errorText, refusal } from './fields.js';
 
@@ -82,4 +83,26 @@ export function loading(cancel) {
     setTimeout(() => place.append(h('div', null, button(texts.cancel, cancel))), 5000),
   ];
   return { place, stop: () => timers.forEach(clearTimeout) };
+}
+
+/**
+ * Loads data, until the present scope ends. The result is null at first, and then draws the data or the failure.
+ * @template T
+ * @param {(signal: AbortSignal) => Promise<T>} load
+ * @param {(data: T, reload: () => Promise<void>) => Child} draw
+ */
+export function loadContent(load, draw) {
+  const content = signal(/** @type {(() => Child) | null} */ (null));
+  const leaving = new AbortController();
+  onEnd(() => leaving.abort());
+  const reload = async () => {
+    try {
+      const data = await untracked(() => load(leaving.signal));
+      content.value = () => draw(data, reload);
+    } catch (error) {
+      content.value = () => failure(error, reload);
+    }
+  };
+  void reload();
+  return content;
 }

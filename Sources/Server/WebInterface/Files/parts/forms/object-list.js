@@ -3,6 +3,7 @@
 import { read, request } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
+import { may } from '../../lib/rights.js';
 import { signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { forms as t } from '../../texts/forms.js';
@@ -18,7 +19,7 @@ import { labelOf } from './labels.js';
 import { loaded } from './loaded.js';
 import { memberView } from './members.js';
 import { savedText } from './object-form.js';
-import { ANY_NAME, may, mayRead, ownerOf, pathOf, readObject } from './subject.js';
+import { ANY_NAME, mayRead, ownerOf, pathOf, readObject } from './subject.js';
 import { nameAmong } from './values.js';
 
 /** @typedef {import('./subject.js').Location} Location */

@@ -1,11 +1,12 @@
 // Writes what a form has, without replacing what its user has not seen.
 
 import { ApiError, write } from '../../lib/api.js';
+import { may } from '../../lib/rights.js';
 import { forms as t } from '../../texts/forms.js';
 import { confirm } from '../dialog.js';
 import { routeAt } from './declarations.js';
 import { NAME, withName } from './kinds.js';
-import { locationOf, may, mayRead, pathOf, readObject } from './subject.js';
+import { locationOf, mayRead, pathOf, readObject } from './subject.js';
 import { updateOf } from './update.js';
 import { bodyOf, FieldError, NAME_FIELD, valuesIn } from './values.js';
 

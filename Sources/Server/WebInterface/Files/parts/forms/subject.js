@@ -1,7 +1,7 @@
 // What a form is about: the object or action at a path, its fields, and what the person may do with it.
 
 import { read } from '../../lib/api.js';
-import { rights } from '../../lib/rights.js';
+import { may } from '../../lib/rights.js';
 import { routeAt } from './declarations.js';
 import { kindAt, NAME, withName, words } from './kinds.js';
 import { EMPTY } from './values.js';
@@ -45,12 +45,6 @@ export const locationOf = (mount, path) =>
 /** @param {Location} location @param {string} [pattern] */
 export const pathOf = ({ mount, kind, name }, pattern = kind.path) =>
   mount.path + (name ? withName(pattern, name) : pattern);
-
-/** @param {string} path @param {boolean | undefined} isSudo @param {...string} capabilities one is enough */
-export async function may(path, isSudo, ...capabilities) {
-  const can = await rights({ act: [path, ...capabilities], sudo: [path, 'sudo'] });
-  return can.act && (can.sudo || !isSudo);
-}
 
 /** @param {Location} location @param {boolean} [isSudo] whether the object's own path needs it */
 export const mayRead = (location, isSudo) =>

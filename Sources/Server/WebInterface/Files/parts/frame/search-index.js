@@ -1,7 +1,7 @@
 // The names that the search finds besides secrets: pages, mounts, policies, people and roles.
 
 import { href } from '../../lib/paths.js';
-import { rights } from '../../lib/rights.js';
+import { may } from '../../lib/rights.js';
 import { texts } from '../../texts.js';
 import { addressOf, roles } from '../credentials/credentials.js';
 import { entities, groups, nameOf } from '../identity/identity.js';
@@ -21,9 +21,6 @@ import { allowedAreas } from './areas.js';
 /** @typedef {(signal: AbortSignal) => Promise<Result[]>} Source */
 
 const t = texts.finder;
-
-/** @param {string} capability @param {string} path */
-const may = async (capability, path) => (await rights({ it: [path, capability] })).it;
 
 /**
  * The names in a list of the API.
@@ -61,7 +58,7 @@ const policies = () => listed('sys/policies/acl/', 'access/policies/', { hint: t
 
 /** @type {Source} */
 async function people(signal) {
-  if (!(await may('list', 'identity/entity/id/'))) return [];
+  if (!(await may('identity/entity/id/', false, 'list'))) return [];
   return (await entities(signal)).map((entity) => ({
     label: nameOf(entity),
     hint: t.person,
@@ -73,7 +70,7 @@ async function people(signal) {
 
 /** @type {Source} */
 async function identityGroups(signal) {
-  if (!(await may('list', 'identity/group/id/'))) return [];
+  if (!(await may('identity/group/id/', false, 'list'))) return [];
   return (await groups(signal)).map(({ id, name }) => ({
     label: name,
     hint: t.group,
@@ -84,7 +81,7 @@ async function identityGroups(signal) {
 
 /** @type {Source} */
 async function engines() {
-  if (!(await may('read', 'sys/mounts'))) return [];
+  if (!(await may('sys/mounts', false, 'read'))) return [];
   return (await mounts())
     .filter(({ type }) => !['system', 'identity', 'cubbyhole'].includes(type))
     .map(({ path, type }) => ({
@@ -115,7 +112,7 @@ async function transitKeys() {
 
 /** @type {Source} */
 async function authMethodsAndRoles(signal) {
-  if (!(await may('read', 'sys/auth'))) return [];
+  if (!(await may('sys/auth', false, 'read'))) return [];
   const methods = await authMethods(signal);
   const lists = methods.flatMap(({ path, type }) =>
     (COLLECTIONS[type] ?? []).map((name) =>

@@ -19,7 +19,7 @@ const t = texts.finder;
  * @param {string} text
  * @param {Result[]} candidates
  */
-export function ranked(text, candidates) {
+function ranked(text, candidates) {
   const wanted = text.trim().toLowerCase();
   const rank = (/** @type {Result} */ { label }) => {
     if (`/${label.toLowerCase()}`.endsWith(`/${wanted}`)) return 0;

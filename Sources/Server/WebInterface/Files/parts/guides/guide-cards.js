@@ -33,7 +33,7 @@ function card([id, type]) {
   const { title, about } = guides[id];
   return h(
     'a',
-    { class: 'card guide-card', href: href(`setup/guides/${id}`) },
+    { class: 'card tiled', href: href(`setup/guides/${id}`) },
     h('span', { class: 'tile' }, mountIcon(type)),
     h('b', null, title, h('span', { class: 'hidden-text' }, ': ')),
     h('span', { class: 'muted' }, about),

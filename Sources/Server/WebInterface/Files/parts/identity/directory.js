@@ -1,7 +1,6 @@
 // The entities, groups and auth methods that the person may see, to turn IDs into names.
 
-import { read } from '../../lib/api.js';
-import { may } from '../forms/subject.js';
+import { may, readIfAllowed } from '../../lib/rights.js';
 import { linkIfReadable } from '../policies/holders.js';
 import { choicesOf, listWithInfo, nameOf, sortedByName } from './identity.js';
 
@@ -12,15 +11,6 @@ import { choicesOf, listWithInfo, nameOf, sortedByName } from './identity.js';
  * @typedef {{ entities: Entity[] | null, groups: import('./identity.js').Group[] | null, mounts: AuthMethod[] | null }}
  *   Directory
  */
-
-/**
- * @template T
- * @param {string} path
- * @param {AbortSignal} [signal]
- * @returns {Promise<T | null>} null if it is absent, too
- */
-export const readIfAllowed = async (path, signal) =>
-  (await may(path, false, 'read')) ? (await read(path, { signal, accept: [404] })).data : null;
 
 /** @template {Entity} T @param {string} path @param {AbortSignal} [signal] @returns {Promise<T[] | null>} */
 export const listIfAllowed = async (path, signal) =>

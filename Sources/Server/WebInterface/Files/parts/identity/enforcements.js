@@ -3,13 +3,13 @@
 import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
+import { may } from '../../lib/rights.js';
 import { person } from '../../lib/session.js';
 import { identity } from '../../texts/identity.js';
 import { changesOf } from '../changes.js';
 import { confirm } from '../dialog.js';
 import { formDialog } from '../forms/form-dialog.js';
 import { loaded } from '../forms/loaded.js';
-import { may } from '../forms/subject.js';
 import { FieldError } from '../forms/values.js';
 import { badges } from '../page.js';
 import { filteredTable } from '../policies/holders.js';

@@ -2,13 +2,14 @@
 
 import { write } from '../../lib/api.js';
 import { h, listen } from '../../lib/dom.js';
+import { readIfAllowed } from '../../lib/rights.js';
 import { identity } from '../../texts/identity.js';
 import { confirm, openDialog } from '../dialog.js';
 import { button } from '../fields.js';
 import { message } from '../states.js';
 import { toast } from '../toast.js';
 import { valueRow } from '../value-row.js';
-import { listIfAllowed, readIfAllowed } from './directory.js';
+import { listIfAllowed } from './directory.js';
 import { nameOf } from './identity.js';
 
 /** @typedef {{ id: string, name: string, type: string, issuer?: string }} Method */

@@ -2,12 +2,12 @@
 
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
+import { may } from '../../lib/rights.js';
 import { texts } from '../../texts.js';
 import { identity } from '../../texts/identity.js';
 import { openDialog } from '../dialog.js';
 import { button } from '../fields.js';
 import { formDialog } from '../forms/form-dialog.js';
-import { may } from '../forms/subject.js';
 import { badges, facts } from '../page.js';
 import { message } from '../states.js';
 import { duration, time } from '../time.js';

@@ -1,7 +1,7 @@
 // The leases that a person may see.
 
 import { list, write } from '../../lib/api.js';
-import { rights } from '../../lib/rights.js';
+import { may, rights } from '../../lib/rights.js';
 import { inBatches } from '../batches.js';
 import { gather, pagesOf } from './listing.js';
 
@@ -43,10 +43,7 @@ export async function leases(folder, isOwn, signal) {
 }
 
 /** @param {string} path below `sys/leases/` */
-async function mayList(path) {
-  const can = await rights({ list: [`sys/leases/${path}`, 'list'], sudo: [`sys/leases/${path}`, 'sudo'] });
-  return can.list && can.sudo;
-}
+const mayList = (path) => may(`sys/leases/${path}`, true, 'list');
 
 /**
  * For policies that were written for Vault. Each folder and each lease costs a request.

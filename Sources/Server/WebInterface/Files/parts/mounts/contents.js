@@ -2,13 +2,14 @@
 
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
+import { may } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
 import { kindTexts, setup } from '../../texts/setup.js';
 import { linkButton } from '../fields.js';
 import { formDialog, showAnswer } from '../forms/form-dialog.js';
 import { kindsOf, listPathOf, NAME, withName } from '../forms/kinds.js';
 import { objectList } from '../forms/object-list.js';
-import { may, mayRead, pathOf, readObject } from '../forms/subject.js';
+import { mayRead, pathOf, readObject } from '../forms/subject.js';
 import { section } from '../page.js';
 import { message } from '../states.js';
 import { toast } from '../toast.js';

@@ -2,9 +2,8 @@
 
 import { read } from '../../lib/api.js';
 import { href } from '../../lib/paths.js';
-import { forgetRights } from '../../lib/rights.js';
+import { forgetRights, may } from '../../lib/rights.js';
 import { setup } from '../../texts/setup.js';
-import { may } from '../forms/subject.js';
 import { forgetMounts } from './mounts.js';
 
 /**

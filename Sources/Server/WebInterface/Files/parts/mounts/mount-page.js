@@ -3,10 +3,10 @@
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
+import { may } from '../../lib/rights.js';
 import { setup } from '../../texts/setup.js';
 import { button, linkButton } from '../fields.js';
 import { inWords } from '../forms/durations.js';
-import { may } from '../forms/subject.js';
 import { facts, page, section } from '../page.js';
 import { drawContents, loadContents } from './contents.js';
 import { disable, move, tune } from './mount-actions.js';

@@ -3,6 +3,7 @@
 import { h } from '../../lib/dom.js';
 import { icon, mountIcon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
+import { may } from '../../lib/rights.js';
 import { go } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { forms } from '../../texts/forms.js';
@@ -10,7 +11,7 @@ import { setup } from '../../texts/setup.js';
 import { linkButton } from '../fields.js';
 import { filterBox, fits } from '../filter.js';
 import { formDialog } from '../forms/form-dialog.js';
-import { ANY_NAME, may } from '../forms/subject.js';
+import { ANY_NAME } from '../forms/subject.js';
 import { page } from '../page.js';
 import { empty } from '../states.js';
 import { table } from '../table.js';

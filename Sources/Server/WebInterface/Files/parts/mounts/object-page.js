@@ -3,6 +3,7 @@
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
+import { may } from '../../lib/rights.js';
 import { go, guardWith, refresh } from '../../lib/router.js';
 import { texts } from '../../texts.js';
 import { forms } from '../../texts/forms.js';
@@ -11,7 +12,7 @@ import { routeAt } from '../forms/declarations.js';
 import { deleteObject } from '../forms/deletion.js';
 import { kindAt } from '../forms/kinds.js';
 import { objectForm, savedText } from '../forms/object-form.js';
-import { may, mayRead, pathOf, readObject } from '../forms/subject.js';
+import { mayRead, pathOf, readObject } from '../forms/subject.js';
 import { page } from '../page.js';
 import { empty, message } from '../states.js';
 import { toast } from '../toast.js';

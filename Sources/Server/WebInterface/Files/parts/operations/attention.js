@@ -3,7 +3,7 @@
 import { read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
-import { rights } from '../../lib/rights.js';
+import { readIfAllowed, rights } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
 import { operations } from '../../texts/operations.js';
 import { command } from '../command.js';
@@ -11,7 +11,6 @@ import { button, errorText, linkButton } from '../fields.js';
 import { message } from '../states.js';
 import { time } from '../time.js';
 import { toast } from '../toast.js';
-import { readIfAllowed } from './cluster.js';
 import { loaded } from './loaded.js';
 import { problemsOf } from './problems.js';
 

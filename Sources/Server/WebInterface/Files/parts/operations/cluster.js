@@ -2,7 +2,7 @@
 
 import { read } from '../../lib/api.js';
 import { href } from '../../lib/paths.js';
-import { rights } from '../../lib/rights.js';
+import { readIfAllowed } from '../../lib/rights.js';
 
 /**
  * @typedef {'healthy' | 'sealed' | 'unreachable' | 'failing' | 'behind' | 'unhealthy' | 'unknown'} NodeState A leader
@@ -54,12 +54,6 @@ export function nodesOf(reports, members) {
       version: member.version,
     };
   });
-}
-
-/** The data at a path; null if the person may not read it. @param {string} path @param {AbortSignal} signal */
-export async function readIfAllowed(path, signal) {
-  const can = await rights({ read: [path, 'read'] });
-  return can.read ? (await read(path, { signal, accept: [404] })).data : null;
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { rights } from '../../lib/rights.js';
+import { may } from '../../lib/rights.js';
 import { operations } from '../../texts/operations.js';
 import { message } from '../states.js';
 
@@ -20,8 +20,7 @@ const STATUS = 'sys/kubernetes/status';
 
 /** @param {AbortSignal} signal @returns {Promise<Status | null>} null without the rights */
 export async function readStatus(signal) {
-  const can = await rights({ read: [STATUS, 'read'], sudo: [STATUS, 'sudo'] });
-  return can.read && can.sudo ? (await read(STATUS, { signal })).data : null;
+  return (await may(STATUS, true, 'read')) ? (await read(STATUS, { signal })).data : null;
 }
 
 /** Why a list is missing or incomplete. @param {Reading} reading */

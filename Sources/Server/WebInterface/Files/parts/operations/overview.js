@@ -3,7 +3,7 @@
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
-import { rights } from '../../lib/rights.js';
+import { readIfAllowed, rights } from '../../lib/rights.js';
 import { home as t } from '../../texts/home.js';
 import { operations } from '../../texts/operations.js';
 import { allowedAreas } from '../frame/areas.js';
@@ -11,7 +11,7 @@ import { mounts } from '../mounts/mounts.js';
 import { section } from '../page.js';
 import { ago } from '../time.js';
 import { attention } from './attention.js';
-import { readCluster, readIfAllowed } from './cluster.js';
+import { readCluster } from './cluster.js';
 import { readStatus } from './kubernetes.js';
 import { loaded } from './loaded.js';
 import { readSchedules } from './schedules.js';

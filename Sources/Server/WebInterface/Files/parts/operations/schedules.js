@@ -1,8 +1,7 @@
 // The schedules of snapshots, as far as the person may see them.
 
 import { list, read } from '../../lib/api.js';
-import { rights } from '../../lib/rights.js';
-import { readIfAllowed } from './cluster.js';
+import { may, readIfAllowed } from '../../lib/rights.js';
 
 export const SCHEDULES = 'sys/storage/raft/snapshot-auto/config/';
 
@@ -16,10 +15,7 @@ export const SCHEDULES = 'sys/storage/raft/snapshot-auto/config/';
  */
 
 /** @param {string} name empty for the list @param {string} capability */
-export async function mayUseSchedule(name, capability) {
-  const can = await rights({ sudo: [SCHEDULES + name, 'sudo'], use: [SCHEDULES + name, capability] });
-  return can.sudo && can.use;
-}
+export const mayUseSchedule = (name, capability) => may(SCHEDULES + name, true, capability);
 
 /** @param {string} name @param {AbortSignal} signal @returns {Promise<Schedule>} */
 async function readSchedule(name, signal) {

@@ -2,7 +2,7 @@
 
 import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { rights } from '../../lib/rights.js';
+import { may } from '../../lib/rights.js';
 import { signal, untracked } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { access } from '../../texts/access.js';
@@ -20,8 +20,7 @@ const t = access.review;
  * @returns {Promise<T | null>} null if the person may not ask
  */
 export async function readReview(path, query) {
-  const can = await rights({ read: [path, 'read'], sudo: [path, 'sudo'] });
-  return can.read && can.sudo ? (await read(path, { query })).data : null;
+  return (await may(path, true, 'read')) ? (await read(path, { query })).data : null;
 }
 
 /**

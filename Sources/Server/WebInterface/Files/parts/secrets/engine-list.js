@@ -67,7 +67,7 @@ function card(mount) {
   const elsewhere = mount.type === 'transit' ? 'tools/transit' : 'credentials/';
   return h(
     'a',
-    { class: 'card engine-card', href: href(holdsSecrets(mount) ? `secrets/${mount.path}` : elsewhere) },
+    { class: 'card tiled', href: href(holdsSecrets(mount) ? `secrets/${mount.path}` : elsewhere) },
     h('span', { class: 'tile' }, mountIcon(mount.type)),
     h('span', { class: 'row' }, h('b', null, mount.path), h('span', { class: 'badge' }, engineType(mount))),
     h('span', { class: 'muted' }, engineDescription(mount)),

@@ -3,13 +3,14 @@
 import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
+import { readIfAllowed } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
 import { person } from '../../lib/session.js';
 import { copyButton } from '../../parts/clipboard.js';
 import { command } from '../../parts/command.js';
 import { confirm } from '../../parts/dialog.js';
 import { button } from '../../parts/fields.js';
-import { entityLink, readIfAllowed } from '../../parts/identity/directory.js';
+import { entityLink } from '../../parts/identity/directory.js';
 import { enrol, enrolmentBadge, methodName } from '../../parts/identity/enrolment.js';
 import { withTile } from '../../parts/identity/lists.js';
 import { passwordForm, passwordRoute } from '../../parts/identity/own-password.js';

@@ -3,11 +3,12 @@
 import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
+import { readIfAllowed } from '../../lib/rights.js';
 import { signal } from '../../lib/signals.js';
 import { copyButton } from '../../parts/clipboard.js';
 import { button, field, select } from '../../parts/fields.js';
 import { loaded } from '../../parts/forms/loaded.js';
-import { listIfAllowed, readIfAllowed } from '../../parts/identity/directory.js';
+import { listIfAllowed } from '../../parts/identity/directory.js';
 import { discard, edit } from '../../parts/identity/editing.js';
 import { badges, facts, page, section } from '../../parts/page.js';
 import { message } from '../../parts/states.js';

@@ -4,6 +4,7 @@ import { request, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
+import { may } from '../../lib/rights.js';
 import { go, refresh } from '../../lib/router.js';
 import { person } from '../../lib/session.js';
 import { signal } from '../../lib/signals.js';
@@ -11,7 +12,6 @@ import { confirm } from '../../parts/dialog.js';
 import { button } from '../../parts/fields.js';
 import { filterBox, fits } from '../../parts/filter.js';
 import { objectList } from '../../parts/forms/object-list.js';
-import { may } from '../../parts/forms/subject.js';
 import { accessorToExplain } from '../../parts/handed-over.js';
 import { actionIfAllowed } from '../../parts/identity/row-actions.js';
 import {

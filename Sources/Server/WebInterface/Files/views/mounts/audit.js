@@ -3,13 +3,14 @@
 import { read, remove, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon, mountIcon } from '../../lib/icons.js';
+import { may } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { command } from '../../parts/command.js';
 import { confirm } from '../../parts/dialog.js';
 import { button, field, form, select } from '../../parts/fields.js';
 import { formDialog, showAnswer } from '../../parts/forms/form-dialog.js';
-import { ANY_NAME, may } from '../../parts/forms/subject.js';
+import { ANY_NAME } from '../../parts/forms/subject.js';
 import { page, section } from '../../parts/page.js';
 import { empty } from '../../parts/states.js';
 import { table } from '../../parts/table.js';

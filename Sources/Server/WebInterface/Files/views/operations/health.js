@@ -2,11 +2,12 @@
 
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
+import { readIfAllowed } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
 import { button } from '../../parts/fields.js';
 import { attention } from '../../parts/operations/attention.js';
 import { chart } from '../../parts/operations/chart.js';
-import { readCluster, readIfAllowed } from '../../parts/operations/cluster.js';
+import { readCluster } from '../../parts/operations/cluster.js';
 import { nodeSection } from '../../parts/operations/nodes.js';
 import { page, section } from '../../parts/page.js';
 import { empty } from '../../parts/states.js';

@@ -1,4 +1,4 @@
-// Reads what somebody has typed into the API console.
+// Turns what somebody has typed into the API console into a request.
 
 import { describe } from '../../lib/api.js';
 import { parse, typeOf } from '../../lib/json.js';

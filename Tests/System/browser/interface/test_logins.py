@@ -252,6 +252,13 @@ def test_continues_after_a_login_at_the_provider_in_a_second_tab(site, person):
     person.press("Save")
     person.await_text("Your session has ended")
     own = person.windows()
+    person.run("const real = open; window.open = address => { window.asked = address; window.open = real }")
+    person.press("Continue to the provider")
+    asked = urllib.parse.urlsplit(person.wait("no provider", lambda: person.run("return window.asked")))
+    refusal = {"state": urllib.parse.parse_qs(asked.query)["state"][0], "error": "access_denied"}
+    own.append(person.open_tab("/ui/vault/auth/oidc/oidc/callback?" + urllib.parse.urlencode(refusal)))
+    person.switch(own[0])
+    person.await_text("The provider refused the login: access_denied")
     person.press("Continue to the provider")
     second = person.wait("no second tab", lambda: [window for window in person.windows() if window not in own])
     person.switch(second[0])

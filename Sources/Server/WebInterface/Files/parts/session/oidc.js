@@ -51,11 +51,12 @@ function codeFromSecondTab(state) {
       reject(new Error(texts.login.tooLate));
     }, 10 * 60_000);
     channel.onmessage = ({ data }) => {
-      if (data.state !== state || typeof data.code !== 'string') return;
+      if (data.state !== state || typeof (data.code ?? data.refusal) !== 'string') return;
       clearTimeout(timer);
       channel.postMessage({ taken: state });
       channel.close();
-      resolve(data.code);
+      if (data.refusal) reject(new Error(data.refusal));
+      else resolve(data.code);
     };
   });
 }
@@ -92,4 +93,11 @@ export async function returned(state, code) {
     };
   }).finally(() => channel.close());
   return null;
+}
+
+/** Ends the wait of the tab where a login began, if it is another one. @param {string} state @param {string} refusal */
+export function passOnRefusal(state, refusal) {
+  const channel = new BroadcastChannel(CHANNEL);
+  channel.postMessage({ state, refusal });
+  channel.close();
 }

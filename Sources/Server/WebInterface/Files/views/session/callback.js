@@ -28,9 +28,13 @@ export function render({ place }) {
   const run = async () => {
     if (query.get('state')?.startsWith(DIRECT) && location.pathname.endsWith('/oidc/callback'))
       return location.replace(`${location.pathname.replace('/ui/vault/', '/v1/')}?${query}`);
+    const { passOnRefusal, returned } = await import('../../parts/session/oidc.js');
     const error = query.get('error');
-    if (error) throw new Error(t.refused(query.get('error_description') || error));
-    const { returned } = await import('../../parts/session/oidc.js');
+    if (error) {
+      const refusal = t.refused(query.get('error_description') || error);
+      passOnRefusal(query.get('state') ?? '', refusal);
+      throw new Error(refusal);
+    }
     const login = await returned(query.get('state') ?? '', query.get('code') ?? '');
     if (!login) {
       shown.value = message('good', t.otherTab);

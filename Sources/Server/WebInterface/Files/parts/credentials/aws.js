@@ -1,6 +1,6 @@
 // An access key for AWS: a temporary one, that of a new user, or the present one of an existing user.
 
-import { read, write } from '../../lib/api.js';
+import { quoted, read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
@@ -45,7 +45,7 @@ export function accessKey({ api, kind }, settings, can) {
           'div',
           null,
           copyButton(
-            () => values.map(([name, variable]) => `export ${variable}=${now.data[name]}`).join('\n'),
+            () => values.map(([name, variable]) => `export ${variable}=${quoted(now.data[name])}`).join('\n'),
             t.variables,
             {
               label: texts.copy(t.variables),

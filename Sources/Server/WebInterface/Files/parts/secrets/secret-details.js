@@ -65,7 +65,13 @@ export function details(secret, can, known, engine) {
   );
   return h(
     'div',
-    { class: 'stack wide' },
+    { class: 'stack' },
+    can.editMetadata &&
+      h(
+        'div',
+        null,
+        button(t.edit, () => void editDetails(secret, known, engine), { icon: icon('edit') }),
+      ),
     facts([
       [t.owner, owner ?? '–'],
       [t.interval, interval ?? '–'],
@@ -78,12 +84,6 @@ export function details(secret, can, known, engine) {
     ]),
     !engine && h('p', { class: 'muted' }, t.engineUnknown),
     Object.keys(custom).length > 0 && section(t.custom, facts(Object.entries(custom))),
-    can.editMetadata &&
-      h(
-        'div',
-        null,
-        button(t.edit, () => void editDetails(secret, known, engine), { icon: icon('edit') }),
-      ),
   );
 }
 

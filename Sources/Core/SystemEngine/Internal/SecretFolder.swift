@@ -37,6 +37,7 @@ struct SecretFolderReader {
   private let namespace: Namespace
   /// Nil for root, which may read everything.
   private let access: CompiledACL?
+  private let listRules: ListRules?
 
   init(for call: Call) throws {
     let state: ActiveState = try call.active.state
@@ -44,6 +45,7 @@ struct SecretFolderReader {
     self.call = call
     namespace = try call.namespace
     access = token.isRoot ? nil : try state.acl(for: token)
+    listRules = access.map(ListRules.init)
   }
 
   /// The folder at a normalized path, or the top folders of the mounts below it.
@@ -57,10 +59,10 @@ struct SecretFolderReader {
     }
   }
 
-  /// One page of names.
+  /// One page of names. Without the right to list the folder, they are those in the caller's own rules.
   func names(in folder: SecretFolder, after: String) throws -> [String] {
     let path: String = folder.apiPath("metadata/")
-    guard allows(.list, path) else { return [] }
+    guard allows(.list, path) else { return after.isEmpty ? listRules?.subfolders(of: path) ?? [] : [] }
     let page: JSONObject = ["after": .string(after), "limit": .int(Int64(Self.pageSize))]
     return try namespace.ask(.list, path, page, for: call)?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
   }

@@ -35,6 +35,14 @@ def test_the_search_finds_words_in_any_order_and_readable_fields(bench):
     }
 
 
+def test_the_search_reaches_a_folder_below_those_that_the_caller_may_not_list(bench):
+    add_secrets(bench)
+    for path in ("secret/metadata/app/prod/*", "secret/+/app/prod/*", "secret/metadata/app/prod"):
+        token = bench.token(f'path "{path}" {{ capabilities = ["list"] }}')
+        found = bench.write("sys/internal/ui/search", {"query": "app db"}, token=token).json["data"]
+        assert found["keys"] == ["secret/app/prod/db"], path
+
+
 def test_summaries_need_the_right_to_read_the_metadata(bench):
     add_secrets(bench)
     bench.write("secret/metadata/app/prod/mail", {"custom_metadata": {"owner": "post"}})

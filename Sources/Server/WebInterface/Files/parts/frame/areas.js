@@ -52,7 +52,7 @@ export const AREAS = [
     icon: 'list',
     key: 'i',
     pages: [
-      { path: 'inventory/certificates', engine: ({ type }) => type === 'pki', need: ['certs/', 'list'] },
+      { path: 'inventory/certificates', engine: ({ type }) => type === 'pki', need: ['certs/detailed/', 'list'] },
       { path: 'access/leases' },
       { path: 'inventory/shares', need: ['sys/wrapping/wrap', 'update'] },
       { path: 'operations/overdue', engine: isVersioned, need: ['rotation/', 'list'] },

@@ -96,6 +96,9 @@ def test_adds_and_deletes_users(site, person):
     person.press("userpass")
     person.press("Add user")
     person.fill("Name", "eve")
+    person.confirm("Create")
+    person.wait("the password is not asked for", lambda: person.focus == "Password")
+    assert "must be supplied" not in person.text
     person.fill("Password", "pa55")
     person.fill("Policies", "team, billing")
     person.confirm("Create")

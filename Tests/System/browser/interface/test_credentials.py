@@ -186,11 +186,17 @@ def test_issues_and_revokes_a_certificate(site, person):
     person.await_text("not allowed by this role")
     assert person.focus == "Common name" and "subdomains of example.com" in person.text
     person.fill("Common name", "shop.example.com")
+    person.fill("Valid for", "30")
+    person.press("Issue a certificate")
+    person.await_text("needs a time with a unit")
     person.fill("Valid for", "90 days")
     person.press("Issue a certificate")
     person.await_text('TTL "2160h0m0s" is longer than permitted')
     person.await_text("Valid for another")
     assert "PRIVATE KEY" not in person.run("return document.documentElement.outerHTML"), "a masked value is in the page"
+    person.follow("/ui/home")
+    person.await_text("Have you saved the private key?")
+    person.confirm("Cancel")
     person.press("Show certificate")
     person.await_text("BEGIN CERTIFICATE")
     person.press("Revoke")

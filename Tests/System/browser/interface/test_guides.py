@@ -107,7 +107,6 @@ def review_authority(person):
 
 def configure_provider(site, person, groups):
     begin(person, "sso")
-    person.press("More options")
     answer(person, {**groups, "Scopes": "groups"})
     provider = LoginPage(site.servers.start(dev=True), person.value("Redirect URIs").splitlines())
     site.servers.callback(provider.close)
@@ -172,8 +171,12 @@ def test_sets_up_a_new_server_without_the_command_line(site, person, api_server,
     review_authority(person)
     person.press("Create")
     pass_test(person)
+    assert "(AIA)" not in person.text
+    assert all(root.read(f"{mount}/config/auto-tidy")["enabled"] for mount in ("pki", "pki-root"))
+    assert root.read("pki/issuer/issuing-1")["key_id"] and not root.read("pki/issuer/root-1")["key_id"]
     (tmp_path / "root").write_text(person.value("CA certificate"))
     person.press("Issue a certificate")
+    person.await_text("for example app.acme.test")
     person.fill("Common name", "shop.acme.test")
     person.press("Issue a certificate")
     (tmp_path / "leaf").write_text(person.value("certificate"))
@@ -190,6 +193,13 @@ def test_sets_up_a_new_server_without_the_command_line(site, person, api_server,
         "leaf",
     ]
     subprocess.run(verify, cwd=tmp_path, check=True)
+
+    person.follow("/ui/inventory/certificates")
+    person.confirm("Continue")
+    person.await_text("pki-root/root-1")
+    assert "pki/root-1" not in person.text
+    person.press("Revoke Acme Issuing")
+    person.await_text("every certificate that it has issued")
 
 
 def test_never_overwrites_what_exists(site, person):

@@ -98,6 +98,8 @@ def test_a_user_changes_the_own_password_and_enrols(site, person, ann):
         person.fill("Current password", current)
         person.fill("Repeat the new password", repeated)
         person.press("Change password")
+        if repeated == "battery":
+            person.confirm("Use it anyway")
         person.await_text(answer)
     assert site.root.login(LOGIN, password="battery").token
     submit(person, "Set up", {}, "Show the QR code")

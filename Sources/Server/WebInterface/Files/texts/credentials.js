@@ -35,7 +35,7 @@ export const credentials = {
   absentHint: 'It does not exist, or your policies do not allow it.',
   once: 'Coffer does not show these again. Copy them before you leave the page.',
   ttl: 'Valid for',
-  badTTL: '“Valid for” needs a time such as 30 minutes, 8h or 90 days.',
+  badTTL: '“Valid for” needs a time with a unit, such as 30 minutes, 8h or 90 days.',
   ttlHint: 'For example 8h or 90 days. Leave this empty for the setting of the role.',
 
   lease: {
@@ -150,7 +150,8 @@ export const credentials = {
 
   certificate: {
     commonName: 'Common name',
-    commonNameHint: 'The main host name, for example app.example.com',
+    /** @param {string} [example] */
+    commonNameHint: (example) => `The main host name${example ? `, for example ${example}` : ''}`,
     noName: 'Type the common name.',
     others: 'Other names',
     othersHint: 'Host names, IP addresses or URIs, separated by commas',
@@ -173,6 +174,11 @@ export const credentials = {
     isPrivate: 'This contains a private key, and was not sent. Paste only the request.',
     namesFromRequest: 'Leave the names empty to use those of the CSR.',
     once: 'Coffer does not keep the private key. Save it before you leave the page.',
+    leave: {
+      title: 'Have you saved the private key?',
+      text: 'Coffer does not keep it, and the certificate is useless without it.',
+      action: 'Continue',
+    },
     action: 'Issue a certificate',
     again: 'Issue another certificate',
     certificate: 'certificate',

@@ -138,7 +138,7 @@ export const forms = {
     vhosts: 'Virtual hosts',
   }),
 
-  listingHelp: 'With `unauth`, the login page offers this method.',
+  listingHelp: 'Whether the login page offers this method: `unauth` shows it to everybody, `hidden` does not.',
   lockout: /** @type {ByName} */ ({
     lockout_threshold: 'The number of failed logins that lock a user out.',
     lockout_duration: 'How long a user stays locked out.',
@@ -146,7 +146,7 @@ export const forms = {
     lockout_disable: 'Never lock users out.',
   }),
   auditOptions: {
-    file_path: 'A file on each node, or `stdout`.',
+    file_path: 'A file on each node, not a folder: for example `/var/log/coffer/audit.log`. Or `stdout`.',
     mode: 'The mode of the file. The default is `0600`.',
     chain: 'Links the entries with hashes, so that changes of the file are detected.',
     chain_key_file: 'A file on each node with a key for these hashes.',

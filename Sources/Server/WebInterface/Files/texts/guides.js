@@ -262,6 +262,13 @@ export const guides = {
     test:
       'The test opens the provider in a new tab, so allow pop-ups. Log in there as one of the people whom you have ' +
       'admitted. Your own session stays as it is.',
+    /** @param {string} claim */
+    missingClaim: (claim) =>
+      `If the claim “${claim}” is missing, change the answers and add “groups” to “Scopes”, or have the provider ` +
+      'put the claim into its ID tokens.',
+    names:
+      'People appear under their ID at the provider (the claim “sub”), because nobody else can take that. After ' +
+      'their first login, you can rename them under “People and groups”.',
     mapping: 'Groups',
     /** @param {string[]} names */
     granted: (names) => `this person gets ${policies(names)}`,
@@ -284,6 +291,7 @@ export const guides = {
       host: { label: 'Host and port', example: 'db.example.com:5432', hint: 'As Coffer reaches it.' },
       tls: {
         label: 'TLS',
+        hint: 'PostgreSQL calls it SSL.',
         choices: {
           'verify-full': 'Verify the certificate',
           require: 'Encrypt without verifying',
@@ -313,8 +321,10 @@ export const guides = {
       'under “More options”.',
     /** @param {string} name */
     otherPlugin: (name) => `The connection ${name} is not for PostgreSQL. Name another one under “More options”.`,
-    /** @param {string} host @param {string} user */
-    connectionDetail: (host, user) => `Coffer logs in at ${host} as ${user}.`,
+    /** @param {string} host @param {string} user @param {boolean} hasTLS */
+    connectionDetail: (host, user, hasTLS) =>
+      `Coffer logs in at ${host} as ${user}.` +
+      (hasTLS ? ' Your choice under “TLS” needs a server with SSL turned on.' : ''),
     rotation: 'Password for',
     rotationDetail: 'Replaces the present one. Afterwards, only Coffer knows it.',
     allowed: 'Allowed roles of',
@@ -360,6 +370,7 @@ export const guides = {
     otherIssuer: (mount) => `${mount}/ already has an issuer. It keeps its own name and lifetime.`,
     address: 'Address of',
     urls: 'Issuer, CRL and OCSP URLs of',
+    tidy: { kind: 'Automatic tidy of', detail: 'Removes expired certificates.' },
     root: { kind: 'Root CA', detail: 'Valid for 10 years. Its key never leaves Coffer.' },
     intermediate: { kind: 'Intermediate CA', detail: 'Valid for 5 years. It issues all certificates.' },
     /** @param {string} domain */

@@ -384,6 +384,12 @@ export const identity = {
     wrong: 'This is not your current password. Too many wrong ones lock you out.',
     differs: 'The two new passwords differ.',
     /** @param {number} count */
+    short: (count) => ({
+      title: 'Use a short password?',
+      text: `A password with fewer than ${count} characters is easy to guess.`,
+      action: 'Use it anyway',
+    }),
+    /** @param {number} count */
     tooLong: (count) => `A password has at most ${count} bytes.`,
     refused: 'The server refused. You are locked out after wrong passwords, or may not change it from here.',
   },

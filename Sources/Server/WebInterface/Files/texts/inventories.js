@@ -61,6 +61,10 @@ export const inventories = {
     /** @param {string} name */
     revokeOf: (name) => `Revoke ${name}`,
     /** @param {string} serial */
+    revokeCAHint: (serial) =>
+      'This is a certificate authority. Clients that check revocation will also refuse every certificate that it has ' +
+      `issued. This cannot be undone. Its serial number is ${serial}.`,
+    /** @param {string} serial */
     revokeHint: (serial) => `Clients that check revocation refuse it from now on. Its serial number is ${serial}.`,
     /** @param {string} name */
     revoked: (name) => `Revoked ${name}`,

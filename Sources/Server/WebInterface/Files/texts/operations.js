@@ -251,6 +251,7 @@ export const operations = {
     }),
     folder: 'Folder',
     retain: 'Snapshots to keep',
+    retainHelp: 'Older ones are deleted.',
     cronHelp: 'In UTC, such as “0 3 * * *”. Empty the interval to use it.',
     cron: 'Cron schedule',
     last: 'Last snapshot',
@@ -296,6 +297,7 @@ export const operations = {
     recoveryText: 'This server unseals itself. Recovery keys confirm important operations, such as a new root token.',
     shares: 'Shares',
     threshold: 'Needed to unseal',
+    recoveryThreshold: 'Needed to confirm',
     /** @param {number} all @param {number} needed */
     numbersHint: (all, needed) =>
       all === 1

@@ -146,7 +146,7 @@ export const kindTexts = {
   // Lists
   role: ['Roles', 'A role sets what clients get, and for how long.', 'Add role'],
   staticRole: ['Static roles', 'Existing accounts whose credentials the server rotates.', 'Add static role'],
-  user: ['Users', '', 'Add user'],
+  user: ['Users', 'To let them change their own passwords, use “Self-service” under “People and groups”.', 'Add user'],
   group: ['Groups', 'The policies for groups of the directory.', 'Add group'],
   team: ['Teams', 'The policies for teams of the organisation.', 'Add team'],
   connection: ['Connections', 'The databases in which roles create users.', 'Add connection'],

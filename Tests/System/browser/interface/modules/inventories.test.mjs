@@ -7,6 +7,7 @@ import { gather } from '../../../../../Sources/Server/WebInterface/Files/parts/i
 test('a certificate needs attention near its end, unless a valid one has the same names', () => {
   const day = (number) => new Date(number * 86_400_000).toISOString();
   const made = (from, to, more) => ({
+    mount: 'pki/',
     common_name: 'a',
     alt_names: [],
     not_before: day(from),

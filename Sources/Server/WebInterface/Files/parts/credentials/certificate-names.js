@@ -22,6 +22,14 @@ export function allowedNames(role) {
   return [...hosts, role.allow_ip_sans && t.addresses, ...role.allowed_uri_sans].filter((name) => name !== false);
 }
 
+/** A host name that the role allows, if one is obvious. @param {Settings | null} role */
+export function exampleName(role) {
+  if (role?.allow_any_name) return 'app.example.com';
+  const domain = role?.allowed_domains.find((one) => !/[*{]/.test(one));
+  if (domain && role?.allow_subdomains) return `app.${domain}`;
+  return role?.allow_bare_domains ? domain : undefined;
+}
+
 /** Sorts typed names into the fields of the API, which would take an IP address for a host name. @param {string} typed */
 export function alternativeNames(typed) {
   /** @type {Record<string, string>} */

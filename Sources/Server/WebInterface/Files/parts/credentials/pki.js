@@ -3,15 +3,17 @@
 import { ApiError, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
-import { signal } from '../../lib/signals.js';
+import { guardWith } from '../../lib/router.js';
+import { effect, signal } from '../../lib/signals.js';
 import { credentials } from '../../texts/credentials.js';
+import { confirm } from '../dialog.js';
 import { button, errorText, field, form, select } from '../fields.js';
 import { pemButton, revokeCertificate } from '../inventories/certificate-actions.js';
 import { badges, facts } from '../page.js';
 import { message } from '../states.js';
 import { duration } from '../time.js';
 import { valueRow } from '../value-row.js';
-import { allowedNames, alternativeNames } from './certificate-names.js';
+import { allowedNames, alternativeNames, exampleName } from './certificate-names.js';
 import { countdown } from './countdown.js';
 import { requestedTTL } from './ttl.js';
 
@@ -27,18 +29,23 @@ const t = credentials.certificate;
 /** @param {Role} role @param {Settings | null} settings @param {Record<string, boolean>} can */
 export function certificate(role, settings, can) {
   const result = signal(/** @type {Issued | null} */ (null));
+  const hasUnsavedKey = signal(false);
+  effect(() => guardWith(hasUnsavedKey.value ? () => confirm(t.leave) : null));
+  const show = (/** @type {Issued | null} */ made) => {
+    hasUnsavedKey.value = Boolean(made?.private_key);
+    result.value = made;
+  };
+  const again = async () => {
+    if (!hasUnsavedKey.peek() || (await confirm(t.leave))) show(null);
+  };
   return h('div', { class: 'stack wide' }, () =>
     result.value
       ? [
           ...result.value.warnings.map((warning) => message('warning', warning)),
-          issued(role, result.value, can.revokeCertificate),
-          h(
-            'div',
-            null,
-            button(t.again, () => void (result.value = null), { icon: icon('plus') }),
-          ),
+          issued(role, result.value, can.revokeCertificate, () => (hasUnsavedKey.value = false)),
+          h('div', null, button(t.again, again, { icon: icon('plus') })),
         ]
-      : [limits(settings), requestForm(role, settings, can.signRequest, (made) => (result.value = made))],
+      : [limits(settings), requestForm(role, settings, can.signRequest, show)],
   );
 }
 
@@ -110,7 +117,7 @@ function requestForm({ mount, name: role, kind }, settings, maySign, done) {
       }),
     field(t.commonName, {
       name: 'common_name',
-      hint: () => (hasRequest.value ? t.namesFromRequest : t.commonNameHint),
+      hint: () => (hasRequest.value ? t.namesFromRequest : t.commonNameHint(exampleName(settings))),
       error: errorOf('common_name'),
       autofocus: true,
     }),
@@ -123,8 +130,13 @@ function requestForm({ mount, name: role, kind }, settings, maySign, done) {
   );
 }
 
-/** @param {Role} role @param {Issued} made @param {boolean} mayRevoke */
-function issued(role, made, mayRevoke) {
+/**
+ * @param {Role} role
+ * @param {Issued} made
+ * @param {boolean} mayRevoke
+ * @param {() => void} release called when the private key is downloaded, or of no use any more
+ */
+function issued(role, made, mayRevoke, release) {
   const isRevoked = signal(false);
   const name = made.name || role.name;
   const chain = (made.ca_chain ?? [made.issuing_ca]).join('\n');
@@ -135,6 +147,12 @@ function issued(role, made, mayRevoke) {
   ].filter(([, , pem]) => pem);
   const revoke = async () => {
     isRevoked.value = Boolean(await revokeCertificate({ ...made, name, mount: role.mount.path }));
+    if (isRevoked.peek()) release();
+  };
+  const downloadButton = (/** @type {string[]} */ [what, file, pem]) => {
+    const element = pemButton(t.download(what), file, pem);
+    if (what === t.key) element.addEventListener('click', release);
+    return element;
   };
   return h(
     'div',
@@ -154,7 +172,7 @@ function issued(role, made, mayRevoke) {
         h(
           'div',
           { class: 'row' },
-          ...parts.map(([what, file, pem]) => pemButton(t.download(what), file, pem)),
+          ...parts.map(downloadButton),
           mayRevoke && button(t.revoke, revoke, { kind: 'danger' }),
         ),
       ],

@@ -11,6 +11,7 @@ import { forServer, secondsOf } from '../forms/durations.js';
 export function requestedTTL(typed) {
   if (!typed.trim()) return undefined;
   const seconds = secondsOf(typed) ?? 0;
-  if (seconds < 1) throw new RangeError(credentials.badTTL);
+  // A number alone would count as seconds, which people rarely mean.
+  if (seconds < 1 || !/[a-z]/i.test(typed)) throw new RangeError(credentials.badTTL);
   return forServer(seconds);
 }

@@ -42,7 +42,10 @@ export const AUTH_KINDS = {
       path: 'users/{name}',
       text: 'user',
       notInBlock: 'password_hash',
-      fields: { password: { isRemovable: false }, password_hash: { isRemovable: false } },
+      fields: {
+        password: { isRemovable: false, requiredWithout: 'password_hash' },
+        password_hash: { isRemovable: false },
+      },
     }),
     CHECK,
   ],

@@ -115,8 +115,9 @@ export function inputsFor(subject, { usual = words(subject.kind.usual), preset =
         const text = name in changes && problemOf?.(changes[name]);
         if (text) throw new FieldError(name, text);
       }
-      for (const { name, label, isRequired, type } of [...first].filter(applies)) {
-        if (isRequired && type !== 'flag' && (isNew || name in changes) && isEmpty(changes[name]))
+      for (const { name, label, isRequired, requiredWithout, type } of [...first].filter(applies)) {
+        const isNeeded = isRequired || (isNew && requiredWithout && isEmpty(changes[requiredWithout]));
+        if (isNeeded && type !== 'flag' && (isNew || name in changes) && isEmpty(changes[name]))
           throw new FieldError(name, texts.errors.missing(label ?? labelOf(name)));
       }
     },

@@ -27,6 +27,7 @@ import { forServer, secondsOf } from './durations.js';
  * @property {string} [setIf] The member of a read that tells whether the server has this secret.
  * @property {(value: string) => boolean} [isPrintable] For a value that is shown, but kept out of commands and files.
  * @property {boolean} [isRequired]
+ * @property {string} [requiredWithout] A new object needs either this field or the named one.
  * @property {boolean} [isFixed] Only a new object takes it.
  * @property {boolean} [isResent] A write without it would reset it, or fail.
  * @property {boolean} [isObsolete] Forms show it only if it has a value.

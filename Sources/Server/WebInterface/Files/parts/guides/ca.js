@@ -56,6 +56,16 @@ function urls(path, address) {
   ];
 }
 
+/** @param {string} path */
+const automaticTidy = (path) =>
+  record({
+    ...t.tidy,
+    name: `${path}/`,
+    path: `${path}/config/auto-tidy`,
+    fields: { enabled: true, tidy_cert_store: true, tidy_revoked_certs: true },
+    isSet: ({ enabled }) => enabled === true,
+  });
+
 /**
  * The first issuer of a mount.
  * @param {string} path
@@ -91,7 +101,8 @@ function root({ rootMount, organisation }) {
         ttl: ROOT_TTL,
         exclude_cn_from_sans: true,
       };
-      await write(path, body);
+      // The server would warn of missing URLs. A root needs none, and the next items set them for what it signs.
+      await write(path, body, { showsWarnings: true });
     },
   });
 }
@@ -112,6 +123,7 @@ function intermediate({ mount: path, rootMount, organisation }) {
       [`${generate}/internal`, 'update'],
       [sign, 'update'],
       [store, 'update'],
+      [`${path}/issuer/default`, 'patch'],
     ],
     async create() {
       // A run that ended halfway has left its key.
@@ -123,11 +135,22 @@ function intermediate({ mount: path, rootMount, organisation }) {
         ? await write(`${generate}/existing`, { ...subject, key_ref: KEY_NAME })
         : await write(`${generate}/internal`, { ...subject, key_name: KEY_NAME, key_type: 'ec' });
       const { data } = await write(sign, { ...subject, csr, ttl: INTERMEDIATE_TTL });
-      await write(store, {
+      const imported = await write(store, {
         certificate: [...new Set([data.certificate, data.issuing_ca, ...data.ca_chain])].join('\n'),
       });
+      await nameIssuers(path, imported.data);
     },
   });
+}
+
+/** @param {string} path @param {{ imported_issuers: string[] | null, mapping: Record<string, string> }} imported */
+async function nameIssuers(path, { imported_issuers: ids, mapping: keys }) {
+  let roots = 0;
+  for (const id of ids ?? []) {
+    const key = keys[id];
+    if (!key) roots += 1;
+    await request('PATCH', `${path}/issuer/${id}`, { body: { issuer_name: key ? KEY_NAME : `root-${roots}` } });
+  }
 }
 
 /** The top of the default issuer's chain. @param {string} path @returns {Promise<string>} */
@@ -174,6 +197,8 @@ export const ca = {
       engine(answers.rootMount, ROOT_TTL),
       root(answers),
       ...urls(answers.rootMount, answers.address),
+      automaticTidy(answers.rootMount),
+      automaticTidy(answers.mount),
       intermediate(answers),
     ],
   },

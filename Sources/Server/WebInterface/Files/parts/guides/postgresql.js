@@ -39,7 +39,7 @@ function connectionItems(answers) {
   const config = {
     kind: guides.kinds.connection,
     name: nameOf(answers),
-    detail: t.connectionDetail(host, user),
+    detail: t.connectionDetail(host, user, tls !== 'disable'),
     page: `setup/engines/${path}`,
     reads: [[path, 'read']],
     writes: [[path, 'create', 'update']],

@@ -131,19 +131,21 @@ export const sso = {
     ask.choice('provider'),
     () => (hasGroups(ask.answer('provider').value) ? groupQuestions(ask) : ask.text('domain', { rule: 'domain' })),
     ask.policies('policies'),
-    more(
-      pair(ask.text('scopes', { isOptional: true }), ask.text('claim')),
-      pair(ask.text('mount', { rule: 'path' }), ask.text('role', { rule: 'name' })),
-    ),
+    ask.text('scopes', { isOptional: true }),
+    more(ask.text('claim'), pair(ask.text('mount', { rule: 'path' }), ask.text('role', { rule: 'name' }))),
   ],
   connection,
   items,
   test: {
     needs: (answers) => [[`${configOf(answers)}/check`, 'update']],
-    introduction: () => h('p', null, t.test),
+    introduction: ({ answers }) => [
+      h('p', null, t.test),
+      hasGroups(answers.provider) && h('p', { class: 'muted' }, t.missingClaim(answers.claim)),
+    ],
     run,
   },
   usage: async (answers) => [
+    h('p', null, t.names),
     snippet(t.link(answers.role), location.origin + href('login')),
     snippet(
       t.command,

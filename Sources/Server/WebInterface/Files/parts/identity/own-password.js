@@ -5,6 +5,7 @@ import { h } from '../../lib/dom.js';
 import { rights } from '../../lib/rights.js';
 import { signal } from '../../lib/signals.js';
 import { identity } from '../../texts/identity.js';
+import { confirm } from '../dialog.js';
 import { field, form } from '../fields.js';
 import { ownerOf } from '../forms/subject.js';
 import { toast } from '../toast.js';
@@ -13,6 +14,7 @@ import { toast } from '../toast.js';
 
 const t = identity.password;
 const MOST_BYTES = 72;
+const ADVISED_LENGTH = 8;
 
 /**
  * @param {string} login the path of the person's token
@@ -48,6 +50,7 @@ export function passwordForm({ user, path, needsProof, isAllowed }) {
     problems.value = {};
     if (new TextEncoder().encode(body.password).length > MOST_BYTES) return blame('password', t.tooLong(MOST_BYTES));
     if (body.password !== repeated) return blame('repeated', t.differs);
+    if ([...body.password].length < ADVISED_LENGTH && !(await confirm(t.short(ADVISED_LENGTH)))) return;
     try {
       await write(path, body);
     } catch (error) {

@@ -20,12 +20,13 @@ export const pemButton = (label, file, pem) =>
 
 /**
  * Asks first.
- * @param {{ mount: string, name: string, serial_number: string, certificate?: string }} which With the certificate
- *   itself, it also works for roles that store none.
+ * @param {{ mount: string, name: string, serial_number: string, certificate?: string, is_ca?: boolean }} which With
+ *   the certificate itself, it also works for roles that store none.
  * @returns {Promise<string | null>} the time of the revocation, if there was one
  */
-export async function revokeCertificate({ mount, name, serial_number, certificate }) {
-  if (!(await confirm({ title: t.revokeOf(name), text: t.revokeHint(serial_number), action: t.revoke }))) return null;
+export async function revokeCertificate({ mount, name, serial_number, certificate, is_ca }) {
+  const question = is_ca ? { text: t.revokeCAHint(serial_number), name } : { text: t.revokeHint(serial_number) };
+  if (!(await confirm({ title: t.revokeOf(name), ...question, action: t.revoke }))) return null;
   const { data } = await write(`${mount}revoke`, certificate ? { certificate } : { serial_number });
   // For an expired certificate, the server only warns.
   return data?.revocation_time_rfc3339 ?? null;

@@ -37,8 +37,18 @@ export function assess(certificates, now) {
     if (one.state === 'expiring' && !one.is_ca && covered.has(subjectOf(one))) one.state = 'renewed';
   const distance = (/** @type {Certificate} */ one) => Math.abs(Date.parse(one.not_after) - now);
   return own.sort(
-    (one, other) => ORDER.indexOf(one.state) - ORDER.indexOf(other.state) || distance(one) - distance(other),
+    (one, other) =>
+      ORDER.indexOf(one.state) - ORDER.indexOf(other.state) ||
+      distance(one) - distance(other) ||
+      one.mount.localeCompare(other.mount),
   );
+}
+
+/** Leaves out issuers that only complete a chain, if their original is in the list. @param {Certificate[]} issuers */
+export function withoutCopies(issuers) {
+  const hasOriginal = (/** @type {Certificate} */ copy) =>
+    issuers.some((one) => one.has_key && one.serial_number === copy.serial_number && one.issuer === copy.issuer);
+  return issuers.filter((one) => one.has_key || one.is_default || !hasOriginal(one));
 }
 
 /** @param {Certificate} one */

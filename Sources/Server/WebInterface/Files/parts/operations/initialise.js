@@ -66,9 +66,16 @@ export function initialiseForm(isRecovery, done) {
   return form(
     { label: t.initialise, submit },
     h('p', null, isRecovery ? t.recoveryText : t.initialiseText),
-    h('div', { class: 'pair' }, countField(t.shares, shares), countField(t.threshold, threshold)),
-    h('p', { class: 'muted', role: 'status' }, () =>
-      areValid(shares.value, threshold.value) ? t.numbersHint(shares.value, threshold.value) : t.wrongNumbers,
+    h(
+      'div',
+      { class: 'pair' },
+      countField(t.shares, shares),
+      countField(isRecovery ? t.recoveryThreshold : t.threshold, threshold),
+    ),
+    h(
+      'p',
+      { class: 'muted', role: 'status' },
+      () => areValid(shares.value, threshold.value) && t.numbersHint(shares.value, threshold.value),
     ),
     h(
       'details',

@@ -48,7 +48,7 @@ export async function editSchedule(schedule) {
         preset: schedule ? {} : { storage_type: type, interval: '6h', retain: 28 },
         fields: {
           path_prefix: { label: t.folder },
-          retain: { label: t.retain },
+          retain: { label: t.retain, help: t.retainHelp },
           schedule: { label: t.cron, help: t.cronHelp },
         },
         omit: ['storage_type'],

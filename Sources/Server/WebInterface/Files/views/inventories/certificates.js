@@ -5,7 +5,7 @@ import { icon } from '../../lib/icons.js';
 import { href } from '../../lib/paths.js';
 import { button, linkButton } from '../../parts/fields.js';
 import { revokeCertificate, showCertificate } from '../../parts/inventories/certificate-actions.js';
-import { assess } from '../../parts/inventories/certificate-states.js';
+import { assess, withoutCopies } from '../../parts/inventories/certificate-states.js';
 import { certificates } from '../../parts/inventories/certificates.js';
 import { inventoryTable, stateBadge, timeColumn, withDetail } from '../../parts/inventories/inventory-table.js';
 import { mounts } from '../../parts/mounts/mounts.js';
@@ -36,10 +36,7 @@ export const load = (_place, signal) => certificates(signal);
 
 /** @param {{ data: Awaited<ReturnType<typeof load>>, can: Record<string, boolean> }} shown */
 export function render({ data: listing, can }) {
-  const issuers = assess(
-    listing.rows.peek().filter((one) => one.issuer_id),
-    Date.now(),
-  );
+  const issuers = assess(withoutCopies(listing.rows.peek().filter((one) => one.issuer_id)), Date.now());
   const revoke = async (/** @type {Assessed} */ which) => {
     const moment = await revokeCertificate(which);
     if (!moment) return;

@@ -276,6 +276,7 @@ export const texts = {
     used: 'This link does not work any more',
     opened: 'It was opened',
     usedHint: 'If you did not open it, somebody else has the secret. Tell the person who sent the link to replace it.',
+    goneHint: 'It was withdrawn, has expired or was opened. Ask the person who sent it which, and for a new link.',
     noToken: 'The link is incomplete. Copy all of it, including what follows “#”.',
     keep: 'Save the values now. The link does not work a second time.',
   },

@@ -47,21 +47,27 @@ def test_withdraws_a_link(site, person):
     person.fill("For whom", "Ann")
     person.press("Create link")
     token = person.value("link").partition("#")[2]
-    person.confirm("Close")
+    person.keys("\ue00c")  # Escape
+    person.await_gone("The link is ready")
     person.follow("/ui/inventory/shares")
     person.press("Withdraw secret/wifi for Ann")
     assert token not in person.run("return document.body.innerHTML")
     person.confirm("Withdraw")
     person.await_text("Withdrawn: 1")
     site.root.is_refused("POST", "sys/wrapping/unwrap", {"token": token}, 400, "not valid")
+    person.open("about:blank")
+    person.go("/ui/open#" + token)
+    person.await_text("It was withdrawn, has expired or was opened")
 
 
 def test_searches_the_audit_log(site, person):
     contents.add_audit_log(site)
     site.root.write("secret/data/wifi", data={})
     site.root.login("auth/token/create", policies=["default"]).is_refused("GET", "secret/data/payroll")
+    site.root.request("LIST", "secret/metadata/")
     person.log_in(to="/ui/inventory/audit")
     person.await_text("secret/data/wifi")
+    assert "Hidden listings" in person.text and "secret/metadata/" not in person.text
     assert "on the active node" in person.text and "Searched back to" in person.text
     person.press("Only denied")
     person.await_gone("secret/data/wifi")

@@ -16,10 +16,15 @@ def test_builds_a_rule_and_corrects_one_that_cannot_match(site, person):
     site.root.write("secret/data/web/db", data={"a": "2"})
     person.log_in(to="/ui/access/policies?new")
     person.fill("Name", "shop")
-    person.fill("Text of the policy", 'path "secret/web/*" { capabilities = ["read"] }')
+    person.fill("Text of the policy", 'path "secret/web/*" { capabilities = ["read", "list"] }')
     person.await_text("matches nothing")
     assert "The policy is valid" not in person.text
     person.press("Add data/")
+    person.press("Move list to metadata/")
+    person.press("Add a rule")
+    person.fill("Path", "secret/data/own")
+    person.choose("Level of access", "Read and write this folder")
+    person.confirm("Add")
     person.press("Add a rule")
     person.choose("Mount", "secret/")
     offered = "return [...document.querySelector('dialog input').list.options].map(option => option.value)"
@@ -28,10 +33,18 @@ def test_builds_a_rule_and_corrects_one_that_cannot_match(site, person):
     person.press("list")
     person.confirm("Add")
     person.await_text("The policy is valid")
+    person.fill("Name", "team")
+    person.press("Save")
+    person.await_text("There is a policy with this name")
+    person.fill("Name", "shop")
+    person.await_gone("There is a policy with this name")
     person.press("Save")
     person.await_text("Saved shop")
     client = site.root.login("auth/token/create", policies=["shop"])
-    assert client.request("LIST", "secret/metadata/shop")["data"]["keys"] == ["db"]
+    client.write("secret/data/own/db", data={"a": "3"})
+    client.is_refused("DELETE", "secret/metadata/own/db")
+    for name in ("shop", "web", "own"):
+        assert client.request("LIST", "secret/metadata/" + name)["data"]["keys"] == ["db"]
     assert [client.read(f"secret/data/{name}/db")["data"]["a"] for name in ("shop", "web")] == ["1", "2"]
 
 

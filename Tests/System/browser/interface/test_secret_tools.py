@@ -143,6 +143,27 @@ def test_compares_environments_without_their_values(site, person):
     assert "pa55" not in person.run("return document.documentElement.outerHTML")
     person.press("Show values")
     assert ["database", "password", "pa55-3", "pa55-x", "different", ""] in rows(person)
+    person.follow("/ui/tools/compare?left=secret/billing/staging/database&right=secret/typo")
+    person.await_text("secret/typo does not exist")
+
+
+def test_explains_what_a_writer_cannot_do(site, person):
+    policy = """path "secret/data/billing/*" { capabilities = ["create", "read", "delete"] }
+                path "sys/policies/who-can" { capabilities = ["update", "sudo"] }"""
+    site.root.write("sys/policies/acl/writer", policy=policy)
+    person.log_in(site.root.login("auth/token/create", policies=["writer"]).token, to=DATABASE)
+    person.press("More actions")
+    person.await_text("To move or rename, you need delete")
+    person.press("Copy to")
+    person.fill("New path", "secret/forbidden")
+    person.confirm("Copy")
+    person.await_text("You may not create")
+    press(person, "Cancel", "More actions", "Delete current version")
+    person.confirm("Delete current version")
+    person.await_text("Deleted the current version")
+    assert site.root.answer("GET", "secret/data/billing/production/database").status == 404
+    person.follow("/ui/access/")
+    person.await_path("/ui/access/explain")
 
 
 def test_edits_and_restores_an_old_version(site, person):

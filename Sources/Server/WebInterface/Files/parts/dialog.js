@@ -21,7 +21,8 @@ export function openDialog(title, content, { kind = '', isFirm = false } = {}) {
   return new Promise((resolve) => {
     /** @type {T | undefined} */
     let result;
-    let isEdited = false;
+    /** @type {Set<Node>} */
+    const edited = new Set();
     const close = (/** @type {T | undefined} */ value) => {
       result = value;
       element.close();
@@ -32,14 +33,16 @@ export function openDialog(title, content, { kind = '', isFirm = false } = {}) {
         {
           class: kind,
           'aria-label': title,
-          oninput: () => {
-            isEdited = true;
+          oninput: (/** @type {{ target: Node }} */ { target }) => {
+            edited.add(target);
           },
           // A link such as "Why?" leads to another page.
           onclick: (/** @type {any} */ event) => {
             if (!kind.includes('finder') && event.target.closest('a[href]:not([download])')) close(undefined);
           },
           oncancel: (/** @type {Event} */ event) => {
+            // Once a result has replaced the form, there is nothing to discard.
+            const isEdited = [...edited].some((input) => input.isConnected);
             if (isFirm || (isEdited && !kind.includes('finder') && !globalThis.confirm(texts.discard.question)))
               event.preventDefault();
           },

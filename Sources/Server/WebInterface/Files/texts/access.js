@@ -37,7 +37,10 @@ export const access = {
     replace: 'Save anyway',
     readOnly: 'You may read this policy, but not change it.',
     example:
-      '# Members of the team read and write its secrets.\npath "secret/data/team/*" {\n  capabilities = ["create", "read", "update"]\n}\n',
+      '# Members of the team read and write its secrets.\n' +
+      'path "secret/data/team/*" {\n  capabilities = ["create", "read", "update"]\n}\n\n' +
+      '# They list them and see their versions.\n' +
+      'path "secret/metadata/team/*" {\n  capabilities = ["list", "read"]\n}\n',
   },
 
   editor: {
@@ -45,6 +48,7 @@ export const access = {
     checking: 'Checking',
     unchecked: 'The server could not check the policy',
     correct: 'Add data/',
+    moveList: 'Move list to metadata/',
     empty: 'A policy needs at least one rule.',
     /** @param {number} line */
     line: (line) => `Line ${line}`,
@@ -57,6 +61,13 @@ export const access = {
     path: 'Path',
     pathHint: 'Pick or type a path. * at the end matches everything below, and + matches one segment.',
     capabilities: 'Capabilities',
+    level: 'Level of access',
+    levels: {
+      '': 'Choose capabilities',
+      read: 'Read this folder',
+      write: 'Read and write this folder',
+      manage: 'Read, write, move and permanently delete in this folder',
+    },
     noCapability: 'Tick at least one capability.',
     action: 'Add',
   },

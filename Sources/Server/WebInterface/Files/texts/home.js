@@ -33,7 +33,7 @@ export const home = {
   certificates: 'Expiring certificates',
   noCertificates: 'None ends soon without a successor.',
   secrets: 'Old secrets',
-  noSecrets: 'None is overdue, or a year old without a rotation interval.',
+  noSecrets: 'No secret is due for rotation.',
   kubernetes: 'Kubernetes: not ready',
   /** @param {number} count */
   inSync: (count) => `Resources and pods that are ready: ${count}`,

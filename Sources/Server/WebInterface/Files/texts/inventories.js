@@ -94,10 +94,15 @@ export const inventories = {
     /** @param {string} name */
     revokeOf: (name) => `Revoke ${name}`,
     revokeTitle: 'Revoke this lease',
-    /** @param {string} name */
-    revokeHint: (name) =>
-      `Whoever uses ${name} loses access at once. Temporary AWS keys and tokens of existing ServiceAccounts are the ` +
-      'exception: they work until they expire.',
+    /** @param {string} name @param {string} [engine] its type, if the person may see it */
+    revokeHint: (name, engine) =>
+      [
+        `Whoever uses ${name} loses access at once.`,
+        (!engine || engine === 'aws') && 'Temporary AWS keys still work until they expire.',
+        (!engine || engine === 'kubernetes') && 'Tokens of existing ServiceAccounts still work until they expire.',
+      ]
+        .filter(Boolean)
+        .join(' '),
     revoked: 'Revoked the lease',
     revokeAll: 'Revoke all',
     /** @param {string} path */
@@ -157,7 +162,9 @@ export const inventories = {
     search: 'Find a path, person or request ID',
     device: 'Audit device',
     onlyDenied: 'Only denied',
-    hideRoutine: 'Hide routine requests of the interface',
+    hideRoutine: 'Hide routine requests and listings',
+    /** @param {number} count */
+    hiddenListings: (count) => `Hidden listings: ${count}.`,
     time: 'Time',
     who: 'Who',
     operation: 'Operation',

@@ -90,6 +90,7 @@ export const operations = {
     readAt: 'Read from the cluster',
     hidden: 'You may not see the cluster',
     hiddenHint: 'This needs read and sudo on sys/kubernetes/status.',
+    notConnected: 'The server is not connected to a Kubernetes cluster.',
     unknown: 'The state of Kubernetes is unknown',
     reasons: {
       no_cluster: 'The server does not run in a pod, and its variable COFFER_STATUS_KUBECONFIG names no cluster.',

@@ -55,6 +55,9 @@ export const tools = {
       paths.length > 1 ? secretCount(count) : paths[0] + (paths[0].endsWith('/') ? ` (${secretCount(count)})` : ''),
     rename: 'Move or rename',
     move: 'Move to',
+    /** @param {boolean} isVersioned */
+    noMove: (isVersioned) =>
+      `To move or rename, you need delete on the secret${isVersioned ? '’s metadata/ path' : ''}.`,
     copy: 'Copy to',
     compare: 'Compare',
     compareWith: 'Compare with another',
@@ -148,6 +151,9 @@ export const tools = {
     field: 'Field',
     result: 'Result',
     missing: 'missing',
+    /** @param {string} path */
+    absent: (path) =>
+      path.endsWith('/') ? `There are no secrets in ${path}` : `${path} does not exist, or is deleted.`,
     kinds: {
       changed: 'different',
       removed: 'only in the first',

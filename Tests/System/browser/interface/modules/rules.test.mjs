@@ -32,3 +32,10 @@ test('a suggestion changes only its own line', () => {
   const finding = { line: 2, path: 'kv/$&', suggested_path: 'kv/data/$&' };
   assert.equal(rules.withSuggestion('# "kv/$&"\npath "kv/$&" {}', finding), '# "kv/$&"\npath "kv/data/$&" {}');
 });
+
+test('list moves to metadata/ only if the rule loses nothing', () => {
+  for (const body of ['["list", "deny"]', '["read"]', '["list"] max_wrapping_ttl = "1m"']) {
+    const policy = `path "kv/data/*" { capabilities = ${body} }`;
+    assert.equal(rules.withListMoved(policy, { line: 1, path: 'kv/data/*' }, ['kv/']), policy);
+  }
+});

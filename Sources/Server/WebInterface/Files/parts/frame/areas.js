@@ -8,6 +8,7 @@ import { isVersioned, mounts } from '../mounts/mounts.js';
  * @typedef {object} Page
  * @property {string} path below `/ui/`. It is also the key of the page's name in `texts.pages`.
  * @property {[path: string, ...capabilities: string[]]} [need]
+ * @property {[path: string, ...capabilities: string[]][]} [alternatives] Each is enough without `need`.
  * @property {(mount: Mount) => boolean} [engine] The person has to see such an engine. `need` is relative to it.
  */
 /**
@@ -43,7 +44,14 @@ export const AREAS = [
       { path: 'access/tokens', need: ['auth/token/accessors/', 'sudo'] },
       { path: 'access/mfa', need: ['identity/mfa/method/', 'list'] },
       { path: 'access/oidc', need: ['identity/oidc/client/', 'list'] },
-      { path: 'access/explain', need: ['sys/policies/explain-self', 'update'] },
+      {
+        path: 'access/explain',
+        need: ['sys/policies/explain-self', 'update'],
+        alternatives: [
+          ['sys/policies/explain', 'sudo'],
+          ['sys/policies/who-can', 'sudo'],
+        ],
+      },
       { path: 'access/refusals', need: ['sys/policies/explain/', 'sudo'] },
     ],
   },
@@ -97,11 +105,13 @@ export const AREAS = [
 export const isAt = (path, page) => `${path}/`.startsWith(page.path.replace(/\/?$/, '/'));
 
 /** @param {Page} page @param {Mount[]} engines */
-async function isAllowed({ need, engine }, engines) {
+async function isAllowed({ need, alternatives = [], engine }, engines) {
   const prefixes = engine ? engines.filter(engine).map(({ path }) => path) : [''];
   if (!need) return prefixes.length > 0;
-  const [path, ...capabilities] = need;
-  const can = await rights(Object.fromEntries(prefixes.map((prefix) => [prefix, [prefix + path, ...capabilities]])));
+  const needs = [need, ...alternatives].flatMap(([path, ...capabilities]) =>
+    prefixes.map((prefix) => /** @type {typeof need} */ ([prefix + path, ...capabilities])),
+  );
+  const can = await rights(Object.fromEntries(needs.entries()));
   return Object.values(can).includes(true);
 }
 

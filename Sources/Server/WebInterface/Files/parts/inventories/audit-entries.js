@@ -27,7 +27,19 @@ import { stateBadge, textColumn } from './inventory-table.js';
 const t = inventories.audit;
 const PATH = 'sys/audit-entries';
 /** What these pages ask all the time. */
-const ROUTINE = [PATH, 'sys/capabilities-self', 'sys/internal/ui/', 'auth/token/lookup-self', 'auth/token/renew-self'];
+const ROUTINE = [
+  PATH,
+  'sys/capabilities-self',
+  'sys/internal/ui/',
+  'auth/token/lookup-self',
+  'auth/token/renew-self',
+  'sys/internal/specs/openapi',
+  'sys/policies/check',
+  'sys/ha-status',
+  'sys/key-status',
+  'sys/kubernetes/status',
+  'sys/kubernetes/workloads',
+];
 
 /** @param {Subject} [subject] */
 export function auditEntries(subject = {}) {
@@ -103,6 +115,10 @@ function searchable({ paths, entityId }, can) {
       value: found.peek()?.device,
       onchange: (/** @type {{ target: HTMLSelectElement }} */ { target }) => search({ device: target.value }),
     });
+  // The server leaves out paths, not operations.
+  const shown = computed(() =>
+    (found.value?.entries ?? []).filter((entry) => !(choices.hidesRoutine && isListing(entry))),
+  );
   void search();
   return h(
     'div',
@@ -128,9 +144,9 @@ function searchable({ paths, entityId }, can) {
     h(
       'div',
       { class: 'stack', hidden: () => deviceCount.value < 1 || Boolean(problem.value) },
-      h('p', { class: 'small muted', role: 'status' }, () => found.value && coverage(found.value)),
+      h('p', { class: 'small muted', role: 'status' }, () => found.value && coverage(found.value, shown.value.length)),
       table({
-        rows: () => found.value?.entries ?? [],
+        rows: () => shown.value,
         empty: empty({ icon: 'search', title: t.none }),
         columns: columns(can),
       }),
@@ -154,8 +170,8 @@ const joined = (newer, older) => ({
 /** @param {string} moment */
 const exact = (moment) => new Date(moment).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
 
-/** @param {Found} found */
-const coverage = ({ device, node, since, next, filtered, skipped_lines: skipped }) =>
+/** @param {Found} found @param {number} shownCount */
+const coverage = ({ entries, device, node, since, next, filtered, skipped_lines: skipped }, shownCount) =>
   [
     t.source(device, node),
     since && t.since(exact(since)),
@@ -163,12 +179,24 @@ const coverage = ({ device, node, since, next, filtered, skipped_lines: skipped 
     t.otherNodes,
     filtered && t.filtered,
     skipped && t.skipped(skipped),
+    entries.length > shownCount && t.hiddenListings(entries.length - shownCount),
   ]
     .filter(Boolean)
     .join(' ');
 
 /** @param {Entry} entry */
 const resultOf = ({ denied, failed }) => (denied ? 'denied' : failed ? 'failed' : 'allowed');
+
+/** @param {Entry} entry */
+const isListing = (entry) => entry.operation === 'list' && resultOf(entry) === 'allowed';
+
+/** Lines break after slashes. @param {string} path */
+const breakable = (path) =>
+  h(
+    'code',
+    { class: 'audit-path' },
+    path.split(/(?<=\/)/).flatMap((segment) => [segment, h('wbr')]),
+  );
 
 /** @param {Links} can @returns {import('../table.js').Column<Entry>[]} */
 const columns = (can) => [
@@ -184,7 +212,7 @@ const columns = (can) => [
       id && can.people ? h('a', { href: href(`access/people/${id}`) }, name || id) : name || '–',
   },
   textColumn(t.operation, (entry) => entry.operation),
-  { label: t.path, sort: ({ path }) => path, content: ({ path }) => h('code', null, path) },
+  { label: t.path, sort: ({ path }) => path, content: ({ path }) => breakable(path) },
   { label: t.result, sort: resultOf, content: (entry) => stateBadge(resultOf(entry)) },
   textColumn(t.address, (entry) => entry.remote_address),
   { label: inventories.actions, isActions: true, content: (entry) => copyButton(() => entry.request_id, t.requestId) },

@@ -72,11 +72,12 @@ function ofFinding({ check, result, message, advice, mount, details = [] }) {
   if (check === 'status') return ofWarning(message);
   const path = PAGES_OF_CHECKS[check];
   const isReplacedByPage = path && check !== 'tokens' && /^(coffer |docs\/)/.test(advice);
+  const isLiteral = /^(coffer |journalctl |systemctl |ch(mod|own) |\S*[/_=.])/.test(advice);
   return {
     kind,
     title:
       check === 'audit' || check === 'leases' ? capitalised(message) : `${t.subjects[check] ?? t.node}: ${message}`,
-    lines: advice && !isReplacedByPage ? [advice] : [],
+    lines: advice && !isReplacedByPage ? [isLiteral ? advice : capitalised(advice)] : [],
     remedy: remedyAt(path ?? 'operations/health'),
   };
 }

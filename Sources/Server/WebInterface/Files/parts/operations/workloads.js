@@ -51,6 +51,9 @@ const drawUses = (uses) => [
 export const workloadsOf = (apiPath) =>
   loaded(
     (signal) => readUses(apiPath, signal),
-    (uses) =>
-      uses ? [gapOf(uses), uses.workloads && drawUses(uses.workloads)] : h('p', { class: 'muted' }, t.usesHidden),
+    (uses) => {
+      if (!uses) return h('p', { class: 'muted' }, t.usesHidden);
+      if (uses.state === 'no_cluster') return h('p', { class: 'muted' }, t.notConnected);
+      return [gapOf(uses), uses.workloads && drawUses(uses.workloads)];
+    },
   );

@@ -13,8 +13,9 @@ import { access } from '../../texts/access.js';
 import { codeEditor } from '../code-editor.js';
 import { confirm } from '../dialog.js';
 import { busy, button, errorBox } from '../fields.js';
+import { isVersioned, mounts } from '../mounts/mounts.js';
 import { problemsIn } from './hcl-colours.js';
-import { isJSON, withRule, withSuggestion } from './rule-text.js';
+import { isJSON, withListMoved, withRule, withSuggestion } from './rule-text.js';
 
 /** @typedef {{ kind: string, line: number, path: string, text: string, suggested_path: string }} Finding */
 
@@ -48,9 +49,9 @@ export async function replacePolicy(name, expected, policy) {
 
 /**
  * @param {{ label: string, text: string, save: (text: string) => Promise<unknown>, cancel?: () => unknown, isNew?:
- *   boolean, hint?: string }} options
+ *   boolean, hint?: string, name?: () => string }} options `name` is what is typed for a new policy
  */
-export function policyEditor({ label, text: saved, save, cancel, isNew = false }) {
+export function policyEditor({ label, text: saved, save, cancel, isNew = false, name }) {
   const text = signal(saved);
   const problems = signal(/** @type {import('../code-editor.js').Problem[]} */ ([]));
   const warnings = signal(/** @type {string[]} */ ([]));
@@ -58,6 +59,17 @@ export function policyEditor({ label, text: saved, save, cancel, isNew = false }
   const state = signal(/** @type {'' | 'valid' | 'wrong' | 'unknown'} */ (''));
   const failure = signal(/** @type {unknown} */ (null));
   const isChanged = () => isNew || text.value !== saved;
+  effect(() => {
+    // The failure may have been about the previous name.
+    name?.();
+    failure.value = null;
+  });
+  const versioned = signal(/** @type {string[]} */ ([]));
+  // Without the mounts, one correction is not offered.
+  mounts().then(
+    (all) => (versioned.value = all.filter(isVersioned).map(({ path }) => path)),
+    () => {},
+  );
 
   let number = 0;
   const check = async () => {
@@ -147,7 +159,7 @@ export function policyEditor({ label, text: saved, save, cancel, isNew = false }
               ...warnings.value.map((warning) =>
                 h('li', { class: 'row fixed warning-text' }, icon('warning'), h('span', null, warning)),
               ),
-              ...findings.value.map((finding) => findingRow(finding, text)),
+              ...findings.value.map((finding) => findingRow(finding, text, versioned.value)),
             )
           : h('div', { class: 'row muted' }, state.value === 'unknown' ? t.unchecked : t.checking),
     ),
@@ -158,15 +170,23 @@ export function policyEditor({ label, text: saved, save, cancel, isNew = false }
   );
 }
 
-/** @param {Finding} finding @param {import('../../lib/signals.js').Signal<string>} text */
-function findingRow(finding, text) {
+/**
+ * @param {Finding} finding
+ * @param {import('../../lib/signals.js').Signal<string>} text
+ * @param {string[]} versioned the mounts of KV version 2
+ */
+function findingRow(finding, text, versioned) {
   const isUnchecked = finding.kind === 'unchecked';
-  const corrected = () => withSuggestion(text.peek(), finding);
+  const isUnused = finding.kind === 'unused_capability';
+  const corrected = () =>
+    isUnused ? withListMoved(text.peek(), finding, versioned) : withSuggestion(text.peek(), finding);
   return h(
     'li',
     { class: `row fixed rule-finding ${isUnchecked ? 'muted' : 'warning-text'}` },
     icon(isUnchecked ? 'info' : 'warning'),
     h('span', null, `${t.line(finding.line)}: `, finding.text),
-    finding.suggested_path && corrected() !== text.peek() && button(t.correct, () => (text.value = corrected())),
+    (isUnused || finding.suggested_path) &&
+      corrected() !== text.peek() &&
+      button(isUnused ? t.moveList : t.correct, () => (text.value = corrected())),
   );
 }

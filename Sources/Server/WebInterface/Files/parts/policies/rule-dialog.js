@@ -9,7 +9,7 @@ import { openDialog } from '../dialog.js';
 import { button, check, field, form, select } from '../fields.js';
 import { isVersioned, locate, mounts } from '../mounts/mounts.js';
 import { namesAt } from '../name-picker.js';
-import { CAPABILITIES, capabilitiesAt, rulesFor, targetsIn } from './rule-text.js';
+import { CAPABILITIES, capabilitiesAt, folderRules, rulesFor, targetsIn } from './rule-text.js';
 
 /** @typedef {import('../mounts/mounts.js').Mount} Mount */
 
@@ -53,7 +53,10 @@ export async function pickRule() {
       });
       const offered = computed(() => (ticked.value.includes('deny') ? [] : capabilitiesAt(path.value, targets)));
       const chosen = () => [...offered.value, 'deny'].filter((name) => ticked.value.includes(name));
-      const text = () => rulesFor(path.value, chosen(), versioned);
+      const level = signal('');
+      const levels = select(Object.entries(t.levels), { onchange: () => (level.value = levels.value) });
+      const forFolder = () => folderRules(path.value, level.value, versioned);
+      const text = () => forFolder() || (chosen().length ? rulesFor(path.value, chosen(), versioned) : '');
       const input = h('input', {
         type: 'text',
         list: 'rule-paths',
@@ -77,7 +80,7 @@ export async function pickRule() {
           },
         });
       const submit = () => {
-        if (!chosen().length) throw new Error(t.noCapability);
+        if (!text()) throw new Error(t.noCapability);
         close(text());
       };
       return form(
@@ -90,13 +93,14 @@ export async function pickRule() {
             .slice(0, SUGGESTIONS)
             .map((target) => h('option', { value: target.path }, target.about)),
         ),
+        h('div', { hidden: () => !folderRules(path.value, 'read', versioned) }, field(t.level, { control: levels })),
         h(
           'div',
-          { class: 'field', role: 'group', 'aria-label': t.capabilities },
+          { class: 'field', hidden: () => Boolean(forFolder()), role: 'group', 'aria-label': t.capabilities },
           h('span', { class: 'label' }, t.capabilities),
           h('div', { class: 'row capabilities' }, [...CAPABILITIES, 'deny'].map(box)),
         ),
-        () => path.value && chosen().length > 0 && h('pre', { class: 'code-block' }, text().trim()),
+        () => path.value && text() && h('pre', { class: 'code-block' }, text().trim()),
       );
     },
     { kind: 'wide' },

@@ -89,3 +89,51 @@ export const withSuggestion = (policy, { line, path, suggested_path: suggested }
     .split('\n')
     .map((text, index) => (index + 1 === line ? text.replace(`"${path}"`, () => `"${suggested}"`) : text))
     .join('\n');
+
+/** What each level of access to a folder of KV version 2 needs, by the segment after the mount. */
+const FOLDER_LEVELS = /** @type {Record<string, Record<string, string[]>>} */ ({
+  read: { data: ['read'], metadata: ['read', 'list'] },
+  write: {
+    data: ['read', 'create', 'update', 'patch', 'delete'],
+    metadata: ['read', 'list', 'create', 'update', 'patch'],
+    delete: ['update'],
+    undelete: ['update'],
+  },
+});
+FOLDER_LEVELS.manage = {
+  ...FOLDER_LEVELS.write,
+  metadata: [...FOLDER_LEVELS.write.metadata, 'delete'],
+  destroy: ['update'],
+};
+
+/**
+ * All rules for a folder of KV version 2. Empty for other paths, and without a level.
+ * @param {string} path below `data/`
+ * @param {string} level
+ * @param {string[]} versioned
+ */
+export function folderRules(path, level, versioned) {
+  const mount = versioned.find((one) => path.startsWith(`${one}data/`));
+  if (!mount || !level) return '';
+  const pattern = (path.endsWith('*') ? path : path.replace(/\/?$/, '/*')).slice(`${mount}data/`.length);
+  return Object.entries(FOLDER_LEVELS[level])
+    .map(([segment, capabilities]) => rule(`${mount}${segment}/${pattern}`, capabilities))
+    .join('\n');
+}
+
+/**
+ * Moves `list` from the rule in a line to `metadata/`. A rule that has more than capabilities, or denies, stays.
+ * @param {string} policy
+ * @param {{ line: number, path: string }} finding
+ * @param {string[]} versioned
+ */
+export function withListMoved(policy, { line, path }, versioned) {
+  if (!versioned.some((mount) => path.startsWith(`${mount}data/`))) return policy;
+  const lines = policy.split('\n');
+  const rest = lines.splice(line - 1).join('\n');
+  const match = /^\s*path\s+"([^"]*)"\s*\{\s*capabilities\s*=\s*\[([\w\s",]*)\]\s*\}/.exec(rest);
+  /** @type {string[]} */
+  const capabilities = match?.[2].match(/\w+/g) ?? [];
+  if (match?.[1] !== path || !capabilities.includes('list') || capabilities.includes('deny')) return policy;
+  return [...lines, rulesFor(path, capabilities, versioned).trim() + rest.slice(match[0].length)].join('\n');
+}

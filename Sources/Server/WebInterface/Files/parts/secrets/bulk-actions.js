@@ -32,7 +32,7 @@ export async function bulkActions(paths) {
   const items = [
     ...transferActions(paths, isVersioned, can),
     can.metadata && can.editMetadata && { label: t.setOwner, icon: 'person', action: () => setOwner(paths) },
-    can.removeCurrent && { label: t.delete, icon: 'trash', kind: 'danger', action: () => deleteEach(paths, false) },
+    can.removeCurrent && deleteCurrentAction(paths),
     (isVersioned ? can.removeAll : can.remove) && {
       label: t.purge,
       icon: 'warning',
@@ -43,13 +43,23 @@ export async function bulkActions(paths) {
   return items.some(Boolean) ? items : [h('div', { class: 'about muted' }, t.nothingAllowed)];
 }
 
+/** @param {string[]} paths @returns {Item} */
+export const deleteCurrentAction = (paths) => ({
+  label: t.delete,
+  icon: 'trash',
+  kind: 'danger',
+  action: () => deleteEach(paths, false),
+});
+
 /** @param {string[]} paths @param {boolean} isVersioned @param {Record<string, boolean>} can @returns {Item[]} */
 export function transferActions(paths, isVersioned, can) {
   if (!can.read) return [];
   const [left, right] = paths;
   const isPair = paths.length === 2 && left.endsWith('/') === right.endsWith('/');
+  const mayMove = isVersioned ? can.removeAll : can.remove;
   return [
-    (isVersioned ? can.removeAll : can.remove) && {
+    !mayMove && can.create && h('div', { class: 'about small muted' }, t.noMove(isVersioned)),
+    mayMove && {
       label: right ? t.move : t.rename,
       icon: 'edit',
       action: () => askToTransfer(paths, true),

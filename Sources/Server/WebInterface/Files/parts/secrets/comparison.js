@@ -12,7 +12,7 @@ import { secretsIn } from './walk.js';
  * @typedef {{ secret: string, kind: Change['kind'] | 'unknown', change?: Change }} Row
  * @typedef {import('./merge.js').Change} Change
  */
-/** @typedef {{ paths: string[], rows: Row[], denied: string[], leftOut: number }} Comparison */
+/** @typedef {{ paths: string[], rows: Row[], absent: string[], denied: string[], leftOut: number }} Comparison */
 
 const MOST_SECRETS = 1000;
 
@@ -26,7 +26,8 @@ export async function comparePaths(paths, signal) {
     const found = await compareFolders(folders, signal);
     if (found.rows.length) return found;
   }
-  return { paths, rows: rowsOf('', left, right), denied: [], leftOut: 0 };
+  const absent = paths.filter((_, side) => [left, right][side] === 'absent');
+  return { paths, rows: rowsOf('', left, right), absent, denied: [], leftOut: 0 };
 }
 
 /** @param {string[]} paths @param {AbortSignal} signal @returns {Promise<Comparison>} */
@@ -40,6 +41,7 @@ async function compareFolders(paths, signal) {
   return {
     paths,
     rows: (await inBatches(names.sort().slice(0, MOST_SECRETS), compareOne, signal)).flat(),
+    absent: paths.filter((_, side) => !walks[side].found.length && !walks[side].denied.length),
     denied: walks.flatMap(({ denied }) => denied),
     leftOut: Math.max(0, names.length - MOST_SECRETS),
   };

@@ -6,7 +6,7 @@ import { go, refresh } from '../../lib/router.js';
 import { asText } from '../../lib/json.js';
 import { texts } from '../../texts.js';
 import { secrets } from '../../texts/secrets.js';
-import { transferActions } from './bulk-actions.js';
+import { deleteCurrentAction, transferActions } from './bulk-actions.js';
 import { showCalls } from '../frame/calls.js';
 import { copy } from '../clipboard.js';
 import { confirm } from '../dialog.js';
@@ -46,6 +46,7 @@ export function more(secret, content, can) {
     },
     ...(values ? ['line', ...transferActions([secret.full], secret.isVersioned, can)] : []),
     (values || content.isAbsent) && can.remove && 'line',
+    ...(values && !can.remove && can.removeCurrent ? ['line', deleteCurrentAction([secret.full])] : []),
     values &&
       can.remove && {
         label: secret.isVersioned ? t.deleteVersion(content.version) : t.deleteAll,

@@ -2,15 +2,17 @@
 
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
+import { rights } from '../../lib/rights.js';
 import { go, place, refresh } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { tools } from '../../texts/secret-tools.js';
 import { openDialog } from '../dialog.js';
+import { inBatches } from '../batches.js';
 import { button, check, form } from '../fields.js';
 import { message } from '../states.js';
 import { runForEach } from './bulk-run.js';
-import { secretAt } from './kv.js';
+import { secretAt, secretNeeds } from './kv.js';
 import { pathField } from './path-field.js';
 import { secretTree } from './secret-tree.js';
 import { transfer } from './transfer.js';
@@ -30,6 +32,13 @@ export function prefixes(paths, parent, typed) {
   if (paths.length > 1) return [parent, asFolder];
   if (paths[0].endsWith('/')) return [paths[0], asFolder];
   return [typed === asFolder ? parent : paths[0], typed];
+}
+
+/** If only some are, the report names them. @param {string[]} targets */
+async function areAllForbidden(targets) {
+  const mayCreate = async (/** @type {string} */ path) => (await rights(secretNeeds(await secretAt(path)))).create;
+  if (!targets.length || (await mayCreate(targets[0]))) return false;
+  return !(await inBatches(targets.slice(1), mayCreate)).includes(true);
 }
 
 /** @param {string[]} paths of secrets and folders in one folder @param {boolean} isMove */
@@ -54,10 +63,13 @@ export async function askToTransfer(paths, isMove) {
       value: isSingle ? first.full : first.folder,
       hint: t.pathHint,
     });
-    const submit = () => {
+    const submit = async () => {
       const to = read();
-      if (to && paths.some((path) => isWithin(path, targetOf(path, to)))) error.value = t.samePlace;
-      else if (to) close(to);
+      if (!to) return;
+      const targets = walk.found.map((path) => targetOf(path, to));
+      if (paths.some((path) => isWithin(path, targetOf(path, to)))) error.value = t.samePlace;
+      else if (await areAllForbidden(targets)) error.value = t.mayNotCreate(targets[0]);
+      else close(to);
     };
     const example = walk.found[0] ?? first.full;
     return form(

@@ -10,6 +10,7 @@ import { confirm } from '../../parts/dialog.js';
 import { button, linkButton } from '../../parts/fields.js';
 import { inventoryTable, textColumn, timeColumn, withDetail } from '../../parts/inventories/inventory-table.js';
 import { leases } from '../../parts/inventories/leases.js';
+import { locate, mounts } from '../../parts/mounts/mounts.js';
 import { page } from '../../parts/page.js';
 import { empty, message } from '../../parts/states.js';
 import { toast } from '../../parts/toast.js';
@@ -54,8 +55,9 @@ export function render({ place, data: { listing, scope, seesOthers, revocable },
   const isOwn = scope === 'own';
   const mayRevoke = (/** @type {Lease} */ lease) => can.revoke || revocable.has(roleOf(lease));
   const revoke = async (/** @type {Lease} */ lease) => {
-    if (!(await confirm({ title: t.revokeTitle, text: t.revokeHint(lease.username || lease.id), action: t.revoke })))
-      return;
+    const engine = locate(await mounts().catch(() => []), lease.id)?.mount.type;
+    const text = t.revokeHint(lease.username || lease.id, engine);
+    if (!(await confirm({ title: t.revokeTitle, text, action: t.revoke }))) return;
     const action = await revocationOf(lease.id);
     if (!action) throw new Error(credentials.lease.mayNotEnd);
     await action();

@@ -3,6 +3,7 @@
 import { read } from '../../lib/api.js';
 import { href } from '../../lib/paths.js';
 import { go, guardWith } from '../../lib/router.js';
+import { signal } from '../../lib/signals.js';
 import { field } from '../../parts/fields.js';
 import { page } from '../../parts/page.js';
 import { policyEditor, writePolicy } from '../../parts/policies/policy-editor.js';
@@ -17,10 +18,10 @@ const t = access.policies;
 export const title = () => t.new;
 
 export function render() {
-  let name = '';
+  const name = signal('');
   const save = async (/** @type {string} */ text) => {
     // The server stores names in lower case.
-    const stored = name.trim().toLowerCase();
+    const stored = name.peek().trim().toLowerCase();
     if (!stored) throw new Error(t.noName);
     // Somebody may create policies without the right to read them. Any other failure proves nothing.
     if ((await read(`sys/policies/acl/${stored}`, { accept: [403, 404] })).data) throw new Error(t.exists);
@@ -35,7 +36,7 @@ export function render() {
     field(t.name, {
       autofocus: true,
       oninput: (/** @type {any} */ event) => {
-        name = event.target.value;
+        name.value = event.target.value;
       },
     }),
     policyEditor({
@@ -43,6 +44,7 @@ export function render() {
       text: t.example,
       save,
       isNew: true,
+      name: () => name.value,
       cancel: () => go(href('access/policies'), { replace: true }),
     }),
   );

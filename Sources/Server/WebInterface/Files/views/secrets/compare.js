@@ -61,7 +61,7 @@ export function render({ data: { paths, comparison } }) {
 }
 
 /** @param {import('../../parts/secrets/comparison.js').Comparison} comparison */
-function result({ paths, rows, denied, leftOut }) {
+function result({ paths, rows, absent, denied, leftOut }) {
   const filter = signal('');
   const hidesEqual = signal(false);
   const areShown = shownSignal();
@@ -112,6 +112,7 @@ function result({ paths, rows, denied, leftOut }) {
     denied.length > 0 && message('warning', tools.bulk.partly(denied)),
     leftOut > 0 && message('warning', t.leftOut(leftOut)),
     rows.length > 0 && [
+      ...absent.map((path) => message('warning', t.absent(path))),
       h('h2', null, counts.join(' · ')),
       h(
         'div',

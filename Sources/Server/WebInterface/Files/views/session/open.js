@@ -53,7 +53,7 @@ export function render({ data }) {
         return message(
           'warning',
           h('b', null, t.used),
-          h('p', null, data?.opened_time ? [t.opened, ' ', time(data.opened_time), '. '] : null, t.usedHint),
+          h('p', null, data?.opened_time ? [t.opened, ' ', time(data.opened_time), '. ', t.usedHint] : t.goneHint),
         );
       return form(
         { label: t.show, submit: unwrap },

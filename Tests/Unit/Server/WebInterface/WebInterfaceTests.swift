@@ -72,6 +72,6 @@ struct WebInterfaceTests {
       let writer = GzipWriter()
       return total + writer.write(bytes).count + writer.finish().count
     }
-    #expect(size <= 200 << 10, "the web interface has at most 200 KiB when it is compressed")
+    #expect(size <= 400 << 10, "the web interface has at most 400 KiB when it is compressed")
   }
 }

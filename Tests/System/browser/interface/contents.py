@@ -101,7 +101,7 @@ def add_totp(site):
 
 def add_ssh(site):
     site.root.write("sys/mounts/ssh", type="ssh")
-    site.root.write("ssh/config/ca", generate_signing_key=True)
+    site.root.write("ssh/config/ca", generate_signing_key=True, key_type="ed25519")
     site.root.write(
         "ssh/roles/deploy",
         key_type="ca",

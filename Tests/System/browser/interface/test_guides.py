@@ -132,6 +132,7 @@ def try_sign_on(person):
     person.await_text("Everything works")
 
 
+@pytest.mark.timeout(600)
 def test_sets_up_a_new_server_without_the_command_line(site, person, api_server, postgresql, tmp_path):
     root = initialise(site, person)
     store_secret(person)

@@ -375,7 +375,7 @@ def test_the_web_interface_opens_logged_in(terminal, browser):
     with terminal.start("-ui") as shell:
         browser.open(link(shell))
         browser.await_text("admin")
-        browser.wait("the first page", lambda: "/ui/secrets" in browser.url)
+        browser.wait("the first page", lambda: "/ui/home" in browser.url)
         token = ask(shell, "echo $VAULT_TOKEN")
         assert browser.run("return [sessionStorage.getItem('coffer.token'), document.cookie]") == [token, ""]
         addresses = browser.run("return performance.getEntries().map((entry) => entry.name)")

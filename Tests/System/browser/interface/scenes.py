@@ -133,7 +133,7 @@ def failing(path, *names):
 
 def search(_, person):
     person.press("Search or paste a path")
-    person.await_text("Operations")
+    person.await_text("Server settings")
 
 
 def gallery(_, person):

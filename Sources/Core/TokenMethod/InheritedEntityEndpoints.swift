@@ -65,7 +65,7 @@ extension TokenEndpoints {
   /// The name by which a request with the token's role could have chosen the token's entity.
   private func alias(of entry: TokenEntry, _ state: ActiveState) -> String? {
     if entry.role.isEmpty { return nil }
-    return state.namespace(of: entry).identity.entity(ofTokens: entry.entityID)?.aliases.first {
+    return try? state.namespace(of: entry).identity.entity(ofTokens: entry.entityID)?.aliases.first {
       $0.mountAccessor == context.accessor
     }?.name
   }
@@ -77,7 +77,7 @@ extension TokenEndpoints {
 
   /// Why removing the entity could be wrong; empty if nothing speaks against it.
   private func doubt(about entry: TokenEntry, _ state: ActiveState) throws -> String {
-    if state.namespace(of: entry).identity.entity(ofTokens: entry.entityID)?.isDisabled != false {
+    if try state.namespace(of: entry).identity.entity(ofTokens: entry.entityID)?.isDisabled != false {
       return "its entity is disabled or deleted; without it, the token would work again"
     }
     if alias(of: entry, state) != nil { return "it may have been created with an entity_alias" }

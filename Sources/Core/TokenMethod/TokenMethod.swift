@@ -106,7 +106,8 @@ struct TokenEndpoints: Engine {
       if role == nil { throw EngineError.invalid("unknown role \(name)") }
     }
     let issueContext = TokenIssueContext(
-      hasSudo: try state.hasSudo(parent, path: path), defaultTTL: settings.defaultTTL, maxTTL: settings.maxTTL,
+      hasSudo: try state.hasSudo(parent, path: path, in: call.namespace), defaultTTL: settings.defaultTTL,
+      maxTTL: settings.maxTTL,
       // A policy that exists but cannot be read counts as existing.
       policyExists: { name in (try? namespace.policies.exists(name)) ?? true },
       entity: { [accessor = context.accessor] alias in

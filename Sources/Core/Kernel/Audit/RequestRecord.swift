@@ -102,8 +102,7 @@ struct RequestRecord {
   private var isStranger: Bool {
     guard let token = exchange.token, !exchange.ignoresToken else { return true }
     if token.isWrapping { return refusal != nil || exchange.isOpen || exchange.request.body.count > 1024 }
-    return refusal != nil && !token.entityID.isEmpty
-      && state.namespace(of: token).identity.entity(ofTokens: token.entityID)?.isDisabled != false
+    return refusal != nil && !state.hasUsableEntity(token)
   }
 
   private var mount: AuditMount? {

@@ -100,7 +100,9 @@ private struct EventAccess {
   /// Nil for a root token, which may see everything.
   private let acl: CompiledACL?
 
-  init(_ token: TokenEntry, _ state: ActiveState) throws { acl = token.isRoot ? nil : try state.acl(for: token) }
+  init(_ token: TokenEntry, _ state: ActiveState) throws {
+    acl = token.isRoot ? nil : try state.acl(for: token, in: state.rootNamespace)
+  }
 
   func denies(_ path: String) -> Bool { acl?.denies(.read, path) ?? false }
 

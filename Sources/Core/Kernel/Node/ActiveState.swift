@@ -13,6 +13,7 @@ package final class ActiveState: Sendable {
   package let barrier: Barrier
   /// For the node's own work. Code that serves a request uses `Call.namespace`.
   package let rootNamespace: Namespace
+  package let namespaces: NamespaceTree
   package let tokens: TokenStore
   package let wrapping: Wrapping
   package let leases: LeaseStore
@@ -55,7 +56,13 @@ package final class ActiveState: Sendable {
     let events = EventPublisher(context: context)
     self.events = events
     mountWork = MountWork(clock: calendar, isPaused: { time.isAhead }) { mountLog.error("\($0)", $1) }
-    rootNamespace = try Namespace(store: barrier, context: context, work: mountWork, events: events)
+    rootNamespace = try Namespace(
+      id: .root, path: .root, parent: nil, barrier: barrier, context: context, work: mountWork, events: events)
+    namespaces = try NamespaceTree(root: rootNamespace, store: barrier) { [mountWork] record, parent in
+      try Namespace(
+        id: record.id, path: record.path, parent: parent, barrier: barrier, context: context, work: mountWork,
+        events: events)
+    }
     let mounts: MountTable = rootNamespace.mounts
     guard let cubbyhole = mounts.mount(.secret, "cubbyhole/") else {
       throw StoreError.damaged("the mount table does not contain cubbyhole/; restore a snapshot")
@@ -97,7 +104,10 @@ package final class ActiveState: Sendable {
   func namespace(of request: InboundRequest) -> Namespace { rootNamespace }
 
   /// The namespace that has issued a token, and has its policies and its entity.
-  package func namespace(of token: TokenEntry) -> Namespace { rootNamespace }
+  package func namespace(of token: TokenEntry) throws -> Namespace {
+    guard let namespace: Namespace = try namespaces.namespace(token.namespaceID) else { throw Failures.invalidToken }
+    return namespace
+  }
 
   /// Connects the lease-count quotas to leases and tokens. Tokens of auth methods and tokens created by other tokens
   /// count as leases. Tokens without an expiry and wrapping tokens do not count.

@@ -22,6 +22,7 @@ enum StoragePaths {
   }
   /// When people last verified seals and keys.
   static let keyVerification = "core/key-verification"
+  static let namespaces: String = "core/namespaces/"
   static let mounts = "core/mounts/"
   static let auditDevices = "core/audit/"
   static let auditMemory = "core/audit-memory/"

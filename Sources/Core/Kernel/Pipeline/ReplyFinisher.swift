@@ -149,7 +149,7 @@ extension Exchange {
   private var grantedWrapTTL: TimeSpan? {
     guard let ttl = request.wrapTTL, let token, !ignoresToken else { return nil }
     if isOpen {
-      let decision = try? state.acl(for: token).decide(
+      let decision = try? state.acl(for: token, in: namespace).decide(
         .update, path: "sys/wrapping/wrap", parameters: [:], wrapTTL: ttl)
       return token.isRoot || (token.numberOfUses == 0 && decision?.isAllowed == true) ? ttl : nil
     }

@@ -283,7 +283,7 @@ final class Exchange {
       denial = .operation
       throw Failures.denied
     }
-    let acl = try state.acl(for: cachedToken.entry)
+    let acl = try state.acl(for: cachedToken.entry, in: namespace)
     let (meaning, lookupError) = meaning(for: acl)
     let decision = acl.decide(operation, path: path, parameters: fields, wrapTTL: request.wrapTTL, meaning: meaning)
     guard decision.isAllowed, decision.hasSudo || !needsSudo else {
@@ -355,7 +355,7 @@ final class Exchange {
   private var identityOfCaller: @Sendable (_ selector: String) -> String? {
     guard !ignoresToken, let cachedToken, !cachedToken.entry.entityID.isEmpty else { return { _ in nil } }
     return { [state] selector in
-      state.namespace(of: cachedToken.entry).templateSubject(cachedToken.entry.entityID)?.value(of: selector)
+      try? state.namespace(of: cachedToken.entry).templateSubject(cachedToken.entry.entityID)?.value(of: selector)
     }
   }
 

@@ -15,12 +15,13 @@ extension ActiveState {
 
   /// A token is invalid if its entity was deleted or is disabled.
   package func hasUsableEntity(_ token: TokenEntry) -> Bool {
-    token.entityID.isEmpty || namespace(of: token).identity.entity(ofTokens: token.entityID)?.isDisabled == false
+    token.entityID.isEmpty
+      || (try? namespace(of: token))?.identity.entity(ofTokens: token.entityID)?.isDisabled == false
   }
 
   /// The policies that the token's entity and its groups currently add.
   package func identityPolicies(of token: TokenEntry) -> [String] {
-    token.entityID.isEmpty ? [] : namespace(of: token).identity.policies(of: token.entityID)
+    token.entityID.isEmpty ? [] : (try? namespace(of: token))?.identity.policies(of: token.entityID) ?? []
   }
 
   /// The names of all policies of a token, including those of its entity.
@@ -28,9 +29,9 @@ extension ActiveState {
     token.entityID.isEmpty ? token.policies : StringSet(token.policies + identityPolicies(of: token)).sorted()
   }
 
-  /// The compiled policies of a token.
-  package func acl(for token: TokenEntry) throws -> CompiledACL {
-    let namespace: Namespace = namespace(of: token)
+  /// The compiled policies of a token, for paths that are relative to `target`.
+  package func acl(for token: TokenEntry, in target: Namespace) throws -> CompiledACL {
+    let namespace: Namespace = try namespace(of: token)
     if token.entityID.isEmpty { return try namespace.policies.acl(token.policies) }
     let subject = PolicyStore.Subject(
       id: token.entityID, generation: namespace.identity.generation, allPolicies: { self.policyNames(of: token) },
@@ -39,7 +40,7 @@ extension ActiveState {
   }
 
   /// True if the token has `sudo` on the path. Root tokens have it everywhere.
-  package func hasSudo(_ token: TokenEntry, path: String) throws -> Bool {
-    try token.isRoot || acl(for: token).capabilities(path).contains("sudo")
+  package func hasSudo(_ token: TokenEntry, path: String, in target: Namespace) throws -> Bool {
+    try token.isRoot || acl(for: token, in: target).capabilities(path).contains("sudo")
   }
 }

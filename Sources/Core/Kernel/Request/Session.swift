@@ -32,8 +32,8 @@ package final class Session: CallOrigin {
   }
 
   package func denies(_ operation: Operation, _ path: String) throws -> Bool {
-    guard let operation = AccessOperation(operation) else { return false }
-    return try (acl ?? token.flatMap { try state?.acl(for: $0) })?.denies(operation, path) == true
+    guard let operation = AccessOperation(operation), let namespace: Namespace else { return false }
+    return try (acl ?? token.flatMap { try state?.acl(for: $0, in: namespace) })?.denies(operation, path) == true
   }
 }
 

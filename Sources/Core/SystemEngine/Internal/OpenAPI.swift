@@ -17,14 +17,14 @@ extension SystemEngine {
   ]
 
   private static func specification(_ call: Call) throws -> Reply {
-    let (session, state) = try call.active
+    let session: Session = try call.session
     let namespace: Namespace = try call.namespace
     let token = try call.session.token
     let usesParameters = try call[Fields.generic] ?? false
     var document = OpenAPIDocument(version: session.node.settings.version)
     for mountClass in [MountClass.secret, .auth] {
       for mount in namespace.mounts.all(mountClass) {
-        if try visibility(of: mount, token, state) == .hidden { continue }
+        if try visibility(of: mount, token, call) == .hidden { continue }
         let entry = mount.entry
         let isFixed = mount.type.isSingleton || !usesParameters
         let parameter = entry.type + "_mount_path"

@@ -44,7 +44,7 @@ struct SecretFolderReader {
     guard let token: TokenEntry = try call.session.token else { throw EngineError.denied }
     self.call = call
     namespace = try call.namespace
-    access = token.isRoot ? nil : try state.acl(for: token)
+    access = token.isRoot ? nil : try state.acl(for: token, in: call.namespace)
     listRules = access.map(ListRules.init)
   }
 

@@ -31,9 +31,9 @@ extension SystemEngine {
       [.read: { _, _ in .data([:]) }]),
   ]
 
-  private static func hasAccess(_ token: TokenEntry, _ mount: Mount, _ state: ActiveState) throws -> Bool {
+  private static func hasAccess(_ token: TokenEntry, _ mount: Mount, _ call: Call) throws -> Bool {
     if token.isRoot { return true }
-    return try state.acl(for: token).hasAnyAccess(under: mount.entry.requestPath)
+    return try call.active.state.acl(for: token, in: call.namespace).hasAnyAccess(under: mount.entry.requestPath)
   }
 
   /// Which properties of a mount a caller can see.
@@ -45,20 +45,19 @@ extension SystemEngine {
   }
 
   /// - Parameter token: nil for a caller without a token.
-  static func visibility(of mount: Mount, _ token: TokenEntry?, _ state: ActiveState) throws -> MountVisibility {
-    if let token, try hasAccess(token, mount, state) { return .full }
+  static func visibility(of mount: Mount, _ token: TokenEntry?, _ call: Call) throws -> MountVisibility {
+    if let token, try hasAccess(token, mount, call) { return .full }
     return mount.entry.configuration.listingVisibility == "unauth" ? .summary : .hidden
   }
 
   private static func visibleMounts(_ call: Call) throws -> Reply {
-    let state = try call.active.state
     let namespace: Namespace = try call.namespace
     let token = try call.session.token
     func section(_ mountClass: MountClass) throws -> JSONValue {
       var section = JSONObject()
       for mount in namespace.mounts.all(mountClass) {
         let entry = mount.entry
-        switch try visibility(of: mount, token, state) {
+        switch try visibility(of: mount, token, call) {
         case .full: section[entry.path] = .object(MountInfo.object(mount, in: namespace.mounts, resolved: true))
         case .summary:
           section[entry.path] = [
@@ -73,11 +72,10 @@ extension SystemEngine {
   }
 
   private static func mount(_ call: Call) throws -> Reply {
-    let state = try call.active.state
     let namespace: Namespace = try call.namespace
     guard let token = try call.session.token else { throw EngineError.denied }
     let path = MountPath.normalized(call.capture("path"))
-    guard let (mount, _) = namespace.mounts.resolve(path), try hasAccess(token, mount, state) else {
+    guard let (mount, _) = namespace.mounts.resolve(path), try hasAccess(token, mount, call) else {
       throw EngineError.denied(
         "preflight capability check returned 403, please ensure client's policies grant access to path \"\(path)\"")
     }
@@ -96,6 +94,6 @@ extension SystemEngine {
     let (session, state) = try call.active
     guard let token = session.token else { throw EngineError.denied }
     if token.isRoot { return .data(["chroot_namespace": "", "root": true]) }
-    return .data(try state.acl(for: token).resultantACL)
+    return .data(try state.acl(for: token, in: call.namespace).resultantACL)
   }
 }

@@ -92,7 +92,7 @@ extension SystemEngine {
   private static func mayAsk(about role: String, _ call: Call) throws -> Bool {
     let (session, state) = try call.active
     guard let token = session.token else { return false }
-    let namespace: Namespace = state.namespace(of: token)
+    let namespace: Namespace = try state.namespace(of: token)
     if token.isRoot { return true }
     let own = try namespace.policySet(
       state.policyNames(of: token).filter { $0 != Policy.rootName }, entityID: token.entityID)

@@ -69,7 +69,7 @@ extension SystemEngine {
 
   private static func capabilities(_ token: TokenEntry, _ paths: [String], _ call: Call) throws -> Reply {
     let (session, state) = try call.active
-    let acl = token.isRoot ? nil : try state.acl(for: token)
+    let acl = token.isRoot ? nil : try state.acl(for: token, in: call.namespace)
     var result = JSONObject()
     for path in paths {
       guard !path.isEmpty else { throw EngineError.list(status: 400, ["missing path"]) }

@@ -30,7 +30,7 @@ struct RuleCheck {
   init(_ policy: Policy, _ call: Call) throws {
     let (session, state): (Session, ActiveState) = try call.active
     guard let token: TokenEntry = session.token else { throw EngineError.denied }
-    let acl: CompiledACL? = token.isRoot ? nil : try state.acl(for: token)
+    let acl: CompiledACL? = token.isRoot ? nil : try state.acl(for: token, in: call.namespace)
     let listed: [MountClass] = [.secret, .auth].filter {
       acl?.decide(.read, path: $0 == .auth ? "sys/auth" : "sys/mounts", parameters: [:], wrapTTL: nil).isAllowed ?? true
     }
@@ -38,7 +38,7 @@ struct RuleCheck {
     namespace = try call.namespace
     mounts = try (namespace.mounts.all(.secret) + namespace.mounts.all(.auth)).filter {
       try $0.type.isSingleton || listed.contains($0.entry.mountClass)
-        || SystemEngine.visibility(of: $0, token, state) != .hidden
+        || SystemEngine.visibility(of: $0, token, call) != .hidden
     }
     rules = policy.outlines
   }

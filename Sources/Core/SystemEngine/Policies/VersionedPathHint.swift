@@ -30,7 +30,7 @@ struct VersionedPathHint {
 
   /// Nil if neither the request nor a rule has the mistake, or if the caller may not see the mount.
   func text(forRefusalBy set: PolicySet, _ call: Call) throws -> String? {
-    guard try SystemEngine.visibility(of: mount, call.session.token, call.active.state) != .hidden else { return nil }
+    guard try SystemEngine.visibility(of: mount, call.session.token, call) != .hidden else { return nil }
     guard try Operation.allCases.contains(where: { try mount.supports($0, at: rest) }) else {
       return "The path of the request lacks \"data/\". " + advice
     }

@@ -29,7 +29,8 @@ extension SystemEngine {
   private static func sender(_ call: Call) throws -> TokenEntry {
     guard let token: TokenEntry = try call.session.token else { throw EngineError.denied }
     if token.isRoot { return token }
-    guard try call.active.state.acl(for: token).capabilities("sys/wrapping/wrap").contains("update"),
+    guard
+      try call.active.state.acl(for: token, in: call.namespace).capabilities("sys/wrapping/wrap").contains("update"),
       try !call.origin.denies(call.operation, call.mountPoint + call.path)
     else { throw EngineError.denied }
     return token

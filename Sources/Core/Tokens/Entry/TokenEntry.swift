@@ -20,6 +20,8 @@ package struct TokenEntry: Sendable, Equatable {
   package var key: String
   /// Empty for batch tokens.
   package var accessor: String
+  /// The namespace that has issued it. Its path, policies, role and entity are those of that namespace.
+  package var namespaceID: NamespaceID = .root
   package var displayName: String
   /// The token's own policies, sorted. The policies of its entity are not included.
   package var policies: [String]
@@ -97,7 +99,7 @@ package struct TokenEntry: Sendable, Equatable {
   }
 
   package var orphan: Bool { parent == nil }
-  package var isRoot: Bool { policies.contains("root") }
+  package var isRoot: Bool { namespaceID.isRoot && policies.contains("root") }
   /// A renewal does not issue the token again.
   package var issueTime: Timestamp { leaseTime ?? creationTime }
   /// True for a response-wrapping token, which can only be unwrapped.

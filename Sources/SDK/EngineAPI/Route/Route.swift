@@ -57,6 +57,8 @@ package struct RouteTraits: OptionSet, Sendable {
   package static let dataInPath = RouteTraits(rawValue: 1 << 21)
   /// A write sets the fields that it does not contain to their defaults. Forms therefore send all of them.
   package static let replacesObject: RouteTraits = RouteTraits(rawValue: 1 << 25)
+  /// A route of `sys/` that every namespace has. The others are only for the root.
+  package static let everyNamespace: RouteTraits = RouteTraits(rawValue: 1 << 26)
   /// Reads and lists change nothing, in Coffer or elsewhere. So the request and its response can be recorded together.
   package static let pureReads: RouteTraits = [.nonBlocking, RouteTraits(rawValue: 1 << 15)]
   /// Updates change nothing either; they only compute a response.

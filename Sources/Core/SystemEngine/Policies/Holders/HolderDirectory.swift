@@ -111,7 +111,7 @@ struct HolderDirectory {
         if found.count == Self.maxTokens || deadline.hasPassed { throw LimitReached() }
         let entity: Entity? = namespace.identity.entity(ofTokens: token.entityID)
         if let wanted, wanted.id != entity?.id ?? "" { return }
-        guard state.namespace(of: token) === namespace, !token.isWrapping, token.entityID.isEmpty || entity != nil,
+        guard token.namespaceID == namespace.id, !token.isWrapping, token.entityID.isEmpty || entity != nil,
           token.isAlive(call.now), token.numberOfUses >= 0,
           // Only the check of a parent needs the cache, from which it would push the tokens in use.
           try token.orphan || state.tokens.revalidated(token, now: call.now) != nil

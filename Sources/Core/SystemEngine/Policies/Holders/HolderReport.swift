@@ -23,7 +23,9 @@ final class HolderReport {
 
   init(_ directory: HolderDirectory, _ call: Call) throws {
     session = try call.session
-    let acl: CompiledACL? = try session.token.flatMap { $0.isRoot ? nil : try call.active.state.acl(for: $0) }
+    let acl: CompiledACL? = try session.token.flatMap {
+      $0.isRoot ? nil : try call.active.state.acl(for: $0, in: call.namespace)
+    }
     denials = acl?.hasDenials == true ? acl : nil
     gaps = directory.gaps
   }

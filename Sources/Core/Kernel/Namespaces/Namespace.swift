@@ -1,3 +1,4 @@
+package import EngineAPI
 package import Identity
 internal import Primitives
 internal import ServerLogging
@@ -6,6 +7,12 @@ internal import StorageAPI
 /// The parts of an unsealed node that belong to one tenant. A namespace has no thread, and writes only to its own
 /// store. Tokens, leases, quotas and audit devices are shared, and are in `ActiveState`.
 package final class Namespace: Sendable {
+  package let id: NamespaceID
+  package let path: NamespacePath
+  /// Nil for the root.
+  let parent: Namespace?
+  /// Its own folder of the barrier.
+  let store: any LogicalStore
   package let mounts: MountTable
   package let migrations: MountMigrations = MountMigrations()
   package let policies: PolicyStore
@@ -15,8 +22,15 @@ package final class Namespace: Sendable {
   package let secondFactors: SecondFactors
   let random: RandomSource
 
-  /// - Parameter store: for the root, the barrier without a prefix.
-  init(store: any LogicalStore, context: NodeContext, work: MountWork, events: EventPublisher) throws {
+  init(
+    id: NamespaceID, path: NamespacePath, parent: Namespace?, barrier: any LogicalStore, context: NodeContext,
+    work: MountWork, events: EventPublisher
+  ) throws {
+    let store: any LogicalStore = id.isRoot ? barrier : PrefixedStore(barrier, prefix: id.storagePrefix)
+    self.id = id
+    self.path = path
+    self.parent = parent
+    self.store = store
     let calendar: WallClock = context.composition.clock
     let mountLog: Logger = context.log.named("mount")
     let random: RandomSource = context.composition.random

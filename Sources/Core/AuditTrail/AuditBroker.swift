@@ -279,7 +279,7 @@ package final class AuditBroker: Sendable {
     let state = current
     if state.devices.isEmpty { return }
     let start = waitLimit.now()
-    let isList = receipt.request.operation == "list"
+    let isList = receipt.request.operation == "list" || receipt.request.operation == "scan"
     let time = clock.now()
     var lines: [AuditDelivery.Line] = []
     for device in state.recipients(receipt.request) {

@@ -2,7 +2,10 @@ internal import Primitives
 
 /// The operation of a request.
 package enum AccessOperation: String, Sendable, CaseIterable {
-  case read, list, create, update, patch, delete, help
+  case read, list, scan, create, update, patch, delete, help
+
+  /// Whether the path names a folder.
+  package var listsNames: Bool { self == .list || self == .scan }
 }
 
 /// The capabilities of a rule. `deny` overrides all others.
@@ -19,11 +22,12 @@ struct CapabilitySet: OptionSet, Hashable, Sendable {
   static let subscribe = CapabilitySet(rawValue: 1 << 7)
   static let recover = CapabilitySet(rawValue: 1 << 8)
   static let deny = CapabilitySet(rawValue: 1 << 9)
+  static let scan: CapabilitySet = CapabilitySet(rawValue: 1 << 10)
 
   /// In alphabetical order, like the API's lists.
   static let names: [(name: String, capability: CapabilitySet)] = [
     ("create", .create), ("delete", .delete), ("deny", .deny), ("list", .list), ("patch", .patch), ("read", .read),
-    ("recover", .recover), ("subscribe", .subscribe), ("sudo", .sudo), ("update", .update),
+    ("recover", .recover), ("scan", .scan), ("subscribe", .subscribe), ("sudo", .sudo), ("update", .update),
   ]
 
   static func named(_ name: String) -> CapabilitySet? { names.first { $0.name == name }?.capability }
@@ -46,6 +50,7 @@ struct CapabilitySet: OptionSet, Hashable, Sendable {
     switch operation {
     case .read: self = .read
     case .list: self = .list
+    case .scan: self = .scan
     case .create: self = .create
     case .update: self = .update
     case .patch: self = .patch

@@ -157,7 +157,7 @@ package final class CompiledACL: Sendable {
 
   /// The rule that decides about the operation, for the path as it is written.
   func rule(for operation: AccessOperation, path: String) -> DecidingRule? {
-    rule(Self.bytes(path, of: operation), isList: operation == .list)
+    rule(Self.bytes(path, of: operation), isList: operation.listsNames)
   }
 
   /// The token's capabilities on a path, sorted: `["root"]`, `["deny"]`, or names. A path that ends in `/` is treated
@@ -226,7 +226,7 @@ package final class CompiledACL: Sendable {
   /// The path for matching. For lists it ends with a slash.
   static func bytes(_ path: String, of operation: AccessOperation) -> [UInt8] {
     var bytes = bytes(path)
-    if operation == .list, let last = bytes.last, last != UInt8(ascii: "/") { bytes.append(UInt8(ascii: "/")) }
+    if operation.listsNames, let last = bytes.last, last != UInt8(ascii: "/") { bytes.append(UInt8(ascii: "/")) }
     return bytes
   }
 

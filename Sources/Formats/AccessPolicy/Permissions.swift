@@ -93,7 +93,7 @@ struct Permissions: Sendable {
     }
     switch operation {
     case .read, .create, .update, .patch: return self.parameters.refusal(parameters, declarations)
-    case .list, .delete, .help: return nil
+    case .list, .scan, .delete, .help: return nil
     }
   }
 

@@ -81,7 +81,7 @@ enum PolicyPath: Hashable, Sendable {
 
   /// A list also matches without its slash.
   func matches(_ path: [UInt8], of operation: AccessOperation) -> Bool {
-    matches(path[...]) || (operation == .list && path.last == UInt8(ascii: "/") && matches(path.dropLast()))
+    matches(path[...]) || (operation.listsNames && path.last == UInt8(ascii: "/") && matches(path.dropLast()))
   }
 
   /// Nil for exact paths, which always have priority.

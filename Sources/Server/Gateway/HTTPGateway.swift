@@ -87,7 +87,8 @@ package struct HTTPGateway: HTTPHandler {
     if behaviour.servesOnlyMetrics, request.path != Self.apiPrefix + Self.metricsPath { return .errors(404, []) }
     guard behaviour.servesOnlyPublicPKI else { return nil }
     // Lists and help lead to other routes than the path names.
-    guard request.path.hasPrefix(Self.apiPrefix), request.query.isEmpty, Self.operation(request.method) != .list,
+    guard request.path.hasPrefix(Self.apiPrefix), request.query.isEmpty,
+      Self.operation(request.method)?.listsNames != true,
       let path = try? Self.path(request.path, .read)
     else { return .errors(404, []) }
     // Clients must not take a missing revocation list for final.
@@ -183,9 +184,15 @@ package struct HTTPGateway: HTTPHandler {
         guard let isList = Coercion.parseBool(list) else { throw EngineError(status: 400, messages: []) }
         if isList { operation = .list }
       }
+      if let scan: String = query.take("scan") {
+        guard let isScan: Bool = Coercion.parseBool(scan), !isScan || operation != .list else {
+          throw EngineError(status: 400, messages: [])
+        }
+        if isScan { operation = .scan }
+      }
       if let help = query.take("help"), Coercion.parseBool(help) == true { operation = .help }
-    } else if operation == .list {
-      query.remove("list")
+    } else if operation.listsNames {
+      query.remove(operation.rawValue)
     }
     let remote = try Forwarding.client(of: request, behaviour.forwarding)
     let headers = request.headers
@@ -224,7 +231,7 @@ package struct HTTPGateway: HTTPHandler {
 
   /// Names are always valid UTF-8, so nothing is stored at such a path.
   private static func notText(_ operation: Operation) -> EngineError {
-    EngineError(status: operation == .read || operation == .list ? 404 : 400, messages: [])
+    EngineError(status: operation == .read || operation.listsNames ? 404 : 400, messages: [])
   }
 
   /// The parser replaces invalid UTF-8 by U+FFFD, so two different names could become one.
@@ -237,6 +244,7 @@ package struct HTTPGateway: HTTPHandler {
     case "GET": .read
     case "PUT", "POST": .update
     case "LIST": .list
+    case "SCAN": .scan
     case "DELETE": .delete
     case "PATCH": .patch
     case "HEAD": .header

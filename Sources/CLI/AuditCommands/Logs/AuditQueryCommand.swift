@@ -126,7 +126,7 @@ struct AuditQueryCommand: Command {
 
   /// The names in audit logs of Coffer and Vault.
   private static let operations = [
-    "create", "read", "update", "patch", "delete", "list", "help", "header", "renew", "revoke", "rollback",
+    "create", "read", "update", "patch", "delete", "list", "scan", "help", "header", "renew", "revoke", "rollback",
     "alias-lookahead", "resolve-role",
   ]
 

@@ -5,7 +5,7 @@ internal import Primitives
 package struct RequiredPolicy {
   private var rules: [(path: String, capabilities: [AccessCapability])] = []
 
-  package enum AccessCapability: String, CaseIterable { case create, read, update, patch, delete, list, sudo }
+  package enum AccessCapability: String, CaseIterable { case create, read, update, patch, delete, list, scan, sudo }
 
   package init() {}
 

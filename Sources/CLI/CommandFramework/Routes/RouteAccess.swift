@@ -61,7 +61,7 @@ package enum RouteAccess: Equatable {
   ///   name of their type, and paths below `auth/` to belong to any auth method.
   package static func of(_ operation: AccessOperation, path: String, mount: Mount? = nil) -> RouteAccess {
     // Routes distinguish a folder from a key with the same name by the trailing slash.
-    let path = operation == .list && !path.hasSuffix("/") ? path + "/" : path
+    let path = operation.listsNames && !path.hasSuffix("/") ? path + "/" : path
     for (engine, rest) in engines(path, mount) {
       guard let fact = engine.facts.first(where: { $0.pattern.match(rest) != nil }) else { continue }
       switch fact.kind {

@@ -24,7 +24,7 @@ struct PolicyExplainCommand: Command {
         $ coffer policy explain -request=0ac3ca3b-6e8f-0d5f-2f0c-2cc2f3b6ad1e
     """
   let arity = Arity.atLeast(0)
-  let argumentKinds: [ArgumentKind] = [.word(["create", "delete", "list", "patch", "read", "update"]), .path]
+  let argumentKinds: [ArgumentKind] = [.word(["create", "delete", "list", "patch", "read", "scan", "update"]), .path]
   let takesData = true
   let sharedFlags: SharedFlags = [.client, .format]
   private let token = Flag<String>("token", "Token to check; \"-\" reads it from standard input.")

@@ -24,7 +24,7 @@ struct RequestRecord {
     self.refusal = refusal.map { Self.text(ofRefusal: $0) }
     let inbound = exchange.request
     var request = AuditRequest(id: inbound.id, operation: exchange.operation.rawValue, path: exchange.path)
-    if exchange.path != inbound.path, exchange.operation != .list || exchange.path != inbound.path + "/" {
+    if exchange.path != inbound.path, !exchange.operation.listsNames || exchange.path != inbound.path + "/" {
       request.requestURI = "/v1/" + inbound.path
     }
     if isStranger {

@@ -23,7 +23,7 @@ final class RouteTimings: Sendable {
   private final class Slot: Sendable { let timing = AtomicLazyReference<Timing>() }
 
   let path: String
-  private let slots = (0..<6).map { _ in Slot() }
+  private let slots = (0..<7).map { _ in Slot() }
   private let creation = Locked(())
 
   /// - Parameter path: the mount's path, such as `secret/`.
@@ -51,6 +51,7 @@ final class RouteTimings: Sendable {
     case .update: 3
     case .patch: 4
     case .delete: 5
+    case .scan: 6
     case .help, .header, .options: nil
     }
   }

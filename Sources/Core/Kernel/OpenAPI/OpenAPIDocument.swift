@@ -76,6 +76,10 @@ package struct OpenAPIDocument {
         if !route.operations.contains(.read) { list = required(list) }
         query.append(list)
       }
+      if route.operations.contains(.scan) {
+        let help: String = "Lists the names in all subfolders, too."
+        query.append(parameter("scan", in: "query", schema: ["type": "string", "enum": ["true"]], help: help))
+      }
       if !query.isEmpty { get["parameters"] = .array(query) }
       item["get"] = .object(get)
     }

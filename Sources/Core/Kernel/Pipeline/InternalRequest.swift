@@ -27,7 +27,7 @@ extension Namespace {
   ) throws -> JSONObject? {
     guard let (mount, rest) = mounts.enter(path) else { return nil }
     defer { mount.leave() }
-    guard let match = try mount.engine.match(rest, isList: operation == .list),
+    guard let match = try mount.engine.match(rest, isList: operation.listsNames),
       match.route.operations.contains(operation)
     else { return nil }
     let question = Call(

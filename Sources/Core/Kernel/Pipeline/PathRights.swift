@@ -36,14 +36,14 @@ package struct PathRights: Sendable {
   package init(
     _ operation: Operation, path: String, parameters: JSONObject = [:], acl: CompiledACL? = nil, in session: Session
   ) {
-    self.path = operation == .list && !path.hasSuffix("/") ? path + "/" : path
+    self.path = operation.listsNames && !path.hasSuffix("/") ? path + "/" : path
     self.parameters = parameters
     guard let state: ActiveState = session.state, let namespace: Namespace = session.namespace,
       let (mount, rest) = namespace.mounts.resolve(self.path), mount.enter()
     else { return }
     defer { mount.leave() }
     isMounted = true
-    guard let match = try? mount.engine.match(rest, isList: operation == .list) else { return }
+    guard let match = try? mount.engine.match(rest, isList: operation.listsNames) else { return }
     let (route, mountPoint) = (match.route, mount.entry.requestPath)
     hasRoute = true
     hasOtherPaths = route.otherPaths != nil
@@ -52,7 +52,7 @@ package struct PathRights: Sendable {
     isForAnyToken = route.traits.contains(.noPolicy)
     needsSudo = route.needsSudo(operation)
     distinguishesCreate = route.exists != nil
-    meaning = match.meaning(in: mount.engine, at: mountPoint, isList: operation == .list)
+    meaning = match.meaning(in: mount.engine, at: mountPoint, isList: operation.listsNames)
     guard hasOtherPaths else { return }
     let inbound = InboundRequest.question(operation, path: path, now: state.clock.now())
     let call = Call(

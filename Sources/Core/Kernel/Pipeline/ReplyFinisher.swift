@@ -60,7 +60,7 @@ extension Exchange {
     switch reply.content {
     case .none:
       if reply.warnings.isEmpty {
-        let isRead = operation == .read || operation == .list || operation == .header
+        let isRead = operation == .read || operation.listsNames || operation == .header
         return Outcome(.none, status: reply.status ?? (isRead ? 404 : 204), headers: reply.headers + unusedFieldHeaders)
       }
       reply.content = .data(.null)
@@ -101,7 +101,7 @@ extension Exchange {
       wrapping.ttl = wrapping.ttl.map { min($0, max(issued.entry.ttl, node.settings.maxLeaseTTL)) }
     }
 
-    if operation == .list, case .data(let data) = reply.content, reply.warnings.isEmpty, hasNoKeys(data) {
+    if operation.listsNames, case .data(let data) = reply.content, reply.warnings.isEmpty, hasNoKeys(data) {
       return Outcome(.none, status: 404)
     }
     let status = reply.status ?? 200

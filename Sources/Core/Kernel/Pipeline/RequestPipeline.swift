@@ -68,7 +68,7 @@ final class Exchange {
     self.request = request
     operation = request.operation
     path = request.path
-    if operation == .list && !path.hasSuffix("/") { path += "/" }
+    if operation.listsNames && !path.hasSuffix("/") { path += "/" }
   }
 
   func run() -> WireResponse {
@@ -176,7 +176,7 @@ final class Exchange {
         while path.hasSuffix("/") { path.removeLast() }
         while self.rest.hasSuffix("/") { self.rest.removeLast() }
       }
-      guard let match = try mount.engine.match(self.rest, isList: operation == .list) else { return }
+      guard let match = try mount.engine.match(self.rest, isList: operation.listsNames) else { return }
       self.match = match
       route = match.route
       if match.path != self.rest { (self.rest, path) = (match.path, mountPoint + match.path) }
@@ -298,7 +298,7 @@ final class Exchange {
   /// - Returns: with an error if the other paths of the request's objects are unknown.
   private func meaning(for acl: CompiledACL) -> (RequestMeaning, (any Error)?) {
     guard let match, let engine = mount?.engine else { return (RequestMeaning(), nil) }
-    var meaning = match.meaning(in: engine, at: mountPoint, isList: operation == .list)
+    var meaning = match.meaning(in: engine, at: mountPoint, isList: operation.listsNames)
     guard acl.hasDenials else { return (meaning, nil) }
     // A `deny` for the folder `a/` does not concern the secret `a`, but it does concern a request that names `a/`.
     if request.path != path { meaning.otherPaths = [.init(request.path, meaning: RequestMeaning())] }
@@ -310,7 +310,7 @@ final class Exchange {
   var isPure: Bool {
     guard let route, request.wrapTTL == nil else { return false }
     switch operation {
-    case .read, .list: return route.traits.contains(.pureReads)
+    case .read, .list, .scan: return route.traits.contains(.pureReads)
     case .update: return route.traits.contains(.pureUpdates)
     default: return false
     }
@@ -424,6 +424,7 @@ extension AccessOperation {
     switch operation {
     case .read: self = .read
     case .list: self = .list
+    case .scan: self = .scan
     case .create: self = .create
     case .update: self = .update
     case .patch: self = .patch

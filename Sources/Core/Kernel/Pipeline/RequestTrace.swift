@@ -31,6 +31,7 @@ extension Exchange {
     switch operation {
     case .read, .help: "GET"
     case .list: "LIST"
+    case .scan: "SCAN"
     case .create, .update: "PUT"
     case .patch: "PATCH"
     case .delete: "DELETE"

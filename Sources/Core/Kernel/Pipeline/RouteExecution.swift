@@ -12,7 +12,7 @@ extension MountedEngine.BoundRoute {
       guard let reply = try Blocking.callOut({ try run(call) }) else { throw EngineError.tooManyWaiting }
       return reply
     }
-    let isNonBlocking = traits.contains(.nonBlocking) && call.operation != .list && bodyBytes <= Self.nonBlockingBytes
+    let isNonBlocking = traits.contains(.nonBlocking) && !call.operation.listsNames && bodyBytes <= Self.nonBlockingBytes
     return isNonBlocking ? try run(call) : try Blocking.run { try run(call) }
   }
 }

@@ -19,7 +19,7 @@ extension RouteMatch {
     guard let otherPaths = route.otherPaths else { return [] }
     let call = call()
     return try otherPaths(call).map {
-      Self.other($0, in: engine, at: call.mountPoint, isList: call.operation == .list)
+      Self.other($0, in: engine, at: call.mountPoint, isList: call.operation.listsNames)
     }
   }
 

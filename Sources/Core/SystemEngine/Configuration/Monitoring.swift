@@ -161,7 +161,7 @@ extension SystemEngine {
     switch operation {
     case "read": "GET"
     case "header": "HEAD"
-    case "list", "delete", "patch", "options": operation.uppercased()
+    case "list", "scan", "delete", "patch", "options": operation.uppercased()
     default: "PUT"
     }
   }

@@ -22,8 +22,8 @@ extension Mount {
 
   /// - Parameter rest: the path below the mount.
   func supports(_ operation: Operation, at rest: String) throws -> Bool {
-    let path: String = operation == .list && !rest.isEmpty && !rest.hasSuffix("/") ? rest + "/" : rest
-    return try engine.match(path, isList: operation == .list).map { operations(of: $0.route).contains(operation) }
+    let path: String = operation.listsNames && !rest.isEmpty && !rest.hasSuffix("/") ? rest + "/" : rest
+    return try engine.match(path, isList: operation.listsNames).map { operations(of: $0.route).contains(operation) }
       ?? false
   }
 

@@ -87,7 +87,7 @@ extension PolicySet {
   {
     let path = CompiledACL.bytes(request.path, of: request.operation)
     var rules = sources.keys.compactMap { pattern in
-      RuleOrder(pattern.normalized(for: request.meaning), path: path, isList: request.operation == .list).map {
+      RuleOrder(pattern.normalized(for: request.meaning), path: path, isList: request.operation.listsNames).map {
         (pattern: pattern, order: $0)
       }
     }.sorted { $0.order < $1.order }

@@ -133,7 +133,7 @@ extension AccessOperation {
   var hasParameters: Bool {
     switch self {
     case .read, .create, .update, .patch: true
-    case .list, .delete, .help: false
+    case .list, .scan, .delete, .help: false
     }
   }
 }

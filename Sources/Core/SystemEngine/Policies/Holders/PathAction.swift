@@ -6,7 +6,8 @@ internal import Primitives
 /// A kind of request that reads or changes what is at a path.
 struct PathAction {
   private static let operations: [(route: Operation, access: AccessOperation)] = [
-    (.read, .read), (.list, .list), (.create, .create), (.update, .update), (.patch, .patch), (.delete, .delete),
+    (.read, .read), (.list, .list), (.scan, .scan), (.create, .create), (.update, .update), (.patch, .patch),
+    (.delete, .delete),
   ]
 
   /// Requests that change a secret of KV version 2 without any capability on `data/`.

@@ -1,4 +1,4 @@
-internal import EngineAPI
+package import EngineAPI
 package import JSONText
 package import Primitives
 
@@ -13,7 +13,7 @@ package struct Lease: Sendable, Equatable {
     package var failure = ""
   }
 
-  /// `<path of the request that created it>/<24 letters and digits>`.
+  /// `<path of the request that created it>/<24 letters and digits>`, with the suffix of its namespace.
   package let id: String
   /// The accessor of the mount whose engine created the secret.
   package var mountAccessor: String
@@ -32,6 +32,9 @@ package struct Lease: Sendable, Equatable {
   /// The expiry of a batch token that created the lease. The lease cannot outlive it.
   package var ownerExpires: Timestamp?
   package var revocation: Revocation?
+
+  /// The namespace of its mount. Its owner can be in an ancestor.
+  package var namespaceID: NamespaceID { NamespaceID(suffixOf: id) }
 
   /// The unique last part of the ID.
   var name: String { Self.name(id) }

@@ -13,7 +13,7 @@ enum BatchRecord {
   private enum Tag: UInt64 {
     case end = 0
     case displayName, policies, metadata, entityID, ttl, creationTTL, explicitMaxTTL, period, creationTime, expireTime
-    case grantedUses, parentKey, parentAccessor, path, boundCIDRs, role, loginRole, loginTime
+    case grantedUses, parentKey, parentAccessor, path, boundCIDRs, role, loginRole, loginTime, namespace
   }
 
   static func encode(_ entry: TokenEntry) -> [UInt8] {
@@ -44,6 +44,7 @@ enum BatchRecord {
     if entry.orphan, !entry.entityID.isEmpty, let time = entry.inheritedLoginTime {
       writer.field(.loginTime, time.nanoseconds)
     }
+    if !entry.namespaceID.isRoot { writer.field(.namespace, entry.namespaceID.description) }
     let missing = max(0, minimumBytes - writer.bytes.count)
     return writer.bytes + [UInt8](repeating: UInt8(Tag.end.rawValue), count: missing)
   }
@@ -60,6 +61,9 @@ enum BatchRecord {
       guard let tag = Tag(rawValue: raw) else { return nil }
       if tag == .end { break }
       switch tag {
+      case .namespace:
+        guard let namespaceID: NamespaceID = reader.text().flatMap({ NamespaceID($0) }) else { return nil }
+        entry.namespaceID = namespaceID
       case .parentKey:
         guard let key = reader.block() else { return nil }
         entry.parent = TokenEntry.Parent(key: Hex.encode(key), accessor: "")

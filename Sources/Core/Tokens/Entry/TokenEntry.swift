@@ -16,12 +16,22 @@ package struct TokenEntry: Sendable, Equatable {
     }
   }
 
+  /// What a service token is restricted to. Releases without approvals cannot read such a token.
+  package enum Purpose: String, Sendable {
+    /// A wrapping token that stands for a request which waits for approval. It contains no response.
+    case approval
+    /// Temporary access. It cannot be renewed, and cannot create tokens.
+    case access
+  }
+
   /// A digest of the token, by which the entry is stored; empty for batch tokens, which are not stored.
   package var key: String
   /// Empty for batch tokens.
   package var accessor: String
   /// The namespace that has issued it. Its path, policies, role and entity are those of that namespace.
   package var namespaceID: NamespaceID = .root
+  /// Nil for an ordinary token.
+  package var purpose: Purpose?
   package var displayName: String
   /// The token's own policies, sorted. The policies of its entity are not included.
   package var policies: [String]
@@ -64,6 +74,8 @@ package struct TokenEntry: Sendable, Equatable {
   package var loginRole = ""
   /// The ID of its cubbyhole; empty for batch tokens.
   package var cubbyholeID: String
+  /// The barrier's folders of the `cubbyhole/` mounts below the root in which the token has data.
+  package var cubbyholeMounts: [String] = []
   /// The maximum TTL that the auth method allows; zero for no such limit.
   package var methodMaxTTL: TimeSpan
   /// Data that the auth method gets back when the token is renewed.

@@ -34,7 +34,10 @@ enum TokenRecord {
     number("ct", entry.creationTTL.nanoseconds)
     number("xm", entry.explicitMaxTTL.nanoseconds)
     number("pd", entry.period.nanoseconds)
-    number("c", entry.creationTime.nanoseconds)
+    // Earlier releases would ignore the namespace and the purpose. They refuse a record without "c".
+    number(entry.namespaceID.isRoot && entry.purpose == nil ? "c" : "c2", entry.creationTime.nanoseconds)
+    if !entry.namespaceID.isRoot { text("ns", entry.namespaceID.description) }
+    text("pu", entry.purpose?.rawValue ?? "")
     if let time = entry.leaseTime { number("lt", time.nanoseconds) }
     if let time = entry.lastRenewal { number("lr", time.nanoseconds) }
     if let time = entry.expireTime { number("x", time.nanoseconds) }
@@ -53,6 +56,10 @@ enum TokenRecord {
     text("ro", entry.role)
     text("lo", entry.loginRole)
     text("cu", entry.cubbyholeID)
+    if !entry.cubbyholeMounts.isEmpty {
+      w.name("cm")
+      w.strings(entry.cubbyholeMounts)
+    }
     number("mm", entry.methodMaxTTL.nanoseconds)
     if !entry.methodData.isEmpty {
       w.name("md")
@@ -74,9 +81,17 @@ enum TokenRecord {
     func time(_ name: String) -> Timestamp? { members[name]?.int64Value.map { Timestamp(nanoseconds: $0) } }
     func list(_ name: String) -> [String] { (members[name]?.arrayValue ?? []).compactMap(\.stringValue) }
 
-    guard let created = time("c") else { return nil }
+    guard let created = time("c") ?? time("c2") else { return nil }
     var entry = TokenEntry(
       type: number("b") == 1 ? .batch : .service, path: text("p"), policies: list("po"), creationTime: created)
+    if members["ns"] != nil {
+      guard let namespaceID: NamespaceID = NamespaceID(text("ns")) else { return nil }
+      entry.namespaceID = namespaceID
+    }
+    if members["pu"] != nil {
+      guard let purpose: TokenEntry.Purpose = TokenEntry.Purpose(rawValue: text("pu")) else { return nil }
+      entry.purpose = purpose
+    }
     entry.key = key
     entry.accessor = text("a")
     entry.displayName = text("dn")
@@ -103,6 +118,7 @@ enum TokenRecord {
     entry.role = text("ro")
     entry.loginRole = text("lo")
     entry.cubbyholeID = text("cu")
+    entry.cubbyholeMounts = list("cm")
     entry.methodMaxTTL = span("mm")
     entry.methodData = members["md"]?.objectValue ?? [:]
     entry.hasLeases = number("hl") == 1

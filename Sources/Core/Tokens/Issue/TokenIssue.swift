@@ -133,7 +133,7 @@ extension TokenStore {
         throw EngineError.invalid("token not found")
       }
       var renewed = token.entry
-      guard renewed.renewable, let oldEnd = renewed.expireTime else {
+      guard renewed.renewable, renewed.purpose == nil, let oldEnd = renewed.expireTime else {
         throw EngineError.invalid("lease is not renewable")
       }
       let terms = terms ?? RenewalTerms(of: renewed, role: nil)

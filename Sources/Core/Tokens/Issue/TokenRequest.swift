@@ -76,6 +76,7 @@ extension TokenRequest {
     parent: TokenEntry, role: TokenRole? = nil, under context: TokenIssueContext, now: Timestamp
   ) throws(EngineError) -> TokenDraft {
     if parent.type == .batch { throw .invalid("batch tokens cannot create more tokens") }
+    if parent.purpose == .access { throw .invalid("tokens for temporary access cannot create more tokens") }
     if parent.numberOfUses != 0 { throw .invalid("restricted use token cannot generate child tokens") }
     if !entityAlias.isEmpty {
       guard let role else { throw .invalid("'entity_alias' is only allowed in combination with token role") }

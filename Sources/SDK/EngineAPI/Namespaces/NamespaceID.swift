@@ -19,6 +19,14 @@ package struct NamespaceID: Hashable, Sendable, CustomStringConvertible {
     letters = text == "root" ? "" : text
   }
 
+  /// The namespace that a token, an accessor or a lease ID claims by its end. This tells where to look for the object,
+  /// and proves nothing.
+  package init(suffixOf text: String) {
+    let end: Substring.UTF8View = text.utf8.suffix(7)
+    let dot: String.Index? = end.lastIndex(of: UInt8(ascii: "."))
+    self = dot.flatMap { NamespaceID(String(decoding: end[$0...].dropFirst(), as: UTF8.self)) } ?? .root
+  }
+
   package var isRoot: Bool { letters.isEmpty }
   package var description: String { isRoot ? "root" : letters }
 

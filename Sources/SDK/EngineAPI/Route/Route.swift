@@ -59,6 +59,14 @@ package struct RouteTraits: OptionSet, Sendable {
   package static let replacesObject: RouteTraits = RouteTraits(rawValue: 1 << 25)
   /// A route of `sys/` that every namespace has. The others are only for the root.
   package static let everyNamespace: RouteTraits = RouteTraits(rawValue: 1 << 26)
+  /// The request moves to the namespace of the caller's token before it is authorised.
+  package static let followsCaller: RouteTraits = RouteTraits(rawValue: 1 << 30)
+  /// The same for the token in the field `token`, or for the caller's if the field is empty.
+  package static let followsToken: RouteTraits = RouteTraits(rawValue: 1 << 31)
+  /// The same for the lease in the capture `url_lease_id`, or else in the field `lease_id`.
+  package static let followsLease: RouteTraits = RouteTraits(rawValue: 1 << 32)
+  /// Writes store data in the mount's folder `Principal.cubbyholeID`, which is deleted together with the token.
+  package static let storesForToken: RouteTraits = RouteTraits(rawValue: 1 << 33)
   /// Reads and lists change nothing, in Coffer or elsewhere. So the request and its response can be recorded together.
   package static let pureReads: RouteTraits = [.nonBlocking, RouteTraits(rawValue: 1 << 15)]
   /// Updates change nothing either; they only compute a response.

@@ -55,6 +55,12 @@ struct IdentityIndex: Sendable {
     return direct.union(ancestors(of: direct)).sorted().compactMap { groups[$0] }
   }
 
+  /// All groups that contain one of these entities or groups, directly or not.
+  func groups(containing entityIDs: [String], orGroups groupIDs: [String]) -> [Group] {
+    let direct: StringSet = StringSet(entityIDs.flatMap(directGroups) + groupIDs.flatMap(parents))
+    return direct.union(ancestors(of: direct)).sorted().compactMap { groups[$0] }
+  }
+
   // MARK: Changing
 
   mutating func put(_ entity: Entity) {

@@ -133,6 +133,11 @@ package final class IdentityStore: Sendable {
   /// All groups of the entity, direct and inherited.
   package func groups(of entityID: String) -> [Group] { index.withLock { $0.groups(of: entityID) } }
 
+  /// All groups of this store that contain one of these entities or groups, which can be those of a namespace above.
+  package func groups(containing entityIDs: [String], orGroups groupIDs: [String]) -> [Group] {
+    index.withLock { $0.groups(containing: entityIDs, orGroups: groupIDs) }
+  }
+
   /// The policies that the entity and its groups add to its tokens: sorted, and in lower case like all policy names.
   package func policies(of entityID: String) -> [String] {
     index.withLock { index in

@@ -7,11 +7,11 @@ package struct AccessDecision: Sendable, Equatable {
   package let refusal: DenialReason?
   package let hasSudo: Bool
   /// The policies that grant the capability; empty if it is not granted.
-  package let grantingPolicies: [String]
+  package let grantingPolicies: [PolicyName]
   package let isRoot: Bool
 
   package init(
-    refusal: DenialReason? = nil, hasSudo: Bool = false, grantingPolicies: [String] = [], isRoot: Bool = false
+    refusal: DenialReason? = nil, hasSudo: Bool = false, grantingPolicies: [PolicyName] = [], isRoot: Bool = false
   ) {
     self.refusal = refusal
     self.hasSudo = hasSudo
@@ -45,6 +45,9 @@ extension DecidingRule {
 }
 
 /// The combined rules of all policies of a token. Exactly one rule, the most specific match, decides about a request.
+///
+/// Callers pass paths that are relative to the target namespace. Rules are kept relative to the token's namespace, so
+/// they have the precedence of their complete paths.
 package final class CompiledACL: Sendable {
   private struct PrefixRule: Sendable {
     let prefix: [UInt8]
@@ -64,6 +67,8 @@ package final class CompiledACL: Sendable {
   package let isRoot: Bool
   /// Without a `deny`, the other paths of a request need not be looked up.
   package let hasDenials: Bool
+  /// The way from the token's namespace to the target.
+  let base: [UInt8]
   let rules: [PolicyPath: Permissions]
   /// The paths that a normal form can change.
   let unusual: [PolicyPath]
@@ -76,24 +81,30 @@ package final class CompiledACL: Sendable {
   /// Rules whose templates have no value for the subject are omitted. The root policy has an effect only if it is the
   /// only policy.
   package convenience init(_ policies: [Policy], subject: TemplateSubject?) {
-    let isRoot = !policies.isEmpty && policies.allSatisfy { $0.name == Policy.rootName }
-    var joined: [PolicyPath: Permissions] = [:]
-    for policy in policies where !isRoot {
-      for rule in policy.rules {
-        guard let (pattern, rule) = rule.resolved(subject) else { continue }
-        let permissions = rule.permissions.from(policy: policy.name)
-        if var existing = joined[pattern] {
-          existing.join(permissions)
-          joined[pattern] = existing
-        } else {
-          joined[pattern] = permissions
-        }
-      }
-    }
-    self.init(joined, isRoot: isRoot)
+    self.init([PolicyLevel(policies, subject: subject)], target: "")
   }
 
-  init(_ joined: [PolicyPath: Permissions], isRoot: Bool = false) {
+  /// - Parameter target: the complete path of the namespace of the requests.
+  package convenience init(_ levels: [PolicyLevel], target: String) {
+    var joined: [PolicyPath: Permissions] = [:]
+    for placed in levels.rules(for: target) {
+      guard let pattern: PolicyPath = placed.pattern else { continue }
+      let permissions: Permissions = placed.rule.permissions.from(policy: placed.policy)
+      if var existing = joined[pattern] {
+        existing.join(permissions)
+        joined[pattern] = existing
+      } else {
+        joined[pattern] = permissions
+      }
+    }
+    self.init(joined, base: levels.way(to: target) ?? [], isRoot: levels.isRoot)
+  }
+
+  /// Allows nothing.
+  package static let empty: CompiledACL = CompiledACL([:], base: [])
+
+  init(_ joined: [PolicyPath: Permissions], base: [UInt8], isRoot: Bool = false) {
+    self.base = base
     self.isRoot = isRoot
     rules = joined
     hasDenials = joined.values.contains { $0.capabilities.contains(.deny) }
@@ -133,7 +144,7 @@ package final class CompiledACL: Sendable {
     _ operation: AccessOperation, path: String, parameters: JSONObject, wrapTTL: TimeSpan?,
     meaning: RequestMeaning = RequestMeaning()
   ) -> AccessDecision {
-    if isRoot { return AccessDecision(hasSudo: true, grantingPolicies: [Policy.rootName], isRoot: true) }
+    if isRoot { return AccessDecision(hasSudo: true, grantingPolicies: [.root], isRoot: true) }
     if operation == .help { return AccessDecision() }
     guard let rule = rule(for: operation, path: path, spelledAs: meaning) else {
       return AccessDecision(refusal: .noRule)
@@ -157,7 +168,7 @@ package final class CompiledACL: Sendable {
 
   /// The rule that decides about the operation, for the path as it is written.
   func rule(for operation: AccessOperation, path: String) -> DecidingRule? {
-    rule(Self.bytes(path, of: operation), isList: operation.listsNames)
+    rule(bytes(path, of: operation), isList: operation.listsNames)
   }
 
   /// The token's capabilities on a path, sorted: `["root"]`, `["deny"]`, or names. A path that ends in `/` is treated
@@ -181,7 +192,7 @@ package final class CompiledACL: Sendable {
   /// Whether any path at or below `prefix` has a capability. `prefix` is a mount's path with its slash.
   package func hasAnyAccess(under prefix: String) -> Bool {
     if isRoot { return true }
-    let mount = Self.bytes(prefix)
+    let mount = bytes(prefix)
     let withoutSlash = mount.last == UInt8(ascii: "/") ? mount.dropLast() : mount[...]
     for (path, permissions) in exact where permissions.capabilities.grantsAnything {
       if path.starts(with: mount) || path.elementsEqual(withoutSlash) { return true }
@@ -202,6 +213,7 @@ package final class CompiledACL: Sendable {
   /// The data of sys/internal/ui/resultant-acl.
   package var resultantACL: JSONObject {
     if isRoot { return ["chroot_namespace": "", "root": true] }
+    if !base.isEmpty { return CompiledACL(relativeRules, base: []).resultantACL }
     func object(_ rules: [(String, Permissions)]) -> JSONValue {
       let members = rules.sorted { $0.0.utf8.lexicographicallyPrecedes($1.0.utf8) }
       return .object(JSONObject(members: members.map { JSONObject.Member(name: $0.0, value: $0.1.resultant) }))
@@ -218,13 +230,13 @@ package final class CompiledACL: Sendable {
 
   // MARK: Finding the rule
 
-  private static func bytes(_ path: String) -> [UInt8] {
-    guard path.utf8.first == UInt8(ascii: "/") else { return Array(path.utf8) }
-    return Array(path.utf8.drop { $0 == UInt8(ascii: "/") })
+  private func bytes(_ path: String) -> [UInt8] {
+    if base.isEmpty, path.utf8.first != UInt8(ascii: "/") { return Array(path.utf8) }
+    return base + path.utf8.drop { $0 == UInt8(ascii: "/") }
   }
 
   /// The path for matching. For lists it ends with a slash.
-  static func bytes(_ path: String, of operation: AccessOperation) -> [UInt8] {
+  func bytes(_ path: String, of operation: AccessOperation) -> [UInt8] {
     var bytes = bytes(path)
     if operation.listsNames, let last = bytes.last, last != UInt8(ascii: "/") { bytes.append(UInt8(ascii: "/")) }
     return bytes

@@ -7,17 +7,19 @@ extension CompiledACL {
     beside own: DecidingRule, for operation: AccessOperation, path: String, _ meaning: RequestMeaning
   ) -> [DecidingRule] {
     if meaning.otherNames.isEmpty && meaning.otherPaths.isEmpty { return [] }
-    let bytes = Self.bytes(path, of: operation)
+    let bytes = self.bytes(path, of: operation)
+    let meaning: RequestMeaning = meaning.prefixed(base)
     let mine = pattern(of: own, path: bytes).normalized(for: meaning)
 
     func limitingRule(for other: RequestMeaning.OtherPath, isName: Bool) -> DecidingRule? {
       guard let rule = rule(for: operation, path: other.path, spelledAs: other.meaning) else { return nil }
-      let otherBytes = Self.bytes(other.path, of: operation)
+      let otherBytes = self.bytes(other.path, of: operation)
       let theirs = pattern(of: rule, path: otherBytes)
       // Such a rule has competed for the request itself.
       if theirs.normalized(for: meaning).matches(bytes, of: operation) { return nil }
       let isMoreSpecific =
-        mine.matches(otherBytes, of: operation) || theirs.namedBytes(other.meaning) > mine.namedBytes(meaning)
+        mine.matches(otherBytes, of: operation)
+        || theirs.namedBytes(other.meaning.prefixed(base)) > mine.namedBytes(meaning)
       return rule.denies || (isName && isMoreSpecific) ? DecidingRule(theirs, rule.permissions) : nil
     }
     return meaning.otherNames.compactMap { limitingRule(for: $0, isName: true) }

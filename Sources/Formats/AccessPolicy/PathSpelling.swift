@@ -4,7 +4,7 @@ internal import Primitives
 extension PolicyPath {
   private static let slash = UInt8(ascii: "/")
 
-  private var parts: (segments: [Segment], isOpen: Bool) {
+  var parts: (segments: [Segment], isOpen: Bool) {
     func split(_ bytes: [UInt8]) -> [Segment] {
       bytes.split(separator: Self.slash, omittingEmptySubsequences: false).map { .literal(Array($0)) }
     }
@@ -29,8 +29,15 @@ extension PolicyPath {
       segments[index] = .literal(Array(String(decoding: bytes, as: UTF8.self).lowercased().utf8))
     }
     if meaning.slashIsOptional, endsWithSlash { segments.removeLast() }
-    if segments.contains(.any) { return .segments(segments, isOpen: isOpen) }
-    return isOpen ? .prefix(Self.joined(segments)) : .exact(Self.joined(segments))
+    return PolicyPath(segments: segments, isOpen: isOpen)
+  }
+
+  init(segments: [Segment], isOpen: Bool) {
+    if segments.contains(.any) {
+      self = .segments(segments, isOpen: isOpen)
+    } else {
+      self = isOpen ? .prefix(Self.joined(segments)) : .exact(Self.joined(segments))
+    }
   }
 
   /// For two rules that match the same request: whether they also match one path as they are written.
@@ -54,7 +61,8 @@ extension CompiledACL {
   /// The rule that decides about a path, if rules can spell it in other ways.
   func rule(for operation: AccessOperation, path: String, spelledAs meaning: RequestMeaning) -> DecidingRule? {
     guard meaning.hasOtherSpellings, !unusual.isEmpty else { return rule(for: operation, path: path) }
-    let bytes = Self.bytes(path, of: operation)
+    let meaning: RequestMeaning = meaning.prefixed(base)
+    let bytes = self.bytes(path, of: operation)
     func matches(_ pattern: PolicyPath) -> Bool { pattern.matches(bytes, of: operation) }
     guard unusual.contains(where: { !matches($0) && matches($0.normalized(for: meaning)) }) else {
       return rule(for: operation, path: path)
@@ -66,7 +74,7 @@ extension CompiledACL {
     }
     // Merging two spellings could grant what neither does, such as `sudo` from one for the capability of the other.
     let chosen = spellings.compactMapValues { $0.max { $0.isChosen(after: $1, for: operation) } }
-    let normal = CompiledACL(chosen.mapValues(\.permissions))
+    let normal = CompiledACL(chosen.mapValues(\.permissions), base: base)
     guard let found = normal.rule(for: operation, path: path), let best = chosen[normal.pattern(of: found, path: bytes)]
     else { return nil }
     if best.denies { return best }

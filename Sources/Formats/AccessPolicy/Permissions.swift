@@ -10,7 +10,7 @@ struct Permissions: Sendable {
   /// The types of events that `subscribe` allows. They can contain `*`.
   private(set) var eventTypes: [String]
   /// The capabilities from each policy.
-  private var sources: [(policy: String, capabilities: CapabilitySet)] = []
+  private var sources: [(policy: PolicyName, capabilities: CapabilitySet)] = []
 
   init(
     _ capabilities: CapabilitySet, minWrapping: TimeSpan? = nil, maxWrapping: TimeSpan? = nil,
@@ -25,7 +25,7 @@ struct Permissions: Sendable {
 
   static let denied = Permissions(.deny)
 
-  func from(policy: String) -> Permissions {
+  func from(policy: PolicyName) -> Permissions {
     var copy = self
     copy.sources = [(policy, capabilities)]
     return copy
@@ -73,7 +73,7 @@ struct Permissions: Sendable {
     return copy
   }
 
-  func policies(granting capability: CapabilitySet) -> [String] {
+  func policies(granting capability: CapabilitySet) -> [PolicyName] {
     sources.filter { $0.capabilities.contains(capability) }.map(\.policy)
   }
 

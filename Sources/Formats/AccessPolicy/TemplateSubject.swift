@@ -39,6 +39,8 @@ package struct TemplateSubject: Sendable, Equatable {
   package var aliases: [Alias]
   /// All groups of the entity, including inherited ones.
   package var groups: [Group]
+  /// Its groups in the namespaces above that of the policy. Only their IDs select them, because names can repeat.
+  package var groupsAbove: [Group] = []
 
   package init(
     entityID: String, entityName: String, metadata: StringMap<String> = [:], aliases: [Alias] = [], groups: [Group] = []
@@ -55,7 +57,7 @@ package struct TemplateSubject: Sendable, Equatable {
     if let rest = selector.after(prefix: "identity.entity.") { return entityValue(rest) }
     if let rest = selector.after(prefix: "identity.groups.ids.") {
       let (id, member) = rest.splitAtDot()
-      return groups.first { $0.id == id }.flatMap { groupValue($0, member) }
+      return (groups + groupsAbove).first { $0.id == id }.flatMap { groupValue($0, member) }
     }
     if let rest = selector.after(prefix: "identity.groups.names.") {
       let (name, member) = rest.splitAtDot()

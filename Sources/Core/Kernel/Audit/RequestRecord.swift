@@ -1,3 +1,4 @@
+internal import AccessPolicy
 internal import AuditTrail
 internal import EngineAPI
 internal import Identity
@@ -131,7 +132,7 @@ struct RequestRecord {
       auth.tokenTTL = token.entry.ttl
       auth.tokenIssueTime = token.entry.issueTime
       auth.policyResults = AuditAuth.PolicyResults(
-        allowed: isAllowed, grantingPolicies: granting.map { AuditAuth.GrantingPolicy(name: $0) })
+        allowed: isAllowed, grantingPolicies: granting.map { AuditAuth.GrantingPolicy(name: $0.name) })
       return auth
     }
   }

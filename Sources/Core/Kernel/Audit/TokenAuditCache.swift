@@ -1,3 +1,4 @@
+internal import AccessPolicy
 internal import AuditTrail
 internal import Primitives
 internal import Tokens
@@ -7,7 +8,7 @@ struct TokenAuditCache: Sendable {
   struct Decision: Sendable, Equatable {
     let isAllowed: Bool
     /// The policies that allowed the request.
-    let granting: [String]
+    let granting: [PolicyName]
     /// The policies that the token's entity added.
     let identity: [String]
   }

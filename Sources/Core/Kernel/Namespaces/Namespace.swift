@@ -49,7 +49,8 @@ package final class Namespace: Sendable {
         http: context.composition.http, report: { events.publish($0, from: $1) },
         hasOtherNodes: { context.composition.cluster?.hasOtherNodes ?? false }))
     try mounts.load()
-    policies = PolicyStore(store: store, metrics: context.composition.metrics)
+    policies = PolicyStore(
+      of: id, store: store, cache: parent?.policies.cache ?? PolicyCache(), metrics: context.composition.metrics)
     identity = IdentityStore(store: store, random: random)
     try identity.load()
     logins = LoginGuard(store: store, rules: context.settings.userLockout)

@@ -52,7 +52,7 @@ final class Exchange {
   var cachedToken: CachedToken?
   /// The policies that the token's entity adds.
   var identityPolicies: [String] = []
-  var grantingPolicies: [String] = []
+  var grantingPolicies: [PolicyName] = []
   var isLastUse = false
   /// An open route treats the token of a disabled entity like none. The audit log still names it.
   private(set) var ignoresToken = false
@@ -335,7 +335,7 @@ final class Exchange {
 
   // MARK: Perform
 
-  private static let root = ["root"]
+  private static let root: [PolicyName] = [.root]
 
   private var isRaw: Bool { route?.traits.contains(.rawBody) == true }
 

@@ -1,4 +1,5 @@
 package import AccessPolicy
+internal import EngineAPI
 internal import Identity
 internal import Primitives
 package import Tokens
@@ -29,14 +30,39 @@ extension ActiveState {
     token.entityID.isEmpty ? token.policies : StringSet(token.policies + identityPolicies(of: token)).sorted()
   }
 
-  /// The compiled policies of a token, for paths that are relative to `target`.
+  /// The compiled policies of a token, for paths that are relative to `target`. They allow nothing unless the token's
+  /// namespace contains the target.
   package func acl(for token: TokenEntry, in target: Namespace) throws -> CompiledACL {
-    let namespace: Namespace = try namespace(of: token)
-    if token.entityID.isEmpty { return try namespace.policies.acl(token.policies) }
-    let subject = PolicyStore.Subject(
-      id: token.entityID, generation: namespace.identity.generation, allPolicies: { self.policyNames(of: token) },
-      fields: { namespace.templateSubject(token.entityID) })
-    return try namespace.policies.acl(token.policies, for: subject)
+    guard let home: Namespace = target.lineage.first(where: { $0.id == token.namespaceID }) else { return .empty }
+    var version: PolicyCache.ACLVersion = PolicyCache.ACLVersion(policies: home.policies.generation)
+    if !token.entityID.isEmpty {
+      version.identity = home.identity.generation
+      version.below = target.lineage.prefix { $0 !== home }.map {
+        PolicyCache.ACLVersion(policies: $0.policies.generation, identity: $0.identity.generation)
+      }
+    }
+    let key: PolicyCache.ACLKey = PolicyCache.ACLKey(
+      home: home.id, target: target.id, names: token.policies.map(ByteKey.init), entityID: ByteKey(token.entityID))
+    return try home.policies.cache.compiled.value(for: key, version: version) {
+      CompiledACL(try levels(of: token, from: home, downTo: target), target: target.path.description)
+    }
+  }
+
+  /// The same policies with the source of each rule, for explanations.
+  package func policySet(for token: TokenEntry, in target: Namespace) throws -> PolicySet {
+    let levels: [PolicyLevel] =
+      token.isRoot
+      ? [PolicyLevel([.root], subject: nil)] : try levels(of: token, from: namespace(of: token), downTo: target)
+    return PolicySet(levels, target: target.path.description)
+  }
+
+  private func levels(of token: TokenEntry, from home: Namespace, downTo target: Namespace) throws -> [PolicyLevel] {
+    let names: [String] =
+      token.entityID.isEmpty
+      ? token.policies : StringSet(token.policies + home.identity.policies(of: token.entityID)).sorted()
+    // Only the token itself can make a root token. No entity or group can.
+    return try home.levels(
+      names.filter { $0 != Policy.rootName }, subject: home.templateSubject(token.entityID), downTo: target)
   }
 
   /// True if the token has `sudo` on the path. Root tokens have it everywhere.

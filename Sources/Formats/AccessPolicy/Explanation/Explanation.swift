@@ -18,6 +18,7 @@ package struct Explanation: Sendable {
   /// How one policy of the token contributes.
   package struct PolicySummary: Sendable {
     package let policy: String
+    package let namespace: String
     package let exists: Bool
     package let rules: Int
     package let matching: Int
@@ -32,6 +33,10 @@ package struct Explanation: Sendable {
   }
 
   package let request: AccessRequest
+  /// The namespace to which the request's path is relative.
+  package let namespace: String
+  /// The namespace to which the patterns and the smallest rule are relative.
+  package let tokenNamespace: String
   package let isAllowed: Bool
   package let isRoot: Bool
   package let refusal: DenialReason?
@@ -63,10 +68,10 @@ extension PolicySet {
     let isAllowed = refusal == nil && !lacksSudo
     let deciding =
       decision.isRoot || request.operation == .help ? nil : decidingRule(request)
-    let path = CompiledACL.bytes(request.path, of: request.operation)
+    let path = acl.bytes(request.path, of: request.operation)
     let winner = deciding.map { acl.pattern(of: $0, path: path) }
     let matching = decision.isRoot ? [] : matchingRules(request, winner: winner)
-    let isWithheld = winner.flatMap { sources[$0] }?.contains { $0.rule.isWithheld(from: subject) } == true
+    let isWithheld = winner.flatMap { sources[$0] }?.contains { $0.isWithheld } == true
     var minimalRule = MinimalRule.none
     if recorded?.parameter != nil {
       minimalRule = .withoutParameters
@@ -74,20 +79,23 @@ extension PolicySet {
       minimalRule = MinimalRule(for: request, in: self, deciding: deciding?.permissions, pattern: winner)
     }
     return Explanation(
-      request: request, isAllowed: isAllowed, isRoot: decision.isRoot, refusal: refusal,
+      request: request, namespace: target, tokenNamespace: levels.first?.namespace ?? target, isAllowed: isAllowed,
+      isRoot: decision.isRoot, refusal: refusal,
       reason: reason(request, decision, refusal, lacksSudo: lacksSudo), policies: policySummaries(matching),
       candidates: candidates(matching, winner: winner, deciding),
       missing: missingRights(request, refusal, lacksSudo: lacksSudo),
-      skipped: unresolved.filter { path.starts(with: $0.rule.path.literalPrefix) }.map(\.reference),
+      skipped: unresolved.filter { path.starts(with: $0.literalPrefix) }.map(\.reference),
       minimalRule: minimalRule.text, note: isWithheld && !isAllowed ? Self.withheldNote : minimalRule.note)
   }
 
   /// All matching rules: the one that decides, then the others by priority.
   private func matchingRules(_ request: AccessRequest, winner: PolicyPath?) -> [(pattern: PolicyPath, order: RuleOrder)]
   {
-    let path = CompiledACL.bytes(request.path, of: request.operation)
+    let path = acl.bytes(request.path, of: request.operation)
     var rules = sources.keys.compactMap { pattern in
-      RuleOrder(pattern.normalized(for: request.meaning), path: path, isList: request.operation.listsNames).map {
+      RuleOrder(
+        pattern.normalized(for: request.meaning.prefixed(acl.base)), path: path, isList: request.operation.listsNames
+      ).map {
         (pattern: pattern, order: $0)
       }
     }.sorted { $0.order < $1.order }
@@ -129,11 +137,19 @@ extension PolicySet {
 
   private func policySummaries(_ matching: [(pattern: PolicyPath, order: RuleOrder)]) -> [Explanation.PolicySummary] {
     let hits = matching.flatMap { sources[$0.pattern] ?? [] }
-    let existing = policies.map { policy in
-      Explanation.PolicySummary(
-        policy: policy.name, exists: true, rules: policy.rules.count, matching: hits.count { $0.policy == policy.name })
+    return levels.flatMap { level -> [Explanation.PolicySummary] in
+      func summary(_ name: String, _ policy: Policy?) -> Explanation.PolicySummary {
+        Explanation.PolicySummary(
+          policy: name, namespace: level.namespace, exists: policy != nil, rules: policy?.rules.count ?? 0,
+          matching: hits.count { $0.policy == PolicyName(name, in: level.namespace) })
+      }
+      return level.policies.map { summary($0.name, $0) } + level.absent.map { summary($0, nil) }
     }
-    return existing + absent.map { Explanation.PolicySummary(policy: $0, exists: false, rules: 0, matching: 0) }
+  }
+
+  private func quoted(_ policy: PolicyName) -> String {
+    let place: String = policy.namespace.isEmpty ? "the root namespace" : "the namespace \(policy.namespace)"
+    return "\"\(policy.name)\"" + (policy.namespace == target ? "" : " of " + place)
   }
 
   private func reason(
@@ -143,7 +159,7 @@ extension PolicySet {
     if request.operation == .help { return "every valid token can read the help of a path" }
     if let refusal { return refusal.description }
     if lacksSudo { return "the path is protected, and the rule that decides does not grant \"sudo\"" }
-    return "granted by " + decision.grantingPolicies.map { "\"\($0)\"" }.joined(separator: ", ")
+    return "granted by " + decision.grantingPolicies.map(quoted).joined(separator: ", ")
   }
 
   private func missingRights(

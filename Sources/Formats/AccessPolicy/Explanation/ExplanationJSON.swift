@@ -8,13 +8,11 @@ extension Explanation {
       "allowed": .bool(isAllowed), "operation": .string(request.operation.rawValue), "path": .string(request.path),
       "reason": .string(reason), "root": .bool(isRoot), "sudo_required": .bool(request.needsSudo),
     ]
-    out["policies"] = .array(
-      policies.map {
-        [
-          "name": .string($0.policy), "exists": .bool($0.exists), "rules": .int($0.rules),
-          "matching_rules": .int($0.matching),
-        ]
-      })
+    if !namespace.isEmpty || !tokenNamespace.isEmpty {
+      out["namespace"] = .string(namespace)
+      out["token_namespace"] = .string(tokenNamespace)
+    }
+    out["policies"] = .array(policies.map(\.json))
     out["rules"] = .array(candidates.map(\.json))
     out["missing"] = .array(
       missing.map { ["kind": .string($0.kind), "name": .string($0.name), "text": .string($0.text)] })
@@ -34,10 +32,22 @@ extension Explanation.MatchingRule {
   }
 }
 
+extension Explanation.PolicySummary {
+  fileprivate var json: JSONValue {
+    var out: JSONObject = [
+      "name": .string(policy), "exists": .bool(exists), "rules": .int(rules), "matching_rules": .int(matching),
+    ]
+    if !namespace.isEmpty { out["namespace"] = .string(namespace) }
+    return .object(out)
+  }
+}
+
 extension RuleReference {
   package var json: JSONValue {
-    [
+    var out: JSONObject = [
       "policy": .string(policy), "line": .int(line), "path": .string(path), "capabilities": .strings(capabilities),
     ]
+    if !namespace.isEmpty { out["namespace"] = .string(namespace) }
+    return .object(out)
   }
 }

@@ -18,7 +18,7 @@ struct MinimalRule {
   }
 
   init(for request: AccessRequest, in set: PolicySet, deciding: Permissions?, pattern: PolicyPath?) {
-    let path = CompiledACL.bytes(request.path, of: request.operation)
+    let path = set.acl.bytes(request.path, of: request.operation)
     guard PolicyPath(path) == .exact(path), !path.isEmpty else {
       self.init(
         text: nil, note: "a policy cannot contain this exact path, because it ends in \"*\" or has a \"+\" segment")
@@ -36,7 +36,7 @@ struct MinimalRule {
       draft.capabilities.insert(.list)
     }
     guard let policy = try? Policy(name: "\0added", text: draft.text),
-      PolicySet(set.policies + [policy], subject: set.subject).allows(request)
+      set.adding(policy).allows(request)
     else {
       self.init(text: nil, note: Self.unsolvableNote(isExact: isExact, denies: denies))
       return

@@ -20,9 +20,9 @@ extension PolicySet {
     _ request: AccessRequest, isHidden: (JSONValue) -> Bool, knowsSubject: Bool
   ) -> PartialDecision {
     if acl.isRoot || request.operation == .help { return .allowed([]) }
-    let path = CompiledACL.bytes(request.path, of: request.operation)
-    if !knowsSubject, let source = unresolved.first(where: { path.starts(with: $0.rule.path.literalPrefix) }) {
-      return .unknown("a template in \"\(source.policy)\" has an unknown value")
+    let path = acl.bytes(request.path, of: request.operation)
+    if !knowsSubject, let source = unresolved.first(where: { path.starts(with: $0.literalPrefix) }) {
+      return .unknown("a template in \"\(source.policy.name)\" has an unknown value")
     }
     guard let rule = acl.rule(for: request.operation, path: request.path) else { return .refused(.noRule, []) }
     let stanzas = sources[acl.pattern(of: rule, path: path)] ?? []
@@ -57,8 +57,10 @@ extension PolicySet {
 
   /// All rules of a policy.
   package func rules(of policy: String) -> [RuleReference] {
-    policies.filter { $0.name == policy }.flatMap { policy in
-      policy.rules.map { Source(policy: policy.name, rule: $0).reference }
+    levels.flatMap { level in
+      level.policies.filter { $0.name == policy }.flatMap(\.rules).map {
+        $0.reference(in: PolicyName(policy, in: level.namespace))
+      }
     }
   }
 }

@@ -8,10 +8,11 @@ extension PolicySet {
   /// not everybody may know.
   package func plainRule(for request: AccessRequest) -> String? {
     let capabilities = [request.operation.rawValue] + (request.needsSudo ? ["sudo"] : [])
+    let path: String = String(decoding: acl.base, as: UTF8.self) + request.path
     let text =
-      "path \(HCLText.quoted(request.path)) { capabilities = \(HCLText.list(capabilities.map { .string($0) })) }"
+      "path \(HCLText.quoted(path)) { capabilities = \(HCLText.list(capabilities.map { .string($0) })) }"
     guard let policy = try? Policy(name: "\0added", text: text),
-      PolicySet(policies + [policy], subject: subject).allows(request)
+      adding(policy).allows(request)
     else { return nil }
     return text
   }

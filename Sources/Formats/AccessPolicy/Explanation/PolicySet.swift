@@ -28,44 +28,41 @@ package struct AccessRequest: Sendable {
 
 /// The policies of a token with the sources of their rules, and the compiled ACL.
 package struct PolicySet: Sendable {
-  /// A rule and the policy that contains it.
-  struct Source: Sendable {
-    let policy: String
-    let rule: Policy.Rule
-
-    var reference: RuleReference {
-      RuleReference(policy: policy, line: rule.line, path: rule.text, capabilities: rule.permissions.names)
-    }
-  }
-
-  package let policies: [Policy]
-  /// Names of policies that do not exist.
-  package let absent: [String]
+  package let levels: [PolicyLevel]
+  /// The complete path of the namespace of the requests.
+  package let target: String
   package let acl: CompiledACL
-  let subject: TemplateSubject?
   /// The original rules for each path.
-  let sources: [PolicyPath: [Source]]
+  let sources: [PolicyPath: [PlacedRule]]
   /// Rules whose templates have no value for the subject.
-  let unresolved: [Source]
+  let unresolved: [PlacedRule]
+
+  package var policies: [Policy] { levels.flatMap(\.policies) }
+  /// Names of policies that do not exist.
+  package var absent: [String] { levels.flatMap(\.absent) }
 
   package init(_ policies: [Policy], absent: [String] = [], subject: TemplateSubject? = nil) {
-    self.policies = policies
-    self.absent = absent
-    self.subject = subject
-    acl = CompiledACL(policies, subject: subject)
-    var sources: [PolicyPath: [Source]] = [:]
-    var unresolved: [Source] = []
-    for policy in policies where !acl.isRoot {
-      for rule in policy.rules {
-        if let (pattern, rule) = rule.resolved(subject) {
-          sources[pattern, default: []].append(Source(policy: policy.name, rule: rule))
-        } else {
-          unresolved.append(Source(policy: policy.name, rule: rule))
-        }
-      }
+    self.init([PolicyLevel(policies, absent: absent, subject: subject)], target: "")
+  }
+
+  package init(_ levels: [PolicyLevel], target: String) {
+    self.levels = levels
+    self.target = target
+    acl = CompiledACL(levels, target: target)
+    var sources: [PolicyPath: [PlacedRule]] = [:]
+    var unresolved: [PlacedRule] = []
+    for rule in levels.rules(for: target) {
+      if let pattern = rule.pattern { sources[pattern, default: []].append(rule) } else { unresolved.append(rule) }
     }
     self.sources = sources
     self.unresolved = unresolved
+  }
+
+  /// With another policy in the token's own namespace.
+  func adding(_ policy: Policy) -> PolicySet {
+    guard var own: PolicyLevel = levels.first else { return self }
+    own.policies.append(policy)
+    return PolicySet([own] + levels.dropFirst(), target: target)
   }
 
   /// The capabilities as in `sys/capabilities`.
@@ -101,4 +98,17 @@ package struct RuleReference: Sendable, Hashable {
   /// The path as written, with templates.
   package let path: String
   package let capabilities: [String]
+  /// The complete path of the policy's namespace. Empty for the root.
+  package var namespace: String = ""
+}
+
+extension Policy.Rule {
+  func reference(in policy: PolicyName) -> RuleReference {
+    RuleReference(
+      policy: policy.name, line: line, path: text, capabilities: permissions.names, namespace: policy.namespace)
+  }
+}
+
+extension PlacedRule {
+  var reference: RuleReference { rule.reference(in: policy) }
 }

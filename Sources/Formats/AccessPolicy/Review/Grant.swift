@@ -2,7 +2,7 @@ internal import Primitives
 
 /// The permission for an operation on a path.
 package struct Grant: Sendable {
-  package let policies: [String]
+  package let policies: [PolicyName]
   /// True if it holds only for some parameters, or with response wrapping.
   package let isLimited: Bool
 }
@@ -11,7 +11,7 @@ extension CompiledACL {
   /// Asks the same rules as `decide`, for a request whose parameters and wrapping are still open.
   /// - Returns: nil if they refuse every such request.
   package func grant(for request: AccessRequest) -> Grant? {
-    if isRoot { return Grant(policies: [Policy.rootName], isLimited: false) }
+    if isRoot { return Grant(policies: [.root], isLimited: false) }
     let operation: AccessOperation = request.operation
     guard let own: DecidingRule = rule(for: operation, path: request.path, spelledAs: request.meaning) else {
       return nil

@@ -130,7 +130,7 @@ private func refusal(_ text: String) -> String {
     #expect(acl.capabilities("anything") == ["root"])
     #expect(
       acl.decide(.delete, path: "a", parameters: [:], wrapTTL: nil)
-        == AccessDecision(hasSudo: true, grantingPolicies: ["root"], isRoot: true))
+        == AccessDecision(hasSudo: true, grantingPolicies: [.root], isRoot: true))
     #expect(acl.resultantACL["root"] == true)
     #expect(acl.resultantACL["exact_paths"] == nil)
     // With other policies, root has no effect, so that a mistake elsewhere does not allow everything.
@@ -181,8 +181,8 @@ private func refusal(_ text: String) -> String {
       #"path "a" { capabilities = ["read"] }"#, #"path "a" { capabilities = ["read", "update"] } path "b" { }"#,
       #"path "a" { capabilities = ["sudo"] }"#)
     let read = acl.decide(.read, path: "a", parameters: [:], wrapTTL: nil)
-    #expect(read == AccessDecision(hasSudo: true, grantingPolicies: ["p0", "p1"]))
-    #expect(acl.decide(.update, path: "/a", parameters: [:], wrapTTL: nil).grantingPolicies == ["p1"])
+    #expect(read == AccessDecision(hasSudo: true, grantingPolicies: [PolicyName("p0"), PolicyName("p1")]))
+    #expect(acl.decide(.update, path: "/a", parameters: [:], wrapTTL: nil).grantingPolicies == [PolicyName("p1")])
     #expect(acl.decide(.help, path: "nowhere", parameters: [:], wrapTTL: nil).isAllowed)
     #expect(acl.decide(.delete, path: "a", parameters: [:], wrapTTL: nil).grantingPolicies == [])
   }

@@ -131,7 +131,7 @@ struct PathAccess {
     for action in actions {
       guard let grant: Grant = action.grant(by: acl, in: session) else { continue }
       result.allowed.insert(action.name)
-      result.policies.formUnion(StringSet(grant.policies))
+      result.policies.formUnion(StringSet(grant.policies.map(\.name)))
       if grant.isLimited { result.conditions.insert(.parameters) }
     }
     return result

@@ -1,0 +1,56 @@
+internal import AccessPolicy
+internal import EngineAPI
+internal import Primitives
+
+/// The parsed and the compiled policies of all namespaces, so that one limit holds for the whole server.
+final class PolicyCache: Sendable {
+  /// Each value is valid for one version of what it was made of.
+  final class Table<Key: Hashable & Sendable, Version: Equatable & Sendable, Value: Sendable>: Sendable {
+    private let capacity: Int
+    private let entries: Locked<[Key: (version: Version, value: Value)]> = Locked([:])
+
+    init(capacity: Int) { self.capacity = capacity }
+
+    /// - Parameter version: read before `make` runs, so that a change in the meantime makes the result outdated.
+    func value(for key: Key, version: Version, make: () throws -> Value) rethrows -> Value {
+      if let entry = entries.withLock({ $0[key] }), entry.version == version { return entry.value }
+      let value: Value = try make()
+      entries.withLock { entries in
+        if entries.count >= capacity { entries = [:] }
+        entries[key] = (version, value)
+      }
+      return value
+    }
+  }
+
+  struct PolicyKey: Hashable {
+    let namespace: NamespaceID
+    let name: ByteKey
+  }
+
+  struct ACLKey: Hashable {
+    let home: NamespaceID
+    let target: NamespaceID
+    let names: [ByteKey]
+    let entityID: ByteKey
+  }
+
+  /// The generations of the stores from a token's namespace down to the target.
+  struct ACLVersion: Equatable {
+    let policies: UInt64
+    var identity: UInt64 = 0
+    var below: [ACLVersion] = []
+  }
+
+  let parsed: Table<PolicyKey, UInt64, Policy?> = Table(capacity: 30_000)
+  let compiled: Table<ACLKey, ACLVersion, CompiledACL> = Table(capacity: 10_000)
+  private let lastGeneration: Locked<UInt64> = Locked(0)
+
+  /// No two stores get the same one. So a namespace that is loaded again finds nothing of its predecessor valid.
+  func newGeneration() -> UInt64 {
+    lastGeneration.withLock { last in
+      last += 1
+      return last
+    }
+  }
+}

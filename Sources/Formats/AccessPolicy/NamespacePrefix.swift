@@ -1,0 +1,60 @@
+internal import Primitives
+
+/// Moves patterns between a namespace and its ancestors. A prefix is empty or ends with a slash.
+extension PolicyPath {
+  /// The prefix is literal, whatever characters it has.
+  func prefixed(_ prefix: [UInt8]) -> PolicyPath {
+    if prefix.isEmpty { return self }
+    switch self {
+    case .exact(let bytes): return .exact(prefix + bytes)
+    case .prefix(let bytes): return .prefix(prefix + bytes)
+    case .segments(let segments, let isOpen):
+      let names: [Segment] = prefix.split(separator: UInt8(ascii: "/")).map { .literal(Array($0)) }
+      return .segments(names + segments, isOpen: isOpen)
+    }
+  }
+
+  /// The pattern for the rest of the paths that start with the prefix. Nil if it matches none of them.
+  func relative(to prefix: [UInt8]) -> PolicyPath? {
+    var rest: ArraySlice<Segment> = parts.segments[...]
+    for name in prefix.split(separator: UInt8(ascii: "/")) {
+      guard let segment: Segment = rest.popFirst() else { return nil }
+      guard case .literal(let bytes) = segment else { continue }
+      if rest.isEmpty, parts.isOpen { return name.starts(with: bytes) ? .prefix([]) : nil }
+      if !name.elementsEqual(bytes) { return nil }
+    }
+    return rest.isEmpty ? nil : PolicyPath(segments: Array(rest), isOpen: parts.isOpen)
+  }
+}
+
+extension RequestMeaning {
+  /// With the positions in the path after it has got a prefix.
+  func prefixed(_ prefix: [UInt8]) -> RequestMeaning {
+    if prefix.isEmpty { return self }
+    let depth: Int = prefix.count { $0 == UInt8(ascii: "/") }
+    var meaning: RequestMeaning = self
+    meaning.caselessSegments = caselessSegments.map { $0 + depth }
+    meaning.fixedBytes += prefix.count
+    return meaning
+  }
+}
+
+extension CompiledACL {
+  /// The rules as the target namespace would write them, to show them. It omits those that another one overrides
+  /// everywhere, because their priority came from the prefix.
+  var relativeRules: [PolicyPath: Permissions] {
+    let depth: Int = rules.keys.map(\.parts.segments.count).max() ?? 0
+    var relative: [PolicyPath: Permissions] = [:]
+    for (written, permissions) in rules {
+      guard let pattern: PolicyPath = written.relative(to: base) else { continue }
+      // A rule that matches a path with such names and such a depth matches all paths of the pattern.
+      let names: [PolicyPath.Segment] = pattern.parts.segments.map { $0 == .any ? .literal([0]) : $0 }
+      let path: String =
+        String(decoding: PolicyPath.joined(names), as: UTF8.self)
+        + String(repeating: "\0/", count: pattern.parts.isOpen ? depth : 0)
+      guard let deciding: DecidingRule = rule(for: .read, path: path) else { continue }
+      if self.pattern(of: deciding, path: bytes(path, of: .read)) == written { relative[pattern] = permissions }
+    }
+    return relative
+  }
+}

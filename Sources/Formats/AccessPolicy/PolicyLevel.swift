@@ -1,0 +1,81 @@
+internal import Primitives
+
+/// A policy's name. It is unique only within its namespace.
+package struct PolicyName: Sendable, Hashable {
+  package let name: String
+  /// The complete path, such as `a/b/`. Empty for the root.
+  package let namespace: String
+
+  package init(_ name: String, in namespace: String = "") {
+    self.name = name
+    self.namespace = namespace
+  }
+
+  package static let root: PolicyName = PolicyName(Policy.rootName)
+
+  package static func == (a: PolicyName, b: PolicyName) -> Bool { a.name == b.name && a.namespace == b.namespace }
+}
+
+/// The policies that one namespace gives to a token. In a list of levels, the first is the token's own namespace, and
+/// the others lie below it.
+package struct PolicyLevel: Sendable {
+  /// The complete path, such as `a/b/`. Empty for the root.
+  package let namespace: String
+  package var policies: [Policy]
+  /// Names of policies that do not exist.
+  package let absent: [String]
+  let subject: TemplateSubject?
+
+  package init(_ policies: [Policy], in namespace: String = "", absent: [String] = [], subject: TemplateSubject?) {
+    self.namespace = namespace
+    self.policies = policies
+    self.absent = absent
+    self.subject = subject
+  }
+}
+
+/// A rule and the policy that contains it.
+struct PlacedRule: Sendable {
+  let policy: PolicyName
+  let rule: Policy.Rule
+  /// The way from the token's namespace to that of the policy.
+  let prefix: [UInt8]
+  /// With the prefix. Nil if a template has no value.
+  let pattern: PolicyPath?
+  let isWithheld: Bool
+
+  /// The start of all paths that the rule can match, whatever the values of its templates are.
+  var literalPrefix: [UInt8] { prefix + rule.path.literalPrefix }
+}
+
+extension [PolicyLevel] {
+  /// The way from the token's namespace down to another one. Nil if there is none.
+  func way(to namespace: String) -> [UInt8]? {
+    guard let top: String = first?.namespace, namespace.utf8.starts(with: top.utf8) else { return nil }
+    return [UInt8](namespace.utf8.dropFirst(top.utf8.count))
+  }
+
+  /// The root policy has an effect only in the root namespace, and only if it is the only policy there.
+  var isRoot: Bool {
+    guard let top: PolicyLevel = first, top.namespace.isEmpty else { return false }
+    return !top.policies.isEmpty && top.policies.allSatisfy { $0.name == Policy.rootName }
+  }
+
+  /// The rules of the levels from the token's namespace down to `target`.
+  func rules(for target: String) -> [PlacedRule] {
+    if isRoot { return [] }
+    return flatMap { level -> [PlacedRule] in
+      guard target.utf8.starts(with: level.namespace.utf8), let prefix: [UInt8] = way(to: level.namespace) else {
+        return []
+      }
+      return level.policies.flatMap { policy in
+        policy.rules.map { rule in
+          let resolved: (pattern: PolicyPath, rule: Policy.Rule)? = rule.resolved(level.subject)
+          return PlacedRule(
+            policy: PolicyName(policy.name, in: level.namespace), rule: resolved?.rule ?? rule, prefix: prefix,
+            pattern: resolved?.pattern.prefixed(prefix), isWithheld: rule.isWithheld(from: level.subject))
+        }
+      }
+    }
+  }
+}

@@ -18,7 +18,7 @@ extension ClusterNode {
     return ["nonce": .string(Base64.encode(Self.nonce(for: nonce, at: clock.now(), rootKey)))]
   }
 
-  package func admit(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject {
+  package func admit(_ request: JSONObject, rootKey: SecretBytes, format: Int) throws(EngineError) -> JSONObject {
     let (nodeNonce, nonce) = (try Self.bytes("node_nonce", request), try Self.bytes("nonce", request))
     guard let offered = ClusterConfiguration(encoded: try Self.bytes("member", request)), offered.members.count == 1,
       var member = offered.members.first
@@ -26,6 +26,10 @@ extension ClusterNode {
     let proof = JoinProof(rootKey: rootKey, member: member, nodeNonce: nodeNonce, leaderNonce: nonce)
     guard isCurrent(nonce, for: nodeNonce, rootKey), JoinProof.isEqual(try Self.bytes("proof", request), proof.ofNode)
     else { throw EngineError(status: 403, messages: ["the node that joins does not know the root key"]) }
+    let version: Int = request["protocol"]?.int64Value.map { Int(clamping: $0) } ?? ProtocolVersion.lastUnannounced
+    guard version >= format else {
+      throw .invalid("the data of this cluster needs version \(format) of its protocol: upgrade the node that joins")
+    }
     member.role = .learner
     if let existing = members.first(where: { $0.name == member.name }), existing.id == identity?.id {
       throw .invalid("the node \"\(member.name)\" has the name of the leader: set another node_id")
@@ -33,6 +37,7 @@ extension ClusterNode {
     try beginCluster()
     if !members.contains(where: { $0.id == member.id }) {
       try change { () throws(StoreError) in try store.addMember(member) }
+      heartbeats.agreedVersion.withLock { $0 = min($0, version) }
       log.info("a node has joined", [("node", member.name), ("address", member.address)])
     }
     let current = ClusterConfiguration(members)

@@ -1,10 +1,12 @@
 internal import Consensus
+internal import Kernel
 internal import Primitives
 
 /// The versions of what the nodes tell each other. A node uses a feature only when all members know it. So during an
 /// upgrade, the previous release can be put back until all nodes run the new one.
 package enum ProtocolVersion {
-  package static let newest = 3
+  /// Version 4 adds no message. It says that a node reads namespaces and approvals (`DataFormat`).
+  package static let newest = 4
 
   /// Standbys ask the leader what is committed, and serve reads.
   static let standbyReads = 2
@@ -13,11 +15,24 @@ package enum ProtocolVersion {
   /// Messages travel on long-lived connections, on which standbys also ask about rate limits. None of it is stored,
   /// so any two nodes that know it use it.
   static let frames: Int = 3
+  /// Later nodes name their version when they join.
+  static let lastUnannounced: Int = 3
 }
 
 extension ClusterNode {
   /// The lowest version of all members. The leader knows it from their reports, and tells the others.
   var agreedVersion: Int { heartbeats.agreedVersion.withLock { $0 } }
+
+  package func nodes(olderThan version: Int) -> [String] {
+    // A new leader has no reports yet, and neither has a node that has just joined.
+    let end: Deadline = Deadline(after: Heartbeats.settlingTime)
+    while true {
+      let older: [ClusterView.Member] = status.members.filter {
+        ($0.report?.protocolVersion ?? agreedVersion) < version
+      }
+      if older.allSatisfy({ $0.report != nil }) || end.hasPassed || wait(.milliseconds(50)) { return older.map(\.name) }
+    }
+  }
 
   /// The leader has a new report.
   func updateAgreedVersion() {

@@ -215,7 +215,8 @@ package struct HTTPGateway: HTTPHandler {
       received: node.time.expiry,
       limits: behaviour.jsonLimits,
       deadline: maxDuration > .zero ? request.arrived &+ UInt64(maxDuration.nanoseconds) : .max,
-      acceptsUnprintablePaths: !behaviour.checksPrintable, unauthenticatedTraits: behaviour.unauthenticatedTraits)
+      acceptsUnprintablePaths: !behaviour.checksPrintable, unauthenticatedTraits: behaviour.unauthenticatedTraits,
+      namespaceHeader: NamespaceHeader(headers.values("x-vault-namespace")))
   }
 
   /// The path below the API's prefix, decoded.

@@ -20,6 +20,9 @@ package protocol ClusterControl: Sendable {
   /// Returns when reads see every change that any node acknowledged before this call.
   func confirmReads() throws(StoreError)
 
+  /// On the leader: the names of the members that may not know this version of the protocol. It can wait a moment.
+  func nodes(olderThan version: Int) -> [String]
+
   /// False while a member of the cluster does not know how standbys read.
   var allowsStandbyReads: Bool { get }
   /// The same as `confirmReads` on a node that is not the leader. Throws if the leader does not answer.
@@ -58,7 +61,8 @@ package protocol ClusterControl: Sendable {
 
   /// Answers the two calls of a node that joins.
   func challenge(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject
-  func admit(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject
+  /// - Parameter format: that of the data, which the node has to know.
+  func admit(_ request: JSONObject, rootKey: SecretBytes, format: Int) throws(EngineError) -> JSONObject
 
   // MARK: Rate limits
 

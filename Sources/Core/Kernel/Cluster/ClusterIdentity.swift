@@ -6,6 +6,8 @@ import StorageAPI
 package struct ClusterIdentity: Sendable, Equatable {
   package var name: String
   package var id: String
+  /// See `DataFormat`.
+  var format: Int = DataFormat.first
 
   static func make(name: String, random: RandomSource) -> ClusterIdentity {
     ClusterIdentity(
@@ -14,15 +16,22 @@ package struct ClusterIdentity: Sendable, Equatable {
 
   func write(to store: any LogicalStore) throws {
     var batch = WriteBatch()
-    batch.put(StoragePaths.cluster, JSONText(["name": .string(name), "id": .string(id)] as JSONObject).bytes)
+    var record: JSONObject = ["name": .string(name), "id": .string(id)]
+    // Programs that know no formats find no name then, and stay sealed.
+    if format > DataFormat.first { record = ["format": .int(format), "cluster": .object(record)] }
+    batch.put(StoragePaths.cluster, JSONText(record).bytes)
     _ = try store.commit(batch)
   }
 
   static func load(from store: any LogicalStore) throws -> ClusterIdentity {
     guard let stored = try store.get(StoragePaths.cluster),
-      let record = try? JSONParser.parse(stored.bytes), let name = record["name"]?.stringValue,
-      let id = record["id"]?.stringValue
+      let record = try? JSONParser.parse(stored.bytes), let name = (record["cluster"] ?? record)["name"]?.stringValue,
+      let id = (record["cluster"] ?? record)["id"]?.stringValue
     else { throw StoreError.damaged("the cluster's identity cannot be read; restore a snapshot") }
-    return ClusterIdentity(name: name, id: id)
+    let format: Int = record["format"]?.int64Value.map { Int(clamping: $0) } ?? DataFormat.first
+    guard format <= DataFormat.newest else {
+      throw StoreError.damaged("a newer version of this program wrote this data: run that version")
+    }
+    return ClusterIdentity(name: name, id: id, format: format)
   }
 }

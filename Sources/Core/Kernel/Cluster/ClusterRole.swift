@@ -134,7 +134,8 @@ package struct ClusterRole: NodePart {
 
   package func admit(_ request: JSONObject) throws -> JSONObject {
     let (cluster, rootKey) = try admission()
-    return try cluster.admit(request, rootKey: rootKey)
+    guard let format: DataFormat = lifecycle.state?.format else { throw Failures.sealed }
+    return try format.holding { try cluster.admit(request, rootKey: rootKey, format: $0) }
   }
 
   private func admission() throws -> (any ClusterControl, SecretBytes) {

@@ -14,7 +14,7 @@ package final class MountTable: Sendable {
   private let dependencies: EngineDependencies
   private let snapshot = Locked(Snapshot())
   /// Allows one change at a time, including its write to the storage.
-  private let changing = TurnLock(())
+  private let changing: TurnLock<MountSpace> = TurnLock(MountSpace())
 
   init(types: [EngineType], dependencies: EngineDependencies) {
     self.types = types
@@ -133,7 +133,7 @@ package final class MountTable: Sendable {
         throw StoreError.damaged("the mount table's entry \(name) cannot be read; restore a snapshot")
       }
       loaded.byPath[entry.requestPath] = try start(
-        entry, entry.isUnconverted ? nil : type(entry.type, entry.mountClass)?.type)
+        entry, entry.isUnconverted ? nil : type(entry.engineName, entry.mountClass)?.type)
     }
     snapshot.withLock { $0 = loaded }
     requestAllWork()
@@ -176,7 +176,9 @@ package final class MountTable: Sendable {
   /// Adds a mount and stores it.
   /// - Throws: the engine's error for invalid options; an `EngineError` if the path is in use.
   package func add(_ entry: MountEntry, _ type: EngineType) throws {
-    try changing.withTurn { (_) throws in
+    try changing.withTurn { (space) throws in
+      try space.requireFree(entry.requestPath)
+      try space.requireRoom(beside: snapshot.withLock { $0.byPath.count })
       if let conflicting = conflict(with: entry.requestPath) {
         throw EngineError.invalid("path is already in use at \(conflicting.path)")
       }
@@ -192,12 +194,13 @@ package final class MountTable: Sendable {
   /// Changes a mount's settings, possibly its path, stores them and notifies the engine.
   /// - Throws: an `EngineError` if the new path is in use.
   package func change(_ mount: Mount, _ edit: (inout MountEntry) throws -> Void) throws {
-    try changing.withTurn { (_) throws in
+    try changing.withTurn { (space) throws in
       let old = mount.entry
       guard isCurrent(mount) else { throw EngineError.invalid("no mount entry found at \"\(old.requestPath)\"") }
       var entry = old
       try edit(&entry)
       if entry == old { return }
+      try space.requireFree(entry.requestPath)
       if entry.requestPath != old.requestPath, let conflicting = conflict(with: entry.requestPath, moving: mount) {
         throw EngineError.invalid("path already in use at \"\(conflicting.requestPath)\"")
       }
@@ -217,6 +220,26 @@ package final class MountTable: Sendable {
     }
   }
 
+  func restrict(to space: MountSpace) { changing.withTurn { $0 = space } }
+
+  /// Keeps mounts away from the name of the child namespace that `create` stores.
+  func reserve(_ name: String, for create: () throws -> Void) throws {
+    try changing.withTurn { (space) throws in
+      if let conflicting: MountEntry = conflict(with: name + "/") {
+        throw EngineError.invalid("path is already in use at \(conflicting.path)")
+      }
+      try create()
+      space.childNames.insert(name)
+    }
+  }
+
+  func release(_ name: String, after remove: () -> Void) {
+    changing.withTurn { space in
+      remove()
+      space.childNames.remove(name)
+    }
+  }
+
   /// Moving or removing a mount waits this long for the requests in it.
   package static let timeout = TimeSpan.seconds(10)
 
@@ -228,6 +251,7 @@ package final class MountTable: Sendable {
   ) throws {
     try mount.relocation.withTurn { (_) throws in
       guard isCurrent(mount) else { throw EngineError.invalid("no matching mount at \"\(mount.entry.requestPath)\"") }
+      try changing.withTurn { (space) throws in try space.requireFree(mount.entry.mountClass.pathPrefix + path) }
       mount.drain(timeout)
       defer { mount.reopen() }
       try revokeIssued()

@@ -21,12 +21,16 @@ package final class Namespace: Sendable {
   package let logins: LoginGuard
   package let secondFactors: SecondFactors
   let random: RandomSource
+  /// Count a tenant's requests and commits. Its deletion closes first the one, and then the other.
+  let requests: Gate = Gate()
+  let writes: Gate = Gate()
 
   init(
     id: NamespaceID, path: NamespacePath, parent: Namespace?, barrier: any LogicalStore, context: NodeContext,
     work: MountWork, events: EventPublisher
   ) throws {
-    let store: any LogicalStore = id.isRoot ? barrier : PrefixedStore(barrier, prefix: id.storagePrefix)
+    let store: any LogicalStore =
+      id.isRoot ? barrier : MountStore(store: PrefixedStore(barrier, prefix: id.storagePrefix), writes: writes)
     self.id = id
     self.path = path
     self.parent = parent

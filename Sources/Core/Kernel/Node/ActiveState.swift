@@ -14,6 +14,8 @@ package final class ActiveState: Sendable {
   /// For the node's own work. Code that serves a request uses `Call.namespace`.
   package let rootNamespace: Namespace
   package let namespaces: NamespaceTree
+  let namespaceEditor: NamespaceEditor
+  package let format: DataFormat
   package let tokens: TokenStore
   package let wrapping: Wrapping
   package let leases: LeaseStore
@@ -58,7 +60,9 @@ package final class ActiveState: Sendable {
     mountWork = MountWork(clock: calendar, isPaused: { time.isAhead }) { mountLog.error("\($0)", $1) }
     rootNamespace = try Namespace(
       id: .root, path: .root, parent: nil, barrier: barrier, context: context, work: mountWork, events: events)
-    namespaces = try NamespaceTree(root: rootNamespace, store: barrier) { [mountWork] record, parent in
+    namespaces = try NamespaceTree(
+      root: rootNamespace, store: barrier, maximumMounts: context.settings.namespaceLimits.mounts
+    ) { [mountWork] record, parent in
       try Namespace(
         id: record.id, path: record.path, parent: parent, barrier: barrier, context: context, work: mountWork,
         events: events)
@@ -86,6 +90,8 @@ package final class ActiveState: Sendable {
           events.publish(change, of: lease) { mounts.mount(accessor: lease.mountAccessor)?.entry }
         }))
     cluster = try ClusterIdentity.load(from: barrier)
+    format = DataFormat(cluster, store: barrier, cluster: context.composition.cluster)
+    namespaceEditor = NamespaceEditor(tree: namespaces, store: barrier, format: format, context: context)
     rootGeneration = try RootGenerationAccess(
       in: barrier, configured: context.settings.allowsUnauthenticatedRootGeneration)
     emergencyAccess = try EmergencyAccess(store: barrier, identity: rootNamespace.identity, random: random)
@@ -99,9 +105,6 @@ package final class ActiveState: Sendable {
     audit = try AuditTable(store: barrier, context: context)
     tokens.onRevoked({ _ in [] }, committed: { events.bus.recheck(holder: $0.accessor) })
   }
-
-  /// The namespace that a request addresses. The root is the only one.
-  func namespace(of request: InboundRequest) -> Namespace { rootNamespace }
 
   /// The namespace that has issued a token, and has its policies and its entity.
   package func namespace(of token: TokenEntry) throws -> Namespace {

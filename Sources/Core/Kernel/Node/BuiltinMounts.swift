@@ -2,9 +2,11 @@ package import EngineAPI
 package import Primitives
 import StorageAPI
 
-/// The mounts that every node has.
+/// The mounts that every namespace has.
 package enum BuiltinMounts {
   static let system = "system"
+  /// Their types begin with this below the root.
+  fileprivate static let tenantPrefix: String = "ns_"
   /// Paths at which clients cannot mount, move or disable anything.
   package static let reserved = ["audit/", "auth/", "sys/", "cubbyhole/", "identity/"]
 
@@ -13,27 +15,29 @@ package enum BuiltinMounts {
 
   static func create(in store: any LogicalStore, extra: [MountEntry], random: RandomSource) throws {
     var batch = WriteBatch()
-    func add(_ entry: MountEntry) { batch.put(entry.storageKey, entry.encoded) }
-    add(
-      entry(.secret, "sys/", system, "system endpoints used for control, policy and debugging", random: random) {
+    for entry in entries(isRoot: true, random: random) + extra { batch.put(entry.storageKey, entry.encoded) }
+    _ = try store.commit(batch)
+  }
+
+  static func entries(isRoot: Bool, random: RandomSource) -> [MountEntry] {
+    let prefix: String = isRoot ? "" : tenantPrefix
+    return [
+      entry(.secret, "sys/", prefix + system, "system endpoints used for control, policy and debugging", random: random)
+      {
         $0.sealWrap = true
         $0.configuration.passthroughRequestHeaders = ["Accept"]
-      })
-    add(
-      entry(.secret, "cubbyhole/", "cubbyhole", "per-token private secret storage", random: random) {
+      },
+      entry(.secret, "cubbyhole/", prefix + "cubbyhole", "per-token private secret storage", random: random) {
         $0.local = true
-      })
-    add(
-      entry(.secret, "identity/", "identity", "identity store", random: random) {
+      },
+      entry(.secret, "identity/", prefix + "identity", "identity store", random: random) {
         $0.configuration.passthroughRequestHeaders = ["Authorization"]
         $0.configuration.allowedResponseHeaders = ["Location"]
-      })
-    add(
-      entry(.auth, "token/", "token", "token based credentials", random: random) {
+      },
+      entry(.auth, "token/", prefix + "token", "token based credentials", random: random) {
         $0.configuration.tokenType = "default-service"
-      })
-    for entry in extra { add(entry) }
-    _ = try store.commit(batch)
+      },
+    ]
   }
 
   /// A new entry with its own accessor and UUID.
@@ -47,5 +51,12 @@ package enum BuiltinMounts {
       uuid: random.uuid())
     edit(&entry)
     return entry
+  }
+}
+
+extension MountEntry {
+  /// The type as the root calls it: `token` for `ns_token`.
+  package var engineName: String {
+    type.hasPrefix(BuiltinMounts.tenantPrefix) ? String(type.dropFirst(BuiltinMounts.tenantPrefix.count)) : type
   }
 }

@@ -33,11 +33,14 @@ package final class Gate: Sendable {
   /// - Returns: false if more calls are still inside after the timeout.
   @discardableResult
   package func close(leaving remaining: Int = 0, atMost limit: TimeSpan? = nil) -> Bool {
-    state.bitwiseOr(Self.closed, ordering: .acquiringAndReleasing)
+    refuse()
     return left.wait(atMost: limit) { _ in
       state.load(ordering: .acquiring) / Self.one <= remaining ? true : nil
     } ?? false
   }
+
+  /// Refuses new calls, and does not wait.
+  func refuse() { state.bitwiseOr(Self.closed, ordering: .acquiringAndReleasing) }
 
   package func open() { state.bitwiseAnd(~Self.closed, ordering: .acquiringAndReleasing) }
 }

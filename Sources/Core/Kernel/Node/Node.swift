@@ -34,6 +34,8 @@ package final class Node: Sendable {
   let gauges: NodeGauges
 
   let systemEngine: MountedEngine
+  /// The paths of the routes with the trait `probe`.
+  let probePaths: StringSet
   let requests: Summary
   let logins: Summary
 
@@ -84,6 +86,8 @@ package final class Node: Sendable {
     _ = composition.metrics.counter("vault.audit.log_request_failure")
     _ = composition.metrics.counter("vault.audit.log_response_failure")
     systemEngine = try Self.sealedSystemEngine(composition)
+    probePaths = StringSet(
+      systemEngine.routes.filter { $0.traits.contains(.probe) }.map { "sys/" + $0.pattern.description })
     if composition.cluster != nil { composition.store.observe { [weak followers] in followers?.follow($0) } }
   }
 

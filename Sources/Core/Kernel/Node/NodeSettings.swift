@@ -21,6 +21,7 @@ package struct NodeSettings: Sendable {
   /// Enables `sys/raw`.
   package var rawStorageEndpoint = false
   package var introspectionEndpoint = false
+  package var namespaceLimits: NamespaceLimits = NamespaceLimits()
   package var hostname = ""
   package var raftNodeID = ""
   /// Why this node must not begin a cluster of its own. Empty if it may.

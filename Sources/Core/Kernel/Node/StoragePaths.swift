@@ -23,6 +23,8 @@ enum StoragePaths {
   /// When people last verified seals and keys.
   static let keyVerification = "core/key-verification"
   static let namespaces: String = "core/namespaces/"
+  /// The IDs of all namespaces that have ever existed.
+  static let namespaceIDs: String = "core/namespace-ids/"
   static let mounts = "core/mounts/"
   static let auditDevices = "core/audit/"
   static let auditMemory = "core/audit-memory/"

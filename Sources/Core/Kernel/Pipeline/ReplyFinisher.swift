@@ -113,7 +113,7 @@ extension Exchange {
       envelope.leaseID = reply.leaseID
       (envelope.renewable, envelope.leaseDuration) = (reply.isRenewable, reply.leaseDuration)
     }
-    envelope.warnings = reply.warnings + unusedFieldWarnings()
+    envelope.warnings = reply.warnings + unusedFieldWarnings() + ignoredHeaderWarnings
     var responseToken: IssuedToken?
     switch reply.content {
     case .data(let data): envelope.data = data

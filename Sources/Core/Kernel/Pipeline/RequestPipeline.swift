@@ -31,7 +31,8 @@ package struct RequestPipeline: Sendable {
 final class Exchange {
   let node: Node
   let state: ActiveState
-  let namespace: Namespace
+  /// The root until the request is resolved. The request has entered the gate of any other, and must leave it.
+  private(set) var namespace: Namespace
   private(set) var request: InboundRequest
   /// The start time on the monotonic clock, in nanoseconds.
   let started = WallClock.monotonicNanoseconds()
@@ -64,16 +65,15 @@ final class Exchange {
   init(node: Node, state: ActiveState, request: InboundRequest) {
     self.node = node
     self.state = state
-    namespace = state.namespace(of: request)
+    namespace = state.rootNamespace
     self.request = request
     operation = request.operation
     path = request.path
-    if operation.listsNames && !path.hasSuffix("/") { path += "/" }
   }
 
   func run() -> WireResponse {
     var limitHeaders: [(name: String, value: String)] = []
-    defer { mount?.leave() }
+    defer { leave() }
     do {
       try resolve()
       try confirmReads()
@@ -106,7 +106,8 @@ final class Exchange {
       [
         ("start_time", request.received.rfc3339), ("duration", duration.goDescription),
         ("client_address", "\(request.remoteAddress):\(request.remotePort)"), ("status_code", String(response.status)),
-        ("request_path", "/v1/" + request.path), ("request_method", request.operation.rawValue),
+        ("request_path", "/v1/" + namespace.path.description + request.path),
+        ("request_method", request.operation.rawValue),
         ("request_id", request.id),
       ])
   }
@@ -115,6 +116,7 @@ final class Exchange {
     let isRecorded = route?.traits.contains(.unaudited) != true && state.audit.isEnabled
     var refusal: (any Error)?
     do {
+      try checkNamespace()
       try identify()
       try distinguishCreate()
       try authorise()
@@ -163,6 +165,36 @@ final class Exchange {
     guard request.acceptsUnprintablePaths || !path.containsByte(where: { $0 < 0x20 || $0 == 0x7F }) else {
       throw EngineError(status: 400, messages: [])
     }
+    if state.namespaces.isInUse {
+      let (target, relative): (Namespace, String) = try addressedNamespace()
+      try enter(target)
+      if relative.utf8.count != request.path.utf8.count { request = request.withPath(relative) }
+    }
+    try findRoute()
+  }
+
+  /// Continues with the same relative path in another namespace. Call it before the request is authorised.
+  /// - Throws: if that namespace is locked or being deleted, or does not have the route.
+  func move(to target: Namespace) throws {
+    if target === namespace { return }
+    try enter(target)
+    try findRoute()
+    try checkNamespace()
+  }
+
+  private func enter(_ target: Namespace) throws(EngineError) {
+    guard target.id.isRoot || target.requests.enter() else { throw NamespaceTree.notFound }
+    leave()
+    (namespace, mount, mountSnapshot, match, route) = (target, nil, nil, nil, nil)
+  }
+
+  func leave() {
+    mount?.leave()
+    if !namespace.id.isRoot { namespace.requests.leave() }
+  }
+
+  private func findRoute() throws {
+    path = operation.listsNames && !request.path.hasSuffix("/") ? request.path + "/" : request.path
     if let (mount, rest) = namespace.mounts.enter(path) {
       self.mount = mount
       self.rest = rest
@@ -235,13 +267,16 @@ final class Exchange {
       throw EngineError.denied
     }
     if isOpen {
-      ignoresToken = cachedToken.map { !state.hasUsableEntity($0.entry) } ?? false
+      ignoresToken =
+        cachedToken.map { !state.namespaces.isAvailable($0.entry.namespaceID) || !state.hasUsableEntity($0.entry) }
+        ?? false
       return
     }
     guard let cachedToken, !exceedsStrangersBudget else {
       denial = .unknownToken
       throw Failures.invalidToken
     }
+    try checkNamespace(of: cachedToken.entry)
     try checkEntity(of: cachedToken)
     // Its policy is all that limits a wrapping token to unwrapping.
     if actsForToken || route?.traits.contains(.noPolicy) == true, cachedToken.entry.isWrapping {

@@ -25,12 +25,14 @@ package final class PolicyStore: Sendable {
     self.metrics = metrics
   }
 
+  static let builtin: [(name: String, text: String)] = [
+    ("default", BuiltinPolicies.default), ("response-wrapping", BuiltinPolicies.responseWrapping),
+    ("control-group", BuiltinPolicies.controlGroup),
+  ]
+
   /// Stores the built-in policies that do not exist yet. Edited ones are kept.
   func prepare() throws {
-    for (name, text) in [
-      ("default", BuiltinPolicies.default), ("response-wrapping", BuiltinPolicies.responseWrapping),
-      ("control-group", BuiltinPolicies.controlGroup),
-    ] where try store.get(StoragePaths.policies + name) == nil {
+    for (name, text) in Self.builtin where try store.get(StoragePaths.policies + name) == nil {
       var batch = WriteBatch()
       batch.put(StoragePaths.policies + name, Array(text.utf8))
       _ = try store.commit(batch)

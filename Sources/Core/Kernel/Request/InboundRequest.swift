@@ -14,8 +14,9 @@ package final class InboundRequest: Sendable {
   /// The operation that corresponds to the HTTP method. POST and PUT are `update`; the pipeline finds out whether the
   /// request creates something.
   package let operation: Operation
-  /// The path below `/v1/`, percent-decoded, without a leading slash.
+  /// The path below `/v1/`, percent-decoded, without a leading slash. The pipeline makes it relative to its namespace.
   package let path: String
+  let namespaceHeader: NamespaceHeader
   /// The fields of the query, for operations without a body.
   package let query: JSONObject
   package let body: [UInt8]
@@ -50,11 +51,13 @@ package final class InboundRequest: Sendable {
     headers: any HeaderSource, token: String, wrapTTL: TimeSpan?, wrapsAsJWT: Bool, remoteAddress: String,
     remotePort: Int, clientCertificates: [[UInt8]]? = nil, received: Timestamp, limits: JSONLimits,
     deadline: UInt64 = .max,
-    acceptsUnprintablePaths: Bool = false, unauthenticatedTraits: RouteTraits = []
+    acceptsUnprintablePaths: Bool = false, unauthenticatedTraits: RouteTraits = [],
+    namespaceHeader: NamespaceHeader = .root
   ) {
     self.id = id
     self.operation = operation
     self.path = path
+    self.namespaceHeader = namespaceHeader
     self.query = query
     self.body = body
     self.spooledBody = spooledBody
@@ -73,13 +76,16 @@ package final class InboundRequest: Sendable {
     self.unauthenticatedTraits = unauthenticatedTraits
   }
 
-  func withToken(_ token: String) -> InboundRequest {
+  func withToken(_ token: String) -> InboundRequest { with(path: path, token: token) }
+  func withPath(_ path: String) -> InboundRequest { with(path: path, token: token) }
+
+  private func with(path: String, token: String) -> InboundRequest {
     InboundRequest(
       id: id, operation: operation, path: path, query: query, body: body, spooledBody: spooledBody,
       contentType: contentType, headers: headers,
       token: token, wrapTTL: wrapTTL, wrapsAsJWT: wrapsAsJWT, remoteAddress: remoteAddress, remotePort: remotePort,
       clientCertificates: clientCertificates, received: received, limits: limits, deadline: deadline,
       acceptsUnprintablePaths: acceptsUnprintablePaths,
-      unauthenticatedTraits: unauthenticatedTraits)
+      unauthenticatedTraits: unauthenticatedTraits, namespaceHeader: namespaceHeader)
   }
 }

@@ -67,6 +67,10 @@ package struct RouteTraits: OptionSet, Sendable {
   package static let followsLease: RouteTraits = RouteTraits(rawValue: 1 << 32)
   /// Writes store data in the mount's folder `Principal.cubbyholeID`, which is deleted together with the token.
   package static let storesForToken: RouteTraits = RouteTraits(rawValue: 1 << 33)
+  /// A route of `sys/` that ignores the header `X-Vault-Namespace`, because probes and load balancers call it.
+  package static let probe: RouteTraits = RouteTraits(rawValue: 1 << 27)
+  /// Works in a namespace that is locked.
+  package static let whileLocked: RouteTraits = RouteTraits(rawValue: 1 << 28)
   /// Reads and lists change nothing, in Coffer or elsewhere. So the request and its response can be recorded together.
   package static let pureReads: RouteTraits = [.nonBlocking, RouteTraits(rawValue: 1 << 15)]
   /// Updates change nothing either; they only compute a response.
@@ -145,6 +149,13 @@ package struct Route<E: Engine>: Sendable {
     self.loginName = loginName
     self.loginRole = loginRole
     self.handlers = handlers
+  }
+
+  /// The same route with the trait `everyNamespace`.
+  package var inEveryNamespace: Route {
+    var route: Route = self
+    route.traits.insert(.everyNamespace)
+    return route
   }
 }
 

@@ -58,7 +58,8 @@ private final class FollowedCluster: ClusterControl {
   func initializedPeer() -> String? { nil }
   func enter(rootKey: SecretBytes) throws(EngineError) {}
   func challenge(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject { [:] }
-  func admit(_ request: JSONObject, rootKey: SecretBytes) throws(EngineError) -> JSONObject { [:] }
+  func nodes(olderThan version: Int) -> [String] { [] }
+  func admit(_ request: JSONObject, rootKey: SecretBytes, format: Int) throws(EngineError) -> JSONObject { [:] }
 
   let quotas = Locked<Quotas?>(nil)
   func admitOnLeader(quota: String, client: String) -> RateLimit.Decision? {

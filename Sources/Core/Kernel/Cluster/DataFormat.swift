@@ -1,0 +1,49 @@
+internal import EngineAPI
+internal import Primitives
+internal import StorageAPI
+
+/// Keeps older programs away from data that they would misread. A format has the number of the version of the cluster's
+/// protocol that introduced it, and is stored with the `ClusterIdentity`.
+package final class DataFormat: Sendable {
+  /// Every release reads it.
+  static let first: Int = 1
+  /// Namespaces and approvals.
+  static let newest: Int = 4
+
+  private let store: any LogicalStore
+  private let cluster: (any ClusterControl)?
+  private let identity: Locked<ClusterIdentity>
+  /// No node joins while the format is raised.
+  private let turn: TurnLock<Void> = TurnLock(())
+
+  init(_ identity: ClusterIdentity, store: any LogicalStore, cluster: (any ClusterControl)?) {
+    self.identity = Locked(identity)
+    self.store = store
+    self.cluster = cluster
+  }
+
+  /// Call this before storing anything that needs the newest format. Older programs then neither unseal nor join.
+  /// - Parameter feature: in the plural, such as "namespaces".
+  /// - Throws: 400 while a member of the cluster does not know the format.
+  package func raise(for feature: String) throws {
+    if identity.withLock({ $0.format }) == Self.newest { return }
+    try turn.withTurn { (_) throws in
+      var raised: ClusterIdentity = identity.withLock { $0 }
+      if raised.format == Self.newest { return }
+      let older: [String] = cluster?.nodes(olderThan: Self.newest) ?? []
+      guard older.isEmpty else {
+        throw EngineError.invalid(
+          "\(feature) are not available until all nodes speak version \(Self.newest) of the cluster's protocol: "
+            + "upgrade or remove \(older.joined(separator: ", "))")
+      }
+      raised.format = Self.newest
+      try raised.write(to: store)
+      identity.withLock { $0 = raised }
+    }
+  }
+
+  /// Runs `body` while the format stays as it is.
+  func holding<Result>(_ body: (_ format: Int) throws -> Result) throws -> Result {
+    try turn.withTurn { (_) throws in try body(identity.withLock { $0.format }) }
+  }
+}

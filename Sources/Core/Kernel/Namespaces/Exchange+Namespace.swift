@@ -1,0 +1,37 @@
+internal import EngineAPI
+internal import Primitives
+internal import Tokens
+
+/// Which requests a namespace admits.
+extension Exchange {
+  private static let rootOnly: EngineError = .invalid("operation only available in root namespace")
+
+  /// The namespace that the header and the path name together, and the path relative to it.
+  func addressedNamespace() throws -> (namespace: Namespace, rest: String) {
+    let isProbe: Bool = request.namespaceHeader != .root && node.probePaths.contains(request.path)
+    return try state.namespaces.resolve(request.path, header: isProbe ? .root : request.namespaceHeader)
+  }
+
+  /// - Throws: if the namespace is locked, or does not have the route.
+  func checkNamespace() throws(EngineError) {
+    if namespace.id.isRoot { return }
+    if !worksWhileLocked { try state.namespaces.requireUnlocked(namespace.path) }
+    if let mount, let route, !namespace.offers(route, of: mount) { throw Self.rootOnly }
+  }
+
+  /// A lock or a deletion stops the tokens of a namespace, whichever namespace they address.
+  func checkNamespace(of token: TokenEntry) throws(EngineError) {
+    let id: NamespaceID = token.namespaceID
+    if id.isRoot || id == namespace.id { return }
+    guard let record: NamespaceRecord = state.namespaces.index({ $0.records[id] }), !record.isTainted else {
+      throw Failures.invalidToken
+    }
+    try state.namespaces.requireUnlocked(record.path)
+  }
+
+  private var worksWhileLocked: Bool { route?.traits.contains(.whileLocked) == true }
+
+  var ignoredHeaderWarnings: [String] {
+    request.namespaceHeader == .root || state.namespaces.isInUse ? [] : [NamespaceHeader.ignoredWarning]
+  }
+}

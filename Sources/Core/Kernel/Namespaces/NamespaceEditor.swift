@@ -1,0 +1,116 @@
+internal import EngineAPI
+internal import Primitives
+internal import StorageAPI
+
+/// Stores the records of namespaces, one change at a time, and then updates the tree.
+final class NamespaceEditor: Sendable {
+  private let tree: NamespaceTree
+  private let store: any LogicalStore
+  private let format: DataFormat
+  private let limits: NamespaceLimits
+  private let random: RandomSource
+  private let changing: TurnLock<Void> = TurnLock(())
+
+  init(tree: NamespaceTree, store: any LogicalStore, format: DataFormat, context: NodeContext) {
+    self.tree = tree
+    self.store = store
+    self.format = format
+    limits = context.settings.namespaceLimits
+    random = context.composition.random
+  }
+
+  /// Creates a namespace, or replaces the metadata of the one that has this name.
+  func write(
+    _ name: NamespaceName, in parent: Namespace, metadata: StringMap<String>
+  ) throws -> (record: NamespaceRecord, isNew: Bool) {
+    try changing.withTurn { (_) throws in
+      let path: NamespacePath = parent.path.appending(name.path)
+      if var record: NamespaceRecord = tree.index({ $0.record(at: path) }) {
+        try record.setMetadata(metadata)
+        try commit(record)
+        return (record, false)
+      }
+      guard path.names.count <= limits.depth else {
+        throw EngineError.invalid("namespaces can be nested at most \(limits.depth) deep (max_namespace_depth)")
+      }
+      guard tree.index({ $0.records.count }) < limits.count else {
+        throw EngineError.invalid("the server has as many namespaces as it allows (max_namespaces)")
+      }
+      var record: NamespaceRecord = NamespaceRecord()
+      repeat { record.id = NamespaceID(random: random) } while try store.get(record.idKey) != nil
+      (record.uuid, record.path) = (random.uuid(), path)
+      try record.setMetadata(metadata)
+      try create(record, in: parent, mounts: BuiltinMounts.entries(isRoot: false, random: random))
+      return (record, true)
+    }
+  }
+
+  /// See `ActiveState.adoptNamespace`.
+  func adopt(_ record: NamespaceRecord, mounts: [MountEntry]) throws {
+    _ = try NamespaceName(record.name)
+    guard let parent: Namespace = try tree.namespace(at: record.path.parent ?? .root) else {
+      throw EngineError.invalid("the parent of the namespace \(record.path) does not exist")
+    }
+    try changing.withTurn { (_) throws in
+      guard !record.id.isRoot, tree.index({ $0.record(at: record.path) }) == nil, try store.get(record.idKey) == nil
+      else { throw EngineError.invalid("the path or the ID of the namespace \(record.path) is in use") }
+      let missing: [MountEntry] = BuiltinMounts.entries(isRoot: false, random: random).filter { builtin in
+        !mounts.contains { $0.requestPath == builtin.requestPath }
+      }
+      try create(record, in: parent, mounts: mounts + missing)
+    }
+  }
+
+  /// No other record changes while `edit` runs.
+  /// - Returns: nil if there is no such namespace.
+  func change(at path: NamespacePath, _ edit: (inout NamespaceRecord) throws -> Void) throws -> NamespaceRecord? {
+    try changing.withTurn { (_) throws in
+      guard var record: NamespaceRecord = tree.index({ $0.record(at: path) }) else { return nil }
+      try edit(&record)
+      try commit(record)
+      return record
+    }
+  }
+
+  /// Deletes the data and the record in one commit.
+  func erase(_ namespace: Namespace) throws {
+    try changing.withTurn { (_) throws in
+      guard let record: NamespaceRecord = tree.index({ $0.records[namespace.id] }) else { return }
+      var batch: WriteBatch = WriteBatch()
+      batch.writes.append(.deletePrefix(record.id.storagePrefix))
+      batch.delete(record.storageKey)
+      _ = try store.commit(batch)
+      namespace.parent?.mounts.release(record.name) { tree.remove(record.id) }
+    }
+  }
+
+  private func create(_ record: NamespaceRecord, in parent: Namespace, mounts: [MountEntry]) throws {
+    if parent.requests.isClosed { throw NamespaceTree.notFound }
+    var contents: WriteBatch = WriteBatch()
+    for entry in mounts { contents.put(entry.storageKey, entry.encoded) }
+    for (name, text) in PolicyStore.builtin { contents.put(StoragePaths.policies + name, Array(text.utf8)) }
+    var batch: WriteBatch = contents.prefixed(by: record.id.storagePrefix)
+    batch.put(record.idKey, Array(record.uuid.utf8))
+    try parent.mounts.reserve(record.name) {
+      try format.raise(for: "namespaces")
+      try commit(record, with: batch)
+    }
+  }
+
+  private func commit(_ record: NamespaceRecord, with others: WriteBatch = WriteBatch()) throws {
+    var batch: WriteBatch = others
+    batch.put(record.storageKey, record.encoded)
+    _ = try store.commit(batch)
+    tree.put(record)
+  }
+}
+
+extension ActiveState {
+  /// Creates a namespace of another server with its IDs, after its parent. No limits apply.
+  /// - Parameter mounts: its mount table. Built-in mounts that it lacks are added.
+  package func adoptNamespace(_ record: NamespaceRecord, mounts: [MountEntry]) throws -> Namespace {
+    try namespaceEditor.adopt(record, mounts: mounts)
+    guard let namespace: Namespace = try namespaces.namespace(record.id) else { throw NamespaceTree.notFound }
+    return namespace
+  }
+}

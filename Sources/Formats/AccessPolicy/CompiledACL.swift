@@ -9,6 +9,8 @@ package struct AccessDecision: Sendable, Equatable {
   /// The policies that grant the capability; empty if it is not granted.
   package let grantingPolicies: [PolicyName]
   package let isRoot: Bool
+  /// Nil unless rules with factors grant the operation.
+  var controlled: ControlledAccess?
 
   package init(
     refusal: DenialReason? = nil, hasSudo: Bool = false, grantingPolicies: [PolicyName] = [], isRoot: Bool = false
@@ -65,7 +67,7 @@ package final class CompiledACL: Sendable {
   }
 
   package let isRoot: Bool
-  /// Without a `deny`, the other paths of a request need not be looked up.
+  /// Without a `deny` or a factor, the other paths of a request need not be looked up.
   package let hasDenials: Bool
   /// The way from the token's namespace to the target.
   let base: [UInt8]
@@ -107,7 +109,7 @@ package final class CompiledACL: Sendable {
     self.base = base
     self.isRoot = isRoot
     rules = joined
-    hasDenials = joined.values.contains { $0.capabilities.contains(.deny) }
+    hasDenials = joined.values.contains { $0.capabilities.contains(.deny) || !$0.control.isEmpty }
     unusual = joined.keys.filter(\.isUnusual)
     var exact: [[UInt8]: Permissions] = [:]
     var byPrefix: [(prefix: [UInt8], permissions: Permissions)] = []
@@ -152,18 +154,26 @@ package final class CompiledACL: Sendable {
     let permissions = rule.permissions
     var hasSudo = permissions.capabilities.contains(.sudo)
     var refusal = permissions.refusal(operation, parameters, meaning.parameters, wrapTTL: wrapTTL)
+    var control: ControlGroup = permissions.control
     for other in limitingRules(beside: rule, for: operation, path: path, meaning) {
+      control.join(other.permissions.control)
       hasSudo = hasSudo && other.permissions.capabilities.contains(.sudo)
       refusal = refusal ?? other.permissions.refusal(operation, parameters, meaning.parameters, wrapTTL: wrapTTL)
     }
     if let refusal { return AccessDecision(refusal: refusal, hasSudo: hasSudo) }
-    return AccessDecision(hasSudo: hasSudo, grantingPolicies: permissions.policies(granting: CapabilitySet(operation)))
+    let granting: [PolicyName] = permissions.policies(granting: CapabilitySet(operation))
+    if control.isEmpty { return AccessDecision(hasSudo: hasSudo, grantingPolicies: granting) }
+    return AccessDecision(
+      ControlledAccess(control: control, operation: operation, hasSudo: hasSudo), grantingPolicies: granting)
   }
 
-  /// Whether the rule that decides about the path has `deny`.
+  /// Whether the rule that decides about the path has `deny`, or a factor for the operation.
   package func denies(_ operation: AccessOperation, _ path: String, meaning: RequestMeaning = RequestMeaning()) -> Bool
   {
-    hasDenials && rule(for: operation, path: path, spelledAs: meaning)?.denies == true
+    guard hasDenials, let rule: DecidingRule = rule(for: operation, path: path, spelledAs: meaning) else {
+      return false
+    }
+    return rule.denies || !rule.permissions.control.controlled.isDisjoint(with: CapabilitySet(operation))
   }
 
   /// The rule that decides about the operation, for the path as it is written.
@@ -172,7 +182,7 @@ package final class CompiledACL: Sendable {
   }
 
   /// The token's capabilities on a path, sorted: `["root"]`, `["deny"]`, or names. A path that ends in `/` is treated
-  /// as a list request.
+  /// as a list request. Those that need an approval are among them, so this is only for display.
   package func capabilities(_ path: String, meaning: RequestMeaning = RequestMeaning()) -> [String] {
     if isRoot { return [Policy.rootName] }
     func granted(_ operation: AccessOperation) -> CapabilitySet {
@@ -250,11 +260,11 @@ package final class CompiledACL: Sendable {
         return DecidingRule(location: .exactWithoutSlash, permissions: found)
       }
       guard let forName = glob(withoutSlash) else { return glob(path[...]) }
-      // Whoever denies `hr/*` below an allowed `*` also means the names in `hr/`.
-      guard let forFolder = glob(path[...]), forFolder.permissions.capabilities.contains(.deny),
+      // Whoever denies or controls `hr/*` below an allowed `*` also means the names in `hr/`.
+      guard let forFolder = glob(path[...]), forFolder.denies || !forFolder.permissions.control.isEmpty,
         let first = precedence(of: forFolder), let second = precedence(of: forName), first > second
       else { return forName }
-      return forFolder
+      return forFolder.denies ? forFolder : forName.controlled(like: forFolder)
     }
     return glob(path[...])
   }

@@ -11,9 +11,12 @@ extension CompiledACL {
   package func allowsEvent(_ type: String, path: String, isNamed: Bool, subscription: String) -> Bool {
     if isRoot { return true }
     guard let permissions = rule(for: .read, path: path)?.permissions else { return false }
-    let mayList = permissions.capabilities.contains(.list)
-    if isNamed || mayList, permissions.refusal(.read, [:], nil, wrapTTL: nil) == nil { return true }
-    return mayList && permissions.capabilities.contains(.subscribe)
+    let capabilities: CapabilitySet = permissions.uncontrolled
+    let mayList = capabilities.contains(.list)
+    if isNamed || mayList, capabilities.contains(.read), permissions.refusal(.read, [:], nil, wrapTTL: nil) == nil {
+      return true
+    }
+    return mayList && capabilities.contains(.subscribe)
       && permissions.eventTypes.contains { Glob.matches($0, type) }
       && decide(.read, path: subscription, parameters: [:], wrapTTL: nil).isAllowed
   }
@@ -21,7 +24,7 @@ extension CompiledACL {
   /// Whether the policies allow any events of a path that a client names for its subscription.
   package func allowsSubscription(path: String, isPattern: Bool) -> Bool {
     if isRoot { return true }
-    guard let capabilities = rule(for: .read, path: path)?.permissions.capabilities else { return false }
+    guard let capabilities = rule(for: .read, path: path)?.permissions.uncontrolled else { return false }
     return capabilities.isSuperset(of: isPattern ? [.read, .list] : .read)
       || capabilities.isSuperset(of: [.list, .subscribe])
   }

@@ -20,7 +20,8 @@ extension CompiledACL {
       let isMoreSpecific =
         mine.matches(otherBytes, of: operation)
         || theirs.namedBytes(other.meaning.prefixed(base)) > mine.namedBytes(meaning)
-      return rule.denies || (isName && isMoreSpecific) ? DecidingRule(theirs, rule.permissions) : nil
+      if rule.denies || (isName && isMoreSpecific) { return DecidingRule(theirs, rule.permissions) }
+      return rule.permissions.factorsAlone.map { DecidingRule(theirs, $0) }
     }
     return meaning.otherNames.compactMap { limitingRule(for: $0, isName: true) }
       + meaning.otherPaths.compactMap { limitingRule(for: $0, isName: false) }

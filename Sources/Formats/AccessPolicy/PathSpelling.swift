@@ -79,10 +79,11 @@ extension CompiledACL {
     else { return nil }
     if best.denies { return best }
     let pattern = self.pattern(of: best, path: bytes)
-    let denials = spellings.values.joined().filter {
-      $0.denies && !self.pattern(of: $0, path: bytes).isSpelledLike(pattern)
+    let others: [DecidingRule] = spellings.values.joined().filter {
+      !self.pattern(of: $0, path: bytes).isSpelledLike(pattern)
     }
-    return denials.max { $0.isChosen(after: $1, for: operation) } ?? best
+    return others.filter(\.denies).max { $0.isChosen(after: $1, for: operation) }
+      ?? (others + [found]).reduce(best) { $0.controlled(like: $1) }
   }
 }
 

@@ -9,6 +9,7 @@ struct Permissions: Sendable {
   private(set) var parameters: ParameterRules
   /// The types of events that `subscribe` allows. They can contain `*`.
   private(set) var eventTypes: [String]
+  var control: ControlGroup = ControlGroup()
   /// The capabilities from each policy.
   private var sources: [(policy: PolicyName, capabilities: CapabilitySet)] = []
 
@@ -28,6 +29,7 @@ struct Permissions: Sendable {
   func from(policy: PolicyName) -> Permissions {
     var copy = self
     copy.sources = [(policy, capabilities)]
+    for index in control.factors.indices { copy.control.factors[index].namespace = policy.namespace }
     return copy
   }
 
@@ -43,6 +45,7 @@ struct Permissions: Sendable {
     maxWrapping = Self.smaller(maxWrapping, other.maxWrapping)
     parameters.join(other.parameters)
     eventTypes += other.eventTypes
+    control.join(other.control)
     for source in other.sources {
       if let at = sources.firstIndex(where: { $0.policy == source.policy }) {
         sources[at].capabilities.formUnion(source.capabilities)

@@ -13,6 +13,8 @@ package struct Policy: Sendable {
   package let warnings: [String]
   /// Restrictions in the text that this program cannot enforce, with the path to which they apply. Their rules deny.
   package let restrictionsWithoutEffect: [(path: String, key: String)]
+  /// Earlier releases and other servers have stored such rules, so only a new policy fails with it.
+  private var controlGroupError: String?
   let rules: [Rule]
 
   struct Rule: Sendable {
@@ -34,7 +36,10 @@ package struct Policy: Sendable {
     /// more general one allows.
     func resolved(_ subject: TemplateSubject?) -> (pattern: PolicyPath, rule: Rule)? {
       var rule = self
-      if isWithheld(from: subject) { rule.permissions = Permissions([]) }
+      if isWithheld(from: subject) {
+        rule.permissions = Permissions([])
+        rule.permissions.control = permissions.control
+      }
       return path.resolved(subject).map { ($0, rule) }
     }
   }
@@ -52,12 +57,14 @@ package struct Policy: Sendable {
     templated = rules.contains { $0.path.isTemplated }
     warnings = reader.warnings
     restrictionsWithoutEffect = reader.ignored
+    controlGroupError = reader.controlGroupError
   }
 
   /// Parses a policy that somebody wants to store.
   /// - Throws: also if it has a restriction that Coffer cannot enforce.
   package init(new name: String, text: String) throws(PolicyError) {
     try self.init(name: name, text: text)
+    if let controlGroupError { throw PolicyError("failed to parse policy: \(controlGroupError)") }
     guard let (path, key) = restrictionsWithoutEffect.first else { return }
     throw PolicyError("path \"\(path)\": Coffer cannot enforce \(key); remove it, or deny the path")
   }
@@ -87,6 +94,7 @@ struct PolicyParseError: Error { let message: String }
 private struct PolicyReader {
   var warnings: [String] = []
   var ignored: [(path: String, key: String)] = []
+  var controlGroupError: String?
 
   private static let topKeys: StringSet = ["name", "path"]
   private static let stanzaKeys: StringSet = [
@@ -94,7 +102,7 @@ private struct PolicyReader {
     "min_wrapping_ttl", "max_wrapping_ttl", "mfa_methods", "control_group", "subscribe_event_types",
     "allow_slashes_in_templates",
   ]
-  private static let unenforceableKeys = ["mfa_methods", "control_group"]
+  private static let unenforceableKeys = ["mfa_methods"]
   /// The rule of the default policy for one's own entity. Its value cannot name anything else.
   private static let ownEntity = "identity/entity/name/{{identity.entity.name}}"
 
@@ -134,6 +142,15 @@ private struct PolicyReader {
     }
     if let reason = UnreachablePath.reason(template) { warnings.append("path \"\(path)\" matches nothing: \(reason)") }
     var permissions = try permissions(path, stanza.body)
+    if !permissions.capabilities.contains(.deny) {
+      do throws(HCLError) {
+        permissions.control = try ControlGroup(of: stanza.body, granting: permissions.capabilities)
+      } catch {
+        controlGroupError = controlGroupError ?? "path \"\(path)\": control_group: \(error.message)"
+        ignored.append((path, "an invalid control_group"))
+        permissions = .denied
+      }
+    }
     for item in stanza.body.items where Self.unenforceableKeys.contains(item.key) {
       if item.value == .list([]) || item.value == .null { continue }
       ignored.append((path, item.key))

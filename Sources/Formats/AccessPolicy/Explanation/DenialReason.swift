@@ -19,6 +19,8 @@ package enum DenialReason: Sendable, Equatable {
   /// The rule has a list of allowed parameters that does not contain this one.
   case unlistedParameter(String)
   case unlistedValue(String)
+  /// The rules allow the request once other people have approved it.
+  case needsApproval
 
   /// The kind in the API.
   package var kind: String {
@@ -28,6 +30,7 @@ package enum DenialReason: Sendable, Equatable {
     case .missingParameter: "required_parameter"
     case .deniedParameter, .deniedValue: "denied_parameter"
     case .unlistedParameter, .unlistedValue: "allowed_parameter"
+    case .needsApproval: "approval"
     }
   }
 
@@ -56,6 +59,7 @@ package enum DenialReason: Sendable, Equatable {
     case .deniedValue(let name): "the value of the parameter \"\(name)\" is denied"
     case .unlistedParameter(let name): "the parameter \"\(name)\" is not in the list of allowed parameters"
     case .unlistedValue(let name): "the value of the parameter \"\(name)\" is not in the list of allowed values"
+    case .needsApproval: "the request needs approval"
     }
   }
 

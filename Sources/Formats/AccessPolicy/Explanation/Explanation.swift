@@ -25,7 +25,7 @@ package struct Explanation: Sendable {
   }
 
   package struct MissingRight: Sendable, Equatable {
-    /// `capability`, `sudo`, `wrapping`, `required_parameter`, `denied_parameter` or `allowed_parameter`.
+    /// `capability`, `sudo`, `approval`, `wrapping`, `required_parameter`, `denied_parameter` or `allowed_parameter`.
     package let kind: String
     /// The capability or the parameter; empty for wrapping.
     package let name: String
@@ -40,6 +40,8 @@ package struct Explanation: Sendable {
   package let isAllowed: Bool
   package let isRoot: Bool
   package let refusal: DenialReason?
+  /// Not empty if their approvals are all that the request lacks.
+  package let factors: [ControlGroup.Factor]
   package let reason: String
   package let policies: [PolicySummary]
   /// The matching rules, sorted by priority. The first one decides.
@@ -51,6 +53,8 @@ package struct Explanation: Sendable {
   package let minimalRule: String?
   /// A side effect of adding the rule, or why there is no rule.
   package let note: String
+
+  package var needsApproval: Bool { !factors.isEmpty }
 }
 
 extension PolicySet {
@@ -63,8 +67,10 @@ extension PolicySet {
   ///   available.
   package func explain(_ request: AccessRequest, refusal recorded: DenialReason? = nil) -> Explanation {
     let decision = decide(request)
-    let refusal = recorded ?? decision.refusal
-    let lacksSudo = request.needsSudo && !decision.hasSudo
+    let control: ControlGroup? = recorded == nil ? decision.missingApprovals(needsSudo: request.needsSudo) : nil
+    let refusal: DenialReason? =
+      control == nil ? recorded ?? (decision.controlled == nil ? decision.refusal : nil) : .needsApproval
+    let lacksSudo = request.needsSudo && !(decision.controlled?.hasSudo ?? decision.hasSudo)
     let isAllowed = refusal == nil && !lacksSudo
     let deciding =
       decision.isRoot || request.operation == .help ? nil : decidingRule(request)
@@ -75,12 +81,12 @@ extension PolicySet {
     var minimalRule = MinimalRule.none
     if recorded?.parameter != nil {
       minimalRule = .withoutParameters
-    } else if !isAllowed {
+    } else if !isAllowed, control == nil {
       minimalRule = MinimalRule(for: request, in: self, deciding: deciding?.permissions, pattern: winner)
     }
     return Explanation(
       request: request, namespace: target, tokenNamespace: levels.first?.namespace ?? target, isAllowed: isAllowed,
-      isRoot: decision.isRoot, refusal: refusal,
+      isRoot: decision.isRoot, refusal: refusal, factors: control?.factors ?? [],
       reason: reason(request, decision, refusal, lacksSudo: lacksSudo), policies: policySummaries(matching),
       candidates: candidates(matching, winner: winner, deciding),
       missing: missingRights(request, refusal, lacksSudo: lacksSudo),

@@ -18,6 +18,8 @@ extension Explanation {
       missing.map { ["kind": .string($0.kind), "name": .string($0.name), "text": .string($0.text)] })
     out["skipped_rules"] = .array(skipped.map(\.json))
     out["smallest_rule"] = .string(minimalRule ?? "")
+    out["needs_approval"] = .bool(needsApproval)
+    out["factors"] = .array(factors.map(\.json))
     out["note"] = .string(note)
     return out
   }

@@ -24,6 +24,10 @@ struct MinimalRule {
         text: nil, note: "a policy cannot contain this exact path, because it ends in \"*\" or has a \"+\" segment")
       return
     }
+    guard deciding?.control.isEmpty != false else {
+      self.init(text: nil, note: "change the rule that decides, because a more specific one would replace its factors")
+      return
+    }
     let isExact = pattern == .exact(path)
     var draft = RuleDraft(path: String(decoding: path, as: UTF8.self))
     draft.capabilities = CapabilitySet(request.operation).union(request.needsSudo ? .sudo : [])

@@ -44,6 +44,9 @@ extension PolicySet {
       return .unknown("the rule compares the value of \"\(member.name)\", which the log does not show")
     }
     let needed = CapabilitySet(request.operation)
+    if rule.permissions.control.concerning(needed.union(request.needsSudo ? .sudo : [])) != nil {
+      return .refused(.needsApproval, stanzas.map(\.reference))
+    }
     return .allowed(stanzas.filter { $0.rule.permissions.capabilities.contains(needed) }.map(\.reference))
   }
 

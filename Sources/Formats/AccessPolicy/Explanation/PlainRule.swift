@@ -2,11 +2,13 @@ internal import JSONText
 internal import Primitives
 
 extension PolicySet {
-  /// A rule on one line that allows the request when it is added to the policies. Nil if another rule denies the path.
+  /// A rule on one line that allows the request when it is added to the policies. Nil if another rule denies or
+  /// controls the path.
   ///
   /// It is made of the request alone. The smallest rule of an explanation contains permissions of other rules, which
   /// not everybody may know.
   package func plainRule(for request: AccessRequest) -> String? {
+    guard decidingRule(request)?.permissions.control.isEmpty != false else { return nil }
     let capabilities = [request.operation.rawValue] + (request.needsSudo ? ["sudo"] : [])
     let path: String = String(decoding: acl.base, as: UTF8.self) + request.path
     let text =

@@ -5,6 +5,7 @@ package struct Grant: Sendable {
   package let policies: [PolicyName]
   /// True if it holds only for some parameters, or with response wrapping.
   package let isLimited: Bool
+  package var needsApproval: Bool = false
 }
 
 extension CompiledACL {
@@ -21,6 +22,7 @@ extension CompiledACL {
     guard all.allSatisfy({ !$0.denies && $0.permissions.capabilities.isSuperset(of: needed) }) else { return nil }
     return Grant(
       policies: own.permissions.policies(granting: CapabilitySet(operation)),
-      isLimited: all.contains { $0.permissions.hasLimits })
+      isLimited: all.contains { $0.permissions.hasLimits },
+      needsApproval: all.contains { $0.permissions.control.concerning(needed) != nil })
   }
 }

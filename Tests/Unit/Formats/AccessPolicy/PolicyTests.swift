@@ -106,7 +106,7 @@ private func refusal(_ text: String) -> String {
 
   @Test func properties() throws {
     let policy = try Policy(name: "p", text: #"path "a" { capabilities = ["read"] control_group = { ttl = "1h" } }"#)
-    #expect(policy.restrictionsWithoutEffect.map(\.key) == ["control_group"])
+    #expect(policy.restrictionsWithoutEffect.map(\.key) == ["an invalid control_group"])
     #expect(!policy.templated)
     #expect(try Policy(name: "p", text: BuiltinPolicies.default).templated)
   }

@@ -11,12 +11,15 @@ package final class Event: Sendable {
     /// With a slash at the end.
     package var path: String
     package var engineType: String
+    /// Such as `a/b/`; empty for the root. All paths of the event are relative to it.
+    package var namespace: String
 
-    package init(mountClass: String, accessor: String, path: String, engineType: String) {
+    package init(mountClass: String, accessor: String, path: String, engineType: String, namespace: String = "") {
       self.mountClass = mountClass
       self.accessor = accessor
       self.path = path
       self.engineType = engineType
+      self.namespace = namespace
     }
   }
 
@@ -95,7 +98,7 @@ package final class Event: Sendable {
     writer.endObject()
     writer.endObject()
     member("event_type", type, &writer)
-    member("namespace", "", &writer)
+    member("namespace", source.namespace, &writer)
     writer.name("plugin_info")
     writer.beginObject()
     member("mount_class", source.mountClass, &writer)

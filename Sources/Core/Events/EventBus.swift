@@ -7,6 +7,8 @@ package final class EventBus: Sendable {
   package struct Limits: Sendable {
     /// Streams of one token.
     package var perToken = 32
+    /// Streams of the tokens of a top-level namespace and its descendants.
+    package var perTenant: Int = 2500
     package var total = 10_000
 
     package init() {}
@@ -14,6 +16,7 @@ package final class EventBus: Sendable {
 
   package enum Refusal: Error, Equatable {
     case tooManyOfToken(limit: Int)
+    case tooManyOfTenant(limit: Int)
     case tooMany
     case closed
   }
@@ -21,6 +24,7 @@ package final class EventBus: Sendable {
   private struct State {
     var subscriptions: [ObjectIdentifier: Subscription] = [:]
     var countByHolder: StringMap<Int> = [:]
+    var countByTenant: StringMap<Int> = [:]
     var isClosed = false
   }
 
@@ -41,8 +45,10 @@ package final class EventBus: Sendable {
   /// False if no client would get an event. Then nobody needs to create it.
   package var isObserved: Bool { count.load(ordering: .relaxed) > 0 }
 
-  /// Whether a client has subscribed to this type.
-  package func isObserved(type: String) -> Bool { isObserved && all.contains { $0.selection.includes(type: type) } }
+  /// Whether a client has subscribed to this type in this namespace.
+  package func isObserved(type: String, in namespace: String) -> Bool {
+    isObserved && all.contains { $0.selection.includes(type: type, in: namespace) }
+  }
 
   package func publish(_ event: Event) { for subscription in all { subscription.offer(event) } }
 
@@ -53,6 +59,11 @@ package final class EventBus: Sendable {
       if state.subscriptions.count >= limits.total { throw .tooMany }
       let ofToken = state.countByHolder[subscription.holder] ?? 0
       if ofToken >= limits.perToken { throw .tooManyOfToken(limit: limits.perToken) }
+      if let tenant: String = subscription.tenant {
+        let ofTenant: Int = state.countByTenant[tenant] ?? 0
+        if ofTenant >= limits.perTenant { throw .tooManyOfTenant(limit: limits.perTenant) }
+        state.countByTenant[tenant] = ofTenant + 1
+      }
       state.countByHolder[subscription.holder] = ofToken + 1
       state.subscriptions[ObjectIdentifier(subscription)] = subscription
       count.add(1, ordering: .relaxed)
@@ -66,6 +77,9 @@ package final class EventBus: Sendable {
       guard state.subscriptions.removeValue(forKey: ObjectIdentifier(subscription)) != nil else { return false }
       let left = (state.countByHolder[subscription.holder] ?? 1) - 1
       state.countByHolder[subscription.holder] = left > 0 ? left : nil
+      if let tenant: String = subscription.tenant, let ofTenant: Int = state.countByTenant[tenant] {
+        state.countByTenant[tenant] = ofTenant > 1 ? ofTenant - 1 : nil
+      }
       count.subtract(1, ordering: .relaxed)
       return true
     }

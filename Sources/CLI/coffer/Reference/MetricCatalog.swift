@@ -72,6 +72,7 @@ enum MetricCatalog {
     "vault.token.create": "Summary: creations of tokens.",
     "vault.token.lookup": "Summary: lookups of tokens.",
     "vault.token.revoke-tree": "Summary: revocations of a token with its children.",
+    "vault.namespace.count": "Gauge: namespaces below the root.",
     "vault.policy.configured.count": "Gauge: policies.",
     "vault.policy.get_policy": "Summary: reads of policies.",
     "vault.policy.set_policy": "Summary: writes of policies.",

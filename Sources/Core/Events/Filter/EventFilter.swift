@@ -18,7 +18,7 @@ struct EventFilter: Sendable {
       case .operation: event.operation
       case .dataPath: event.dataPath
       case .mount: event.source.path
-      case .namespace: ""
+      case .namespace: event.source.namespace
       }
     }
   }

@@ -17,6 +17,8 @@ package struct SubscriptionEnd: Sendable, Equatable {
     code: 1013, reason: "the client reads too slowly and has missed events; subscribe again")
   package static let notAllowed = SubscriptionEnd(code: 1008, reason: "the token may no longer read all named paths")
   package static let tokenInvalid = SubscriptionEnd(code: 1008, reason: "the token is no longer valid")
+  package static let namespaceClosed: SubscriptionEnd = SubscriptionEnd(
+    code: 1008, reason: "the namespace is locked or deleted")
   package static let sealed = SubscriptionEnd(code: 1001, reason: "the server was sealed")
   package static let failed = SubscriptionEnd(code: 1011, reason: "internal error")
 }

@@ -9,19 +9,31 @@ package struct EventSelection: Sendable {
   /// Beginnings of paths.
   private let prefixes: [String]
   private let filter: EventFilter?
+  /// The path of the namespace in which the client has subscribed.
+  private let namespace: String
+  /// Patterns of further namespaces, relative to that one and without outer slashes.
+  private let descendants: [String]
 
   package struct Invalid: Error, Equatable { package let reason: String }
 
   private static let maxTypeBytes = 256
   private static let maxPaths = 1000
+  private static let maxDescendants: Int = 100
+  private static let maxDescendantBytes: Int = 1024
 
   /// - Parameters:
   ///   - paths: complete paths. A `*` at the end matches any characters.
   ///   - filter: an expression of `EventFilter`; empty for none.
-  package init(type: String, paths: [String] = [], filter: String = "") throws(Invalid) {
+  package init(
+    type: String, paths: [String] = [], filter: String = "", namespace: String = "", descendants: [String] = []
+  ) throws(Invalid) {
     guard type.utf8.count <= Self.maxTypeBytes else { throw Invalid(reason: "the event type is too long") }
     guard paths.count <= Self.maxPaths else { throw Invalid(reason: "more than \(Self.maxPaths) paths") }
     guard !paths.contains("") else { throw Invalid(reason: "a path is empty") }
+    guard descendants.count <= Self.maxDescendants, descendants.allSatisfy({ $0.utf8.count <= Self.maxDescendantBytes })
+    else { throw Invalid(reason: "at most \(Self.maxDescendants) namespaces of \(Self.maxDescendantBytes) bytes each") }
+    self.namespace = namespace
+    self.descendants = descendants.map { $0.split(separator: "/").joined(separator: "/") }
     self.type = type
     self.paths = StringSet(paths.filter { !$0.hasSuffix("*") })
     prefixes = paths.filter { $0.hasSuffix("*") }.map { String($0.dropLast()) }
@@ -38,11 +50,20 @@ package struct EventSelection: Sendable {
   /// Whether the client has named exactly this path.
   package func names(_ path: String) -> Bool { paths.contains(path) }
 
-  func includes(type other: String) -> Bool { Glob.matches(type, other) }
+  func includes(type other: String, in source: String) -> Bool {
+    includes(namespace: source) && Glob.matches(type, other)
+  }
 
-  /// Whether type and path match. This is fast, because the request that has made the change waits for it.
+  private func includes(namespace other: String) -> Bool {
+    if other == namespace { return true }
+    guard !descendants.isEmpty, other.hasPrefix(namespace) else { return false }
+    let below: String = String(decoding: other.utf8.dropFirst(namespace.utf8.count).dropLast(), as: UTF8.self)
+    return descendants.contains { Glob.matches($0, below) }
+  }
+
+  /// Whether namespace, type and path match. This is fast, because the request that has made the change waits for it.
   func mayMatch(_ event: Event) -> Bool {
-    guard includes(type: event.type) else { return false }
+    guard includes(type: event.type, in: event.source.namespace) else { return false }
     if paths.isEmpty && prefixes.isEmpty { return true }
     return paths.contains(event.dataPath) || prefixes.contains { event.dataPath.hasPrefix($0) }
   }

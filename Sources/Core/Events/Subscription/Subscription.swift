@@ -20,11 +20,14 @@ package final class Subscription: Sendable {
   package let selection: EventSelection
   /// The accessor of the client's token, or of the parent of a batch token.
   let holder: String
+  /// The top-level namespace above the client's token; nil for a token of the root.
+  let tenant: String?
   private let state = Locked(State())
 
-  package init(_ selection: EventSelection, holder: String) {
+  package init(_ selection: EventSelection, holder: String, tenant: String? = nil) {
     self.selection = selection
     self.holder = holder
+    self.tenant = tenant
   }
 
   /// Call `next` afterwards, because earlier events have woken nobody.

@@ -28,6 +28,8 @@ struct RequestRecord {
     if exchange.path != inbound.path, !exchange.operation.listsNames || exchange.path != inbound.path + "/" {
       request.requestURI = "/v1/" + inbound.path
     }
+    request.namespaceID = exchange.namespace.id.description
+    request.namespacePath = exchange.namespace.path.description
     if isStranger {
       request.isFromStranger = true
       request.omitsData = refusal != nil
@@ -109,7 +111,7 @@ struct RequestRecord {
   private var mount: AuditMount? {
     // If the caller has no valid token, the log does not reveal which mount the request was for.
     let isIdentified = exchange.cachedToken != nil || exchange.isOpen
-    return isIdentified ? exchange.mountSnapshot?.audited.identified : exchange.mountSnapshot?.audited.anonymous
+    return exchange.mountSnapshot?.audited(isIdentified: isIdentified)
   }
 
   private var caller: AuditCaller? {

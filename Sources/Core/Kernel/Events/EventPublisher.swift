@@ -14,37 +14,41 @@ package struct EventPublisher: Sendable {
     bus = EventBus(metrics: context.composition.metrics)
   }
 
-  func publish(_ change: ChangeEvent, from entry: MountEntry) {
+  func publish(_ change: ChangeEvent, from entry: MountEntry, in namespace: NamespacePath) {
     guard bus.isObserved else { return }
     let mount = entry.requestPath
     publish(
       change.type, path: mount + change.path, dataPath: mount + change.dataPath, isModified: change.isModified,
-      from: entry, metadata: change.metadata)
+      from: entry, in: namespace, metadata: change.metadata)
   }
 
   /// Reports a problem that lasts. Call it each time the problem is seen: clients get it once a day. That day begins
   /// only when a client has subscribed, because the server stores no events.
   /// - Parameter occurrence: tells this problem from others at the same path.
-  func remind(of problem: ChangeEvent, occurrence: String, from entry: MountEntry, now: Timestamp) {
-    guard bus.isObserved(type: problem.type),
-      reminders.isDue([problem.type, entry.accessor, problem.path, occurrence], now: now)
+  func remind(
+    of problem: ChangeEvent, occurrence: String, from entry: MountEntry, in namespace: NamespacePath, now: Timestamp
+  ) {
+    guard bus.isObserved(type: problem.type, in: namespace.description),
+      reminders.isDue([problem.type, entry.uuid, problem.path, occurrence], now: now)
     else { return }
-    publish(problem, from: entry)
+    publish(problem, from: entry, in: namespace)
   }
 
-  /// - Parameter entry: the lease's mount; nil if it no longer exists.
-  func publish(_ change: LeaseChange, of lease: Lease, from entry: () -> MountEntry?) {
-    guard bus.isObserved, let entry = entry() else { return }
+  func publish(_ change: LeaseChange, of lease: Lease, in owner: () -> Namespace?) {
+    guard bus.isObserved, let namespace: Namespace = owner(),
+      let entry: MountEntry = namespace.mounts.mount(accessor: lease.mountAccessor)?.entry
+    else { return }
     // The ID is the path of the request that created the lease, and a name.
     let path = lease.id.lastIndex(of: "/").map { String(lease.id[..<$0]) } ?? lease.id
     publish(
       "lease/" + change.rawValue, path: path, dataPath: path, isModified: change == .revoked || change == .expired,
-      from: entry,
+      from: entry, in: namespace.path,
       lease: Event.Lease(id: lease.id, owner: lease.owner))
   }
 
   private func publish(
     _ type: String, path: String, dataPath: String, isModified: Bool, from entry: MountEntry,
+    in namespace: NamespacePath,
     lease: Event.Lease? = nil, metadata: StringMap<String> = [:]
   ) {
     let (composition, settings) = (context.composition, context.settings)
@@ -54,7 +58,7 @@ package struct EventPublisher: Sendable {
         isModified: isModified,
         source: Event.Source(
           mountClass: entry.mountClass.rawValue, accessor: entry.accessor, path: entry.requestPath,
-          engineType: entry.type),
+          engineType: entry.type, namespace: namespace.description),
         node: settings.raftNodeID.isEmpty ? settings.hostname : settings.raftNodeID,
         storageIndex: composition.storageStatus?().committedIndex, lease: lease, metadata: metadata))
   }

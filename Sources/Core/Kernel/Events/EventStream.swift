@@ -11,6 +11,7 @@ package final class EventStream: MessageStream {
   private static let reviewInterval = TimeSpan.seconds(10)
 
   private let state: ActiveState
+  private let namespace: Namespace
   private let token: TokenEntry
   private let subscription: Subscription
   /// The path of the request that subscribed.
@@ -24,16 +25,22 @@ package final class EventStream: MessageStream {
   /// Subscribes. The stream gets all events from now on.
   /// - Throws: an `EngineError` if the token must not name these paths, or has too many streams.
   package init(
-    _ selection: EventSelection, path: String, until deadline: Timestamp?, token: TokenEntry, state: ActiveState
+    _ selection: EventSelection, path: String, in namespace: Namespace, until deadline: Timestamp?, token: TokenEntry,
+    state: ActiveState
   ) throws {
+    // No policy guards the route. Even a stream without events would tell by its overflow how busy others are.
+    guard let home: Namespace = namespace.lineage.first(where: { $0.id == token.namespaceID }) else {
+      throw EngineError.denied
+    }
     self.state = state
+    self.namespace = namespace
     self.token = token
     self.path = path
     self.deadline = deadline
     leaseOwner = try state.tokens.owner(of: token)?.id
     let holder = token.accessor.isEmpty ? token.parent?.accessor ?? token.clientID : token.accessor
-    subscription = Subscription(selection, holder: holder)
-    let access = try EventAccess(token, state)
+    subscription = Subscription(selection, holder: holder, tenant: home.path.names.first)
+    let access = try EventAccess(token, in: namespace, state)
     if access.denies(path) { throw EngineError.denied }
     for (named, isPattern) in selection.namedPaths where !access.allowsSubscription(path: named, isPattern: isPattern) {
       throw EngineError.denied(
@@ -43,6 +50,8 @@ package final class EventStream: MessageStream {
       switch error {
       case .closed: throw EngineError(status: 503, messages: ["Vault is sealed"])
       case .tooMany: throw EngineError(status: 429, messages: ["the server has too many event streams"])
+      case .tooManyOfTenant(let limit):
+        throw EngineError(status: 429, messages: ["this namespace has \(limit) event streams already"])
       case .tooManyOfToken(let limit):
         throw EngineError(status: 429, messages: ["this token has \(limit) event streams already"])
       }
@@ -55,12 +64,13 @@ package final class EventStream: MessageStream {
 
   package func next() -> MessageStep {
     while true {
+      guard state.namespaces.isAvailable(namespace.id) else { return close(.namespaceClosed) }
       switch subscription.next() {
       case .end(let end): return close(end)
       case .events(let events):
         do {
-          guard let access = try currentAccess() else { return close(.tokenInvalid) }
-          let messages = events.filter { allows($0, access) }.map { $0.message(for: leaseOwner) }
+          guard let entry: TokenEntry = try currentToken() else { return close(.tokenInvalid) }
+          let messages = try allowed(events, for: entry).map { $0.message(for: leaseOwner) }
           if !messages.isEmpty { return .messages(messages) }
         } catch { return close(.failed) }
       case .nothing:
@@ -69,7 +79,7 @@ package final class EventStream: MessageStream {
         do {
           guard let entry = try currentToken() else { return close(.tokenInvalid) }
           // A client that lost a right must learn it: it would wait for events forever.
-          let access = try EventAccess(entry, state)
+          let access = try EventAccess(entry, in: namespace, state)
           guard access.allowsSubscription(to: subscription.selection) else { return close(.notAllowed) }
           let next = [deadline, entry.expireTime].compactMap(\.self).min()
           return .nothing(atMost: min(next.map { $0 - now } ?? Self.reviewInterval, Self.reviewInterval))
@@ -88,20 +98,30 @@ package final class EventStream: MessageStream {
     return state.hasUsableEntity(entry) ? entry : nil
   }
 
-  private func currentAccess() throws -> EventAccess? { try currentToken().map { try EventAccess($0, state) } }
-
-  private func allows(_ event: Event, _ access: EventAccess) -> Bool {
-    access.allows(event, isNamed: subscription.selection.names(event.dataPath), subscription: path)
+  /// Each event needs rights in its own namespace. A locked one shows nothing, as it would refuse a read.
+  private func allowed(_ events: [Event], for entry: TokenEntry) throws -> [Event] {
+    let own: EventAccess = try EventAccess(entry, in: namespace, state)
+    return try events.filter { event in
+      var access: EventAccess = own
+      if event.source.namespace != namespace.path.description {
+        guard let place: NamespacePath = NamespacePath(event.source.namespace),
+          let source: Namespace = try state.namespaces.namespace(at: place), state.namespaces.isAvailable(source.id)
+        else { return false }
+        access = try EventAccess(entry, in: source, state)
+        if access.denies(path) { return false }
+      }
+      return access.allows(event, isNamed: subscription.selection.names(event.dataPath), subscription: path)
+    }
   }
 }
 
-/// The current rights of a token to events.
+/// The current rights of a token to the events of one namespace.
 private struct EventAccess {
   /// Nil for a root token, which may see everything.
   private let acl: CompiledACL?
 
-  init(_ token: TokenEntry, _ state: ActiveState) throws {
-    acl = token.isRoot ? nil : try state.acl(for: token, in: state.rootNamespace)
+  init(_ token: TokenEntry, in namespace: Namespace, _ state: ActiveState) throws {
+    acl = token.isRoot ? nil : try state.acl(for: token, in: namespace)
   }
 
   func denies(_ path: String) -> Bool { acl?.denies(.read, path) ?? false }

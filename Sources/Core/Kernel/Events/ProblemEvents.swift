@@ -5,20 +5,20 @@ internal import Primitives
 /// Events about problems that the node finds by itself. Each contains only what its path shows to readers.
 extension EventPublisher {
   /// - Parameter secrets: `key_info` of the list `rotation/`.
-  func remind(ofOverdue secrets: JSONObject, in mount: MountEntry, now: Timestamp) {
+  func remind(ofOverdue secrets: JSONObject, from mount: MountEntry, in namespace: NamespacePath, now: Timestamp) {
     for secret in secrets.members {
       let details = Self.texts(["owner", "due"], of: secret.value)
       let event = ChangeEvent("rotation/overdue", path: "metadata/" + secret.name, isModified: false, metadata: details)
-      remind(of: event, occurrence: details["due"] ?? "", from: mount, now: now)
+      remind(of: event, occurrence: details["due"] ?? "", from: mount, in: namespace, now: now)
     }
   }
 
   /// - Parameter issuers: as `issuers/expiring` lists them.
-  func remind(ofExpiring issuers: [JSONValue], in mount: MountEntry, now: Timestamp) {
+  func remind(ofExpiring issuers: [JSONValue], from mount: MountEntry, in namespace: NamespacePath, now: Timestamp) {
     for issuer in issuers {
       let details = Self.texts(["issuer_id", "issuer_name", "expiration"], of: issuer)
       let event = ChangeEvent("pki/issuer-expiring", path: "issuers/expiring", isModified: false, metadata: details)
-      remind(of: event, occurrence: details["issuer_id"] ?? "", from: mount, now: now)
+      remind(of: event, occurrence: details["issuer_id"] ?? "", from: mount, in: namespace, now: now)
     }
   }
 
@@ -28,7 +28,7 @@ extension EventPublisher {
     let event = ChangeEvent(
       "snapshot/failed", path: "storage/raft/snapshot-auto/status/" + name,
       metadata: ["name": name, "last_success": last])
-    remind(of: event, occurrence: last, from: system, now: now)
+    remind(of: event, occurrence: last, from: system, in: .root, now: now)
   }
 
   private static func texts(_ names: [String], of object: JSONValue) -> StringMap<String> {

@@ -25,12 +25,10 @@ extension Exchange {
     guard let entry = outcome.issued?.entry, entry.creationTime == request.received else { return }
     let metrics = node.composition.metrics
     let issuer = namespace.mounts.resolve(entry.path)?.mount.entry
-    let origin = [
-      ("auth_method", issuer?.type ?? ""), ("mount_point", issuer?.requestPath ?? ""), ("namespace", "root"),
-    ]
-    let labels =
+    let origin: NamespaceLabels.Labels = [("auth_method", issuer?.type ?? "")] + labels(of: issuer)
+    let details: NamespaceLabels.Labels =
       origin + [("creation_ttl", TTLBucket.name(entry.creationTTL)), ("token_type", entry.type.rawValue)]
-    metrics.counter("vault.token.creation", labels).increment()
+    metrics.counter("vault.token.creation", details).increment()
     if outcome.hasNewEntity { metrics.counter("vault.identity.entity.creation", origin).increment() }
   }
 
@@ -38,10 +36,11 @@ extension Exchange {
   func count(_ lease: Lease, of mount: MountEntry) {
     node.composition.metrics.counter(
       "vault.secret.lease.creation",
-      [
-        ("creation_ttl", TTLBucket.name(lease.ttl)), ("mount_point", mount.requestPath), ("namespace", "root"),
-        ("secret_engine", mount.type),
-      ]
+      [("creation_ttl", TTLBucket.name(lease.ttl))] + labels(of: mount) + [("secret_engine", mount.type)]
     ).increment()
+  }
+
+  private func labels(of mount: MountEntry?) -> NamespaceLabels.Labels {
+    node.gauges.collection.namespaces.labels(namespace.path, mount: mount?.requestPath ?? "")
   }
 }

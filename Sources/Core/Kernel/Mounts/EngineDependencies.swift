@@ -6,6 +6,8 @@ import StorageAPI
 
 /// The services of the node from which a `MountContext` is created.
 struct EngineDependencies: Sendable {
+  let namespaceID: NamespaceID
+  let namespacePath: NamespacePath
   let store: any LogicalStore
   let clock: WallClock
   let random: RandomSource

@@ -1,27 +1,38 @@
 internal import AuditTrail
 package import EngineAPI
 import Primitives
+internal import Synchronization
 
 /// The settings of a mount at one time, with derived values.
 package final class MountSnapshot: Sendable {
   package let entry: MountEntry
   package let requestPath: String
-  /// The mount in audit entries, for callers with access to it and for all others.
-  let audited: (identified: AuditMount, anonymous: AuditMount)
-  let timings: RouteTimings
+  /// Nil in a tenant, because the number of metrics would have no limit.
+  let timings: RouteTimings?
+  fileprivate let namespace: NamespacePath
+  private let version: String
+  private let identified: AtomicLazyReference<AuditMount> = AtomicLazyReference()
+  private let anonymous: AtomicLazyReference<AuditMount> = AtomicLazyReference()
 
   /// - Parameter timings: those of the previous snapshot. A new path gets new ones.
-  init(_ entry: MountEntry, version: String, timings previous: RouteTimings? = nil) {
+  init(_ entry: MountEntry, in namespace: NamespacePath, version: String, timings previous: RouteTimings? = nil) {
     self.entry = entry
-    timings = previous.flatMap { $0.path == entry.requestPath ? $0 : nil } ?? RouteTimings(path: entry.requestPath)
-    requestPath = entry.requestPath
-    func audited(_ accessor: String) -> AuditMount {
-      AuditMount(
-        point: entry.requestPath, type: entry.type, accessor: accessor, mountClass: entry.mountClass.rawValue,
-        version: version, clearRequestKeys: entry.configuration.auditNonHMACRequestKeys ?? [],
-        clearResponseKeys: entry.configuration.auditNonHMACResponseKeys ?? [])
-    }
-    self.audited = (audited(entry.accessor), audited(""))
+    self.namespace = namespace
+    self.version = version
+    let path: String = entry.requestPath
+    requestPath = path
+    timings = previous?.path == path || !namespace.isRoot ? previous : RouteTimings(path: path)
+  }
+
+  /// The mount in audit entries, for callers with access to it or for all others. Idle mounts spend no memory on it.
+  func audited(isIdentified: Bool) -> AuditMount {
+    if let known: AuditMount = isIdentified ? identified.load() : anonymous.load() { return known }
+    let mount: AuditMount = AuditMount(
+      point: namespace.description + requestPath, type: entry.type, accessor: isIdentified ? entry.accessor : "",
+      mountClass: entry.mountClass.rawValue, version: version,
+      clearRequestKeys: entry.configuration.auditNonHMACRequestKeys ?? [],
+      clearResponseKeys: entry.configuration.auditNonHMACResponseKeys ?? [])
+    return isIdentified ? identified.storeIfNil(mount) : anonymous.storeIfNil(mount)
   }
 }
 
@@ -44,10 +55,13 @@ package final class Mount: Sendable {
   package let hasEngine: Bool
 
   /// - Parameter type: nil if the program does not contain the engine.
-  init(entry: MountEntry, type: EngineType?, context: (Locked<MountSnapshot>, Gate) -> MountContext) throws {
+  init(
+    entry: MountEntry, in namespace: NamespacePath, type: EngineType?,
+    context: (Locked<MountSnapshot>, Gate) -> MountContext
+  ) throws {
     hasEngine = type != nil
     self.type = type ?? AbsentEngine.type(entry.type, entry.mountClass)
-    current = Locked(MountSnapshot(entry, version: self.type.version))
+    current = Locked(MountSnapshot(entry, in: namespace, version: self.type.version))
     running = Locked(try self.type.make(context(current, writes)))
     engineOptions = Locked(entry.options)
   }
@@ -57,7 +71,7 @@ package final class Mount: Sendable {
   var requestPath: String { snapshot.requestPath }
   package var engine: MountedEngine { running.withLock { $0 } }
   func replace(_ entry: MountEntry) {
-    let snapshot = MountSnapshot(entry, version: type.version, timings: snapshot.timings)
+    let snapshot = MountSnapshot(entry, in: snapshot.namespace, version: type.version, timings: snapshot.timings)
     current.withLock { $0 = snapshot }
   }
 

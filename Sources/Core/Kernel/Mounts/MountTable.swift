@@ -109,13 +109,16 @@ package final class MountTable: Sendable {
   }
 
   package func settings(of entry: MountEntry) -> MountSettings {
-    Self.settings(of: entry, dependencies)
+    Self.settings(of: entry, systemTTLs)
   }
 
-  private static func settings(of entry: MountEntry, _ dependencies: EngineDependencies) -> MountSettings {
-    let maximum = entry.configuration.maxTTL == .zero ? dependencies.systemMaxTTL : entry.configuration.maxTTL
+  private typealias TTLs = (standard: TimeSpan, maximum: TimeSpan)
+  private var systemTTLs: TTLs { (dependencies.systemDefaultTTL, dependencies.systemMaxTTL) }
+
+  private static func settings(of entry: MountEntry, _ system: TTLs) -> MountSettings {
+    let maximum = entry.configuration.maxTTL == .zero ? system.maximum : entry.configuration.maxTTL
     let defaultTTL =
-      entry.configuration.defaultTTL == .zero ? dependencies.systemDefaultTTL : entry.configuration.defaultTTL
+      entry.configuration.defaultTTL == .zero ? system.standard : entry.configuration.defaultTTL
     return MountSettings(
       defaultTTL: defaultTTL, maxTTL: maximum, options: entry.options ?? [:],
       allowedResponseHeaders: StringSet((entry.configuration.allowedResponseHeaders ?? []).map { $0.lowercased() }))
@@ -141,8 +144,11 @@ package final class MountTable: Sendable {
 
   /// Lets every engine look for work that is due.
   func requestAllWork() {
-    let now = dependencies.clock.now()
-    for mount in snapshot.withLock({ Array($0.byPath.values) }) { dependencies.work.request(mount.entry.uuid, at: now) }
+    for mount in snapshot.withLock({ Array($0.byPath.values) }) { requestWork(of: mount) }
+  }
+
+  private func requestWork(of mount: Mount) {
+    dependencies.work.request(mount.entry.uuid, in: dependencies.namespaceID, at: dependencies.clock.now())
   }
 
   /// Makes all engines release resources outside of the storage.
@@ -158,19 +164,24 @@ package final class MountTable: Sendable {
   }
 
   private func start(_ entry: MountEntry, _ type: EngineType?) throws -> Mount {
-    try Mount(entry: entry, type: type) { context(entry, $0, $1) }
+    try Mount(entry: entry, in: dependencies.namespacePath, type: type) { context(entry, $0, $1) }
   }
 
   private func context(_ entry: MountEntry, _ current: Locked<MountSnapshot>, _ writes: Gate) -> MountContext {
-    let dependencies = dependencies
-    return MountContext(
+    // The closures live as long as the mount, so they capture no more than they need.
+    let (work, namespace, uuid): (MountWork, NamespaceID, String) = (
+      dependencies.work, dependencies.namespaceID, entry.uuid
+    )
+    var context: MountContext = MountContext(
       path: { current.withLock { $0.requestPath } }, accessor: entry.accessor, uuid: entry.uuid, type: entry.type,
       storage: StorageView(MountStore(store: dependencies.store, writes: writes), prefix: entry.storagePrefix),
       clock: dependencies.clock, random: dependencies.random,
-      settings: { Self.settings(of: current.withLock { $0 }.entry, dependencies) },
-      log: { message, details in dependencies.log(current.withLock { $0.requestPath }, message, details) },
-      requestWork: { dependencies.work.request(entry.uuid, at: $0) }, password: dependencies.password,
-      http: dependencies.http, report: { dependencies.report($0, current.withLock { $0 }.entry) })
+      settings: { [system = systemTTLs] in Self.settings(of: current.withLock { $0 }.entry, system) },
+      log: { [log = dependencies.log] message, details in log(current.withLock { $0.requestPath }, message, details) },
+      requestWork: { work.request(uuid, in: namespace, at: $0) }, password: dependencies.password,
+      http: dependencies.http, report: { [report = dependencies.report] in report($0, current.withLock { $0 }.entry) })
+    context.hasOtherNodes = dependencies.hasOtherNodes
+    return context
   }
 
   /// Adds a mount and stores it.
@@ -187,7 +198,7 @@ package final class MountTable: Sendable {
       batch.put(entry.storageKey, entry.encoded)
       _ = try dependencies.store.commit(batch)
       snapshot.withLock { $0.byPath[entry.requestPath] = mount }
-      dependencies.work.request(entry.uuid, at: dependencies.clock.now())
+      requestWork(of: mount)
     }
   }
 
@@ -216,7 +227,7 @@ package final class MountTable: Sendable {
     try mount.engine.tuned()
     if mount.isRestartDue {
       try mount.restart { context(mount.entry, $0, $1) }
-      dependencies.work.request(mount.entry.uuid, at: dependencies.clock.now())
+      requestWork(of: mount)
     }
   }
 
@@ -268,7 +279,7 @@ package final class MountTable: Sendable {
     try mount.relocation.withTurn { (_) throws in
       guard isCurrent(mount) else { return }
       mount.drain(timeout)
-      dependencies.work.cancel(mount.entry.uuid)
+      dependencies.work.cancel(mount.entry.uuid, in: dependencies.namespaceID)
       do {
         try revokeIssued()
         // Let the engine finish interrupted work as far as possible, because its records are deleted next.
@@ -277,7 +288,7 @@ package final class MountTable: Sendable {
         try delete(mount)
       } catch {
         mount.reopen()
-        dependencies.work.request(mount.entry.uuid, at: dependencies.clock.now())
+        requestWork(of: mount)
         throw error
       }
       mount.engine.close()

@@ -1,49 +1,9 @@
 internal import EngineAPI
 import Primitives
 
-/// The times at which mounts have background work. A state machine without a clock or threads.
-struct MountSchedule: Sendable {
-  enum Step: Equatable {
-    case work(String)
-    case sleep(until: Timestamp?)
-    case stop
-  }
-
-  private var due: StringMap<Timestamp> = [:]
-  /// The mount whose work is running.
-  private(set) var running: String?
-  var isStopping = false
-  var hasThread = false
-  /// The number of requests, from which a waiting thread sees that there was a new one.
-  private(set) var requests = 0
-
-  mutating func request(_ mount: String, at time: Timestamp) {
-    if let scheduled = due[mount], scheduled <= time { return }
-    due[mount] = time
-    requests &+= 1
-  }
-
-  mutating func cancel(_ mount: String) { due[mount] = nil }
-
-  /// The next step. After `work`, call `finished`.
-  mutating func next(_ now: Timestamp) -> Step {
-    if isStopping { return .stop }
-    guard let first = due.min(by: { ($0.value, $0.key) < ($1.value, $1.key) }) else { return .sleep(until: nil) }
-    if first.value > now { return .sleep(until: first.value) }
-    due[first.key] = nil
-    running = first.key
-    return .work(first.key)
-  }
-
-  mutating func finished(_ mount: String, next: Timestamp?) {
-    running = nil
-    if let next { request(mount, at: next) }
-  }
-}
-
-/// The thread that does the background work of all mounts, one at a time.
+/// The threads that do the background work of all mounts. A node without namespaces has one.
 final class MountWork: Sendable {
-  typealias Body = @Sendable (_ mount: String, _ now: Timestamp) throws -> Timestamp?
+  typealias Body = @Sendable (_ mount: String, _ namespace: NamespaceID, _ now: Timestamp) throws -> Timestamp?
 
   /// The minimum delay between two calls for the same mount.
   static let minimumPause = TimeSpan.milliseconds(50)
@@ -53,6 +13,8 @@ final class MountWork: Sendable {
   private let isPaused: @Sendable () -> Bool
   private let log: @Sendable (StaticString, [(String, String)]) -> Void
   private let schedule = ConditionLocked(MountSchedule())
+  /// Set while the threads run.
+  private let body: Locked<Body?> = Locked(nil)
 
   /// - Parameter isPaused: true while the clock is ahead. Engines would rotate and delete too early.
   init(
@@ -64,35 +26,43 @@ final class MountWork: Sendable {
     self.log = log
   }
 
-  func request(_ mount: String, at time: Timestamp) { schedule.update { $0.request(mount, at: time) } }
-
-  /// Cancels the mount's scheduled work and waits until its running work has ended.
-  func cancel(_ mount: String) {
-    _ = schedule.wait { schedule in
-      schedule.cancel(mount)
-      return schedule.running == mount ? nil : true
-    }
+  func request(_ mount: String, in namespace: NamespaceID, at time: Timestamp) {
+    schedule.update { $0.request(mount, in: namespace, at: time) }
+    keepSpareThread()
   }
 
-  /// Starts the thread. Call this at most once.
+  /// Cancels the mount's scheduled work and waits until its running work has ended.
+  func cancel(_ mount: String, in namespace: NamespaceID) {
+    _ = schedule.wait { $0.cancel(mount, in: namespace) ? true : nil }
+  }
+
+  /// Starts the first thread. Call this at most once.
   func start(_ body: @escaping Body) {
-    schedule.update { $0.hasThread = true }
-    let thread = BackgroundThread { [self] in
-      run(body)
-      schedule.update { $0.hasThread = false }
+    self.body.withLock { $0 = body }
+    schedule.update { $0.threads = 1 }
+    startThread()
+  }
+
+  /// Returns when the threads have ended, or after 10 seconds if an engine hangs.
+  func stop() {
+    schedule.update { $0.isStopping = true }
+    _ = schedule.wait(atMost: .seconds(10)) { $0.threads == 0 ? true : nil }
+    body.withLock { $0 = nil }
+  }
+
+  private func keepSpareThread() { if schedule.withLock({ $0.claimSpareThread() }) { startThread() } }
+
+  private func startThread() {
+    let thread: BackgroundThread? = BackgroundThread { [self] in
+      if let body: Body = body.withLock({ $0 }) { run(body) }
+      schedule.update { $0.threads -= 1 }
     }
     guard let thread else {
-      schedule.update { $0.hasThread = false }
-      log("mounts do no background work, because the system cannot create a thread; restart the server", [])
+      schedule.update { $0.threads -= 1 }
+      log("the system cannot create a thread for the background work of mounts; restart the server", [])
       return
     }
     thread.detach()
-  }
-
-  /// Returns when the thread has ended, or after 10 seconds if an engine hangs.
-  func stop() {
-    schedule.update { $0.isStopping = true }
-    _ = schedule.wait(atMost: .seconds(10)) { $0.hasThread ? nil : true }
   }
 
   private func run(_ body: Body) {
@@ -105,7 +75,7 @@ final class MountWork: Sendable {
       let (step, seenRequests) = schedule.withLock { ($0.next(now), $0.requests) }
       switch step {
       case .stop: return
-      case .work(let mount): perform(mount, now: now, body)
+      case .work(let mount, let namespace): perform(mount, in: namespace, now: now, body)
       case .sleep(let until):
         let pause = until.map { max(TimeSpan.zero, $0 - now) }
         _ = schedule.wait(atMost: pause) { $0.isStopping || $0.requests != seenRequests ? true : nil }
@@ -119,19 +89,23 @@ final class MountWork: Sendable {
       switch schedule.withLock({ $0.next(now) }) {
       case .stop: return nil
       case .sleep(let until): return until
-      case .work(let mount): perform(mount, now: now, body)
+      case .work(let mount, let namespace): perform(mount, in: namespace, now: now, body)
       }
     }
   }
 
-  private func perform(_ mount: String, now: Timestamp, _ body: Body) {
+  private func perform(_ mount: String, in namespace: NamespaceID, now: Timestamp, _ body: Body) {
+    keepSpareThread()
     var next: Timestamp?
-    do { next = try body(mount, now).map { max($0, now + Self.minimumPause) } } catch {
+    do { next = try body(mount, namespace, now).map { max($0, now + Self.minimumPause) } } catch {
       log(
         "background work of a mount failed; will retry",
-        [("mount", mount), ("error", (error as? EngineError)?.messages.joined(separator: "; ") ?? "internal error")])
+        [
+          ("mount", mount), ("namespace_id", namespace.description),
+          ("error", (error as? EngineError)?.messages.joined(separator: "; ") ?? "internal error"),
+        ])
       next = now + Self.pauseAfterFailure
     }
-    schedule.update { $0.finished(mount, next: next) }
+    schedule.update { $0.finished(mount, in: namespace, next: next) }
   }
 }

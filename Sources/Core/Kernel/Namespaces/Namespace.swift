@@ -44,14 +44,17 @@ package final class Namespace: Sendable {
     mounts = MountTable(
       types: context.composition.engineTypes,
       dependencies: EngineDependencies(
-        store: store, clock: calendar, random: random, systemDefaultTTL: context.settings.defaultLeaseTTL,
+        namespaceID: id, namespacePath: path, store: store, clock: calendar, random: random,
+        systemDefaultTTL: context.settings.defaultLeaseTTL,
         systemMaxTTL: context.settings.maxLeaseTTL,
-        log: { path, message, details in
-          mountLog.info("\(message)", [("path", path)] + details.sorted { $0.key < $1.key }.map { ($0.key, $0.value) })
+        log: { mount, message, details in
+          mountLog.info(
+            "\(message)",
+            [("path", path.description + mount)] + details.sorted { $0.key < $1.key }.map { ($0.key, $0.value) })
         },
         password: { try passwordPolicies.generate($0, random: random) }, work: work,
-        http: context.composition.http, report: { events.publish($0, from: $1) },
-        hasOtherNodes: { context.composition.cluster?.hasOtherNodes ?? false }))
+        http: context.composition.http, report: { events.publish($0, from: $1, in: path) },
+        hasOtherNodes: { [cluster = context.composition.cluster] in cluster?.hasOtherNodes ?? false }))
     try mounts.load()
     policies = PolicyStore(
       of: id, store: store, cache: parent?.policies.cache ?? PolicyCache(), metrics: context.composition.metrics)

@@ -79,15 +79,15 @@ package final class ActiveState: Sendable {
       store: barrier, tokens: tokens, cubbyholePrefix: cubbyhole.entry.storagePrefix,
       address: context.settings.apiAddress, random: random)
     let leaseLog = context.log.named("lease")
-    let leaseCounts = LeaseCounts(store: barrier, mounts: mounts)
+    let leaseCounts = LeaseCounts(store: barrier, namespaces: namespaces)
     self.leaseCounts = leaseCounts
     leases = LeaseStore(
       LeaseDependencies(
         store: barrier, tokens: tokens, clock: settled, random: random, metrics: context.composition.metrics,
         mount: { accessor, leaseID in mounts.leasedMount(accessor: accessor, leaseID: leaseID) },
         log: { leaseLog.warn($0, $1) }, deleted: { leaseCounts.deleted($0) },
-        changed: { change, lease in
-          events.publish(change, of: lease) { mounts.mount(accessor: lease.mountAccessor)?.entry }
+        changed: { [namespaces] change, lease in
+          events.publish(change, of: lease) { try? namespaces.namespace(lease.namespaceID) }
         }))
     cluster = try ClusterIdentity.load(from: barrier)
     format = DataFormat(cluster, store: barrier, cluster: context.composition.cluster)
@@ -120,12 +120,13 @@ package final class ActiveState: Sendable {
       entry.type == .service && entry.expireTime != nil && entry.isFromAuthMethod && !entry.isWrapping
     }
     try counts.load { [weak leases, weak tokens] body in
-      try leases?.forEachStored { id in body(id, id, "") }
-      try tokens?.forEachStored { if isCounted($0) { body($0.key, $0.path, $0.loginRole) } }
+      try leases?.forEachStored { id in body(id, NamespaceID(suffixOf: id), id, "") }
+      try tokens?.forEachStored { if isCounted($0) { body($0.key, $0.namespaceID, $0.path, $0.loginRole) } }
     }
-    tokens.admit { entry in
+    tokens.admit { [namespaces] entry in
       guard isCounted(entry) else { return nil }
-      let reservation = try counts.reserve(path: entry.path, role: entry.loginRole)
+      guard let namespace: Namespace = try namespaces.namespace(entry.namespaceID) else { throw Failures.invalidToken }
+      let reservation = try counts.reserve(path: entry.path, in: namespace, role: entry.loginRole)
       return { counts.settle(reservation, id: $0?.key) }
     }
     tokens.onRevoked({ _ in [] }, committed: { counts.deleted($0.key) })
@@ -150,7 +151,7 @@ package final class ActiveState: Sendable {
     }
     tokens.startExpiry()
     leases.start()
-    mountWork.start { try mounts.work($0, now: $1) }
+    startMountWork()
     snapshotScheduler.start()
   }
 
@@ -160,7 +161,7 @@ package final class ActiveState: Sendable {
     leases.stop()
     mountWork.stop()
     snapshotScheduler.timer.stop()
-    rootNamespace.mounts.close()
+    for namespace in namespaces.loaded { namespace.mounts.close() }
     tokens.stopExpiry()
     audit.close()
     barrier.seal()

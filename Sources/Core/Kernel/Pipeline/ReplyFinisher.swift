@@ -25,7 +25,7 @@ extension Exchange {
     let made: (lease: Lease, warnings: [String])
     var reservation: LeaseCounts.Reservation?
     do {
-      reservation = try state.leaseCounts.reserve(path: path)
+      reservation = try state.leaseCounts.reserve(path: path, in: namespace)
       made = try state.leases.register(
         secret, path: path, mountAccessor: mount.entry.accessor, settings: namespace.mounts.settings(of: mount.entry),
         token: token, isRevoked: isLastUse || mount.isLeaving, now: now)

@@ -17,7 +17,7 @@ extension Exchange {
   /// Uses the counters of this node.
   func countRequest() -> Quotas.Finding? {
     state.quotas.count(
-      path: path, mount: mountPoint, rest: rest, client: request.remoteAddress, role: { self.role },
+      path: path, in: namespace, mount: mountPoint, rest: rest, client: request.remoteAddress, role: { self.role },
       now: WallClock.monotonicNanoseconds())
   }
 

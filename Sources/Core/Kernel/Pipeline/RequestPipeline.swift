@@ -148,7 +148,7 @@ final class Exchange {
     let now = node.composition.clock.now()
     node.requests.observe(milliseconds: milliseconds, at: now)
     if route?.traits.isSuperset(of: .login) == true { node.logins.observe(milliseconds: milliseconds, at: now) }
-    mountSnapshot?.timings.observe(operation, milliseconds: milliseconds, at: now, node.composition.metrics)
+    mountSnapshot?.timings?.observe(operation, milliseconds: milliseconds, at: now, node.composition.metrics)
   }
 
   /// In a cluster, a leader that the others have replaced must not answer with old data. Writes need no such check,
@@ -438,11 +438,11 @@ final class Exchange {
     }
     // The data has changed, whatever happens to the response. Only secrets with a lease do not exist without it.
     if reply.lease == nil {
-      state.events.publish(event, from: entry)
+      state.events.publish(event, from: entry, in: namespace.path)
       return try finish(reply)
     }
     let outcome = try finish(reply)
-    state.events.publish(event, from: entry)
+    state.events.publish(event, from: entry, in: namespace.path)
     return outcome
   }
 

@@ -6,6 +6,7 @@ internal import Primitives
 package struct LeaseCount: ScopedRule {
   package var name: String
   package var path: String
+  package var namespace: NamespacePath = .root
   package var mount = ""
   package var suffix = ""
   package var role = ""

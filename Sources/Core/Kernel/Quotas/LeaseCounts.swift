@@ -7,7 +7,9 @@ internal import Synchronization
 /// flag, and no memory is used.
 package final class LeaseCounts: Sendable {
   /// Calls its argument for every stored lease.
-  typealias Enumeration = @Sendable (_ lease: (_ id: String, _ path: String, _ role: String) -> Void) throws -> Void
+  typealias Enumeration = @Sendable (
+    _ lease: (_ id: String, _ namespace: NamespaceID, _ path: String, _ role: String) -> Void
+  ) throws -> Void
 
   private struct State {
     var tally = LeaseTally()
@@ -16,15 +18,15 @@ package final class LeaseCounts: Sendable {
   }
 
   private let store: any LogicalStore
-  private let mounts: MountTable
+  private let namespaces: NamespaceTree
   private let state = Locked(State())
   private let hasRules = Atomic(false)
   /// Allows one change at a time.
   private let changing = TurnLock<Enumeration?>(nil)
 
-  init(store: any LogicalStore, mounts: MountTable) {
+  init(store: any LogicalStore, namespaces: NamespaceTree) {
     self.store = store
-    self.mounts = mounts
+    self.namespaces = namespaces
   }
 
   /// Loads the quotas and, if there are any, counts the existing leases.
@@ -90,7 +92,15 @@ package final class LeaseCounts: Sendable {
       }
     }
     var newTally = LeaseTally(rules)
-    if !rules.isEmpty { try enumeration? { id, path, role in newTally.add(Self.digest(id), at: origin(path, role)) } }
+    if !rules.isEmpty {
+      // Counting delays a failover, so it loads only the namespaces whose mounts have quotas.
+      let withMounts: Set<NamespacePath> = Set(rules.filter { !$0.mount.isEmpty }.map(\.namespace))
+      try enumeration? { id, owner, path, role in
+        guard let place: NamespacePath = namespaces.path(of: owner) else { return }
+        let mounts: MountTable? = withMounts.contains(place) ? try? namespaces.namespace(owner)?.mounts : nil
+        newTally.add(Self.digest(id), at: Self.origin(path, role, in: place, mounts))
+      }
+    }
     if !batch.isEmpty { _ = try store.commit(batch) }
     // The old tally may be large, so free it after releasing the lock.
     newTally = state.withLock { state in
@@ -100,9 +110,12 @@ package final class LeaseCounts: Sendable {
     }
   }
 
-  private func origin(_ path: String, _ role: String) -> LeaseTally.Origin {
-    guard let (mount, rest) = mounts.resolve(path) else { return LeaseTally.Origin(mount: "", rest: path, role: role) }
-    return LeaseTally.Origin(mount: mount.entry.requestPath, rest: rest, role: role)
+  private static func origin(_ path: String, _ role: String, in namespace: NamespacePath, _ mounts: MountTable?)
+    -> LeaseTally.Origin
+  {
+    let found: (mount: Mount, rest: String)? = mounts?.resolve(path)
+    return LeaseTally.Origin(
+      namespace: namespace, mount: found?.mount.requestPath ?? "", rest: found?.rest ?? path, role: role)
   }
 
   /// IDs are long and random, so collisions are not expected.
@@ -112,17 +125,20 @@ package final class LeaseCounts: Sendable {
 
   /// Capacity for a new lease. Every reservation must be settled, even if no lease was created.
   struct Reservation: Sendable {
+    fileprivate var namespace: Namespace
     fileprivate var path: String
     fileprivate var role: String
     fileprivate var rule: String?
+
+    fileprivate var origin: LeaseTally.Origin { LeaseCounts.origin(path, role, in: namespace.path, namespace.mounts) }
   }
 
   /// Reserves capacity for a lease of this request path.
   /// - Throws: 429 if the quota is used up.
-  func reserve(path: String, role: String = "") throws(EngineError) -> Reservation {
-    var reservation = Reservation(path: path, role: role)
+  func reserve(path: String, in namespace: Namespace, role: String = "") throws(EngineError) -> Reservation {
+    var reservation = Reservation(namespace: namespace, path: path, role: role)
     guard hasRules.load(ordering: .acquiring) else { return reservation }
-    let origin = origin(path, role)
+    let origin: LeaseTally.Origin = reservation.origin
     switch state.withLock({ $0.tally.reserve(origin) }) {
     case .free: break
     case .reserved(let name): reservation.rule = name
@@ -135,7 +151,7 @@ package final class LeaseCounts: Sendable {
   /// - Parameter id: the ID of the new lease; nil if none was created.
   func settle(_ reservation: Reservation, id: String?) {
     guard hasRules.load(ordering: .acquiring) else { return }
-    let origin = origin(reservation.path, reservation.role)
+    let origin: LeaseTally.Origin = reservation.origin
     state.withLock { state in
       if let name = reservation.rule { state.tally.settle(name) }
       guard let id else { return }

@@ -1,9 +1,11 @@
+internal import EngineAPI
 internal import Primitives
 
 /// The leases that count for each quota. Repeated or reordered changes lead to the same result.
 struct LeaseTally: Sendable {
   /// The origin of a lease.
   struct Origin: Sendable {
+    var namespace: NamespacePath
     var mount: String
     /// The path below the mount.
     var rest: String
@@ -52,7 +54,9 @@ struct LeaseTally: Sendable {
   }
 
   private func index(_ origin: Origin) -> Int? {
-    counted.firstIndex { $0.rule.covers(mount: origin.mount, rest: origin.rest, role: { origin.role }) }
+    counted.firstIndex {
+      $0.rule.covers(origin.namespace, mount: origin.mount, rest: origin.rest, role: { origin.role })
+    }
   }
 
   enum Decision: Equatable {

@@ -20,7 +20,8 @@ package final class Quotas: Sendable {
     package init() {}
 
     package static let schema: RecordSchema<Configuration> = RecordSchema("the settings for quotas") { settings in
-      settings.field(\.exemptPaths, .strings("rate_limit_exempt_paths", "Paths without rate limits."))
+      settings.field(
+        \.exemptPaths, .strings("rate_limit_exempt_paths", "Paths without rate limits, in every namespace."))
       settings.field(
         \.absoluteExemptPaths,
         .strings("absolute_rate_limit_exempt_paths", "Paths without rate limits, relative to the root namespace."))
@@ -31,11 +32,12 @@ package final class Quotas: Sendable {
         "Whether responses contain headers with the remaining quota.")
     }
 
-    func exempts(_ path: String) -> Bool {
-      func covers(_ pattern: String) -> Bool {
+    func exempts(_ path: String, in namespace: NamespacePath) -> Bool {
+      func covers(_ pattern: String, _ path: String) -> Bool {
         pattern.hasSuffix("*") ? path.utf8.starts(with: pattern.utf8.dropLast()) : path == pattern
       }
-      return exemptPaths.contains(where: covers) || absoluteExemptPaths?.contains(where: covers) == true
+      return exemptPaths.contains { covers($0, path) }
+        || absoluteExemptPaths?.contains { covers($0, namespace.description + path) } == true
     }
   }
 
@@ -61,8 +63,25 @@ package final class Quotas: Sendable {
   }
 
   private struct Published: Sendable {
-    var limiters: [Limiter] = []
+    private(set) var byName: StringMap<Limiter> = [:]
+    /// The most specific first. Requests do not pay for the quotas of other tenants.
+    private(set) var byNamespace: [NamespacePath: [Limiter]] = [:]
     var configuration = Configuration()
+
+    mutating func add(_ rule: RateLimit) {
+      remove(rule.name)
+      let limiter: Limiter = Limiter(rule)
+      byName[rule.name] = limiter
+      let place: Int = byNamespace[rule.namespace]?.count { $0.rule.rank >= rule.rank } ?? 0
+      byNamespace[rule.namespace, default: []].insert(limiter, at: place)
+    }
+
+    mutating func remove(_ name: String) {
+      guard let limiter: Limiter = byName[name] else { return }
+      byName[name] = nil
+      let others: [Limiter] = byNamespace[limiter.rule.namespace]?.filter { $0 !== limiter } ?? []
+      byNamespace[limiter.rule.namespace] = others.isEmpty ? nil : others
+    }
   }
 
   private let store: any LogicalStore
@@ -76,24 +95,23 @@ package final class Quotas: Sendable {
     var published = Published()
     for name in try store.list(StoragePaths.quotas, after: nil, limit: .max) {
       guard let stored = try store.get(StoragePaths.quotas + name) else { continue }
-      published.limiters.append(Limiter(try RateLimit(encoded: stored.bytes)))
+      published.add(try RateLimit(encoded: stored.bytes))
     }
     if let stored = try store.get(StoragePaths.quotaConfiguration) {
       published.configuration = try Configuration(encoded: stored.bytes)
     }
-    published.limiters.sort { $0.rule.rank > $1.rule.rank }
-    hasRules.store(!published.limiters.isEmpty, ordering: .releasing)
+    hasRules.store(!published.byName.isEmpty, ordering: .releasing)
     self.published = Locked(published)
   }
 
   // MARK: Rules
 
   /// Sorted by name.
-  package var rules: [RateLimit] { published.withLock { $0.limiters.map(\.rule) }.sorted { $0.name < $1.name } }
+  package var rules: [RateLimit] { published.withLock { $0.byName }.values.map(\.rule).sorted { $0.name < $1.name } }
 
   package var configuration: Configuration { published.withLock { $0.configuration } }
 
-  package func rule(_ name: String) -> RateLimit? { rules.first { $0.name == name } }
+  package func rule(_ name: String) -> RateLimit? { published.withLock { $0.byName[name]?.rule } }
 
   /// - Throws: 400 if another quota applies to the same requests.
   package func set(_ rule: RateLimit) throws {
@@ -104,10 +122,7 @@ package final class Quotas: Sendable {
       var batch = WriteBatch()
       batch.put(StoragePaths.quotas + rule.name, rule.encoded)
       _ = try store.commit(batch)
-      publish { limiters in
-        limiters.removeAll { $0.rule.name == rule.name }
-        limiters.append(Limiter(rule))
-      }
+      publish { $0.add(rule) }
     }
   }
 
@@ -117,15 +132,14 @@ package final class Quotas: Sendable {
       var batch = WriteBatch()
       batch.delete(StoragePaths.quotas + name)
       _ = try store.commit(batch)
-      publish { $0.removeAll { $0.rule.name == name } }
+      publish { $0.remove(name) }
     }
   }
 
-  private func publish(_ change: (inout [Limiter]) -> Void) {
+  private func publish(_ change: (inout Published) -> Void) {
     published.withLock { published in
-      change(&published.limiters)
-      published.limiters.sort { $0.rule.rank > $1.rule.rank }
-      hasRules.store(!published.limiters.isEmpty, ordering: .releasing)
+      change(&published)
+      hasRules.store(!published.byName.isEmpty, ordering: .releasing)
     }
   }
 
@@ -150,19 +164,23 @@ package final class Quotas: Sendable {
 
   /// Counts a request. Nil if no quota applies to it.
   func count(
-    path: String, mount: String, rest: String, client: String, role: () -> String, now: UInt64
+    path: String, in namespace: Namespace, mount: String, rest: String, client: String, role: () -> String, now: UInt64
   ) -> Finding? {
     guard hasRules.load(ordering: .acquiring) else { return nil }
     let current = published.withLock { $0 }
-    guard !current.configuration.exempts(path),
-      let limiter = current.limiters.first(where: { $0.rule.covers(mount: mount, rest: rest, role: role) })
-    else { return nil }
-    return Finding(
-      quota: limiter.rule.name, decision: limiter.take(client, now: now), configuration: current.configuration)
+    if current.configuration.exempts(path, in: namespace.path) { return nil }
+    for level in sequence(first: namespace, next: { $0.parent }) {
+      for limiter in current.byNamespace[level.path] ?? []
+      where limiter.rule.covers(namespace.path, mount: mount, rest: rest, role: role) {
+        return Finding(
+          quota: limiter.rule.name, decision: limiter.take(client, now: now), configuration: current.configuration)
+      }
+    }
+    return nil
   }
 
   /// Counts a request that a standby serves. Nil if there is no such quota.
   package func count(quota: String, client: String, now: UInt64) -> RateLimit.Decision? {
-    published.withLock { $0.limiters }.first { $0.rule.name == quota }?.take(client, now: now)
+    published.withLock { $0.byName[quota] }?.take(client, now: now)
   }
 }

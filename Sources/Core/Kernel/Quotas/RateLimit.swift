@@ -14,6 +14,7 @@ package struct RateLimit: ScopedRule {
   package var name: String
   /// The path as configured; empty for all requests.
   package var path: String
+  package var namespace: NamespacePath = .root
   /// For example `secret/` or `auth/userpass/`; empty for all mounts.
   package var mount = ""
   /// The path below the mount. A trailing `*` matches any rest.

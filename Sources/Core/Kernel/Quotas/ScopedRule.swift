@@ -5,8 +5,9 @@ internal import Primitives
 /// A quota that applies to a part of all requests.
 package protocol ScopedRule: Record, Equatable {
   var name: String { get set }
-  /// The mount and the path below it; empty for all requests.
+  /// The namespace, the mount and the path below it; empty for all requests.
   var path: String { get set }
+  var namespace: NamespacePath { get set }
   /// For example `secret/` or `auth/userpass/`; empty for all mounts.
   var mount: String { get set }
   /// The path below the mount. A trailing `*` matches any rest.
@@ -27,10 +28,11 @@ extension SchemaBuilder where R: ScopedRule {
   /// Declares what all quotas have.
   func scope(type: String) {
     field(\.name, "name", "The name of the quota.").essential()
-    field(\.path, "path", "The mount, or a path below it, that the quota applies to. Empty means all requests.")
+    field(\.path, "path", "The namespace, mount or path that the quota applies to. Empty means all requests.")
       .essential()
     field(\.role, ScopeFields.role)
     field(\.isInheritable, ScopeFields.inheritable)
+    state(\.namespace, "namespace").stored(.unlessDefault)
     state(\.mount, "mount")
     state(\.suffix, "suffix")
     show("type") { _ in .string(type) }
@@ -42,10 +44,13 @@ extension ScopedRule {
   var rank: (Int, Int) {
     if !suffix.isEmpty { return (3, suffix.utf8.count) }
     if !role.isEmpty { return (2, 0) }
-    return (mount.isEmpty ? 0 : 1, 0)
+    return (mount.isEmpty ? 0 : 1, namespace.description.utf8.count)
   }
 
-  func covers(mount: String, rest: String, role requestRole: () -> String) -> Bool {
+  func covers(_ target: NamespacePath, mount: String, rest: String, role requestRole: () -> String) -> Bool {
+    guard target == namespace else {
+      return self.mount.isEmpty && (isInheritable || namespace.isRoot) && namespace.contains(target)
+    }
     if self.mount.isEmpty { return true }
     guard self.mount == mount else { return false }
     if !suffix.isEmpty {
@@ -68,26 +73,13 @@ extension ScopedRule {
 
   func moved(to mount: String) -> Self {
     var rule = self
-    (rule.mount, rule.path) = (mount, mount + suffix)
+    (rule.mount, rule.path) = (mount, namespace.description + mount + suffix)
     return rule
   }
 
   /// True if both rules apply to the same requests.
   func hasSameScope(as other: Self) -> Bool {
-    name != other.name && mount == other.mount && suffix == other.suffix && role == other.role
-  }
-}
-
-extension ActiveState {
-  /// Lets the quotas of a mount follow it. They replace those that an earlier mount has left at the new path.
-  package func moveQuotas(from old: String, to new: String) throws {
-    for rule in quotas.rules.filter({ $0.mount == old }).map({ $0.moved(to: new) }) {
-      for stale in quotas.rules where stale.hasSameScope(as: rule) { try quotas.remove(stale.name) }
-      try quotas.set(rule)
-    }
-    for rule in leaseCounts.rules.filter({ $0.mount == old }).map({ $0.moved(to: new) }) {
-      for stale in leaseCounts.rules where stale.hasSameScope(as: rule) { try leaseCounts.remove(stale.name) }
-      try leaseCounts.set(rule)
-    }
+    name != other.name && namespace == other.namespace && mount == other.mount && suffix == other.suffix
+      && role == other.role
   }
 }

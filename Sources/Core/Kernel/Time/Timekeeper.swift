@@ -166,7 +166,7 @@ package final class Timekeeper: NodePart {
     guard let state = lifecycle.state else { return }
     state.tokens.timeHasChanged()
     state.leases.timeHasChanged()
-    state.rootNamespace.mounts.requestAllWork()
+    state.requestAllMountWork(now: now)
     state.snapshotScheduler.timer.wake()
   }
 }

@@ -13,7 +13,8 @@ private enum Fields {
   static let filter = Field.string("filter", "Only events that match this expression.")
   static let timeout = Field.duration("timeout", "Ends the stream after this time.")
   static let json = Field.bool("json", "Ignored. All events are JSON.")
-  static let namespaces = Field.strings("namespaces", "Ignored. There is only the root namespace.")
+  static let namespaces = Field.strings(
+    "namespaces", "Also the events of these namespaces below the current one. \"*\" matches any characters.")
 }
 
 extension SystemEngine {
@@ -41,13 +42,18 @@ extension SystemEngine {
     if token.numberOfUses != 0 { throw EngineError.denied("tokens with a limited number of uses cannot subscribe") }
     let paths = try call[Fields.path] ?? []
     let filter = try call[Fields.filter] ?? ""
+    let namespace: Namespace = try call.namespace
+    let descendants: [String] = try call[Fields.namespaces] ?? []
     let selection: EventSelection
     do throws(EventSelection.Invalid) {
       selection = try EventSelection(
-        type: call.capture("type"), paths: paths, filter: filter)
+        type: call.capture("type"), paths: paths, filter: filter, namespace: namespace.path.description,
+        descendants: descendants)
     } catch { throw EngineError.invalid(error.reason) }
     let end = try call[Fields.timeout].flatMap { $0 > .zero ? call.now + $0 : nil }
     return Reply(
-      .messages(try EventStream(selection, path: call.mountPoint + call.path, until: end, token: token, state: state)))
+      .messages(
+        try EventStream(
+          selection, path: call.mountPoint + call.path, in: namespace, until: end, token: token, state: state)))
   }
 }

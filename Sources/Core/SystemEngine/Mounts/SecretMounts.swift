@@ -304,7 +304,7 @@ extension SystemEngine {
           throw error
         }
       }
-      try state.moveQuotas(from: from, to: to)
+      try state.moveQuotas(from: from, to: to, in: try call.namespace.path)
       session.node.log.info("moved a mount", details)
     } catch {
       guard let revocationError else { throw error }

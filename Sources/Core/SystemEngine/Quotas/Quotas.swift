@@ -5,6 +5,7 @@ internal import Primitives
 
 extension SystemEngine {
   private static let quotaType: FieldDescription = Field.string("type", "`rate-limit` or `lease-count`.").description
+  private static let roleWithoutMount: EngineError = .invalid("a quota with a role needs the path of an auth mount")
 
   static let quotaRoutes: [Route<SystemEngine>] = [
     Route(
@@ -47,23 +48,24 @@ extension SystemEngine {
     return .none
   }
 
-  /// Sets the mount, path and role that the rule applies to.
+  /// Sets the namespace, mount, path and role that the rule applies to.
   private static func setScope<Rule: ScopedRule>(of rule: inout Rule, replacing former: Rule?, _ call: Call) throws {
     if rule.path.isEmpty {
       guard try call[ScopeFields.inheritable] != false else {
         throw EngineError.invalid("all global quotas must be inheritable")
       }
-      guard rule.role.isEmpty else { throw EngineError.invalid("a quota with a role needs the path of an auth mount") }
+      guard rule.role.isEmpty else { throw roleWithoutMount }
       rule.isInheritable = true
       return
     }
-    let path = MountPath.normalized(rule.path)
-    guard let (mount, rest) = try call.namespace.mounts.resolve(path) else {
-      throw EngineError.invalid("invalid mount path \"\(path)\"")
+    guard let mount: MountEntry = try call.active.state.locate(&rule, at: MountPath.normalized(rule.path)) else {
+      guard rule.role.isEmpty else { throw roleWithoutMount }
+      // A new rate alone must not free the descendants.
+      if !call.has(ScopeFields.inheritable), let former, former.path == rule.path {
+        rule.isInheritable = former.isInheritable
+      }
+      return
     }
-    rule.mount = mount.entry.requestPath
-    rule.suffix = rest.withoutTrailingSlash
-    rule.path = rule.mount + rule.suffix
     // A new rate alone must not extend the rule to all roles of the mount.
     if !call.has(ScopeFields.role), let former, former.path == rule.path { rule.role = former.role }
     if !rule.role.isEmpty {
@@ -72,7 +74,7 @@ extension SystemEngine {
           "Quotas cannot contain both a path suffix and a role. If a role is provided, path must be a valid auth mount "
             + "with a concept of roles")
       }
-      guard mount.entry.mountClass == .auth, mount.entry.type != "token" else {
+      guard mount.mountClass == .auth, mount.type != "token" else {
         throw EngineError.invalid(
           "Mount path \"\(rule.mount)\" is not a valid auth method and therefore unsuitable for use with role-based quotas"
         )

@@ -192,9 +192,9 @@ package protocol Engine: Sendable {
   /// - Parameter call: the request to renew the token.
   func renew(_ login: LoginGrant, for call: Call?) throws -> LoginGrant
 
-  /// Does background work that is due, such as rotations and cleaning up after interrupted operations. One thread calls
-  /// this for all mounts, one call at a time: soon after the mount is ready, at the time that the last call returned,
-  /// and when `MountContext.requestWork` schedules it. Every wait needs a time limit.
+  /// Does background work that is due, such as rotations and cleaning up after interrupted operations. The mounts of a
+  /// namespace get one call at a time: soon after the mount is ready, at the time that the last call returned, and
+  /// when `MountContext.requestWork` schedules it. Every wait needs a time limit.
   /// - Returns: when the next work is due; nil if there is none until `requestWork` is called.
   /// - Throws: if the work failed as a whole. The kernel retries later.
   func work(now: Timestamp) throws -> Timestamp?

@@ -26,7 +26,7 @@ extension MountedEngine {
     // The normal form can belong to another route: `mounts/auth/a/tune/` does. Each round shortens the path or lowers
     // its case, so this ends.
     while let (route, found) = route(path) {
-      let form = try route.keepsCase?() == true ? route.names.subtracting(.lowercased) : route.names
+      let form = try route.keepsCase() ? route.names.subtracting(.lowercased) : route.names
       var (normal, captures) = (path, found)
       if form != .exact, !found.isEmpty {
         for (name, value) in found { captures[name] = form.normalized(value) }

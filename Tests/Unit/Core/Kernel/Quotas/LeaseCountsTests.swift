@@ -10,19 +10,23 @@ import Testing
   @Test func leasesCanChangeDuringCounting() throws {
     let server = try TestServer()
     let state = try #require(server.node.state)
-    let counts = LeaseCounts(store: state.barrier, mounts: state.rootNamespace.mounts)
+    let counts = LeaseCounts(store: state.barrier, namespaces: state.namespaces)
     let stored = Locked(["a", "b", "c"])
     let meanwhile = Locked<@Sendable () throws -> Void>({})
     try counts.load { body in
-      for id in stored.withLock({ $0 }) { body(id, "auth/x/login", "") }
+      for id in stored.withLock({ $0 }) { body(id, .root, "auth/x/login", "") }
       try meanwhile.withLock { $0 }()
     }
     meanwhile.withLock {
       $0 = {
         let isDone = ConditionLocked(false)
         BackgroundThread {
-          if let reservation = try? counts.reserve(path: "auth/x/login") { counts.settle(reservation, id: "d") }
-          if let reservation = try? counts.reserve(path: "auth/x/login") { counts.settle(reservation, id: "e") }
+          if let reservation = try? counts.reserve(path: "auth/x/login", in: state.rootNamespace) {
+            counts.settle(reservation, id: "d")
+          }
+          if let reservation = try? counts.reserve(path: "auth/x/login", in: state.rootNamespace) {
+            counts.settle(reservation, id: "e")
+          }
           counts.deleted("e")
           counts.deleted("a")
           isDone.update { $0 = true }
@@ -33,9 +37,9 @@ import Testing
     try counts.set(rule("all", 3))
     // b, c and d.
     #expect(counts.rule("all")?.count == 3)
-    #expect(throws: (any Error).self) { try counts.reserve(path: "auth/x/login") }
+    #expect(throws: (any Error).self) { try counts.reserve(path: "auth/x/login", in: state.rootNamespace) }
     counts.deleted("b")
-    let reservation = try counts.reserve(path: "auth/x/login")
+    let reservation = try counts.reserve(path: "auth/x/login", in: state.rootNamespace)
     counts.settle(reservation, id: nil)
     #expect(counts.rule("all")?.count == 2)
   }
@@ -45,10 +49,10 @@ import Testing
     struct Unreadable: Error {}
     let server = try TestServer()
     let state = try #require(server.node.state)
-    let counts = LeaseCounts(store: state.barrier, mounts: state.rootNamespace.mounts)
+    let counts = LeaseCounts(store: state.barrier, namespaces: state.namespaces)
     let fails = Locked(false)
     let enumeration: LeaseCounts.Enumeration = { body in
-      body("a", "auth/x/login", "")
+      body("a", .root, "auth/x/login", "")
       if fails.withLock({ $0 }) { throw Unreadable() }
     }
     try counts.load(enumeration)
@@ -57,7 +61,7 @@ import Testing
     #expect(throws: Unreadable.self) { try counts.set(rule("old", 1)) }
     #expect(counts.rule("old")?.rule.maxLeases == 5)
     #expect(counts.rule("old")?.count == 1)
-    let reloaded = LeaseCounts(store: state.barrier, mounts: state.rootNamespace.mounts)
+    let reloaded = LeaseCounts(store: state.barrier, namespaces: state.namespaces)
     fails.withLock { $0 = false }
     try reloaded.load(enumeration)
     #expect(reloaded.rules.map(\.maxLeases) == [5])

@@ -12,7 +12,7 @@ private func rule(_ name: String, _ mount: String, _ most: Int64, role: String =
 }
 
 private func origin(_ mount: String, _ rest: String = "login", role: String = "") -> LeaseTally.Origin {
-  LeaseTally.Origin(mount: mount, rest: rest, role: role)
+  LeaseTally.Origin(namespace: .root, mount: mount, rest: rest, role: role)
 }
 
 struct LeaseTallyTests {

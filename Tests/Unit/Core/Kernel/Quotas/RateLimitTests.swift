@@ -47,12 +47,12 @@ private let second: UInt64 = 1_000_000_000
     path.suffix = "log*"
     let global = RateLimit(name: "g", path: "", rate: 1)
     #expect([global, mount, role, path].map(\.rank).sorted(by: <).map(\.0) == [0, 1, 2, 3])
-    #expect(path.covers(mount: "auth/a/", rest: "login", role: { "" }))
-    #expect(!path.covers(mount: "auth/a/", rest: "users", role: { "" }))
-    #expect(!path.covers(mount: "auth/b/", rest: "login", role: { "" }))
-    #expect(role.covers(mount: "auth/a/", rest: "login", role: { "r" }))
-    #expect(!role.covers(mount: "auth/a/", rest: "login", role: { "s" }))
-    #expect(global.covers(mount: "x/", rest: "", role: { "" }))
+    #expect(path.covers(.root, mount: "auth/a/", rest: "login", role: { "" }))
+    #expect(!path.covers(.root, mount: "auth/a/", rest: "users", role: { "" }))
+    #expect(!path.covers(.root, mount: "auth/b/", rest: "login", role: { "" }))
+    #expect(role.covers(.root, mount: "auth/a/", rest: "login", role: { "r" }))
+    #expect(!role.covers(.root, mount: "auth/a/", rest: "login", role: { "s" }))
+    #expect(global.covers(.root, mount: "x/", rest: "", role: { "" }))
   }
 
   @Test func aStoredIntervalOfZeroStillLimits() throws {

@@ -1,0 +1,139 @@
+internal import EngineAPI
+internal import Identity
+internal import JSONText
+internal import Primitives
+internal import Tokens
+
+/// One count of what the namespaces store. It reminds subscribers of the problems that it comes across.
+struct Census {
+  typealias Labels = NamespaceLabels.Labels
+
+  enum Figure: String, CaseIterable {
+    case tokens = "vault.token.count"
+    case tokensByMethod = "vault.token.count.by_auth"
+    case tokensByPolicy = "vault.token.count.by_policy"
+    case tokensByTTL = "vault.token.count.by_ttl"
+    case entities = "vault.identity.entity.count"
+    case aliases = "vault.identity.entity.alias.count"
+    case policies = "vault.policy.configured.count"
+    case mounts = "vault.core.mount_table.num_entries"
+    case namespaces = "vault.namespace.count"
+    case secrets = "vault.secret.kv.count"
+    case overdueSecrets = "vault.secret.kv.overdue"
+    case expiringIssuers = "vault.secret.pki.expiring_issuers"
+  }
+
+  private let active: ActiveState
+  private let namespaces: NamespaceLabels
+  private let now: Timestamp
+  private var sums: [Figure: [[ByteKey]: (labels: Labels, value: Double)]] = [:]
+  /// Those of the root. Operators can do nothing about a tenant's.
+  private(set) var overdueSecrets: Int = 0
+  private(set) var expiringIssuers: Int = 0
+
+  init(active: ActiveState, namespaces: NamespaceLabels, now: Timestamp) {
+    self.active = active
+    self.namespaces = namespaces
+    self.now = now
+  }
+
+  func values(of figure: Figure) -> [(labels: Labels, value: Double)] { Array((sums[figure] ?? [:]).values) }
+
+  private mutating func add(_ count: Int, to figure: Figure, _ labels: Labels) {
+    sums[figure, default: [:]][labels.map { ByteKey($0.1) }, default: (labels, 0)].value += Double(count)
+  }
+
+  mutating func count(_ namespace: Namespace) throws {
+    add(namespace.id.isRoot ? 0 : 1, to: .namespaces, [])
+    let engines: [MountEntry] = namespace.mounts.all(.secret).map(\.entry)
+    for (type, mounts) in [("logical", engines), ("auth", namespace.mounts.all(.auth).map(\.entry))] {
+      for isLocal in [false, true] {
+        add(mounts.count { $0.local == isLocal }, to: .mounts, [("local", String(isLocal)), ("type", type)])
+      }
+    }
+    countEntities(in: namespace)
+    add(try namespace.policies.names().count, to: .policies, [("policy_type", "acl")])
+    for mount in engines where mount.type == "kv" { try countSecrets(of: mount, in: namespace) }
+    for mount in engines where mount.type == "pki" { try countIssuers(of: mount, in: namespace) }
+  }
+
+  /// As in Vault, root tokens and the policy `default` do not count.
+  mutating func countTokens() throws {
+    var tallies: [NamespaceID: (total: Int, methods: Tally, ttls: Tally)] = [.root: (0, Tally(), Tally())]
+    var policies: Tally = Tally()
+    try active.tokens.forEachStored { entry in
+      guard !entry.isRoot, !entry.isWrapping, let namespace: Namespace = try? active.namespace(of: entry) else {
+        return
+      }
+      tallies[namespace.id, default: (0, Tally(), Tally())].total += 1
+      tallies[namespace.id]?.methods.add(namespace.mounts.resolve(entry.path)?.mount.snapshot.entry.type ?? "")
+      tallies[namespace.id]?.ttls.add(TTLBucket.name(entry.creationTTL))
+      for policy in entry.policies where namespace.id.isRoot && policy != "default" { policies.add(policy) }
+    }
+    for (name, count) in policies.counts {
+      add(count, to: .tokensByPolicy, [("policy", name)] + namespaces.labels(.root))
+    }
+    for (id, tally) in tallies {
+      guard let labels: Labels = active.namespaces.path(of: id).map({ namespaces.labels($0) }) else { continue }
+      add(tally.total, to: .tokens, labels)
+      for (name, count) in tally.methods.counts { add(count, to: .tokensByMethod, [("auth_method", name)] + labels) }
+      for (name, count) in tally.ttls.counts { add(count, to: .tokensByTTL, [("creation_ttl", name)] + labels) }
+    }
+  }
+
+  private mutating func countEntities(in namespace: Namespace) {
+    let entities: [Entity] = namespace.identity.entities
+    add(entities.count, to: .entities, namespaces.labels(namespace.path))
+    var aliases: Tally = Tally()
+    for alias in entities.flatMap(\.aliases) { aliases.add(alias.mountAccessor) }
+    for (accessor, count) in aliases.counts {
+      let mount: MountEntry? = namespace.mounts.mount(accessor: accessor)?.entry
+      let labels: Labels = namespaces.labels(namespace.path, mount: mount?.requestPath ?? "")
+      add(count, to: .aliases, [("auth_method", mount?.type ?? "")] + labels)
+    }
+  }
+
+  private mutating func countSecrets(of mount: MountEntry, in namespace: Namespace) throws {
+    let labels: Labels = namespaces.labels(namespace.path, mount: mount.requestPath)
+    guard mount.options?["version"] == "2" else {
+      return add(try countKeys(below: mount.requestPath, in: namespace), to: .secrets, labels)
+    }
+    guard let list: JSONObject = try namespace.ask(.list, mount.requestPath + "rotation/", now: now) else { return }
+    let late: Int = list["keys"]?.arrayValue?.count ?? 0
+    add(Int(clamping: list["secrets"]?.int64Value ?? 0), to: .secrets, labels)
+    add(late, to: .overdueSecrets, labels)
+    if namespace.id.isRoot { overdueSecrets += late }
+    active.events.remind(ofOverdue: list["key_info"]?.objectValue ?? [:], from: mount, in: namespace.path, now: now)
+  }
+
+  private mutating func countIssuers(of mount: MountEntry, in namespace: Namespace) throws {
+    let issuers: [JSONValue] =
+      try namespace.ask(.read, mount.requestPath + "issuers/expiring", now: now)?["issuers"]?.arrayValue ?? []
+    add(issuers.count, to: .expiringIssuers, namespaces.labels(namespace.path, mount: mount.requestPath))
+    if namespace.id.isRoot { expiringIssuers += issuers.count }
+    active.events.remind(ofExpiring: issuers, from: mount, in: namespace.path, now: now)
+  }
+
+  private func countKeys(below root: String, in namespace: Namespace) throws -> Int {
+    var folders: [String] = [root]
+    var count: Int = 0
+    while let folder: String = folders.popLast() {
+      let names: [JSONValue] = try namespace.ask(.list, folder, now: now)?["keys"]?.arrayValue ?? []
+      for name in names.compactMap(\.stringValue) {
+        if name.hasSuffix("/") { folders.append(folder + name) } else { count += 1 }
+      }
+    }
+    return count
+  }
+}
+
+/// Counts occurrences. Vault limits the number of values of a label, too.
+private struct Tally {
+  private static let maximumValues: Int = 500
+
+  private(set) var counts: StringMap<Int> = [:]
+
+  mutating func add(_ value: String) {
+    if counts[value] != nil || counts.count < Self.maximumValues { counts[value, default: 0] += 1 }
+  }
+}

@@ -1,0 +1,71 @@
+package import Primitives
+
+/// A type-erased engine, which the kernel's router calls.
+package final class MountedEngine: Sendable {
+  /// A route together with the engine of one mount. `Route` describes its properties.
+  package struct BoundRoute: Sendable {
+    fileprivate let entry: RouteTable.Entry
+    fileprivate let handlers: any EngineHandlers
+
+    package var pattern: RoutePattern { entry.pattern }
+    package var names: NameForm { entry.names }
+    package var otherNames: [RoutePattern] { entry.otherNames }
+    package var traits: RouteTraits { entry.traits }
+    package var operations: Set<Operation> { entry.operations }
+    package var sudoOperations: Set<Operation> { entry.sudoOperations }
+    package var outboundOperations: Set<Operation> { entry.outboundOperations }
+    package var fields: [FieldDescription] { entry.fields }
+    package var fieldNames: StringSet { entry.fieldNames }
+    /// The fields whose values `Coercion.identifier` trims.
+    package var identifierNames: [String] { entry.identifierNames }
+    package var summary: String { entry.summary }
+    package var help: String { entry.help }
+    package var otherPaths: (@Sendable (Call) throws -> [String])? { handlers.otherPaths(entry) }
+    /// Nil if every write is an update.
+    package var exists: (@Sendable (Call) throws -> Bool)? { handlers.exists(entry) }
+    /// Nil if failed logins are not counted.
+    package var loginName: (@Sendable (Call) throws -> String)? { handlers.loginName(entry) }
+    /// Nil if the login request itself names its role, or if there are no roles.
+    package var loginRole: (@Sendable (Call) throws -> String)? { handlers.loginRole(entry) }
+
+    package func run(_ call: Call) throws -> Reply { try handlers.run(entry, call) }
+    func keepsCase() throws -> Bool { try handlers.keepsCase(entry) }
+  }
+
+  private let table: RouteTable
+  private let handlers: any EngineHandlers
+
+  package init<E: Engine>(_ engine: E) {
+    table = RouteTable.of(E.self)
+    handlers = TypedHandlers(engine)
+  }
+
+  package var routes: [BoundRoute] { table.entries.map { BoundRoute(entry: $0, handlers: handlers) } }
+
+  /// The first route that matches, with the values that its pattern captured. Requests need `match`.
+  func route(_ path: String) -> (route: BoundRoute, captures: StringMap<String>)? {
+    table.first(matching: path).map { (BoundRoute(entry: $0.entry, handlers: handlers), $0.captures) }
+  }
+
+  package func tuned() throws { try handlers.erased.tuned() }
+  package func work(_ now: Timestamp) throws -> Timestamp? { try handlers.erased.work(now: now) }
+  package func close() { handlers.erased.close() }
+  package func revoke(_ lease: LeaseRequest) throws { try Blocking.run { try self.handlers.erased.revoke(lease) } }
+
+  package func renew(_ lease: LeaseRequest, _ increment: TimeSpan) throws -> LeaseRequest {
+    try Blocking.run { try self.handlers.erased.renew(lease, increment: increment) }
+  }
+
+  /// - Parameter call: the request to renew the token.
+  package func renewLogin(_ login: LoginGrant, for call: Call? = nil) throws -> LoginGrant {
+    let engine: any Engine = handlers.erased
+    // An auth method whose logins wait for another system asks it again for a renewal.
+    guard table.entries.contains(where: { $0.traits.isSuperset(of: .login) && !$0.outboundOperations.isEmpty }) else {
+      return try Blocking.run { try engine.renew(login, for: call) }
+    }
+    guard let renewed: LoginGrant = try Blocking.callOut({ try engine.renew(login, for: call) }) else {
+      throw EngineError.tooManyWaiting
+    }
+    return renewed
+  }
+}

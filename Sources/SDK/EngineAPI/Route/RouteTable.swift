@@ -1,0 +1,92 @@
+internal import Primitives
+
+/// What the kernel knows about the routes of one type of engine. All its mounts share the table, because some engines
+/// have hundreds of routes, and every namespace mounts them.
+final class RouteTable: Sendable {
+  /// A route without its handlers. It is a class, because every request passes it on several times.
+  final class Entry: Sendable {
+    /// The place in `Engine.routes`.
+    let index: Int
+    let pattern: RoutePattern
+    let names: NameForm
+    let otherNames: [RoutePattern]
+    let traits: RouteTraits
+    let operations: Set<Operation>
+    let sudoOperations: Set<Operation>
+    let outboundOperations: Set<Operation>
+    let fields: [FieldDescription]
+    let fieldNames: StringSet
+    let identifierNames: [String]
+    let summary: String
+    let help: String
+
+    init<E: Engine>(_ route: Route<E>, at index: Int) {
+      self.index = index
+      pattern = route.pattern
+      names = route.names ?? E.names
+      otherNames = route.otherNames
+      traits = route.traits
+      operations = Set(route.handlers.keys)
+      sudoOperations = route.sudoOperations
+      outboundOperations = route.outboundOperations
+      fields = route.fields
+      fieldNames = StringSet(route.fields.map(\.name))
+      identifierNames = route.fields.filter(\.isIdentifier).map(\.name)
+      summary = route.summary
+      help = route.help
+    }
+
+    /// The first type error in a request's fields. This also checks fields that the handler ignores for this request,
+    /// so that a client learns about its error.
+    func typeError(in call: Call) -> EngineError? {
+      if !traits.isDisjoint(with: [.freeFields, .errorsWithoutMessage]) { return nil }
+      for member in call.fields.members where !member.value.isNull && call.captures[member.name] == nil {
+        if let reason: String = fields.first(where: { $0.name == member.name })?.typeError(member.value) {
+          return EngineError.invalidField(reason).concerning(member.name)
+        }
+      }
+      return nil
+    }
+  }
+
+  /// Swift has no stored constants in generic types. The tables never change, so nodes in one process can share them.
+  private static let tables: Locked<[ObjectIdentifier: RouteTable]> = Locked([:])
+
+  let entries: [Entry]
+  /// The routes that can match a path with this first segment, in their order.
+  private let byFirstLiteral: StringMap<[Entry]>
+  /// The routes whose first segment is not a literal.
+  private let withoutFirstLiteral: [Entry]
+
+  static func of<E: Engine>(_ type: E.Type) -> RouteTable {
+    if let table: RouteTable = tables.withLock({ $0[ObjectIdentifier(type)] }) { return table }
+    let table: RouteTable = RouteTable(E.routes.enumerated().map { Entry($1, at: $0) })
+    tables.withLock { $0[ObjectIdentifier(type)] = table }
+    return table
+  }
+
+  private init(_ entries: [Entry]) {
+    var withoutFirstLiteral: [Entry] = []
+    var byFirstLiteral: StringMap<[Entry]> = [:]
+    for entry in entries {
+      if let literal: String = entry.pattern.firstLiteral {
+        byFirstLiteral[literal, default: withoutFirstLiteral].append(entry)
+      } else {
+        withoutFirstLiteral.append(entry)
+        for literal in byFirstLiteral.keys { byFirstLiteral[literal]?.append(entry) }
+      }
+    }
+    self.entries = entries
+    self.withoutFirstLiteral = withoutFirstLiteral
+    self.byFirstLiteral = byFirstLiteral
+  }
+
+  /// The first route that matches, with the values that its pattern captured.
+  func first(matching path: String) -> (entry: Entry, captures: StringMap<String>)? {
+    let first: String = path.utf8.firstIndex(of: UInt8(ascii: "/")).map { String(path[..<$0]) } ?? path
+    for entry in byFirstLiteral[first] ?? withoutFirstLiteral {
+      if let captures: StringMap<String> = entry.pattern.match(path) { return (entry, captures) }
+    }
+    return nil
+  }
+}

@@ -27,7 +27,7 @@ extension TokenEndpoints {
 
   private func findInheritedEntities(_ call: Call) throws -> Reply {
     let state = try call.active.state
-    let page = try state.tokens.orphansWithEntity(
+    let page = try call.tokens.orphansWithEntity(
       after: try call[Fields.after].flatMap { $0.isEmpty ? nil : $0 }, limit: Self.tokensPerPage)
     var tokens: [JSONValue] = []
     for entry in page.found where try !isFromAlias(entry, state) {
@@ -49,16 +49,16 @@ extension TokenEndpoints {
     var entries: [TokenEntry] = []
     for (index, accessor) in accessors.enumerated() {
       // A token may have ended, or lost its entity, since the caller has listed it.
-      guard let entry = try state.tokens.entry(accessor: accessor, now: call.now), !entry.entityID.isEmpty else {
+      guard let entry = try call.tokens.entry(accessor: accessor, now: call.now), !entry.entityID.isEmpty else {
         continue
       }
-      guard try state.tokens.mayHaveMakersEntity(entry), try !isFromAlias(entry, state) else {
+      guard try call.tokens.mayHaveMakersEntity(entry), try !isFromAlias(entry, state) else {
         throw EngineError.invalid("accessor \(index + 1) is not that of an orphan with the entity of its maker")
       }
       entries.append(entry)
     }
     var count = 0
-    for entry in entries { count += try state.tokens.removeEntity(from: entry) { try !isFromAlias($0, state) } }
+    for entry in entries { count += try call.tokens.removeEntity(from: entry) { try !isFromAlias($0, state) } }
     return .data(["changed": .int(Int64(count))])
   }
 

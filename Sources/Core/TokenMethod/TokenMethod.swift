@@ -25,12 +25,13 @@ struct TokenEndpoints: Engine {
   static let routes: [Route<TokenEndpoints>] =
     [
       Route(
-        "lookup", traits: [.pureReads, .pureUpdates], fields: [TokenEndpointFields.token.description],
+        "lookup", traits: [.pureReads, .pureUpdates, .followsToken], fields: [TokenEndpointFields.token.description],
         summary: "Properties of a token",
         help: "If the request names no token, the caller's token. The lookup does not count as a use of the token.",
         [.read: { engine, call in try engine.lookup(call) }, .update: { engine, call in try engine.lookup(call) }]),
       Route(
-        "lookup-self", traits: [.pureReads, .pureUpdates], fields: [TokenEndpointFields.ignoredToken.description],
+        "lookup-self", traits: [.pureReads, .pureUpdates, .followsCaller],
+        fields: [TokenEndpointFields.ignoredToken.description],
         summary: "Properties of the caller's token",
         [
           .read: { engine, call in try engine.lookupSelf(call) },
@@ -42,13 +43,13 @@ struct TokenEndpoints: Engine {
         help: "The response does not contain the token itself.",
         [.update: { engine, call in try engine.lookupAccessor(call) }]),
       Route(
-        "renew", traits: .nonBlocking,
+        "renew", traits: [.nonBlocking, .followsToken],
         fields: [TokenEndpointFields.token.description, TokenEndpointFields.increment.description],
         summary: "Renew a token",
         help: "The maximum TTLs of the token and of the mount count from the token's creation.",
         [.update: { engine, call in try engine.renew(call) }]),
       Route(
-        "renew-self", traits: .nonBlocking,
+        "renew-self", traits: [.nonBlocking, .followsCaller],
         fields: [TokenEndpointFields.ignoredToken.description, TokenEndpointFields.increment.description],
         summary: "Renew the caller's token", [.update: { engine, call in try engine.renewSelf(call) }]),
       Route(
@@ -57,10 +58,11 @@ struct TokenEndpoints: Engine {
         summary: "Renew the token with an accessor",
         [.update: { engine, call in try engine.renewAccessor(call) }]),
       Route(
-        "revoke", fields: [TokenEndpointFields.token.description], summary: "Revoke a token and its child tokens",
+        "revoke", traits: .followsToken, fields: [TokenEndpointFields.token.description],
+        summary: "Revoke a token and its child tokens",
         [.update: { engine, call in try engine.revoke(call) }]),
       Route(
-        "revoke-self", fields: [TokenEndpointFields.ignoredToken.description],
+        "revoke-self", traits: .followsCaller, fields: [TokenEndpointFields.ignoredToken.description],
         summary: "Revoke the caller's token and its child tokens",
         [.update: { engine, call in try engine.revokeSelf(call) }]),
       Route(
@@ -68,7 +70,7 @@ struct TokenEndpoints: Engine {
         summary: "Revoke the token with an accessor and its child tokens",
         [.update: { engine, call in try engine.revokeAccessor(call) }]),
       Route(
-        "revoke-orphan", traits: .sudo, fields: [TokenEndpointFields.token.description],
+        "revoke-orphan", traits: [.sudo, .followsToken], fields: [TokenEndpointFields.token.description],
         summary: "Revoke a token, but keep its child tokens as orphans",
         [.update: { engine, call in try engine.revokeOrphan(call) }]),
       accessorListRoute,
@@ -117,7 +119,7 @@ struct TokenEndpoints: Engine {
         return AliasedEntity(id: login.entity.id, policies: namespace.identity.policies(of: login.entity.id))
       })
     let request = try TokenEndpointFields.request(call, path: path, isOrphanPath: isOrphanPath)
-    let issued = try state.tokens.create(
+    let issued = try call.tokens.create(
       request: request, parent: parent, role: role, under: issueContext, now: call.now,
       identityPolicies: state.identityPolicies(of: parent))
     return Self.reply(issued)
@@ -133,7 +135,7 @@ struct TokenEndpoints: Engine {
 
   private func lookup(_ call: Call) throws -> Reply {
     guard let text = try call[TokenEndpointFields.token], !text.isEmpty else { return try lookupSelf(call) }
-    guard let entry = try call.active.state.tokens.lookup(text, now: call.now) else {
+    guard let entry = try call.tokens.lookup(text, now: call.now) else {
       throw EngineError.denied("bad token")
     }
     return try lookupReply(entry, id: text, call)
@@ -151,14 +153,15 @@ struct TokenEndpoints: Engine {
   private func lookupReply(_ entry: TokenEntry, id: String, _ call: Call) throws -> Reply {
     .data(
       entry.lookupObject(
-        id: id, now: call.now, identityPolicies: try call.active.state.identityPolicies(of: entry)))
+        id: id, in: try call.namespace.path, now: call.now,
+        identityPolicies: try call.active.state.identityPolicies(of: entry)))
   }
 
   // MARK: Renew
 
   private func renew(_ call: Call) throws -> Reply {
     let text = try requiredToken(call)
-    guard let entry = try call.active.state.tokens.lookup(text, now: call.now) else {
+    guard let entry = try call.tokens.lookup(text, now: call.now) else {
       throw EngineError.invalid("token not found")
     }
     return try renew(entry, text: text, call)
@@ -172,8 +175,8 @@ struct TokenEndpoints: Engine {
 
   private func renew(_ entry: TokenEntry, text: String, _ call: Call) throws -> Reply {
     let state = try call.active.state
-    let (terms, settings) = try terms(entry, state.namespace(of: entry), call)
-    let renewed = try state.tokens.renew(
+    let (terms, settings) = try terms(entry, call.namespace, call)
+    let renewed = try call.tokens.renew(
       entry, increment: try call[TokenEndpointFields.increment] ?? .zero, terms: terms, defaultTTL: settings.defaultTTL,
       maxTTL: settings.maxTTL, now: call.now)
     let auth = renewed.entry.authObject(token: text, identityPolicies: state.identityPolicies(of: renewed.entry))
@@ -219,7 +222,7 @@ struct TokenEndpoints: Engine {
 
   private func revoke(_ call: Call) throws -> Reply {
     let text = try requiredToken(call)
-    let tokens = try call.active.state.tokens
+    let tokens = try call.tokens
     if let entry = try tokens.lookup(text, now: call.now), entry.type == .batch { throw Self.batchRevocation }
     _ = try tokens.revoke(tokenText: text)
     return .none
@@ -228,13 +231,13 @@ struct TokenEndpoints: Engine {
   private func revokeSelf(_ call: Call) throws -> Reply {
     let entry = try callerToken(call)
     if entry.type == .batch { throw Self.batchRevocation }
-    try call.active.state.tokens.revoke(entry)
+    try call.tokens.revoke(entry)
     return .none
   }
 
   private func revokeAccessor(_ call: Call) throws -> Reply {
     let accessor = try requiredAccessor(call)
-    let tokens = try call.active.state.tokens
+    let tokens = try call.tokens
     // A token that only seems to have expired is valid again when the clock is corrected.
     let settled = try call.active.session.node.time.settled
     guard
@@ -248,7 +251,7 @@ struct TokenEndpoints: Engine {
 
   private func revokeOrphan(_ call: Call) throws -> Reply {
     let text = try requiredToken(call)
-    let tokens = try call.active.state.tokens
+    let tokens = try call.tokens
     guard let entry = try tokens.lookup(text, now: call.now) else {
       throw EngineError.invalid("token to revoke not found")
     }
@@ -258,7 +261,7 @@ struct TokenEndpoints: Engine {
   }
 
   private func tidy(_ call: Call) throws -> Reply {
-    guard try call.active.state.tokens.startTidying() else {
+    guard try call.tokens.startTidying() else {
       return .warning("Tidy operation already in progress.")
     }
     return .warning(
@@ -270,9 +273,10 @@ struct TokenEndpoints: Engine {
 
   // MARK: Find the token of a request
 
+  private static let invalidAccessor: EngineError = .list(status: 400, ["invalid accessor"])
+
   private func callerToken(_ call: Call) throws -> TokenEntry {
-    let (session, state) = try call.active
-    guard let token = session.token, let entry = try state.tokens.current(token) else {
+    guard let token = try call.session.token, let entry = try call.tokens.current(token) else {
       throw EngineError.denied("bad token")
     }
     return entry
@@ -289,13 +293,14 @@ struct TokenEndpoints: Engine {
     guard let accessor = try call[TokenEndpointFields.accessor], !accessor.isEmpty else {
       throw EngineError.list(status: 400, ["missing accessor"])
     }
+    if try call.tokens.isForeign(accessor: accessor) { throw Self.invalidAccessor }
     return accessor
   }
 
   private func tokenByAccessor(_ call: Call) throws -> TokenEntry {
     let accessor = try requiredAccessor(call)
-    guard let entry = try call.active.state.tokens.entry(accessor: accessor, now: call.now) else {
-      throw EngineError.list(status: 400, ["invalid accessor"])
+    guard let entry = try call.tokens.entry(accessor: accessor, now: call.now) else {
+      throw Self.invalidAccessor
     }
     return entry
   }

@@ -151,7 +151,7 @@ extension IdentityEngine {
     guard let token = try call.session.token else {
       throw OAuthError(.accessDenied, "token associated with request not found")
     }
-    guard let login = try call.active.state.tokens.loginTime(of: token), (call.now - login).seconds <= maxAge else {
+    guard let login = try call.tokens.loginTime(of: token), (call.now - login).seconds <= maxAge else {
       throw OAuthError(.maxAgeViolation, "active re-authentication is required by max_age")
     }
     return login

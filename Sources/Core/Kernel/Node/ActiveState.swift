@@ -2,7 +2,7 @@ package import Barrier
 import EngineAPI
 import Events
 package import JSONText
-package import Leases
+internal import Leases
 package import Primitives
 import StorageAPI
 package import Tokens
@@ -16,9 +16,10 @@ package final class ActiveState: Sendable {
   package let namespaces: NamespaceTree
   let namespaceEditor: NamespaceEditor
   package let format: DataFormat
-  package let tokens: TokenStore
+  /// Of all namespaces, like the leases. Handlers use `Call.tokens` and `Call.leases`.
+  let tokens: TokenStore
   package let wrapping: Wrapping
-  package let leases: LeaseStore
+  let leases: LeaseStore
   package let audit: AuditTable
   package let cluster: ClusterIdentity
   package let rootGeneration: RootGenerationAccess
@@ -75,16 +76,16 @@ package final class ActiveState: Sendable {
     tokens = TokenStore(
       store: barrier, cubbyholePrefix: cubbyhole.entry.storagePrefix, clock: settled, random: random,
       timings: TokenTimings(context.composition.metrics), log: { tokenLog.warn($0) })
-    wrapping = Wrapping(
-      store: barrier, tokens: tokens, cubbyholePrefix: cubbyhole.entry.storagePrefix,
-      address: context.settings.apiAddress, random: random)
+    wrapping = Wrapping(store: barrier, tokens: tokens, address: context.settings.apiAddress, random: random)
     let leaseLog = context.log.named("lease")
     let leaseCounts = LeaseCounts(store: barrier, namespaces: namespaces)
     self.leaseCounts = leaseCounts
     leases = LeaseStore(
       LeaseDependencies(
         store: barrier, tokens: tokens, clock: settled, random: random, metrics: context.composition.metrics,
-        mount: { accessor, leaseID in mounts.leasedMount(accessor: accessor, leaseID: leaseID) },
+        mount: { [namespaces] accessor, id in
+          try? namespaces.namespace(NamespaceID(suffixOf: id))?.mounts.leasedMount(accessor: accessor, leaseID: id)
+        },
         log: { leaseLog.warn($0, $1) }, deleted: { leaseCounts.deleted($0) },
         changed: { [namespaces] change, lease in
           events.publish(change, of: lease) { try? namespaces.namespace(lease.namespaceID) }

@@ -51,8 +51,9 @@ extension Exchange {
     // Moving or removing a mount finds its tokens by their path.
     guard login.path.hasPrefix(entry.requestPath) else { throw EngineError.denied }
     let settings = namespace.mounts.settings(of: entry)
-    return try state.tokens.issue(
-      login: login.grant, mountPath: entry.requestPath, mountTokenType: entry.configuration.tokenType,
+    return try NamespaceTokens(state.tokens, in: namespace.id).issue(
+      login: login.grant, mountPath: namespace.path.description + entry.requestPath,
+      mountTokenType: entry.configuration.tokenType,
       defaultTTL: settings.defaultTTL, maxTTL: settings.maxTTL, now: request.received, path: login.path,
       entityID: login.entityID,
       identityPolicies: login.entityID.isEmpty ? [] : namespace.identity.policies(of: login.entityID),

@@ -27,8 +27,9 @@ extension Exchange {
     do {
       reservation = try state.leaseCounts.reserve(path: path, in: namespace)
       made = try state.leases.register(
-        secret, path: path, mountAccessor: mount.entry.accessor, settings: namespace.mounts.settings(of: mount.entry),
-        token: token, isRevoked: isLastUse || mount.isLeaving, now: now)
+        secret, in: namespace.id, path: path, mountAccessor: mount.entry.accessor,
+        settings: namespace.mounts.settings(of: mount.entry), token: token, isRevoked: isLastUse || mount.isLeaving,
+        now: now)
       if let reservation { state.leaseCounts.settle(reservation, id: made.lease.id) }
     } catch {
       if let reservation { state.leaseCounts.settle(reservation, id: nil) }
@@ -46,7 +47,7 @@ extension Exchange {
         "Secret cannot be returned; token had one use left, so leased credentials were immediately revoked.")
     }
     if mount.isLeaving {
-      try? state.leases.revokeForce(made.lease.id, now: now)
+      try? NamespaceLeases(state.leases, in: namespace.id).revokeForce(made.lease.id, now: now)
       throw unmounted
     }
     count(made.lease, of: mount.entry)
@@ -68,7 +69,7 @@ extension Exchange {
       reply.headers += unusedFieldHeaders
       guard let ttl = wrapping.ttl, mayBeWrapped(reply) else { return Self.bare(reply) }
       let wrapped = try state.wrapping.wrap(
-        try Self.wrappable(reply), path: path, ttl: ttl, asJWT: request.wrapsAsJWT,
+        try Self.wrappable(reply), in: try namespace.wrappingPlace, path: path, ttl: ttl, asJWT: request.wrapsAsJWT,
         wrappedAccessor: reply.wrappedAccessor, creator: token?.displayName ?? "",
         now: request.received)
       return Self.outcome(wrapped, headers: reply.headers)
@@ -130,7 +131,8 @@ extension Exchange {
     var outcome: Outcome
     if let ttl = wrapping.ttl {
       let wrapped = try state.wrapping.wrap(
-        UnwrappedResponse(body: envelope.bytes, status: status), path: wrapping.path, ttl: ttl, asJWT: wrapping.asJWT,
+        UnwrappedResponse(body: envelope.bytes, status: status), in: try namespace.wrappingPlace, path: wrapping.path,
+        ttl: ttl, asJWT: wrapping.asJWT,
         wrappedAccessor: reply.wrappedAccessor.isEmpty ? (issued?.entry.accessor ?? "") : reply.wrappedAccessor,
         creator: token?.displayName ?? "", now: request.received)
       outcome = Self.outcome(wrapped, headers: reply.headers)

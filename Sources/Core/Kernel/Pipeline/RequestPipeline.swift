@@ -171,15 +171,10 @@ final class Exchange {
       if relative.utf8.count != request.path.utf8.count { request = request.withPath(relative) }
     }
     try findRoute()
-  }
-
-  /// Continues with the same relative path in another namespace. Call it before the request is authorised.
-  /// - Throws: if that namespace is locked or being deleted, or does not have the route.
-  func move(to target: Namespace) throws {
-    if target === namespace { return }
-    try enter(target)
+    // Locks, quotas, policies and the audit log then see a request for the same path in the object's namespace.
+    guard state.namespaces.isInUse, let home: Namespace = try namespaceOfObject(), home !== namespace else { return }
+    try enter(home)
     try findRoute()
-    try checkNamespace()
   }
 
   private func enter(_ target: Namespace) throws(EngineError) {
@@ -420,6 +415,7 @@ final class Exchange {
     guard route.traits.isSuperset(of: .login) else {
       try refuseStrangersWrapping(route)
       try refuseTidyingAhead()
+      try registerCubbyhole()
       return try run(route)
     }
     guard operation.isWrite || route.operations.contains(operation) else {

@@ -31,6 +31,11 @@ package final class Session: CallOrigin {
     cachedToken = token
   }
 
+  /// The same caller, for a question about its rights in another namespace.
+  func moved(to other: Namespace) -> Session {
+    Session(node: node, state: state, namespace: other, inbound: inbound, token: cachedToken)
+  }
+
   package func denies(_ operation: Operation, _ path: String) throws -> Bool {
     guard let operation = AccessOperation(operation), let namespace: Namespace else { return false }
     return try (acl ?? token.flatMap { try state?.acl(for: $0, in: namespace) })?.denies(operation, path) == true

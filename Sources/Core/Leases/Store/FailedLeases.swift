@@ -1,3 +1,4 @@
+package import EngineAPI
 internal import Primitives
 internal import StorageAPI
 
@@ -15,7 +16,9 @@ package enum FailureState: String, Sendable, CaseIterable {
   }
 
   /// The index of the leases in this state.
-  var folder: String { self == .retrying ? LeasePaths.retrying : LeasePaths.irrevocable }
+  func folder(in namespace: NamespaceID) -> String {
+    (self == .retrying ? LeasePaths.retrying : LeasePaths.irrevocable) + (namespace.isRoot ? "" : "\(namespace)/")
+  }
 }
 
 /// A lease whose secret could not be revoked so far.
@@ -28,10 +31,10 @@ package struct FailedLease: Sendable {
 
 extension LeaseStore {
   /// The leases in this state, in no particular order; at most `limit`.
-  package func failed(_ state: FailureState, limit: Int = .max) throws -> [FailedLease] {
+  func failed(_ state: FailureState, in namespace: NamespaceID, limit: Int = .max) throws -> [FailedLease] {
     var found: [FailedLease] = []
-    for name in try store.list(state.folder, after: nil, limit: limit) {
-      guard let stored = try store.get(state.folder + name) else { continue }
+    for name in try failedNames(state, in: namespace).prefix(limit) {
+      guard let stored = try store.get(state.folder(in: namespace) + name) else { continue }
       let id = String(decoding: stored.bytes, as: UTF8.self)
       guard let lease = try read(id)?.lease, FailureState(lease) == state else { continue }
       found.append(FailedLease(id: id, failure: lease.revocation?.failure ?? "", mountPath: mountPath(of: lease)))
@@ -39,7 +42,17 @@ extension LeaseStore {
     return found
   }
 
-  package func failedCount(_ state: FailureState) throws -> Int {
-    try store.list(state.folder, after: nil, limit: .max).count
+  /// In all namespaces.
+  func failedCount(_ state: FailureState) throws -> Int {
+    try namespaces(with: state).reduce(0) { try $0 + failedNames(state, in: $1).count }
+  }
+
+  func failedNames(_ state: FailureState, in namespace: NamespaceID) throws -> [String] {
+    try store.list(state.folder(in: namespace), after: nil, limit: .max).filter { !$0.hasSuffix("/") }
+  }
+
+  /// The root, and the other namespaces that have a lease in this state.
+  package func namespaces(with state: FailureState) throws -> [NamespaceID] {
+    try namespaces(below: state.folder(in: .root))
   }
 }

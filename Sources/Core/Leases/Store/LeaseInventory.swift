@@ -5,15 +5,18 @@ internal import StorageAPI
 package import Tokens
 
 /// Flat lists of the leases of secrets engines, in pages.
-extension LeaseStore {
+extension NamespaceLeases {
+  /// - Parameter viewer: the namespace of the caller. A tenant does not learn about holders from above.
   /// - Parameter hides: whether the caller must not see the leases in a folder, such as `database/creds/shop/`.
-  package func listAll(_ call: Call, hides: (String) throws -> Bool) throws -> Reply {
-    let page: KeyPage = try KeyPage(call, below: LeasePaths.leases, in: view) { key in
+  package func listAll(_ call: Call, viewer: NamespaceID, hides: (String) throws -> Bool) throws -> Reply {
+    let page: KeyPage = try KeyPage(call, below: LeasePaths.leases(in: namespace), in: view) { key in
       try (key.isEmpty || key.hasSuffix("/")) && hides(key)
     }
     return try page.reply { id in
-      guard let lease: Lease = try read(id)?.lease else { return nil }
-      var details: JSONObject = Self.details(lease, holder: try tokens.entry(ownerID: lease.owner), now: call.now)
+      guard let lease: Lease = try leases.read(id)?.lease else { return nil }
+      let holder: TokenEntry? = try leases.tokens.entry(ownerID: lease.owner)
+      let isVisible: Bool = viewer.isRoot || holder?.namespaceID == viewer || holder?.namespaceID == namespace
+      var details: JSONObject = Self.details(lease, holder: isVisible ? holder : nil, now: call.now)
       // Only for operators: the error can describe the other system.
       details["error"] = .string(lease.revocation?.failure ?? "")
       return (id, details)
@@ -23,16 +26,16 @@ extension LeaseStore {
   /// A batch token has none: its leases belong to its parent.
   package func list(_ call: Call, heldBy token: TokenEntry) throws -> Reply {
     guard token.type == .service else { return .none }
-    let folder: String = LeasePaths.owner(try tokens.ownerID(accessor: token.accessor))
+    let folder: String = LeasePaths.owner(try leases.tokens.ownerID(accessor: token.accessor))
     return try KeyPage(call, below: folder, in: view).reply { name in
-      guard let id: StoredValue = try store.get(folder + name),
-        let lease: Lease = try read(String(decoding: id.bytes, as: UTF8.self))?.lease
+      guard contains(name), let id: StoredValue = try leases.store.get(folder + name),
+        let lease: Lease = try leases.read(String(decoding: id.bytes, as: UTF8.self))?.lease
       else { return nil }
       return (lease.id, Self.details(lease, holder: token, now: call.now))
     }
   }
 
-  private var view: StorageView { StorageView(store, prefix: "") }
+  private var view: StorageView { StorageView(leases.store, prefix: "") }
 
   private static func details(_ lease: Lease, holder: TokenEntry?, now: Timestamp) -> JSONObject {
     let state: String = FailureState(lease)?.rawValue ?? (lease.isAlive(now) ? "active" : "revoking")

@@ -1,7 +1,10 @@
+internal import EngineAPI
 internal import Primitives
 internal import Tokens
 
 /// The storage keys of leases, all below `sys/lease/`. A lease's name is the last part of its ID, which is unique.
+/// Each namespace has its own `id/` in its folder of the barrier, so a wrong suffix finds nothing. Workers need the
+/// other indexes for all namespaces; `retrying/` and `irrevocable/` have a subfolder for each one below the root.
 ///
 /// | key | content |
 /// |---|---|
@@ -13,14 +16,14 @@ internal import Tokens
 /// | `irrevocable/<name>` | the ID of a lease that could not be revoked |
 enum LeasePaths {
   static let root = "sys/lease/"
-  static let leases = root + "id/"
   static let due = HourlyIndex(prefix: root + "due/")
   static let owners = root + "holder/"
   static let revokedOwners = root + "ended/"
   static let retrying = root + "retrying/"
   static let irrevocable = root + "irrevocable/"
 
-  static func lease(_ id: String) -> String { leases + id }
+  static func leases(in namespace: NamespaceID) -> String { namespace.storagePrefix + root + "id/" }
+  static func lease(_ id: String) -> String { leases(in: NamespaceID(suffixOf: id)) + id }
   static func owner(_ owner: String) -> String { owners + owner + "/" }
 }
 

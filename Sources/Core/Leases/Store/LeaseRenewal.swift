@@ -1,12 +1,12 @@
 internal import EngineAPI
-package import Primitives
+internal import Primitives
 internal import StorageAPI
 internal import Tokens
 
 extension LeaseStore {
   /// Renews a lease by `increment` from now on, or by the engine's default if `increment` is zero, within the current
   /// limits.
-  package func renew(
+  func renew(
     _ id: String, increment: TimeSpan, now: Timestamp
   ) throws -> (lease: Lease, warnings: [String]) {
     if TokenStore.isTokenLease(id), try tokens.entry(leaseID: id, now: now) != nil {

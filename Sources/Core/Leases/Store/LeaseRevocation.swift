@@ -1,4 +1,4 @@
-internal import EngineAPI
+package import EngineAPI
 package import Primitives
 internal import StorageAPI
 internal import Tokens
@@ -20,9 +20,19 @@ extension LeaseStore {
 
   /// Revokes all leases and tokens below a path. The path can also be the ID of one lease.
   /// - Throws: the first error of an engine. Workers then revoke the rest.
-  package func revokePrefix(_ path: String, sync: Bool = true, now: Timestamp) throws {
-    let ids = try markAllRevoked(path, now: now)
-    if !sync { return revokeSoon(ids, now: now) }
+  func revokePrefix(_ path: String, in namespace: NamespaceID, sync: Bool, now: Timestamp) throws {
+    let ids = try markAllRevoked(path, in: namespace, now: now)
+    if sync { try finishAll(ids, now: now) } else { revokeSoon(ids, now: now) }
+  }
+
+  /// Revokes the tokens of a namespace and the leases of its mounts, whoever owns them.
+  /// - Throws: like `revokePrefix`.
+  package func revokeAll(in namespace: NamespaceID, now: Timestamp) throws {
+    try NamespaceTokens(tokens, in: namespace).revokeAll()
+    try finishAll(try markRevoked(below: "", and: [], in: namespace, now: now), now: now)
+  }
+
+  private func finishAll(_ ids: [String], now: Timestamp) throws {
     // Workers help with long lists, in parallel.
     if ids.count >= Self.minimumForWorkers { revokeSoon(ids, now: now) }
     for (number, id) in ids.enumerated() {
@@ -36,8 +46,8 @@ extension LeaseStore {
   }
 
   /// Revokes and deletes all leases and tokens below a path, even if engines cannot revoke the secrets.
-  package func revokeForce(_ path: String, now: Timestamp) throws {
-    for id in try markAllRevoked(path, now: now) { try finish(id, force: true, now: now) }
+  func revokeForce(_ path: String, in namespace: NamespaceID, now: Timestamp) throws {
+    for id in try markAllRevoked(path, in: namespace, now: now) { try finish(id, force: true, now: now) }
   }
 
   /// Revokes the lease of a response that was not sent. Never throws: after an error, the lease is revoked later.
@@ -74,14 +84,21 @@ extension LeaseStore {
   }
 
   /// Revokes the tokens below a path and marks the leases there.
-  private func markAllRevoked(_ path: String, now: Timestamp) throws -> [String] {
+  private func markAllRevoked(_ path: String, in namespace: NamespaceID, now: Timestamp) throws -> [String] {
     let folder = Self.folder(path)
     if folder.isEmpty { throw EngineError.invalid("prefix must be specified") }
-    try tokens.revokePrefix(folder)
+    try NamespaceTokens(tokens, in: namespace).revokePrefix(folder)
     let id = String(folder.dropLast())
-    if TokenStore.isTokenLease(id) { try revokeToken(id, now: now) }
-    var ids: [String] = try read(id) == nil ? [] : [id]
-    try eachLease(below: folder) { ids.append($0) }
+    let isOwn: Bool = NamespaceID(suffixOf: id) == namespace
+    if isOwn, TokenStore.isTokenLease(id) { try revokeToken(id, now: now) }
+    return try markRevoked(below: folder, and: isOwn && read(id) != nil ? [id] : [], in: namespace, now: now)
+  }
+
+  private func markRevoked(
+    below folder: String, and others: [String], in namespace: NamespaceID, now: Timestamp
+  ) throws -> [String] {
+    var ids: [String] = others
+    try eachLease(below: folder, in: namespace) { ids.append($0) }
     var from = 0
     while from < ids.count {
       let page = Array(ids[from..<min(from + Self.marksPerBatch, ids.count)])
@@ -91,10 +108,10 @@ extension LeaseStore {
     return ids
   }
 
-  func eachLease(below folder: String, _ body: (String) throws -> Void) throws {
-    try store.forEachName(below: LeasePaths.leases + folder) { name in
+  func eachLease(below folder: String, in namespace: NamespaceID, _ body: (String) throws -> Void) throws {
+    try store.forEachName(below: LeasePaths.leases(in: namespace) + folder) { name in
       if name.utf8.last == UInt8(ascii: "/") {
-        try eachLease(below: folder + name, body)
+        try eachLease(below: folder + name, in: namespace, body)
       } else {
         try body(folder + name)
       }

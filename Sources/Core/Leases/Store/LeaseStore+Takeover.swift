@@ -4,7 +4,7 @@ package import StorageAPI
 package import Tokens
 
 extension LeaseStore {
-  /// The writes that store a lease of another server.
+  /// The writes that store a lease of another server, in the namespace in whose suffix its ID ends.
   /// - Parameter owner: the token that owns it. It must have `hasLeases`.
   package func takeover(of lease: Lease, owner: TokenEntry?) throws -> [WriteBatch.Write] {
     var lease = lease

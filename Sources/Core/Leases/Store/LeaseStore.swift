@@ -69,7 +69,8 @@ struct StoredLease: Sendable {
   var index: CommitIndex
 }
 
-/// All leases: secrets that engines must revoke later, and tokens, which clients also see as leases.
+/// All leases: secrets that engines must revoke later, and tokens, which clients also see as leases. Handlers use
+/// `NamespaceLeases`.
 ///
 /// A revocation has three steps. First the lease is marked as revoked in storage, and is invalid from then on. Then its
 /// engine revokes the secret. Finally the lease is deleted. Interrupted revocations continue, also after a restart. So
@@ -80,7 +81,7 @@ package final class LeaseStore: Sendable {
   let dependencies: LeaseDependencies
   let work = ConditionLocked(LeaseWork())
   let meters: LeaseMetrics
-  let isTidying = Locked(false)
+  let tidying: TidyQueue = TidyQueue()
 
   package init(_ dependencies: LeaseDependencies) {
     self.dependencies = dependencies
@@ -108,8 +109,8 @@ package final class LeaseStore: Sendable {
   ///   - endsAtOnce: marks the new lease as revoked. The caller starts the revocation next.
   /// - Throws: if the lease could not be stored. The caller must then revoke the secret immediately.
   package func register(
-    _ request: LeaseRequest, path: String, mountAccessor: String, settings: MountSettings, token: TokenEntry?,
-    isRevoked: Bool = false, now: Timestamp
+    _ request: LeaseRequest, in namespace: NamespaceID, path: String, mountAccessor: String, settings: MountSettings,
+    token: TokenEntry?, isRevoked: Bool = false, now: Timestamp
   ) throws -> (lease: Lease, warnings: [String]) {
     let start = WallClock.monotonicNanoseconds()
     var limits = EffectiveTTL.Limits(defaultTTL: settings.defaultTTL, maxTTL: settings.maxTTL)
@@ -120,15 +121,16 @@ package final class LeaseStore: Sendable {
     let owner = try token.flatMap { try tokens.owner(of: $0) }
     var folder = path[...]
     while folder.last == "/" { folder.removeLast() }
+    let name: String = dependencies.random.base62(24) + namespace.suffix
     var lease = Lease(
-      id: folder + "/" + dependencies.random.base62(24), mountAccessor: mountAccessor, kind: request.kind,
+      id: folder + "/" + name, mountAccessor: mountAccessor, kind: request.kind,
       data: request.internalData, issued: now, expires: now + effective.ttl, ttl: effective.ttl, maxTTL: request.maxTTL,
       renewable: request.renewable, owner: owner?.id ?? "",
       ownerExpires: token?.type == .batch ? token?.expireTime : nil)
     lease.limitToOwner(from: now)
     if isRevoked { lease.revocation = Lease.Revocation(due: workersTime(now)) }
 
-    var batch = request.writesWithLease
+    var batch = request.writesWithLease.prefixed(by: namespace.storagePrefix)
     batch.put(LeasePaths.lease(lease.id), LeaseRecord.encode(lease))
     batch.writes += schedulingWrites(lease)
     if owner != nil { batch.put(LeasePaths.owner(lease.owner) + lease.name, Array(lease.id.utf8)) }
@@ -149,7 +151,7 @@ package final class LeaseStore: Sendable {
   // MARK: Looking up
 
   /// The lease or token with this ID; nil if there is none.
-  package func summary(_ id: String, now: Timestamp) throws -> LeaseSummary? {
+  func summary(_ id: String, now: Timestamp) throws -> LeaseSummary? {
     if TokenStore.isTokenLease(id) {
       guard let entry = try tokens.entry(leaseID: id, now: now), let expires = entry.expireTime else { return nil }
       return LeaseSummary(
@@ -161,16 +163,16 @@ package final class LeaseStore: Sendable {
       renewable: lease.renewable)
   }
 
-  /// The names directly below a path in the tree of all leases and tokens, sorted. Folders end in "/".
-  package func names(below path: String) throws -> [String] {
-    let folder = Self.folder(path)
-    let leaseNames = try store.list(LeasePaths.leases + folder, after: nil, limit: .max)
-    let names = StringSet(leaseNames).union(try tokens.leaseNames(below: folder))
-    return names.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
+  /// Calls `body` with the ID of every lease of an engine, in all namespaces.
+  package func forEachStored(_ body: (String) throws -> Void) throws {
+    for namespace in try namespaces(below: NamespaceID.storageFolder) { try eachLease(below: "", in: namespace, body) }
   }
 
-  /// Calls `body` with the ID of every lease of an engine.
-  package func forEachStored(_ body: (String) throws -> Void) throws { try eachLease(below: "", body) }
+  /// The root, and the namespaces after which subfolders are named.
+  func namespaces(below folder: String) throws -> [NamespaceID] {
+    let names: [String] = try store.list(folder, after: nil, limit: .max)
+    return [.root] + names.compactMap { $0.hasSuffix("/") ? NamespaceID(String($0.dropLast())) : nil }
+  }
 
   // MARK: Reading and writing
 
@@ -216,7 +218,7 @@ package final class LeaseStore: Sendable {
       writes.append(.put(key: LeasePaths.due.key(lease.name, at: due), value: DueEntry(time: due, id: lease.id).bytes))
     }
     if let state = FailureState(lease) {
-      writes.append(.put(key: state.folder + lease.name, value: Array(lease.id.utf8)))
+      writes.append(.put(key: state.folder(in: lease.namespaceID) + lease.name, value: Array(lease.id.utf8)))
     }
     return writes
   }
@@ -224,7 +226,7 @@ package final class LeaseStore: Sendable {
   private func unschedulingWrites(_ lease: Lease) -> [WriteBatch.Write] {
     var writes: [WriteBatch.Write] = []
     if let due = lease.due { writes.append(.delete(key: LeasePaths.due.key(lease.name, at: due))) }
-    if let state = FailureState(lease) { writes.append(.delete(key: state.folder + lease.name)) }
+    if let state = FailureState(lease) { writes.append(.delete(key: state.folder(in: lease.namespaceID) + lease.name)) }
     return writes
   }
 

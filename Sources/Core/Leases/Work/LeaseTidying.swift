@@ -1,31 +1,15 @@
-package import Primitives
+internal import EngineAPI
+internal import Primitives
 internal import StorageAPI
 internal import Tokens
 
 extension LeaseStore {
-  /// Starts tidying in the background. Returns false if it is already running.
-  package func startTidying() -> Bool {
-    let begins = isTidying.withLock { isTidying in
-      defer { isTidying = true }
-      return !isTidying
-    }
-    if !begins { return false }
-    let thread = BackgroundThread { [self] in
-      do { try tidy(now: dependencies.clock.now()) } catch {
-        dependencies.log("tidying leases failed", [("error", "\(error)")])
-      }
-      isTidying.withLock { $0 = false }
-    }
-    if let thread { thread.detach() } else { isTidying.withLock { $0 = false } }
-    return true
-  }
-
   /// Repairs the stored leases: revokes leases whose token no longer exists, restores missing entries of the index of
   /// due leases, deletes index entries without a lease, and retries irrevocable leases once.
-  package func tidy(now: Timestamp) throws {
+  func tidy(in namespace: NamespaceID, now: Timestamp) throws {
     var ended = 0
     var repaired = 0
-    try eachLease(below: "") { id in
+    try eachLease(below: "", in: namespace) { id in
       if work.withLock({ $0.isStopping }) { return }
       guard let stored = try read(id) else { return }
       let lease = stored.lease
@@ -43,13 +27,16 @@ extension LeaseStore {
       }
     }
     for state in FailureState.allCases {
-      repaired += try removeStray(below: state.folder) { String(decoding: $0, as: UTF8.self) }
+      repaired += try removeStray(below: state.folder(in: namespace)) { String(decoding: $0, as: UTF8.self) }
     }
-    try store.forEachName(below: LeasePaths.due.prefix) { hour in
-      repaired += try removeStray(below: LeasePaths.due.prefix + hour) { DueEntry($0)?.id ?? "" }
-    }
-    try store.forEachName(below: LeasePaths.owners) { owner in
-      repaired += try removeStray(below: LeasePaths.owners + owner) { String(decoding: $0, as: UTF8.self) }
+    // All namespaces share these indexes.
+    if namespace.isRoot {
+      try store.forEachName(below: LeasePaths.due.prefix) { hour in
+        repaired += try removeStray(below: LeasePaths.due.prefix + hour) { DueEntry($0)?.id ?? "" }
+      }
+      try store.forEachName(below: LeasePaths.owners) { owner in
+        repaired += try removeStray(below: LeasePaths.owners + owner) { String(decoding: $0, as: UTF8.self) }
+      }
     }
     dependencies.log("finished tidying leases", [("ended", "\(ended)"), ("repaired", "\(repaired)")])
   }

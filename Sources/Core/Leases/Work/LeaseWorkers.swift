@@ -1,3 +1,4 @@
+internal import EngineAPI
 package import Primitives
 internal import StorageAPI
 internal import Tokens
@@ -72,7 +73,7 @@ extension LeaseStore {
 
   /// Revokes a lease, and then the leases of the same mount that waited for a worker.
   private func revokeDue(_ id: String, now: Timestamp) {
-    guard let mount = retryingOnError(id, now, { try read(id).map { mountPath(of: $0.lease) } }) ?? nil,
+    guard let mount = retryingOnError(id, now, { try read(id).map { workerGroup(of: $0.lease) } }) ?? nil,
       work.withLock({ $0.claim(id, mount: mount, now) })
     else { return }
     var id = id
@@ -83,6 +84,11 @@ extension LeaseStore {
       guard let next = work.update({ $0.release(id, mount: mount, now) }) else { return }
       id = next
     }
+  }
+
+  /// All mounts of a tenant count as one, so that it cannot occupy every worker with mounts that hang.
+  private func workerGroup(of lease: Lease) -> String {
+    lease.namespaceID.isRoot ? mountPath(of: lease) : lease.namespaceID.description
   }
 
   private func revokeClaimedIfDue(_ id: String, now: Timestamp) throws {
@@ -153,7 +159,11 @@ extension LeaseStore {
 
   /// Irrevocable leases have no due time, so only this brings them into the queue.
   private func retryIrrevocable(now: Timestamp) {
-    do { revokeSoon(try failed(.irrevocable).map(\.id), now: now) } catch {
+    do {
+      for namespace in try namespaces(with: .irrevocable) {
+        revokeSoon(try failed(.irrevocable, in: namespace).map(\.id), now: now)
+      }
+    } catch {
       dependencies.log("cannot read the irrevocable leases from storage; will retry", [("error", "\(error)")])
     }
   }

@@ -30,14 +30,16 @@ extension SystemEngine {
     let hashes = StringSet(try call[Fields.hashes] ?? [])
     guard hashes.count <= maximumHashes else { throw EngineError.invalid("at most \(maximumHashes) hashes at a time") }
     var found = JSONObject()
-    try state.tokens.forEachStored { entry in
+    try call.forEachAuditedToken { entry, namespace in
       // Devices can also record accessors without hashing them.
       let hash = state.audit.hash(path, input: entry.accessor) ?? ""
       guard let recorded = [hash, entry.accessor].first(where: { hashes.contains($0) }) else { return }
-      found[recorded] = [
+      var token: JSONObject = [
         "accessor": .string(entry.accessor), "display_name": .string(entry.displayName), "path": .string(entry.path),
         "root": .bool(entry.isRoot),
       ]
+      if !namespace.isRoot { token["namespace_path"] = namespace.shown }
+      found[recorded] = .object(token)
     }
     return .data(["tokens": .object(found)])
   }

@@ -91,7 +91,7 @@ extension SystemEngine {
     grant.explicitMaxTTL = EmergencyAccess.tokenTTL
     grant.tokenType = .service
     grant.renewable = false
-    let issued = try state.tokens.issue(
+    let issued = try call.tokens.issue(
       login: grant, mountPath: "emergency/", mountTokenType: "service", defaultTTL: EmergencyAccess.tokenTTL,
       maxTTL: EmergencyAccess.tokenTTL, now: call.now, path: "sys/emergency-login")
     let event = ChangeEvent(

@@ -18,7 +18,7 @@ extension SystemEngine {
       [.read: { _, _ in throw EngineError.notFound("The functionality has been removed on this path") }]),
     Route(
       "internal/counters/tokens", summary: "The number of tokens",
-      [.read: { .data(counters("service_tokens", try $1.active.state.tokens.accessors().count)) }]),
+      [.read: { .data(counters("service_tokens", try $1.tokens.accessors().count)) }]),
     Route(
       "internal/counters/entities", summary: "The number of entities",
       [.read: { .data(counters("entities", try $1.namespace.identity.entities.count)) }]),

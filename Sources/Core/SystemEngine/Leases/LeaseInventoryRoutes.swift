@@ -7,22 +7,26 @@ internal import Tokens
 extension SystemEngine {
   static let leaseInventoryRoutes: [Route<SystemEngine>] = [
     Route(
-      "leases/detailed/", traits: .sudo, fields: KeyPage.fields,
+      "leases/detailed/", traits: [.sudo, .everyNamespace], fields: KeyPage.fields,
       summary: "List the leases of all secrets engines with their holders",
       help: "Folders that have a `deny` below sys/leases/lookup/ are left out.", [.list: { try listAllLeases($1) }]),
     Route(
-      "leases/self/", traits: .noPolicy, fields: KeyPage.fields, summary: "List the leases of the caller's token",
+      "leases/self/", traits: [.noPolicy, .everyNamespace], fields: KeyPage.fields,
+      summary: "List the leases of the caller's token",
       help: "Every token may do this, unless a policy denies the path.", [.list: { try listOwnLeases($1) }]),
   ]
 
   private static func listAllLeases(_ call: Call) throws -> Reply {
-    try call.active.state.leases.listAll(call) { try call.origin.denies(.list, "sys/leases/lookup/" + $0) }
+    guard let token: TokenEntry = try call.session.token else { throw EngineError.denied }
+    return try call.leases.listAll(call, viewer: token.namespaceID) {
+      try call.origin.denies(.list, "sys/leases/lookup/" + $0)
+    }
   }
 
   private static func listOwnLeases(_ call: Call) throws -> Reply {
     guard let token: TokenEntry = try call.session.token, try !call.origin.denies(.list, "sys/leases/self/") else {
       throw EngineError.denied
     }
-    return try call.active.state.leases.list(call, heldBy: token)
+    return try call.leases.list(call, heldBy: token)
   }
 }

@@ -28,21 +28,23 @@ extension SystemEngine {
   static let leaseRoutes: [Route<SystemEngine>] =
     [
       Route(
-        "leases", traits: .sudo,
+        "leases", traits: [.sudo, .everyNamespace],
         fields: [Fields.type.description, Fields.limit.description, Fields.childNamespaces.description],
         summary: "List the leases that could not be revoked", [.read: { try list($1) }]),
       Route(
-        "leases/count", fields: [Fields.type.description, Fields.childNamespaces.description],
+        "leases/count", traits: .everyNamespace, fields: [Fields.type.description, Fields.childNamespaces.description],
         summary: "The number of leases per mount that could not be revoked", [.read: { try count($1) }]),
       Route(
-        "leases/lookup", fields: [Fields.leaseID.description], summary: "Properties of a lease",
+        "leases/lookup", traits: [.everyNamespace, .followsLease], fields: [Fields.leaseID.description],
+        summary: "Properties of a lease",
         [.update: { try lookUp(try id($1), $1) }]),
       Route(
-        "leases/lookup/{prefix...?}", names: .withoutEmptySegments, traits: .sudo, fields: [Fields.prefix.description],
+        "leases/lookup/{prefix...?}", names: .withoutEmptySegments, traits: [.sudo, .everyNamespace],
+        fields: [Fields.prefix.description],
         summary: "List the leases and subfolders of a path",
-        [.list: { .keys(try $1.active.state.leases.names(below: $1.capture("prefix"))) }]),
+        [.list: { .keys(try $1.leases.names(below: $1.capture("prefix"))) }]),
       Route(
-        "leases/tidy", traits: .deletesByAge, summary: "Repair the stored records of leases",
+        "leases/tidy", traits: [.deletesByAge, .everyNamespace], summary: "Repair the stored records of leases",
         help: "Runs in the background.",
         [.update: { try tidy($1) }]),
     ]
@@ -51,6 +53,7 @@ extension SystemEngine {
   private static func leaseChanges(below folder: String) -> [Route<SystemEngine>] {
     let isLegacyPath = folder.isEmpty
     let note = isLegacyPath ? "The legacy path of sys/leases/…" : ""
+    let forOneLease: RouteTraits = [.everyNamespace, .followsLease]
     func pattern(_ text: String) -> RoutePattern { RoutePattern(stringLiteral: folder + text) }
     func other(_ text: String) -> [RoutePattern] {
       [RoutePattern(stringLiteral: (isLegacyPath ? "leases/" : "") + text)]
@@ -64,32 +67,35 @@ extension SystemEngine {
     }
     return [
       Route(
-        pattern("renew"), otherNames: other("renew"), outbound: [.update], fields: Fields.renewing,
+        pattern("renew"), otherNames: other("renew"), traits: forOneLease, outbound: [.update], fields: Fields.renewing,
         summary: "Prolong a lease", help: note,
         otherPaths: withID("renew"), [.update: { try renew(try id($1), $1) }]),
       Route(
-        pattern("renew/{url_lease_id...}"), otherNames: other("renew/{url_lease_id...}"), outbound: [.update],
+        pattern("renew/{url_lease_id...}"), otherNames: other("renew/{url_lease_id...}"), traits: forOneLease,
+        outbound: [.update],
         fields: Fields.renewing, summary: "Prolong a lease",
         help: note,
         [.update: { try renew($1.capture("url_lease_id"), $1) }]),
       Route(
-        pattern("revoke"), otherNames: other("revoke"), outbound: [.update], fields: Fields.revoking,
+        pattern("revoke"), otherNames: other("revoke"), traits: forOneLease, outbound: [.update],
+        fields: Fields.revoking,
         summary: "Revoke a lease and its secret", help: note,
         otherPaths: withID("revoke"), [.update: { try revoke(try id($1), $1) }]),
       Route(
-        pattern("revoke/{url_lease_id...}"), otherNames: other("revoke/{url_lease_id...}"), outbound: [.update],
+        pattern("revoke/{url_lease_id...}"), otherNames: other("revoke/{url_lease_id...}"), traits: forOneLease,
+        outbound: [.update],
         fields: Fields.revoking,
         summary: "Revoke a lease and its secret",
         help: note, [.update: { try revoke($1.capture("url_lease_id"), $1) }]),
       Route(
         pattern("revoke-prefix/{prefix...}"), names: .withoutEmptySegments,
-        otherNames: other("revoke-prefix/{prefix...}"), traits: .sudo,
+        otherNames: other("revoke-prefix/{prefix...}"), traits: [.sudo, .everyNamespace],
         outbound: [.update], fields: Fields.revokingPrefix,
         summary: "Revoke all leases and tokens below a path", help: note, otherPaths: withSpellings("revoke-prefix"),
         [.update: { try revokePrefix($1) }]),
       Route(
         pattern("revoke-force/{prefix...}"), names: .withoutEmptySegments,
-        otherNames: other("revoke-force/{prefix...}"), traits: .sudo,
+        otherNames: other("revoke-force/{prefix...}"), traits: [.sudo, .everyNamespace],
         outbound: [.update], fields: [Fields.prefix.description],
         summary: "Delete all leases below a path, even if the secrets cannot be revoked",
         help: "The secrets may remain valid. " + note, otherPaths: withSpellings("revoke-force"),
@@ -105,7 +111,7 @@ extension SystemEngine {
   }
 
   private static func lookUp(_ id: String, _ call: Call) throws -> Reply {
-    guard let lease = try call.active.state.leases.summary(id, now: call.now) else {
+    guard let lease = try call.leases.summary(id, now: call.now) else {
       throw EngineError.invalid("invalid lease")
     }
     return .data(lease.lookupObject(now: call.now))
@@ -113,7 +119,7 @@ extension SystemEngine {
 
   private static func renew(_ id: String, _ call: Call) throws -> Reply {
     let increment = try call[Fields.increment] ?? .zero
-    let (lease, warnings) = try call.active.state.leases.renew(id, increment: increment, now: call.now)
+    let (lease, warnings) = try call.leases.renew(id, increment: increment, now: call.now)
     var reply = Reply(.data(.null), warnings: warnings)
     reply.leaseID = lease.id
     reply.isRenewable = lease.renewable
@@ -123,13 +129,13 @@ extension SystemEngine {
 
   private static func revoke(_ id: String, _ call: Call) throws -> Reply {
     let sync = try call[Fields.sync] ?? true
-    try call.active.state.leases.revoke(id, sync: sync, now: call.now)
+    try call.leases.revoke(id, sync: sync, now: call.now)
     return Reply(.none, status: sync ? 204 : 202)
   }
 
   /// The path of a token has the user's name as it was typed, so one name can have several prefixes.
   private static func prefixes(_ call: Call) throws -> [String] {
-    let (session, state) = try call.active
+    let session: Session = try call.session
     func rights(_ path: String) -> PathRights { PathRights(.update, path: path, in: session) }
     let prefix = call.capture("prefix")
     let wanted = rights(prefix)
@@ -137,24 +143,24 @@ extension SystemEngine {
       return [prefix]
     }
     let folder = String(prefix[...slash])
-    let others = try state.leases.names(below: folder).filter { $0.hasSuffix("/") }.map { folder + $0.dropLast() }
+    let others = try call.leases.names(below: folder).filter { $0.hasSuffix("/") }.map { folder + $0.dropLast() }
     return StringSet([prefix, wanted.path] + others.filter { rights($0).path == wanted.path }).sorted()
   }
 
   private static func revokePrefix(_ call: Call) throws -> Reply {
     let sync = try call[Fields.sync] ?? true
-    for prefix in try prefixes(call) { try call.active.state.leases.revokePrefix(prefix, sync: sync, now: call.now) }
+    for prefix in try prefixes(call) { try call.leases.revokePrefix(prefix, sync: sync, now: call.now) }
     return Reply(.none, status: sync ? 204 : 202)
   }
 
   private static func revokeForce(_ call: Call) throws -> Reply {
-    for prefix in try prefixes(call) { try call.active.state.leases.revokeForce(prefix, now: call.now) }
+    for prefix in try prefixes(call) { try call.leases.revokeForce(prefix, now: call.now) }
     return .none
   }
 
   private static func tidy(_ call: Call) throws -> Reply {
     // If a tidy operation is already running, the request succeeds without starting another one.
-    _ = try call.active.state.leases.startTidying()
+    _ = try call.leases.startTidying()
     return .warning(
       "Tidy operation successfully started. Any information from the operation will be printed to Vault's server logs.",
       status: 202)
@@ -165,21 +171,26 @@ extension SystemEngine {
   private static func count(_ call: Call) throws -> Reply {
     guard let state = FailureState(rawValue: try call[Fields.type] ?? "") else { return .none }
     var counts: StringMap<Int> = [:]
-    for lease in try call.active.state.leases.failed(state) { counts[lease.mountPath, default: 0] += 1 }
+    for lease in try call.leases.failed(state) + ofDescendants(state, call) { counts[lease.mountPath, default: 0] += 1 }
     return .data([
       "counts": .object(JSONObject(counts.sorted { $0.key < $1.key }.map { ($0.key, .int(Int64($0.value))) })),
       "lease_count": .int(Int64(counts.values.reduce(0, +))),
     ])
   }
 
+  private static func ofDescendants(_ state: FailureState, _ call: Call) throws -> [FailedLease] {
+    try call[Fields.childNamespaces] == true ? call.failedLeasesOfDescendants(state) : []
+  }
+
   private static let defaultLimit = 10_000
 
   private static func list(_ call: Call) throws -> Reply {
     guard let state = FailureState(rawValue: try call[Fields.type] ?? "") else { return .none }
-    let leases = try call.active.state.leases
+    let leases = try call.leases
     let limit = try limit(call)
-    let found = try leases.failed(state, limit: limit)
-    let count = try leases.failedCount(state)
+    let below: [FailedLease] = try ofDescendants(state, call)
+    let found: ArraySlice<FailedLease> = try (leases.failed(state, limit: limit) + below).prefix(limit)
+    let count: Int = try leases.failedCount(state) + below.count
     return .data(
       [
         "lease_count": .int(Int64(count)),

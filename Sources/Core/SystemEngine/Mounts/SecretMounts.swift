@@ -251,9 +251,9 @@ extension SystemEngine {
       let (path, now) = (mount.entry.requestPath, state.clock.now())
       // Without the engine, Coffer cannot revoke its secrets, so it only deletes the leases.
       if mount.hasEngine {
-        try state.leases.revokePrefix(path, now: now)
+        try call.leases.revokePrefix(path, now: now)
       } else {
-        try state.leases.revokeForce(path, now: now)
+        try call.leases.revokeForce(path, now: now)
       }
     }
     session.node.log.info("disabled", [("path", mount.entry.requestPath), ("type", mount.entry.type)])
@@ -299,7 +299,7 @@ extension SystemEngine {
     var revocationError: EngineError?
     do {
       try namespace.mounts.move(mount, to: MountPath.auth(to) ?? to) {
-        do { try state.leases.revokePrefix(from, now: state.clock.now()) } catch {
+        do { try call.leases.revokePrefix(from, now: state.clock.now()) } catch {
           revocationError = error as? EngineError
           throw error
         }

@@ -32,23 +32,21 @@ extension SystemEngine {
   ]
 
   private static func capabilitiesOfToken(_ call: Call) throws -> Reply {
-    let state = try call.active.state
     guard let text = try call[Fields.token], !text.isEmpty else {
       throw EngineError.list(status: 400, ["no token found"])
     }
     let paths = try paths(call)
-    guard let token = try state.tokens.lookup(text, now: call.now) else {
+    guard let token = try call.token(inQuestion: text) else {
       throw EngineError.list(status: 400, ["invalid token"])
     }
     return try capabilities(token, paths, call)
   }
 
   private static func capabilitiesOfAccessor(_ call: Call) throws -> Reply {
-    let state = try call.active.state
     guard let accessor = try call[Fields.accessor], !accessor.isEmpty else {
       throw EngineError.invalid("missing accessor")
     }
-    guard let token = try state.tokens.entry(accessor: accessor, now: call.now) else {
+    guard let token = try call.tokens.entry(accessor: accessor, now: call.now) else {
       throw EngineError.list(status: 400, ["invalid accessor"])
     }
     return try capabilities(token, try paths(call), call)

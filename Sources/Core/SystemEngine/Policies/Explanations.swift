@@ -57,7 +57,7 @@ extension SystemEngine {
     }
     let token =
       text.isEmpty
-      ? try state.tokens.entry(accessor: accessor, now: call.now) : try state.tokens.lookup(text, now: call.now)
+      ? try call.tokens.entry(accessor: accessor, now: call.now) : try call.token(inQuestion: text)
     guard let token else { throw EngineError.invalid(text.isEmpty ? "invalid accessor" : "invalid token") }
     return try answer(call, policySet(of: token, state), token: token)
   }

@@ -14,12 +14,13 @@ private enum Fields {
 extension SystemEngine {
   static let shareRoutes: [Route<SystemEngine>] = [
     Route(
-      "wrapping/shares/", traits: .noPolicy, fields: [Fields.token.description, Fields.description.description],
+      "wrapping/shares/", traits: [.noPolicy, .everyNamespace],
+      fields: [Fields.token.description, Fields.description.description],
       summary: "Track a wrapping token, and list the caller's tracked ones with their states",
       help: "Needs `update` on sys/wrapping/wrap. The list never contains the tokens.",
       [.update: { try addShare($1) }, .list: { try listShares($1) }]),
     Route(
-      "wrapping/shares/withdraw", traits: .noPolicy, fields: [Fields.id.description],
+      "wrapping/shares/withdraw", traits: [.noPolicy, .everyNamespace], fields: [Fields.id.description],
       summary: "Revoke a wrapping token that the caller tracks",
       help: "Needs `update` on sys/wrapping/wrap. Fails if the response may have been opened.",
       [.update: { try withdrawShare($1) }]),
@@ -43,19 +44,19 @@ extension SystemEngine {
     guard description.utf8.count <= 2048 else { throw EngineError.invalid("description is longer than 2048 bytes") }
     guard let text: String = try call[Fields.token], !text.isEmpty else { throw EngineError.invalid("missing token") }
     let token: String = try state.wrapping.admit(field: .string(text), callerToken: "", now: call.now)
-    let id: String = try state.tokens.addShare(token, description: description, sender: sender, now: call.now)
+    let id: String = try call.tokens.addShare(token, description: description, sender: sender, now: call.now)
     return .data(["id": .string(id)])
   }
 
   private static func listShares(_ call: Call) throws -> Reply {
-    let shares: [Share] = try call.active.state.tokens.shares(of: try sender(call), now: call.now)
+    let shares: [Share] = try call.tokens.shares(of: try sender(call), now: call.now)
     return .keys(shares.map(\.id), info: JSONObject(shares.map { ($0.id, .object($0.json)) }))
   }
 
   private static func withdrawShare(_ call: Call) throws -> Reply {
     let sender: TokenEntry = try sender(call)
     guard let id: String = try call[Fields.id], (1...64).contains(id.utf8.count),
-      let share: Share = try call.active.state.tokens.withdrawShare(id, of: sender, now: call.now)
+      let share: Share = try call.tokens.withdrawShare(id, of: sender, now: call.now)
     else { throw EngineError.invalid("you have no share with this ID") }
     switch share.state {
     case .opened: throw EngineError.invalid("the share has already been opened")

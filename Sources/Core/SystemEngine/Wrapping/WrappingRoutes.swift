@@ -9,15 +9,17 @@ extension SystemEngine {
   static var wrappingRoutes: [Route<SystemEngine>] {
     [
       Route(
-        "wrapping/wrap", traits: [.freeFields, .nonBlocking], summary: "Wrap the data in the request",
+        "wrapping/wrap", traits: [.freeFields, .nonBlocking, .everyNamespace], summary: "Wrap the data in the request",
         help: "The request must set a TTL for wrapping. The response contains a wrapping token for the request's body.",
         [.update: { engine, call in try engine.wrap(call) }]),
       Route(
-        "wrapping/unwrap", traits: [.wrappingToken, .nonBlocking], fields: [wrappedToken.description],
+        "wrapping/unwrap", traits: [.wrappingToken, .nonBlocking, .everyNamespace, .followsToken],
+        fields: [wrappedToken.description],
         summary: "Return a wrapped response, once", help: "The wrapping token can also be the request's own token.",
         [.update: { engine, call in try engine.unwrap(call) }]),
       Route(
-        "wrapping/lookup", traits: [.unauthenticated, .nonBlocking], fields: [wrappedToken.description],
+        "wrapping/lookup", traits: [.unauthenticated, .nonBlocking, .everyNamespace, .followsToken],
+        fields: [wrappedToken.description],
         summary: "The origin and the TTL of a wrapped response",
         help: "The wrapping token remains valid. If the response was already opened, the error says when.",
         [
@@ -26,11 +28,12 @@ extension SystemEngine {
         ]
       ),
       Route(
-        "wrapping/rewrap", traits: [.wrappingToken, .nonBlocking], fields: [wrappedToken.description],
+        "wrapping/rewrap", traits: [.wrappingToken, .nonBlocking, .everyNamespace, .followsToken],
+        fields: [wrappedToken.description],
         summary: "Move a wrapped response to a new token", help: "The old token becomes invalid.",
         [.update: { engine, call in try engine.rewrap(call) }]),
       Route(
-        "wrapping/pubkey", traits: .unauthenticated,
+        "wrapping/pubkey", traits: [.unauthenticated, .everyNamespace],
         summary: "The public key of wrapping tokens in JWT format",
         help: "The response contains the coordinates of the point as decimal numbers.",
         [.read: { engine, call in try engine.wrappingKey(call) }]),

@@ -1,3 +1,4 @@
+package import EngineAPI
 package import JSONText
 package import Primitives
 
@@ -43,7 +44,9 @@ extension TokenEntry {
   }
 
   /// The `data` of a lookup. `id` is empty if the caller knows only the accessor.
-  package func lookupObject(id: String, now: Timestamp, identityPolicies: [String] = []) -> JSONObject {
+  package func lookupObject(id: String, in namespace: NamespacePath, now: Timestamp, identityPolicies: [String] = [])
+    -> JSONObject
+  {
     // Appended without the search for an equal name, because every request for a lookup builds this object.
     var members: [JSONObject.Member] = []
     func add(_ name: String, _ value: JSONValue) { members.append(JSONObject.Member(name: name, value: value)) }
@@ -65,6 +68,7 @@ extension TokenEntry {
       add("last_renewal_time", .int(lastRenewal.seconds))
     }
     add("meta", metadataValue)
+    if !namespace.isRoot { add("namespace_path", namespace.shown) }
     add("num_uses", .int(numberOfUses))
     add("orphan", .bool(orphan))
     add("path", .string(path))

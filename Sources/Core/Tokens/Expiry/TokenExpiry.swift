@@ -8,7 +8,6 @@ struct ExpiryState: Sendable {
   var isStopping = false
   /// Storage may contain interrupted revocations.
   var hasLeftovers = true
-  var isTidying = false
   /// The keys of tokens whose last use is in progress. Only `revokeLater` may revoke them.
   var lastUses: StringSet = []
   /// Changes when the thread must wake up earlier than planned.

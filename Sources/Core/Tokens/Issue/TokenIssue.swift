@@ -1,5 +1,5 @@
 internal import Cryptography
-package import EngineAPI
+internal import EngineAPI
 package import JSONText
 package import Primitives
 internal import StorageAPI
@@ -28,14 +28,15 @@ extension TokenStore {
   /// - Returns: the token itself.
   package func issueRoot(id: String?, now: Timestamp) throws -> String {
     let path = id == nil ? TokenEntry.rootPath : "auth/token/create"
-    var entry = TokenEntry(.server, type: .service, path: path, policies: ["root"], now: now)
+    var entry = TokenEntry(.server, in: .root, type: .service, path: path, policies: ["root"], now: now)
     entry.displayName = id == nil ? "root" : "token"
     return try issue(entry, id: id, parent: nil, identityPolicies: [], warnings: [], now: now).text
   }
 
   /// Creates the root token with which a node that has initialised itself applies its first configuration.
   package func issueForInitialization(now: Timestamp) throws -> String {
-    var entry = TokenEntry(.server, type: .service, path: Self.initializationPath, policies: ["root"], now: now)
+    var entry = TokenEntry(
+      .server, in: .root, type: .service, path: Self.initializationPath, policies: ["root"], now: now)
     let lifetime = TimeSpan.hours(1)
     entry.displayName = "initialize"
     (entry.ttl, entry.creationTTL, entry.explicitMaxTTL) = (lifetime, lifetime, lifetime)
@@ -46,22 +47,22 @@ extension TokenStore {
   }
 
   /// Also revokes those of a process that has ended.
-  package func revokeInitializationTokens() throws { try revokePrefix(Self.initializationPath) }
+  package func revokeInitializationTokens() throws { try revokePrefix(Self.initializationPath, in: .root) }
 
   private static let initializationPath = "sys/init"
 
   /// Creates the token for a successful login.
   ///
   /// - Parameters:
-  ///   - mountPath: for example `auth/userpass/`.
+  ///   - mountPath: for example `auth/userpass/`. It begins with the path of the namespace.
   ///   - mountTokenType: the mount's `token_type`: `default-service`, `default-batch`, `service`, `batch` or empty.
-  ///   - path: the API path of the login; nil for `login` below the mount.
+  ///   - path: the API path of the login in its namespace.
   ///   - identityPolicies: the policies of the entity. They only appear in the response.
   ///   - loginRole: the role that the login requested.
-  package func issue(
-    login: LoginGrant, mountPath: String, mountTokenType: String, defaultTTL: TimeSpan, maxTTL: TimeSpan,
-    now: Timestamp,
-    path: String? = nil, entityID: String = "", identityPolicies: [String] = [], loginRole: String = ""
+  func issue(
+    login: LoginGrant, in namespace: NamespaceID, mountPath: String, mountTokenType: String, defaultTTL: TimeSpan,
+    maxTTL: TimeSpan, now: Timestamp,
+    path: String, entityID: String = "", identityPolicies: [String] = [], loginRole: String = ""
   ) throws -> IssuedToken {
     let policies = PolicyNames.normalized(login.policies, addingDefault: !login.noDefaultPolicy)
     if policies.contains("root") { throw EngineError.invalid("auth methods cannot create root tokens") }
@@ -70,7 +71,7 @@ extension TokenStore {
     }
     let type = try Self.type(of: login, mountTokenType: mountTokenType)
     var entry = TokenEntry(
-      .login(login, entityID: entityID), type: type, path: path ?? mountPath + "login", policies: policies, now: now)
+      .login(login, entityID: entityID), in: namespace, type: type, path: path, policies: policies, now: now)
     entry.displayName = Self.displayName(login.displayName, mountPath: mountPath)
     entry.metadata = login.metadata.isEmpty ? nil : login.metadata
     entry.loginRole = loginRole
@@ -98,13 +99,13 @@ extension TokenStore {
   }
 
   /// Creates a token with another token.
-  package func create(
-    request: TokenRequest, parent: TokenEntry, role: TokenRole? = nil, under context: TokenIssueContext,
-    now: Timestamp, identityPolicies: [String] = []
+  func create(
+    request: TokenRequest, parent: TokenEntry, in namespace: NamespaceID, role: TokenRole? = nil,
+    under context: TokenIssueContext, now: Timestamp, identityPolicies: [String] = []
   ) throws -> IssuedToken {
     var parent = parent
     parent.inheritedLoginTime = try loginTime(of: parent)
-    var draft = try request.draft(parent: parent, role: role, under: context, now: now)
+    var draft = try request.draft(parent: parent, in: namespace, role: role, under: context, now: now)
     var identityPolicies = draft.entry.entityID.isEmpty ? [] : identityPolicies
     if !request.entityAlias.isEmpty {
       guard let entity = context.entity else {
@@ -123,7 +124,7 @@ extension TokenStore {
 
   /// Renews the token by `increment` from now on, or by the TTL of its terms if `increment` is zero, within its limits.
   /// - Parameter terms: the current terms of its role or auth method; nil for the token's own.
-  package func renew(
+  func renew(
     _ entry: TokenEntry, increment: TimeSpan, terms: RenewalTerms? = nil, defaultTTL: TimeSpan, maxTTL: TimeSpan,
     now: Timestamp
   ) throws -> (entry: TokenEntry, warnings: [String]) {
@@ -169,6 +170,7 @@ extension TokenStore {
   /// The length of a root token that was not created by a request. The client gets it combined with a one-time password
   /// of this length.
   private static let rootTokenLength = 24
+  static let accessorLength: Int = 24
 
   func issue(
     _ entry: TokenEntry, id: String?, parent: TokenEntry?, identityPolicies: [String], warnings: [String],
@@ -202,11 +204,11 @@ extension TokenStore {
     var made: TokenEntry?
     defer { settle?(made) }
     while true {
-      let text =
-        id ?? "hvs." + random.base62(draft.path == TokenEntry.rootPath ? Self.rootTokenLength : Self.tokenLength)
+      let length: Int = draft.path == TokenEntry.rootPath ? Self.rootTokenLength : Self.tokenLength
+      let text: String = id ?? "hvs." + random.base62(length) + draft.namespaceID.suffix
       var entry = draft
       entry.key = secrets.key(text)
-      entry.accessor = random.base62(24)
+      entry.accessor = random.base62(Self.accessorLength) + draft.namespaceID.suffix
       entry.cubbyholeID = random.base62(24)
       var unchanged: [CachedToken] = []
       if let parent = entry.parent {
@@ -236,11 +238,11 @@ extension TokenStore {
     var batch = WriteBatch()
     batch.put(TokenPaths.token(entry.key), TokenRecord.encode(entry))
     let accessor = AccessorRecord(key: entry.key, accessor: entry.accessor)
-    batch.put(TokenPaths.accessor(secrets.key(entry.accessor)), accessor.bytes)
+    batch.put(TokenPaths.accessor(secrets.key(accessor: entry.accessor)), accessor.bytes)
     if let parent = entry.parent { batch.writes.append(.marker(TokenPaths.children(parent.key) + entry.key)) }
     if let end = entry.expireTime {
       batch.put(TokenPaths.expiry.key(entry.key, at: end), Array(String(end.nanoseconds).utf8))
-      batch.writes.append(.marker(TokenPaths.origin(entry.path) + entry.key))
+      batch.writes.append(.marker(TokenPaths.origin(entry.path, in: entry.namespaceID) + entry.key))
     }
     return batch.writes
   }

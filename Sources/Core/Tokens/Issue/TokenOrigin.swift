@@ -13,7 +13,7 @@ package import Primitives
 /// | type | service | the mount's or login's | the request's | the request's | the role's or request's |
 ///
 /// The initialiser below applies the first three rows. The others depend on a request, which `TokenRequest.draft`
-/// checks against maker and role.
+/// checks against maker and role. A token in a descendant of its maker's namespace gets neither entity nor policies.
 enum TokenOrigin {
   /// Root tokens of an initialisation or a ceremony, and wrapping tokens.
   case server
@@ -25,8 +25,11 @@ enum TokenOrigin {
 
 extension TokenEntry {
   /// Every new token begins here.
-  init(_ origin: TokenOrigin, type: TokenType, path: String, policies: [String], now: Timestamp) {
+  init(
+    _ origin: TokenOrigin, in namespace: NamespaceID, type: TokenType, path: String, policies: [String], now: Timestamp
+  ) {
     self.init(type: type, path: path, policies: policies, creationTime: now)
+    namespaceID = namespace
     (boundCIDRs, entityID, inheritedLoginTime) =
       switch origin {
       // The root token of a development server has the path of a token that was made by another one.
@@ -36,6 +39,7 @@ extension TokenEntry {
       case .child(let maker, let role): (role?.boundCIDRs.value ?? maker.boundCIDRs, maker.entityID, maker.loginTime)
       case .orphan(let loginTime, let role): (role?.boundCIDRs.value ?? [], "", loginTime)
       }
+    if case .child(let maker, _) = origin, maker.namespaceID != namespace { entityID = "" }
   }
 
   /// True for the tokens of `auth/token/create`, `auth/token/create-orphan` and token roles.

@@ -73,7 +73,8 @@ extension TokenRequest {
   /// Applies the rules for creating a token with another token, including those of a role.
   /// - Throws: an error for invalid requests. Clients match these messages.
   package func draft(
-    parent: TokenEntry, role: TokenRole? = nil, under context: TokenIssueContext, now: Timestamp
+    parent: TokenEntry, in namespace: NamespaceID, role: TokenRole? = nil, under context: TokenIssueContext,
+    now: Timestamp
   ) throws(EngineError) -> TokenDraft {
     if parent.type == .batch { throw .invalid("batch tokens cannot create more tokens") }
     if parent.purpose == .access { throw .invalid("tokens for temporary access cannot create more tokens") }
@@ -82,6 +83,16 @@ extension TokenRequest {
       guard let role else { throw .invalid("'entity_alias' is only allowed in combination with token role") }
       guard role.allows(entityAlias: entityAlias) else { throw .invalid("invalid 'entity_alias' value") }
     }
+
+    var parent: TokenEntry = parent
+    if parent.namespaceID != namespace {
+      guard context.hasSudo else {
+        throw .invalid("root or sudo privileges required to directly generate a token in a child namespace")
+      }
+      // The maker's names would mean other policies there.
+      parent.policies = ["default"]
+    }
+    if !namespace.isRoot { try checkForTenant() }
 
     let type = try tokenType(role)
     var warnings = try checkID(context)
@@ -100,7 +111,8 @@ extension TokenRequest {
 
     let isOrphan = role.map(\.orphan) ?? (isOrphanPath || noParent)
     var entry = TokenEntry(
-      isOrphan ? .orphan(loginTime: parent.inheritedLoginTime, role: role) : .child(of: parent, role: role), type: type,
+      isOrphan ? .orphan(loginTime: parent.inheritedLoginTime, role: role) : .child(of: parent, role: role),
+      in: namespace, type: type,
       path: role?.tokenPath ?? path, policies: policies, now: now)
     entry.displayName = Self.displayName(displayName)
     entry.metadata = metadata
@@ -122,6 +134,17 @@ extension TokenRequest {
       "Policy \"\($0)\" does not exist"
     }
     return TokenDraft(entry: entry, isOrphan: isOrphan, warnings: warnings)
+  }
+
+  private func checkForTenant() throws(EngineError) {
+    // A refused duplicate would tell about the tokens of other namespaces.
+    if id?.isEmpty == false { throw .invalid("token IDs can only be manually specified in the root namespace") }
+    for name in policies.map(PolicyNames.normalized) {
+      if name == "root" { throw .invalid("root tokens may only be created in the root namespace") }
+      if name.utf8.split(separator: UInt8(ascii: "/")).contains(where: { $0.elementsEqual("..".utf8) }) {
+        throw .invalid("policy names cannot refer to another namespace")
+      }
+    }
   }
 
   private func tokenType(_ role: TokenRole?) throws(EngineError) -> TokenType {

@@ -3,16 +3,9 @@ internal import StorageAPI
 
 /// Earlier releases gave an orphan the entity of its maker, and with it the policies of that entity.
 extension TokenStore {
-  /// Looks at one page of the stored tokens, past the cache.
-  /// - Returns: those for which `mayHaveMakersEntity` is true, and the `after` of the next page, if there is one.
-  package func orphansWithEntity(after: String?, limit: Int) throws -> (found: [TokenEntry], next: String?) {
-    let page: (found: [TokenEntry], next: String?) = try unexpiredTokens(after: after, limit: limit)
-    return (try page.found.filter(mayHaveMakersEntity), page.next)
-  }
-
   /// True for such an orphan, and for a child that an interrupted removal has left. The records of earlier releases do
   /// not tell whether the entity came from `entity_alias`; the caller has to find that out.
-  package func mayHaveMakersEntity(_ entry: TokenEntry) throws -> Bool {
+  func mayHaveMakersEntity(_ entry: TokenEntry) throws -> Bool {
     guard !entry.entityID.isEmpty, entry.isMadeByToken, !entry.keepsEntity else { return false }
     guard let parent = entry.parent else { return true }
     return try load(parent.key)?.entry.removedEntityID == entry.entityID
@@ -22,7 +15,7 @@ extension TokenStore {
   /// on, their new children and their batch tokens do not get it.
   /// - Parameter isInherited: false for a descendant that has the same entity by its own `entity_alias`.
   /// - Returns: the number of changed tokens.
-  package func removeEntity(from entry: TokenEntry, isInherited: (TokenEntry) throws -> Bool) throws -> Int {
+  func removeEntity(from entry: TokenEntry, isInherited: (TokenEntry) throws -> Bool) throws -> Int {
     var open = try removeEntity(keys: [entry.key]) { $0.accessor == entry.accessor && $0.entityID == entry.entityID }
     var count = open.count
     while let parent = open.popLast() {

@@ -1,3 +1,4 @@
+internal import EngineAPI
 package import Primitives
 package import StorageAPI
 
@@ -53,31 +54,26 @@ extension TokenStore {
     return try AccessorRecord(stored.bytes).flatMap { try read($0.key)?.entry }
   }
 
-  package func ownerID(accessor: String) throws -> String { try secrets().key(accessor) }
+  package func ownerID(accessor: String) throws -> String { try secrets().key(accessor: accessor) }
 }
 
-/// Clients see tokens as leases with the ID `<path that created it>/h<key>`.
+/// Clients see tokens as leases with the ID `<path that created it>/h<key>`, and the suffix of the namespace.
 extension TokenStore {
   package static func isTokenLease(_ id: String) -> Bool { leaseParts(id) != nil }
 
   package func leaseID(of entry: TokenEntry) -> String {
-    String(TokenPaths.origin(entry.path).dropFirst(TokenPaths.origins.utf8.count)) + "h" + entry.key
+    let folder: Substring = TokenPaths.origin(entry.path, in: .root).dropFirst(TokenPaths.origins.utf8.count)
+    return "\(folder)h\(entry.key)\(entry.namespaceID.suffix)"
   }
 
   /// The live token with this lease ID. Nil if there is none, and for tokens that do not expire, which have no lease.
   package func entry(leaseID: String, now: Timestamp) throws -> TokenEntry? {
     guard let (path, key) = Self.leaseParts(leaseID), let entry = try live(key, now: now)?.entry,
-      entry.expireTime != nil, TokenPaths.origin(entry.path) == TokenPaths.origin(path)
+      entry.expireTime != nil,
+      TokenPaths.origin(entry.path, in: entry.namespaceID)
+        == TokenPaths.origin(path, in: NamespaceID(suffixOf: leaseID))
     else { return nil }
     return entry
-  }
-
-  /// The names directly below a path in the tree of token leases, in byte order. Folders end in "/"; tokens have the
-  /// form `h<key>`.
-  package func leaseNames(below path: String) throws -> [String] {
-    try store.list(TokenPaths.origin(path), after: nil, limit: .max).map {
-      $0.utf8.last == UInt8(ascii: "/") ? $0 : "h" + $0
-    }
   }
 
   /// The number of tokens by the hour in which they expire (hours since the epoch).
@@ -89,7 +85,7 @@ extension TokenStore {
 
   private static func leaseParts(_ id: String) -> (path: String, key: String)? {
     guard let slash = id.lastIndex(of: "/") else { return nil }
-    let name = id[id.index(after: slash)...].utf8
+    let name = id[id.index(after: slash)...].utf8.dropLast(NamespaceID(suffixOf: id).suffix.utf8.count)
     guard name.count == 65, name.first == UInt8(ascii: "h"), name.dropFirst().allSatisfy(isHex) else { return nil }
     return (String(id[..<slash]), String(name.dropFirst()) ?? "")
   }

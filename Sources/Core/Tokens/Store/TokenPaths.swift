@@ -1,6 +1,8 @@
+internal import EngineAPI
 internal import Primitives
 
-/// The storage keys of tokens, all below `sys/token/`.
+/// The storage keys of tokens, all below `sys/token/`. Each namespace has its own `accessor/`, `path/` and shares in
+/// its folder of the barrier. The rest is shared, because a request names only the token.
 ///
 /// | key | content |
 /// |---|---|
@@ -19,21 +21,24 @@ enum TokenPaths {
   static let keys = root + "keys"
   static let vaultKeys = root + "vault-keys"
   static let tokens = root + "id/"
-  static let accessors = root + "accessor/"
   static let expiry = HourlyIndex(prefix: root + "expiry/")
   static let revocations = root + "revoke/"
   static let origins = root + "path/"
-  static let shares: String = root + "share/"
-  static let dueShares: HourlyIndex = HourlyIndex(prefix: root + "share-due/")
 
   static func token(_ key: String) -> String { tokens + key }
-  static func accessor(_ digest: String) -> String { accessors + digest }
+  static func accessors(in namespace: NamespaceID) -> String { namespace.storagePrefix + root + "accessor/" }
+  /// - Parameter key: from `TokenSecrets.key(accessor:)`.
+  static func accessor(_ key: String) -> String { accessors(in: NamespaceID(suffixOf: key)) + key }
+  static func shares(in namespace: NamespaceID) -> String { namespace.storagePrefix + root + "share/" }
+  static func dueShares(in namespace: NamespaceID) -> HourlyIndex {
+    HourlyIndex(prefix: namespace.storagePrefix + root + "share-due/")
+  }
   static func children(_ key: String) -> String { root + "child/" + key + "/" }
   static func revocation(_ key: String) -> String { revocations + key }
 
   /// The tokens that came from a path, or from those below it. Long paths share the folder of their beginning, so that
   /// keys stay short.
-  static func origin(_ path: String) -> String {
+  static func origin(_ path: String, in namespace: NamespaceID) -> String {
     let slash = UInt8(ascii: "/")
     var folder = Array(origins.utf8)
     for part in path.utf8.split(separator: slash) {
@@ -41,6 +46,6 @@ enum TokenPaths {
       folder += part
       folder.append(slash)
     }
-    return String(decoding: folder, as: UTF8.self)
+    return namespace.storagePrefix + String(decoding: folder, as: UTF8.self)
   }
 }

@@ -1,4 +1,5 @@
-package import Primitives
+internal import EngineAPI
+internal import Primitives
 internal import StorageAPI
 
 extension TokenStore {
@@ -12,16 +13,8 @@ extension TokenStore {
     try revoke(key: entry.key)
   }
 
-  /// Revokes the given token. Returns false if it does not exist.
-  package func revoke(tokenText: String) throws -> Bool {
-    let key = try secrets().key(tokenText)
-    guard try read(key) != nil else { return false }
-    try revoke(key: key)
-    return true
-  }
-
   /// Revokes only this token. Its children become orphans.
-  package func revokeOrphan(_ entry: TokenEntry) throws {
+  func revokeOrphan(_ entry: TokenEntry) throws {
     // The children cannot ask their ancestors for these facts afterwards.
     var entry = entry
     entry.inheritedLoginTime = try loginTime(of: entry)
@@ -40,25 +33,30 @@ extension TokenStore {
 
   /// Revokes all tokens that were created by an API path or a path below it, for example all logins of an auth mount,
   /// and the tokens that depend on them.
-  package func revokePrefix(_ path: String) throws {
-    try eachOrigin(below: TokenPaths.origin(path)) { key in try revoke(key: key) }
+  func revokePrefix(_ path: String, in namespace: NamespaceID) throws {
+    try eachOrigin(below: TokenPaths.origin(path, in: namespace)) { key in try revoke(key: key) }
   }
 
   /// Deletes the remains of invalid tokens from storage: expired tokens that were missed, and tokens without their
-  /// parent.
-  package func tidy(now: Timestamp) throws {
-    // If the token still exists, the marker belongs to a request that is using the token for the last time.
-    try store.forEachName(below: TokenPaths.revocations) { key in
-      if try read(key) == nil { try finishRevocation(key) }
-    }
+  /// parent. The root does this for all namespaces.
+  func tidy(in namespace: NamespaceID, now: Timestamp) throws {
     var removed = 0
-    try store.forEachName(below: TokenPaths.tokens) { key in
+    func removeIfInvalid(_ key: String) throws {
       if expiry.withLock({ $0.isStopping }) { return }
       if try live(key, now: now) != nil { return }
       // A request that uses a token for the last time revokes it itself.
       if let token = try read(key), token.entry.numberOfUses < 0, token.entry.isAlive(now) { return }
       try revoke(key: key)
       removed += 1
+    }
+    if namespace.isRoot {
+      // If the token still exists, the marker belongs to a request that is using the token for the last time.
+      try store.forEachName(below: TokenPaths.revocations) { key in
+        if try read(key) == nil { try finishRevocation(key) }
+      }
+      try store.forEachName(below: TokenPaths.tokens, removeIfInvalid)
+    } else {
+      try forEachAccessor(in: namespace) { try removeIfInvalid($0.key) }
     }
     log("finished tidying tokens: \(removed) removed")
   }
@@ -187,35 +185,17 @@ extension TokenStore {
   func removal(_ entry: TokenEntry, isOpened: Bool = false) -> [WriteBatch.Write] {
     var batch = WriteBatch()
     batch.delete(TokenPaths.token(entry.key))
-    if let secrets = try? secrets() { batch.delete(TokenPaths.accessor(secrets.key(entry.accessor))) }
+    if let secrets = try? secrets() { batch.delete(TokenPaths.accessor(secrets.key(accessor: entry.accessor))) }
     batch.delete(TokenPaths.revocation(entry.key))
     if let parent = entry.parent { batch.delete(TokenPaths.children(parent.key) + entry.key) }
     if let time = entry.expireTime {
       batch.delete(TokenPaths.expiry.key(entry.key, at: time))
-      batch.delete(TokenPaths.origin(entry.path) + entry.key)
+      batch.delete(TokenPaths.origin(entry.path, in: entry.namespaceID) + entry.key)
     }
-    if !entry.cubbyholeID.isEmpty { batch.writes.append(.deletePrefix(cubbyholePrefix + entry.cubbyholeID + "/")) }
+    batch.writes += cubbyholes(of: entry).map { .deletePrefix($0) }
     batch.writes += endOfShare(entry, isOpened: isOpened)
     return batch.writes + writesOnRevocation(entry)
   }
 
   private static let removalsPerBatch = 32
-}
-
-extension TokenStore {
-  /// Starts tidying in the background. Returns false if it is already running.
-  package func startTidying() -> Bool {
-    let isFirst = expiry.withLock { state in
-      if state.isTidying { return false }
-      state.isTidying = true
-      return true
-    }
-    if !isFirst { return false }
-    let thread = BackgroundThread { [self] in
-      do { try tidy(now: clock.now()) } catch { log("tidying tokens failed: \(error)") }
-      expiry.update { $0.isTidying = false }
-    }
-    if let thread { thread.detach() } else { expiry.update { $0.isTidying = false } }
-    return true
-  }
 }

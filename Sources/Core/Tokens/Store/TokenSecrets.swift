@@ -26,8 +26,11 @@ struct TokenSecrets: Sendable {
     vaultBatch = vaultKeys.flatMap { VaultBatchTokens($0) }
   }
 
-  /// The storage key of a token or an accessor.
+  /// The storage key of a token.
   func key(_ text: String) -> String { Hex.encode(digest.authenticate(VaultTokenText.token(in: text) ?? text)) }
+
+  /// The storage key of an accessor. Only servers make accessors, so the suffix of a stored one is its namespace.
+  func key(accessor: String) -> String { key(accessor) + NamespaceID(suffixOf: accessor).suffix }
 
   static func isBatch(_ text: String) -> Bool { text.hasPrefix(batchPrefix) }
 
@@ -37,11 +40,17 @@ struct TokenSecrets: Sendable {
     let salt = random.bytes(Self.saltBytes)
     let record = BatchRecord.encode(entry)
     let sealed = try cipher(salt).seal(record, after: salt, nonce: Self.nonce, associatedData: Self.associated)
-    return Self.batchPrefix + Base64.encode(sealed, alphabet: .url, padded: false)
+    return Self.batchPrefix + Base64.encode(sealed, alphabet: .url, padded: false) + entry.namespaceID.suffix
   }
 
   /// Nil if the text is not a batch token of this server.
   func open(_ text: String) -> TokenEntry? {
+    let claimed: NamespaceID = NamespaceID(suffixOf: text)
+    let sealed: String = claimed.isRoot ? text : String(Substring(text.utf8.dropLast(claimed.suffix.utf8.count)))
+    return decrypt(sealed).flatMap { $0.namespaceID == claimed ? $0 : nil }
+  }
+
+  private func decrypt(_ text: String) -> TokenEntry? {
     guard Self.isBatch(text),
       let bytes = try? Base64.decode(String(text.dropFirst(Self.batchPrefix.count)), alphabet: .url, padded: false),
       bytes.count > Self.saltBytes,
@@ -63,8 +72,8 @@ struct TokenSecrets: Sendable {
 
   /// The identity by which a token without an entity is counted: a digest of its policies and namespace, in the format
   /// that client-counting tools expect.
-  static func clientID(policies: [String]) -> String {
+  static func clientID(policies: [String], in namespace: NamespaceID) -> String {
     let policies = policies.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }.joined(separator: "\u{7F}")
-    return Base64.encode(HashFunction.sha256.digest(of: (policies + "\0root").utf8))
+    return Base64.encode(HashFunction.sha256.digest(of: (policies + "\0" + namespace.description).utf8))
   }
 }

@@ -1,8 +1,8 @@
-internal import EngineAPI
+package import EngineAPI
 package import Primitives
 package import StorageAPI
 
-/// All tokens, with their lifetimes and dependencies.
+/// The tokens of all namespaces, with their lifetimes and dependencies. Handlers use `NamespaceTokens`.
 ///
 /// A token is identified by a salted digest; the token itself is never stored. Every change is one batch with
 /// preconditions, so it fails if the data on which it is based has changed. A token without its parent is invalid, even
@@ -17,6 +17,7 @@ package final class TokenStore: Sendable {
   let timings: TokenTimings?
   let cache = TokenCache()
   let expiry = ConditionLocked(ExpiryState())
+  let tidying: TidyQueue = TidyQueue()
   let thread = Locked<BackgroundThread?>(nil)
   private let cachedSecrets = Locked<TokenSecrets?>(nil)
   private struct Listener {
@@ -34,7 +35,7 @@ package final class TokenStore: Sendable {
   struct AdmissionHook: Sendable { var admit: Admission? }
 
   /// - Parameters:
-  ///   - cubbyholePrefix: the storage prefix of the cubbyhole engine's mount, with a trailing "/".
+  ///   - cubbyholePrefix: the storage prefix of the root's cubbyhole mount, with a trailing "/".
   ///   - timings: nil if nobody reads the metrics.
   package init(
     store: any LogicalStore, cubbyholePrefix: String, clock: WallClock, random: RandomSource,
@@ -99,6 +100,12 @@ package final class TokenStore: Sendable {
     try find(tokenText, now: now)?.entry
   }
 
+  /// The namespace in the token's own record, also if the token is no longer valid. Nil if there is no record.
+  package func namespaceID(ofToken text: String) throws -> NamespaceID? {
+    let secrets: TokenSecrets = try secrets()
+    return try (TokenSecrets.isBatch(text) ? secrets.open(text) : load(secrets.key(text))?.entry)?.namespaceID
+  }
+
   private func find(_ tokenText: String, now: Timestamp) throws -> CachedToken? {
     if tokenText.isEmpty { return nil }
     let secrets = try secrets()
@@ -150,23 +157,24 @@ package final class TokenStore: Sendable {
     try store.forEachName(below: TokenPaths.tokens) { key in if let token = try read(key) { try body(token.entry) } }
   }
 
-  /// The unexpired ones of one page of the stored tokens, read past the cache, and the `after` of the next page.
-  package func unexpiredTokens(after: String?, limit: Int) throws -> (found: [TokenEntry], next: String?) {
-    let keys: [String] = try store.list(TokenPaths.tokens, after: after, limit: limit)
-    let now: Timestamp = clock.now()
-    let found: [TokenEntry] = try keys.compactMap { try read($0)?.entry }.filter { $0.isAlive(now) }
-    return (found, keys.count == limit ? keys.last : nil)
+  /// One page of the stored tokens of a namespace, read past the cache, and the `after` of the next page.
+  func storedTokens(
+    in namespace: NamespaceID, after: String?, limit: Int
+  ) throws -> (found: [TokenEntry], next: String?) {
+    // The root saves the second read for each token.
+    let folder: String = namespace.isRoot ? TokenPaths.tokens : TokenPaths.accessors(in: namespace)
+    let names: [String] = try store.list(folder, after: after, limit: limit)
+    let found: [TokenEntry] = try names.compactMap { try namespace.isRoot ? read($0)?.entry : entry(ownerID: $0) }
+    return (found.filter { $0.namespaceID == namespace }, names.count == limit ? names.last : nil)
   }
 
-  /// The accessors of all stored tokens, sorted.
-  package func accessors() throws -> [String] {
-    var found: [String] = []
-    try store.forEachName(below: TokenPaths.accessors) { name in
-      if let stored = try store.get(TokenPaths.accessors + name), let record = AccessorRecord(stored.bytes) {
-        found.append(record.accessor)
+  func forEachAccessor(in namespace: NamespaceID, _ body: (AccessorRecord) throws -> Void) throws {
+    let folder: String = TokenPaths.accessors(in: namespace)
+    try store.forEachName(below: folder) { name in
+      if let record: AccessorRecord = try store.get(folder + name).flatMap({ AccessorRecord($0.bytes) }) {
+        try body(record)
       }
     }
-    return found.sorted()
   }
 
   // MARK: Uses
@@ -247,12 +255,12 @@ package final class TokenStore: Sendable {
 
   func key(accessor: String) throws -> String? {
     if accessor.isEmpty { return nil }
-    guard let stored = try store.get(TokenPaths.accessor(try secrets().key(accessor))) else { return nil }
+    guard let stored = try store.get(TokenPaths.accessor(try secrets().key(accessor: accessor))) else { return nil }
     return AccessorRecord(stored.bytes)?.key
   }
 
   func clientID(_ entry: TokenEntry) -> String {
-    entry.entityID.isEmpty ? TokenSecrets.clientID(policies: entry.policies) : entry.entityID
+    entry.entityID.isEmpty ? TokenSecrets.clientID(policies: entry.policies, in: entry.namespaceID) : entry.entityID
   }
 
   /// Another node has changed the value with this storage key.

@@ -1,3 +1,4 @@
+internal import EngineAPI
 package import Primitives
 package import StorageAPI
 
@@ -18,9 +19,14 @@ extension TokenStore {
   /// The digest by which a token is stored.
   package func digest(ofToken text: String) throws -> String { try secrets().key(text) }
 
-  /// The writes that store a token. `entry` has its accessor and cubbyhole already.
+  /// The writes that store a token. `entry` has its accessor and cubbyhole already. Below the root, it
+  /// also needs `namespaceID` and `cubbyholeMounts`.
   package func takeover(of entry: TokenEntry) throws -> [WriteBatch.Write] {
+    guard NamespaceID(suffixOf: entry.accessor) == entry.namespaceID else {
+      throw EngineError.invalid("the accessor of a token from \(entry.path) does not end in the ID of its namespace")
+    }
     var entry = entry
+    if !entry.namespaceID.isRoot { entry.policies.removeAll { $0 == "root" } }
     // Vault gives an orphan no entity by mistake.
     entry.keepsEntity = !entry.entityID.isEmpty
     return creation(entry, try secrets())

@@ -16,11 +16,13 @@ struct VaultBatchTokens: Sendable {
   /// - Parameter key: the storage key of a token.
   func open(_ token: [UInt8], key: (String) -> String) -> TokenEntry? {
     guard let record = keys.open(token), let message = try? ProtobufMessage(record),
-      let metadata = try? message.map(6), message.int(18) == 2
+      let metadata = try? message.map(6), message.int(18) == 2,
+      let namespaceID: NamespaceID = message.text(16).isEmpty ? .root : NamespaceID(message.text(16))
     else { return nil }
     var entry = TokenEntry(
       type: .batch, path: message.text(5), policies: message.texts(4).sorted(),
       creationTime: Timestamp(seconds: message.int(9)))
+    entry.namespaceID = namespaceID
     entry.metadata = metadata.isEmpty ? nil : metadata
     entry.displayName = message.text(7)
     entry.ttl = TimeSpan(nanoseconds: message.int(10))

@@ -1,6 +1,6 @@
 internal import EngineAPI
 package import JSONText
-package import Primitives
+internal import Primitives
 internal import StorageAPI
 
 /// A wrapping token that its sender has passed on and keeps track of. Its record outlives it, and does not contain it.
@@ -36,12 +36,14 @@ extension TokenStore {
   private static let shareRetention: TimeSpan = .hours(30 * 24)
 
   /// Starts to track a wrapping token, and returns the ID of the share.
-  package func addShare(_ text: String, description: String, sender: TokenEntry, now: Timestamp) throws -> String {
-    guard let senderFolder: String = try shareFolder(of: sender) else {
+  func addShare(_ text: String, description: String, sender: TokenEntry, in namespace: NamespaceID, now: Timestamp)
+    throws -> String
+  {
+    guard let senderFolder: String = try shareFolder(of: sender, in: namespace) else {
       throw EngineError.invalid("a batch token without an entity cannot track shares")
     }
     guard let token: CachedToken = try live(try secrets().key(text), now: now), token.entry.isWrapping,
-      let expires: Timestamp = token.entry.expireTime
+      token.entry.namespaceID == namespace, token.entry.purpose == nil, let expires: Timestamp = token.entry.expireTime
     else { throw Wrapping.invalidToken }
     // Otherwise a recipient could hide the opening from the sender.
     guard token.entry.methodData[Self.shareMember] == nil else {
@@ -55,23 +57,24 @@ extension TokenStore {
       "key": .string(entry.key), "description": .string(description),
       "created": .int(entry.creationTime.nanoseconds), "expires": .int(expires.nanoseconds),
     ]
-    var batch: WriteBatch = try roomForShare(in: senderFolder, now: now)
+    let due: HourlyIndex = TokenPaths.dueShares(in: namespace)
+    var batch: WriteBatch = try roomForShare(in: senderFolder, due: due, now: now)
     batch.put(TokenPaths.token(entry.key), TokenRecord.encode(entry))
     batch.put(folder + "link", JSONText(link).bytes)
-    batch.put(TokenPaths.dueShares.key(id, at: expires + Self.shareRetention), Array(folder.utf8))
+    batch.put(due.key(id, at: expires + Self.shareRetention), Array(folder.utf8))
     guard try commit(batch, ifUnchanged: [token]) else { throw Wrapping.invalidToken }
     return id
   }
 
   /// The newest first.
-  package func shares(of sender: TokenEntry, now: Timestamp) throws -> [Share] {
-    try shareFolder(of: sender).map { try shares(in: $0, now: now) } ?? []
+  func shares(of sender: TokenEntry, in namespace: NamespaceID, now: Timestamp) throws -> [Share] {
+    try shareFolder(of: sender, in: namespace).map { try shares(in: $0, now: now) } ?? []
   }
 
   /// Revokes the token if it is still waiting.
   /// - Returns: the share afterwards; nil if the sender has none with this ID.
-  package func withdrawShare(_ id: String, of sender: TokenEntry, now: Timestamp) throws -> Share? {
-    guard let folder: String = try shareFolder(of: sender) else { return nil }
+  func withdrawShare(_ id: String, of sender: TokenEntry, in namespace: NamespaceID, now: Timestamp) throws -> Share? {
+    guard let folder: String = try shareFolder(of: sender, in: namespace) else { return nil }
     while let share: Share = try share(id, in: folder, now: now) {
       guard share.state == .waiting, let token: CachedToken = share.token else { return share }
       if try commit(WriteBatch(writes: removal(token.entry)), ifUnchanged: [token]) {
@@ -84,7 +87,7 @@ extension TokenStore {
   /// Part of every removal of a token, so that no way to open a share goes unnoticed.
   func endOfShare(_ entry: TokenEntry, isOpened: Bool) -> [WriteBatch.Write] {
     guard let folder: String = entry.methodData[Self.shareMember]?.stringValue, entry.isWrapping,
-      folder.hasPrefix(TokenPaths.shares)
+      folder.hasPrefix(TokenPaths.shares(in: entry.namespaceID))
     else { return [] }
     let now: Timestamp = clock.now()
     let state: Share.State = isOpened ? .opened : Self.shareState(entry, now: now)
@@ -100,9 +103,9 @@ extension TokenStore {
   }
 
   /// Shares belong to the entity, so that the next login finds them.
-  private func shareFolder(of sender: TokenEntry) throws -> String? {
+  private func shareFolder(of sender: TokenEntry, in namespace: NamespaceID) throws -> String? {
     let name: String = sender.entityID.isEmpty ? sender.accessor : sender.entityID
-    return name.isEmpty ? nil : TokenPaths.shares + (try secrets().key(name)) + "/"
+    return name.isEmpty ? nil : TokenPaths.shares(in: namespace) + (try secrets().key(name)) + "/"
   }
 
   private func shares(in folder: String, now: Timestamp) throws -> [Share] {
@@ -133,9 +136,9 @@ extension TokenStore {
   }
 
   /// Deletes some of anybody's outdated shares, and the oldest ended one of a sender who is at the limit.
-  private func roomForShare(in folder: String, now: Timestamp) throws -> WriteBatch {
+  private func roomForShare(in folder: String, due: HourlyIndex, now: Timestamp) throws -> WriteBatch {
     var batch: WriteBatch = WriteBatch()
-    try TokenPaths.dueShares.forEachEntry(in: store, through: HourlyIndex.hour(of: now) - 1) { _, _, key in
+    try due.forEachEntry(in: store, through: HourlyIndex.hour(of: now) - 1) { _, _, key in
       guard batch.writes.count < 64, let outdated: StoredValue = try store.get(key) else { return }
       batch.writes += [.deletePrefix(String(decoding: outdated.bytes, as: UTF8.self)), .delete(key: key)]
     }
@@ -144,7 +147,7 @@ extension TokenStore {
       throw EngineError.invalid("\(Self.sharesPerSender) of your shares are still waiting: withdraw one")
     }
     batch.writes.append(.deletePrefix(folder + oldest.id + "/"))
-    batch.delete(TokenPaths.dueShares.key(oldest.id, at: oldest.expires + Self.shareRetention))
+    batch.delete(due.key(oldest.id, at: oldest.expires + Self.shareRetention))
     return batch
   }
 }

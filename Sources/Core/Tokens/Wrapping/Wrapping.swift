@@ -85,25 +85,42 @@ package struct UnwrappedResponse: Sendable {
 /// Response wrapping. Each response is stored in the cubbyhole of a single-use token, and the holder of the token can
 /// fetch it.
 package final class Wrapping: Sendable {
+  /// The namespace of a new wrapping token.
+  package struct Place: Sendable {
+    package static let root: Place = Place(namespaceID: .root, cubbyholeMounts: [])
+
+    let namespaceID: NamespaceID
+    let cubbyholeMounts: [String]
+
+    /// - Parameter cubbyholeMounts: as in `TokenEntry`.
+    package init(namespaceID: NamespaceID, cubbyholeMounts: [String]) {
+      self.namespaceID = namespaceID
+      self.cubbyholeMounts = cubbyholeMounts
+    }
+  }
+
   private let store: any LogicalStore
   private let tokens: TokenStore
-  private let cubbyholePrefix: String
   private let random: RandomSource
   private let signer: TokenSigner
   private let opened = Locked(OpenedResponses())
 
   /// - Parameter address: the address of this server, for tokens in JWT format.
   package init(
-    store: any LogicalStore, tokens: TokenStore, cubbyholePrefix: String, address: String = "", random: RandomSource
+    store: any LogicalStore, tokens: TokenStore, address: String = "", random: RandomSource
   ) {
     signer = TokenSigner(store: store, address: address)
     self.store = store
     self.tokens = tokens
-    self.cubbyholePrefix = cubbyholePrefix
     self.random = random
   }
 
   package func publicKey() throws -> WrappingPublicKey { try signer.publicKey() }
+
+  /// Like `TokenStore.namespaceID(ofToken:)`, but also for tokens in JWT format.
+  package func namespaceID(ofToken text: String) throws -> NamespaceID? {
+    try tokens.namespaceID(ofToken: try signer.token(text))
+  }
 
   package static let invalidToken = EngineError.invalid("wrapping token is not valid or does not exist")
 
@@ -111,13 +128,14 @@ package final class Wrapping: Sendable {
   /// - Parameter path: the path of the request, which appears as `creation_path`.
   /// - Parameter creator: the display name of the caller, which whoever holds the token can look up.
   package func wrap(
-    _ unwrapped: UnwrappedResponse, path: String, ttl: TimeSpan, asJWT: Bool, wrappedAccessor: String,
+    _ unwrapped: UnwrappedResponse, in place: Place, path: String, ttl: TimeSpan, asJWT: Bool, wrappedAccessor: String,
     creator: String = "", now: Timestamp
   ) throws -> WrapInfo {
     var content = Content(unwrapped)
     content.creator = creator
     return try wrap(
-      content, path: path, ttl: ttl, asJWT: asJWT, wrappedAccessor: wrappedAccessor, now: now, replacing: nil)
+      content, in: place, path: path, ttl: ttl, asJWT: asJWT, wrappedAccessor: wrappedAccessor, now: now, replacing: nil
+    )
   }
 
   /// The wrapping token of a request to unwrap, rewrap or look up: the field `token`, or else the caller's own token.
@@ -194,8 +212,10 @@ package final class Wrapping: Sendable {
     let (wrapped, content) = try open(try signer.token(text), now: now)
     // A policy may have limited the first TTL.
     let ttl = min(ttl ?? wrapped.entry.creationTTL, wrapped.entry.creationTTL)
+    let place: Place = Place(namespaceID: wrapped.entry.namespaceID, cubbyholeMounts: wrapped.entry.cubbyholeMounts)
     return try wrap(
-      content, path: wrapped.entry.path, ttl: ttl, asJWT: asJWT, wrappedAccessor: "", now: now, replacing: wrapped)
+      content, in: place, path: wrapped.entry.path, ttl: ttl, asJWT: asJWT, wrappedAccessor: "", now: now,
+      replacing: wrapped)
   }
 
   // MARK: The cubbyhole
@@ -244,15 +264,19 @@ package final class Wrapping: Sendable {
   }
 
   private func member(_ name: String, of key: String, in entry: TokenEntry) throws -> JSONValue? {
-    guard let stored = try store.get(folder(entry) + key) else { return nil }
+    guard let folder: String = tokens.cubbyholes(of: entry).first, let stored = try store.get(folder + key) else {
+      return nil
+    }
     return try JSONText(trusted: stored.bytes).parsed()[name]
   }
 
   private func wrap(
-    _ content: Content, path: String, ttl: TimeSpan, asJWT: Bool, wrappedAccessor: String, now: Timestamp,
-    replacing old: CachedToken?
+    _ content: Content, in place: Place, path: String, ttl: TimeSpan, asJWT: Bool, wrappedAccessor: String,
+    now: Timestamp, replacing old: CachedToken?
   ) throws -> WrapInfo {
-    var draft = TokenEntry(.server, type: .service, path: path, policies: [TokenEntry.wrappingPolicy], now: now)
+    var draft = TokenEntry(
+      .server, in: place.namespaceID, type: .service, path: path, policies: [TokenEntry.wrappingPolicy], now: now)
+    draft.cubbyholeMounts = place.cubbyholeMounts
     draft.ttl = ttl
     draft.creationTTL = ttl
     draft.explicitMaxTTL = ttl
@@ -268,9 +292,10 @@ package final class Wrapping: Sendable {
       ]
       if let type = content.contentType { information["content_type"] = .string(type) }
       if !content.creator.isEmpty { information["created_by"] = .string(content.creator) }
+      guard let folder: String = tokens.cubbyholes(of: entry).first else { throw Self.invalidToken }
       let writes: [WriteBatch.Write] = [
-        .put(key: folder(entry) + "response", value: response),
-        .put(key: folder(entry) + "wrapinfo", value: JSONText(information).bytes),
+        .put(key: folder + "response", value: response),
+        .put(key: folder + "wrapinfo", value: JSONText(information).bytes),
       ]
       return (writes + (old.map { tokens.removal($0.entry, isOpened: true) } ?? []), old.map { [$0] } ?? [])
     }
@@ -279,6 +304,4 @@ package final class Wrapping: Sendable {
       creationPath: path,
       wrappedAccessor: wrappedAccessor)
   }
-
-  private func folder(_ entry: TokenEntry) -> String { cubbyholePrefix + entry.cubbyholeID + "/" }
 }

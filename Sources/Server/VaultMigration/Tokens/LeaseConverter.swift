@@ -38,9 +38,10 @@ struct LeaseConverter {
         renewable: secret["renewable"] == true)
       lease.lastRenewal = record["last_renewal_time"]?.vaultTime
       // At the beginning of time, no token has expired yet: also an expired token revokes its leases.
-      let owner = try state.tokens.lookup(record["client_token"]?.stringValue ?? "", now: Timestamp(seconds: 0))
+      let owner = try state.takeoverStores.tokens.lookup(
+        record["client_token"]?.stringValue ?? "", now: Timestamp(seconds: 0))
       if owner?.type == .batch { lease.ownerExpires = owner?.expireTime }
-      try writer.append(try state.leases.takeover(of: lease, owner: owner))
+      try writer.append(try state.takeoverStores.leases.takeover(of: lease, owner: owner))
       report.count("leases of secrets")
     }
   }

@@ -21,7 +21,7 @@ struct TokenConverter {
     try tokens.vault.forEach(below: VaultTokens.folder) { hash, value in
       let record = try VaultJSON.parse(value, VaultTokens.folder + hash).objectValue ?? [:]
       guard let entry = try entry(record, hash: hash) else { return }
-      try writer.append(try state.tokens.takeover(of: entry))
+      try writer.append(try state.takeoverStores.tokens.takeover(of: entry))
       report.count(entry.isWrapping ? "wrapped responses" : "tokens")
     }
     // The folders in it keep their names.
@@ -42,7 +42,7 @@ struct TokenConverter {
     var entry = TokenEntry(
       type: .service, path: text("path"), policies: (record["policies"]?.strings ?? []).sorted(),
       creationTime: Timestamp(seconds: record["creation_time"]?.int64Value ?? 0))
-    entry.key = try state.tokens.digest(ofToken: text("id"))
+    entry.key = try state.takeoverStores.tokens.digest(ofToken: text("id"))
     entry.accessor = text("accessor")
     entry.displayName = text("display_name")
     entry.metadata = record["meta"]?.stringMap
@@ -59,7 +59,7 @@ struct TokenConverter {
     entry.hasLeases = true
     let parent = text("parent")
     if !parent.isEmpty, let accessor = try tokens.accessor(of: parent) {
-      entry.parent = TokenEntry.Parent(key: try state.tokens.digest(ofToken: parent), accessor: accessor)
+      entry.parent = TokenEntry.Parent(key: try state.takeoverStores.tokens.digest(ofToken: parent), accessor: accessor)
     }
     try add(lease, to: &entry)
     return entry

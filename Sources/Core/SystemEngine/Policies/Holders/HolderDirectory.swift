@@ -102,19 +102,19 @@ struct HolderDirectory {
 
   private mutating func readTokens(of wanted: Entity?, _ call: Call) throws {
     struct LimitReached: Error {}
-    let state: ActiveState = try call.active.state
+    let tokens: NamespaceTokens = try call.tokens
     let namespace: Namespace = try call.namespace
     let deadline: Deadline = Deadline(after: Self.timeLimit)
     var found: [PolicyHolder] = []
     do {
-      try state.tokens.forEachStored { token in
+      try tokens.forEachStored { token in
         if found.count == Self.maxTokens || deadline.hasPassed { throw LimitReached() }
         let entity: Entity? = namespace.identity.entity(ofTokens: token.entityID)
         if let wanted, wanted.id != entity?.id ?? "" { return }
-        guard token.namespaceID == namespace.id, !token.isWrapping, token.entityID.isEmpty || entity != nil,
+        guard !token.isWrapping, token.entityID.isEmpty || entity != nil,
           token.isAlive(call.now), token.numberOfUses >= 0,
           // Only the check of a parent needs the cache, from which it would push the tokens in use.
-          try token.orphan || state.tokens.revalidated(token, now: call.now) != nil
+          try token.orphan || tokens.revalidated(token, now: call.now) != nil
         else { return }
         found.append(PolicyHolder(token, entity: entity))
       }

@@ -1,0 +1,47 @@
+internal import EngineAPI
+internal import JSONText
+internal import Primitives
+internal import Tokens
+
+extension Exchange {
+  /// The namespace of the token or lease that the request is about; nil if there is none. The request then stays where
+  /// it is, and its handler does not find the object.
+  func namespaceOfObject() throws -> Namespace? {
+    guard let traits: RouteTraits = route?.traits, operation != .help,
+      !traits.isDisjoint(with: [.followsCaller, .followsToken, .followsLease])
+    else { return nil }
+    let id: NamespaceID?
+    if traits.contains(.followsLease) {
+      id = (captures["url_lease_id"] ?? earlyField("lease_id")).map { NamespaceID(suffixOf: $0) }
+    } else {
+      let named: String? = traits.contains(.followsToken) ? earlyField("token") : nil
+      id = try state.wrapping.namespaceID(ofToken: named ?? request.token)
+    }
+    return try id.flatMap { try state.namespaces.namespace($0) }
+  }
+
+  /// Nil for an empty field, and for a body that a later stage refuses.
+  private func earlyField(_ name: String) -> String? {
+    guard !exceedsStrangersBudget, let raw: JSONValue = (try? readFields())?[name],
+      let text: String = try? Coercion.string(raw), !text.isEmpty
+    else { return nil }
+    return text
+  }
+
+  /// Makes sure that what the request stores for its token is deleted with it.
+  func registerCubbyhole() throws {
+    guard !namespace.id.isRoot, operation.isWrite, route?.traits.contains(.storesForToken) == true, let mount, let token
+    else { return }
+    try state.tokens.addCubbyhole(at: namespace.id.storagePrefix + mount.entry.storagePrefix, to: token)
+  }
+}
+
+extension Namespace {
+  var wrappingPlace: Wrapping.Place {
+    get throws(EngineError) {
+      if id.isRoot { return .root }
+      guard let mount: Mount = mounts.mount(.secret, "cubbyhole/") else { throw NamespaceTree.notFound }
+      return Wrapping.Place(namespaceID: id, cubbyholeMounts: [id.storagePrefix + mount.entry.storagePrefix])
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package import EngineAPI
+package import Primitives
+internal import StorageAPI
+internal import Tokens
+
+/// The leases of one namespace. Those of others do not exist for it, whatever the ID or the prefix is.
+package struct NamespaceLeases: Sendable {
+  let leases: LeaseStore
+  let namespace: NamespaceID
+
+  package init(_ leases: LeaseStore, in namespace: NamespaceID) {
+    self.leases = leases
+    self.namespace = namespace
+  }
+
+  /// The suffix is enough here, because it selects the folder in which the lease is looked for.
+  func contains(_ id: String) -> Bool { NamespaceID(suffixOf: id) == namespace }
+
+  package func summary(_ id: String, now: Timestamp) throws -> LeaseSummary? {
+    contains(id) ? try leases.summary(id, now: now) : nil
+  }
+
+  /// The names directly below a path in the tree of leases and tokens, sorted. Folders end in "/".
+  package func names(below path: String) throws -> [String] {
+    let folder: String = LeaseStore.folder(path)
+    let ofEngines: [String] = try leases.store.list(LeasePaths.leases(in: namespace) + folder, after: nil, limit: .max)
+    let ofTokens: [String] = try NamespaceTokens(leases.tokens, in: namespace).leaseNames(below: folder)
+    return StringSet(ofEngines).union(ofTokens).sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
+  }
+
+  package func failed(_ state: FailureState, limit: Int = .max) throws -> [FailedLease] {
+    try leases.failed(state, in: namespace, limit: limit)
+  }
+
+  package func failedCount(_ state: FailureState) throws -> Int { try leases.failedNames(state, in: namespace).count }
+
+  package func renew(_ id: String, increment: TimeSpan, now: Timestamp) throws -> (lease: Lease, warnings: [String]) {
+    guard contains(id) else { throw EngineError.invalid("lease not found") }
+    return try leases.renew(id, increment: increment, now: now)
+  }
+
+  package func revoke(_ id: String, sync: Bool = true, now: Timestamp) throws {
+    if contains(id) { try leases.revoke(id, sync: sync, now: now) }
+  }
+
+  package func revokePrefix(_ path: String, sync: Bool = true, now: Timestamp) throws {
+    try leases.revokePrefix(path, in: namespace, sync: sync, now: now)
+  }
+
+  package func revokeForce(_ path: String, now: Timestamp) throws {
+    try leases.revokeForce(path, in: namespace, now: now)
+  }
+
+  /// Starts tidying in the background. Returns false if it is already running.
+  package func startTidying() -> Bool {
+    leases.tidying.add(namespace) {
+      do { try leases.tidy(in: namespace, now: leases.dependencies.clock.now()) } catch {
+        leases.dependencies.log("tidying leases failed", [("error", "\(error)")])
+      }
+    }
+  }
+}

@@ -104,7 +104,7 @@ struct TokenInheritanceTests {
     #expect(lookUp(named, "entity_id") != "" && listed.isEmpty)
     #expect(detach(orphan).data["changed"] == 0)
     // A request that was authorised before the removal.
-    let late = try tokens.create(
+    let late = try NamespaceTokens(tokens, in: .root).create(
       request: TokenRequest(path: "auth/token/create"), parent: before,
       under: TokenIssueContext(hasSudo: false, defaultTTL: .hours(1), maxTTL: .hours(1), policyExists: { _ in true }),
       now: server.clock.now)
@@ -140,7 +140,7 @@ struct TokenInheritanceTests {
     let tokens = try #require(server.node.state).tokens
     var (count, after) = (0, String?.none)
     repeat {
-      let page = try tokens.orphansWithEntity(after: after, limit: 3)
+      let page = try NamespaceTokens(tokens, in: .root).orphansWithEntity(after: after, limit: 3)
       (count, after) = (count + page.found.count, page.next)
     } while after != nil
     #expect(count == 7)

@@ -9,7 +9,7 @@ import Tokens
 @Suite struct FailedLeaseTests {
   /// The IDs in the list, which must agree with the count and the gauge.
   private func ids(_ state: FailureState, _ f: Fixture) throws -> [String] {
-    let ids = try f.leases.failed(state).map(\.id)
+    let ids = try f.rootLeases.failed(state).map(\.id)
     #expect(try f.leases.failedCount(state) == ids.count)
     #expect(f.metrics.gauge("vault.expire.num_\(state.rawValue)_leases").value == Double(ids.count))
     return ids
@@ -37,7 +37,7 @@ import Tokens
     #expect(try ids(.retrying, f) == [lease.id] && ids(.irrevocable, f).isEmpty)
     f.restart()
     f.sweep()
-    #expect(try f.leases.failed(.retrying).map(\.failure) == ["the database is away"])
+    #expect(try f.rootLeases.failed(.retrying).map(\.failure) == ["the database is away"])
     f.system.state.withLock { $0.refusesAll = false }
     pass(minutes: 1, f)
     #expect(try ids(.retrying, f).isEmpty && f.store.keys("sys/lease/").isEmpty)
@@ -67,6 +67,6 @@ import Tokens
     }
     pass(minutes: 30, f)
     #expect(try ids(.retrying, f).isEmpty && ids(.irrevocable, f) == [lease.id])
-    #expect(try f.leases.failed(.irrevocable).map(\.failure) == ["no connection"])
+    #expect(try f.rootLeases.failed(.irrevocable).map(\.failure) == ["no connection"])
   }
 }

@@ -132,13 +132,15 @@ struct Fixture {
   /// Opens the same storage as a new process would.
   mutating func restart() { (tokens, leases) = Self.open(store, clock, system, metrics, random, settings, changes) }
 
+  var rootLeases: NamespaceLeases { NamespaceLeases(leases, in: .root) }
+
   func token(_ parent: String? = nil, _ edit: (inout TokenRequest) -> Void = { _ in }) throws -> IssuedToken {
     var request = TokenRequest(path: "auth/token/create")
     request.policies = ["default"]
     request.ttl = .hours(5)
     edit(&request)
     let maker = try #require(try tokens.lookup(parent ?? root, now: clock.now))
-    return try tokens.create(
+    return try NamespaceTokens(tokens, in: .root).create(
       request: request, parent: maker,
       under: TokenIssueContext(
         hasSudo: true, defaultTTL: .hours(768), maxTTL: .hours(768), policyExists: { _ in true }),
@@ -156,7 +158,7 @@ struct Fixture {
       kind: "creds", internalData: ["name": .string(name)], ttl: ttl, maxTTL: maxTTL, renewable: true)
     do {
       return try leases.register(
-        request, path: path, mountAccessor: mount, settings: settings, token: token, now: clock.now
+        request, in: .root, path: path, mountAccessor: mount, settings: settings, token: token, now: clock.now
       ).lease
     } catch {
       _ = system.state.withLock { $0.secrets.remove(name) }

@@ -14,9 +14,9 @@ import Tokens
   let parts = lease.id.split(separator: "/")
   #expect(parts.dropLast().joined(separator: "/") == "database/creds/shop")
   #expect(parts.last?.utf8.count == 24)
-  #expect(try f.leases.names(below: "database/creds") == ["shop/"])
-  #expect(try f.leases.names(below: "") == ["auth/", "database/"])
-  #expect(try f.leases.names(below: "/database/creds/shop/") == [parts.last.map(String.init)])
+  #expect(try f.rootLeases.names(below: "database/creds") == ["shop/"])
+  #expect(try f.rootLeases.names(below: "") == ["auth/", "database/"])
+  #expect(try f.rootLeases.names(below: "/database/creds/shop/") == [parts.last.map(String.init)])
   f.clock.advance(.minutes(10))
   let (renewed, warnings) = try f.leases.renew(lease.id, increment: .minutes(90), now: f.clock.now)
   #expect(renewed.expires == f.clock.now + .minutes(90) && warnings.isEmpty)
@@ -122,15 +122,15 @@ import Tokens
   let token = try f.token().entry
   let shop = try (0..<100).map { try f.secret("database/creds/shop/\($0 % 3)", token: token) }
   let shops = try f.secret("database/creds/shops", token: token)
-  try f.leases.revokePrefix("database/creds/shop", now: f.clock.now)
+  try f.rootLeases.revokePrefix("database/creds/shop", now: f.clock.now)
   #expect(try shop.filter { try f.exists($0) || f.secretExists($0) }.isEmpty)
   #expect(try f.exists(shops))
   // A prefix can be the ID of a single lease. Prefixes also include tokens.
-  try f.leases.revokePrefix(shops.id, now: f.clock.now)
+  try f.rootLeases.revokePrefix(shops.id, now: f.clock.now)
   #expect(try !f.exists(shops))
-  try f.leases.revokePrefix("auth/token/create", now: f.clock.now)
+  try f.rootLeases.revokePrefix("auth/token/create", now: f.clock.now)
   #expect(try f.tokens.current(token) == nil)
-  #expect(throws: EngineError.self) { try f.leases.revokePrefix("/", now: f.clock.now) }
+  #expect(throws: EngineError.self) { try f.rootLeases.revokePrefix("/", now: f.clock.now) }
 }
 
 @Test func clientsSeeTokensAsLeases() throws {
@@ -169,15 +169,15 @@ import Tokens
   let attempts = f.system.attempts
   // The first sweep of a process also retries irrevocable leases.
   #expect(attempts == RevocationBackoff.maximumAttempts + 1)
-  let kept = try f.leases.failed(.irrevocable)
+  let kept = try f.rootLeases.failed(.irrevocable)
   #expect(kept.map(\.id) == [lease.id] && kept.map(\.failure) == ["the database is away"])
   #expect(kept.map(\.mountPath) == ["database/"])
   // Tidying retries once. Force deletes the lease.
-  try f.leases.tidy(now: f.clock.now)
+  try f.leases.tidy(in: .root, now: f.clock.now)
   f.sweep()
   #expect(f.system.attempts == attempts + 1)
   #expect(try f.leases.failedCount(.irrevocable) == 1)
-  try f.leases.revokeForce("database", now: f.clock.now)
+  try f.rootLeases.revokeForce("database", now: f.clock.now)
   #expect(try !f.exists(lease) && f.secretExists(lease))
   #expect(try f.store.keys("sys/lease/").isEmpty)
 }
@@ -210,7 +210,7 @@ import Tokens
   }
   f.clock.advance(.minutes(5))
   f.sweep()
-  #expect(try f.leases.failed(.irrevocable).map(\.id) == [lease.id])
+  #expect(try f.rootLeases.failed(.irrevocable).map(\.id) == [lease.id])
 }
 
 @Test func leaseIsRevokedWhenSystemIsReachableAgain() throws {
@@ -238,7 +238,7 @@ import Tokens
   _ = f.system.state.withLock { $0.refused.insert(stuck) }
   let reason = "failed to revoke entry: resp: (*logical.Response)(nil) err: the database is away"
   #expect(throws: EngineError.invalid("failed to revoke \"\(leases[1].id)\" (2 / 5): \(reason)")) {
-    try f.leases.revokePrefix("database", now: f.clock.now)
+    try f.rootLeases.revokePrefix("database", now: f.clock.now)
   }
   #expect(f.system.secrets.count == 4)
   f.sweep()
@@ -251,7 +251,7 @@ import Tokens
   let lease = try f.secret(token: token, mount: "gone")
   #expect(throws: EngineError.self) { try f.leases.revoke(lease.id, now: f.clock.now) }
   #expect(throws: EngineError.self) { try f.leases.renew(lease.id, increment: .zero, now: f.clock.now) }
-  try f.leases.revokeForce(lease.id, now: f.clock.now)
+  try f.rootLeases.revokeForce(lease.id, now: f.clock.now)
   #expect(try !f.exists(lease))
 }
 
@@ -268,7 +268,7 @@ import Tokens
   batch.put("sys/lease/due/00500000/nothing", DueEntry(time: f.clock.now, id: "database/nothing").bytes)
   batch.put("sys/lease/holder/x/nothing", Array("database/nothing".utf8))
   _ = try f.store.commit(batch)
-  try f.leases.tidy(now: f.clock.now)
+  try f.leases.tidy(in: .root, now: f.clock.now)
   f.sweep()
   #expect(try f.exists(lost) && !f.exists(held) && !f.secretExists(held))
   #expect(try f.store.keys("sys/lease/").count == 3)

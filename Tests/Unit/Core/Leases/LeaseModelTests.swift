@@ -86,7 +86,7 @@ func leasesMatchAModel(seed: UInt64) throws {
       try? f.leases.revoke(id, sync: choices.below(2) == 0, now: now)
     case 8:
       guard let path = pick(paths + ["database"]) else { break }
-      try? f.leases.revokePrefix(path, sync: choices.below(2) == 0, now: now)
+      try? f.rootLeases.revokePrefix(path, sync: choices.below(2) == 0, now: now)
     case 9:
       guard let token, let entry = texts[token]?.entry else { break }
       try? f.tokens.revoke(entry)
@@ -116,7 +116,7 @@ func leasesMatchAModel(seed: UInt64) throws {
 
   // When the external system works again and enough time has passed, exactly the leases of the model remain.
   f.system.state.withLock { $0.refusesAll = false }
-  try f.leases.tidy(now: f.clock.now)
+  try f.leases.tidy(in: .root, now: f.clock.now)
   for _ in 0..<12 {
     f.sweep()
     f.clock.advance(.minutes(1))

@@ -71,3 +71,17 @@ private let entries = [
   let text = "hvb." + Base64.encode(sealed, alphabet: .url, padded: false)
   #expect(try #require(TokenSecrets(secrets)).open(text) == entries[2])
 }
+
+@Test func earlierReleasesCannotReadRestrictedTokens() throws {
+  let ordinary = TokenEntry(type: .service, path: "p", policies: ["admin"], creationTime: Timestamp(seconds: 1))
+  var (ofTenant, forAccess) = (ordinary, ordinary)
+  ofTenant.namespaceID = try #require(NamespaceID("abc123"))
+  ofTenant.cubbyholeMounts = ["namespaces/abc123/logical/c/"]
+  forAccess.purpose = .access
+  for entry in [ordinary, ofTenant, forAccess] {
+    let record = TokenRecord.encode(entry)
+    #expect(TokenRecord.decode(record, key: "") == entry)
+    // They refuse a record without this member.
+    #expect(String(decoding: record, as: UTF8.self).contains("\"c\":") == (entry == ordinary))
+  }
+}

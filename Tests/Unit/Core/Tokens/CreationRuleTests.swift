@@ -18,7 +18,7 @@ private func draft(
 ) throws -> TokenDraft {
   var request = TokenRequest(path: "auth/token/create")
   edit(&request)
-  return try request.draft(parent: parent, under: Fixture.context(sudo: sudo), now: now)
+  return try request.draft(parent: parent, in: .root, under: Fixture.context(sudo: sudo), now: now)
 }
 
 private let root = parent(["root"])
@@ -114,7 +114,7 @@ private func refusesInvalidTokenRequests(_ refusal: Refusal) {
     request.policies = named
     request.noDefaultPolicy = true
     let context = Fixture.context(sudo: true)
-    return try request.draft(parent: root, role: role, under: context, now: now).entry.policies
+    return try request.draft(parent: root, in: .root, role: role, under: context, now: now).entry.policies
   }
   var role = TokenRole(name: "r")
   role.allowedPolicies = ["default", "web"]

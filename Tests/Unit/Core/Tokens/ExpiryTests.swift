@@ -58,15 +58,15 @@ func queueReturnsDueEntriesInOrder(seed: UInt64) {
   #expect(try !f.isAlive(short.text) && !f.isAlive(child.text))
   _ = f.tokens.sweep(now: f.clock.now)
   #expect(try f.isAlive(renewed.text) && f.isAlive(long.text))
-  #expect(try f.tokens.accessors().count == 3)
+  #expect(try f.rootTokens.accessors().count == 3)
   f.restart()
   // Advance the clock to each time that the sweep returns, until all tokens have expired.
-  for _ in 0..<300 where try f.tokens.accessors().count > 1 {
+  for _ in 0..<300 where try f.rootTokens.accessors().count > 1 {
     next = try #require(f.tokens.sweep(now: f.clock.now))
     #expect(next > f.clock.now)
     f.clock.advance(next - f.clock.now)
   }
-  #expect(try f.tokens.accessors().count == 1)
+  #expect(try f.rootTokens.accessors().count == 1)
   #expect(f.clock.now <= Timestamp(seconds: 1_800_000_000) + .hours(102))
 }
 
@@ -78,11 +78,11 @@ func queueReturnsDueEntriesInOrder(seed: UInt64) {
   f.store.failAfter(commits: 0)
   let next = try #require(f.tokens.sweep(now: f.clock.now))
   #expect(next == f.clock.now + .seconds(5))
-  #expect(try f.tokens.accessors().count == 2)
+  #expect(try f.rootTokens.accessors().count == 2)
   f.store.failAfter(commits: nil)
   f.clock.advance(.seconds(5))
   _ = f.tokens.sweep(now: f.clock.now)
-  #expect(try f.tokens.accessors().count == 1)
+  #expect(try f.rootTokens.accessors().count == 1)
 }
 
 @Test func expiryThreadRevokesAndStops() throws {
@@ -144,7 +144,7 @@ func queueReturnsDueEntriesInOrder(seed: UInt64) {
     #expect(next > f.clock.now)
     f.clock.advance(next - f.clock.now)
     _ = f.tokens.sweep(now: f.clock.now)
-    #expect(try f.tokens.accessors().count == 1 + ends.count { $0 > f.clock.now })
+    #expect(try f.rootTokens.accessors().count == 1 + ends.count { $0 > f.clock.now })
   }
 }
 
@@ -159,7 +159,7 @@ func queueReturnsDueEntriesInOrder(seed: UInt64) {
   f.store.failAfter(commits: nil)
   f.clock.advance(.seconds(5))
   _ = f.tokens.sweep(now: f.clock.now)
-  #expect(try f.tokens.accessors().count == 1)
+  #expect(try f.rootTokens.accessors().count == 1)
 }
 
 @Test func aLoadingKeepsAShareOfManyTokens() {

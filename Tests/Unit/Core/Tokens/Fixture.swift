@@ -81,8 +81,10 @@ struct Fixture {
   /// Opens the same storage as a new process would.
   mutating func restart() { tokens = Self.open(store, clock, random) }
 
+  var rootTokens: NamespaceTokens { NamespaceTokens(tokens, in: .root) }
+
   var wrapping: Wrapping {
-    Wrapping(store: store, tokens: tokens, cubbyholePrefix: "logical/cubby/", random: random)
+    Wrapping(store: store, tokens: tokens, random: random)
   }
 
   func entry(_ text: String) throws -> TokenEntry? {
@@ -97,7 +99,7 @@ struct Fixture {
     request.policies = ["default"]
     request.ttl = .hours(1)
     edit(&request)
-    return try tokens.create(
+    return try rootTokens.create(
       request: request, parent: try #require(try entry(parent)), under: Self.context(), now: clock.now)
   }
 

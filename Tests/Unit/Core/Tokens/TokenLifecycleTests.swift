@@ -34,7 +34,7 @@ import Testing
   #expect(try f.entry(made.text) == before)
   #expect(before == made.entry)
   #expect(try f.tokens.entry(accessor: before.accessor, now: f.clock.now) == before)
-  #expect(try f.tokens.accessors().contains(before.accessor))
+  #expect(try f.rootTokens.accessors().contains(before.accessor))
 }
 
 @Test func responsesContainExpectedMembers() throws {
@@ -49,10 +49,10 @@ import Testing
       + #""metadata":{"a":"1","b":"2"},"lease_duration":3600,"renewable":true,"entity_id":"","token_type":"service","#
       + #""orphan":false,"mfa_requirement":null,"num_uses":4}"#)
   f.clock.advance(.seconds(10))
-  let data = made.entry.lookupObject(id: made.text, now: f.clock.now)
+  let data = made.entry.lookupObject(id: made.text, in: .root, now: f.clock.now)
   #expect(data["ttl"] == 3590 && data["creation_ttl"] == 3600 && data["period"] == nil && data["renewable"] == true)
   let first = try f.tokens.issueRoot(id: nil, now: f.clock.now)
-  let rootData = try #require(try f.entry(first)).lookupObject(id: first, now: f.clock.now)
+  let rootData = try #require(try f.entry(first)).lookupObject(id: first, in: .root, now: f.clock.now)
   #expect(rootData["issue_time"] == nil && rootData["renewable"] == nil && rootData["display_name"] == "root")
   #expect(rootData["expire_time"] == .null && rootData["path"] == "auth/token/root" && rootData["meta"] == .null)
 }
@@ -63,7 +63,7 @@ import Testing
   #expect(throws: EngineError.invalid("cannot create a token with a duplicate ID")) {
     try f.make(f.root) { $0.id = "own" }
   }
-  _ = try f.tokens.revoke(tokenText: "own")
+  _ = try f.rootTokens.revoke(tokenText: "own")
   #expect(try f.make(f.root) { $0.id = "own" }.text == "own")
   f.clock.advance(.hours(2))
   #expect(try !f.isAlive("own"))
@@ -74,7 +74,7 @@ import Testing
   let f = try Fixture()
   var grant = LoginGrant(aliasName: "bob", displayName: "bob", policies: ["shop"])
   grant.boundCIDRs = ["10.0.0.0/9", "2001:db8::/33"]
-  let made = try f.tokens.issue(
+  let made = try f.rootTokens.issue(
     login: grant, mountPath: "auth/userpass/", mountTokenType: "default-service", defaultTTL: .hours(1),
     maxTTL: .hours(2),
     now: f.clock.now, path: "auth/userpass/login/bob")
@@ -88,9 +88,9 @@ import Testing
   #expect(made.entry.displayName == "userpass-bob" && made.entry.policies == ["default", "shop"])
   grant.policies = ["root"]
   #expect(throws: EngineError.invalid("auth methods cannot create root tokens")) {
-    try f.tokens.issue(
+    try f.rootTokens.issue(
       login: grant, mountPath: "auth/userpass/", mountTokenType: "", defaultTTL: .hours(1), maxTTL: .hours(2),
-      now: f.clock.now)
+      now: f.clock.now, path: "auth/userpass/login")
   }
 }
 

@@ -69,9 +69,9 @@ func tokenTreeMatchesAModel(seed: UInt64) throws {
   }
   // Revoked tokens leave nothing in storage.
   _ = f.tokens.sweep(now: f.clock.now)
-  try f.tokens.tidy(now: f.clock.now)
+  try f.tokens.tidy(in: .root, now: f.clock.now)
   #expect(try f.store.keys("sys/token/id/").count == model.parents.count)
-  #expect(try f.tokens.accessors().count == model.parents.count)
+  #expect(try f.rootTokens.accessors().count == model.parents.count)
   #expect(try f.store.keys("sys/token/child/").count == model.parents.values.filter { $0 != nil }.count)
   #expect(try f.store.keys("sys/token/expiry/").count == model.parents.count - 1)
   #expect(try f.store.keys("sys/token/path/").count == model.parents.count - 1)
@@ -94,9 +94,9 @@ func tokenTreeMatchesAModel(seed: UInt64) throws {
   f.store.failAfter(commits: nil)
   f.restart()
   #expect(try all.filter { try f.isAlive($0) }.isEmpty)
-  #expect(try f.tokens.accessors().count > 400)
+  #expect(try f.rootTokens.accessors().count > 400)
   _ = f.tokens.sweep(now: f.clock.now)
-  #expect(try f.tokens.accessors().count == 1)
+  #expect(try f.rootTokens.accessors().count == 1)
   #expect(f.store.largestBatch.withLock { $0 } <= 32 * 12)
 }
 
@@ -127,14 +127,14 @@ func tokenTreeMatchesAModel(seed: UInt64) throws {
 @Test func revokingAPrefixRevokesAllTokensBelow() throws {
   let f = try Fixture()
   func login(_ path: String) throws -> String {
-    try f.tokens.issue(
+    try f.rootTokens.issue(
       login: LoginGrant(aliasName: "", displayName: "", policies: []), mountPath: "auth/", mountTokenType: "",
       defaultTTL: .hours(1), maxTTL: .hours(1), now: f.clock.now, path: path
     ).text
   }
   let inside = try (0..<300).map { try login("auth/userpass/login/u\($0 % 3)") }
   let outside = try [login("auth/userpass2/login/u"), login("auth/user/login/u")]
-  try f.tokens.revokePrefix("auth/userpass/")
+  try f.rootTokens.revokePrefix("auth/userpass/")
   #expect(try inside.filter { try f.isAlive($0) }.isEmpty)
   #expect(try outside.allSatisfy { try f.isAlive($0) })
 }

@@ -10,7 +10,8 @@ private let envelope = JSONText(trusted: Array(#"{"request_id":"1","data":{"n":1
 
 private func wrap(_ f: Fixture, ttl: TimeSpan = .minutes(2), status: Int = 200) throws -> WrapInfo {
   try f.wrapping.wrap(
-    UnwrappedResponse(body: envelope.bytes, status: status), path: "secret/data/shop", ttl: ttl, asJWT: false,
+    UnwrappedResponse(body: envelope.bytes, status: status), in: .root, path: "secret/data/shop", ttl: ttl,
+    asJWT: false,
     wrappedAccessor: "", now: f.clock.now)
 }
 
@@ -26,14 +27,15 @@ private func wrap(_ f: Fixture, ttl: TimeSpan = .minutes(2), status: Int = 200) 
   #expect(answer.body == envelope.bytes && answer.contentType == nil && answer.status == 404)
   #expect(throws: Wrapping.invalidToken) { try f.wrapping.unwrap(info.token, caller: nil, now: f.clock.now) }
   #expect(throws: Wrapping.invalidToken) { try f.wrapping.lookup(info.token, now: f.clock.now) }
-  #expect(try f.store.keys("logical/").isEmpty && f.tokens.accessors().count == 1)
+  #expect(try f.store.keys("logical/").isEmpty && f.rootTokens.accessors().count == 1)
 }
 
 @Test func saysWhoWrappedAResponseAndWhenItWasOpened() throws {
   let f = try Fixture()
   let wrapping = f.wrapping
   let made = try wrapping.wrap(
-    UnwrappedResponse(body: envelope.bytes, status: 200), path: "sys/wrapping/wrap", ttl: .minutes(2), asJWT: false,
+    UnwrappedResponse(body: envelope.bytes, status: 200), in: .root, path: "sys/wrapping/wrap", ttl: .minutes(2),
+    asJWT: false,
     wrappedAccessor: "", creator: "ldap-ann", now: f.clock.now)
   let info = try wrapping.rewrap(made.token, ttl: nil, asJWT: false, now: f.clock.now)
   #expect(try wrapping.lookup(info.token, now: f.clock.now)["created_by"] == "ldap-ann")
@@ -65,7 +67,7 @@ private func wrap(_ f: Fixture, ttl: TimeSpan = .minutes(2), status: Int = 200) 
   let f = try Fixture()
   let certificate: [UInt8] = [0x30, 0, 0xFF, 10]
   let info = try f.wrapping.wrap(
-    UnwrappedResponse(body: certificate, contentType: "application/pkix-cert", status: 200), path: "pki/ca",
+    UnwrappedResponse(body: certificate, contentType: "application/pkix-cert", status: 200), in: .root, path: "pki/ca",
     ttl: .minutes(1), asJWT: false, wrappedAccessor: "", now: f.clock.now)
   let moved = try f.wrapping.rewrap(info.token, ttl: nil, asJWT: false, now: f.clock.now)
   let answer = try f.wrapping.unwrap(moved.token, caller: nil, now: f.clock.now)

@@ -29,7 +29,9 @@ extension TestServer {
     try node.unsealer.unsealAutomatically()
   }
 
-  fileprivate var accessors: [String] { get throws { try #require(node.state).tokens.accessors() } }
+  fileprivate var accessors: [String] {
+    get throws { try NamespaceTokens(try #require(node.state).tokens, in: .root).accessors() }
+  }
 
   fileprivate func configure(_ apply: (String) throws -> Void) throws {
     try node.initializer.configureFirst(try #require(node.state)) {

@@ -93,6 +93,9 @@ package final class EventBus: Sendable {
     for subscription in all where subscription.holder == holder { subscription.recheck() }
   }
 
+  /// The same for all streams.
+  package func recheckAll() { for subscription in all { subscription.recheck() } }
+
   /// Ends all streams and accepts no more.
   package func close(_ end: SubscriptionEnd) {
     state.withLock { $0.isClosed = true }

@@ -91,12 +91,15 @@ package struct HTTPGateway: HTTPHandler {
       Self.operation(request.method)?.listsNames != true,
       let path = try? Self.path(request.path, .read)
     else { return .errors(404, []) }
-    // Clients must not take a missing revocation list for final.
-    guard let mounts = node.knownMounts else { return .errors(503, []) }
-    guard let (mount, rest) = mounts.resolve(path), mount.entry.type == "pki",
-      (try? mount.engine.match(rest, isList: false))?.route.traits.contains(.unauthenticated) == true
-    else { return .errors(404, []) }
-    return nil
+    do {
+      guard let (engine, traits) = try node.route(of: path, header: request.namespace), engine == "pki",
+        traits.contains(.unauthenticated)
+      else { return .errors(404, []) }
+      return nil
+    } catch {
+      // Clients must not take a missing revocation list for final.
+      return .errors(503, [])
+    }
   }
 
   private func behaviour(_ listener: Int) -> ListenerBehaviour {
@@ -107,7 +110,7 @@ package struct HTTPGateway: HTTPHandler {
 
   private func route(_ request: HTTPRequest, _ behaviour: ListenerBehaviour) -> WireResponse {
     if let refusal = refusal(of: request, behaviour) { return refusal }
-    if let clean = RequestPath.cleaned(request.path), !endsWithData(request.path) {
+    if let clean = RequestPath.cleaned(request.path), !endsWithData(request) {
       return Self.redirect(to: clean + (request.query.isEmpty ? "" : "?" + request.query))
     }
     if request.path.hasPrefix("/ui/") { return behaviour.servesWebInterface ? webInterface(request) : .errors(404, []) }
@@ -126,11 +129,9 @@ package struct HTTPGateway: HTTPHandler {
   }
 
   /// Whether the path is one of a route with the trait `dataInPath`, such as an OCSP request in base64.
-  private func endsWithData(_ target: String) -> Bool {
-    guard target.hasPrefix(Self.apiPrefix), let path = try? Self.path(target, .read),
-      let (mount, rest) = node.state?.rootNamespace.mounts.resolve(path)
-    else { return false }
-    return (try? mount.engine.match(rest, isList: false))?.route.traits.contains(.dataInPath) ?? false
+  private func endsWithData(_ request: HTTPRequest) -> Bool {
+    guard request.path.hasPrefix(Self.apiPrefix), let path = try? Self.path(request.path, .read) else { return false }
+    return (try? node.route(of: path, header: request.namespace))?.traits.contains(.dataInPath) ?? false
   }
 
   private func webInterface(_ request: HTTPRequest) -> WireResponse {
@@ -216,7 +217,7 @@ package struct HTTPGateway: HTTPHandler {
       limits: behaviour.jsonLimits,
       deadline: maxDuration > .zero ? request.arrived &+ UInt64(maxDuration.nanoseconds) : .max,
       acceptsUnprintablePaths: !behaviour.checksPrintable, unauthenticatedTraits: behaviour.unauthenticatedTraits,
-      namespaceHeader: NamespaceHeader(headers.values("x-vault-namespace")))
+      namespaceHeader: request.namespace)
   }
 
   /// The path below the API's prefix, decoded.
@@ -348,8 +349,10 @@ package struct HTTPGateway: HTTPHandler {
     }
     headers += behaviour.nodeHeaders
     if let namespace = request?.headers["x-vault-namespace"], !namespace.isEmpty {
-      headers.append(("X-Vault-Namespace", namespace.hasSuffix("/") ? namespace : namespace + "/"))
-      if !["/", "root", "root/"].contains(namespace) { headers.append(ignoredNamespace()) }
+      // Vault's free edition adds a slash.
+      let isIgnored: Bool = node.ignoresNamespaceHeader == true
+      headers.append(("X-Vault-Namespace", isIgnored && !namespace.hasSuffix("/") ? namespace + "/" : namespace))
+      if isIgnored, request?.namespace != .root { headers.append(ignoredNamespace()) }
     }
     headers += response.headers
     switch response.body {
@@ -371,7 +374,7 @@ package struct HTTPGateway: HTTPHandler {
       return !logged
     }
     if isFirst { node.log.warn("a request had the header X-Vault-Namespace, which is ignored") }
-    return (WireResponse.warningHeader, "Coffer has no namespaces, and ignored the header X-Vault-Namespace")
+    return (WireResponse.warningHeader, NamespaceHeader.ignoredWarning)
   }
 
   private static let redactedPaths = [
@@ -398,6 +401,10 @@ package struct HTTPGateway: HTTPHandler {
     else { return false }
     return node.state?.isValid(token: token, from: client.address) ?? false
   }
+}
+
+extension HTTPRequest {
+  var namespace: NamespaceHeader { NamespaceHeader(headers.values("x-vault-namespace")) }
 }
 
 private struct HeaderView: HeaderSource {

@@ -43,7 +43,7 @@ package struct StandbyGateway: HTTPHandler {
     if Self.ownPaths.contains(path) || gateway.hasOpenMetrics(request) { return gateway.handle(request) }
     // Any value means that the client wants no forwarding.
     if request.headers["x-vault-no-request-forwarding"] != nil || Self.isRedirected(path, request.method)
-      || request.body.count > Self.longestForwardedBody
+      || subscribesInNamespace(path, request) || request.body.count > Self.longestForwardedBody
     {
       return redirect(request)
     }
@@ -53,6 +53,12 @@ package struct StandbyGateway: HTTPHandler {
   private static func isRedirected(_ path: String, _ method: String) -> Bool {
     redirectedPaths.contains(path) || redirectedFolders.contains { path.hasPrefix($0) }
       || path == "sys/storage/raft/snapshot" && method == "GET"
+  }
+
+  /// The path of a secret can look the same. If this node cannot tell, the client has to ask the leader.
+  private func subscribesInNamespace(_ path: String, _ request: HTTPRequest) -> Bool {
+    guard node.ignoresNamespaceHeader != true, path.contains("/sys/events/subscribe/") else { return false }
+    return (try? node.route(of: path, header: request.namespace)).map { $0.engine == "system" } ?? true
   }
 
   private func redirect(_ request: HTTPRequest) -> HTTPResponse {

@@ -1,3 +1,4 @@
+internal import EngineAPI
 internal import Identity
 internal import Primitives
 internal import StorageAPI
@@ -6,7 +7,7 @@ internal import Tokens
 /// Keeps what a standby has in memory in agreement with the leader's changes. The store reports each change after it
 /// became visible, and before the standby confirms any read that must see it.
 final class ChangeFollower: Sendable {
-  private typealias Change = (key: String, data: FollowedData)
+  private typealias Change = (key: StorageKey, data: FollowedData)
 
   private struct Progress {
     /// Nil until `connect`. Changes are collected until then.
@@ -19,13 +20,14 @@ final class ChangeFollower: Sendable {
     var isOutdated = false
   }
 
+  let tenants: StaleTenants = StaleTenants()
   private let progress: Locked<Progress>
 
   /// - Parameter index: the last change that the state will contain in any case.
   init(after index: CommitIndex) { progress = Locked(Progress(index: index)) }
 
   /// True if the state has to be created again, because the leader has changed something that is rarely changed, such
-  /// as a mount.
+  /// as a mount of the root.
   var isOutdated: Bool { progress.withLock { $0.isOutdated } }
 
   /// The point in the sequence of changes at which a read begins.
@@ -60,17 +62,20 @@ final class ChangeFollower: Sendable {
     case .writes(let writes, let index):
       for write in writes {
         switch write {
-        case .put(let key, _), .delete(let key): changed(key)
+        case .put(let key, _), .delete(let key): changed(StorageKey(key))
         case .deletePrefix(let prefix):
-          if FollowedData(StorageKeyClass(prefix)) != nil { progress.withLock { $0.isOutdated = true } }
+          // The folder of a namespace is deleted together with its record.
+          if ![nil, .tenantRecord].contains(FollowedData(StorageKey(prefix))) {
+            progress.withLock { $0.isOutdated = true }
+          }
         }
       }
       progress.withLock { $0.index = max($0.index, index) }
     }
   }
 
-  private func changed(_ key: String) {
-    guard let data: FollowedData = FollowedData(StorageKeyClass(key)) else { return }
+  private func changed(_ key: StorageKey) {
+    guard let data: FollowedData = FollowedData(key) else { return }
     let state = progress.withLock { progress -> ActiveState? in
       if progress.state == nil { progress.earlyChanges.append((key, data)) }
       return progress.state
@@ -80,10 +85,16 @@ final class ChangeFollower: Sendable {
 
   private func apply(_ change: Change, to state: ActiveState) {
     var concernsRights = true
+    let id: NamespaceID = change.key.namespace
     switch change.data {
-    case .token: concernsRights = state.tokens.forget(storageKey: change.key)
-    case .policy: state.rootNamespace.policies.invalidateCache()
-    case .identity: state.rootNamespace.identity.invalidate(storageKey: change.key)
+    case .token: concernsRights = state.tokens.forget(storageKey: change.key.complete)
+    case .policy: state.namespaces.noteChange(in: id)?.policies.invalidateCache()
+    case .identity:
+      guard let namespace: Namespace = state.namespaces.noteChange(in: id) else { break }
+      namespace.identity.invalidate(storageKey: change.key.relative)
+      if !id.isRoot { tenants.add(.identity, of: id) }
+    case .tenantMounts: if state.namespaces.noteChange(in: id) != nil { tenants.add(.mounts, of: id) }
+    case .tenantRecord: tenants.add(.record, of: id)
     case .everything: progress.withLock { $0.isOutdated = true }
     }
     if concernsRights { progress.withLock { $0.rights &+= 1 } }
@@ -95,16 +106,20 @@ enum FollowedData {
   case token
   case policy
   case identity
+  case tenantMounts
+  case tenantRecord
   /// Changes are rare, and the state is created again.
   case everything
 
   /// Nil if nothing that a read on a standby needs is in memory. Engines compare the commit index of stored values.
-  init?(_ keyClass: StorageKeyClass) {
-    switch keyClass {
+  init?(_ key: StorageKey) {
+    switch key.keyClass {
     case .token: self = .token
     case .policy: self = .policy
     case .identity: self = .identity
-    case .mountTable, .seal, .other: self = .everything
+    case .namespace: self = .tenantRecord
+    case .mountTable: self = key.namespace.isRoot ? .everything : .tenantMounts
+    case .seal, .other: self = .everything
     case .mountData, .passwordPolicy, .secondFactor, .lockout, .lease, .leaseQuota, .keyring, .snapshotSchedule,
       .consensus, .history:
       return nil

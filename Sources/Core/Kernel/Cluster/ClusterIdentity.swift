@@ -18,7 +18,10 @@ package struct ClusterIdentity: Sendable, Equatable {
     var batch = WriteBatch()
     var record: JSONObject = ["name": .string(name), "id": .string(id)]
     // Programs that know no formats find no name then, and stay sealed.
-    if format > DataFormat.first { record = ["format": .int(format), "cluster": .object(record)] }
+    if format > DataFormat.first {
+      record = ["format": .int(format), "cluster": .object(record)]
+      batch.put(StoragePaths.formats + String(format), JSONText.emptyObject.bytes)
+    }
     batch.put(StoragePaths.cluster, JSONText(record).bytes)
     _ = try store.commit(batch)
   }

@@ -30,16 +30,25 @@ package final class DataFormat: Sendable {
     try turn.withTurn { (_) throws in
       var raised: ClusterIdentity = identity.withLock { $0 }
       if raised.format == Self.newest { return }
-      let older: [String] = cluster?.nodes(olderThan: Self.newest) ?? []
-      guard older.isEmpty else {
-        throw EngineError.invalid(
-          "\(feature) are not available until all nodes speak version \(Self.newest) of the cluster's protocol: "
-            + "upgrade or remove \(older.joined(separator: ", "))")
-      }
+      try requireNodes(toKnow: Self.newest, for: feature)
       raised.format = Self.newest
       try raised.write(to: store)
       identity.withLock { $0 = raised }
     }
+  }
+
+  func requireNodes(toKnow format: Int, for feature: String) throws {
+    let older: [String] = cluster?.nodes(olderThan: format) ?? []
+    guard older.isEmpty else {
+      throw EngineError.invalid(
+        "\(feature) are not available until all nodes speak version \(format) of the cluster's protocol: "
+          + "upgrade or remove \(older.joined(separator: ", "))")
+    }
+  }
+
+  /// Nil unless the key is below `StoragePaths.formats`.
+  static func number(inKey key: String) -> Int? {
+    key.hasPrefix(StoragePaths.formats) ? Int(key.dropFirst(StoragePaths.formats.count)) : nil
   }
 
   /// Runs `body` while the format stays as it is.

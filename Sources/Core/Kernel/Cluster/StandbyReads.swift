@@ -27,11 +27,15 @@ struct StandbyReads: Sendable {
     fileprivate let refusals: Int
   }
 
+  /// Call it before resolving a request.
+  /// - Returns: the number of the tenants' changes that the state contains.
+  func refresh() throws -> UInt64 { try follower.tenants.refresh(state.namespaces) }
+
   /// Waits until this node has every change that any node acknowledged before this call.
-  /// - Returns: nil if the state is outdated.
-  func begin() throws -> Mark? {
+  /// - Returns: nil if the state is outdated, or the request was resolved with outdated tenants.
+  func begin(resolvedAt refreshed: UInt64) throws -> Mark? {
     try cluster.confirmStandbyReads()
-    guard let change = follower.mark() else { return nil }
+    guard let change = follower.mark(), follower.tenants.changes == refreshed else { return nil }
     try state.rootNamespace.identity.reloadInvalidated()
     return Mark(change: change, refusals: store.refusals)
   }

@@ -1,17 +1,20 @@
 internal import EngineAPI
 internal import Primitives
+internal import ServerLogging
 
 /// Runs the background work of the mounts of all namespaces, also of those that no request has loaded.
 extension ActiveState {
   /// The time between two namespaces in a sweep. Loading all at once would slow down requests after a failover.
   static let sweepStep: TimeSpan = .milliseconds(2)
 
-  func startMountWork() {
+  func startMountWork(log: Logger) {
     sweep(from: since)
-    mountWork.start { [namespaces] job, id, now in
-      guard let mounts: MountTable = try namespaces.namespace(id)?.mounts else { return nil }
-      guard job == id.description else { return try mounts.work(job, now: now) }
-      mounts.requestAllWork()
+    for id in namespaces.index(\.tainted) { scheduleDeletion(of: id) }
+    mountWork.start { [weak self] job, id, now in
+      guard let self, let namespace: Namespace = try namespaces.namespace(id) else { return nil }
+      guard job == id.description else { return try namespace.mounts.work(job, now: now) }
+      if namespace.requests.isClosed { return try continueDeletion(of: namespace, now: now, log: log) }
+      namespace.mounts.requestAllWork()
       return nil
     }
   }

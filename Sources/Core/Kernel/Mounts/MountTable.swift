@@ -142,6 +142,13 @@ package final class MountTable: Sendable {
     requestAllWork()
   }
 
+  /// Replaces all engines on a standby, after the leader has changed the table.
+  func reload() throws {
+    let previous: [Mount] = snapshot.withLock { Array($0.byPath.values) }
+    try load()
+    for mount in previous { mount.engine.close() }
+  }
+
   /// Lets every engine look for work that is due.
   func requestAllWork() {
     for mount in snapshot.withLock({ Array($0.byPath.values) }) { requestWork(of: mount) }

@@ -66,8 +66,9 @@ final class NamespaceEditor: Sendable {
   func change(at path: NamespacePath, _ edit: (inout NamespaceRecord) throws -> Void) throws -> NamespaceRecord? {
     try changing.withTurn { (_) throws in
       guard var record: NamespaceRecord = tree.index({ $0.record(at: path) }) else { return nil }
+      let before: [UInt8] = record.encoded
       try edit(&record)
-      try commit(record)
+      if record.encoded != before { try commit(record) }
       return record
     }
   }

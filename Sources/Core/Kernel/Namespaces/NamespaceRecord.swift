@@ -36,7 +36,7 @@ package struct NamespaceRecord: Record {
 
   var storageKey: String { StoragePaths.namespaces + id.description }
   var idKey: String { StoragePaths.namespaceIDs + id.description }
-  var name: String { path.names.last ?? "" }
+  package var name: String { path.names.last ?? "" }
 
   /// False if only a namespace above it is locked.
   package var isLocked: Bool { !unlockKeyHash.isEmpty }

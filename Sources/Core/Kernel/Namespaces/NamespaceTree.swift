@@ -38,7 +38,7 @@ package final class NamespaceTree: Sendable {
   }
 
   /// True from the creation of the first namespace on, also when none is left.
-  var isInUse: Bool { inUse.load(ordering: .acquiring) }
+  package var isInUse: Bool { inUse.load(ordering: .acquiring) }
 
   /// The IDs of all namespaces, with the root first.
   var ids: [NamespaceID] { [.root] + index { Array($0.records.keys) } }

@@ -152,7 +152,7 @@ package final class ActiveState: Sendable {
     }
     tokens.startExpiry()
     leases.start()
-    startMountWork()
+    startMountWork(log: context.log)
     snapshotScheduler.start()
   }
 

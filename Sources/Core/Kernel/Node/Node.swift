@@ -118,9 +118,6 @@ package final class Node: Sendable {
   /// The audit devices that this node writes to, also as a standby. Nil if it writes no entries now.
   package var audit: AuditTable? { state?.audit ?? followers.reads?.state.audit }
 
-  /// The mounts of the root namespace, also on a standby that serves reads.
-  package var knownMounts: MountTable? { (state ?? followers.reads?.state)?.rootNamespace.mounts }
-
   /// See `ActiveState.isValid`. Nil if this node knows no tokens now.
   package func isValid(token: String, from address: String) -> Bool? {
     (state ?? followers.reads?.state)?.isValid(token: token, from: address)

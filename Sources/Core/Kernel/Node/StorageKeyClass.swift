@@ -8,11 +8,14 @@ enum StorageKeyClass: Sendable {
   // Each namespace has its own.
   case mountTable, mountData, policy, passwordPolicy, identity, secondFactor, lockout
 
+  /// The record of a namespace, or its whole folder. Only `StorageKey` yields this.
+  case namespace
+
   // All namespaces share these.
   case token, lease, leaseQuota, keyring, seal, snapshotSchedule
   /// Raft's own records, the settings of its autopilot, and the trusted time.
   case consensus
-  /// What the node notes about its past: versions, verifications of keys, and the state of audit devices.
+  /// What the node notes about its past: versions, used IDs, verifications of keys, and the state of audit devices.
   case history
   /// The other settings of the node, and keys that this version does not know.
   case other
@@ -39,6 +42,7 @@ enum StorageKeyClass: Sendable {
     ("core/raft/", .consensus),
     (StoragePaths.auditMemory, .history),
     (StoragePaths.keyVerification, .history),
+    (StoragePaths.namespaceIDs, .history),
     (StoragePaths.versions, .history),
   ]
 

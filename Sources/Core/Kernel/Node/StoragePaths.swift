@@ -8,6 +8,8 @@ enum StoragePaths {
   /// Not encrypted, because a sealed node reads it.
   static let takeover = "core/seal/takeover"
   static let cluster = "core/cluster"
+  /// Has a key for each format that the data was raised to, so that a snapshot tells it without being decrypted.
+  static let formats: String = "core/formats/"
   /// Exists from a node's own initialisation until its first configuration is applied.
   static let firstConfiguration = "core/first-configuration"
   static let recoveryKey = "core/recovery-key"

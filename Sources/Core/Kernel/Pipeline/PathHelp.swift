@@ -9,8 +9,9 @@ enum PathHelp {
     var document = OpenAPIDocument(version: exchange.node.settings.version)
     var text: String
     if exchange.rest.isEmpty {
-      text = overview(of: mount.engine, type: mount.entry.type)
-      document.add(mount.engine.routes, below: "", tag: mount.entry.type, mountParameter: nil)
+      let routes: [MountedEngine.BoundRoute] = exchange.namespace.routes(of: mount)
+      text = overview(of: routes, type: mount.entry.type)
+      document.add(routes, below: "", tag: mount.entry.type, mountParameter: nil)
     } else if let route = exchange.route {
       text = description(of: route, request: exchange.rest)
       document.add([route], below: "", tag: mount.entry.type, mountParameter: nil)
@@ -22,9 +23,9 @@ enum PathHelp {
     return Reply(.plain(JSONText(answer)))
   }
 
-  private static func overview(of engine: MountedEngine, type: String) -> String {
+  private static func overview(of routes: [MountedEngine.BoundRoute], type: String) -> String {
     var text = "## DESCRIPTION\n\nThe \(type) engine.\n\n## PATHS\n\nThe following paths are supported:\n"
-    for route in engine.routes where !route.traits.contains(.hidden) {
+    for route in routes where !route.traits.contains(.hidden) {
       text += "\n    \(route.pattern.description)\n        \(route.summary)\n"
     }
     return text

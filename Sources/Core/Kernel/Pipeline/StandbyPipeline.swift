@@ -26,11 +26,12 @@ extension Exchange {
   /// - Returns: nil, like an error, if the leader has to process the request.
   fileprivate func read(from reads: StandbyReads) throws -> WireResponse? {
     defer { leave() }
+    let refreshed: UInt64 = try reads.refresh()
     try resolve()
     guard isPure, !exceedsStrangersBudget else { return nil }
     // This node's own counters only bound its work for a client that the leader is going to refuse.
     let limit: Quotas.Finding? = countRequest()
-    guard limit?.decision.isAllowed != false, let mark = try reads.begin() else { return nil }
+    guard limit?.decision.isAllowed != false, let mark = try reads.begin(resolvedAt: refreshed) else { return nil }
     fields = try readFields()
     try checkNamespace()
     // A token with limited uses is an error here, because its use has to be stored.

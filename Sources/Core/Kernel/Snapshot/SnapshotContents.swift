@@ -9,6 +9,7 @@ struct SnapshotContents: StoreContents {
   /// Replaces the one in the snapshot if it is changed.
   var sealConfiguration: [UInt8]?
   private(set) var count = 0
+  private(set) var format: Int = DataFormat.first
   private let source: ByteSource
   private let sums: [UInt8]
   private let sealedSums: [UInt8]
@@ -21,8 +22,10 @@ struct SnapshotContents: StoreContents {
       bytes <= 16 << 20 && (key == StoragePaths.sealConfiguration || key == CopyCheck.keyringKey)
     }
     var (count, keyring, configuration) = (0, [UInt8](), [UInt8]?.none)
+    var format: Int = DataFormat.first
     try source.read { piece in
       try reader.read(piece) { entry in
+        format = max(format, DataFormat.number(inKey: entry.key) ?? format)
         count += 1
         if entry.key == StoragePaths.sealConfiguration { configuration = entry.value }
         if entry.key == CopyCheck.keyringKey { keyring = entry.value }
@@ -30,6 +33,7 @@ struct SnapshotContents: StoreContents {
     }
     let parts = try reader.finish()
     (self.source, sums, sealedSums) = (source, parts.sums, parts.sealedSums)
+    self.format = format
     (self.count, self.keyring, sealConfiguration) = (count, keyring, configuration)
   }
 

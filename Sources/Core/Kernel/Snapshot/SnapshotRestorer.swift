@@ -34,6 +34,7 @@ package struct SnapshotRestorer: NodePart {
   private func accept(_ file: ByteSource, force: Bool) throws -> (SnapshotContents, SecretBytes?) {
     var contents = try SnapshotContents(file)
     var configuration = try Self.sealConfiguration(of: contents)
+    try lifecycle.state?.format.requireNodes(toKnow: contents.format, for: "the contents of this snapshot")
     let seals = composition.seals
     guard !seals.differ(from: configuration) else {
       let type = configuration.seals.first?.type ?? ConfiguredSeals.sharesType

@@ -26,17 +26,18 @@ extension LeaseStore {
   }
 
   /// Revokes the tokens of a namespace and the leases of its mounts, whoever owns them.
+  /// - Parameter force: also delete the leases whose secrets the engines cannot revoke.
   /// - Throws: like `revokePrefix`.
-  package func revokeAll(in namespace: NamespaceID, now: Timestamp) throws {
+  package func revokeAll(in namespace: NamespaceID, force: Bool, now: Timestamp) throws {
     try NamespaceTokens(tokens, in: namespace).revokeAll()
-    try finishAll(try markRevoked(below: "", and: [], in: namespace, now: now), now: now)
+    try finishAll(try markRevoked(below: "", and: [], in: namespace, now: now), force: force, now: now)
   }
 
-  private func finishAll(_ ids: [String], now: Timestamp) throws {
+  private func finishAll(_ ids: [String], force: Bool = false, now: Timestamp) throws {
     // Workers help with long lists, in parallel.
     if ids.count >= Self.minimumForWorkers { revokeSoon(ids, now: now) }
     for (number, id) in ids.enumerated() {
-      do { try finish(id, force: false, now: now) } catch {
+      do { try finish(id, force: force, now: now) } catch {
         revokeSoon(Array(ids[(number + 1)...]), now: now)
         guard let error = error as? EngineError else { throw error }
         let reason = error.messages.joined(separator: "; ")

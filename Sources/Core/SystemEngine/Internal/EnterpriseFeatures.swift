@@ -6,10 +6,6 @@ internal import Primitives
 extension SystemEngine {
   static let enterpriseRoutes: [Route<SystemEngine>] =
     [
-      route("namespaces/", [.list]),
-      route("namespaces/api-lock/lock/{path...?}", [.update]),
-      route("namespaces/api-lock/unlock/{path...?}", [.update]),
-      route("namespaces/{path...}", [.read, .update, .patch, .delete]),
       route("license/status", [.read]),
       route("policies/egp/", [.list]), route("policies/egp/{name...}", [.read, .update, .delete]),
       route("policies/rgp/", [.list]), route("policies/rgp/{name...}", [.read, .update, .delete]),

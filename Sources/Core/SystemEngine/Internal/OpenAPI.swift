@@ -31,8 +31,8 @@ extension SystemEngine {
         let prefix =
           isFixed ? entry.requestPath : (mountClass == .auth ? "auth/" : "") + "{\(parameter)}/"
         document.add(
-          mount.engine.routes, below: prefix,
-          tag: mountClass == .auth ? "auth" : entry.type == "system" ? "system" : "secrets",
+          namespace.routes(of: mount), below: prefix,
+          tag: mountClass == .auth ? "auth" : entry.engineName == "system" ? "system" : "secrets",
           mountParameter: isFixed ? nil : parameter)
       }
     }

@@ -31,9 +31,11 @@ extension SystemEngine {
       [.read: { _, _ in .data([:]) }]),
   ]
 
-  private static func hasAccess(_ token: TokenEntry, _ mount: Mount, _ call: Call) throws -> Bool {
+  private static func hasAccess(_ token: TokenEntry, _ mount: Mount, in namespace: Namespace, _ call: Call) throws
+    -> Bool
+  {
     if token.isRoot { return true }
-    return try call.active.state.acl(for: token, in: call.namespace).hasAnyAccess(under: mount.entry.requestPath)
+    return try call.active.state.acl(for: token, in: namespace).hasAnyAccess(under: mount.entry.requestPath)
   }
 
   /// Which properties of a mount a caller can see.
@@ -46,7 +48,7 @@ extension SystemEngine {
 
   /// - Parameter token: nil for a caller without a token.
   static func visibility(of mount: Mount, _ token: TokenEntry?, _ call: Call) throws -> MountVisibility {
-    if let token, try hasAccess(token, mount, call) { return .full }
+    if let token, try hasAccess(token, mount, in: call.namespace, call) { return .full }
     return mount.entry.configuration.listingVisibility == "unauth" ? .summary : .hidden
   }
 
@@ -72,22 +74,27 @@ extension SystemEngine {
   }
 
   private static func mount(_ call: Call) throws -> Reply {
-    let namespace: Namespace = try call.namespace
     guard let token = try call.session.token else { throw EngineError.denied }
     let path = MountPath.normalized(call.capture("path"))
-    guard let (mount, _) = namespace.mounts.resolve(path), try hasAccess(token, mount, call) else {
+    let tree: NamespaceTree = try call.active.state.namespaces
+    let (namespace, rest): (Namespace, String) = try tree.resolve(path, below: call.namespace)
+    guard let (mount, _) = namespace.mounts.resolve(rest), try hasAccess(token, mount, in: namespace, call),
+      let prefix: NamespacePath = try namespace.path.relative(to: call.namespace.path)
+    else {
       throw EngineError.denied(
         "preflight capability check returned 403, please ensure client's policies grant access to path \"\(path)\"")
     }
+    try tree.requireUnlocked(namespace.path)
     var info = MountInfo.object(mount, in: namespace.mounts, resolved: true)
-    info["path"] = .string(mount.entry.requestPath)
+    info["path"] = .string(prefix.description + mount.entry.requestPath)
     return .data(info)
   }
 
-  /// Only the root namespace exists.
   private static func namespaces(_ call: Call) throws -> Reply {
-    guard try call.session.token != nil else { throw EngineError.denied }
-    return .keys([""])
+    guard let token: TokenEntry = try call.session.token else { throw EngineError.denied }
+    // Clients know this answer from servers that have only the root.
+    guard try call.active.state.namespaces.isInUse else { return .keys([""]) }
+    return .data(["keys": .strings(try call.subtree.children(usableBy: token).map { $0.name + "/" }.sorted())])
   }
 
   private static func resultantACL(_ call: Call) throws -> Reply {

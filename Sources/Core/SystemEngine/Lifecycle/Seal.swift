@@ -13,7 +13,8 @@ private enum Fields {
 extension SystemEngine {
   static let sealRoutes: [Route<SystemEngine>] = [
     Route(
-      "seal-status", traits: [.unauthenticated, .beforeUnseal, .unaudited, .errorsWithoutMessage, .nonBlocking],
+      "seal-status",
+      traits: [.probe, .unauthenticated, .beforeUnseal, .unaudited, .errorsWithoutMessage, .nonBlocking],
       summary: "Whether the node is sealed, and the progress of unsealing", [.read: { try sealStatus($1.session) }]),
     Route(
       "unseal", traits: [.unauthenticated, .beforeUnseal, .unaudited, .errorsWithoutMessage, .returnsNodeState],

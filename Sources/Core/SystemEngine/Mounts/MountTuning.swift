@@ -96,7 +96,7 @@ enum MountTuning {
     if let raw = fields[lockout.name] { try LockoutTuning.apply(try lockout.decode(raw), to: &entry) }
     if let raw = fields[tokenType.name] {
       guard entry.mountClass == .auth else { throw .invalid("'token_type' can only be modified on auth mounts") }
-      guard entry.type != "token" else {
+      guard entry.engineName != "token" else {
         throw .invalid("'token_type' cannot be set for 'token' or 'ns_token' auth mounts")
       }
       entry.configuration.tokenType = try tokenType(raw)

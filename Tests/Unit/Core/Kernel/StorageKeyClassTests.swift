@@ -11,9 +11,13 @@ struct StorageKeyClassTests {
       ("core/keyring-root", .keyring, nil), (StoragePaths.trustedTime, .consensus, nil),
       (StoragePaths.sealConfiguration, .seal, .everything), ("core/mounts/1", .mountTable, .everything),
       ("core/audit/a", .other, .everything), ("sys/", .other, .everything), ("", .other, .everything),
+      ("core/namespaces/Ab12Cd", .namespace, .tenantRecord), ("namespaces/Ab12Cd/", .namespace, .tenantRecord),
+      ("namespaces/Ab12Cd/core/mounts/1", .mountTable, .tenantMounts), ("namespaces/", .other, .everything),
+      ("namespaces/Ab12Cd/sys/policy/a", .policy, .policy), ("namespaces/Ab12Cd/logical/1/a", .mountData, nil),
+      ("core/namespace-ids/Ab12Cd", .history, nil), ("namespaces/root/sys/policy/a", .other, .everything),
     ]
     for (key, keyClass, followed) in table {
-      #expect(StorageKeyClass(key) == keyClass && FollowedData(keyClass) == followed, "\(key)")
+      #expect(StorageKey(key).keyClass == keyClass && FollowedData(StorageKey(key)) == followed, "\(key)")
     }
   }
 }

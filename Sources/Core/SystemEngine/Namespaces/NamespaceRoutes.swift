@@ -1,0 +1,126 @@
+internal import EngineAPI
+internal import JSONText
+internal import Kernel
+internal import Primitives
+
+private enum Fields {
+  static let name: Field<String> = .string("path", "The name of a child of the current namespace.")
+  static let metadata: Field<JSONObject> = .object("custom_metadata", "Notes about the namespace. Values are strings.")
+  static let force: Field<Bool> = .bool(
+    "force", "For a deletion: give up leases that cannot be revoked. Their secrets stay valid. Needs `sudo`.")
+  static let seal: FieldDescription = .refused("seal", .string, because: "all namespaces use the server's seal")
+  static let descendant: Field<String> = .string(
+    "path", "A descendant, such as `a/b`. Empty for the current namespace.")
+  static let key: Field<String> = .string(
+    "unlock_key", "The key that locking has returned. A root token needs none.", secret: true)
+}
+
+extension SystemEngine {
+  static let namespaceRoutes: [Route<SystemEngine>] = [
+    Route(
+      "namespaces/", traits: .everyNamespace, fields: ListPage.fields,
+      summary: "List the children of the namespace, or scan for all descendants",
+      [.list: { try listNamespaces($1) }, .scan: { try listNamespaces($1) }]),
+    Route(
+      "namespaces/api-lock/lock/{path...?}", traits: .everyNamespace, fields: [Fields.descendant.description],
+      summary: "Refuse all requests in a namespace and its descendants", [.update: { try lockNamespace($1) }]),
+    Route(
+      "namespaces/api-lock/unlock/{path...?}", traits: [.everyNamespace, .whileLocked],
+      fields: [Fields.descendant.description, Fields.key.description], summary: "Unlock a namespace",
+      [.update: { try unlockNamespace($1) }]),
+    Route(
+      "namespaces/{path...}", names: .withoutTrailingSlashes, traits: .everyNamespace,
+      fields: [Fields.name.description, Fields.metadata.description, Fields.force.description, Fields.seal],
+      summary: "Create, read, change and delete a namespace",
+      [
+        .read: { try $1.subtree.child(childName($1)).map { .data($0.responseFields) } ?? Reply.none },
+        .update: { try writeNamespace($1) }, .patch: { try patchNamespace($1) }, .delete: { try deleteNamespace($1) },
+      ]),
+  ]
+
+  private static func childName(_ call: Call) throws -> NamespaceName { try NamespaceName(call.capture("path")) }
+
+  private static func listNamespaces(_ call: Call) throws -> Reply {
+    let (page, top): (ListPage, NamespacePath) = (try ListPage(call), try call.namespace.path)
+    var found: [(key: String, record: NamespaceRecord)] = []
+    var parents: [NamespacePath] = [.root]
+    while let parent: NamespacePath = parents.popLast() {
+      for record in try call.subtree.children(of: parent) {
+        guard let path: NamespacePath = record.path.relative(to: top) else { continue }
+        if (page.after ?? "") < path.description { found.append((path.description, record)) }
+        if call.operation == .scan, try !call.session.denies(.list, "\(path)sys/namespaces/") { parents.append(path) }
+      }
+    }
+    found = Array(found.sorted { $0.key < $1.key }.prefix(page.limit))
+    return found.isEmpty ? .none : .keys(found.map(\.key), info: JSONObject(found.map { ($0.key, $0.record.shown) }))
+  }
+
+  private static func writeNamespace(_ call: Call) throws -> Reply {
+    let (record, isNew): (NamespaceRecord, Bool) = try call.subtree.write(
+      childName(call), metadata: metadata(call, over: [:]))
+    guard isNew else { return .data(record.responseFields) }
+    let session: Session = try call.session
+    session.node.log.info("created a namespace", [("path", record.path.description), ("id", record.id.description)])
+    return .data(record.responseFields, warnings: try session.warningsOfPolicies(matching: record.path))
+  }
+
+  private static func patchNamespace(_ call: Call) throws -> Reply {
+    .data(try call.subtree.changeMetadata(of: childName(call)) { try metadata(call, over: $0) }.responseFields)
+  }
+
+  /// Applies the request's metadata as a merge patch.
+  private static func metadata(_ call: Call, over old: StringMap<String>) throws -> StringMap<String> {
+    if call.fields[Fields.metadata.name]?.isNull == true { return [:] }
+    var merged: StringMap<String> = old
+    for member in try call[Fields.metadata]?.members ?? [] {
+      guard member.value.stringValue != nil || (member.value.isNull && call.operation == .patch) else {
+        throw EngineError.invalid("custom_metadata values must be strings")
+      }
+      merged[member.name] = member.value.stringValue
+    }
+    return merged
+  }
+
+  private static func deleteNamespace(_ call: Call) throws -> Reply {
+    let (session, state): (Session, ActiveState) = try call.active
+    let force: Bool = try call[Fields.force] ?? false
+    if force,
+      try session.token.map({ try state.hasSudo($0, path: call.mountPoint + call.path, in: call.namespace) }) != true
+    {
+      throw EngineError.denied("permission denied: force needs sudo")
+    }
+    guard try call.subtree.delete(childName(call), force: force, asRoot: session.token?.isRoot == true) else {
+      return .warning("requested namespace does not exist")
+    }
+    return .data(["status": "in-progress"])
+  }
+
+  // MARK: Locks
+
+  private static func lockTarget(_ call: Call) throws -> NamespacePath {
+    guard let path: NamespacePath = NamespacePath(call.capture("path")) else {
+      throw EngineError.invalid("the path of a namespace has no empty segments, \".\" or \"..\"")
+    }
+    return path
+  }
+
+  private static func lockNamespace(_ call: Call) throws -> Reply {
+    let path: NamespacePath = try lockTarget(call)
+    // The wrapping token would belong to the locked namespace, so nobody could ever get the key.
+    if path.isRoot, call.wrapTTL != nil {
+      throw EngineError.invalid("to wrap the key, lock the namespace from its parent")
+    }
+    let key: String = try call.subtree.lock(path)
+    let complete: NamespacePath = try call.namespace.path.appending(path)
+    try call.session.node.log.warn("locked a namespace", [("path", complete.description)])
+    return .data(["unlock_key": .string(key)])
+  }
+
+  private static func unlockNamespace(_ call: Call) throws -> Reply {
+    let (session, path): (Session, NamespacePath) = (try call.session, try lockTarget(call))
+    try call.subtree.unlock(path, key: call[Fields.key] ?? "", asRoot: session.token?.isRoot == true)
+    let complete: NamespacePath = try call.namespace.path.appending(path)
+    session.node.log.info("unlocked a namespace", [("path", complete.description)])
+    return .none
+  }
+}

@@ -35,6 +35,12 @@ package struct Group: Sendable, Equatable {
     updated = now
   }
 
+  /// Whether a login at the mount decides about its entity's membership. No auth method vouches for the members of an
+  /// external group that has lost its alias, so any login ends their membership.
+  func followsLogins(at mountAccessor: String) -> Bool {
+    alias.map { $0.mountAccessor == mountAccessor } ?? (kind == .external)
+  }
+
   /// Whether the last change emptied the list.
   package func isEmptied(_ list: ListName) -> Bool { emptiedLists[list] == modifyIndex }
 }

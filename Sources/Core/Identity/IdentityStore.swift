@@ -9,7 +9,7 @@ package import StorageAPI
 /// readers.
 package final class IdentityStore: Sendable {
   private static let entityFolder = "identity/entity/"
-  private static let groupFolder = "identity/group/"
+  package static let groupFolder = "identity/group/"
 
   private let store: any LogicalStore
   private let random: RandomSource
@@ -43,6 +43,16 @@ package final class IdentityStore: Sendable {
       loaded.put(group)
     }
     index.withLock { $0 = loaded }
+  }
+
+  /// The IDs of the members of stored groups that are not stored here themselves. It needs no loaded store.
+  package static func foreignMemberIDs(in store: any LogicalStore) throws -> StringSet {
+    let groupIDs: [String] = try store.list(groupFolder, after: nil, limit: .max)
+    if groupIDs.isEmpty { return [] }
+    // With a damaged group the store cannot be loaded, so it gives nothing to anybody.
+    let groups: [Group] = try groupIDs.compactMap { try store.get(groupFolder + $0).flatMap { Group(bytes: $0.bytes) } }
+    return StringSet(groups.flatMap { $0.memberEntityIDs + $0.memberGroupIDs })
+      .subtracting(StringSet(try groupIDs + store.list(entityFolder, after: nil, limit: .max)))
   }
 
   // MARK: Changes of other nodes
@@ -224,9 +234,9 @@ package final class IdentityStore: Sendable {
     _ entityID: String, mountAccessor: String, _ groupAliases: [String], now: Timestamp
   ) -> [Group] {
     index.withLock({ Array($0.groups.values) }).compactMap { group in
-      guard let alias = group.alias, alias.mountAccessor == mountAccessor else { return nil }
+      guard group.followsLogins(at: mountAccessor) else { return nil }
       let isMember = group.memberEntityIDs.contains(entityID)
-      let shouldBeMember = groupAliases.contains { alias.isFor(mountAccessor: mountAccessor, name: $0) }
+      let shouldBeMember = groupAliases.contains { group.alias?.isFor(mountAccessor: mountAccessor, name: $0) == true }
       guard isMember != shouldBeMember else { return nil }
       var group = group
       if shouldBeMember {
@@ -243,7 +253,7 @@ package final class IdentityStore: Sendable {
 
   private func isInExternalGroup(_ entityID: String, of mountAccessor: String) -> Bool {
     index.withLock { index in
-      index.directGroups(of: entityID).contains { index.groups[$0]?.alias?.mountAccessor == mountAccessor }
+      index.directGroups(of: entityID).contains { index.groups[$0]?.followsLogins(at: mountAccessor) == true }
     }
   }
 

@@ -6,8 +6,9 @@ internal import Primitives
 
 private enum Fields {
   static let type = Field.string("type", "`internal` or `external`.")
-  static let entities = Field.commaStrings("member_entity_ids", "The entities in the group.")
-  static let groups = Field.commaStrings("member_group_ids", "The groups in the group.")
+  static let entities = Field.commaStrings(
+    "member_entity_ids", "The entities in the group, of this namespace or one above.")
+  static let groups = Field.commaStrings("member_group_ids", "The groups in the group, of this namespace or one above.")
 
   static let group = [
     IdentityFields.id.description, IdentityFields.name.description, type.description,
@@ -64,7 +65,8 @@ extension IdentityEngine {
     } else if call.has(IdentityFields.name), name.isEmpty {
       throw EngineError.invalid("empty group name")
     }
-    return try store.change { changes in
+    let namespace: Namespace = try call.namespace
+    let reply: Reply = try store.change { changes in
       var existing: Group?
       if !id.isEmpty {
         existing = store.group(id: id)
@@ -96,8 +98,8 @@ extension IdentityEngine {
       if let metadata { group.metadata = metadata }
       if let policies { group.policies = policies }
       if requestedKind == .internal {
-        if let entities { group.memberEntityIDs = try checked(entities: entities, store) }
-        if let members { group.memberGroupIDs = try checked(groups: members, of: group.id, store) }
+        if let entities { group.memberEntityIDs = try checked(entities: entities, namespace) }
+        if let members { group.memberGroupIDs = try checked(groups: members, of: group.id, namespace) }
       }
       group.modifyIndex &+= 1
       if policies?.isEmpty == true { group.emptiedLists[.policies] = group.modifyIndex }
@@ -115,24 +117,26 @@ extension IdentityEngine {
       guard isNew else { return .none }
       return .data(["id": .string(group.id), "name": .string(group.name)])
     }
+    try call.noteNewMembers()
+    return reply
   }
 
-  private static func checked(entities: [String], _ store: IdentityStore) throws(EngineError) -> [String] {
+  private static func checked(entities: [String], _ namespace: Namespace) throws(EngineError) -> [String] {
     let ids = entities.distinctItems
-    for id in ids where store.entity(id: id) == nil { throw .list(status: 400, ["invalid entity ID \"\(id)\""]) }
+    for id in ids where namespace.memberEntityID(id) != id { throw .list(status: 400, ["invalid entity ID \"\(id)\""]) }
     return ids
   }
 
   private static func checked(
-    groups: [String], of group: String, _ store: IdentityStore
+    groups: [String], of group: String, _ namespace: Namespace
   ) throws(EngineError) -> [String] {
     let ids = groups.distinctItems
     for id in ids {
       if id == group {
         throw .list(status: 400, ["member group ID \"\(id)\" is same as the ID of the group"])
       }
-      guard store.group(id: id) != nil else { throw .list(status: 400, ["invalid member group ID \"\(id)\""]) }
-      if store.wouldCreateCycle(group: group, member: id) {
+      guard namespace.acceptsMemberGroup(id) else { throw .list(status: 400, ["invalid member group ID \"\(id)\""]) }
+      if namespace.identity.wouldCreateCycle(group: group, member: id) {
         throw .invalid("cyclic relationship detected for member group ID \"\(id)\"")
       }
     }
@@ -158,7 +162,7 @@ extension IdentityEngine {
 
   private static func listGroups(_ call: Call) throws -> Reply {
     let responses = try call.responses
-    let groups = responses.store.groups
+    let groups = responses.store.groups.map(responses.withCurrentMembers)
     return .keys(
       groups.map(\.id),
       info: JSONObject(

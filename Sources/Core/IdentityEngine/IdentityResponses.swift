@@ -6,8 +6,28 @@ internal import Primitives
 
 /// The entities, groups and aliases in responses.
 struct IdentityResponses {
-  let store: IdentityStore
-  let mounts: MountTable
+  let namespace: Namespace
+
+  var store: IdentityStore { namespace.identity }
+  private var mounts: MountTable { namespace.mounts }
+  private var namespaceID: JSONValue { namespace.id.shown }
+
+  /// Adds the fields that name the namespace of an MFA method or enforcement.
+  func withNamespace(_ fields: JSONObject) -> JSONObject {
+    var object: JSONObject = fields
+    object["namespace_id"] = namespaceID
+    object["namespace_path"] = namespace.path.shown
+    return object
+  }
+
+  /// Members from above can have been deleted or merged since the group was stored.
+  func withCurrentMembers(_ group: Group) -> Group {
+    if namespace.id.isRoot { return group }
+    var current: Group = group
+    current.memberEntityIDs = group.memberEntityIDs.compactMap(namespace.memberEntityID).distinctItems
+    current.memberGroupIDs = group.memberGroupIDs.filter(namespace.acceptsMemberGroup)
+    return current
+  }
 
   /// - Parameter isWhole: whether to include the fields that only a read of the alias itself returns.
   func alias(_ alias: Alias, isWhole: Bool = false) -> JSONObject {
@@ -24,7 +44,7 @@ struct IdentityResponses {
     if isWhole {
       object["external_id"] = .string(alias.externalID)
       object["issuer"] = .string(alias.issuer)
-      object["namespace_id"] = "root"
+      object["namespace_id"] = namespaceID
     }
     return object
   }
@@ -47,11 +67,12 @@ struct IdentityResponses {
       "group_ids": .strings(direct + inherited), "id": .string(entity.id), "inherited_group_ids": .strings(inherited),
       "last_update_time": .string(entity.updated.rfc3339),
       "merged_entity_ids": entity.mergedIDs.shown, "metadata": entity.metadata.shown,
-      "name": .string(entity.name), "namespace_id": "root", "policies": .strings(entity.policies),
+      "name": .string(entity.name), "namespace_id": namespaceID, "policies": .strings(entity.policies),
     ]
   }
 
-  func group(_ group: Group) -> JSONObject {
+  func group(_ stored: Group) -> JSONObject {
+    let group: Group = withCurrentMembers(stored)
     func list(_ values: [String], _ name: Group.ListName? = nil) -> JSONValue {
       let isEmptied = name.map(group.isEmptied) ?? false
       return values.isEmpty && !isEmptied ? .null : .strings(values)
@@ -64,7 +85,7 @@ struct IdentityResponses {
       "id": .string(group.id), "last_update_time": .string(group.updated.rfc3339),
       "member_entity_ids": list(group.memberEntityIDs, .memberEntities), "member_group_ids": list(group.memberGroupIDs),
       "metadata": group.metadata.shown, "modify_index": .int(group.modifyIndex), "name": .string(group.name),
-      "namespace_id": "root", "parent_group_ids": list(store.parentIDs(of: group.id)),
+      "namespace_id": namespaceID, "parent_group_ids": list(store.parentIDs(of: group.id)),
       "policies": list(group.policies, .policies), "type": .string(group.kind.rawValue),
     ]
   }
@@ -96,9 +117,6 @@ struct IdentityResponses {
 
 extension Call {
   var responses: IdentityResponses {
-    get throws {
-      let (store, mounts) = try identity
-      return IdentityResponses(store: store, mounts: mounts)
-    }
+    get throws { IdentityResponses(namespace: try namespace) }
   }
 }

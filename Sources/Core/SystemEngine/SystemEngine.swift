@@ -55,6 +55,7 @@ package struct SystemEngine: Engine {
     secretSummaryRoutes.map(\.inEveryNamespace),
     specificationRoutes.map(\.inEveryNamespace),
     configurationRoutes,
+    groupPolicyRoutes,
     monitoringRoutes,
     eventRoutes.map(\.inEveryNamespace),
     hostRoutes,

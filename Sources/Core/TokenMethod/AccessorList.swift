@@ -33,7 +33,8 @@ extension TokenEndpoints {
         name: entry.accessor,
         value: .object(
           entry.lookupObject(
-            id: "", in: try call.namespace.path, now: call.now, identityPolicies: state.identityPolicies(of: entry))))
+            id: "", in: try call.namespace.path, now: call.now, identityPolicies: try state.identityPolicies(of: entry),
+            externalPolicies: try state.externalPolicies(of: entry))))
     }
     return .data([
       "keys": .strings(valid.map(\.accessor)), "key_info": .object(JSONObject(members: details)),

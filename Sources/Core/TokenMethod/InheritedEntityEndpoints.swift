@@ -33,7 +33,7 @@ extension TokenEndpoints {
     for entry in page.found where try !isFromAlias(entry, state) {
       tokens.append([
         "accessor": .string(entry.accessor), "display_name": .string(entry.displayName), "path": .string(entry.path),
-        "entity_id": .string(entry.entityID), "identity_policies": .strings(state.identityPolicies(of: entry)),
+        "entity_id": .string(entry.entityID), "identity_policies": .strings(try state.identityPolicies(of: entry)),
         "doubt": .string(try doubt(about: entry, state)),
       ])
     }

@@ -121,7 +121,7 @@ struct TokenEndpoints: Engine {
     let request = try TokenEndpointFields.request(call, path: path, isOrphanPath: isOrphanPath)
     let issued = try call.tokens.create(
       request: request, parent: parent, role: role, under: issueContext, now: call.now,
-      identityPolicies: state.identityPolicies(of: parent))
+      identityPolicies: try state.identityPolicies(of: parent))
     return Self.reply(issued)
   }
 
@@ -154,7 +154,8 @@ struct TokenEndpoints: Engine {
     .data(
       entry.lookupObject(
         id: id, in: try call.namespace.path, now: call.now,
-        identityPolicies: try call.active.state.identityPolicies(of: entry)))
+        identityPolicies: try call.active.state.identityPolicies(of: entry),
+        externalPolicies: try call.active.state.externalPolicies(of: entry)))
   }
 
   // MARK: Renew
@@ -179,7 +180,7 @@ struct TokenEndpoints: Engine {
     let renewed = try call.tokens.renew(
       entry, increment: try call[TokenEndpointFields.increment] ?? .zero, terms: terms, defaultTTL: settings.defaultTTL,
       maxTTL: settings.maxTTL, now: call.now)
-    let auth = renewed.entry.authObject(token: text, identityPolicies: state.identityPolicies(of: renewed.entry))
+    let auth = renewed.entry.authObject(token: text, identityPolicies: try state.identityPolicies(of: renewed.entry))
     return Self.reply(IssuedToken(text: text, authObject: auth, warnings: renewed.warnings, entry: renewed.entry))
   }
 

@@ -37,6 +37,17 @@ extension RequestMeaning {
     meaning.fixedBytes += prefix.count
     return meaning
   }
+
+  /// For a comparison with the text of a rule in a namespace above.
+  package func seenFromAbove(prefix: String) -> RequestMeaning {
+    var meaning: RequestMeaning = prefixed(Array(prefix.utf8))
+    func moved(_ other: OtherPath) -> OtherPath {
+      OtherPath(prefix + other.path, meaning: other.meaning.seenFromAbove(prefix: prefix))
+    }
+    meaning.otherNames = otherNames.map(moved)
+    meaning.otherPaths = otherPaths.map(moved)
+    return meaning
+  }
 }
 
 extension CompiledACL {

@@ -18,9 +18,9 @@ package struct Policy: Sendable {
   let rules: [Rule]
 
   struct Rule: Sendable {
-    let path: PathTemplate
+    var path: PathTemplate
     /// The path as written, and the line of its block.
-    let text: String
+    var text: String
     let line: Int
     var permissions: Permissions
     let allowsSlashes: Bool

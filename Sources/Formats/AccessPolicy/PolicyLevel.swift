@@ -24,7 +24,7 @@ package struct PolicyLevel: Sendable {
   package var policies: [Policy]
   /// Names of policies that do not exist.
   package let absent: [String]
-  let subject: TemplateSubject?
+  package let subject: TemplateSubject?
 
   package init(_ policies: [Policy], in namespace: String = "", absent: [String] = [], subject: TemplateSubject?) {
     self.namespace = namespace

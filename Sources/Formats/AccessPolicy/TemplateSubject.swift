@@ -66,6 +66,11 @@ package struct TemplateSubject: Sendable, Equatable {
     return nil
   }
 
+  /// Whether the value tells an entity apart only from those of its own namespace. IDs and accessors are unique.
+  package static func isLocal(_ selector: String) -> Bool {
+    selector == "identity.entity.name" || selector.hasPrefix("identity.entity.metadata.")
+  }
+
   /// Whether the value is a path by its nature, and another system vouches for it: the repository of a pipeline, or
   /// `NAMESPACE/NAME` of a ServiceAccount.
   static func isPath(_ selector: String) -> Bool {

@@ -27,12 +27,15 @@ extension IdentityEngine {
 
   private static func readEnforcement(_ call: Call) throws -> Reply {
     guard let enforcement = try call.mfa.configuration.enforcement(name: call.capture("name")) else { return .none }
-    return .data(enforcement.responseFields)
+    return .data(try call.responses.withNamespace(enforcement.responseFields))
   }
 
   private static func listEnforcements(_ call: Call) throws -> Reply {
     let enforcements = try call.mfa.configuration.enforcements
-    return .keys(enforcements.map(\.name), info: JSONObject(enforcements.map { ($0.name, $0.shown) }))
+    let responses: IdentityResponses = try call.responses
+    return .keys(
+      enforcements.map(\.name),
+      info: JSONObject(enforcements.map { ($0.name, .object(responses.withNamespace($0.responseFields))) }))
   }
 
   private static func writeEnforcement(_ call: Call) throws -> Reply {
@@ -60,10 +63,10 @@ extension IdentityEngine {
     for accessor in rule.mountAccessors where mounts.mount(accessor: accessor)?.entry.mountClass != .auth {
       throw EngineError.invalid("one of the auth method accessors provided is invalid")
     }
-    for type in rule.mountTypes where !mounts.all(.auth).contains(where: { $0.entry.type == type }) {
+    for type in rule.mountTypes where !mounts.all(.auth).contains(where: { $0.entry.engineName == type }) {
       throw EngineError.invalid("one of the auth method types provided is invalid")
     }
-    let types = rule.mountTypes + rule.mountAccessors.compactMap { mounts.mount(accessor: $0)?.entry.type }
+    let types = rule.mountTypes + rule.mountAccessors.compactMap { mounts.mount(accessor: $0)?.entry.engineName }
     if types.contains("token") {
       throw EngineError.invalid("the token method has no logins, so it cannot require a second factor")
     }

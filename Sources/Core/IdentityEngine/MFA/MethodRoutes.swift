@@ -77,12 +77,14 @@ extension IdentityEngine {
     if let kind, method.kind != kind {
       throw EngineError.invalid("failed to find the method ID under MFA type \(kind.rawValue).")
     }
-    return .data(method.responseFields)
+    return .data(try call.responses.withNamespace(method.responseFields))
   }
 
   private static func listMethods(_ call: Call, _ kind: MFAMethod.Kind?) throws -> Reply {
     let methods = try call.mfa.configuration.methods.filter { kind == nil || $0.kind == kind }
-    return .keys(methods.map(\.id), info: JSONObject(methods.map { ($0.id, .object($0.responseFields)) }))
+    let responses: IdentityResponses = try call.responses
+    return .keys(
+      methods.map(\.id), info: JSONObject(methods.map { ($0.id, .object(responses.withNamespace($0.responseFields))) }))
   }
 
   private static func writeMethod(_ call: Call, _ kind: MFAMethod.Kind) throws -> Reply {

@@ -70,7 +70,7 @@ extension IdentityEngine {
     claims["aud"] = .string(client.clientID)
     claims["iat"] = .int(call.now.seconds)
     claims["exp"] = .int((call.now + client.idTokenTTL).seconds)
-    claims["namespace"] = "root"
+    claims["namespace"] = try call.namespace.id.shown
     claims["at_hash"] = .string(Self.halfHash(accessToken, signing))
     claims["c_hash"] = .string(Self.halfHash(code, signing))
     if !grant.nonce.isEmpty { claims["nonce"] = .string(grant.nonce) }

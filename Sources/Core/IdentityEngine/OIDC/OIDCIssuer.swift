@@ -31,21 +31,25 @@ enum OIDCIssuer {
     return place.host.utf8.allSatisfy { $0.isASCIIAlphanumeric || "-._:".utf8.contains($0) }
   }
 
-  private static let path = "/v1/identity/oidc"
+  private static func path(_ call: Call) throws -> String {
+    PercentEncoding.encode(try call.namespace.path.description, keeping: "/") + "identity/oidc"
+  }
 
   private static func address(_ issuer: String, _ call: Call) throws -> String {
     try issuer.isEmpty ? call.session.node.settings.apiAddress : issuer
   }
 
   /// The issuer of identity tokens for roles.
-  static func tokens(_ issuer: String, _ call: Call) throws -> String { try address(issuer, call) + path }
+  static func tokens(_ issuer: String, _ call: Call) throws -> String {
+    try address(issuer, call) + "/v1/" + path(call)
+  }
 
   static func provider(_ name: String, _ provider: OIDCProvider, _ call: Call) throws -> String {
-    try address(provider.issuer, call) + path + "/provider/" + name
+    try tokens(provider.issuer, call) + "/provider/" + name
   }
 
   /// The page of the user interface at which the login starts.
   static func authorization(_ name: String, _ provider: OIDCProvider, _ call: Call) throws -> String {
-    try address(provider.issuer, call) + "/ui/vault/identity/oidc/provider/\(name)/authorize"
+    try address(provider.issuer, call) + "/ui/vault/\(path(call))/provider/\(name)/authorize"
   }
 }

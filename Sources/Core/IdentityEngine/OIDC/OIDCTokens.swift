@@ -62,7 +62,7 @@ extension IdentityEngine {
     claims["aud"] = .string(role.clientID)
     claims["iat"] = .int(call.now.seconds)
     claims["exp"] = .int((call.now + role.ttl).seconds)
-    claims["namespace"] = "root"
+    claims["namespace"] = try call.namespace.id.shown
     return .data([
       "client_id": .string(role.clientID), "token": .string(try signing.sign(claims)), "ttl": .int(role.ttl.seconds),
     ])

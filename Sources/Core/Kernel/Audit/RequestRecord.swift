@@ -73,7 +73,7 @@ struct RequestRecord {
     if let issued = outcome.issued {
       var auth = Self.auditAuth(
         of: issued.entry, text: issued.text,
-        identityPolicies: state.identityPolicies(of: issued.entry))
+        identityPolicies: try state.identityPolicies(of: issued.entry))
       auth.entityCreated = outcome.hasNewEntity
       if exchange.cachedToken == nil { login = AuditCaller(auth) }
       auth.numUses = issued.entry.grantedUses
@@ -126,15 +126,17 @@ struct RequestRecord {
       }
     }
     let (granting, identityPolicies) = (exchange.grantingPolicies, exchange.identityPolicies)
-    let decision = TokenAuditCache.Decision(isAllowed: isAllowed, granting: granting, identity: identityPolicies)
+    let decision = TokenAuditCache.Decision(
+      isAllowed: isAllowed, granting: granting, identity: identityPolicies, namespace: exchange.namespace.id)
     let text = exchange.request.token
+    let namespace: Namespace = exchange.namespace
     return AuditCaller(TokenAuditCache.memory(of: token, after: decision)) {
       var auth = Self.auditAuth(of: token.entry, text: text, identityPolicies: identityPolicies)
       auth.remainingUses = token.entry.numberOfUses
       auth.tokenTTL = token.entry.ttl
       auth.tokenIssueTime = token.entry.issueTime
       auth.policyResults = AuditAuth.PolicyResults(
-        allowed: isAllowed, grantingPolicies: granting.map { AuditAuth.GrantingPolicy(name: $0.name) })
+        allowed: isAllowed, grantingPolicies: granting.map(namespace.audited))
       return auth
     }
   }
@@ -157,6 +159,14 @@ struct RequestRecord {
     auth.tokenType = token.type.rawValue
     auth.tokenTTL = token.ttl
     return auth
+  }
+}
+
+extension Namespace {
+  /// - Parameter policy: of this namespace or one above it.
+  fileprivate func audited(_ policy: PolicyName) -> AuditAuth.GrantingPolicy {
+    if policy.namespace != path.description, let parent { return parent.audited(policy) }
+    return AuditAuth.GrantingPolicy(name: policy.name, namespaceID: id.description, namespacePath: path.description)
   }
 }
 

@@ -1,5 +1,6 @@
 internal import AccessPolicy
 internal import AuditTrail
+internal import EngineAPI
 internal import Primitives
 internal import Tokens
 
@@ -11,6 +12,8 @@ struct TokenAuditCache: Sendable {
     let granting: [PolicyName]
     /// The policies that the token's entity added.
     let identity: [String]
+    /// That of the request. A later namespace can have the same path.
+    let namespace: NamespaceID
   }
 
   private static let capacity = 4

@@ -12,6 +12,8 @@ package struct Denial: Sendable {
     case wrongAddress
     /// The token's entity is disabled or deleted.
     case entityUnusable
+    /// The token's namespace does not contain that of the request.
+    case otherNamespace
     case policies(DenialReason)
     case missingSudo
     /// No policy can allow this operation, for example HEAD.
@@ -35,7 +37,11 @@ package struct Denial: Sendable {
   package let entityID: String
   package let policies: [String]
   /// The generation of the policies at that time, to detect later changes.
-  package let policyGeneration: UInt64
+  let policyGeneration: UInt64
+  /// The path is relative to it.
+  var namespaceID: NamespaceID = .root
+  /// That of the request if it had no valid token.
+  var tokenNamespaceID: NamespaceID = .root
 
   package var isCallerIdentified: Bool {
     switch cause {
@@ -52,6 +58,7 @@ extension Denial.Cause {
     case .unknownToken: "the token is invalid: it does not exist, has expired, or was revoked"
     case .wrongAddress: "the token may not be used from that address"
     case .entityUnusable: "the token's entity is disabled or was deleted"
+    case .otherNamespace: "a token works only in its own namespace and in those below it"
     case .policies(let refusal): refusal.description
     case .missingSudo: "the path is protected, and the rule that decides does not grant \"sudo\""
     case .operation: "no policy can allow this operation"

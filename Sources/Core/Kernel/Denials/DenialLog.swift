@@ -32,7 +32,7 @@ package final class DenialLog: Sendable {
   func add(_ denial: Denial) { (denial.isCallerIdentified ? identified : anonymous).withLock { $0.add(denial) } }
 
   /// Nil if there is no denial with this request ID, or if it is too old.
-  package func denial(_ id: String) -> Denial? {
+  func denial(_ id: String) -> Denial? {
     for ring in [identified, anonymous] {
       if let found = ring.withLock({ $0.entries.first { $0.id == id } }) { return found }
     }
@@ -40,7 +40,7 @@ package final class DenialLog: Sendable {
   }
 
   /// The most recent denial first.
-  package var all: [Denial] {
+  var all: [Denial] {
     (identified.withLock { $0.entries } + anonymous.withLock { $0.entries }).sorted { $0.time > $1.time }
   }
 }

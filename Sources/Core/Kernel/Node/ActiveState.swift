@@ -14,6 +14,7 @@ package final class ActiveState: Sendable {
   /// For the node's own work. Code that serves a request uses `Call.namespace`.
   package let rootNamespace: Namespace
   package let namespaces: NamespaceTree
+  let foreignMembers: ForeignMembers = ForeignMembers()
   let namespaceEditor: NamespaceEditor
   package let format: DataFormat
   /// Of all namespaces, like the leases. Handlers use `Call.tokens` and `Call.leases`.

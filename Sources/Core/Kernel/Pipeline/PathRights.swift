@@ -23,6 +23,8 @@ package struct PathRights: Sendable {
   package private(set) var isMounted = false
   /// True if the mount's engine has a route for the path.
   package private(set) var hasRoute = false
+  /// True if the route exists, but not in this namespace.
+  package private(set) var isForRootNamespace: Bool = false
   package private(set) var hasOtherPaths = false
   package private(set) var isOpen = false
   /// True if every token may use the path, whatever its policies are.
@@ -45,6 +47,10 @@ package struct PathRights: Sendable {
     isMounted = true
     guard let match = try? mount.engine.match(rest, isList: operation.listsNames) else { return }
     let (route, mountPoint) = (match.route, mount.entry.requestPath)
+    guard namespace.offers(route, of: mount) else {
+      isForRootNamespace = true
+      return
+    }
     hasRoute = true
     hasOtherPaths = route.otherPaths != nil
     if self.path.hasPrefix(mountPoint) { self.path = mountPoint + match.path }

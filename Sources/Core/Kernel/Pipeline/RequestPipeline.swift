@@ -55,7 +55,7 @@ final class Exchange {
   var identityPolicies: [String] = []
   var grantingPolicies: [PolicyName] = []
   var isLastUse = false
-  /// An open route treats the token of a disabled entity like none. The audit log still names it.
+  /// An open route treats the token of a disabled entity or another tenant like none. The audit log still names it.
   private(set) var ignoresToken = false
   /// The reason for which the token or its policies were refused.
   private var denial: Denial.Cause?
@@ -262,9 +262,7 @@ final class Exchange {
       throw EngineError.denied
     }
     if isOpen {
-      ignoresToken =
-        cachedToken.map { !state.namespaces.isAvailable($0.entry.namespaceID) || !state.hasUsableEntity($0.entry) }
-        ?? false
+      ignoresToken = cachedToken.map { !counts($0.entry) } ?? false
       return
     }
     guard let cachedToken, !exceedsStrangersBudget else {
@@ -272,6 +270,12 @@ final class Exchange {
       throw Failures.invalidToken
     }
     try checkNamespace(of: cachedToken.entry)
+    // The path in a preflight can lead into the token's namespace, so its handler asks the policies.
+    let isPreflight: Bool = route?.traits.contains(.preflight) == true && operation != .help
+    guard namespace.isWithin(cachedToken.entry.namespaceID) || isPreflight else {
+      denial = .otherNamespace
+      throw Failures.denied
+    }
     try checkEntity(of: cachedToken)
     // Its policy is all that limits a wrapping token to unwrapping.
     if actsForToken || route?.traits.contains(.noPolicy) == true, cachedToken.entry.isWrapping {
@@ -286,13 +290,19 @@ final class Exchange {
     isLastUse = isLast
   }
 
+  /// Whether an open route takes notice of the token.
+  private func counts(_ token: TokenEntry) -> Bool {
+    namespace.isWithin(token.namespaceID) && state.namespaces.isAvailable(token.namespaceID)
+      && state.hasUsableEntity(token)
+  }
+
   private func checkEntity(of token: CachedToken) throws {
     guard !token.entry.entityID.isEmpty else { return }
+    identityPolicies = try state.identityPolicies(of: token.entry)
     guard state.hasUsableEntity(token.entry) else {
       denial = .entityUnusable
       throw EngineError.denied
     }
-    identityPolicies = state.identityPolicies(of: token.entry)
   }
 
   // MARK: Authorise
@@ -355,12 +365,14 @@ final class Exchange {
     func short(_ text: String) -> String {
       String(decoding: text.utf8.prefix(DenialLog.maximumTextLength), as: UTF8.self)
     }
+    let home: NamespaceID = token?.namespaceID ?? namespace.id
     state.denials.add(
       Denial(
         id: request.id, time: request.received, operation: operation, path: short(path),
         remoteAddress: request.remoteAddress, cause: denial ?? .engine, needsSudo: needsSudo, wrapTTL: request.wrapTTL,
         displayName: short(token?.displayName ?? ""), accessor: token?.accessor ?? "", entityID: token?.entityID ?? "",
-        policies: token.map { state.policyNames(of: $0) } ?? [], policyGeneration: namespace.policies.generation))
+        policies: StringSet((token?.policies ?? []) + identityPolicies).sorted(),
+        policyGeneration: namespace.policyGeneration(from: home), namespaceID: namespace.id, tokenNamespaceID: home))
   }
 
   // MARK: Perform
@@ -384,8 +396,8 @@ final class Exchange {
   /// Evaluated only when an engine calls it, because few do.
   private var identityOfCaller: @Sendable (_ selector: String) -> String? {
     guard !ignoresToken, let cachedToken, !cachedToken.entry.entityID.isEmpty else { return { _ in nil } }
-    return { [state] selector in
-      try? state.namespace(of: cachedToken.entry).templateSubject(cachedToken.entry.entityID)?.value(of: selector)
+    return { [namespace] selector in
+      namespace.identityValue(selector, ofEntity: cachedToken.entry.entityID, from: cachedToken.entry.namespaceID)
     }
   }
 

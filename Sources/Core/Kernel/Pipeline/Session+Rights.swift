@@ -10,6 +10,7 @@ extension Session {
     guard let state: ActiveState, let namespace: Namespace, let token: TokenEntry,
       let access: AccessOperation = AccessOperation(operation)
     else { return false }
+    guard namespace.isWithin(token.namespaceID) else { return false }
     if token.isRoot { return true }
     let acl: CompiledACL = try state.acl(for: token, in: namespace)
     let rights: PathRights = PathRights(operation, path: path, parameters: parameters, acl: acl, in: self)

@@ -34,14 +34,16 @@ extension Namespace {
   package func memberships(ofEntity entityID: String, from home: NamespaceID) -> [Membership] {
     guard let own: Namespace = chain(from: home).first, let entity: Entity = own.identity.entity(ofTokens: entityID)
     else { return [] }
-    return memberships(of: entity, startingWith: Membership(namespace: own, groups: own.identity.groups(of: entity.id)))
+    let groups: [Group] = own.identity.groups(of: entity.id)
+    return [Membership(namespace: own, groups: groups)]
+      + memberships(below: home, entity: entity, groupIDs: groups.map(\.id))
   }
 
-  /// Continues the memberships in a namespace down to this one.
-  func memberships(of entity: Entity?, startingWith first: Membership) -> [Membership] {
-    let entityIDs: [String] = entity.map { [$0.id] + ($0.mergedIDs ?? []) } ?? []
-    return chain(from: first.namespace.id).dropFirst().reduce(into: [first]) { found, namespace in
-      let above: [String] = found.flatMap(\.groups).map(\.id)
+  /// Continues the memberships in `home` down to this namespace.
+  package func memberships(below home: NamespaceID, entity: Entity?, groupIDs: [String]) -> [Membership] {
+    let entityIDs: [String] = entity?.allIDs ?? []
+    return chain(from: home).dropFirst().reduce(into: []) { (found: inout [Membership], namespace) in
+      let above: [String] = groupIDs + found.flatMap(\.groups).map(\.id)
       found.append(
         Membership(namespace: namespace, groups: namespace.identity.groups(containing: entityIDs, orGroups: above)))
     }
@@ -54,4 +56,9 @@ extension Namespace {
 
   /// True for the groups of this namespace and of those above it.
   package func acceptsMemberGroup(_ id: String) -> Bool { lineage.contains { $0.identity.group(id: id) != nil } }
+}
+
+extension Entity {
+  /// With those of the entities that were merged into it.
+  var allIDs: [String] { [id] + (mergedIDs ?? []) }
 }

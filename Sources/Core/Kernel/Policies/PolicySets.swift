@@ -4,31 +4,37 @@ internal import Identity
 internal import Primitives
 
 extension Namespace {
-  /// The policies that a token with these names and this entity would have, with the source of each rule.
-  /// - Parameter entityID: empty for none.
-  package func policySet(_ names: [String], entityID: String) throws -> PolicySet {
-    try policySet(names, subject: entityID.isEmpty ? nil : templateSubject(entityID))
-  }
-
-  /// - Parameter subject: the values for templates.
-  package func policySet(_ names: [String], subject: TemplateSubject?) throws -> PolicySet {
-    PolicySet([try level(names, subject: subject)], target: path.description)
-  }
-
-  /// The policies of a holder of this namespace, for requests to `target`. The groups on the way down add theirs.
+  /// The policies of a holder of this namespace, for requests to `target`, with the source of each rule.
   /// - Parameters:
   ///   - names: all its policies in this namespace, including those of its entity and groups.
-  ///   - subject: its entity and its groups in this namespace.
-  package func levels(_ names: [String], subject: TemplateSubject?, downTo target: Namespace) throws -> [PolicyLevel] {
-    var levels: [PolicyLevel] = [try level(names, subject: subject)]
-    guard target.id != id, var subject: TemplateSubject else { return levels }
-    let own: Membership = Membership(namespace: self, groups: subject.groups.compactMap { identity.group(id: $0.id) })
-    for below in target.memberships(of: identity.entity(id: subject.entityID), startingWith: own).dropFirst() {
-      subject.groupsAbove += subject.groups
-      subject.groups = below.groups.map(TemplateSubject.Group.init)
-      levels.append(try below.namespace.level(below.policies, subject: subject))
+  ///   - subject: its entity. The groups on the way down to the target add their policies.
+  package func policySet(_ names: [String], subject: TemplateSubject?, in target: Namespace) throws -> PolicySet {
+    PolicySet(try levels(names, subject: subject, downTo: target), target: target.path.description)
+  }
+
+  func levels(_ names: [String], subject: TemplateSubject?, downTo target: Namespace) throws -> [PolicyLevel] {
+    let below: [Membership]? = subject.map {
+      target.memberships(below: id, entity: identity.entity(id: $0.entityID), groupIDs: $0.groups.map(\.id))
     }
-    return levels
+    return try levels(names, subject: subject, below: below ?? [])
+  }
+
+  /// - Parameter below: the holder's groups in the descendants, from the top down.
+  package func levels(_ names: [String], subject: TemplateSubject?, below: [Membership]) throws -> [PolicyLevel] {
+    try below.reduce(into: [try level(names, subject: subject)]) { (levels: inout [PolicyLevel], membership) in
+      let subject: TemplateSubject? = levels.last?.subject?.descending(to: membership)
+      levels.append(try membership.namespace.level(membership.policies, subject: subject))
+    }
+  }
+
+  /// The value of a selector for the templates of this namespace's engines. An entity from above has no name and no
+  /// metadata here. With them, it would get the certificates of an entity of this namespace that has the same ones.
+  func identityValue(_ selector: String, ofEntity entityID: String, from home: NamespaceID) -> String? {
+    if home == id { return templateSubject(entityID)?.value(of: selector) }
+    if TemplateSubject.isLocal(selector) { return nil }
+    let all: [Membership] = memberships(ofEntity: entityID, from: home)
+    let own: TemplateSubject? = all.first?.namespace.templateSubject(entityID)
+    return all.dropFirst().reduce(own) { $0?.descending(to: $1) }?.value(of: selector)
   }
 
   private func level(_ names: [String], subject: TemplateSubject?) throws -> PolicyLevel {
@@ -57,6 +63,15 @@ extension Namespace {
           customMetadata: $0.customMetadata ?? [:])
       },
       groups: identity.groups(of: entity.id).map(TemplateSubject.Group.init))
+  }
+}
+
+extension TemplateSubject {
+  fileprivate func descending(to membership: Membership) -> TemplateSubject {
+    var subject: TemplateSubject = self
+    subject.groupsAbove += groups
+    subject.groups = membership.groups.map(TemplateSubject.Group.init)
+    return subject
   }
 }
 

@@ -4,7 +4,7 @@ internal import Identity
 internal import Primitives
 package import Tokens
 
-/// What a token may do. Its policies and its entity are those of its own namespace, whatever a request addresses.
+/// What a token may do. Its entity and the names of its policies belong to its own namespace.
 extension ActiveState {
   /// True if the token is valid for more than unwrapping, and this address may use it. This counts no use.
   package func isValid(token: String, from address: String) -> Bool {
@@ -14,20 +14,20 @@ extension ActiveState {
     return !entry.isWrapping && hasUsableEntity(entry)
   }
 
-  /// A token is invalid if its entity was deleted or is disabled.
+  /// A token is invalid if its entity was deleted, is disabled or cannot be read.
   package func hasUsableEntity(_ token: TokenEntry) -> Bool {
     token.entityID.isEmpty
       || (try? namespace(of: token))?.identity.entity(ofTokens: token.entityID)?.isDisabled == false
   }
 
   /// The policies that the token's entity and its groups currently add.
-  package func identityPolicies(of token: TokenEntry) -> [String] {
-    token.entityID.isEmpty ? [] : (try? namespace(of: token))?.identity.policies(of: token.entityID) ?? []
+  package func identityPolicies(of token: TokenEntry) throws -> [String] {
+    token.entityID.isEmpty ? [] : try namespace(of: token).identity.policies(of: token.entityID)
   }
 
   /// The names of all policies of a token, including those of its entity.
-  package func policyNames(of token: TokenEntry) -> [String] {
-    token.entityID.isEmpty ? token.policies : StringSet(token.policies + identityPolicies(of: token)).sorted()
+  package func policyNames(of token: TokenEntry) throws -> [String] {
+    token.entityID.isEmpty ? token.policies : try StringSet(token.policies + identityPolicies(of: token)).sorted()
   }
 
   /// The compiled policies of a token, for paths that are relative to `target`. They allow nothing unless the token's

@@ -67,7 +67,5 @@ extension LoginEnforcement: Record {
       .distinct().stored(as: "mount_types")
     rule.field(\.groupIDs, "identity_group_ids", "Ids of groups.").distinct().stored(as: "groups")
     rule.field(\.entityIDs, "identity_entity_ids", "Ids of entities.").distinct().stored(as: "entities")
-    rule.show("namespace_id") { _ in "root" }
-    rule.show("namespace_path") { _ in "" }
   }
 }

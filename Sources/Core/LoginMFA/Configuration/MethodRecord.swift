@@ -9,12 +9,7 @@ extension MFAMethod {
   var encoded: [UInt8] { JSONText(identifying(settings.record.storedFields)).bytes }
 
   /// The method in responses, without secrets.
-  package var responseFields: JSONObject {
-    var object: JSONObject = identifying(settings.record.responseFields)
-    object["namespace_id"] = "root"
-    object["namespace_path"] = ""
-    return object
-  }
+  package var responseFields: JSONObject { identifying(settings.record.responseFields) }
 
   private func identifying(_ fields: JSONObject) -> JSONObject {
     let own: JSONObject = ["id": .string(id), "name": .string(name), "type": .string(kind.rawValue)]

@@ -49,7 +49,7 @@ extension SystemEngine {
     let policies = StringSet(try call[Fields.policies] ?? []).sorted()
     if policies.isEmpty { throw EngineError.invalid("missing policies") }
     if policies.contains("root") { throw EngineError.invalid("an emergency access cannot have the policy root") }
-    let held = state.policyNames(of: token)
+    let held = try state.policyNames(of: token)
     for policy in policies {
       guard token.isRoot || held.contains(policy) else {
         throw EngineError.denied("your token does not have the policy \(policy), so the access cannot have it, either")

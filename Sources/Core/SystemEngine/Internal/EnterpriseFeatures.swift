@@ -11,7 +11,6 @@ extension SystemEngine {
       route("policies/rgp/", [.list]), route("policies/rgp/{name...}", [.read, .update, .delete]),
       route("control-group/authorize", [.update]), route("control-group/request", [.update]),
       route("config/control-group", [.read, .update, .delete]),
-      route("config/group-policy-application", [.read, .update]),
       route("managed-keys/{type}/", [.list]), route("managed-keys/{type}/{name}", [.read, .update, .delete]),
       route("managed-keys/{type}/{name}/test/sign", [.update]),
       route("mfa/method/", [.list]), route("mfa/method/{type}/{name}", [.read, .update, .delete]),

@@ -8,7 +8,7 @@ internal import Primitives
 struct AccessQuestion {
   private let operation: EngineAPI.Operation
   private let access: AccessOperation
-  private let path: String
+  let path: String
   private let fields: [String]
   /// The path is one of a template, which can leave out `data/`.
   private let isInTemplate: Bool
@@ -31,17 +31,20 @@ struct AccessQuestion {
 
   /// Whether something exists is told only if the role may read it. Otherwise the question would find out what exists
   /// anywhere.
-  func answer(_ policies: PolicySet, _ call: Call) throws -> JSONObject {
+  func answer(_ policies: PolicySet, at destination: Call.Destination) throws -> JSONObject {
+    let call: Call = destination.call
     let session: Session = try call.active.session
     let namespace: Namespace = try call.namespace
-    let path = completePath(namespace)
+    let path = completePath(destination.path, namespace)
     let rights = PathRights(operation, path: path, acl: policies.acl, in: session)
     let request = rights.request(access)
     let isAllowed = policies.allows(request)
-    var answer: JSONObject = ["path": .string(path), "allowed": .bool(isAllowed), "missing_rule": ""]
+    var answer: JSONObject = [
+      "path": .string(destination.prefix + path), "allowed": .bool(isAllowed), "missing_rule": "",
+    ]
     // No rule helps a path that does not fit its mount.
     let mount = namespace.mounts.resolve(path + (operation == .list ? "/" : ""))?.mount
-    answer["mount"] = .string(mount?.entry.requestPath ?? "")
+    answer["mount"] = .string(mount.map { destination.prefix + $0.entry.requestPath } ?? "")
     answer["kv_version"] = mount?.isVersionedKV == true ? 2 : mount?.entry.type == "kv" ? 1 : 0
     guard isAllowed else {
       answer["missing_rule"] = .string(policies.plainRule(for: request) ?? "")
@@ -54,7 +57,7 @@ struct AccessQuestion {
   }
 
   /// Agents add `data/` or `metadata/` where version 2 of the KV engine needs it.
-  private func completePath(_ namespace: Namespace) -> String {
+  private func completePath(_ path: String, _ namespace: Namespace) -> String {
     let areas = operation == .list ? ["metadata"] : ["data", "metadata", "subkeys"]
     guard isInTemplate, let (mount, rest) = namespace.mounts.resolve(path + "/"), mount.isVersionedKV,
       !areas.contains(where: { rest.hasPrefix($0 + "/") })

@@ -75,8 +75,16 @@ extension SystemEngine {
     // The caller chooses the account. Its name in templates and the policies of its entity could open any path.
     if admission["admitted"] == true {
       let login = ExpectedLogin(admission, accessor: mount.entry.accessor, namespace)
-      let policies = try namespace.policySet(login.policies, subject: login.subject)
-      answers = try questions.map { .object(try $0.answer(policies, call)) }
+      var sets: [NamespaceID: PolicySet] = [:]
+      for question in questions {
+        let destination: Call.Destination = try call.destination(of: question.path)
+        let target: Namespace = try destination.call.namespace
+        try call.active.state.namespaces.requireUnlocked(target.path)
+        let set: PolicySet =
+          try sets[target.id] ?? namespace.policySet(login.policies, subject: login.subject, in: target)
+        sets[target.id] = set
+        answers.append(.object(try question.answer(set, at: destination)))
+      }
     }
     return .data([
       "admitted": admission["admitted"] ?? false, "objection": admission["objection"] ?? "",
@@ -92,12 +100,12 @@ extension SystemEngine {
   private static func mayAsk(about role: String, _ call: Call) throws -> Bool {
     let (session, state) = try call.active
     guard let token = session.token else { return false }
-    let namespace: Namespace = try state.namespace(of: token)
+    let namespace: Namespace = try call.namespace
     if token.isRoot { return true }
-    let own = try namespace.policySet(
-      state.policyNames(of: token).filter { $0 != Policy.rootName }, entityID: token.entityID)
+    let own: PolicySet = try state.policySet(for: token, in: namespace)
     if own.allows(AccessRequest(.update, path: call.mountPoint + call.path, needsSudo: true)) { return true }
-    guard !token.loginRole.isEmpty, !token.loginRole.contains("/"),
+    // A role lists Kubernetes roles of its own namespace.
+    guard token.namespaceID == namespace.id, !token.loginRole.isEmpty, !token.loginRole.contains("/"),
       let mount = namespace.mounts.resolve(token.path)?.mount, mount.entry.mountClass == .auth
     else { return false }
     let fields = try namespace.ask(.read, "\(mount.entry.requestPath)role/\(token.loginRole)", for: call)

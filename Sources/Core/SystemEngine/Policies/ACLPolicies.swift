@@ -44,14 +44,14 @@ extension SystemEngine {
   private static func name(_ call: Call) -> String { call.capture("name") }
 
   private static func names(_ call: Call, isLegacyPath: Bool) throws -> Reply {
-    let names = try call.namespace.policies.names() + ["root"]
+    let names = try call.namespace.policies.names() + (call.namespace.id.isRoot ? [Policy.rootName] : [])
     if isLegacyPath { return .data(["keys": .strings(names), "policies": .strings(names)]) }
     return .keys(names)
   }
 
   private static func read(_ call: Call, field: String) throws -> Reply {
     let name = name(call)
-    if name == "root" { return .data(["name": "root", field: ""]) }
+    if name == "root", try call.namespace.id.isRoot { return .data(["name": "root", field: ""]) }
     guard let policy = try call.namespace.policies.policy(name) else { return .none }
     return .data(["name": .string(name), field: .string(policy.text)])
   }

@@ -9,7 +9,7 @@ private enum Fields {
   static let paths = Field.commaStrings("paths", "The paths to check.")
   static let path = Field.commaStrings("path", "The legacy name of `paths`.", deprecated: true).olderName(of: "paths")
   static let token = Field.string("token", "The token to check.", secret: true)
-  static let namespace = Field.string("namespace", "Ignored: there is only one namespace.")
+  static let namespace = Field.string("namespace", "Ignored: paths are relative to the namespace of the request.")
   static let accessor = Field.string("accessor", "The accessor of the token to check.")
 }
 
@@ -66,16 +66,17 @@ extension SystemEngine {
   }
 
   private static func capabilities(_ token: TokenEntry, _ paths: [String], _ call: Call) throws -> Reply {
-    let (session, state) = try call.active
-    let acl = token.isRoot ? nil : try state.acl(for: token, in: call.namespace)
     var result = JSONObject()
     for path in paths {
       guard !path.isEmpty else { throw EngineError.list(status: 400, ["missing path"]) }
-      let relativePath = path.hasPrefix("/") ? String(path.dropFirst()) : path
-      var rights = PathRights(.read, path: relativePath, acl: acl, in: session)
+      let destination: Call.Destination = try call.destination(
+        of: path.hasPrefix("/") ? String(path.dropFirst()) : path)
+      let (session, state): (Session, ActiveState) = try destination.call.active
+      let acl: CompiledACL? = token.isRoot ? nil : try state.acl(for: token, in: destination.call.namespace)
+      var rights = PathRights(.read, path: destination.path, acl: acl, in: session)
       // A mount's path often ends with a slash. Elsewhere, that asks about a list.
       if path.hasSuffix("/"), !rights.meaning.slashIsOptional {
-        rights = PathRights(.list, path: relativePath, acl: acl, in: session)
+        rights = PathRights(.list, path: destination.path, acl: acl, in: session)
       }
       result[path] = .strings(acl?.capabilities(rights.path, meaning: rights.meaning) ?? ["root"])
     }

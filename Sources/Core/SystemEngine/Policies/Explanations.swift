@@ -50,28 +50,31 @@ extension SystemEngine {
     guard [!names.isEmpty, !text.isEmpty, !accessor.isEmpty].count(where: { $0 }) == 1 else {
       throw EngineError.invalid("exactly one of \"token\", \"accessor\" and \"policies\" must be given")
     }
+    let destination: Call.Destination = try call.authorisedDestination(of: askedPath(call))
+    let target: Namespace = try destination.call.namespace
     if !names.isEmpty {
-      let set = try namespace.policySet(
-        names.map(PolicyNames.normalized), entityID: try call[Fields.entity] ?? "")
-      return try answer(call, set, token: nil)
+      let subject: TemplateSubject? = try call[Fields.entity].flatMap(namespace.templateSubject)
+      let set: PolicySet = try namespace.policySet(names.map(PolicyNames.normalized), subject: subject, in: target)
+      return try answer(at: destination, set, token: nil)
     }
     let token =
       text.isEmpty
       ? try call.tokens.entry(accessor: accessor, now: call.now) : try call.token(inQuestion: text)
     guard let token else { throw EngineError.invalid(text.isEmpty ? "invalid accessor" : "invalid token") }
-    return try answer(call, policySet(of: token, state), token: token)
+    return try answer(at: destination, state.policySet(for: token, in: target), token: token)
   }
 
   private static func explainSelf(_ call: Call) throws -> Reply {
     let (session, state) = try call.active
     guard let token = session.token else { throw EngineError.denied }
-    return try answer(call, policySet(of: token, state), token: token)
+    let destination: Call.Destination = try call.destination(of: askedPath(call))
+    let target: Namespace = try destination.call.namespace
+    try state.namespaces.requireUnlocked(target.path)
+    return try answer(at: destination, state.policySet(for: token, in: target), token: token)
   }
 
-  private static func policySet(of token: TokenEntry, _ state: ActiveState) throws -> PolicySet {
-    // Only a root token has the policy `root`. An entity cannot add it.
-    let names = token.isRoot ? [Policy.rootName] : state.policyNames(of: token).filter { $0 != Policy.rootName }
-    return try state.namespace(of: token).policySet(names, entityID: token.entityID)
+  private static func askedPath(_ call: Call) throws -> String {
+    String((try call[Fields.path] ?? "").drop { $0 == "/" })
   }
 
   private static func operation(_ call: Call) throws -> (access: AccessOperation, route: EngineAPI.Operation) {
@@ -84,22 +87,23 @@ extension SystemEngine {
     return (access, route)
   }
 
-  private static func answer(_ call: Call, _ set: PolicySet, token: TokenEntry?) throws -> Reply {
+  private static func answer(at destination: Call.Destination, _ set: PolicySet, token: TokenEntry?) throws -> Reply {
+    let (call, path): (Call, String) = (destination.call, destination.path)
     let (session, state) = try call.active
     let (access, operation) = try operation(call)
-    let path = String((try call[Fields.path] ?? "").drop { $0 == "/" })
     guard !path.isEmpty else { throw EngineError.invalid("missing path") }
     let rights = PathRights(
       operation, path: path, parameters: try call[Fields.parameters] ?? [:], acl: set.acl, in: session)
     let explanation = set.explain(rights.request(access, wrapTTL: try call[Fields.wrapTTL]))
     var data: JSONObject = try withHint(explanation.json, path: rights.path, set, call)
-    if let token {
-      data["token"] = description(of: token, state)
-      if let reason = unusableReason(token, state) { deny(&data, reason) }
-    }
+    if let token { data["token"] = try description(of: token, state) }
+    let obstacle: String? =
+      rights.isForRootNamespace
+      ? "the path is only available in the root namespace" : try token.flatMap { try unusableReason($0, call) }
+    if let obstacle { deny(&data, obstacle) }
     if rights.isOpen {
       allow(&data, "the path works without a token")
-    } else if rights.isForAnyToken, data["allowed"] == false, token.map({ unusableReason($0, state) == nil }) ?? true {
+    } else if rights.isForAnyToken, data["allowed"] == false, obstacle == nil {
       allow(&data, "any valid token may use the path")
     }
     return .data(data, warnings: warnings(rights, access))
@@ -132,19 +136,16 @@ extension SystemEngine {
   }
 
   /// The reason why the token is not usable, independent of policies. Nil if it is usable.
-  private static func unusableReason(_ token: TokenEntry, _ state: ActiveState) -> String? {
-    guard !token.entityID.isEmpty else { return nil }
-    guard state.hasUsableEntity(token) else {
-      return Denial.Cause.entityUnusable.description
-    }
-    return nil
+  private static func unusableReason(_ token: TokenEntry, _ call: Call) throws -> String? {
+    guard try call.namespace.isWithin(token.namespaceID) else { return Denial.Cause.otherNamespace.description }
+    return try call.active.state.hasUsableEntity(token) ? nil : Denial.Cause.entityUnusable.description
   }
 
-  private static func description(of token: TokenEntry, _ state: ActiveState) -> JSONValue {
+  private static func description(of token: TokenEntry, _ state: ActiveState) throws -> JSONValue {
     [
       "accessor": .string(token.accessor), "display_name": .string(token.displayName),
       "entity_id": .string(token.entityID), "policies": .strings(token.policies),
-      "identity_policies": .strings(state.identityPolicies(of: token)),
+      "identity_policies": .strings(try state.identityPolicies(of: token)),
     ]
   }
 
@@ -160,26 +161,33 @@ extension SystemEngine {
   // MARK: Denied requests
 
   private static func denials(_ call: Call) throws -> Reply {
-    let denials = try call.active.state.denials.all
-    let info = denials.map { denial -> (String, JSONValue) in
-      (
-        denial.id,
-        [
-          "time": .string(denial.time.rfc3339), "operation": .string(denial.operation.rawValue),
-          "path": .string(denial.path), "display_name": .string(denial.displayName),
-          "remote_address": .string(denial.remoteAddress), "reason": .string(denial.cause.description),
-        ]
-      )
+    let denials: [VisibleDenial] = try call.denials()
+    let info: [(String, JSONValue)] = try denials.map { found in
+      let denial: Denial = found.denial
+      let fields: JSONObject = [
+        "time": .string(denial.time.rfc3339), "operation": .string(denial.operation.rawValue),
+        "path": .string(denial.path), "display_name": .string(denial.displayName),
+        "remote_address": .string(denial.remoteAddress), "reason": .string(denial.cause.description),
+      ]
+      return (denial.id, .object(try withNamespaces(fields, of: found)))
     }
-    return .keys(denials.map(\.id), info: JSONObject(info))
+    return .keys(denials.map(\.denial.id), info: JSONObject(info))
   }
 
-  private static func denial(_ call: Call) throws -> Reply {
-    let state = try call.active.state
-    let namespace: Namespace = try call.namespace
-    guard let denial = state.denials.denial(call.capture("request_id")) else {
+  private static func withNamespaces(_ fields: JSONObject, of found: VisibleDenial) throws -> JSONObject {
+    let target: NamespacePath = try found.call.namespace.path
+    if target.isRoot && found.tokenNamespace.id.isRoot { return fields }
+    var data: JSONObject = fields
+    data["namespace"] = target.shown
+    if found.denial.isCallerIdentified { data["token_namespace"] = found.tokenNamespace.path.shown }
+    return data
+  }
+
+  private static func denial(_ asked: Call) throws -> Reply {
+    guard let found: VisibleDenial = try asked.denial(asked.capture("request_id")) else {
       throw EngineError.notFound("no denied request with this ID is stored: it was not denied, or is too old")
     }
+    let (denial, call): (Denial, Call) = (found.denial, found.call)
     var data: JSONObject = [
       "request_id": .string(denial.id), "time": .string(denial.time.rfc3339),
       "operation": .string(denial.operation.rawValue), "path": .string(denial.path),
@@ -187,7 +195,8 @@ extension SystemEngine {
       "accessor": .string(denial.accessor), "entity_id": .string(denial.entityID),
       "policies": .strings(denial.policies), "reason": .string(denial.cause.description),
     ]
-    let hasChanged = denial.policyGeneration != namespace.policies.generation
+    data = try withNamespaces(data, of: found)
+    let hasChanged: Bool = try found.havePoliciesChanged
     data["policies_changed"] = .bool(hasChanged)
     data["explanation"] = .null
     var refusal: DenialReason?
@@ -199,7 +208,7 @@ extension SystemEngine {
     guard let access = AccessOperation(rawValue: denial.operation.rawValue) else { return .data(data) }
     let question = PathRights(denial.operation, path: denial.path, in: try call.session).request(
       access, wrapTTL: denial.wrapTTL)
-    let set = try namespace.policySet(denial.policies.filter { $0 != Policy.rootName }, entityID: denial.entityID)
+    let set: PolicySet = try found.policySet()
     // The denial does not store the parameters of the request, so reuse the recorded refusal. After a change of
     // policies, it may be outdated.
     let explanation: JSONObject = set.explain(question, refusal: hasChanged ? nil : refusal).json

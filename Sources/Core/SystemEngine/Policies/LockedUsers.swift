@@ -50,7 +50,8 @@ extension SystemEngine {
       ]
     }
     let namespace: JSONValue = [
-      "counts": .int(total), "mount_accessors": .array(byMount), "namespace_id": "root", "namespace_path": "",
+      "counts": .int(total), "mount_accessors": .array(byMount), "namespace_id": try call.namespace.id.shown,
+      "namespace_path": try call.namespace.path.shown,
     ]
     return .data(["by_namespace": .array(mounts.isEmpty ? [] : [namespace]), "total": .int(total)])
   }

@@ -13,14 +13,15 @@ extension SystemEngine {
   ]
 
   private static func review(_ call: Call) throws -> Reply {
-    let session: Session = try call.active.session
     let namespace: Namespace = try call.namespace
     let policies = try namespace.policies.names().compactMap { try namespace.policies.policy($0) }
     let subjects = namespace.identity.entities.compactMap { namespace.templateSubject($0.id) }
-    let findings = policies.flatMap { policy in
-      policy.findings(subjects: subjects) { path in
-        let rights = PathRights(.read, path: path, in: session)
-        return (rights.path, rights.meaning, rights.hasOtherPaths)
+    let findings = try policies.flatMap { policy in
+      try policy.findings(subjects: subjects) { path in
+        let destination: Call.Destination = try call.destination(of: path)
+        let rights: PathRights = PathRights(.read, path: destination.path, in: try destination.call.session)
+        let prefix: String = destination.prefix
+        return (prefix + rights.path, rights.meaning.seenFromAbove(prefix: prefix), rights.hasOtherPaths)
       }.map { finding -> JSONValue in
         [
           "policy": .string(policy.name), "line": .int(finding.line), "path": .string(finding.path),

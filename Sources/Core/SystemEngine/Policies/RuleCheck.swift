@@ -20,14 +20,22 @@ struct RuleCheck {
   private static let maxRules: Int = 1000
   private static let maxPathBytes: Int = 512
 
+  private let call: Call
   private let namespace: Namespace
+  /// The way from the policy's namespace to this one. The rules are relative to this one.
+  private let prefix: String
+  private let hasNamespacesBelow: Bool
   private let mounts: [Mount]
   /// The classes of which the caller may list all mounts.
   private let listed: [MountClass]
   private let rules: [RuleOutline]
-  private let deadline: Deadline = Deadline(after: timeLimit)
+  private let deadline: Deadline
 
   init(_ policy: Policy, _ call: Call) throws {
+    try self.init(policy.outlines, prefix: "", until: Deadline(after: Self.timeLimit), call)
+  }
+
+  private init(_ rules: [RuleOutline], prefix: String, until deadline: Deadline, _ call: Call) throws {
     let (session, state): (Session, ActiveState) = try call.active
     guard let token: TokenEntry = session.token else { throw EngineError.denied }
     let acl: CompiledACL? = token.isRoot ? nil : try state.acl(for: token, in: call.namespace)
@@ -40,18 +48,38 @@ struct RuleCheck {
       try $0.type.isSingleton || listed.contains($0.entry.mountClass)
         || SystemEngine.visibility(of: $0, token, call) != .hidden
     }
-    rules = policy.outlines
+    self.rules = rules
+    self.prefix = prefix
+    self.deadline = deadline
+    self.call = call
+    hasNamespacesBelow = try call.hasNamespacesBelow
   }
 
-  func findings() -> [JSONValue] {
+  func findings() throws -> [JSONValue] {
+    var below: StringMap<RuleCheck> = [:]
     var found: [JSONValue] = []
     for (index, rule) in rules.enumerated() {
       if index == Self.maxRules || deadline.hasPassed {
         return found + [finding(.unchecked, rule, "and the later rules were not checked: there are too many.")]
       }
-      if let finding: JSONValue = check(rule) { found.append(finding) }
+      if let finding: JSONValue = try check(rule, below: &below) { found.append(finding) }
     }
     return found
+  }
+
+  /// Checks the rule in the namespace that its path leads to.
+  /// - Parameter below: the checks of the descendants so far, by their prefix.
+  private func check(_ rule: RuleOutline, below: inout StringMap<RuleCheck>) throws -> JSONValue? {
+    let destination: Call.Destination = try call.destination(of: rule.path)
+    let way: String = destination.prefix
+    guard !way.isEmpty, !rule.isMalformed, let relative: RuleOutline = rule.relative(to: way) else {
+      return check(rule)
+    }
+    if below[way] == nil {
+      let there: [RuleOutline] = rules.prefix(Self.maxRules).compactMap { $0.relative(to: way) }
+      below[way] = try RuleCheck(there, prefix: way, until: deadline, destination.call)
+    }
+    return below[way]?.check(relative)
   }
 
   private func check(_ rule: RuleOutline) -> JSONValue? {
@@ -73,15 +101,22 @@ struct RuleCheck {
     guard home != nil || seesAllMounts(for: rule) else {
       return finding(.unchecked, rule, "was not checked: you may not see all mounts.")
     }
+    if hasNamespacesBelow,
+      rule.path.utf8.prefix(while: { $0 != UInt8(ascii: "/") }).contains(where: "+*{".utf8.contains)
+    {
+      return finding(.unchecked, rule, "was not checked: it can match paths of the namespaces below.")
+    }
     if reached.isEmpty { return finding(.noMount, rule, "matches nothing: nothing is mounted there.") }
     if offered.isEmpty {
-      guard let hint: VersionedPathHint = VersionedPathHint(rule.path, in: namespace) else {
+      guard let hint: VersionedPathHint = VersionedPathHint(rule.path, in: namespace, prefix: prefix) else {
         return finding(.noRoute, rule, "matches nothing: the engine has no such path.")
       }
       return finding(.missingData, rule, "matches nothing. " + hint.advice, suggestion: hint.dataPath)
     }
     var text: String = "has no use for \(Self.names(Set(unused))). It supports \(Self.names(offered))."
-    if unused.contains(.list), let path: String = listPath(for: rule, in: home) { text += " Lists need \"\(path)\"." }
+    if unused.contains(.list), let path: String = listPath(for: rule, in: home) {
+      text += " Lists need \"\(prefix)\(path)\"."
+    }
     return finding(.unusedCapability, rule, text)
   }
 
@@ -95,7 +130,7 @@ struct RuleCheck {
     var found: Set<Operation> = []
     for mount in mounts {
       if deadline.hasPassed { return nil }
-      for route in mount.engine.routes {
+      for route in namespace.routes(of: mount) {
         let operations: Set<Operation> = mount.operations(of: route)
         if !found.isSuperset(of: operations), mount.shapes(of: route).contains(where: shape.overlaps) {
           found.formUnion(operations)
@@ -132,8 +167,8 @@ struct RuleCheck {
 
   private func finding(_ kind: Kind, _ rule: RuleOutline, _ text: String, suggestion: String = "") -> JSONValue {
     [
-      "kind": .string(kind.rawValue), "line": .int(rule.line), "path": .string(rule.path),
-      "text": .string("path \"\(rule.path)\" \(text)"), "suggested_path": .string(suggestion),
+      "kind": .string(kind.rawValue), "line": .int(rule.line), "path": .string(prefix + rule.path),
+      "text": .string("path \"\(prefix)\(rule.path)\" \(text)"), "suggested_path": .string(suggestion),
     ]
   }
 }

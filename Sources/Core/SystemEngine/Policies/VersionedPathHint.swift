@@ -10,21 +10,23 @@ struct VersionedPathHint {
 
   private let mount: Mount
   private let rest: String
+  /// The mount's path as the question spells it.
+  private let point: String
 
   /// Nil if the path is not in such an engine, or is `data/` itself, which lacks only a name.
-  init?(_ path: String, in namespace: Namespace) {
+  init?(_ path: String, in namespace: Namespace, prefix: String = "") {
     guard path.utf8.count <= Self.maxPathBytes, let (mount, rest) = namespace.mounts.resolve(path), mount.isVersionedKV
     else { return nil }
     if rest == "data" || rest == "data/" { return nil }
     self.mount = mount
     self.rest = rest
+    point = prefix + mount.entry.requestPath
   }
 
-  var dataPath: String { mount.entry.requestPath + "data/" + rest }
+  var dataPath: String { point + "data/" + rest }
 
   var advice: String {
-    let point: String = mount.entry.requestPath
-    return "\(point) is a KV engine of version 2: use \"\(dataPath)\" for values, and \"\(point)metadata/\(rest)\" "
+    "\(point) is a KV engine of version 2: use \"\(dataPath)\" for values, and \"\(point)metadata/\(rest)\" "
       + "for lists."
   }
 
@@ -34,11 +36,18 @@ struct VersionedPathHint {
     guard try Operation.allCases.contains(where: { try mount.supports($0, at: rest) }) else {
       return "The path of the request lacks \"data/\". " + advice
     }
-    let point: String = mount.entry.requestPath
+    return set.levels.lazy.compactMap { level -> String? in
+      set.target.after(prefix: level.namespace).flatMap { text(forRulesOf: level.policies, prefix: String($0)) }
+    }.first
+  }
+
+  /// - Parameter prefix: the way from the namespace of the policies to that of the mount.
+  private func text(forRulesOf policies: [Policy], prefix: String) -> String? {
+    let point: String = prefix + mount.entry.requestPath
     guard let area: String = ["data/", "metadata/"].first(where: { rest.hasPrefix($0) }),
       let key: Substring = rest.after(prefix: area)
     else { return nil }
-    for policy in set.policies {
+    for policy in policies {
       for rule in policy.outlines where !rule.capabilities.contains("deny") {
         guard let written: Substring = rule.path.after(prefix: point),
           rule.canMatch(point + key, value: { _ in nil }),

@@ -44,9 +44,10 @@ extension TokenEntry {
   }
 
   /// The `data` of a lookup. `id` is empty if the caller knows only the accessor.
-  package func lookupObject(id: String, in namespace: NamespacePath, now: Timestamp, identityPolicies: [String] = [])
-    -> JSONObject
-  {
+  package func lookupObject(
+    id: String, in namespace: NamespacePath, now: Timestamp, identityPolicies: [String] = [],
+    externalPolicies: JSONObject = [:]
+  ) -> JSONObject {
     // Appended without the search for an equal name, because every request for a lookup builds this object.
     var members: [JSONObject.Member] = []
     func add(_ name: String, _ value: JSONValue) { members.append(JSONObject.Member(name: name, value: value)) }
@@ -58,7 +59,7 @@ extension TokenEntry {
     add("entity_id", .string(entityID))
     add("expire_time", expireTime.map { .string($0.rfc3339) } ?? .null)
     add("explicit_max_ttl", .int(explicitMaxTTL.seconds))
-    if !entityID.isEmpty { add("external_namespace_policies", [:]) }
+    if !entityID.isEmpty { add("external_namespace_policies", .object(externalPolicies)) }
     add("id", .string(id))
     if !identityPolicies.isEmpty { add("identity_policies", .strings(identityPolicies)) }
     let hasLease = path != Self.rootPath

@@ -20,8 +20,8 @@ extension Policy {
   package typealias RouteOfPath = (path: String, meaning: RequestMeaning, hasOtherPaths: Bool)
 
   /// - Parameter subjects: all entities, for templates.
-  package func findings(subjects: [TemplateSubject], route: (String) -> RouteOfPath) -> [RuleFinding] {
-    rules.flatMap { rule in
+  package func findings(subjects: [TemplateSubject], route: (String) throws -> RouteOfPath) rethrows -> [RuleFinding] {
+    try rules.flatMap { rule in
       if let key = restrictionsWithoutEffect.first(where: { $0.path == rule.text })?.key {
         return [
           RuleFinding(
@@ -29,7 +29,7 @@ extension Policy {
             text: "Coffer cannot enforce \(key), so the rule denies its path.")
         ]
       }
-      return rule.changes(subjects, route).map {
+      return try rule.changes(subjects, route).map {
         RuleFinding(line: rule.line, path: rule.text, kind: .changed, text: $0)
       }
     }
@@ -37,15 +37,17 @@ extension Policy {
 }
 
 extension Policy.Rule {
-  fileprivate func changes(_ subjects: [TemplateSubject], _ route: (String) -> Policy.RouteOfPath) -> [String] {
+  fileprivate func changes(_ subjects: [TemplateSubject], _ route: (String) throws -> Policy.RouteOfPath) rethrows
+    -> [String]
+  {
     var texts: [String] = []
     let pattern = PolicyPath(path.sample)
-    let (_, meaning, hasOtherPaths) = route(pattern.sample)
+    let (_, meaning, hasOtherPaths) = try route(pattern.sample)
     let normal = pattern.normalized(for: meaning)
     if normal != pattern { texts.append("It applies to every spelling of \"\(normal.policySyntax)\".") }
     let denies = permissions.capabilities.contains(.deny)
     if !denies, case .prefix(let bytes) = pattern, bytes.last == UInt8(ascii: "/") {
-      let folder = route(pattern.description)
+      let folder = try route(pattern.description)
       if folder.meaning.slashIsOptional {
         texts.append("It does not apply to \"\(pattern.description)\", which means \"\(folder.path)\".")
       }

@@ -29,6 +29,16 @@ package struct RuleOutline: Sendable {
     }
   }
 
+  /// The rule as the namespace at `prefix` would write it. Nil unless its text starts with that.
+  package func relative(to prefix: String) -> RuleOutline? {
+    guard let rest: String = path.after(prefix: prefix).map(String.init),
+      let template: PathTemplate = PathTemplate(rest)
+    else { return nil }
+    var moved: Policy.Rule = rule
+    (moved.path, moved.text) = (template, rest)
+    return RuleOutline(rule: moved)
+  }
+
   private func anyValue(_ selector: String) -> PathShape {
     rule.allowsSlashes || rule.permissions.capabilities.contains(.deny) || TemplateSubject.isPath(selector)
       ? .anyText : .anySegment

@@ -15,7 +15,7 @@ struct HolderDirectory {
   private let identity: IdentityStore
   /// By the accessor of their mount.
   private var methods: StringMap<AuthMethodHolders> = [:]
-  private var groups: StringMap<PolicyHolder> = [:]
+  private(set) var groups: StringMap<PolicyHolder> = [:]
   private(set) var tokensByEntity: StringMap<[PolicyHolder]> = [:]
   /// The numerous kinds come last, so that a limit of time cuts off only those.
   private(set) var all: [PolicyHolder] = []
@@ -90,6 +90,7 @@ struct HolderDirectory {
   }
 
   private static func emergencyAccesses(_ call: Call) throws -> [PolicyHolder] {
+    guard try call.namespace.id.isRoot else { return [] }
     let store: EmergencyAccess = try call.active.state.emergencyAccess
     return store.names.compactMap { name in
       guard let fields: JSONObject = store.properties(name, now: call.now), fields["state"] == "ready" else {

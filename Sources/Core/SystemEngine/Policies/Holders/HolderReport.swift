@@ -15,14 +15,19 @@ final class HolderReport {
       + "templates are those of the last login.",
     "Whoever can change policies, auth methods or identities, or can create tokens, may get more access.",
   ]
+  private static let caveatAbove: String =
+    "Policies and members from the namespaces above can give access, too. They are listed only if you may ask there."
 
   private let session: Session
   /// The caller's policies, if they deny anything.
   private let denials: CompiledACL?
+  private let namespace: NamespacePath
   private var gaps: [String]
+  private var omitsAbove: Bool = false
 
   init(_ directory: HolderDirectory, _ call: Call) throws {
     session = try call.session
+    namespace = try call.namespace.path
     let acl: CompiledACL? = try session.token.flatMap {
       $0.isRoot ? nil : try call.active.state.acl(for: $0, in: call.namespace)
     }
@@ -31,7 +36,7 @@ final class HolderReport {
   }
 
   /// - Parameter fields: what the row says about the holder; nil to leave it out.
-  func rows(_ holders: [PolicyHolder], fields: (PolicyHolder) throws -> JSONObject?) rethrows -> JSONValue {
+  func rows(_ holders: [PolicyHolder], fields: (PolicyHolder) throws -> JSONObject?) rethrows -> [JSONValue] {
     let deadline: Deadline = Deadline(after: HolderDirectory.timeLimit)
     var rows: [JSONValue] = []
     var counts: [PolicyHolder.Kind: Int] = [:]
@@ -48,7 +53,24 @@ final class HolderReport {
     gaps += counts.filter { $0.value > Self.maxRowsOfKind }.map {
       "Only \(Self.maxRowsOfKind) of \($0.value) holders of the kind \"\($0.key.rawValue)\" are listed."
     }.sorted()
-    return .array(rows)
+    return rows
+  }
+
+  /// The rows of the namespaces above in which the caller may ask the same question. They name their namespace.
+  func rowsAbove(
+    _ call: Call, rows: (_ above: Call, HolderDirectory, HolderReport) throws -> [JSONValue]
+  ) throws -> [JSONValue] {
+    let questions: [Call?] = try call.repeatedAbove()
+    omitsAbove = questions.contains { $0 == nil }
+    return try questions.compactMap { $0 }.flatMap { above -> [JSONValue] in
+      let directory: HolderDirectory = try HolderDirectory(above)
+      let report: HolderReport = try HolderReport(directory, above)
+      let found: [JSONValue] = try rows(above, directory, report)
+      let place: String = report.namespace.isRoot ? "Root namespace" : "Namespace \(report.namespace)"
+      gaps += report.gaps.map { "\(place): \($0)" }
+      let name: JSONObject.Member = JSONObject.Member(name: "namespace", value: report.namespace.shown)
+      return found.compactMap(\.objectValue).map { .object(JSONObject(members: $0.members + [name])) }
+    }
   }
 
   /// The fields `sources` and `more_sources`. Tokens come last, because there can be thousands.
@@ -64,7 +86,8 @@ final class HolderReport {
     var data: JSONObject = fields
     data["complete"] = .bool(gaps.isEmpty)
     data["gaps"] = .strings(gaps)
-    data["caveats"] = .strings(more + Self.caveats)
+    data["caveats"] = .strings(more + Self.caveats + (omitsAbove ? [Self.caveatAbove] : []))
+    if !namespace.isRoot { data["namespace"] = namespace.shown }
     return .data(data)
   }
 

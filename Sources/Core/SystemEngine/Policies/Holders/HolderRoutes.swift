@@ -1,3 +1,4 @@
+internal import AccessPolicy
 internal import EngineAPI
 internal import Identity
 internal import JSONText
@@ -51,23 +52,33 @@ extension SystemEngine {
         })
     }
     let certain: [PolicyHolder] = combinations.flatMap(\.sources).distinct
-    let tokens: JSONValue = report.rows(directory.tokensByEntity[entity.id] ?? []) {
+    let tokens: [JSONValue] = report.rows(directory.tokensByEntity[entity.id] ?? []) {
       ["policies": .strings($0.policies)]
     }
-    return report.reply([
+    var data: JSONObject = [
       "id": .string(entity.id), "name": .string(entity.name), "disabled": .bool(entity.isDisabled),
       "policies": try policies(of: certain),
       "possible_policies": try policies(
         of: combinations.compactMap(\.doubtful), except: StringSet(certain.flatMap(\.policies))),
-      "inherited_group_ids": .strings(namespace.identity.inheritedGroupIDs(of: entity.id)), "tokens": tokens,
-    ])
+      "inherited_group_ids": .strings(namespace.identity.inheritedGroupIDs(of: entity.id)), "tokens": .array(tokens),
+    ]
+    let below: [PolicyName] = try call.active.state.membershipsBelow(ofEntity: entity.id, from: namespace)
+      .flatMap { membership in membership.policies.map { PolicyName($0, in: membership.namespace.path.description) } }
+    if !below.isEmpty { data["policies_below"] = listed(below) }
+    return report.reply(data)
+  }
+
+  private static func listed(_ policies: some Sequence<PolicyName>) -> JSONValue {
+    .array(
+      policies.sorted { $0.namespace == $1.namespace ? $0.name < $1.name : $0.namespace < $1.namespace }
+        .map { ["namespace": .string($0.namespace), "name": .string($0.name)] })
   }
 
   private static func policyHolders(_ call: Call) throws -> Reply {
     let name: String = call.capture("name")
     let directory: HolderDirectory = try HolderDirectory(policy: name, call)
     let report: HolderReport = try HolderReport(directory, call)
-    let holders: JSONValue = report.rows(directory.all) { holder in
+    var holders: [JSONValue] = report.rows(directory.all) { holder in
       let sources: [PolicyHolder] = directory.combinations(of: holder).flatMap(\.sources).filter {
         $0.policies.contains(name)
       }
@@ -76,8 +87,24 @@ extension SystemEngine {
       row["direct"] = .bool(holder.policies.contains(name))
       return row
     }
+    let namespace: Namespace = try call.namespace
+    holders += try report.rowsAbove(call) { above, directoryAbove, reportAbove in
+      let home: NamespaceID = try above.namespace.id
+      return reportAbove.rows(directoryAbove.all) { holder in
+        let ids: [String] = directoryAbove.combinations(of: holder).flatMap(\.sources).distinct.groupIDs
+        let groups: [Group] =
+          namespace.memberships(below: home, entity: holder.entity, groupIDs: ids).last?.groups ?? []
+        let sources: [PolicyHolder] = groups.compactMap { directory.groups[$0.id] }.filter {
+          $0.policies.contains(name)
+        }
+        if sources.isEmpty { return nil }
+        var row: JSONObject = report.sources(sources)
+        row["direct"] = false
+        return row
+      }
+    }
     return report.reply([
-      "name": .string(name), "exists": .bool(try call.namespace.policies.exists(name)), "holders": holders,
+      "name": .string(name), "exists": .bool(try call.namespace.policies.exists(name)), "holders": .array(holders),
     ])
   }
 
@@ -87,11 +114,15 @@ extension SystemEngine {
     guard path.utf8.count <= maxQuestionBytes, !path.containsByte(where: { $0 < 0x20 || $0 == 0x7F }) else {
       throw EngineError.invalid("the path can have at most \(maxQuestionBytes) bytes, and no control characters")
     }
-    var access: PathAccess = try PathAccess(path, call)
+    let destination: Call.Destination = try call.authorisedDestination(of: path)
+    return try whoCan(at: destination.path, destination.call)
+  }
+
+  private static func rows(
+    with access: inout PathAccess, _ directory: HolderDirectory, _ report: HolderReport
+  ) throws -> [JSONValue] {
     let names: [String] = access.actions.map(\.name)
-    let directory: HolderDirectory = try HolderDirectory(call)
-    let report: HolderReport = try HolderReport(directory, call)
-    let holders: JSONValue = try report.rows(directory.all) { holder in
+    return try report.rows(directory.all) { holder in
       let verdict: PathAccess.Verdict = try access.verdict(of: holder, directory.combinations(of: holder))
       if verdict.isEmpty { return nil }
       var row: JSONObject = report.sources(verdict.sources.filter { $0 !== holder })
@@ -100,7 +131,20 @@ extension SystemEngine {
       row["possible"] = .strings(names.filter { verdict.possible.contains($0) })
       row["conditions"] = .strings(verdict.conditions.map(\.rawValue).sorted())
       row["policies"] = .strings(verdict.policies.sorted())
+      if !verdict.policiesBelow.isEmpty { row["policies_below"] = listed(verdict.policiesBelow) }
       return row
+    }
+  }
+
+  private static func whoCan(at path: String, _ call: Call) throws -> Reply {
+    var access: PathAccess = try PathAccess(path, call, holdersOf: call.namespace)
+    let names: [String] = access.actions.map(\.name)
+    let directory: HolderDirectory = try HolderDirectory(call)
+    let report: HolderReport = try HolderReport(directory, call)
+    var holders: [JSONValue] = try rows(with: &access, directory, report)
+    holders += try report.rowsAbove(call) { above, directory, report in
+      var access: PathAccess = try PathAccess(path, call, holdersOf: above.namespace)
+      return try rows(with: &access, directory, report)
     }
     let rights: [PathRights] = access.actions.map(\.rights)
     let openTo: String =
@@ -120,7 +164,7 @@ extension SystemEngine {
     return report.reply(
       [
         "path": .string(rights.first?.path ?? path), "actions": .strings(names), "open_to": .string(openTo),
-        "holders": holders,
+        "holders": .array(holders),
       ], caveats: caveats)
   }
 }

@@ -23,6 +23,8 @@ struct PathAccess {
     /// The policies that grant the actions, and where they come from.
     var policies: StringSet = []
     var sources: [PolicyHolder] = []
+    /// Those that the holder gets from groups below its own namespace.
+    var policiesBelow: Set<PolicyName> = []
 
     var isEmpty: Bool { allowed.isEmpty && possible.isEmpty }
 
@@ -31,30 +33,56 @@ struct PathAccess {
       possible.formUnion(other.possible)
       conditions.formUnion(other.conditions)
       policies.formUnion(other.policies)
+      policiesBelow.formUnion(other.policiesBelow)
       sources += other.sources
     }
+
+    fileprivate mutating func add(_ policy: PolicyName, home: Namespace) {
+      if policy.namespace == home.path.description {
+        policies.insert(policy.name)
+      } else {
+        policiesBelow.insert(policy)
+      }
+    }
+  }
+
+  /// The policies of one token.
+  private struct Held {
+    let names: [String]
+    let below: [Membership]
+  }
+
+  private struct Template {
+    let policy: PolicyName
+    /// The way from the policy's namespace to that of the path.
+    let prefix: String
+    let rule: RuleOutline
   }
 
   private struct CacheKey: Hashable {
     let policies: [ByteKey]
+    let groupsBelow: [ByteKey]
     /// Nil if no template concerns the mount.
     let subject: ByteKey?
   }
 
   let actions: [PathAction]
   private let session: Session
-  private let namespace: Namespace
+  private let target: Namespace
+  /// The namespace of the holders: the target, or one above it.
+  private let home: Namespace
   /// All paths of the mount, because a rule for another path of a route counts, too.
   private let mountShape: PathShape
   /// Most holders share a few sets of policies.
   private var verdicts: [CacheKey: Verdict] = [:]
-  private var templatesByPolicy: StringMap<[RuleOutline]> = [:]
+  private var templatesByPolicy: [PolicyName: [Template]] = [:]
 
-  init(_ path: String, _ call: Call) throws {
+  init(_ path: String, _ call: Call, holdersOf home: Namespace) throws {
     actions = try PathAction.all(at: path, call)
     session = try call.session
-    namespace = try call.namespace
-    let point: String = namespace.mounts.resolve(path)?.mount.entry.requestPath ?? ""
+    self.home = home
+    target = try call.namespace
+    let point: String = target.mounts.resolve(path)?.mount.entry.requestPath ?? ""
     mountShape = PathShape(String(point.dropLast())) + .anyText
   }
 
@@ -81,69 +109,79 @@ struct PathAccess {
   private mutating func verdict(of holder: PolicyHolder, sources: [PolicyHolder]) throws -> Verdict {
     let fixed: [String] = sources.filter { $0.kind != .tokenRole }.flatMap(\.policies)
     let choices: [String] = sources.filter { $0.kind == .tokenRole }.flatMap(\.policies)
-    var result: Verdict = try verdict(of: holder, policies: fixed + choices)
+    let below: [Membership] = target.memberships(below: home.id, entity: holder.entity, groupIDs: sources.groupIDs)
+    var result: Verdict = try verdict(of: holder, policies: fixed + choices, below: below)
     // A request to a token role can leave out the policies that deny.
-    for choice in choices { result.add(try verdict(of: holder, policies: fixed + [choice])) }
+    for choice in choices { result.add(try verdict(of: holder, policies: fixed + [choice], below: below)) }
     let granting: StringSet = result.policies
     result.sources = sources.filter { $0.policies.contains { granting.contains($0) } }
     return result
   }
 
-  private mutating func verdict(of holder: PolicyHolder, policies: [String]) throws -> Verdict {
+  private mutating func verdict(of holder: PolicyHolder, policies: [String], below: [Membership]) throws -> Verdict {
     let names: [String] = policies.contains(Policy.rootName) ? [Policy.rootName] : StringSet(policies).sorted()
-    let isTemplated: Bool = try names.contains { try !templates(of: $0).isEmpty }
+    let held: Held = Held(names: names, below: below)
+    let isTemplated: Bool = try !templates(of: held).isEmpty
     let key: CacheKey = CacheKey(
-      policies: names.map(ByteKey.init), subject: isTemplated ? ByteKey(holder.entity?.id ?? holder.path) : nil)
+      policies: names.map(ByteKey.init), groupsBelow: below.flatMap(\.groups).map { ByteKey($0.id) },
+      subject: isTemplated ? ByteKey(holder.entity?.id ?? holder.path) : nil)
     if let known: Verdict = verdicts[key] { return known }
-    let result: Verdict = isTemplated ? try evaluate(names, for: holder) : try evaluate(names, subject: nil)
+    let result: Verdict = isTemplated ? try evaluate(held, for: holder) : try evaluate(held, subject: nil)
     verdicts[key] = result
     return result
   }
 
-  private mutating func evaluate(_ names: [String], for holder: PolicyHolder) throws -> Verdict {
+  private mutating func evaluate(_ held: Held, for holder: PolicyHolder) throws -> Verdict {
     guard let mount: Mount = holder.mount else {
-      return try evaluate(names, subject: holder.entity.flatMap { namespace.templateSubject($0.id) })
+      return try evaluate(held, subject: holder.entity.flatMap { home.templateSubject($0.id) })
     }
-    let each: [Verdict] = try ExpectedSubject.all(of: holder, in: mount).map { try evaluate(names, expecting: $0) }
+    let each: [Verdict] = try ExpectedSubject.all(of: holder, in: mount).map { try evaluate(held, expecting: $0) }
     var result: Verdict = each.reduce(into: Verdict()) { $0.add($1) }
     if each.contains(where: { $0.allowed != result.allowed }) { result.conditions.insert(.template) }
     return result
   }
 
-  private mutating func evaluate(_ names: [String], expecting expected: ExpectedSubject) throws -> Verdict {
-    var result: Verdict = try evaluate(names, subject: expected.subject)
-    for name in names {
-      for rule in try templates(of: name) {
-        for action in actions where expected.leavesOpen(rule, for: action.rights.path) {
-          result.conditions.insert(.template)
-          guard rule.capabilities.contains(action.access.rawValue) else { continue }
-          result.possible.insert(action.name)
-          result.policies.insert(name)
-        }
+  private mutating func evaluate(_ held: Held, expecting expected: ExpectedSubject) throws -> Verdict {
+    var result: Verdict = try evaluate(held, subject: expected.subject)
+    for template in try templates(of: held) {
+      for action in actions where expected.leavesOpen(template.rule, for: template.prefix + action.rights.path) {
+        result.conditions.insert(.template)
+        guard template.rule.capabilities.contains(action.access.rawValue) else { continue }
+        result.possible.insert(action.name)
+        result.add(template.policy, home: home)
       }
     }
     return result
   }
 
-  private func evaluate(_ names: [String], subject: TemplateSubject?) throws -> Verdict {
-    let acl: CompiledACL = try namespace.policySet(names, subject: subject).acl
+  private func evaluate(_ held: Held, subject: TemplateSubject?) throws -> Verdict {
+    let acl: CompiledACL = CompiledACL(
+      try home.levels(held.names, subject: subject, below: held.below), target: target.path.description)
     var result: Verdict = Verdict()
     for action in actions {
       guard let grant: Grant = action.grant(by: acl, in: session) else { continue }
       result.allowed.insert(action.name)
-      result.policies.formUnion(StringSet(grant.policies.map(\.name)))
+      for policy in grant.policies { result.add(policy, home: home) }
       if grant.isLimited { result.conditions.insert(.parameters) }
     }
     return result
   }
 
   /// The rules with templates that can match a path of the mount.
-  private mutating func templates(of policy: String) throws -> [RuleOutline] {
-    if let known: [RuleOutline] = templatesByPolicy[policy] { return known }
-    let rules: [RuleOutline] = (try namespace.policies.policy(policy)?.outlines ?? []).filter {
-      !$0.selectors.isEmpty && $0.shape.overlaps(mountShape)
+  private mutating func templates(of held: Held) throws -> [Template] {
+    try ([(home, held.names)] + held.below.map { ($0.namespace, $0.policies) }).flatMap { namespace, names in
+      try names.flatMap { try templates(of: $0, in: namespace) }
     }
-    templatesByPolicy[policy] = rules
-    return rules
+  }
+
+  private mutating func templates(of name: String, in namespace: Namespace) throws -> [Template] {
+    let policy: PolicyName = PolicyName(name, in: namespace.path.description)
+    if let known: [Template] = templatesByPolicy[policy] { return known }
+    let prefix: String = target.path.relative(to: namespace.path)?.description ?? ""
+    let found: [Template] = (try namespace.policies.policy(name)?.outlines ?? [])
+      .filter { !$0.selectors.isEmpty && $0.shape.overlaps(PathShape(prefix) + mountShape) }
+      .map { Template(policy: policy, prefix: prefix, rule: $0) }
+    templatesByPolicy[policy] = found
+    return found
   }
 }

@@ -31,7 +31,7 @@ struct PathAction {
     }
     let actions: [PathAction] = try operations.filter { try mount.supports($0.route, at: rest) }.map {
       PathAction($0.route.rawValue, $0.route, $0.access, at: path, session)
-    }
+    }.filter { !$0.rights.isForRootNamespace }
     guard !actions.isEmpty else {
       throw EngineError.invalid(VersionedPathHint(path, in: namespace)?.advice ?? "the engine has no such path")
     }

@@ -95,6 +95,8 @@ struct PolicyCombination {
 }
 
 extension [PolicyHolder] {
+  var groupIDs: [String] { filter { $0.kind == .group }.map(\.id) }
+
   var distinct: [PolicyHolder] {
     var seen: Set<ObjectIdentifier> = []
     return filter { seen.insert(ObjectIdentifier($0)).inserted }

@@ -1,0 +1,49 @@
+package import AccessPolicy
+package import EngineAPI
+internal import Primitives
+
+/// A denial in the namespace of a question, or below it. It tells about the namespace of its request and that of its
+/// token, so the caller must be allowed to ask in both.
+package struct VisibleDenial {
+  package let denial: Denial
+  /// The question in the namespace of the denied request.
+  package let call: Call
+  package let tokenNamespace: Namespace
+
+  fileprivate init?(_ denial: Denial, _ question: Call) throws {
+    guard try question.active.state.namespaces.isWithin(denial.namespaceID, question.namespace.id),
+      let call: Call = try question.repeated(in: denial.namespaceID),
+      let home: Namespace = try question.repeated(in: denial.tokenNamespaceID)?.namespace
+    else { return nil }
+    self.denial = denial
+    self.call = call
+    tokenNamespace = home
+  }
+
+  package var havePoliciesChanged: Bool {
+    get throws { try denial.policyGeneration != call.namespace.policyGeneration(from: denial.tokenNamespaceID) }
+  }
+
+  /// The recorded policies with their present rules.
+  package func policySet() throws -> PolicySet {
+    try tokenNamespace.policySet(
+      denial.policies.filter { $0 != Policy.rootName }, subject: tokenNamespace.templateSubject(denial.entityID),
+      in: call.namespace)
+  }
+}
+
+extension Call {
+  /// The most recent one first.
+  package func denials() throws -> [VisibleDenial] {
+    try active.state.denials.all.compactMap { try VisibleDenial($0, self) }
+  }
+
+  package func denial(_ requestID: String) throws -> VisibleDenial? {
+    try active.state.denials.denial(requestID).flatMap { try VisibleDenial($0, self) }
+  }
+}
+
+extension Namespace {
+  /// Changes with each policy from `top` down to this namespace.
+  func policyGeneration(from top: NamespaceID) -> UInt64 { chain(from: top).map(\.policies.generation).max() ?? 0 }
+}

@@ -1,0 +1,85 @@
+package import EngineAPI
+internal import Identity
+package import JSONText
+internal import Primitives
+internal import StorageAPI
+package import Tokens
+
+/// Which namespaces have an entity or group from above as a member. It finds the memberships of a token without loading
+/// all namespaces. No decision about a request depends on it.
+final class ForeignMembers: Sendable {
+  private struct Index {
+    var isComplete: Bool = false
+    var members: [NamespaceID: StringSet] = [:]
+    var namespaces: StringMap<Set<NamespaceID>> = [:]
+
+    mutating func replace(_ namespace: NamespaceID, by new: StringSet) {
+      for id in members[namespace] ?? [] {
+        namespaces[id]?.remove(namespace)
+        if namespaces[id]?.isEmpty == true { namespaces[id] = nil }
+      }
+      for id in new { namespaces[id, default: []].insert(namespace) }
+      members[namespace] = new.isEmpty ? nil : new
+    }
+  }
+
+  private let index: TurnLock<Index> = TurnLock(Index())
+  private let outdated: Locked<Set<NamespaceID>> = Locked([])
+
+  /// Call it after a group of the namespace was stored.
+  func invalidate(_ namespace: NamespaceID) { outdated.withLock { _ = $0.insert(namespace) } }
+
+  /// The first call reads the groups of all namespaces.
+  fileprivate func namespaces(withAnyOf ids: [String], _ state: ActiveState) throws -> [NamespaceID] {
+    try index.withTurn { (index) throws -> [NamespaceID] in
+      let changed: Set<NamespaceID> = outdated.withLock { outdated in
+        defer { outdated = [] }
+        return outdated
+      }
+      let due: [NamespaceID] = index.isComplete ? Array(changed) : state.namespaces.ids
+      index.isComplete = false
+      for id in due where !id.isRoot {
+        let store: PrefixedStore = PrefixedStore(state.barrier, prefix: id.storagePrefix)
+        index.replace(id, by: try IdentityStore.foreignMemberIDs(in: store))
+      }
+      index.isComplete = true
+      return ids.flatMap { index.namespaces[$0] ?? [] }
+    }
+  }
+}
+
+extension ActiveState {
+  /// The groups of an entity in all descendants of its namespace, sorted by their paths.
+  package func membershipsBelow(ofEntity entityID: String, from home: Namespace) throws -> [Membership] {
+    guard namespaces.isInUse, let entity: Entity = home.identity.entity(ofTokens: entityID) else { return [] }
+    var found: [Membership] = []
+    var visited: Set<NamespaceID> = [home.id]
+    var members: [String] = entity.allIDs + home.identity.groups(of: entity.id).map(\.id)
+    while !members.isEmpty {
+      let candidates: [NamespaceID] = try foreignMembers.namespaces(withAnyOf: members, self)
+      members = []
+      for id in candidates where visited.insert(id).inserted {
+        guard let namespace: Namespace = try namespaces.namespace(id) else { continue }
+        for level in namespace.lineage { try level.identity.reloadInvalidated() }
+        let groups: [Group] = namespace.groups(ofEntity: entity.id, from: home.id)
+        if !groups.isEmpty { found.append(Membership(namespace: namespace, groups: groups)) }
+        members += groups.map(\.id)
+      }
+    }
+    return found.sorted { $0.namespace.path.description < $1.namespace.path.description }
+  }
+
+  /// The field `external_namespace_policies`: what groups below the token's namespace add, by the ID of their namespace.
+  package func externalPolicies(of token: TokenEntry) throws -> JSONObject {
+    if token.entityID.isEmpty || !namespaces.isInUse { return [:] }
+    return JSONObject(
+      members: try membershipsBelow(ofEntity: token.entityID, from: namespace(of: token))
+        .filter { !$0.policies.isEmpty }
+        .map { JSONObject.Member(name: $0.namespace.id.description, value: .strings($0.policies)) })
+  }
+}
+
+extension Call {
+  /// Call it after a group of the request's namespace has got members.
+  package func noteNewMembers() throws { try active.state.foreignMembers.invalidate(namespace.id) }
+}

@@ -130,6 +130,8 @@ struct EmergencyRevokeCommand: Command {
 
   private struct LivingToken {
     let accessor: String
+    /// An accessor works only there.
+    let namespace: String
     let isRoot: Bool
     /// Whether this command uses the token. It needs the token until its end, so it never revokes it.
     let isOwn: Bool
@@ -153,7 +155,8 @@ struct EmergencyRevokeCommand: Command {
       for member in found?.data?["tokens"]?.objectValue?.members ?? [] {
         guard let accessor = member.value["accessor"]?.stringValue else { continue }
         tokens[member.name] = LivingToken(
-          accessor: accessor, isRoot: member.value["root"] == true, isOwn: accessor == own)
+          accessor: accessor, namespace: member.value["namespace_path"]?.stringValue ?? "",
+          isRoot: member.value["root"] == true, isOwn: accessor == own)
       }
     }
     return tokens
@@ -217,7 +220,7 @@ struct EmergencyRevokeCommand: Command {
         continue
       }
       do throws(APIError) {
-        _ = try client.put("auth/token/revoke-accessor", ["accessor": .string(token.accessor)])
+        _ = try client.put(token.namespace + "auth/token/revoke-accessor", ["accessor": .string(token.accessor)])
         call.print("Revoked the token with the accessor \(token.accessor) and its leases.")
       } catch {
         call.warn("Cannot revoke the token with the accessor \(token.accessor): \(error)")

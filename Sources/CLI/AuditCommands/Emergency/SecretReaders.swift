@@ -13,7 +13,7 @@ struct SecretReaders {
     var last: Timestamp
   }
 
-  /// The API paths that return the secret or its field names.
+  /// The API paths that return the secret or its field names. They begin with the path of its namespace.
   let paths: StringSet
   /// When the leaked value was first written.
   let since: Timestamp
@@ -39,8 +39,9 @@ struct SecretReaders {
   mutating func add(_ line: ArraySlice<UInt8>) {
     guard let entry = AuditEntry(line: line), let time = entry.time else { return }
     oldestEntry = min(oldestEntry ?? time, time)
+    let namespace: String = entry.json["request"]?["namespace"]?["path"]?.stringValue ?? ""
     guard time >= since, entry.type == "response", entry.operation == "read", entry.error.isEmpty,
-      paths.contains(entry.path), !ignoredRequests.contains(entry.requestID)
+      paths.contains(namespace + entry.path), !ignoredRequests.contains(entry.requestID)
     else { return }
     // A wrapped response does not say which version it has. Then the reader may know the leaked value.
     if let versions, let version = entry.json["response"]?["data"]?["metadata"]?["version"]?.int64Value,

@@ -1,5 +1,6 @@
 """A server with every engine and auth method, its routes, and the objects behind them."""
 
+import contextlib
 import itertools
 import re
 import socket
@@ -7,8 +8,10 @@ import subprocess
 import urllib.parse
 from dataclasses import dataclass
 
+from harness.aws import AWS
 from harness.client import Client
-from harness.directory import ROOT
+from harness.databases import Redis
+from harness.directory import ROOT, Directory
 
 from .objects import EC2_ROLE, OTHER_VARIABLES, OTP_ROLE, PKI_ROLE, REDIS, UNLISTED
 
@@ -65,11 +68,37 @@ class Values(dict):
         return re.sub(r"\b[A-Z]{2,}\b", lambda word: self.value(word[0]) if word[0] in self else word[0], thing)
 
 
+@contextlib.contextmanager
+def surroundings(server):
+    """What an installation needs besides the server."""
+    with contextlib.ExitStack() as started:
+        aws = started.enter_context(contextlib.closing(AWS()))
+        directory = Directory()
+        started.callback(directory.remove)
+        redis = Redis()
+        started.callback(redis.remove)
+        yield started.enter_context(contextlib.closing(server.connection(timeout=60))), aws, directory, redis
+
+
+class Operator(Client):
+    """The root token in the namespace of an installation."""
+
+    def __init__(self, server, namespace):
+        super().__init__(server, server.root)
+        self.prefix = namespace
+
+    def answer(self, method, path, fields=None, headers=()):
+        return super().answer(method, self.prefix + path, fields, headers)
+
+
 class Installation:
-    def __init__(self, server, connection, aws, directory, redis):
-        self.connection, self.directory, self.redis, self.numbers = connection, directory, redis, itertools.count(1000)
-        admin = self.admin = Client(server, server.root)
-        catalog = admin.read("sys/plugins/catalog")
+    # Shared, so that the objects of two namespaces have different names.
+    numbers = itertools.count(1000)
+
+    def __init__(self, server, connection, aws, directory, redis, namespace=""):
+        self.connection, self.directory, self.redis, self.namespace = connection, directory, redis, namespace
+        admin = self.admin = Operator(server, namespace)
+        catalog = Client(server, server.root).read("sys/plugins/catalog")
         for type in set(catalog["secret"]) - {"identity"}:
             admin.write(f"sys/mounts/{type}", type=type)
         # `oidc` is another name of `jwt`.
@@ -87,7 +116,7 @@ class Installation:
         admin.write("ldap/config", url=directory.url, userdn=f"ou=services,{ROOT}", userattr="uid", **binding)
         root = admin.write("pki/root/generate/internal", common_name="Root", key_type="ec", ttl="100h")
         admin.write("pki/roles/fixed", **PKI_ROLE)
-        self.must("pki/config/cluster", {"path": f"{server.url}/v1/pki"})
+        self.must("pki/config/cluster", {"path": f"{server.url}/v1/{namespace}pki"})
         admin.write("pki/config/acme", enabled=True)
         admin.write("ssh/config/ca", key_type="ed25519")
         admin.write("ssh/roles/fixed", **OTP_ROLE)
@@ -130,7 +159,7 @@ class Installation:
         """The path is sent as it is."""
         if method == "PATCH":
             headers = [*headers, ("Content-Type", "application/merge-patch+json")]
-        return self.connection.request(method, "/v1/" + path, body, headers, token)
+        return self.connection.request(method, "/v1/" + self.namespace + path, body, headers, token)
 
     def must(self, path, body, **options):
         answer = self.send("POST", encoded(path), body, **options)

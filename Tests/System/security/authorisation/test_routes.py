@@ -5,26 +5,16 @@ import re
 
 import pytest
 
-from harness.aws import AWS
-from harness.databases import Redis
-from harness.directory import Directory
-
-from .installation import Installation, Object, encoded
+from .installation import Installation, Object, encoded, surroundings
 from .objects import OTHER_VARIABLES, WITHOUT_OBJECT
 from .walk import Walk, outline, targets
 
 
 @pytest.fixture(scope="module")
 def installation(private_network, module_servers):
-    with contextlib.ExitStack() as started:
-        aws = started.enter_context(contextlib.closing(AWS()))
-        directory = Directory()
-        started.callback(directory.remove)
-        redis = Redis()
-        started.callback(redis.remove)
-        server = module_servers.start()
-        connection = started.enter_context(contextlib.closing(server.connection(timeout=60)))
-        yield Installation(server, connection, aws, directory, redis)
+    server = module_servers.start()
+    with surroundings(server) as around:
+        yield Installation(server, *around)
 
 
 def named_routes(installation):

@@ -104,7 +104,7 @@ let clients = Folder(
     Module("CloudCredentials", imports: ["Cryptography", "HTTPClientAPI", "JOSE", "RequestRetries"]),
     Module("KubernetesClient", imports: ["HTTPClientAPI", "MemoryFiles", "YAML"]),
     Module("LDAPClient", imports: ["CLDAP", "Cryptography", "MemoryFiles", "SocketStream"]),
-    Module("MongoDB", imports: ["CMongoDB", "MemoryFiles"]),
+    Module("MongoDB", imports: ["CMongoDB", "MemoryFiles", "SocketStream"]),
     Module("MySQL", imports: ["CMariaDB", "Cryptography", "MemoryFiles", "SocketStream"]),
     Module("PostgreSQL", imports: ["CPostgreSQL", "MemoryFiles", "SocketStream"]),
     Module("Redis", imports: ["SocketStream"]),

@@ -76,6 +76,13 @@ CURLcode coffer_curl_set_receiver(CURL *easy, CURLoption option, curl_write_call
   return lib.curl_easy_setopt(easy, option, receiver);
 }
 
+CURLcode coffer_curl_set_socket_opener(CURL *easy, curl_opensocket_callback opener, void *context) {
+  CURLcode code = lib.curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, context);
+  return code != CURLE_OK ? code : lib.curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, opener);
+}
+
+const void *coffer_curl_socket_address(const struct curl_sockaddr *target) { return &target->addr; }
+
 static int limit_unconfirmed(void *milliseconds, curl_socket_t socket, curlsocktype purpose) {
   unsigned int limit = (unsigned int)(uintptr_t)milliseconds;
   // Fails on Unix sockets, which need none.

@@ -157,12 +157,21 @@ void coffer_ldap_free_bytes(struct berval bytes) {
   if (bytes.bv_val) lib.ber_memfree(bytes.bv_val);
 }
 
+// After a server's notice of disconnection, libldap would look its name up and connect by itself, without any check.
+static int is_connected(LDAP *session) {
+  int descriptor = -1;
+  lib.ldap_get_option(session, LDAP_OPT_DESC, &descriptor);
+  return descriptor >= 0;
+}
+
 int coffer_ldap_bind(LDAP *session, const char *name, const void *password, size_t count) {
+  if (!is_connected(session)) return LDAP_SERVER_DOWN;
   struct berval credentials = {.bv_len = count, .bv_val = (char *)password};
   return lib.ldap_sasl_bind_s(session, name, LDAP_SASL_SIMPLE, &credentials, NULL, NULL, NULL);
 }
 
 int coffer_ldap_search(LDAP *session, const struct coffer_ldap_query *search, int *identifier) {
+  if (!is_connected(session)) return LDAP_SERVER_DOWN;
   char *attributes[] = {(char *)search->attribute, NULL};
   LDAPControl *page = NULL;
   int dereference = search->dereference;
@@ -284,12 +293,17 @@ void coffer_ldap_free_changes(struct coffer_ldap_changes *changes) {
 }
 
 int coffer_ldap_add(LDAP *session, const char *name, struct coffer_ldap_changes *attributes) {
+  if (!is_connected(session)) return LDAP_SERVER_DOWN;
   return lib.ldap_add_ext_s(session, name, attributes->changes, NULL, NULL);
 }
 int coffer_ldap_modify(LDAP *session, const char *name, struct coffer_ldap_changes *changes) {
+  if (!is_connected(session)) return LDAP_SERVER_DOWN;
   return lib.ldap_modify_ext_s(session, name, changes->changes, NULL, NULL);
 }
-int coffer_ldap_delete(LDAP *session, const char *name) { return lib.ldap_delete_ext_s(session, name, NULL, NULL); }
+int coffer_ldap_delete(LDAP *session, const char *name) {
+  if (!is_connected(session)) return LDAP_SERVER_DOWN;
+  return lib.ldap_delete_ext_s(session, name, NULL, NULL);
+}
 
 const char *coffer_ldap_reason(int code) { return lib.ldap_err2string(code); }
 

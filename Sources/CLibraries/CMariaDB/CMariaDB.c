@@ -77,6 +77,8 @@ static int wait_until(MYSQL *connection, int events, uint64_t end) {
   return ready;
 }
 
+#define PASSWORD_PROOFS "mysql_native_password,caching_sha2_password,sha256_password,client_ed25519,parsec"
+
 static void set_options(MYSQL *connection, const struct coffer_mariadb_server *server) {
   const my_bool yes = 1, no = 0;
   const unsigned int protocol = server->host ? MYSQL_PROTOCOL_TCP : MYSQL_PROTOCOL_SOCKET;
@@ -94,9 +96,9 @@ static void set_options(MYSQL *connection, const struct coffer_mariadb_server *s
   if (server->charset) lib.mysql_options(connection, MYSQL_SET_CHARSET_NAME, server->charset);
   // Otherwise a server could ask for the password itself.
   if (!server->allows_cleartext_password) {
-    lib.mysql_options(
-      connection, MARIADB_OPT_RESTRICTED_AUTH,
-      "mysql_native_password,caching_sha2_password,sha256_password,client_ed25519,parsec");
+    lib.mysql_options(connection, MARIADB_OPT_RESTRICTED_AUTH, PASSWORD_PROOFS);
+  } else if (!server->may_use_own_identity) {
+    lib.mysql_options(connection, MARIADB_OPT_RESTRICTED_AUTH, PASSWORD_PROOFS ",mysql_clear_password");
   }
   // Certificates are verified before: the fingerprints belong to verified ones. Versions from 3.4 would use TLS and
   // verify by default, with other rules than before.
@@ -112,9 +114,11 @@ MYSQL *coffer_mariadb_connect(const struct coffer_mariadb_server *server, uint64
   MYSQL *connection = lib.mysql_init(NULL);
   if (!connection) return NULL;
   set_options(connection, server);
+  // For NULL, the library reads MYSQL_PWD.
+  const char *password = server->password || server->may_use_own_identity ? server->password : "";
   MYSQL *connected = NULL;
   int events = lib.mysql_real_connect_start(
-    &connected, connection, server->host, server->user, server->password, server->database, server->port,
+    &connected, connection, server->host, server->user, password, server->database, server->port,
     server->socket, 0);
   while (events) {
     events = lib.mysql_real_connect_cont(&connected, connection, wait_until(connection, events, end));

@@ -1,6 +1,6 @@
 internal import CMongoDB
 internal import MemoryFiles
-internal import Primitives
+package import Primitives
 package import SecretMemory
 
 /// The address of a MongoDB deployment, the login, and the time limits.
@@ -15,8 +15,12 @@ package struct MongoDBSettings: Sendable {
   package var connectTimeout: Int32 = 0
   package var socketTimeout: Int32 = 0
   package var serverSelectionTimeout: Int32 = 0
+  let access: OutboundAccess
 
-  package init(url: SecretBytes) { self.url = url }
+  package init(url: SecretBytes, access: OutboundAccess) {
+    self.url = url
+    self.access = access
+  }
 }
 
 /// A client over libmongoc. It connects with the first command, and again when its connection broke.
@@ -25,6 +29,7 @@ package final class MongoDBClient: @unchecked Sendable {
   private let handle: OpaquePointer
   /// libmongoc reads these for each connection.
   private let files: [MemoryFile]
+  private let check: AddressCheck
 
   /// False after an error of the connection.
   package private(set) var isUsable = true
@@ -34,15 +39,17 @@ package final class MongoDBClient: @unchecked Sendable {
     let authorities = try Self.file(SecretBytes(copying: settings.authorities.utf8))
     let identity = try settings.certificateAndKey.flatMap { (text) throws(MongoDBError) in try Self.file(text) }
     files = [authorities, identity].compactMap(\.self)
+    let check: AddressCheck = AddressCheck(settings.access)
+    self.check = check
     var error = coffer_mongodb_error()
     let handle = Self.withText(settings.url) { url in
       Self.withText(authorities?.path) { authorities in
         Self.withText(identity?.path) { identity in
-          var settings = coffer_mongodb_settings(
+          let settings: coffer_mongodb_settings = coffer_mongodb_settings(
             url: url, authorities: authorities, certificate_and_key: identity,
             connect_timeout: settings.connectTimeout, socket_timeout: settings.socketTimeout,
-            server_selection_timeout: settings.serverSelectionTimeout)
-          return coffer_mongodb_open(&settings, &error)
+            server_selection_timeout: settings.serverSelectionTimeout, permits: nil, context: nil, address_refusal: nil)
+          return check.open(settings, &error)
         }
       }
     }

@@ -31,13 +31,13 @@ package struct MongoDBError: Error, Sendable, Equatable, CustomStringConvertible
     }
     let kind: Kind =
       switch Int(error.kind) {
-      case Int(coffer_mongodb_usage): .usage
+      case Int(coffer_mongodb_usage), Int(coffer_mongodb_forbidden): .usage
       case Int(coffer_mongodb_unreachable): .unreachable
       case Int(coffer_mongodb_refused): .refused(code: Int(error.code))
       case Int(coffer_mongodb_not_replicated): .notReplicated
       default: .broken
       }
-    self.init(kind, message)
+    self.init(kind, Int(error.kind) == Int(coffer_mongodb_forbidden) ? OutboundAccess.refusal(of: message) : message)
   }
 
   /// The server's error code. 0 for other errors.

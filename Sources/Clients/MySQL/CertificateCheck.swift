@@ -24,7 +24,7 @@ enum CertificateCheck {
     }
     do throws(SocketError) {
       let context = try TLSClientContext(settings)
-      let stream = try SocketStream(host: host, port: port, until: end)
+      let stream = try SocketStream(host: host, port: port, access: server.access, until: end)
       let greeting = try packet(from: stream, until: end)
       guard let capabilities = try capabilities(in: greeting), capabilities & startsTLS != 0 else {
         throw SocketError(.tls, "TLS is required, but the server does not support it")

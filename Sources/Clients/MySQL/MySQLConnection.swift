@@ -19,6 +19,7 @@ package final class MySQLConnection: @unchecked Sendable {
   package init(_ server: MySQLServer, timeout: TimeSpan) throws(MySQLError) {
     try MariaDBLibrary.load()
     let end: Deadline = Deadline(after: timeout)
+    let targets: [MySQLServer.Address] = try server.targets()
     var identity: MemoryFile?
     var verified: TLSClientSettings?
     if case .tls(let settings) = server.encryption {
@@ -35,7 +36,7 @@ package final class MySQLConnection: @unchecked Sendable {
         fingerprints = try Self.file(SecretBytes(copying: search.fingerprints.map { $0 + "\n" }.joined().utf8))
       }
       defer { withExtendedLifetime((identity, fingerprints)) {} }
-      guard let handle = Self.connect(server, fingerprints?.path, identity?.path, until: end) else {
+      guard let handle = Self.connect(server, atFirstOf: targets, fingerprints?.path, identity?.path, until: end) else {
         throw MySQLError(.connection, "out of memory")
       }
       let code = coffer_mariadb_error_code(handle)
@@ -51,6 +52,8 @@ package final class MySQLConnection: @unchecked Sendable {
 
   /// `CR_SSL_CONNECTION_ERROR`. The library reports an unknown certificate so, before it sends the login.
   private static let tlsFailure: UInt32 = 2026
+  /// `CR_CONNECTION_ERROR` and `CR_CONN_HOST_ERROR`.
+  private static let unreachable: [UInt32] = [2002, 2003]
 
   private static func file(_ contents: SecretBytes) throws(MySQLError) -> MemoryFile {
     guard let file = MemoryFile(contents) else {
@@ -62,12 +65,27 @@ package final class MySQLConnection: @unchecked Sendable {
   deinit { coffer_mariadb_close(handle) }
 
   private static func connect(
-    _ server: MySQLServer, _ fingerprints: String?, _ identity: String?, until end: Deadline
+    _ server: MySQLServer, atFirstOf targets: [MySQLServer.Address], _ fingerprints: String?, _ identity: String?,
+    until end: Deadline
+  ) -> OpaquePointer? {
+    for target in targets.dropLast() {
+      guard let handle: OpaquePointer = connect(server, at: target, fingerprints, identity, until: end) else {
+        return nil
+      }
+      guard unreachable.contains(coffer_mariadb_error_code(handle)) else { return handle }
+      coffer_mariadb_close(handle)
+    }
+    return targets.last.flatMap { connect(server, at: $0, fingerprints, identity, until: end) }
+  }
+
+  private static func connect(
+    _ server: MySQLServer, at target: MySQLServer.Address, _ fingerprints: String?, _ identity: String?,
+    until end: Deadline
   ) -> OpaquePointer? {
     var texts = CTexts()
     defer { texts.free() }
     var settings = coffer_mariadb_server()
-    switch server.address {
+    switch target {
     case .tcp(let host, let port):
       settings.host = texts.copy(host)
       settings.port = UInt32(port)
@@ -78,6 +96,7 @@ package final class MySQLConnection: @unchecked Sendable {
     settings.database = server.database.isEmpty ? nil : texts.copy(server.database)
     settings.charset = server.charset.isEmpty ? nil : texts.copy(server.charset)
     settings.allows_cleartext_password = server.allowsCleartextPassword ? 1 : 0
+    settings.may_use_own_identity = server.access.isTenant ? 0 : 1
     if case .tls = server.encryption { settings.uses_tls = 1 }
     settings.fingerprint_file = fingerprints.map { texts.copy($0) }
     settings.certificate = identity.map { texts.copy($0) }

@@ -1,4 +1,4 @@
-internal import Primitives
+package import Primitives
 package import SecretMemory
 package import SocketStream
 
@@ -17,6 +17,7 @@ package struct MySQLServer: Sendable {
   }
 
   package var address: Address
+  let access: OutboundAccess
   package var username = ""
   package var password: SecretBytes?
   /// Empty for none.
@@ -26,5 +27,22 @@ package struct MySQLServer: Sendable {
   package var allowsCleartextPassword = false
   package var encryption = Encryption.none
 
-  package init(_ address: Address) { self.address = address }
+  package init(_ address: Address, access: OutboundAccess) {
+    self.address = address
+    self.access = access
+  }
+
+  /// What libmariadb is to try, in this order. For a tenant these are checked IP addresses: it would look a name up
+  /// again, and it reads options in some names.
+  func targets() throws(MySQLError) -> [Address] {
+    guard access.isTenant else { return [address] }
+    guard case .tcp(let host, let port) = address else {
+      throw MySQLError(.usage, OutboundAccess.refusal(of: "Unix sockets"))
+    }
+    if username.isEmpty { throw MySQLError(.usage, OutboundAccess.refusal(of: "the server's username: set one")) }
+    do throws(SocketError) {
+      return try NameLookup.targets(host, port: port, access: access).compactMap(\.host)
+        .map { .tcp(host: $0, port: port) }
+    } catch { throw MySQLError(.connection, "\(host):\(port): \(error.description)") }
+  }
 }

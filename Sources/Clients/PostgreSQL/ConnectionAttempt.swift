@@ -8,8 +8,14 @@ enum ConnectionAttempt {
   /// - Parameter timeout: the time limit for each address.
   static func connect(_ settings: ConnectionSettings, timeout: TimeSpan) throws(PostgreSQLError) -> OpaquePointer {
     var settings = settings
+    var defaults: String?
+    if settings.access.isTenant {
+      defaults = try TenantRules.defaults()
+      settings.setServers(try TenantRules.servers(in: settings))
+    }
+    let expands: Int32 = defaults == nil ? 0 : 1
     while true {
-      guard let handle = settings.withLists({ PQconnectStartParams($0, $1, 0) }) else {
+      guard let handle = settings.withLists(after: defaults, { PQconnectStartParams($0, $1, expands) }) else {
         throw PostgreSQLError(.connection, "out of memory")
       }
       // Drop notices. They can quote statements, and libpq prints them to standard error by default.

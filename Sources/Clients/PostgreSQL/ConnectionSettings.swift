@@ -13,18 +13,19 @@ package struct ConnectionSettings: Sendable {
   package private(set) var sessionParameters: [SessionParameter] = []
   /// Files to which parameters refer. They exist as long as these settings.
   private var files: [MemoryFile] = []
-
-  package init() {}
+  let access: OutboundAccess
 
   /// Parses a URI (`postgresql://…`) or `key=value` pairs. Query parameters that libpq does not know become session
   /// parameters.
   /// - Throws: `.usage`. The message does not contain the text, which may include a password.
-  package init(text: String) throws(PostgreSQLError) {
+  package init(text: String, access: OutboundAccess) throws(PostgreSQLError) {
+    self.access = access
     let query = try SessionQuery(uri: ConnectionURL.normalized(text))
     guard let parsed = Self.parse(query.uri) else { throw PostgreSQLError(.usage, "cannot parse the connection URL") }
     for (keyword, value) in parsed { if let value { self[keyword] = value } }
     sessionParameters = query.parameters
     try ConnectionURL.check(self)
+    if access.isTenant { try TenantRules.check(parameters) }
   }
 
   /// All keywords that libpq supports, with their values in the text. Nil if the text is invalid.
@@ -72,16 +73,17 @@ package struct ConnectionSettings: Sendable {
     // Anyone can get a certificate from a public authority, so the host name must be verified, too.
     if requested == "system" { parameters["sslmode"] = "verify-full" }
     let isVerified = ["verify-ca", "verify-full"].contains(parameters["sslmode"] ?? "")
-    guard requested == "system" || (requested.isEmpty && isVerified && !Self.hasOwnAuthorities) else { return }
+    let usesHome: Bool = !access.isTenant && Self.hasOwnAuthorities
+    guard requested == "system" || (requested.isEmpty && isVerified && !usesHome) else { return }
     if PQlibVersion() >= 160_000 && parameters["sslmode"] == "verify-full" {
       parameters["sslrootcert"] = "system"
-    } else if let bundle = Self.bundles.first(where: { access($0, R_OK) == 0 }) {
+    } else if let bundle = Self.bundles.first(where: { Glibc.access($0, R_OK) == 0 }) {
       parameters["sslrootcert"] = bundle
     }
   }
 
   private static var hasOwnAuthorities: Bool {
-    getenv("HOME").map { access(String(cString: $0) + "/.postgresql/root.crt", R_OK) == 0 } ?? false
+    getenv("HOME").map { Glibc.access(String(cString: $0) + "/.postgresql/root.crt", R_OK) == 0 } ?? false
   }
 
   /// The files in which distributions store the trusted authorities.
@@ -91,7 +93,9 @@ package struct ConnectionSettings: Sendable {
   ]
 
   /// Calls `body` with the settings as libpq expects them: two lists that end with nil.
+  /// - Parameter defaults: `key=value` pairs that come first, as a `dbname` for libpq to expand.
   func withLists<R>(
+    after defaults: String?,
     _ body: (UnsafePointer<UnsafePointer<CChar>?>, UnsafePointer<UnsafePointer<CChar>?>) -> R
   ) -> R {
     var keywords: [UnsafeMutablePointer<CChar>] = []
@@ -106,6 +110,7 @@ package struct ConnectionSettings: Sendable {
       name[keyword.utf8.count] = 0
       keywords.append(name)
     }
+    if var defaults { defaults.withUTF8 { append("dbname", UnsafeRawBufferPointer($0)) } }
     for (keyword, value) in parameters {
       var value = value
       value.withUTF8 { append(keyword, UnsafeRawBufferPointer($0)) }

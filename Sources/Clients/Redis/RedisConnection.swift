@@ -14,11 +14,12 @@ package final class RedisConnection: @unchecked Sendable {
   /// Connects and logs in.
   /// - Parameter tls: nil for a connection without TLS.
   package init(
-    host: String, port: UInt16, tls: TLSClientContext?, username: String, password: SecretBytes, timeout: TimeSpan
+    host: String, port: UInt16, tls: TLSClientContext?, username: String, password: SecretBytes,
+    access: OutboundAccess, timeout: TimeSpan
   ) throws(RedisError) {
     let end: Deadline = Deadline(after: timeout)
     do throws(SocketError) {
-      stream = try SocketStream(host: host, port: port, until: end)
+      stream = try SocketStream(host: host, port: port, access: access, until: end)
       if let tls { try stream.startTLS(tls, until: end) }
     } catch { throw RedisError(.connection, "\(host):\(port): \(error.description)") }
     try send([.text("AUTH"), .text(username), .secret(password)], until: end)

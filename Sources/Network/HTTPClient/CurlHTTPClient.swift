@@ -10,7 +10,8 @@ package import Primitives
 package final class CurlHTTPClient: HTTPClient {
   private let environment: ClientEnvironment
   private let slowLookups = SlowLookups()
-  private let loop = Locked<TransferLoop?>(nil)
+  /// Each keeps its own connections, because an address is checked only when it is connected.
+  private let loops: Locked<[OutboundAccess: TransferLoop]> = Locked([:])
   private let upload: UploadedFile?
 
   /// - Parameters:
@@ -21,7 +22,7 @@ package final class CurlHTTPClient: HTTPClient {
     self.upload = upload
   }
 
-  deinit { loop.withLock { $0 }?.stop() }
+  deinit { for loop in loops.withLock({ $0 }).values { loop.stop() } }
 
   package func send(_ request: OutboundRequest) throws(HTTPClientError) -> OutboundResponse {
     try follow(request) { (request) throws(HTTPClientError) in try perform(request, receive: nil) }
@@ -94,7 +95,7 @@ package final class CurlHTTPClient: HTTPClient {
   private func run(
     _ transfer: Transfer, receive: ((ArraySlice<UInt8>) -> Bool)?
   ) throws(HTTPClientError) -> OutboundResponse {
-    let loop = try runningLoop()
+    let loop = try runningLoop(for: transfer.request.access)
     loop.post(.start(transfer))
     while true {
       switch transfer.next() {
@@ -109,13 +110,13 @@ package final class CurlHTTPClient: HTTPClient {
     }
   }
 
-  private func runningLoop() throws(HTTPClientError) -> TransferLoop {
-    try loop.withLock { (loop) throws(HTTPClientError) in
-      if let loop { return loop }
+  private func runningLoop(for access: OutboundAccess) throws(HTTPClientError) -> TransferLoop {
+    try loops.withLock { (loops) throws(HTTPClientError) in
+      if let loop: TransferLoop = loops[access] { return loop }
       guard let new = TransferLoop() else {
         throw HTTPClientError(.unreachable, "the system has no resources for outbound requests")
       }
-      loop = new
+      loops[access] = new
       return new
     }
   }

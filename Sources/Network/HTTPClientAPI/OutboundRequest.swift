@@ -19,6 +19,8 @@ package struct OutboundRequest: Sendable {
   /// Called about twice a second while the request waits, on the client's thread, so it must not wait itself. If it
   /// returns true, the request ends as `interrupted`.
   package var isObsolete: (@Sendable () -> Bool)?
+  /// Only `TenantHTTPClient` sets it, so the sender of a request has no say.
+  package internal(set) var access: OutboundAccess = .unrestricted
 
   package init(
     _ method: String, _ url: String, headers: [(name: String, value: String)] = [], body: [UInt8]? = nil

@@ -1,5 +1,5 @@
 internal import Glibc
-internal import Primitives
+package import Primitives
 
 /// Asks the system for the addresses of hosts. This blocks the thread, for as long as the system's settings allow.
 package enum NameLookup {
@@ -23,6 +23,20 @@ package enum NameLookup {
     return sequence(first: list, next: { $0.pointee.ai_next }).map {
       SystemAddress($0.pointee.ai_addr, count: Int($0.pointee.ai_addrlen))
     }
+  }
+
+  /// The addresses to connect to; at least one. The caller must not look the name up again.
+  /// - Throws: always `unreachable`. To callers, a timeout means that their own limit has passed.
+  package static func targets(
+    _ host: String, port: UInt16, access: OutboundAccess
+  ) throws(SocketError) -> [SystemAddress] {
+    let found: [SystemAddress]
+    do throws(SocketError) { found = try addresses(of: host, port: String(port)) } catch {
+      throw SocketError(.unreachable, error.description)
+    }
+    let permitted: [SystemAddress] = found.filter { $0.isPermitted(by: access) }
+    if permitted.isEmpty { throw SocketError(.unreachable, OutboundAccess.addressRefusal) }
+    return permitted
   }
 
   /// The addresses in text form. Empty if the lookup fails.

@@ -12,12 +12,16 @@ package enum ServerSocket {
   /// Returns a blocking socket, which the caller closes.
   ///
   /// - Parameter host: a name, or an address without brackets.
-  package static func connect(to host: String, port: UInt16, until end: Deadline) throws(SocketError) -> Int32 {
+  package static func connect(
+    to host: String, port: UInt16, access: OutboundAccess, until end: Deadline
+  ) throws(SocketError) -> Int32 {
     let state = ConditionLocked(State.waiting)
     // The lookup of a name has no time limit, so it gets its own thread, which continues if it takes too long.
     let thread = BackgroundThread {
       let result: Result<Int32, SocketError>
-      do throws(SocketError) { result = .success(try open(host, port, until: end)) } catch { result = .failure(error) }
+      do throws(SocketError) {
+        result = .success(try open(NameLookup.targets(host, port: port, access: access), until: end))
+      } catch { result = .failure(error) }
       let isAwaited = state.update { state in
         if case .abandoned = state { return false }
         state = .ended(result)
@@ -41,12 +45,7 @@ package enum ServerSocket {
     return try late.get()
   }
 
-  private static func open(_ host: String, _ port: UInt16, until end: Deadline) throws(SocketError) -> Int32 {
-    let addresses: [SystemAddress]
-    do throws(SocketError) { addresses = try NameLookup.addresses(of: host, port: String(port)) } catch {
-      // To callers, a timeout means that their own limit has passed.
-      throw SocketError(.unreachable, error.description)
-    }
+  private static func open(_ addresses: [SystemAddress], until end: Deadline) throws(SocketError) -> Int32 {
     var failure: SocketError = .connectTimeout
     for (index, address) in addresses.enumerated() where !end.hasPassed {
       // An address that does not respond leaves time for the others.

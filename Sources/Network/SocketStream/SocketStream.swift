@@ -11,9 +11,9 @@ package final class SocketStream: @unchecked Sendable {
   private var tls: OpaquePointer?
   private let host: String
 
-  package init(host: String, port: UInt16, until end: Deadline) throws(SocketError) {
+  package init(host: String, port: UInt16, access: OutboundAccess, until end: Deadline) throws(SocketError) {
     self.host = host
-    descriptor = try ServerSocket.connect(to: host, port: port, until: end)
+    descriptor = try ServerSocket.connect(to: host, port: port, access: access, until: end)
     try ServerSocket.setBlocking(descriptor, false)
     sendWithoutDelay()
   }

@@ -1,5 +1,5 @@
 package import Glibc
-internal import Primitives
+package import Primitives
 
 /// The address of a socket of any family, in the form that system calls take.
 package struct SystemAddress: Sendable {
@@ -22,6 +22,10 @@ package struct SystemAddress: Sendable {
     var text: [CChar] = [CChar](repeating: 0, count: Int(NI_MAXHOST))
     let code: Int32 = withPointer { getnameinfo($0, $1, &text, socklen_t(NI_MAXHOST), nil, 0, NI_NUMERICHOST) }
     return code == 0 ? String(nullTerminated: text) : nil
+  }
+
+  package func isPermitted(by access: OutboundAccess) -> Bool {
+    !access.isTenant || (family == AF_INET || family == AF_INET6) && access.permits(host ?? "")
   }
 
   package func withPointer<R>(_ body: (UnsafePointer<sockaddr>?, socklen_t) -> R) -> R {

@@ -17,6 +17,12 @@ package struct ConfigurationReader: Sendable {
     try configuration(try ConfigurationDocuments.read(paths: paths, files))
   }
 
+  /// The only setting that a development server takes from files. They need no stanzas.
+  package func namespaceNetworks(paths: [String]) throws(ConfigurationError) -> AllowedNetworks? {
+    try TopLevel(documents: ConfigurationDocuments.read(paths: paths, files), environment: environment)
+      .namespaceNetworks()
+  }
+
   // MARK: Combining the files
 
   private func configuration(_ documents: [Stanza]) throws(ConfigurationError) -> ServerConfiguration {

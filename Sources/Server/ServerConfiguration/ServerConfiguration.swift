@@ -48,6 +48,8 @@ package struct ServerConfiguration: Sendable, Equatable {
   package var enableResponseHeaderRaftNodeID = false
   /// Endpoints that need no token although they need one by default, such as `rekey`.
   package var unauthenticatedAccess: [String] = []
+  /// What the mounts of tenants may call. Nil for the default.
+  package var namespaceNetworks: AllowedNetworks?
 
   /// Problems that do not stop the server, each with its file and line.
   package var warnings: [String] = []

@@ -75,8 +75,22 @@ struct TopLevel {
       }
       configuration.unauthenticatedAccess = names
     }
+    configuration.namespaceNetworks = try namespaceNetworks()
     configuration.telemetry = try telemetry(&warnings)
     configuration.userLockout = try userLockout(&warnings)
+  }
+
+  func namespaceNetworks() throws(ConfigurationError) -> AllowedNetworks? {
+    let key: String = "namespace_allowed_networks"
+    var networks: AllowedNetworks?
+    for document in documents {
+      guard let texts: [String] = try document.strings(key) else { continue }
+      for text in texts where AddressBlock(text) == nil {
+        throw document.error("\"\(text)\" is not a CIDR block such as \"10.0.0.0/8\"", at: key)
+      }
+      networks = AllowedNetworks(texts.compactMap { AddressBlock($0) })
+    }
+    return networks
   }
 
   // MARK: Values from all files

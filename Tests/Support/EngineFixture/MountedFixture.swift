@@ -18,7 +18,7 @@ extension MountContext {
     MountContext(
       path: { path }, accessor: "accessor_1", uuid: "u", type: "type",
       storage: StorageView(PlainStore(store: store), prefix: "mount/"), clock: clock, random: .seeded(1),
-      settings: { settings }, log: { _, _ in }, http: http)
+      settings: { settings }, log: { _, _ in }, http: http, access: .unrestricted)
   }
 }
 

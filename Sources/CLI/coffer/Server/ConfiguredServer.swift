@@ -111,6 +111,7 @@ struct ConfiguredServer {
     settings.clusterName = configuration.clusterName ?? ""
     settings.defaultLeaseTTL = configuration.defaultLeaseTTL
     settings.maxLeaseTTL = configuration.maxLeaseTTL
+    settings.namespaceNetworks = configuration.namespaceNetworks ?? .standard
     settings.rawStorageEndpoint = configuration.rawStorageEndpoint
     settings.introspectionEndpoint = configuration.introspectionEndpoint
     settings.hostname = HostName.current

@@ -37,7 +37,10 @@ struct DevelopmentServer {
     settings.hostname = HostName.current
     // The data is lost when the process ends, and there is no data folder for the operator's socket.
     settings.allowsUnauthenticatedRootGeneration = true
-    settings.sanitizedConfiguration = configuration(host, port, settings, certificate).sanitized
+    var shown: ServerConfiguration = configuration(host, port, settings, certificate)
+    shown.namespaceNetworks = namespaceNetworks()
+    settings.namespaceNetworks = shown.namespaceNetworks ?? .standard
+    settings.sanitizedConfiguration = shown.sanitized
     let tls = certificate.map { TLSSettings(certificateFile: $0.certificateFile, keyFile: $0.keyFile) }
     var plan = ServerPlan(
       settings: settings, seals: SealParts.shamir, openStorage: { _, _, _ in OpenedStorage(store: MemoryStore()) },
@@ -54,6 +57,16 @@ struct DevelopmentServer {
     plan.cleanUp = { certificate?.removeTemporaryFiles(files) }
     plan.prepare = { node, printLine in try prepare(node, address: apiAddress, certificate: certificate, printLine) }
     return plan
+  }
+
+  /// Scripts pass `-config` with an empty folder, so an error does not stop the server.
+  private func namespaceNetworks() -> AllowedNetworks? {
+    let paths: [String] = call[ServerCommand.config]
+    if paths.isEmpty { return nil }
+    do throws(ConfigurationError) { return try ConfigurationReader().namespaceNetworks(paths: paths) } catch {
+      call.warn("-config has no effect: \(error)")
+      return nil
+    }
   }
 
   private func prepare(

@@ -5,7 +5,7 @@ internal import ServerConfiguration
 extension ServerConfiguration {
   /// The configuration without secrets, as `sys/config/state/sanitized` returns it.
   var sanitized: JSONObject {
-    [
+    var object: JSONObject = [
       "api_addr": .string(apiAddress ?? ""), "cluster_addr": .string(clusterAddress ?? ""),
       "cluster_name": .string(clusterName ?? ""),
       "default_lease_ttl": .int(defaultLeaseTTL.seconds),
@@ -50,6 +50,10 @@ extension ServerConfiguration {
           ]
         }),
     ]
+    if let namespaceNetworks {
+      object["namespace_allowed_networks"] = .strings(namespaceNetworks.blocks.map(\.description))
+    }
+    return object
   }
 }
 

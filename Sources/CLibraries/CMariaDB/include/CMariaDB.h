@@ -22,6 +22,8 @@ struct coffer_mariadb_server {
   const char *database;
   const char *charset;
   int allows_cleartext_password;
+  /// Whether the login may use the process's MYSQL_PWD and Kerberos tickets.
+  int may_use_own_identity;
   int uses_tls;
   /// The path of a file with the certificates that the server may have: on each line the hexadecimal digits of a SHA-256
   /// or SHA-1 hash. NULL for any.

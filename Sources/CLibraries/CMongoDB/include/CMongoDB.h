@@ -1,11 +1,12 @@
 #pragma once
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
 // What Coffer uses of libmongoc. The library is loaded with the first connection, so a server without MongoDB does not
 // need it. All functions below but the first need it to be loaded.
 
-struct _mongoc_client_t;
+struct coffer_mongodb_client;
 
 /// Loads the library. Returns the reason if that fails. Call it once.
 const char *coffer_mongodb_load(void);
@@ -21,6 +22,8 @@ enum {
   coffer_mongodb_refused = 4,
   /// The server executed the command, but not as durably as requested.
   coffer_mongodb_not_replicated = 5,
+  /// The URL asks for something of this machine, which a tenant may not use. The message names it.
+  coffer_mongodb_forbidden = 6,
 };
 
 struct coffer_mongodb_error {
@@ -39,14 +42,19 @@ struct coffer_mongodb_settings {
   int32_t connect_timeout;
   int32_t socket_timeout;
   int32_t server_selection_timeout;
+  /// Set for a tenant. Asked before each connection, also to members that DNS or a server has named.
+  bool (*permits)(void *context, const void *address, size_t count);
+  void *context;
+  /// The error's text if no address of a host is permitted.
+  const char *address_refusal;
 };
 
 /// Creates a client without connecting. NULL after an error.
-struct _mongoc_client_t *coffer_mongodb_open(
+struct coffer_mongodb_client *coffer_mongodb_open(
   const struct coffer_mongodb_settings *settings, struct coffer_mongodb_error *error);
-void coffer_mongodb_close(struct _mongoc_client_t *client);
+void coffer_mongodb_close(struct coffer_mongodb_client *client);
 
 /// Runs a command, which is an object in JSON. Connects and logs in if necessary. Returns 0 if it succeeded.
 int coffer_mongodb_run(
-  struct _mongoc_client_t *client, const char *database, const uint8_t *command, size_t count,
+  struct coffer_mongodb_client *client, const char *database, const uint8_t *command, size_t count,
   struct coffer_mongodb_error *error);

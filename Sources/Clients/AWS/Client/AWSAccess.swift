@@ -1,5 +1,6 @@
+internal import AWSSignature
 package import HTTPClientAPI
-internal import Primitives
+package import Primitives
 
 /// Where AWS is, and who the server is there. Only the program knows this, so tests of mounts cannot reach AWS.
 package struct AWSAccess: Sendable {
@@ -19,5 +20,17 @@ package struct AWSAccess: Sendable {
     self.address = address
     self.ownCredentials = ownCredentials
     self.ownRegion = ownRegion
+  }
+
+  /// For a tenant, without the server's identity.
+  package func limited(to access: OutboundAccess) -> AWSAccess {
+    guard access.isTenant else { return self }
+    return AWSAccess(address: address, ownCredentials: { _, _ in WithheldCredentials() }, ownRegion: { nil })
+  }
+}
+
+private struct WithheldCredentials: AWSCredentialSource {
+  func keys() throws(AWSError) -> AWSKeys {
+    throw AWSError(.refused, OutboundAccess.refusal(of: "the server's identity in AWS: set access_key and secret_key"))
   }
 }

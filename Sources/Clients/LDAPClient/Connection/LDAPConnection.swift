@@ -2,7 +2,7 @@ internal import CLDAP
 internal import Cryptography
 internal import Glibc
 internal import MemoryFiles
-internal import Primitives
+package import Primitives
 package import SecretMemory
 internal import SocketStream
 
@@ -15,19 +15,21 @@ package final class LDAPConnection: DirectorySession {
   private var isBroken = false
 
   /// Connects to the first server that responds.
-  package static func open(_ settings: LDAPSettings) throws(LDAPError) -> LDAPConnection {
+  package static func open(_ settings: LDAPSettings, access: OutboundAccess) throws(LDAPError) -> LDAPConnection {
     try LDAPLibrary.load()
     var failure = LDAPError(.usage, "no server is configured")
     for server in settings.servers {
-      do throws(LDAPError) { return try LDAPConnection(server, settings) } catch { failure = error }
+      do throws(LDAPError) { return try LDAPConnection(server, settings, access) } catch { failure = error }
     }
     throw failure
   }
 
-  private init(_ server: LDAPServer, _ settings: LDAPSettings) throws(LDAPError) {
+  private init(_ server: LDAPServer, _ settings: LDAPSettings, _ access: OutboundAccess) throws(LDAPError) {
     let end: Deadline = Deadline(after: settings.connectTimeout)
     let socket: Int32
-    do throws(SocketError) { socket = try ServerSocket.connect(to: server.host, port: server.port, until: end) } catch {
+    do throws(SocketError) {
+      socket = try ServerSocket.connect(to: server.host, port: server.port, access: access, until: end)
+    } catch {
       throw LDAPError(error.kind == .timeout ? .timeout : .unreachable, "\(server.url): \(error.description)")
     }
     guard let deadline = SocketDeadline(socket) else {

@@ -186,7 +186,8 @@ package final class MountTable: Sendable {
       settings: { [system = systemTTLs] in Self.settings(of: current.withLock { $0 }.entry, system) },
       log: { [log = dependencies.log] message, details in log(current.withLock { $0.requestPath }, message, details) },
       requestWork: { work.request(uuid, in: namespace, at: $0) }, password: dependencies.password,
-      http: dependencies.http, report: { [report = dependencies.report] in report($0, current.withLock { $0 }.entry) })
+      http: dependencies.http, report: { [report = dependencies.report] in report($0, current.withLock { $0 }.entry) },
+      namespacePath: dependencies.namespacePath, access: dependencies.access)
     context.hasOtherNodes = dependencies.hasOtherNodes
     return context
   }

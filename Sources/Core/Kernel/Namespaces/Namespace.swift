@@ -53,6 +53,7 @@ package final class Namespace: Sendable {
             [("path", path.description + mount)] + details.sorted { $0.key < $1.key }.map { ($0.key, $0.value) })
         },
         password: { try passwordPolicies.generate($0, random: random) }, work: work,
+        access: id.isRoot ? .unrestricted : .tenant(context.settings.namespaceNetworks),
         http: context.composition.http, report: { events.publish($0, from: $1, in: path) },
         hasOtherNodes: { [cluster = context.composition.cluster] in cluster?.hasOtherNodes ?? false }))
     try mounts.load()

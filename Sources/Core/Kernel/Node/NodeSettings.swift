@@ -18,6 +18,8 @@ package struct NodeSettings: Sendable {
   package var clusterName = ""
   package var defaultLeaseTTL = TimeSpan.hours(768)
   package var maxLeaseTTL = TimeSpan.hours(768)
+  /// What the mounts of tenants may call.
+  package var namespaceNetworks: AllowedNetworks = .standard
   /// Enables `sys/raw`.
   package var rawStorageEndpoint = false
   package var introspectionEndpoint = false

@@ -11,6 +11,8 @@ final class EasyHandle {
   private var connectTo: UnsafeMutablePointer<curl_slist>?
   private var addresses: UnsafeMutablePointer<curl_slist>?
   private let errorText: UnsafeMutablePointer<CChar>
+  /// Nil if all addresses are permitted.
+  private(set) var opener: SocketOpener?
 
   init() throws(HTTPClientError) {
     guard let pointer = coffer_curl_easy_make() else { throw Self.outOfMemory }
@@ -88,6 +90,12 @@ final class EasyHandle {
     // With the plus sign, the entry expires from libcurl's cache like any other.
     addresses = try Self.list(["+\(target.host):\(target.port):\(found.joined(separator: ","))"])
     try check(coffer_curl_set_pointer(pointer, CURLOPT_RESOLVE, addresses), CURLOPT_RESOLVE)
+  }
+
+  func limitAddresses(to access: OutboundAccess) throws(HTTPClientError) {
+    let opener: SocketOpener = SocketOpener(access)
+    self.opener = opener
+    try check(opener.attach(to: pointer), CURLOPT_OPENSOCKETFUNCTION)
   }
 
   func limitUnconfirmedBytes(_ limit: TimeSpan) throws(HTTPClientError) {

@@ -15,6 +15,7 @@ extension EasyHandle {
   func apply(
     _ request: OutboundRequest, to url: TargetURL, _ environment: ClientEnvironment, isStream: Bool
   ) throws(HTTPClientError) {
+    if request.access.isTenant { try limitAddresses(to: request.access) }
     try set(CURLOPT_NOSIGNAL, true)
     // Without it, the end of a transfer would wait for the lookup of its host.
     try set(CURLOPT_QUICK_EXIT, true)

@@ -9,6 +9,8 @@ enum TransferFailure {
   static func error(_ code: CURLcode, _ transfer: Transfer) -> HTTPClientError? {
     switch code {
     case CURLE_OK: return nil
+    case _ where transfer.handle.opener?.hasRefusedAll == true:
+      return HTTPClientError(.invalidRequest, "dial tcp \(transfer.url.authority): \(OutboundAccess.addressRefusal)")
     case _ where transfer.isTooLarge:
       return HTTPClientError(.tooLarge, "response is larger than \(transfer.request.limits.responseBytes) bytes")
     case CURLE_OPERATION_TIMEDOUT: return timeout(transfer.hasResponse ? .total : .connect, transfer)

@@ -39,8 +39,9 @@ package struct ChallengeValidator: Sendable {
     }
     let allowed = found.filter { !forbidden.contains($0) }
     if allowed.isEmpty {
-      throw ACMEProblem(
-        .connection, "this server does not connect to the address of \(host): see challenge_permitted_ip_ranges")
+      let mountDecides: Bool = found.contains { forbidden.access.permits(IPAddress.text($0)) }
+      let setting: String = mountDecides ? "challenge_permitted_ip_ranges" : "namespace_allowed_networks"
+      throw ACMEProblem(.connection, "this server does not connect to the address of \(host): see \(setting)")
     }
     return allowed
   }

@@ -10,7 +10,8 @@ internal import StorageAPI
 package enum AWSLogins {
   package static func type(_ aws: AWSAccess) -> EngineType {
     EngineType(name: "aws", mountClass: .auth, version: "v1.0.0+builtin.coffer") {
-      MountedEngine(AWSMethod(context: $0, address: aws.address, ownCredentials: aws.ownCredentials))
+      MountedEngine(
+        AWSMethod(context: $0, address: aws.address, ownCredentials: aws.limited(to: $0.access).ownCredentials))
     }
   }
 }

@@ -34,7 +34,7 @@ final class GCPMethod: Engine {
 
   init(context: MountContext, cloud: GoogleCloud) {
     self.context = context
-    self.cloud = cloud
+    self.cloud = cloud.limited(to: context.access)
   }
 
   var storage: StorageView { context.storage }

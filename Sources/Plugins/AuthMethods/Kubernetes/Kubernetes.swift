@@ -21,7 +21,7 @@ final class KubernetesMethod: Engine {
   static let configurationKey = "config"
 
   let context: MountContext
-  let pod: PodFolder
+  let pod: OwnPod
   let keys = ClusterKeyCache()
   let roles: StoredCollection<KubernetesRole>
   private let currentConfiguration = Locked<StoredConfiguration?>(nil)
@@ -30,7 +30,7 @@ final class KubernetesMethod: Engine {
   /// - Parameter pod: the credentials of the pod in which the server runs, if it runs in one.
   init(context: MountContext, pod: PodFolder = .standard) {
     self.context = context
-    self.pod = pod
+    self.pod = OwnPod(pod, access: context.access)
     roles = StoredCollection(context.storage, "role/", cache: DecodedRecords())
   }
 

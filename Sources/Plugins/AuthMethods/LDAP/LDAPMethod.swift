@@ -8,7 +8,10 @@ internal import StorageAPI
 /// The auth method for logins with the name and password of a directory.
 package enum LDAP {
   package static let type = EngineType(name: "ldap", mountClass: .auth, version: "v1.0.0+builtin.coffer") {
-    MountedEngine(LDAPMethod(context: $0) { (settings) throws(LDAPError) in try LDAPConnection.open(settings) })
+    MountedEngine(
+      LDAPMethod(context: $0) { [access = $0.access] (settings) throws(LDAPError) in
+        try LDAPConnection.open(settings, access: access)
+      })
   }
 }
 

@@ -41,7 +41,7 @@ struct AWSMount: Engine {
 
   init(context: MountContext, aws: AWSAccess) {
     self.context = context
-    self.aws = aws
+    self.aws = aws.limited(to: context.access)
     creations = AccountCreations(context)
   }
 

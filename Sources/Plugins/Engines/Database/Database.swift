@@ -105,7 +105,8 @@ struct DatabaseMount: Engine {
   func open(_ record: ConnectionRecord) throws(DatabaseError) -> any DatabasePlugin {
     let type = try PluginCatalog.type(record.pluginName, version: record.pluginVersion, among: plugins)
     return try type.make(
-      PluginDependencies(details: record.details, secrets: record.secrets, random: context.random))
+      PluginDependencies(
+        details: record.details, secrets: record.secrets, random: context.random, access: context.access))
   }
 
   // MARK: Passwords

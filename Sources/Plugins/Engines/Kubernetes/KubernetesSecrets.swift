@@ -31,7 +31,7 @@ struct KubernetesMount: Engine {
 
   init(context: MountContext, pod: PodEnvironment = .current) {
     self.context = context
-    self.pod = pod
+    self.pod = pod.limited(to: context.access)
     creations = AccountCreations(context)
   }
 

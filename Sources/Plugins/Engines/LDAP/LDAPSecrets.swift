@@ -10,7 +10,10 @@ internal import StorageAPI
 /// and creates accounts on demand.
 package enum LDAPSecrets {
   package static let type = EngineType(name: "ldap", mountClass: .secret, version: "v1.0.0+builtin.coffer") {
-    MountedEngine(LDAPMount(context: $0) { (settings) throws(LDAPError) in try LDAPConnection.open(settings) })
+    MountedEngine(
+      LDAPMount(context: $0) { [access = $0.access] (settings) throws(LDAPError) in
+        try LDAPConnection.open(settings, access: access)
+      })
   }
 }
 

@@ -29,6 +29,8 @@ package struct MountSettings: Sendable, Equatable {
 package struct MountContext: Sendable {
   /// The current path, for example `secret/` or `auth/userpass/`. A mount can move.
   package let path: @Sendable () -> String
+  /// URLs need it before `path`, unless their client sends the namespace as a header.
+  package let namespacePath: NamespacePath
   package let accessor: String
   package let uuid: String
   package let type: String
@@ -43,7 +45,9 @@ package struct MountContext: Sendable {
   /// Generates a password with the named password policy.
   /// - Throws: `EngineError` if the policy does not exist or cannot generate a password.
   package let password: @Sendable (_ policy: String) throws -> SecretBytes
-  /// Reaches other systems.
+  /// What the mount may use and call. Each client of another system requires it.
+  package let access: OutboundAccess
+  /// Reaches other systems, as far as `access` permits.
   package let http: any HTTPClient
   /// Tells clients that subscribe to events about a change that background work has committed. Requests return theirs
   /// with their reply.
@@ -61,7 +65,8 @@ package struct MountContext: Sendable {
     password: @escaping @Sendable (_ policy: String) throws -> SecretBytes = {
       throw EngineError.invalid("there is no password policy \"\($0)\"")
     },
-    http: any HTTPClient = UnavailableHTTPClient(), report: @escaping @Sendable (ChangeEvent) -> Void = { _ in }
+    http: any HTTPClient = UnavailableHTTPClient(), report: @escaping @Sendable (ChangeEvent) -> Void = { _ in },
+    namespacePath: NamespacePath = .root, access: OutboundAccess = .tenant(AllowedNetworks([]))
   ) {
     self.path = path
     self.accessor = accessor
@@ -74,7 +79,9 @@ package struct MountContext: Sendable {
     self.log = log
     self.requestWork = requestWork
     self.password = password
-    self.http = http
+    self.namespacePath = namespacePath
+    self.access = access
+    self.http = http.limited(to: access)
     self.report = report
   }
 }

@@ -48,6 +48,9 @@ extension TopLevel {
       "enable_response_header_hostname": "Sends the header `X-Vault-Hostname`. Default: `false`.",
       "enable_response_header_raft_node_id": "Sends the header `X-Vault-Raft-Node-ID`. Default: `false`.",
       "enable_unauthenticated_access": "A list with `generate-root`, `rekey` or both: these operations need no token.",
+      "namespace_allowed_networks":
+        "The CIDR blocks that mounts outside the root namespace may call; by default all. Loopback, link-local and "
+        + "metadata addresses count only with a block of their own, such as `127.0.0.0/8`.",
       "ui": """
       `false` turns the web interface off, and with it the login page of the OIDC provider. Default: `true`. \
       Variable: `VAULT_UI`.

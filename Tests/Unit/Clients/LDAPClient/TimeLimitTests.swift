@@ -27,7 +27,7 @@ struct TimeLimitTests {
 
   @Test func anOperationEndsAfterItsLimit() throws {
     let server = try LoopbackServer()
-    let connection = try LDAPConnection.open(Self.settings("ldap://127.0.0.1:\(server.port)"))
+    let connection = try LDAPConnection.open(Self.settings("ldap://127.0.0.1:\(server.port)"), access: .unrestricted)
     let password = SecretBytes(copying: Array("pw".utf8))
     #expect(failure { try connection.bind("cn=a", password: password) } == .timeout)
     // The connection is not used again.
@@ -37,22 +37,25 @@ struct TimeLimitTests {
   @Test func anEncryptionEndsAfterTheLimitForConnecting() throws {
     let server = try LoopbackServer()
     var settings = Self.settings("ldaps://127.0.0.1:\(server.port)")
-    #expect(throws: LDAPError.self) { _ = try LDAPConnection.open(settings) }
+    #expect(throws: LDAPError.self) { _ = try LDAPConnection.open(settings, access: .unrestricted) }
     settings = Self.settings("ldap://127.0.0.1:\(server.port)")
     settings.startsTLS = true
-    #expect(throws: LDAPError.self) { _ = try LDAPConnection.open(settings) }
+    #expect(throws: LDAPError.self) { _ = try LDAPConnection.open(settings, access: .unrestricted) }
   }
 
   @Test func theNextServerIsTried() throws {
     let closed = try LoopbackServer().port
     let server = try LoopbackServer()
-    _ = try LDAPConnection.open(Self.settings("ldap://127.0.0.1:\(closed)", "ldap://127.0.0.1:\(server.port)"))
-    #expect(failure { _ = try LDAPConnection.open(Self.settings("ldap://127.0.0.1:\(closed)")) } == .unreachable)
+    _ = try LDAPConnection.open(
+      Self.settings("ldap://127.0.0.1:\(closed)", "ldap://127.0.0.1:\(server.port)"), access: .unrestricted)
+    #expect(
+      failure { _ = try LDAPConnection.open(Self.settings("ldap://127.0.0.1:\(closed)"), access: .unrestricted) }
+        == .unreachable)
   }
 
   @Test func nulBytesAreRefused() throws {
     let server = try LoopbackServer()
-    let connection = try LDAPConnection.open(Self.settings("ldap://127.0.0.1:\(server.port)"))
+    let connection = try LDAPConnection.open(Self.settings("ldap://127.0.0.1:\(server.port)"), access: .unrestricted)
     let password = SecretBytes(copying: [1])
     #expect(failure { try connection.bind("cn=admin\0,dc=example", password: password) } == .usage)
   }

@@ -12,7 +12,7 @@ import Testing
   init() { signal(SIGPIPE, SIG_IGN) }
 
   private func failure(_ server: LoopbackServer, tls: Bool = false, _ timeout: TimeSpan) -> MySQLError? {
-    var settings = MySQLServer(.tcp(host: "127.0.0.1", port: server.port))
+    var settings = MySQLServer(.tcp(host: "127.0.0.1", port: server.port), access: .unrestricted)
     if tls { settings.encryption = .tls(TLSClientSettings()) }
     do throws(MySQLError) {
       _ = try MySQLConnection(settings, timeout: timeout)

@@ -9,7 +9,7 @@ import Testing
   private func connect(_ server: LoopbackServer, _ timeout: TimeSpan = .seconds(10)) throws -> RedisConnection {
     try RedisConnection(
       host: "127.0.0.1", port: server.port, tls: nil, username: "admin", password: SecretBytes(copying: "a b".utf8),
-      timeout: timeout)
+      access: .unrestricted, timeout: timeout)
   }
 
   @Test func aConnectionLogsInFirst() throws {

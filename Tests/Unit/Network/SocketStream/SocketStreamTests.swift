@@ -17,7 +17,7 @@ private func errorKind(_ body: () throws -> Void) -> SocketError.Kind? {
 @Suite struct SocketStreamTests {
   @Test func bytesGoBothWays() throws {
     let server = try LoopbackServer(greeting: [1]) { $0 + [9] }
-    let stream = try SocketStream(host: "127.0.0.1", port: server.port, until: end(10_000))
+    let stream = try SocketStream(host: "127.0.0.1", port: server.port, access: .unrestricted, until: end(10_000))
     #expect(try stream.read(atMost: 10, until: end(10_000)) == [1])
     try stream.write([2, 3], until: end(10_000))
     #expect(try stream.read(atMost: 10, until: end(10_000)) == [2, 3, 9])
@@ -26,7 +26,7 @@ private func errorKind(_ body: () throws -> Void) -> SocketError.Kind? {
 
   @Test func aSilentServerIsLeftAfterTheLimit() throws {
     let server = try LoopbackServer()
-    let stream = try SocketStream(host: "127.0.0.1", port: server.port, until: end(10_000))
+    let stream = try SocketStream(host: "127.0.0.1", port: server.port, access: .unrestricted, until: end(10_000))
     #expect(errorKind { _ = try stream.read(atMost: 1, until: end(30)) } == .timeout)
     let tls = try TLSClientContext(TLSClientSettings())
     #expect(errorKind { try stream.startTLS(tls, until: end(30)) } == .timeout)
@@ -34,7 +34,7 @@ private func errorKind(_ body: () throws -> Void) -> SocketError.Kind? {
 
   @Test func anEndedConnectionIsNoticed() throws {
     let server = try LoopbackServer { _ in [] }
-    let stream = try SocketStream(host: "127.0.0.1", port: server.port, until: end(10_000))
+    let stream = try SocketStream(host: "127.0.0.1", port: server.port, access: .unrestricted, until: end(10_000))
     try stream.write([1], until: end(10_000))
     #expect(errorKind { _ = try stream.read(atMost: 1, until: end(10_000)) } == .closed)
     #expect(stream.isClosedByServer)
@@ -42,14 +42,16 @@ private func errorKind(_ body: () throws -> Void) -> SocketError.Kind? {
 
   @Test func aServerWithoutTLSIsRefused() throws {
     let server = try LoopbackServer { _ in Array("-ERR unknown command\r\n".utf8) }
-    let stream = try SocketStream(host: "127.0.0.1", port: server.port, until: end(10_000))
+    let stream = try SocketStream(host: "127.0.0.1", port: server.port, access: .unrestricted, until: end(10_000))
     let tls = try TLSClientContext(TLSClientSettings())
     #expect(errorKind { try stream.startTLS(tls, until: end(10_000)) } == .tls)
   }
 
   @Test func aClosedPortIsUnreachable() throws {
     let port = try LoopbackServer().port
-    #expect(errorKind { _ = try SocketStream(host: "127.0.0.1", port: port, until: end(10_000)) } == .unreachable)
+    #expect(
+      errorKind { _ = try SocketStream(host: "127.0.0.1", port: port, access: .unrestricted, until: end(10_000)) }
+        == .unreachable)
   }
 
   @Test func invalidCertificatesAreRefused() {

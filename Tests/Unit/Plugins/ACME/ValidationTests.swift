@@ -20,7 +20,7 @@ import Testing
   ) -> ChallengeValidator {
     ChallengeValidator(
       resolver: DNSResolver(servers: [server], transport: dns, random: .seeded(1)), http: http,
-      forbidden: ForbiddenTargets(own: own))
+      forbidden: ForbiddenTargets(access: .unrestricted, own: own))
   }
 
   private func challenge(_ kind: Challenge.Kind) throws -> Challenge {
@@ -92,7 +92,7 @@ import Testing
     func isForbidden(_ text: String, _ targets: ForbiddenTargets) throws -> Bool {
       targets.contains(try #require(SocketAddress.address(text)))
     }
-    let usual = ForbiddenTargets(own: ["10.0.0.9", "2001:db8::9"])
+    let usual = ForbiddenTargets(access: .unrestricted, own: ["10.0.0.9", "2001:db8::9"])
     let forbidden = [
       "127.0.0.1", "127.9.9.9", "0.0.0.0", "169.254.169.254", "10.0.0.9", "224.0.0.1", "255.255.255.255", "::1", "::",
       "fe80::1", "2001:db8::9", "::ffff:127.0.0.1", "::ffff:10.0.0.9", "::127.0.0.1", "64:ff9b::7f00:1",
@@ -106,7 +106,7 @@ import Testing
     }
     func limited(_ permitted: [String], _ excluded: [String] = []) -> ForbiddenTargets {
       ForbiddenTargets(
-        own: ["127.0.0.1", "10.0.0.9"], permitted: permitted.compactMap { AddressBlock($0) },
+        access: .unrestricted, own: ["127.0.0.1", "10.0.0.9"], permitted: permitted.compactMap { AddressBlock($0) },
         excluded: excluded.compactMap { AddressBlock($0) })
     }
     #expect(try !isForbidden("127.0.0.1", limited(["127.0.0.1"])))

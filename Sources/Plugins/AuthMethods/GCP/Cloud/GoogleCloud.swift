@@ -34,4 +34,15 @@ package struct GoogleCloud: Sendable {
     self.endpoint = endpoint
     self.tokens = tokens
   }
+
+  /// For a tenant, without the server's account.
+  func limited(to access: OutboundAccess) -> GoogleCloud {
+    guard access.isTenant else { return self }
+    return GoogleCloud(endpoint: endpoint) { (accountKey, scope, http) throws(AccessTokenError) in
+      if accountKey.isEmpty {
+        throw AccessTokenError(OutboundAccess.refusal(of: "the server's account in Google Cloud: set credentials"))
+      }
+      return try tokens(accountKey, scope, http)
+    }
+  }
 }

@@ -39,7 +39,9 @@ extension JWTMethod {
       throw EngineError.invalid("OIDC login is not configured for this mount")
     }
     if try roleName(call, Fields.role).isEmpty { throw EngineError.invalid("missing role") }
-    let redirectURI = try call[Fields.redirectURI] ?? ""
+    let requested: String = try call[Fields.redirectURI] ?? ""
+    let redirectURI: String =
+      configuration.settings.hasNamespaceInState ? namespace.removed(from: requested) : requested
     let clientNonce = try call[Fields.clientNonce] ?? ""
     let role = try loginRole(call, Fields.role)
     if redirectURI.isEmpty, role.callback != .device { throw EngineError.invalid("missing redirect_uri") }
@@ -57,15 +59,17 @@ extension JWTMethod {
     }
     let isForm = configuration.settings.responseMode == .formPost
     let chosen = direct ?? redirectURI
-    let target = isForm ? RedirectRules.forForm(chosen) : chosen
+    let target = isForm ? RedirectRules.forForm(chosen, in: namespace) : chosen
     var login = BrowserLogin(
       role: role.name, redirectURI: target, nonce: context.random.base62(32), codeVerifier: context.random.base62(64),
       clientNonce: clientNonce, mode: .client(nil))
     let state = (direct == nil ? "" : Self.directStatePrefix) + context.random.base62(32)
     let endpoint = try provider.discovery(now: call.now).authorizationEndpoint
     if endpoint.isEmpty { throw EngineError.invalid("the provider has no authorization endpoint") }
+    let needsNamespace: Bool = redirectURI != requested || direct != nil && target.contains("/ui/vault/")
+    let sentState: String = needsNamespace ? namespace.added(toState: state) : state
     var response: JSONObject = [
-      "auth_url": .string(Self.url(endpoint, login, role, configuration.settings, state: state))
+      "auth_url": .string(Self.url(endpoint, login, role, configuration.settings, state: sentState))
     ]
     guard direct != nil else {
       logins.withLock { $0.begin(state, login, now: call.now) }
@@ -91,13 +95,14 @@ extension JWTMethod {
   /// comes from a command line whose own URL the role does not allow.
   private func directCallback(_ role: JWTRole, requested: String, _ call: Call) throws -> String? {
     guard role.callback == .direct else { return nil }
-    let path = "/v1/" + call.mountPoint + "oidc/callback"
+    let path: String = namespace.apiPrefix + call.mountPoint + "oidc/callback"
     let allowed = role.redirectURIs ?? []
     if requested.hasSuffix(path), RedirectRules.allow(requested, allowed) { return requested }
     guard RedirectRules.isLoopback(requested), !RedirectRules.allow(requested, allowed) else { return nil }
     // Providers that were set up for Vault often know only the callback of the web interface.
     let pagePath = "/ui/vault/" + call.mountPoint + "oidc/callback"
-    let short = call.mountPoint == "auth/oidc/" ? allowed.first(where: RedirectRules.isShortCallback) : nil
+    let hasShortForm: Bool = context.namespacePath.isRoot && call.mountPoint == "auth/oidc/"
+    let short: String? = hasShortForm ? allowed.first(where: RedirectRules.isShortCallback) : nil
     let own = allowed.first { $0.hasSuffix(path) } ?? allowed.first { $0.hasSuffix(pagePath) } ?? short
     guard let own else {
       throw EngineError.invalid(

@@ -16,6 +16,8 @@ enum CallbackFields {
     state.description, code.description, idToken.description, clientNonce.description, error.description,
     errorDescription.description, userCode.description, formSecret.description,
   ]
+
+  static func loginState(_ call: Call) throws -> String { CallbackNamespace.removed(fromState: try call[state] ?? "") }
 }
 
 extension JWTMethod {
@@ -26,7 +28,7 @@ extension JWTMethod {
       summary: "Complete a login in the browser",
       help: "The client reads it with the provider's code. Providers with the response mode form_post write to it.",
       loginRole: { engine, call in
-        let state = try call[CallbackFields.state] ?? ""
+        let state = try CallbackFields.loginState(call)
         return engine.logins.withLock { $0.login(state, now: call.now)?.role } ?? ""
       },
       [
@@ -35,6 +37,8 @@ extension JWTMethod {
       ])
   ]
 
+  var namespace: CallbackNamespace { CallbackNamespace(context.namespacePath) }
+
   static func failed(_ reason: String) -> EngineError { .invalid("Vault login failed. " + reason) }
   private static let unknownState = failed("Expired or missing OAuth state.")
 
@@ -42,7 +46,7 @@ extension JWTMethod {
 
   private func readCallback(_ call: Call) throws -> Reply {
     guard let configuration = try configuration() else { throw Self.failed("Could not load configuration") }
-    let state = try call[CallbackFields.state] ?? ""
+    let state = try CallbackFields.loginState(call)
     guard let login = logins.withLock({ $0.login(state, now: call.now) }) else { throw Self.unknownState }
     switch login.mode {
     case .client: return try completeLogin(state, configuration, call)
@@ -98,7 +102,7 @@ extension JWTMethod {
   // MARK: Forms
 
   private func receiveForm(_ call: Call) throws -> Reply {
-    let state = try call[CallbackFields.state] ?? ""
+    let state = try CallbackFields.loginState(call)
     if call.has(CallbackFields.formSecret) { return try confirm(state, call) }
     guard let configuration = try configuration(), configuration.settings.responseMode == .formPost else {
       throw EngineError.unsupportedOperation
@@ -124,6 +128,6 @@ extension JWTMethod {
     guard isKnown else { return CallbackPage.failure("Expired or missing OAuth state.") }
     if let error { return CallbackPage.failure(error) }
     let mount = call.mountPoint.split(separator: "/").dropFirst().joined(separator: "/")
-    return CallbackPage.handOver(state: state, mount: mount, random: context.random)
+    return CallbackPage.handOver(state: state, mount: mount, namespace: namespace.name, random: context.random)
   }
 }

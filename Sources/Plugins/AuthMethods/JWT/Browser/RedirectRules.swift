@@ -33,8 +33,8 @@ enum RedirectRules {
 
   /// The URL for a provider that returns the user with a form. Forms cannot go to the user interface, so they go to the
   /// API below the same address.
-  static func forForm(_ uri: String) -> String {
+  static func forForm(_ uri: String, in namespace: CallbackNamespace) -> String {
     guard let range = uri.firstRange(of: "/ui/vault/") else { return uri }
-    return uri[..<range.lowerBound] + "/v1/" + uri[range.upperBound...]
+    return String(uri[..<range.lowerBound]) + namespace.apiPrefix + String(uri[range.upperBound...])
   }
 }

@@ -10,7 +10,8 @@ extension Configuration {
     "oidc_client_secret",
     "Client secret at the provider. A write with only this field replaces the secret and keeps all other settings.",
     secret: true)
-  static let namespaceField: Field<Bool> = .bool("namespace_in_state", noEffect)
+  static let namespaceField: Field<Bool> = .bool(
+    "namespace_in_state", "Move the parameter namespace of a redirect_uri into the state, so the URL needs no query.")
   private static let noEffect: String = "Accepted for compatibility. It has no effect."
 
   static let schema: RecordSchema<Configuration> = RecordSchema("the configuration") { config in

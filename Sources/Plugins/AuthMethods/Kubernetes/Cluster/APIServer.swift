@@ -13,19 +13,25 @@ struct APIServer: Sendable {
   let authorities: String
   /// Nil for anonymous requests.
   let credential: SecretBytes?
+  /// The same for reading namespaces and ServiceAccounts. A tenant never does that with the pod's token.
+  let objectCredential: SecretBytes?
   let http: any HTTPClient
-  let log: @Sendable (_ message: StaticString, _ details: StringMap<String>) -> Void
+  var log: @Sendable (_ message: StaticString, _ details: StringMap<String>) -> Void
 
   func get(_ path: String, mediaType: String = "application/json") throws(EngineError) -> OutboundResponse {
-    try send("GET", path, accepting: mediaType)
+    try send("GET", path, as: credential, accepting: mediaType)
+  }
+
+  func getObject(_ path: String) throws(EngineError) -> OutboundResponse {
+    try send("GET", path, as: objectCredential, accepting: "application/json")
   }
 
   func post(_ path: String, _ object: JSONObject) throws(EngineError) -> OutboundResponse {
-    try send("POST", path, body: JSONText(object).bytes, accepting: "application/json")
+    try send("POST", path, as: credential, body: JSONText(object).bytes, accepting: "application/json")
   }
 
   private func send(
-    _ method: String, _ path: String, body: [UInt8]? = nil, accepting mediaType: String
+    _ method: String, _ path: String, as credential: SecretBytes?, body: [UInt8]? = nil, accepting mediaType: String
   ) throws(EngineError) -> OutboundResponse {
     var request = OutboundRequest(method, host + path, headers: [(name: "Accept", value: mediaType)], body: body)
     if let credential {
@@ -57,7 +63,8 @@ struct APIServer: Sendable {
     case .unreachable: "cannot reach the Kubernetes API server: check kubernetes_host"
     case .timeout: "the Kubernetes API server did not respond in time"
     case .tls: "no trusted TLS connection to the Kubernetes API server: check kubernetes_ca_cert"
-    case .invalidRequest, .tooLarge, .interrupted: "the Kubernetes API server sent no valid response"
+    case .invalidRequest: "kubernetes_host is not valid, or not in the server's namespace_allowed_networks"
+    case .tooLarge, .interrupted: "the Kubernetes API server sent no valid response"
     }
   }
 
@@ -76,16 +83,21 @@ extension KubernetesMethod {
   /// Coffer's own credential for the API server, with its name for people. Nil if there is none.
   func ownCredential(_ configuration: Configuration) -> (token: SecretBytes, name: String)? {
     if let token = configuration.reviewerToken { return (token, "token_reviewer_jwt") }
-    if !configuration.ignoresPod, let token = pod.token() { return (token, "the pod's token") }
+    if let token: SecretBytes = pod.folder(for: configuration)?.token() { return (token, "the pod's token") }
     return nil
   }
 
   /// - Parameter caller: the token that logs in. It is used if there is no other credential.
   func apiServer(_ configuration: Configuration, caller: SecretBytes?) -> APIServer {
-    let usesPodsAuthorities = configuration.authorities.isEmpty && !configuration.ignoresPod
+    let own: SecretBytes? = ownCredential(configuration)?.token
+    let isBorrowed: Bool = context.access.isTenant && own != nil && configuration.reviewerToken == nil
+    // With a tenant's authority, another server could pose as the cluster and get the pod's token.
+    let usesPodsAuthorities: Bool = configuration.authorities.isEmpty || isBorrowed
     return APIServer(
       host: ClusterAccess.serverURL(configuration.host) ?? configuration.host,
-      authorities: usesPodsAuthorities ? pod.authorities() : configuration.authorities,
-      credential: ownCredential(configuration)?.token ?? caller, http: context.http, log: context.log)
+      authorities: usesPodsAuthorities
+        ? pod.folder(for: configuration)?.authorities() ?? "" : configuration.authorities,
+      credential: own ?? caller, objectCredential: isBorrowed ? caller : own ?? caller, http: context.http,
+      log: context.log)
   }
 }

@@ -15,7 +15,7 @@ extension APIServer {
   /// Checks the labels of the account's namespace.
   func check(_ account: ServiceAccount, _ selectorText: String) throws(EngineError) {
     let selector = try KubernetesRole.selector(selectorText)
-    let response = try get("/api/v1/namespaces/" + PercentEncoding.encode(account.namespace))
+    let response = try getObject("/api/v1/namespaces/" + PercentEncoding.encode(account.namespace))
     guard response.isSuccess else {
       throw .denied("namespace not authorized: cannot read its labels (status \(response.status))")
     }
@@ -23,7 +23,7 @@ extension APIServer {
   }
 
   func addAnnotations(of account: ServiceAccount, to metadata: inout StringMap<String>) throws(EngineError) {
-    let response = try get(Self.path(ofAccount: account.name, in: account.namespace))
+    let response = try getObject(Self.path(ofAccount: account.name, in: account.namespace))
     guard response.isSuccess else {
       throw EngineError(
         status: 502, messages: ["cannot read the annotations of the ServiceAccount (status \(response.status))"])
@@ -41,8 +41,9 @@ extension APIServer {
   /// respond or refuses: many installations grant only the review of tokens, and an outage must not end all tokens.
   func hasDeleted(_ account: String, in namespace: String, uid: String) -> Bool {
     // Without the right, each renewal would add a line to the log.
-    let quiet = APIServer(host: host, authorities: authorities, credential: credential, http: http, log: { _, _ in })
-    guard let response = try? quiet.get(Self.path(ofAccount: account, in: namespace)),
+    var quiet: APIServer = self
+    quiet.log = { _, _ in }
+    guard objectCredential != nil, let response = try? quiet.getObject(Self.path(ofAccount: account, in: namespace)),
       let object = try? JSONParser.parse(response.body)
     else { return false }
     if response.status == 404 { return object["reason"] == "NotFound" }

@@ -31,7 +31,7 @@ struct MongoDBDetails: Sendable {
     // Operators escape what has a meaning in a URL.
     let password = dependencies.secrets["password"]?.withBytes { String(decoding: $0, as: UTF8.self) } ?? ""
     let filled = url.replacing("{{username}}", with: username).replacing("{{password}}", with: password)
-    var settings = MongoDBSettings(url: SecretBytes(copying: filled.utf8))
+    var settings = MongoDBSettings(url: SecretBytes(copying: filled.utf8), access: dependencies.access)
     settings.connectTimeout = try Self.milliseconds("connect_timeout", details)
     settings.socketTimeout = try Self.milliseconds("socket_timeout", details)
     settings.serverSelectionTimeout = try Self.milliseconds("server_selection_timeout", details)

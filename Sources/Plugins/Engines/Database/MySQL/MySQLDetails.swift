@@ -36,7 +36,8 @@ struct MySQLDetails: Sendable {
     }
     let tls = try Self.tls(details, dependencies.secrets["tls_certificate_key"])
     do throws(DatabaseError) {
-      connecting = .success(try Self.connecting(to: try MySQLAddress(url), username, password, tls))
+      connecting = .success(
+        try Self.connecting(to: try MySQLAddress(url), username, password, tls, dependencies.access))
     } catch { connecting = .failure(error) }
   }
 
@@ -54,9 +55,10 @@ struct MySQLDetails: Sendable {
   }
 
   private static func connecting(
-    to address: MySQLAddress, _ username: String, _ password: SecretBytes?, _ tls: TLSClientSettings?
+    to address: MySQLAddress, _ username: String, _ password: SecretBytes?, _ tls: TLSClientSettings?,
+    _ access: OutboundAccess
   ) throws(DatabaseError) -> Connecting {
-    var server = MySQLServer(address.server)
+    var server = MySQLServer(address.server, access: access)
     server.username = address.username.replacing("{{username}}", with: username)
     server.password = Self.password(address.password, password)
     server.database = address.database

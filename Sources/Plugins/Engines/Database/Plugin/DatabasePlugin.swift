@@ -50,6 +50,7 @@ struct PluginDependencies: Sendable {
   /// The secret ones, such as `password` and `private_key`.
   var secrets: StringMap<SecretBytes>
   var random: RandomSource
+  let access: OutboundAccess
 }
 
 /// A connection of a mount: a database, and the user with which the engine manages other users. Many threads call it at

@@ -26,7 +26,8 @@ struct PostgreSQLDetails: Sendable {
     let lacksPassword: Bool = url.contains("{{password}}") && password == nil
     // The URL can name the file of a certificate, too.
     let hasCertificate: Bool =
-      try !details.text("tls_certificate").isEmpty || (try? ConnectionSettings(text: url))?["sslcert"]?.isEmpty == false
+      try !details.text("tls_certificate").isEmpty
+      || (try? ConnectionSettings(text: url, access: dependencies.access))?["sslcert"]?.isEmpty == false
     let logsInByCertificate: Bool = hasCertificate && !username.isEmpty
     if url.contains("{{username}}") && username.isEmpty || lacksPassword && !logsInByCertificate {
       throw DatabaseError("must either provide username/password or set self-managed to 'true'")
@@ -38,7 +39,7 @@ struct PostgreSQLDetails: Sendable {
     }
     if try !details.text("auth_type").isEmpty { throw DatabaseError("auth_type is not supported") }
 
-    do throws(PostgreSQLError) { settings = try ConnectionSettings(text: url) } catch {
+    do throws(PostgreSQLError) { settings = try ConnectionSettings(text: url, access: dependencies.access) } catch {
       throw DatabaseError(error.message)
     }
     let areEscaped = try details.bool("disable_escaping") && url.contains("://")

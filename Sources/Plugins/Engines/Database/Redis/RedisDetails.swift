@@ -8,6 +8,7 @@ internal import SocketStream
 struct RedisDetails: Sendable {
   let host: String
   let port: UInt16
+  let access: OutboundAccess
   let username: String
   let password: SecretBytes
   let usernameTemplate: String
@@ -22,6 +23,7 @@ struct RedisDetails: Sendable {
     if port == 0 { throw DatabaseError("port cannot be empty") }
     guard let port = UInt16(exactly: port) else { throw DatabaseError("port must be a number from 1 to 65535") }
     self.port = port
+    access = dependencies.access
     username = try Self.required("username", details)
     guard let password = dependencies.secrets["password"], password.count > 0 else {
       throw DatabaseError("password cannot be empty")

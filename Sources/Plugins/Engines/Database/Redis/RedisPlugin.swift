@@ -40,7 +40,7 @@ struct RedisPlugin: DatabasePlugin {
     pool = ConnectionPool(details.limits) { () throws(RedisError) in
       try RedisConnection(
         host: details.host, port: details.port, tls: details.tls, username: details.username,
-        password: details.password, timeout: Self.connectTimeout)
+        password: details.password, access: details.access, timeout: Self.connectTimeout)
     }
   }
 

@@ -54,12 +54,13 @@ struct Configuration: Record {
   func client(
     pod: PodEnvironment, http: any HTTPClient
   ) throws(AccountError) -> APIServerClient {
+    if let refusal: String = pod.refusal, host.isEmpty || token == nil && !ignoresPod { throw AccountError(refusal) }
     guard let server = host.isEmpty ? pod.server : host else {
       throw AccountError("kubernetes_host is not set, and the server does not run in a pod", isUnavailable: true)
     }
     var access = ClusterAccess(
-      server: server, credential: StoredCredential(token: token ?? (ignoresPod ? nil : pod.folder.token())))
-    access.tls.authorities = authorities.isEmpty && !ignoresPod ? pod.folder.authorities() : authorities
+      server: server, credential: StoredCredential(token: token ?? (ignoresPod ? nil : pod.folder?.token())))
+    access.tls.authorities = authorities.isEmpty && !ignoresPod ? pod.folder?.authorities() ?? "" : authorities
     let end: Deadline = Deadline(after: Self.timeLimit)
     // A request for a token stores nothing in the cluster.
     let retrying = RetryingClient(http) { $0.method != "POST" || $0.url.hasSuffix("/token") }

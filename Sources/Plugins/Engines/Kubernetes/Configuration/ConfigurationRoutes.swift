@@ -11,7 +11,8 @@ extension KubernetesMount {
     ).storing(one: \.configuration, [.read, .update, .delete]) { mount, _, call in
       // Terraform sends an empty one, also to a server that is not in a pod.
       if call.has(Configuration.hostField) || mount.pod.server != nil { return .none }
-      throw EngineError.invalid("kubernetes_host was unset and could not be determined from environment variables")
+      throw EngineError.invalid(
+        mount.pod.refusal ?? "kubernetes_host was unset and could not be determined from environment variables")
     },
     // Clients of Vault expect no further member in the response of config.
     Route(
@@ -22,11 +23,12 @@ extension KubernetesMount {
       "check", summary: "Check whether the server runs in a pod and can use its ServiceAccount",
       [
         .read: { mount, _ in
+          if let refusal: String = mount.pod.refusal { throw EngineError.invalid(refusal) }
           let missing = mount.pod.missingVariables
           if !missing.isEmpty {
             throw EngineError.invalid("Missing environment variables: " + missing.joined(separator: ", "))
           }
-          guard mount.pod.folder.token() != nil, !mount.pod.folder.authorities().isEmpty else {
+          guard let folder: PodFolder = mount.pod.folder, folder.token() != nil, !folder.authorities().isEmpty else {
             throw EngineError.invalid("cannot read the token and ca.crt of the pod's ServiceAccount")
           }
           return Reply(.none, status: 204)

@@ -9,11 +9,20 @@ struct PodEnvironment: Sendable {
 
   var host = ""
   var port = ""
-  var folder = PodFolder.standard
+  var folder: PodFolder? = .standard
+  /// Why the mount gets nothing although the server runs in a pod.
+  var refusal: String?
 
   static var current: PodEnvironment {
     func variable(_ name: String) -> String { ProcessEnvironment.variable(name) ?? "" }
     return PodEnvironment(host: variable(hostVariable), port: variable(portVariable))
+  }
+
+  /// Empty for a tenant, who could otherwise create accounts with the server's rights.
+  func limited(to access: OutboundAccess) -> PodEnvironment {
+    guard access.isTenant else { return self }
+    let subject: String = "the server's pod: set kubernetes_host, kubernetes_ca_cert and service_account_jwt"
+    return PodEnvironment(folder: nil, refusal: server == nil ? nil : OutboundAccess.refusal(of: subject))
   }
 
   var missingVariables: [String] {

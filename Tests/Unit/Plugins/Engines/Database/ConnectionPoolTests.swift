@@ -7,7 +7,7 @@ import Testing
 /// Each waiting caller gets its turn, even if no connection can be opened.
 @Test func aFailedCallerAdmitsTheNextOne() throws {
   // No server listens on this port.
-  let settings = try ConnectionSettings(text: "postgresql://a@127.0.0.1:1/a?sslmode=disable")
+  let settings = try ConnectionSettings(text: "postgresql://a@127.0.0.1:1/a?sslmode=disable", access: .unrestricted)
   let pool = ConnectionPool(settings, PoolLimits(open: 2, idle: 2, lifetime: .zero))
   let refused = Locked(0)
   let threads = (0..<8).compactMap { _ in

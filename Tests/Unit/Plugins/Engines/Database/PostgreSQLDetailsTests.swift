@@ -10,7 +10,8 @@ import Testing
   private func details(_ details: JSONObject, password: String? = "p") throws -> PostgreSQLDetails {
     var secrets: StringMap<SecretBytes> = [:]
     if let password { secrets["password"] = SecretBytes(copying: password.utf8) }
-    return try PostgreSQLDetails(PluginDependencies(details: details, secrets: secrets, random: .seeded(1)))
+    return try PostgreSQLDetails(
+      PluginDependencies(details: details, secrets: secrets, random: .seeded(1), access: .unrestricted))
   }
 
   private func password(_ details: PostgreSQLDetails) -> String? {
@@ -44,7 +45,9 @@ import Testing
     #expect(throws: DatabaseError.self) { try details(fields, password: nil) }
     fields["tls_certificate"] = "certificate"
     let read = try PostgreSQLDetails(
-      PluginDependencies(details: fields, secrets: ["private_key": SecretBytes(copying: "k".utf8)], random: .seeded(1)))
+      PluginDependencies(
+        details: fields, secrets: ["private_key": SecretBytes(copying: "k".utf8)], random: .seeded(1),
+        access: .unrestricted))
     #expect(read.settings["user"] == "a" && password(read) == nil)
     fields = ["connection_url": .string(Self.url + "&sslcert=a.pem"), "username": "a"]
     #expect(password(try details(fields, password: nil)) == nil)

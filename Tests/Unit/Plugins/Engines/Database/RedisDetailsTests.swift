@@ -8,7 +8,9 @@ import Testing
 @Suite struct RedisDetailsTests {
   private func plugin(_ details: JSONObject) throws -> RedisPlugin {
     try RedisPlugin(
-      PluginDependencies(details: details, secrets: ["password": SecretBytes(copying: "p".utf8)], random: .seeded(2)))
+      PluginDependencies(
+        details: details, secrets: ["password": SecretBytes(copying: "p".utf8)], random: .seeded(2),
+        access: .unrestricted))
   }
 
   private static let login: JSONObject = ["host": "h", "port": 6379, "username": "admin"]

@@ -46,7 +46,8 @@ private final class ACMEMount {
       PKIMount(
         context: MountContext(
           path: context.path, accessor: "a", uuid: "u", type: "pki", storage: context.storage, clock: context.clock,
-          random: context.random, settings: { mountSettings }, log: { _, _ in }), network: network)
+          random: context.random, settings: { mountSettings }, log: { _, _ in }, access: context.access),
+        network: network)
     }
     try pki.addIssuer("shop")
     try pki.method.changeAuthorities { authorities, _ in authorities.cluster.path = String(Self.base.dropLast()) }

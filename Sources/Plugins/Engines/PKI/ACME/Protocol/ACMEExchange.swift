@@ -88,12 +88,13 @@ extension PKIMount {
     }) {
       return reply
     }
+    let namespace: String = context.namespacePath.isRoot ? "" : "-namespace=\(context.namespacePath) "
     context.log(
       "ACME clients fail, because the mount does not pass on the headers that they need: tune it",
       [
         "headers": missing.joined(separator: ", "),
         "command": "coffer secrets tune -allowed-response-headers=Location -allowed-response-headers=Replay-Nonce "
-          + "-allowed-response-headers=Link \(context.path())",
+          + "-allowed-response-headers=Link \(namespace)\(context.path())",
       ])
     return reply
   }

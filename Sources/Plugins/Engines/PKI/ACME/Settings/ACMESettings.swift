@@ -130,4 +130,12 @@ extension ACMESettings: Record {
     }
     return address
   }
+
+  /// Nil for the system's name servers.
+  func ownNameServer(_ access: OutboundAccess) throws(EngineError) -> SocketAddress? {
+    if nameServer.isEmpty { return nil }
+    let address: SocketAddress = try Self.address(ofNameServer: nameServer)
+    guard access.permits(address.host) else { throw .invalid("dns_resolver: " + OutboundAccess.addressRefusal) }
+    return address
+  }
 }

@@ -21,6 +21,7 @@ extension PKIMount {
   /// Checks what the settings refer to.
   private func check(_ settings: ACMESettings) throws {
     let authorities = try authorities()
+    _ = try settings.ownNameServer(context.access)
     if settings.isEnabled, authorities.cluster.path.isEmpty {
       throw EngineError.invalid("ACME feature requires local cluster 'path' field configuration to be set")
     }

@@ -104,13 +104,12 @@ extension PKIMount {
 
   private func validator() throws -> ChallengeValidator {
     let settings = try acmeSettings()
-    let servers =
-      settings.nameServer.isEmpty
-      ? network.nameServers() : [try ACMESettings.address(ofNameServer: settings.nameServer)]
+    let servers: [SocketAddress] = try settings.ownNameServer(context.access).map { [$0] } ?? network.nameServers()
     return ChallengeValidator(
       resolver: DNSResolver(servers: servers, transport: network.dns, random: context.random), http: context.http,
       forbidden: ForbiddenTargets(
-        own: network.ownAddresses(), permitted: settings.permittedRanges.compactMap { AddressBlock($0) },
+        access: context.access, own: network.ownAddresses(),
+        permitted: settings.permittedRanges.compactMap { AddressBlock($0) },
         excluded: settings.excludedRanges.compactMap { AddressBlock($0) }))
   }
 }

@@ -57,7 +57,7 @@ package struct StandbyGateway: HTTPHandler {
 
   /// The path of a secret can look the same. If this node cannot tell, the client has to ask the leader.
   private func subscribesInNamespace(_ path: String, _ request: HTTPRequest) -> Bool {
-    guard node.ignoresNamespaceHeader != true, path.contains("/sys/events/subscribe/") else { return false }
+    guard path.contains("/sys/events/subscribe/") else { return false }
     return (try? node.route(of: path, header: request.namespace)).map { $0.engine == "system" } ?? true
   }
 

@@ -9,7 +9,11 @@ extension Exchange {
   /// The namespace that the header and the path name together, and the path relative to it.
   func addressedNamespace() throws -> (namespace: Namespace, rest: String) {
     let isProbe: Bool = request.namespaceHeader != .root && node.probePaths.contains(request.path)
-    return try state.namespaces.resolve(request.path, header: isProbe ? .root : request.namespaceHeader)
+    do { return try state.namespaces.resolve(request.path, header: isProbe ? .root : request.namespaceHeader) } catch {
+      // A leader that the others have replaced does not know their new namespaces.
+      try node.composition.cluster?.confirmReads()
+      throw error
+    }
   }
 
   /// - Throws: if the namespace is locked, or does not have the route.

@@ -23,6 +23,12 @@ package enum NamespaceHeader: Sendable, Equatable {
 }
 
 extension NamespaceTree {
+  /// The path of a request that is not resolved yet, as seen from the root.
+  package func completePath(of request: InboundRequest) -> String {
+    guard isInUse, case .path(let prefix) = request.namespaceHeader else { return request.path }
+    return prefix + request.path
+  }
+
   /// The namespace that a header and a path name together, and the path relative to it.
   func resolve(_ path: String, header: NamespaceHeader) throws -> (namespace: Namespace, rest: String) {
     // Clients of servers without namespaces often send the header all the same.

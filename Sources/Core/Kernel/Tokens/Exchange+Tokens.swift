@@ -17,7 +17,8 @@ extension Exchange {
       let named: String? = traits.contains(.followsToken) ? earlyField("token") : nil
       id = try state.wrapping.namespaceID(ofToken: named ?? request.token)
     }
-    return try id.flatMap { try state.namespaces.namespace($0) }
+    // What a deletion is about to revoke counts as gone already.
+    return try id.flatMap { try state.namespaces.namespace($0) }.flatMap { $0.requests.isClosed ? nil : $0 }
   }
 
   /// Nil for an empty field, and for a body that a later stage refuses.

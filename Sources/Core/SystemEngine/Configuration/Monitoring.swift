@@ -148,7 +148,8 @@ extension SystemEngine {
       let details: JSONObject = [
         "start_time": .string(entry.received.rfc3339),
         "client_remote_address": .string("\(entry.remoteAddress):\(entry.remotePort)"),
-        "request_path": .string("/v1/" + entry.path), "request_method": .string(method(entry.operation.rawValue)),
+        "request_path": .string("/v1/" + state.namespaces.completePath(of: entry)),
+        "request_method": .string(method(entry.operation.rawValue)),
         "client_id": .string(try state.clientID(of: entry, now: call.now)),
         "duration": .string((call.now - entry.received).goDescription),
       ]

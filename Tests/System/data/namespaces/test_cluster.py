@@ -25,14 +25,20 @@ def nodes(module_servers):
 def await_own_read(client, path):
     """Waits until the client's node serves the read itself, as its own audit log shows."""
     log = Path(client.server.folder, "audit.log")
-    eventually(lambda: client.request("GET", path)["request_id"] in log.read_text(), f"the standby serves {path}", tolerate=(FileNotFoundError,))
+    eventually(
+        lambda: client.request("GET", path)["request_id"] in log.read_text(),
+        f"the standby serves {path}",
+        tolerate=(FileNotFoundError,),
+    )
 
 
 def member(root, name):
     """A token of the tenant whose only rights come from the group `devs`."""
     root.write(f"{name}/sys/policies/acl/dev", policy=READER)
     root.write(f"{name}/auth/token/roles/people", allowed_entity_aliases=["ann"])
-    auth = root.request("POST", f"{name}/auth/token/create/people", {"entity_alias": "ann", "policies": ["default"]})["auth"]
+    auth = root.request("POST", f"{name}/auth/token/create/people", {"entity_alias": "ann", "policies": ["default"]})[
+        "auth"
+    ]
     root.write(f"{name}/identity/group/name/devs", member_entity_ids=[auth["entity_id"]], policies=["dev"])
     return auth["client_token"]
 
@@ -81,7 +87,11 @@ def test_a_standby_follows_each_change_of_a_tenant_at_once(nodes):
     ann = Client(nodes[1], member(root, "a"))
     changes = [
         (403, ("a/sys/policies/acl/dev", {"policy": "# nothing"}), ("a/sys/policies/acl/dev", {"policy": READER})),
-        (403, ("a/identity/group/name/devs", {"policies": ["other"]}), ("a/identity/group/name/devs", {"policies": ["dev"]})),
+        (
+            403,
+            ("a/identity/group/name/devs", {"policies": ["other"]}),
+            ("a/identity/group/name/devs", {"policies": ["dev"]}),
+        ),
         (404, ("a/sys/remount", {"from": "kv", "to": "away"}), ("a/sys/remount", {"from": "away", "to": "kv"})),
         (503, ("sys/namespaces/api-lock/lock/a", {}), ("sys/namespaces/api-lock/unlock/a", {})),
     ]
@@ -131,7 +141,9 @@ def test_a_failover_keeps_everything_and_continues_a_deletion(nodes, count):
 
     def contents(server, name):
         paths = ("sys/mounts", "sys/auth", "sys/policies/acl/dev", "identity/group/name/devs")
-        return [operator(server).read(f"{name}/{path}") for path in paths], Client(server, tokens[name]).read(f"{name}/kv/x")
+        return [operator(server).read(f"{name}/{path}") for path in paths], Client(server, tokens[name]).read(
+            f"{name}/kv/x"
+        )
 
     old = eventually(leader, "a node leads")
     root = operator(old)

@@ -181,7 +181,7 @@ def test_a_snapshot_restores_the_tree(root):
 
 def test_a_listener_for_public_pki_resolves_the_header(servers):
     port = free_port()
-    listener = f'listener "tcp" {{\naddress = "127.0.0.1:{port}"\ntls_disable = true\nPUBLIC\n}}'
+    listener = f'listener "tcp" {{\naddress = "127.0.0.1:{port}"\ntls_disable = true\npublic_pki_only = true\n}}'
     root = operator(servers.start(extra=listener))
     create(root, "a")
     for path in ("sys/mounts/kv", "a/sys/mounts/pki"):

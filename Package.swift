@@ -64,7 +64,7 @@ let crypto = Folder(
 let formats = Folder(
   "Formats",
   [
-    Module("AccessPolicy", imports: ["HCL"]),
+    Module("AccessPolicy", imports: ["GoTemplate", "HCL"]),
     Module("Archive", imports: ["CZlib"]),
     Module("GoTemplate"),
     Module("HCL"),

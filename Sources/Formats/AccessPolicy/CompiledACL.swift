@@ -178,7 +178,7 @@ package final class CompiledACL: Sendable {
 
   /// The rule that decides about the operation, for the path as it is written.
   func rule(for operation: AccessOperation, path: String) -> DecidingRule? {
-    rule(bytes(path, of: operation), isList: operation.listsNames)
+    rule(bytes(path, of: operation), of: operation)
   }
 
   /// The token's capabilities on a path, sorted: `["root"]`, `["deny"]`, or names. A path that ends in `/` is treated
@@ -191,7 +191,10 @@ package final class CompiledACL: Sendable {
         $0.intersection($1.permissions.capabilities)
       }
     }
-    if path.utf8.last == UInt8(ascii: "/") { return granted(.list).sortedNames }
+    if path.utf8.last == UInt8(ascii: "/") {
+      let listed: CapabilitySet = granted(.list).subtracting(.scan)
+      return (granted(.scan).contains(.scan) ? listed.subtracting(.deny).union(.scan) : listed).sortedNames
+    }
     guard meaning.hasOtherSpellings else { return granted(.read).sortedNames }
     // Each operation can have its own spelling of the rule.
     return [.read, .create, .update, .patch, .delete].reduce(granted(.read)) {
@@ -252,19 +255,21 @@ package final class CompiledACL: Sendable {
     return bytes
   }
 
-  private func rule(_ path: [UInt8], isList: Bool) -> DecidingRule? {
+  private func rule(_ path: [UInt8], of operation: AccessOperation) -> DecidingRule? {
     if let found = exact[path] { return DecidingRule(location: .exact, permissions: found) }
-    if isList, path.last == UInt8(ascii: "/") {
+    if operation.listsNames, path.last == UInt8(ascii: "/") {
       let withoutSlash = path.dropLast()
       if let found = exact[Array(withoutSlash)] {
         return DecidingRule(location: .exactWithoutSlash, permissions: found)
       }
       guard let forName = glob(withoutSlash) else { return glob(path[...]) }
-      // Whoever denies or controls `hr/*` below an allowed `*` also means the names in `hr/`.
-      guard let forFolder = glob(path[...]), forFolder.denies || !forFolder.permissions.control.isEmpty,
+      // Whoever denies or controls `hr/*` below an allowed `*` also means the names in `hr/`. Vault has no scans, so for them
+      // the more specific rule always decides.
+      guard let forFolder = glob(path[...]),
+        operation == .scan || forFolder.denies || !forFolder.permissions.control.isEmpty,
         let first = precedence(of: forFolder), let second = precedence(of: forName), first > second
       else { return forName }
-      return forFolder.denies ? forFolder : forName.controlled(like: forFolder)
+      return operation == .scan || forFolder.denies ? forFolder : forName.controlled(like: forFolder)
     }
     return glob(path[...])
   }

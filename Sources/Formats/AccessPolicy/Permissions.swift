@@ -10,6 +10,8 @@ struct Permissions: Sendable {
   /// The types of events that `subscribe` allows. They can contain `*`.
   private(set) var eventTypes: [String]
   var control: ControlGroup = ControlGroup()
+  /// A name in a list has to pass all of them. So a further rule for the path never removes one.
+  var keyFilters: [KeyFilter] = []
   /// The capabilities from each policy.
   private var sources: [(policy: PolicyName, capabilities: CapabilitySet)] = []
 
@@ -29,6 +31,7 @@ struct Permissions: Sendable {
   func from(policy: PolicyName) -> Permissions {
     var copy = self
     copy.sources = [(policy, capabilities)]
+    for index in keyFilters.indices { copy.keyFilters[index].namespace = policy.namespace }
     for index in control.factors.indices { copy.control.factors[index].namespace = policy.namespace }
     return copy
   }
@@ -45,6 +48,7 @@ struct Permissions: Sendable {
     maxWrapping = Self.smaller(maxWrapping, other.maxWrapping)
     parameters.join(other.parameters)
     eventTypes += other.eventTypes
+    for filter in other.keyFilters where !keyFilters.contains(filter) { keyFilters.append(filter) }
     control.join(other.control)
     for source in other.sources {
       if let at = sources.firstIndex(where: { $0.policy == source.policy }) {

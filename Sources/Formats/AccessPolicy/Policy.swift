@@ -100,7 +100,7 @@ private struct PolicyReader {
   private static let stanzaKeys: StringSet = [
     "comment", "policy", "capabilities", "allowed_parameters", "denied_parameters", "required_parameters",
     "min_wrapping_ttl", "max_wrapping_ttl", "mfa_methods", "control_group", "subscribe_event_types",
-    "allow_slashes_in_templates",
+    "allow_slashes_in_templates", KeyFilter.key,
   ]
   private static let unenforceableKeys = ["mfa_methods"]
   /// The rule of the default policy for one's own entity. Its value cannot name anything else.
@@ -211,9 +211,13 @@ private struct PolicyReader {
     if let shortest, let longest, longest < shortest {
       throw PolicyParseError(message: "max_wrapping_ttl cannot be less than min_wrapping_ttl")
     }
-    return Permissions(
+    var permissions: Permissions = Permissions(
       capabilities, minWrapping: shortest, maxWrapping: longest, parameters: parameters,
       eventTypes: try strings("subscribe_event_types", context, body))
+    do throws(HCLError) { permissions.keyFilters = try KeyFilter.all(of: body, granting: capabilities) } catch {
+      throw PolicyParseError(message: context + error.message)
+    }
+    return permissions
   }
 
   private func strings(_ key: String, _ context: String, _ body: HCLBody) throws(PolicyParseError) -> [String] {

@@ -21,12 +21,14 @@ struct CrossOrigin {
     isAllowed = allowed.contains("*") || allowed.contains(origin)
     let method = request.headers["access-control-request-method"]
     isPreflight = method != nil
+    // Other preflights get the same list as from Vault.
+    let methods: String = Self.methods + (method == "SCAN" ? ",SCAN" : "")
     asksForUnknownMethod =
-      request.method == "OPTIONS" && method.map { !Self.methods.split(separator: ",").contains($0[...]) } ?? false
+      request.method == "OPTIONS" && method.map { !methods.split(separator: ",").contains($0[...]) } ?? false
     var headers = [(name: "Access-Control-Allow-Origin", value: origin), ("Vary", "Origin")]
     if request.method == "OPTIONS" && isPreflight {
       let names = cors["allowed_headers"]?.arrayValue?.compactMap(\.stringValue) ?? []
-      headers.append(("Access-Control-Allow-Methods", Self.methods))
+      headers.append(("Access-Control-Allow-Methods", methods))
       headers.append(("Access-Control-Allow-Headers", names.joined(separator: ",")))
       headers.append(("Access-Control-Max-Age", "300"))
     }

@@ -10,6 +10,8 @@ package struct KVPath {
   package let isVersioned: Bool
   /// The path of the key below the mount.
   package let key: String
+  /// What the preflight has said about scans, and about which key.
+  private var scan: (key: String, extent: ScanExtent?)?
 
   package init(mount: String, isVersioned: Bool, key: String) {
     self.mount = mount
@@ -37,6 +39,13 @@ package struct KVPath {
     } else {
       key = typed == mount ? "" : typed
     }
+    scan = (flag.isEmpty ? key : "", mountInfo.scan)
+  }
+
+  /// Nil if the token may not scan the folder with this key, or if the server was never asked about this path.
+  func scanExtent(of key: String, _ client: APIClient) throws(APIError) -> ScanExtent? {
+    guard let scan else { return nil }
+    return scan.key == key ? scan.extent : try client.mount(of: "\(mount)/\(key)")?.scan
   }
 
   /// The API path of the key: with `area`, such as `data` or `metadata`, in version 2, and without it in version 1.
@@ -56,7 +65,7 @@ package struct KVPath {
 
   private static func preflight(
     _ call: Invocation, _ client: APIClient, _ path: String
-  ) throws(CommandFailure) -> (mount: String, isVersioned: Bool) {
+  ) throws(CommandFailure) -> (mount: String, isVersioned: Bool, scan: ScanExtent?) {
     let mount: MountLookup?
     do throws(APIError) { mount = try client.mount(of: path) } catch {
       if error.isFromServer, error.status == 403, let advice = missingMount(call, client, path) {
@@ -64,7 +73,7 @@ package struct KVPath {
       }
       mount = try call.attempt { () throws(APIError) in throw error }
     }
-    return (Invocation.trimmed(mount?.path ?? ""), mount?.isVersioned ?? false)
+    return (Invocation.trimmed(mount?.path ?? ""), mount?.isVersioned ?? false, mount?.scan)
   }
 
   /// The server answers for a path without an engine as for a forbidden one, even to root.

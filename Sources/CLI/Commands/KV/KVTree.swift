@@ -44,10 +44,37 @@ package struct KVTree {
     policy.allow(.list, path: root.api("metadata", folder + "*"))
   }
 
-  /// Like `keys`, but prints a warning for folders that the token is not allowed to list.
+  /// Like `keys`, but prints a warning for folders that the token is not allowed to list. It scans if the token may.
   package func visibleKeys(below folder: String, _ call: Invocation) throws(CommandFailure) -> [String] {
-    try keys(below: folder, call) { (path) throws(CommandFailure) in
+    let path: String = root.api("metadata", folder)
+    let extent: ScanExtent? = try call.attempt { () throws(APIError) in
+      try root.scanExtent(of: folder.trimming("/"), client)
+    }
+    if let extent, let names = try call.attempt("Error listing \(path)", { () throws(APIError) in try scan(path) }) {
+      if extent == .partial { call.warn("Folders that the token's policies deny are skipped below \(path)") }
+      return names.map { folder + $0 }
+    }
+    return try keys(below: folder, call) { (path) throws(CommandFailure) in
       call.warn("Skipped, because the token is not allowed to list it: \(path)")
+    }
+  }
+
+  /// Nil if the scan is refused where lists may work: by a slow filter, a proxy or an older node.
+  private func scan(_ path: String) throws(APIError) -> [String]? {
+    let pageSize: Int = 5000
+    var names: [String] = []
+    while true {
+      // An older node would take `GET` with `scan=true` for the read of a secret.
+      let request: APIRequest = APIRequest(
+        "SCAN", path, query: [("after", names.last ?? ""), ("limit", "\(pageSize)")])
+      let answer: Secret?
+      do throws(APIError) { answer = try client.secret(request, absentIsNil: true) } catch {
+        if [400, 403, 405, 501].contains(error.status) { return nil }
+        throw error
+      }
+      let page: [String] = (answer?.data?["keys"]?.arrayValue ?? []).compactMap(\.stringValue)
+      names += page
+      if page.count != pageSize { return names }
     }
   }
 }

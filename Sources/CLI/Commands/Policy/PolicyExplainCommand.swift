@@ -9,7 +9,7 @@ struct PolicyExplainCommand: Command {
   let usage = "OPERATION PATH [KEY=VALUE…]"
   let details = """
     Shows the policies that apply, the rule that decides and why, what is missing, and the smallest
-    rule that would allow the request. OPERATION is read, list, create, update, patch or delete.
+    rule that would allow the request. OPERATION is read, list, scan, create, update, patch or delete.
     KEY=VALUE pairs are the parameters of the request. By default, the command checks your own
     token, which needs only the "update" capability on sys/policies/explain-self. -token, -accessor,
     -policy and -request need sudo.

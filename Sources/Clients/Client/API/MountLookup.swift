@@ -9,6 +9,14 @@ package struct MountLookup: Sendable, Equatable {
   package var type: String
   /// Whether this is version 2 of the KV engine, whose API paths have `data/` or `metadata/` after the mount.
   package var isVersioned: Bool
+  /// What a scan of the path as a folder returns. Nil if the token may not scan it, or if the server does not say.
+  package var scan: ScanExtent?
+}
+
+package enum ScanExtent: String, Sendable {
+  case complete
+  /// Denied folders can be missing.
+  case partial
 }
 
 extension APIClient {
@@ -23,7 +31,8 @@ extension APIClient {
       let version = secret.data?["options"]?["version"]
       return MountLookup(
         path: secret.data?["path"]?.stringValue ?? "", type: secret.data?["type"]?.stringValue ?? "",
-        isVersioned: (version?.stringValue ?? version?.numberValue?.text) == "2")
+        isVersioned: (version?.stringValue ?? version?.numberValue?.text) == "2",
+        scan: secret.data?["scan"]?.stringValue.flatMap { ScanExtent(rawValue: $0) })
     } catch {
       if error.status == 404, error.isFromServer { return nil }
       throw error

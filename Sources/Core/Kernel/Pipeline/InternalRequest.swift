@@ -9,10 +9,11 @@ extension Namespace {
   /// change nothing.
   /// - Returns: nil if there is no such path, or nothing at it.
   package func ask(
-    _ operation: Operation, _ path: String, _ fields: JSONObject = [:], for call: Call
+    _ operation: Operation, _ path: String, _ fields: JSONObject = [:], filter: (any NameFilter)? = nil, for call: Call
   ) throws -> JSONObject? {
     try ask(
-      operation, path, fields, id: call.id, remoteAddress: call.remoteAddress, now: call.now, origin: call.origin)
+      operation, path, fields, id: call.id, remoteAddress: call.remoteAddress, now: call.now, filter: filter,
+      origin: call.origin)
   }
 
   /// Asks without a request, for the node's own work.
@@ -23,7 +24,7 @@ extension Namespace {
 
   private func ask(
     _ operation: Operation, _ path: String, _ fields: JSONObject, id: String, remoteAddress: String, now: Timestamp,
-    origin: any CallOrigin
+    filter: (any NameFilter)? = nil, origin: any CallOrigin
   ) throws -> JSONObject? {
     guard let (mount, rest) = mounts.enter(path) else { return nil }
     defer { mount.leave() }
@@ -33,9 +34,11 @@ extension Namespace {
     let question = Call(
       id: id, operation: operation, mountPoint: mount.entry.requestPath, path: match.path, captures: match.captures,
       fields: fields, rawBody: [], headers: [:], remoteAddress: remoteAddress, now: now, principal: nil,
-      wrapTTL: nil, origin: origin)
+      wrapTTL: nil, nameFilter: filter, origin: origin)
     let reply: Reply
-    do { reply = try match.route.run(question) } catch let error as EngineError where error.status == 404 { return nil }
+    do { reply = try match.route.run(question).applyingFilter(of: question, on: match.route) } catch let error
+      as EngineError where error.status == 404
+    { return nil }
     guard case .data(let text) = reply.content, reply.status != 404 else { return nil }
     return try text.parsed().objectValue
   }

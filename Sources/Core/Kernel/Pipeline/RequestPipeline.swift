@@ -54,6 +54,7 @@ final class Exchange {
   /// The policies that the token's entity adds.
   var identityPolicies: [String] = []
   var grantingPolicies: [PolicyName] = []
+  private var nameFilter: (any NameFilter)?
   var isLastUse = false
   /// An open route treats the token of a disabled entity or another tenant like none. The audit log still names it.
   private(set) var ignoresToken = false
@@ -389,7 +390,7 @@ final class Exchange {
       rawBody: isRaw ? request.body : [], headers: passedHeaders,
       remoteAddress: request.remoteAddress, clientCertificates: request.clientCertificates, now: timeOfCall,
       principal: caller?.principal,
-      wrapTTL: request.wrapTTL, identity: identityOfCaller,
+      wrapTTL: request.wrapTTL, identity: identityOfCaller, nameFilter: nameFilter,
       origin: Session(node: node, state: state, namespace: namespace, inbound: request, token: caller))
   }
 
@@ -455,6 +456,7 @@ final class Exchange {
   }
 
   private func run(_ route: MountedEngine.BoundRoute) throws -> Reply {
+    if operation.listsNames { nameFilter = try call.origin.nameFilter(operation, path) }
     do { return try route.run(call, bodyBytes: request.body.count) } catch let error as EngineError {
       // Vault checks the fields of such routes before it distinguishes create from update, and then omits the prefix.
       throw route.exists != nil && operation.isWrite ? error.withoutFieldPrefix : error

@@ -9,10 +9,13 @@ extension MountedEngine.BoundRoute {
   /// - Throws: 503 if the handler needs another system and too many requests are already waiting for other systems.
   func run(_ call: Call, bodyBytes: Int) throws -> Reply {
     if outboundOperations.contains(call.operation == .create ? .update : call.operation) {
-      guard let reply = try Blocking.callOut({ try run(call) }) else { throw EngineError.tooManyWaiting }
+      guard let reply = try Blocking.callOut({ try run(call).applyingFilter(of: call, on: self) }) else {
+        throw EngineError.tooManyWaiting
+      }
       return reply
     }
-    let isNonBlocking = traits.contains(.nonBlocking) && !call.operation.listsNames && bodyBytes <= Self.nonBlockingBytes
-    return isNonBlocking ? try run(call) : try Blocking.run { try run(call) }
+    let isNonBlocking =
+      traits.contains(.nonBlocking) && !call.operation.listsNames && bodyBytes <= Self.nonBlockingBytes
+    return isNonBlocking ? try run(call) : try Blocking.run { try run(call).applyingFilter(of: call, on: self) }
   }
 }

@@ -37,8 +37,19 @@ package final class Session: CallOrigin {
   }
 
   package func denies(_ operation: Operation, _ path: String) throws -> Bool {
-    guard let operation = AccessOperation(operation), let namespace: Namespace else { return false }
-    return try (acl ?? token.flatMap { try state?.acl(for: $0, in: namespace) })?.denies(operation, path) == true
+    guard let operation = AccessOperation(operation) else { return false }
+    return try callersACL()?.denies(operation, path) == true
+  }
+
+  package func grants(_ operation: Operation, _ path: String) throws -> Bool {
+    guard let operation: AccessOperation = AccessOperation(operation) else { return false }
+    return try token?.isRoot == true || callersACL()?.grant(for: AccessRequest(operation, path: path)) != nil
+  }
+
+  /// Nil without a token.
+  func callersACL() throws -> CompiledACL? {
+    guard let namespace: Namespace else { return nil }
+    return try acl ?? token.flatMap { try state?.acl(for: $0, in: namespace) }
   }
 }
 

@@ -7,11 +7,10 @@ package import Tokens
 /// Flat lists of the leases of secrets engines, in pages.
 extension NamespaceLeases {
   /// - Parameter viewer: the namespace of the caller. A tenant does not learn about holders from above.
-  /// - Parameter hides: whether the caller must not see the leases in a folder, such as `database/creds/shop/`.
-  package func listAll(_ call: Call, viewer: NamespaceID, hides: (String) throws -> Bool) throws -> Reply {
-    let page: KeyPage = try KeyPage(call, below: LeasePaths.leases(in: namespace), in: view) { key in
-      try (key.isEmpty || key.hasSuffix("/")) && hides(key)
-    }
+  /// - Parameter filter: the folders and leases that the caller must not see.
+  package func listAll(_ call: Call, viewer: NamespaceID, filter: (any NameFilter)?) throws -> Reply {
+    let page: KeyPage = try KeyPage(
+      call, below: LeasePaths.leases(in: namespace), in: view, filters: filter.map { [$0] } ?? [])
     return try page.reply { id in
       guard let lease: Lease = try leases.read(id)?.lease else { return nil }
       let holder: TokenEntry? = try leases.tokens.entry(ownerID: lease.owner)

@@ -28,6 +28,14 @@ struct SecretFolder {
   }
 }
 
+extension SecretFolder {
+  /// Nil for other engines.
+  init?(topOf mount: Mount) {
+    guard ["kv", "generic"].contains(mount.entry.type) else { return nil }
+    self.init(mount: mount.entry.requestPath, key: "", isVersioned: mount.entry.options?["version"] == "2")
+  }
+}
+
 /// Reads about static secrets for a route that needs no policy of its own. Each answer is limited to what the caller
 /// could get from the engine, and none contains a value.
 struct SecretFolderReader {
@@ -37,7 +45,6 @@ struct SecretFolderReader {
   private let namespace: Namespace
   /// Nil for root, which may read everything.
   private let access: CompiledACL?
-  private let listRules: ListRules?
 
   init(for call: Call) throws {
     let state: ActiveState = try call.active.state
@@ -45,26 +52,35 @@ struct SecretFolderReader {
     self.call = call
     namespace = try call.namespace
     access = token.isRoot ? nil : try state.acl(for: token, in: call.namespace)
-    listRules = access.map(ListRules.init)
   }
 
   /// The folder at a normalized path, or the top folders of the mounts below it.
   func folders(at path: String) -> [SecretFolder] {
     namespace.mounts.all(.secret).compactMap { mount -> SecretFolder? in
-      guard ["kv", "generic"].contains(mount.entry.type) else { return nil }
-      let top: SecretFolder = SecretFolder(
-        mount: mount.entry.requestPath, key: "", isVersioned: mount.entry.options?["version"] == "2")
+      guard let top: SecretFolder = SecretFolder(topOf: mount) else { return nil }
       if path.isEmpty || top.path.hasPrefix(path) { return top }
       return path.after(prefix: top.path).map { top.folder(String($0)) }
     }
   }
 
-  /// One page of names. Without the right to list the folder, they are those in the caller's own rules.
+  /// One page of names. A caller who may scan the folder, but not list it, gets the keys of its subfolders, too.
+  /// Without either right, the names are those in the caller's own rules.
   func names(in folder: SecretFolder, after: String) throws -> [String] {
     let path: String = folder.apiPath("metadata/")
-    guard allows(.list, path) else { return after.isEmpty ? listRules?.subfolders(of: path) ?? [] : [] }
+    guard let operation: Operation = allows(.list, path) ? .list : allows(.scan, path) ? .scan : nil else {
+      return after.isEmpty ? access?.namedSubfolders(of: path) ?? [] : []
+    }
     let page: JSONObject = ["after": .string(after), "limit": .int(Int64(Self.pageSize))]
-    return try namespace.ask(.list, path, page, for: call)?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
+    let filter: (any NameFilter)? = try call.origin.nameFilter(operation, path)
+    let list: JSONObject? = try namespace.ask(operation, path, page, filter: filter, for: call)
+    return list?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
+  }
+
+  /// `complete`, or `partial` if a scan can leave out denied folders. Nil if the caller may not scan the folder.
+  func scanExtent(of folder: SecretFolder) -> String? {
+    let path: String = folder.apiPath("metadata/")
+    guard allows(.scan, path) else { return nil }
+    return access?.closesFolders(below: path) == true ? "partial" : "complete"
   }
 
   func mayRead(_ name: String, in folder: SecretFolder) -> Bool { allows(.read, folder.apiPath("data/") + name) }

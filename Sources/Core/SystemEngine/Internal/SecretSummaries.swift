@@ -36,7 +36,8 @@ extension SystemEngine {
     }
     var summaries: [(String, JSONValue)] = []
     for folder in reader.folders(at: path) where folder.path == path {
-      for name in StringSet(names).sorted() {
+      let filter: (any NameFilter)? = try call.origin.nameFilter(.list, folder.apiPath("metadata/"))
+      for name in StringSet(names).sorted() where try filter?.shows(name) != false {
         if let metadata: JSONObject = try reader.metadata(of: name, in: folder) {
           summaries.append((name, secretSummary(metadata)))
         }

@@ -18,9 +18,8 @@ extension SystemEngine {
 
   private static func listAllLeases(_ call: Call) throws -> Reply {
     guard let token: TokenEntry = try call.session.token else { throw EngineError.denied }
-    return try call.leases.listAll(call, viewer: token.namespaceID) {
-      try call.origin.denies(.list, "sys/leases/lookup/" + $0)
-    }
+    return try call.leases.listAll(
+      call, viewer: token.namespaceID, filter: try call.origin.nameFilter(.scan, "sys/leases/lookup/"))
   }
 
   private static func listOwnLeases(_ call: Call) throws -> Reply {

@@ -11,7 +11,7 @@ private enum Fields {
   static let policies = Field.commaStrings("policies", "The policies to check, instead of a token.")
   static let entity = Field.string("entity_id", "The entity for templates in `policies`.")
   static let operation = Field.string(
-    "operation", "read, list, create, update, patch, delete or help.", required: true)
+    "operation", "read, list, scan, create, update, patch, delete or help.", required: true)
   static let path = Field.string("path", "The path of the request, without /v1/.", required: true)
   static let parameters = Field.object("parameters", "The request's body or query.")
   static let wrapTTL = Field.duration("wrap_ttl", "The TTL for response wrapping in the request.")
@@ -83,7 +83,7 @@ extension SystemEngine {
     }
     guard let access = AccessOperation(rawValue: text.lowercased()),
       let route = EngineAPI.Operation(rawValue: text.lowercased())
-    else { throw EngineError.invalid("operation must be read, list, create, update, patch, delete or help") }
+    else { throw EngineError.invalid("operation must be read, list, scan, create, update, patch, delete or help") }
     return (access, route)
   }
 

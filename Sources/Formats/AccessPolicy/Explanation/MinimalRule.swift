@@ -35,9 +35,14 @@ struct MinimalRule {
     if let deciding, !denies {
       if isExact { draft.join(with: deciding, for: request) } else { draft.take(over: deciding, for: request) }
     }
-    // A rule for the path also decides about listing it, so keep a `list` capability from another rule.
-    if !isExact, set.acl.rule(for: .list, path: request.path)?.permissions.capabilities.contains(.list) == true {
-      draft.capabilities.insert(.list)
+    // A rule for the path also decides about listing it, so keep `list` and `scan` from other rules.
+    for operation in [AccessOperation.list, .scan] where !isExact {
+      guard set.acl.keyFilters(operation, request.path).isEmpty else {
+        self.init(text: nil, note: "change the rule that decides, because a more specific one would replace its filter")
+        return
+      }
+      let held: CapabilitySet = set.acl.rule(for: operation, path: request.path)?.permissions.capabilities ?? []
+      draft.capabilities.formUnion(held.intersection(CapabilitySet(operation)))
     }
     guard let policy = try? Policy(name: "\0added", text: draft.text),
       set.adding(policy).allows(request)

@@ -51,7 +51,7 @@ struct RuleOrder: Comparable {
       case .otherSpelling: return "of rules that spell a name differently, the one that restricts it decides"
       case .exact: return "an exact path has priority over patterns"
       case .exactWithoutSlash: return "an exact path has priority over patterns; for a list, also without its slash"
-      case .pattern: return "it denies the folder, and is more specific"
+      case .pattern: return "it is more specific for the folder, which counts for a deny and for a scan"
       case .patternWithoutSlash: return "for a list, patterns are first compared with the path without its slash"
       }
     }

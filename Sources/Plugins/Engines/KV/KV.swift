@@ -32,17 +32,7 @@ enum KVError {
   static let damaged = StoreError.damaged("a key-value record cannot be read: restore it from a snapshot")
 }
 
-/// The fields for pagination of lists.
-enum ListFields {
-  static let after = Field.string("after", "Start the list after this name.")
-  static let limit = Field.int("limit", "The maximum number of names in the list. 0 means no limit.")
-
-  static func page(_ call: Call) throws -> (after: String?, limit: Int) {
-    let after = try call[Self.after] ?? ""
-    let limit = try call[Self.limit] ?? 0
-    return (after.isEmpty ? nil : after, limit > 0 ? Int(clamping: limit) : .max)
-  }
-
+extension KV {
   /// The folder for the path of a list: empty, or with a slash at its end.
   static func folder(_ path: String) -> String {
     path.isEmpty || path.utf8.last == UInt8(ascii: "/") ? path : path + "/"

@@ -20,8 +20,8 @@ extension Route {
     var route: Route = self
     if paged { route.fields += ListPage.fields }
     route.handlers[.list] = { @Sendable engine, call in
-      let page: ListPage? = paged ? try ListPage(call) : nil
-      return .keys(try collection(engine).names(after: page?.after, limit: page?.limit ?? .max))
+      guard paged else { return .keys(try collection(engine).names(after: nil, limit: .max)) }
+      return .keys(try ListPage(call).names(from: { try collection(engine).names(after: $0, limit: $1) })).filtered()
     }
     return route
   }

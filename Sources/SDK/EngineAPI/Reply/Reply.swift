@@ -47,6 +47,8 @@ package struct Reply: Sendable {
   package var wrappedAccessor: String = ""
   /// The change that the request has committed.
   package var event: ChangeEvent?
+  /// Set by `filtered()`.
+  package internal(set) var isFiltered: Bool = false
 
   package init(_ content: Content, warnings: [String] = [], status: Int? = nil) {
     self.content = content

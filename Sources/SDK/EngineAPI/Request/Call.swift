@@ -6,6 +6,12 @@ package protocol CallOrigin: Sendable {
   /// Whether the caller's policies have a `deny` for this whole path. A handler that walks folders asks for each.
   func denies(_ operation: Operation, _ path: String) throws -> Bool
 
+  /// Whether the caller's policies have the capability for this whole path.
+  func grants(_ operation: Operation, _ path: String) throws -> Bool
+
+  /// What the caller's policies would hide in a list or scan of this whole path; nil if nothing.
+  func nameFilter(_ operation: Operation, _ folder: String) throws -> (any NameFilter)?
+
   /// Checks the caller's credentials again, under the lockout of an auth method. No token is issued.
   /// - Throws: 403 if the user is locked out, or if the caller's token is not from a login with this auth method.
   func reauthenticate(mountAccessor: String, name: String, login: () throws -> Reply) throws
@@ -14,6 +20,8 @@ package protocol CallOrigin: Sendable {
 extension CallOrigin {
   /// No policy limits what the server does for itself.
   package func denies(_ operation: Operation, _ path: String) throws -> Bool { false }
+  package func grants(_ operation: Operation, _ path: String) throws -> Bool { true }
+  package func nameFilter(_ operation: Operation, _ folder: String) throws -> (any NameFilter)? { nil }
 
   package func reauthenticate(mountAccessor: String, name: String, login: () throws -> Reply) throws {
     throw EngineError.denied
@@ -52,6 +60,8 @@ package final class Call: Sendable {
   /// templates. Nil if there is no value, and always for a caller without an entity. Users can choose such values:
   /// escape or refuse `*`, `,` and other characters that have a meaning where you insert them.
   package let identity: @Sendable (_ selector: String) -> String?
+  /// What the caller must not see in this list or scan; nil if nothing.
+  package let nameFilter: (any NameFilter)?
   package let origin: any CallOrigin
 
   package init(
@@ -60,7 +70,7 @@ package final class Call: Sendable {
     rawBody: [UInt8], headers: StringMap<[String]>, remoteAddress: String, clientCertificates: [[UInt8]]? = nil,
     now: Timestamp, principal: Principal?, wrapTTL: TimeSpan?,
     identity: @escaping @Sendable (_ selector: String) -> String? = { _ in nil },
-    origin: any CallOrigin
+    nameFilter: (any NameFilter)? = nil, origin: any CallOrigin
   ) {
     self.id = id
     self.operation = operation
@@ -77,6 +87,7 @@ package final class Call: Sendable {
     self.principal = principal
     self.wrapTTL = wrapTTL
     self.identity = identity
+    self.nameFilter = nameFilter
     self.origin = origin
   }
 

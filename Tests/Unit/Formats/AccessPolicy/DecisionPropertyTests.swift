@@ -61,7 +61,7 @@ struct Dice {
       let plain = ReferencePolicyRules(stanzas: policies.flatMap { $0 })
       for _ in 0..<40 {
         let path = dice.path()
-        let operation = dice.pick(AccessOperation.allCases)
+        let operation = dice.pick(AccessOperation.allCases.filter { $0 != .scan })
         let parameters = ["x", "X", "y", "w"].filter { _ in dice.chance(30) }.map {
           ($0, dice.pick(["p", "q", "pq", "xpqx", "*", ""]))
         }

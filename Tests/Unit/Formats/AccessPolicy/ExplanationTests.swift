@@ -32,7 +32,8 @@ import Testing
           ($0, JSONValue.string(dice.pick(["p", "q", "pq", "xpqx", "*", ""])))
         }
         let request = AccessRequest(
-          dice.pick(AccessOperation.allCases), path: dice.path(), parameters: JSONObject(parameters),
+          dice.pick(AccessOperation.allCases.filter { $0 != .scan }), path: dice.path(),
+          parameters: JSONObject(parameters),
           wrapTTL: dice.chance(50) ? .seconds(dice.pick([0, 1, 7, 15, 60])) : nil, needsSudo: dice.chance(20))
         let decision = acl.decide(
           request.operation, path: request.path, parameters: request.parameters, wrapTTL: request.wrapTTL)

@@ -95,7 +95,7 @@ struct PolicyCaseFile {
     }
     for word in try members.strings("operation", "operations") ?? [] {
       guard let operation = AccessOperation(rawValue: word), operation != .help else {
-        throw members.error("unknown operation \"\(word)\": use read, list, create, update, patch or delete")
+        throw members.error("unknown operation \"\(word)\": use read, list, scan, create, update, patch or delete")
       }
       out.operations.append(operation)
     }

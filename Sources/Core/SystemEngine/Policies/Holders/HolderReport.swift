@@ -91,8 +91,9 @@ final class HolderReport {
     return .data(data)
   }
 
-  /// True if the caller's policies have a `deny` for the object, at any of its paths.
+  /// True if the caller's policies have a `deny` for the object, at any of its paths, or filter it from its list.
   func hides(_ holder: PolicyHolder) -> Bool {
+    if isFiltered(holder.path) { return true }
     guard let denials else { return false }
     let isList: Bool = holder.kind == .token
     let rights: PathRights = PathRights(isList ? .list : .read, path: holder.path, acl: denials, in: session)
@@ -100,6 +101,13 @@ final class HolderReport {
     return ([own] + rights.meaning.otherNames + rights.meaning.otherPaths).contains {
       denials.denies(isList ? .list : .read, $0.path, meaning: $0.meaning)
     }
+  }
+
+  private func isFiltered(_ path: String) -> Bool {
+    guard let slash: String.Index = path.utf8.lastIndex(of: UInt8(ascii: "/")) else { return false }
+    let folder: String = String(decoding: path.utf8[...slash], as: UTF8.self)
+    let name: String = String(decoding: path.utf8[slash...].dropFirst(), as: UTF8.self)
+    do { return try session.nameFilter(.list, folder)?.shows(name) == false } catch { return true }
   }
 
   /// A hidden holder keeps its row, so that the answer does not understate access.

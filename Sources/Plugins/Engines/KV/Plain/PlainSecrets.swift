@@ -32,6 +32,7 @@ struct PlainSecrets: Engine {
       [
         .read: { engine, call in try engine.read(call) },
         .list: { engine, call in try engine.list(call) },
+        .scan: { engine, call in try engine.list(call) },
         .update: { engine, call in try engine.write(call) },
         .delete: { engine, call in try engine.delete(call) },
       ])
@@ -54,11 +55,9 @@ struct PlainSecrets: Engine {
   }
 
   private func list(_ call: Call) throws -> Reply {
-    let folder = ListFields.folder(try Self.key(call))
-    let page = try ListFields.page(call)
-    let names = try values.list(folder, after: page.after, limit: page.limit)
+    let names: [String] = try ListPage(call).names(KV.folder(try Self.key(call)), in: values)
     if names.isEmpty { try failAfterUpgrade() }
-    return .keys(names)
+    return .keys(names).filtered()
   }
 
   private func exists(_ call: Call) throws -> Bool {

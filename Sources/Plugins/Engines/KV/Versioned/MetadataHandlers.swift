@@ -123,19 +123,16 @@ extension VersionedSecrets {
   }
 
   func listKeys(_ call: Call) throws -> Reply {
-    let folder = Self.metadataKey(ListFields.folder(try Self.key(call)))
+    let folder = Self.metadataKey(KV.folder(try Self.key(call)))
     let excludesDeleted = try call[Fields.excludeDeleted] ?? false
-    let page = try ListFields.page(call)
-    let names = try storage.list(folder, after: page.after, limit: page.limit)
-    if !excludesDeleted { return .keys(names) }
-    return .keys(
-      try names.filter { name in
-        if name.utf8.last == UInt8(ascii: "/") { return true }
-        guard let stored = try storage.get(folder + name) else { return false }
-        do { return try KeyMetadata.summary(stored.bytes, version: 0)?.state.deletion == nil } catch {
-          throw KVError.damaged
-        }
-      })
+    let names: [String] = try ListPage(call).names(folder, in: storage) { name in
+      if !excludesDeleted || name.utf8.last == UInt8(ascii: "/") { return true }
+      guard let stored = try storage.get(folder + name) else { return false }
+      do { return try KeyMetadata.summary(stored.bytes, version: 0)?.state.deletion == nil } catch {
+        throw KVError.damaged
+      }
+    }
+    return .keys(names).filtered()
   }
 
   // MARK: Helpers

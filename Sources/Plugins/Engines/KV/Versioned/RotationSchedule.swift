@@ -59,46 +59,24 @@ extension VersionedSecrets {
   /// knows whether these secrets are due.
   func listRotations(_ call: Call) throws -> Reply {
     let listsAll = try call[Fields.all] ?? false
-    var folders = [ListFields.folder(try Self.key(call))]
+    let folder: String = KV.folder(try Self.key(call))
     var found: [(key: String, schedule: RotationSchedule)] = []
     var unreadable: [(String, JSONValue)] = []
     var count: Int64 = 0
-    var isIncomplete = false
-    // The kernel has checked only the first folder.
-    func isDenied(_ operation: Operation, _ key: String) throws -> Bool {
-      let isDenied = try ["rotation/", "metadata/"].contains {
-        try call.origin.denies(operation, call.mountPoint + $0 + key)
+    let filters: [any NameFilter] = try OverviewFilter.all(for: call, below: folder, needsGrant: true)
+    var walk: FolderWalk = try FolderWalk(storage.view(Self.metadataKey(folder)), filters: filters)
+    while let name: String = try walk.next() {
+      count += 1
+      guard let stored = try storage.get(Self.metadataKey(folder + name)),
+        // Most secrets have neither setting, so their records need not be decoded.
+        stored.bytes.containsText(RotationSchedule.commonName)
+      else { continue }
+      let metadata = try Self.metadata(stored.bytes)
+      if let text = RotationSchedule.unreadableInterval(metadata, now: call.now) {
+        unreadable.append((folder + name, .string(text)))
       }
-      if isDenied { isIncomplete = true }
-      return isDenied
-    }
-    while let folder = folders.popLast() {
-      if try isDenied(.list, folder) { continue }
-      var after: String?
-      while true {
-        let names = try storage.list(Self.metadataKey(folder), after: after, limit: Self.pageSize)
-        for name in names {
-          if name.utf8.last == UInt8(ascii: "/") {
-            folders.append(folder + name)
-            continue
-          }
-          if try isDenied(.read, folder + name) { continue }
-          count += 1
-          guard let stored = try storage.get(Self.metadataKey(folder + name)),
-            // Most secrets have neither setting, so their records need not be decoded.
-            stored.bytes.containsText(RotationSchedule.commonName)
-          else { continue }
-          let metadata = try Self.metadata(stored.bytes)
-          if let text = RotationSchedule.unreadableInterval(metadata, now: call.now) {
-            unreadable.append((folder + name, .string(text)))
-          }
-          guard let schedule = RotationSchedule(metadata, now: call.now), listsAll || schedule.due <= call.now else {
-            continue
-          }
-          found.append((folder + name, schedule))
-        }
-        guard names.count == Self.pageSize, let last = names.last else { break }
-        after = last
+      if let schedule = RotationSchedule(metadata, now: call.now), listsAll || schedule.due <= call.now {
+        found.append((folder + name, schedule))
       }
     }
     found.sort { ($0.schedule.due, $0.key) < ($1.schedule.due, $1.key) }
@@ -108,10 +86,9 @@ extension VersionedSecrets {
       "secrets": .int(count),
     ]
     if !unreadable.isEmpty { data["unreadable"] = .object(JSONObject(unreadable)) }
-    return .data(data, warnings: isIncomplete ? ["Folders and secrets that your policies deny are left out."] : [])
+    return .data(data, warnings: walk.hasHidden ? ["Folders and secrets that your policies deny are left out."] : [])
+      .filtered()
   }
-
-  private static let pageSize = 256
 }
 
 extension [UInt8] {

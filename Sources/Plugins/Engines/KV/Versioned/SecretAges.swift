@@ -6,11 +6,8 @@ internal import StorageAPI
 extension VersionedSecrets {
   /// Lists the secrets that have a current value, with or without a rotation interval.
   func listAges(_ call: Call) throws -> Reply {
-    let page: KeyPage = try KeyPage(call, below: Self.metadataKey(""), in: storage) { key in
-      try ["rotation/", "metadata/"].contains {
-        try call.origin.denies(key.isEmpty || key.hasSuffix("/") ? .list : .read, call.mountPoint + $0 + key)
-      }
-    }
+    let filters: [any NameFilter] = try OverviewFilter.all(for: call, below: "", needsGrant: false)
+    let page: KeyPage = try KeyPage(call, below: Self.metadataKey(""), in: storage, filters: filters)
     return try page.reply { key in
       guard let stored: StoredValue = try storage.get(Self.metadataKey(key)) else { return nil }
       let metadata: KeyMetadata = try Self.metadata(stored.bytes)

@@ -105,7 +105,7 @@ extension VersionedSecrets {
       ]),
     Route(
       "metadata", traits: [.hidden, .freeFields, .pureReads], fields: listFields, summary: "The folder of all secrets",
-      rootHandlers.merging([.list: upgradeFirst { engine, call in try engine.listKeys(call) }]) { $1 }),
+      rootHandlers.merging([.list: listHandler, .scan: listHandler]) { $1 }),
     Route(
       "metadata/{path...?}", names: .withoutTrailingSlashes, traits: .pureReads,
       fields: [
@@ -115,7 +115,8 @@ extension VersionedSecrets {
       summary: "Metadata and settings of a secret; lists of secrets",
       help: """
         A write changes only the settings that it contains, and creates the key if it does not exist. A delete removes \
-        the key with all its versions. A list contains the keys and subfolders of a folder. Subfolders end with a slash.
+        the key with all its versions. A list contains the keys and subfolders of a folder. Subfolders end with a \
+        slash. A scan contains the keys of all subfolders instead.
         """,
       exists: { engine, call in try engine.exists(key(call)) },
       [
@@ -123,7 +124,8 @@ extension VersionedSecrets {
         .update: upgradeFirst { engine, call in try engine.writeMetadata(call) },
         .patch: upgradeFirst { engine, call in try engine.patchMetadata(call) },
         .delete: upgradeFirst { engine, call in try engine.deleteMetadata(call) },
-        .list: upgradeFirst { engine, call in try engine.listKeys(call) },
+        .list: listHandler,
+        .scan: listHandler,
       ]),
     Route(
       "rotation/{path...?}", traits: .hidden, fields: [Fields.path.description, Fields.all.description],
@@ -146,9 +148,8 @@ extension VersionedSecrets {
     ),
   ]
 
-  private static let listFields = [
-    Fields.excludeDeleted.description, ListFields.after.description, ListFields.limit.description,
-  ]
+  private static let listHandler: Route<VersionedSecrets>.Handler = upgradeFirst { try $0.listKeys($1) }
+  private static let listFields: [FieldDescription] = [Fields.excludeDeleted.description] + ListPage.fields
 
   private static let rootHandlers = handlers { _, call in
     // Only `metadata` supports lists.

@@ -37,12 +37,11 @@ extension SSHMount {
   }
 
   private func listRoles(_ call: Call) throws -> Reply {
-    let page: ListPage = try ListPage(call)
-    let names: [String] = try storage.list(Self.roles, after: page.after, limit: page.limit)
+    let names: [String] = try ListPage(call).names(Self.roles, in: storage)
     let info = try names.compactMap { name in
       try role(named: name).map { (name, ["key_type": .string($0.kind)] as JSONValue) }
     }
-    return .keys(names, info: JSONObject(info))
+    return .keys(names, info: JSONObject(info)).filtered()
   }
 
   private func writeRole(_ call: Call) throws -> Reply {

@@ -15,14 +15,12 @@ extension TransitMount {
     static let deletion = Field.bool("deletion_allowed", "Whether the key can be deleted.")
     static let minAvailable = Field.int(
       "min_available_version", "Versions below this one are deleted permanently.", required: true)
-    static let after = Field.string("after", "List only names after this one.")
-    static let limit = Field.int("limit", "The maximum number of names; 0 for no limit.")
   }
 
   static let keyRoutes: [Route<TransitMount>] = [
     Route(
-      "keys/", fields: [KeyFields.after.description, KeyFields.limit.description], summary: "The names of the keys",
-      [.list: { mount, call in try mount.listKeys(call) }]),
+      "keys/", fields: ListPage.fields, summary: "The names of the keys",
+      [.list: { mount, call in try ListPage(call).reply(folder, in: mount.storage) }]),
     Route(
       "keys/{name}",
       fields: [
@@ -60,14 +58,6 @@ extension TransitMount {
       "keys/{name}/trim", fields: [Fields.name.description, KeyFields.minAvailable.description],
       summary: "Delete old versions of a key permanently", [.update: { mount, call in try mount.trimKey(call) }]),
   ]
-
-  private func listKeys(_ call: Call) throws -> Reply {
-    let after = try call[KeyFields.after] ?? ""
-    let limit = try call[KeyFields.limit] ?? 0
-    return .keys(
-      try storage.list(
-        Self.folder, after: after.isEmpty ? nil : after, limit: limit > 0 ? Int(clamping: limit) : .max))
-  }
 
   private func readKey(_ call: Call) throws -> Reply {
     let context = try call.bytes(Fields.context)

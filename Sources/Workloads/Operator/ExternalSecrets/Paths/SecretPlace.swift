@@ -12,6 +12,8 @@ package struct SecretPlace: Sendable, Equatable {
   package var metadata: String { joined("metadata") }
   /// The path inside the engine.
   package var name: String { path.joined(separator: "/") }
+  /// The path as people write it, without `data` or `metadata`.
+  var nameWithMount: String { (mount + path).joined(separator: "/") }
 
   /// A secret or folder below this folder.
   package func appending(_ item: String) -> SecretPlace {

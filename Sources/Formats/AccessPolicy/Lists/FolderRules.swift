@@ -1,0 +1,59 @@
+internal import Primitives
+
+/// What the rules say about a folder and those below it. Paths of folders end with a slash.
+extension CompiledACL {
+  /// Whether a list or scan can leave out anything.
+  package var hidesNames: Bool { rules.values.contains { $0.closesFolder || !$0.keyFilters.isEmpty } }
+
+  /// Whether a scan of the folder can leave out a subfolder whose list would be refused.
+  package func closesFolders(below folder: String) -> Bool {
+    let start: [UInt8] = bytes(folder, of: .scan)
+    let own: PolicyPath? = rule(for: .scan, path: folder).map { pattern(of: $0, path: start) }
+    return rules.contains { pattern, permissions in
+      guard permissions.closesFolder, pattern.relative(to: start) != nil else { return false }
+      // The rule of the scan overrides more general ones in all subfolders.
+      guard case .prefix(let prefix)? = own, let theirs: Precedence = pattern.precedence else { return true }
+      return theirs >= Precedence(prefix: prefix)
+    }
+  }
+
+  /// The subfolders that the rules with `list` or `scan` name, sorted. They lead a search through a folder that the
+  /// token may not list.
+  package func namedSubfolders(of folder: String) -> [String] {
+    let start: [UInt8] = bytes(folder, of: .list)
+    var names: StringSet = []
+    for (pattern, permissions) in rules where !permissions.capabilities.isDisjoint(with: [.list, .scan]) {
+      guard let (segments, isOpen) = pattern.relative(to: start)?.parts,
+        case .literal(let bytes)? = segments.dropLast(isOpen ? 1 : 0).first
+      else { continue }
+      let name: String = String(decoding: bytes, as: UTF8.self)
+      if !["", ".", ".."].contains(name) { names.insert(name + "/") }
+    }
+    return names.sorted()
+  }
+
+  /// Whether a scan from above may show the names in the folder.
+  func opens(_ folder: String, approved: [ControlGroup.Factor]) -> Bool {
+    guard let closest: DecidingRule = rule(for: .scan, path: folder) else { return true }
+    let operations: [AccessOperation] = closest.permissions.capabilities.contains(.scan) ? [.scan] : [.scan, .list]
+    return operations.allSatisfy { !denies($0, folder) && factors(ofFolder: folder, $0).allSatisfy(approved.contains) }
+  }
+
+  func factors(ofFolder folder: String, _ operation: AccessOperation) -> [ControlGroup.Factor] {
+    rule(for: operation, path: folder)?.permissions.control.concerning(CapabilitySet(operation))?.factors ?? []
+  }
+
+  /// A rule for `*` decides whether `hr/` may be listed, also if there is one for `hr/*`. The filter is still that of
+  /// the latter, which is the one that a scan finds.
+  func keyFilters(
+    _ operation: AccessOperation, _ folder: String, _ meaning: RequestMeaning = RequestMeaning()
+  ) -> [KeyFilter] {
+    guard let closest: Permissions = rule(for: .scan, path: folder, spelledAs: meaning)?.permissions else { return [] }
+    if !closest.capabilities.isDisjoint(with: [.list, CapabilitySet(operation)]) { return closest.keyFilters }
+    return rule(for: .list, path: folder, spelledAs: meaning)?.permissions.keyFilters ?? []
+  }
+}
+
+extension Permissions {
+  fileprivate var closesFolder: Bool { capabilities.contains(.deny) || control.controlled.contains(.scan) }
+}

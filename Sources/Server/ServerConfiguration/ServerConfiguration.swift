@@ -37,6 +37,9 @@ package struct ServerConfiguration: Sendable, Equatable {
   package var defaultMaxRequestDuration = TimeSpan.seconds(90)
   /// Maximum number of requests that wait for other systems at the same time. Nil for the server's default.
   package var maxOutboundRequests: Int64?
+  package var maxNamespaces: Int64?
+  package var maxNamespaceDepth: Int64?
+  package var maxNamespaceMounts: Int64?
   /// Nil if neither a file nor the environment sets it.
   package var disableMlock: Bool?
 

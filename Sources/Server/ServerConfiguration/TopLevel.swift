@@ -57,6 +57,11 @@ struct TopLevel {
     for document in documents {
       configuration.maxOutboundRequests =
         try document.int("max_outbound_requests", in: 1...10_000) ?? configuration.maxOutboundRequests
+      configuration.maxNamespaces = try document.int("max_namespaces", in: 0...1_000_000) ?? configuration.maxNamespaces
+      configuration.maxNamespaceDepth =
+        try document.int("max_namespace_depth", in: 1...64) ?? configuration.maxNamespaceDepth
+      configuration.maxNamespaceMounts =
+        try document.int("max_namespace_mounts", in: 4...1_000_000) ?? configuration.maxNamespaceMounts
     }
 
     configuration.disableMlock = try bool("disable_mlock", "VAULT_DISABLE_MLOCK")

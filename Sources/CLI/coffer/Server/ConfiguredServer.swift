@@ -114,6 +114,9 @@ struct ConfiguredServer {
     settings.namespaceNetworks = configuration.namespaceNetworks ?? .standard
     settings.rawStorageEndpoint = configuration.rawStorageEndpoint
     settings.introspectionEndpoint = configuration.introspectionEndpoint
+    if let limit: Int64 = configuration.maxNamespaces { settings.namespaceLimits.count = Int(clamping: limit) }
+    if let limit: Int64 = configuration.maxNamespaceDepth { settings.namespaceLimits.depth = Int(clamping: limit) }
+    if let limit: Int64 = configuration.maxNamespaceMounts { settings.namespaceLimits.mounts = Int(clamping: limit) }
     settings.hostname = HostName.current
     settings.raftNodeID = nodeID
     settings.warnings = []

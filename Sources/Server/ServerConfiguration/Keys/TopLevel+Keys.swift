@@ -48,6 +48,9 @@ extension TopLevel {
       "enable_response_header_hostname": "Sends the header `X-Vault-Hostname`. Default: `false`.",
       "enable_response_header_raft_node_id": "Sends the header `X-Vault-Raft-Node-ID`. Default: `false`.",
       "enable_unauthenticated_access": "A list with `generate-root`, `rekey` or both: these operations need no token.",
+      "max_namespaces": "How many namespaces the server can have. Default: 20000.",
+      "max_namespace_depth": "How deeply namespaces can be nested. Default: 16.",
+      "max_namespace_mounts": "How many mounts each namespace below the root can have. Default: 1000.",
       "namespace_allowed_networks":
         "The CIDR blocks that mounts outside the root namespace may call; by default all. Loopback, link-local and "
         + "metadata addresses count only with a block of their own, such as `127.0.0.0/8`.",

@@ -50,6 +50,16 @@ package struct EventSelection: Sendable {
   /// Whether the client has named exactly this path.
   package func names(_ path: String) -> Bool { paths.contains(path) }
 
+  /// A named path can begin with a namespace below, like that of a read.
+  package func namesPath(of event: Event) -> Bool { names(event.dataPath) || namesWithNamespace(event) }
+
+  private func namesWithNamespace(_ event: Event) -> Bool {
+    guard !paths.isEmpty, event.source.namespace != namespace,
+      let below = event.source.namespace.after(prefix: namespace)
+    else { return false }
+    return paths.contains(below + event.dataPath)
+  }
+
   func includes(type other: String, in source: String) -> Bool {
     includes(namespace: source) && Glob.matches(type, other)
   }
@@ -63,6 +73,7 @@ package struct EventSelection: Sendable {
 
   /// Whether namespace, type and path match. This is fast, because the request that has made the change waits for it.
   func mayMatch(_ event: Event) -> Bool {
+    if namesWithNamespace(event) { return Glob.matches(type, event.type) }
     guard includes(type: event.type, in: event.source.namespace) else { return false }
     if paths.isEmpty && prefixes.isEmpty { return true }
     return paths.contains(event.dataPath) || prefixes.contains { event.dataPath.hasPrefix($0) }

@@ -110,7 +110,7 @@ package final class EventStream: MessageStream {
         access = try EventAccess(entry, in: source, state)
         if access.denies(path) { return false }
       }
-      return access.allows(event, isNamed: subscription.selection.names(event.dataPath), subscription: path)
+      return access.allows(event, isNamed: subscription.selection.namesPath(of: event), subscription: path)
     }
   }
 }

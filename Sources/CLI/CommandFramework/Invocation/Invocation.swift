@@ -66,6 +66,7 @@ package struct Invocation {
       configuration.token = try TokenFile(environment).token() ?? ""
     }
     var client = environment.client(configuration)
+    client.announce = { [address = configuration.address] in announce($0, at: address) }
     if self[ClientFlags.outputCurl] {
       client.showsInstead = .curl(program: programName)
     } else if self[ClientFlags.outputPolicy] {
@@ -98,8 +99,7 @@ package struct Invocation {
     do throws(ConfigurationError) { configuration = try ClientConfiguration(variables: variables) } catch {
       throw .remote("failed to read environment: \(error)")
     }
-    let namespace = Self.trimmed(configuration.namespace)
-    configuration.namespace = namespace.isEmpty || namespace == "root" ? "" : namespace + "/"
+    configuration.namespace = NamespaceHeader.prefix(Self.trimmed(configuration.namespace))
     configuration.wrapTTL = wrapTTL
     configuration.multiFactor = self[ClientFlags.multiFactor]
     configuration.overridesPolicy = self[ClientFlags.policyOverride]
@@ -129,12 +129,19 @@ package struct Invocation {
         print(text)
         throw CommandFailure(status: 0)
       }
+      if case .needsApproval(let pending) = error {
+        if let output = try? output(), !output.isTable, output.field.isEmpty {
+          output.structured(pending.envelope.json)
+        }
+      }
       if case .refused(let response) = error, let envelope = response.envelope {
         environment.writeError(what.isEmpty ? "\(error)" : "\(what): \(error)", color: .red)
         try output().explanation(envelope)
         throw CommandFailure(status: 2)
       }
-      throw .remote(what.isEmpty ? "\(error)" : "\(what): \(error)")
+      let advice: String =
+        error.code == .onlyInRootNamespace ? "\n\nThis concerns the whole server. Use -namespace=root." : ""
+      throw .remote((what.isEmpty ? "\(error)" : "\(what): \(error)") + advice)
     }
   }
 

@@ -44,7 +44,7 @@ package enum PlainText {
   }
 
   /// A duration without zero parts: `768h`, `59m58s`, `0s`.
-  static func duration(seconds: Int64) -> String {
+  package static func duration(seconds: Int64) -> String {
     if seconds == 0 { return "0s" }
     var text = TimeSpan.seconds(seconds).goDescription
     if text.hasSuffix("m0s") { text.removeLast(2) }

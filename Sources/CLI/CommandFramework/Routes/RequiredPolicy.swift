@@ -15,6 +15,13 @@ package struct RequiredPolicy {
     rules[index].capabilities += capabilities
   }
 
+  /// Adds the rules for a namespace below the policy's.
+  package mutating func include(_ other: RequiredPolicy, in namespace: String) {
+    for rule in other.rules {
+      for capability in rule.capabilities { allow(capability, path: namespace + rule.path) }
+    }
+  }
+
   package var text: String {
     rules.map { rule in
       RequestRendering.rule(

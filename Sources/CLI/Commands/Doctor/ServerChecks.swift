@@ -50,7 +50,7 @@ struct ServerChecks {
     case .unreachable:
       return DoctorFinding(
         .outage, "server", "it does not respond to requests: \(error)", advice: "journalctl -u coffer")
-    case .refused, .malformed, .shown: return nil
+    case .refused, .malformed, .shown, .needsApproval: return nil
     }
   }
 

@@ -73,12 +73,13 @@ struct KVPatchCommand: Command {
       }
     }
     if isMissing { throw .remote("No value found at \(path)") }
+    let written: Secret? = needsRewrite ? try rewrite(call, client, path, data) : secret
     if wasDenied {
       call.warn(
         "Data was written to \(path) but we recommend that you add the \"patch\" capability to your ACL policy in order "
           + "to use HTTP PATCH in the future.")
     }
-    return needsRewrite ? try rewrite(call, client, path, data) : secret
+    return written
   }
 
   /// Reads, merges and writes the data. Check-and-set makes the write fail if another client wrote in between.

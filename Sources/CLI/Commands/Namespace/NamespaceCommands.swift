@@ -17,13 +17,24 @@ private enum Namespaces {
     }
   }
 
+  /// Nil if the server supports namespaces, but has none there.
+  static func read(_ request: APIRequest, _ client: APIClient) throws(APIError) -> Secret? {
+    do throws(APIError) { return try client.secret(request) } catch {
+      guard case .refused(let response) = error, response.status == 404, response.errors.isEmpty else { throw error }
+      return nil
+    }
+  }
+
   static func metadata(_ texts: KeyValueFlag) -> JSONValue {
     .object(JSONObject(texts.entries.map { ($0.key, JSONValue.string($0.value)) }))
   }
 
   static func show(_ secret: Secret?, _ output: Output, otherwise message: String) throws(CommandFailure) {
-    guard let secret, secret.data != nil else { return output.line(message) }
-    if output.field.isEmpty, output.isTable, let data = secret.data { return output.data(data) }
+    guard let secret, secret.data != nil || secret.wrapInfo != nil else { return output.line(message) }
+    if output.field.isEmpty, output.isTable, let data = secret.data {
+      output.warnings(of: secret)
+      return output.data(data)
+    }
     try output.secret(secret)
   }
 }
@@ -37,7 +48,7 @@ struct NamespaceListCommand: Command {
     let output = try call.output()
     let client = try call.client()
     let secret = try Namespaces.attempt(call, "Error listing namespaces") { () throws(APIError) in
-      try client.secret(APIRequest("GET", "sys/namespaces", query: [("list", "true")]))
+      try Namespaces.read(APIRequest("GET", "sys/namespaces", query: [("list", "true")]), client)
     }
     guard secret?.data?["keys"] != nil else { throw .remote("No namespaces found") }
     try output.list(secret, "sys/namespaces")
@@ -55,7 +66,7 @@ struct NamespaceLookupCommand: Command {
     let output = try call.output()
     let client = try call.client()
     let secret = try Namespaces.attempt(call, "Error looking up namespace") { () throws(APIError) in
-      try client.secret(APIRequest("GET", "sys/namespaces/\(call.path())"))
+      try Namespaces.read(APIRequest("GET", "sys/namespaces/\(call.path())"), client)
     }
     guard secret != nil else { throw .remote("Namespace not found") }
     try Namespaces.show(secret, output, otherwise: "")
@@ -108,6 +119,10 @@ struct NamespaceDeleteCommand: Command {
   let words = ["namespace", "delete"]
   let synopsis = "Delete a namespace with all its data"
   let usage = "PATH"
+  let details: String = """
+    Revokes its leases and tokens, and deletes its mounts. Delete its children first. The command waits
+    for up to ten seconds; after that, the server goes on alone.
+    """
   let arity = Arity.exactly(1)
 
   func run(_ call: Invocation) throws(CommandFailure) {
@@ -116,7 +131,16 @@ struct NamespaceDeleteCommand: Command {
       try client.delete("sys/namespaces/\(call.path())")
     }
     if let secret { try call.output().warnings(of: secret) }
+    if secret?.data?["status"] == "in-progress", !Self.ends(call.path(), client) {
+      return call.print(
+        "The deletion has begun. See its state with: \(call.programName) namespace lookup \(call.path())")
+    }
     call.print("Success! Namespace deleted at: \(call.path())/")
+  }
+
+  /// A token may be allowed to delete a namespace, but not to read it.
+  private static func ends(_ name: String, _ client: APIClient) -> Bool {
+    do throws(APIError) { return try client.awaitDeletion(ofNamespace: name) == nil } catch { return false }
   }
 }
 
@@ -145,7 +169,7 @@ struct NamespaceUnlockCommand: Command {
   let synopsis = "Unlock the API of a namespace"
   let usage = "[PATH]"
   let details = """
-    Needs the key that "namespace lock" printed, as -unlock-key.
+    Needs the key that "namespace lock" printed, as -unlock-key, or a root token.
     """
   let arity = Arity.between(0, 1)
 
@@ -155,6 +179,7 @@ struct NamespaceUnlockCommand: Command {
     _ = try Namespaces.attempt(call, "Error unlocking namespace") { () throws(APIError) in
       try client.put("sys/namespaces/api-lock/unlock/\(call.path())", body)
     }
-    call.print("Success! Namespace unlocked: \(call.path())/")
+    call.print(
+      "Success! Namespace unlocked: \(call.path().isEmpty ? client.configuration.namespace : call.path() + "/")")
   }
 }

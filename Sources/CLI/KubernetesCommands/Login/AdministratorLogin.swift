@@ -56,7 +56,7 @@ struct AdministratorLogin {
     // Until the server has applied its first configuration, it lacks the auth method or the role.
     case .refused: true
     case .unreachable(_, _, let cause): cause.kind != .invalidRequest
-    case .malformed, .shown: false
+    case .malformed, .shown, .needsApproval: false
     }
   }
 }

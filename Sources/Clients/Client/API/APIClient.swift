@@ -39,8 +39,12 @@ package struct APIClient {
   package var showsInstead: RequestRendering?
   /// Gets the warnings in the headers of each response that has some.
   package var warn: ([String]) -> Void = { _ in }
+  /// Gets each request that waits for approval, before it fails with `needsApproval`.
+  package var announce: (PendingApproval) -> Void = { _ in }
+  /// For programs that repeat requests.
+  package var heldRequests: HeldRequests?
   private let http: any HTTPClient
-  private let sleep: (TimeSpan) -> Void
+  let sleep: (TimeSpan) -> Void
   private let random: RandomSource
 
   package init(
@@ -152,6 +156,10 @@ package struct APIClient {
     }
     let warnings = ServerWarnings.texts(in: response)
     if !warnings.isEmpty { warn(warnings) }
+    if let pending = PendingApproval(response, to: outbound) {
+      announce(pending)
+      throw .needsApproval(pending)
+    }
     return (response, outbound.url)
   }
 
@@ -169,6 +177,8 @@ package struct APIClient {
             hasBegun = true
             return sink(piece)
           }
+        } else if let heldRequests {
+          response = try heldRequests.send(request, with: http)
         } else {
           response = try http.send(request)
         }

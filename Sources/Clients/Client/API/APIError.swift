@@ -48,6 +48,8 @@ package enum APIError: Error, Sendable, CustomStringConvertible {
   case malformed(String)
   /// Nothing was sent; the request was asked for in words.
   case shown(String)
+  /// Nothing was performed yet.
+  case needsApproval(PendingApproval)
 
   package var description: String {
     switch self {
@@ -56,6 +58,7 @@ package enum APIError: Error, Sendable, CustomStringConvertible {
       "\(method.prefix(1))\(method.dropFirst().lowercased()) \"\(url)\": \(error)"
     case .malformed(let reason): reason
     case .shown(let text): text
+    case .needsApproval(let pending): pending.description
     }
   }
 

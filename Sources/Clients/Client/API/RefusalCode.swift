@@ -14,12 +14,18 @@ package enum RefusalCode: Sendable {
   case slowDown
   /// An SSH role does not allow the extensions of a certificate.
   case extensionsNotAllowed
+  case onlyInRootNamespace
+  /// An unwrapping came too early. Its token stays valid.
+  case needsFurtherApproval
 
   fileprivate init?(_ response: ResponseError) {
     func mentions(_ text: String) -> Bool { response.errors.contains { $0.contains(text) } }
     switch response.status {
     case 404 where mentions("unsupported path"): self = .unsupportedPath
     case 404 where response.isRaw && response.errors == [""]: self = .nothingToPatch
+    case 400 where mentions("only available in root namespace") || mentions("unavailable in namespaces"):
+      self = .onlyInRootNamespace
+    case 400 where mentions("Request needs further approval"): self = .needsFurtherApproval
     case _ where mentions("check-and-set parameter did not match"): self = .checkAndSetMismatch
     case _ where mentions("Upgrading from non-versioned"): self = .mountIsUpgrading
     case _ where response.errors == ["authorization_pending"]: self = .authorizationPending

@@ -1,0 +1,32 @@
+package import Client
+internal import Primitives
+
+extension Invocation {
+  /// Tells how a request that waits for approval goes on. Scripts would take standard output for the secret.
+  package func announce(_ pending: PendingApproval, at address: ServerAddress) {
+    let namespace: String = pending.namespace.isEmpty ? "" : "-namespace=\(pending.namespace) "
+    warn(
+      """
+      \(instructions(for: pending, at: address))
+      After the approval, this performs the request once:
+
+          \(programName) unwrap \(namespace)\(pending.wrapping.token)
+
+      """)
+  }
+
+  /// What a requester passes on to the approvers.
+  package func instructions(for pending: PendingApproval, at address: ServerAddress) -> String {
+    let link: String = PendingApproval.link(
+      address: address.origin + address.basePath, accessor: pending.wrapping.accessor, namespace: pending.namespace)
+    return """
+      The request for \(pending.wrapping.creationPath) needs approval within \
+      \(PlainText.duration(seconds: pending.wrapping.ttl)). It was not performed.
+
+          Accessor:  \(pending.wrapping.accessor)
+          Approve:   \(programName) approval approve \(pending.arguments)
+          Or open:   \(link)
+
+      """
+  }
+}

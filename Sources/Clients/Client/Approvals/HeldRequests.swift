@@ -1,0 +1,86 @@
+package import HTTPClientAPI
+internal import JSONText
+package import Primitives
+internal import SecretMemory
+
+/// The requests of one login that wait for approval, for programs that repeat what has failed. Each repetition would
+/// call the approvers again, so it only asks for the result of the first request.
+package final class HeldRequests: Sendable {
+  /// The least time between a request that was not approved and the next one.
+  private static let pause: TimeSpan = .hours(1)
+  private static let maxEntries: Int = 1000
+
+  /// Without the token, which a login can replace every minute.
+  private struct Key: Hashable {
+    let texts: [ByteKey]
+    let body: [UInt8]?
+
+    init(_ request: OutboundRequest) {
+      texts = [request.method, request.url, request.header("x-vault-namespace") ?? ""].map(ByteKey.init)
+      body = request.body
+    }
+  }
+
+  private struct Entry {
+    let accessor: String
+    let end: Timestamp
+    /// Nil when the request can no longer be approved.
+    var token: SecretBytes?
+    /// What repetitions get.
+    var response: OutboundResponse
+  }
+
+  private let clock: WallClock
+  private let entries: Locked<[Key: Entry]> = Locked([:])
+
+  package init(clock: WallClock) { self.clock = clock }
+
+  package func send(_ request: OutboundRequest, with http: any HTTPClient) throws(HTTPClientError) -> OutboundResponse {
+    let now: Timestamp = clock.now()
+    guard let entry = entries.withLock({ $0.isEmpty ? nil : $0[Key(request)] }), now < entry.end else {
+      let response: OutboundResponse = try http.send(request)
+      if let pending = PendingApproval(response, to: request) { hold(Key(request), pending, response, at: now) }
+      return response
+    }
+    guard let token = entry.token, let api = request.url.firstRange(of: "/v1/") else { return entry.response }
+    var unwrap: OutboundRequest = request
+    unwrap.method = "PUT"
+    unwrap.url = String(request.url[..<api.upperBound]) + "sys/wrapping/unwrap"
+    unwrap.body = []
+    unwrap.headers.removeAll { ["x-vault-token", "content-type"].contains($0.name.lowercased()) }
+    unwrap.headers.append(("X-Vault-Token", token.withBytes { String(decoding: $0, as: UTF8.self) }))
+    return outcome(try http.send(unwrap), of: entry, Key(request))
+  }
+
+  private func hold(_ key: Key, _ pending: PendingApproval, _ response: OutboundResponse, at now: Timestamp) {
+    let entry: Entry = Entry(
+      accessor: pending.wrapping.accessor, end: now + max(Self.pause, .seconds(pending.wrapping.ttl)),
+      token: SecretBytes(copying: pending.wrapping.token.utf8), response: response)
+    entries.withLock { entries in
+      entries = entries.filter { now < $0.value.end }
+      if entries.count < Self.maxEntries { entries[key] = entry }
+    }
+  }
+
+  private func outcome(_ response: OutboundResponse, of entry: Entry, _ key: Key) -> OutboundResponse {
+    let body: ResponseBody = ResponseBody(response.body)
+    if body.fitsSuccess(status: response.status) || response.status == 404 && body.provesAbsence {
+      entries.withLock { $0[key] = nil }
+      return response
+    }
+    let error: APIError = .refused(ResponseError(response, method: "PUT", url: "", namespace: ""))
+    // A redirect would name the route for unwrapping, and the caller would send its own request there.
+    if error.code == .needsFurtherApproval || (300..<400).contains(response.status) { return entry.response }
+    guard error.isFromServer, [400, 403].contains(response.status) else { return response }
+    let text: String =
+      "the request needs approval, but \(entry.accessor) was denied, has expired or has failed (\(error.summary)); "
+      + "restart this program to ask again now"
+    let refusal: OutboundResponse = OutboundResponse(
+      status: 400, headers: [], body: JSONText(["errors": .strings([text])] as JSONObject).bytes)
+    entries.withLock { entries in
+      entries[key]?.token = nil
+      entries[key]?.response = refusal
+    }
+    return refusal
+  }
+}

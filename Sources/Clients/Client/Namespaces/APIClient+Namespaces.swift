@@ -1,0 +1,34 @@
+package import JSONText
+internal import Primitives
+
+extension APIClient {
+  /// A client for a namespace below this one's.
+  package func entering(_ path: String) -> APIClient {
+    moved(to: NamespaceHeader.prefix(configuration.namespace) + (path.isEmpty ? "" : path.trimming("/") + "/"))
+  }
+
+  package var inRootNamespace: APIClient { moved(to: "") }
+
+  /// Nil in the root.
+  package var inParentNamespace: APIClient? {
+    let names: [Substring] = NamespaceHeader.prefix(configuration.namespace).split(separator: "/")
+    return names.isEmpty ? nil : moved(to: names.dropLast().map { $0 + "/" }.joined())
+  }
+
+  private func moved(to namespace: String) -> APIClient {
+    var client: APIClient = self
+    client.configuration.namespace = namespace
+    return client
+  }
+
+  /// The server deletes a namespace in the background. Returns its record if it is still there after ten seconds.
+  package func awaitDeletion(ofNamespace name: String) throws(APIError) -> JSONObject? {
+    var record: JSONObject?
+    for _ in 0..<100 {
+      record = try stored("sys/namespaces/\(name)", unknownPath: .isAbsent)?.data
+      if record == nil { break }
+      sleep(.milliseconds(100))
+    }
+    return record
+  }
+}

@@ -339,7 +339,7 @@ let workloads = Folder(
     Module(
       "Reconciliation",
       at: "Operator/Reconciliation",
-      imports: ["Cryptography", "KubernetesClient", "RegularExpression", "WorkloadAccess"]),
+      imports: ["Client", "Cryptography", "KubernetesClient", "RegularExpression", "WorkloadAccess"]),
     Module(
       "KubernetesOperator",
       at: "Operator/Runtime",

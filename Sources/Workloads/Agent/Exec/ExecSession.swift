@@ -93,7 +93,10 @@ package final class ExecSession: Sendable {
           let secret = try reader.fetch(variable.query, token: token)
           answers[query] = secret
           leases.add(secret)
-        } catch { throw ExecError(error.description) }
+        } catch {
+          let advice: String = "\nThis command does not wait. Use \"coffer agent\", or \"coffer access request\" first."
+          throw ExecError(error.description + (error.needsApproval ? advice : ""))
+        }
       }
       values[variable.name] = try variable.value(in: answers[query]?.data ?? [:])
     }

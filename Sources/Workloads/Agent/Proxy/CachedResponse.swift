@@ -1,4 +1,5 @@
 internal import AutoAuth
+internal import Client
 internal import HTTPServer
 internal import JSONText
 internal import Primitives
@@ -31,33 +32,51 @@ struct Creation {
 /// A request that ends leases or tokens.
 enum Revocation {
   case lease(String)
-  case leases(prefix: String)
+  case leases(prefix: String, namespace: String)
   case token(String)
   case accessor(String)
 
-  init?(_ request: HTTPRequest, token: String) {
+  init?(_ request: HTTPRequest, token: String, namespace: String) {
     guard request.method == "PUT" || request.method == "POST" else { return nil }
     let body = (try? JSONParser.parse(request.body)) ?? .null
     func value(_ name: String) -> String { body[name]?.stringValue ?? "" }
-    switch request.path {
+    // No namespace has one of these names, so the route begins at the first of them.
+    let names: [Substring] = request.path.split(separator: "/", omittingEmptySubsequences: false)
+    guard request.path.hasPrefix("/v1/"), let start = names.firstIndex(where: { $0 == "sys" || $0 == "auth" }) else {
+      return nil
+    }
+    let path: String = "/v1/" + names[start...].joined(separator: "/")
+    let namespace: String = NamespaceHeader.prefix(namespace) + names[..<start].dropFirst(2).map { $0 + "/" }.joined()
+    switch path {
     case "/v1/sys/leases/revoke", "/v1/sys/revoke": self = .lease(value("lease_id"))
     case "/v1/auth/token/revoke-self": self = .token(token)
     case "/v1/auth/token/revoke", "/v1/auth/token/revoke-orphan": self = .token(value("token"))
     case "/v1/auth/token/revoke-accessor": self = .accessor(value("accessor"))
     default:
       for prefix in ["/v1/sys/leases/revoke-prefix/", "/v1/sys/leases/revoke-force/", "/v1/sys/leases/revoke/"]
-      where request.path.hasPrefix(prefix) {
-        self = .leases(prefix: String(request.path.dropFirst(prefix.utf8.count)))
+      where path.hasPrefix(prefix) {
+        self = .leases(prefix: String(path.dropFirst(prefix.utf8.count)), namespace: namespace)
         return
       }
       return nil
     }
   }
 
+  /// Lease IDs begin with their mount, and those of tenants end in `.ID`. Others can come from a server that ignores the
+  /// header.
+  private static func mayBe(_ entry: LeaseCache.Entry, in namespace: String) -> Bool {
+    let names: [Substring] = entry.lease.split(separator: "/")
+    guard let mount = names.first, names.last?.contains(".") == true else { return true }
+    let path: String = NamespaceHeader.prefix(entry.namespace) + (entry.path.after(prefix: "/v1/") ?? "")
+    return path.hasPrefix(namespace + mount + "/")
+  }
+
   func covers(_ entry: LeaseCache.Entry) -> Bool {
     switch self {
     case .lease(let lease): !lease.isEmpty && entry.lease == lease
-    case .leases(let prefix): !entry.lease.isEmpty && entry.lease.hasPrefix(prefix)
+    case .leases(let prefix, let namespace):
+      !entry.lease.isEmpty && entry.lease.hasPrefix(prefix)
+        && (entry.lease == prefix || Self.mayBe(entry, in: namespace))
     case .token(let token): !token.isEmpty && (entry.token == token || entry.parent == token)
     case .accessor(let accessor): !accessor.isEmpty && entry.accessor == accessor
     }

@@ -63,7 +63,7 @@ struct Forwarder: Sendable {
     let configured = environment.server.configuration.namespace
     guard let own = request.headers["x-vault-namespace"], !own.isEmpty else { return configured }
     if !configuration.prependsNamespace || configured.isEmpty { return own }
-    return configured + (configured.hasSuffix("/") ? "" : "/") + own
+    return NamespaceHeader.prefix(configured) + own.drop { $0 == "/" }
   }
 
   // MARK: Request and response

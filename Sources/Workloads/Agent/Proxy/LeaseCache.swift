@@ -1,3 +1,4 @@
+internal import Client
 internal import HTTPServer
 internal import JSONText
 internal import Primitives
@@ -74,7 +75,7 @@ package final class LeaseCache: Sendable {
     environment.metrics.counter("vault.proxy.cache.miss").increment()
     var marked = response
     marked.headers.append(("X-Cache", "MISS"))
-    if let revocation = Revocation(request, token: token) {
+    if let revocation = Revocation(request, token: token, namespace: namespace) {
       remove { revocation.covers($0) }
       return marked
     }
@@ -100,7 +101,10 @@ package final class LeaseCache: Sendable {
     switch clearing {
     case .all: remove { _ in true }
     case .requestPath(let path, let namespace):
-      remove { $0.path == path && (namespace.isEmpty || $0.namespace == namespace) }
+      remove {
+        $0.path == path
+          && (namespace.isEmpty || NamespaceHeader.prefix($0.namespace) == NamespaceHeader.prefix(namespace))
+      }
     case .lease(let lease): remove { $0.lease == lease }
     case .token(let token): remove { $0.token == token || $0.parent == token }
     case .accessor(let accessor): remove { $0.accessor == accessor }

@@ -24,7 +24,7 @@ extension AgentLoop {
     // It has a thread of its own, because it would take one from the requests for ever.
     let thread = BackgroundThread {
       let query = [("json", "true")] + paths.map { ("path", $0) }
-      var changes = ChangedPaths()
+      var changes = ChangedPaths(namespace: NamespaceHeader.prefix(server.configuration.namespace))
       var isStarted = false
       var isRefused = false
       do throws(APIError) {

@@ -75,6 +75,13 @@ extension AgentLoop {
       // The answer came for the old token.
       if login != self.login, let previousEnd { runner.tokenReplaced(for: query, end: previousEnd, at: now) }
     case .failure(let error):
+      if error.needsApproval {
+        subscription.follow(query, at: nil)
+        if runner.needs(query), problems.set(.secret(query), error.description) {
+          log.warn("a secret needs approval", [("error", error.description)])
+        }
+        return runner.awaitsApproval(query, at: now)
+      }
       if error.isForbidden {
         tokenRefused()
         // The server would refuse the events of all other paths, too.

@@ -11,6 +11,7 @@ package struct SecretError: Error, Sendable, Equatable, CustomStringConvertible 
   package let isForbidden: Bool
   /// What to change. It is apart from the description, which scripts compare.
   var cause: String?
+  var needsApproval: Bool = false
 
   package init(_ description: String, isForbidden: Bool = false) {
     self.description = description
@@ -58,6 +59,7 @@ package struct SecretReader: Sendable {
       }
     } catch {
       var failure = SecretError("\(query.name): \(error.line)", isForbidden: error.status == 403)
+      if case .needsApproval = error { failure.needsApproval = true }
       if findsCause { failure.cause = Self.cause(of: error, query.kind, place.text, client) }
       throw failure
     }

@@ -10,6 +10,7 @@ package struct ServerAccess: Sendable {
   package let http: any HTTPClient
   private let random: RandomSource
   private let warnings = ServerWarnings()
+  private let heldRequests: HeldRequests = HeldRequests(clock: .system)
   private let warn: @Sendable (String) -> Void
 
   /// - Parameter warn: gets each warning of the server's headers once.
@@ -39,6 +40,7 @@ package struct ServerAccess: Sendable {
     configuration.wrapTTL = wrapTTL > .zero ? wrapTTL.goDescription : ""
     var client = APIClient(configuration, http: http, random: random, sleep: { WallClock.blockThread(for: $0) })
     client.warn = { [warnings, warn] texts in for text in warnings.unseen(texts) { warn(text) } }
+    client.heldRequests = heldRequests
     return client
   }
 

@@ -144,6 +144,9 @@ struct TemplateRunner: Sendable {
     return true
   }
 
+  /// People take longer than the retries, and an agent that ends and restarts would ask them again.
+  mutating func awaitsApproval(_ query: SecretQuery, at now: Timestamp) { sources[query]?.timer.fetchFailed(at: now) }
+
   /// The server says that the secret has changed.
   mutating func outdated(_ query: SecretQuery, at now: Timestamp) { sources[query]?.timer.outdated(at: now) }
 

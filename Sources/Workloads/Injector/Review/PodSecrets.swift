@@ -13,6 +13,8 @@ package struct PodSecrets: Sendable, Equatable {
   package let role: String
   /// The server's address; empty for that of the installation.
   package let address: String
+  /// Of the login and the secrets, in the server.
+  package let namespace: String
   package let templates: [PodTemplate]
   /// The workload must restart when a secret has changed, because its program reads the files only once.
   package let restartsOnChange: Bool
@@ -33,6 +35,7 @@ package struct PodSecrets: Sendable, Equatable {
     let role = annotations.text("role")
     self.role = role.isEmpty ? annotations.text("auth-config-role") : role
     address = annotations.text("service")
+    namespace = annotations.text("namespace")
     restartsOnChange = try annotations.flag("restart-on-change", default: false)
     templates = try RequestedSecret.all(in: annotations, folder: SecretVolumes.folder(annotations)).map {
       PodTemplate($0.name, $0.template(default: .map))

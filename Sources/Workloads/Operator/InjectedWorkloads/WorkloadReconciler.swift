@@ -59,10 +59,12 @@ package struct WorkloadReconciler: Reconciler {
     var connection = try VaultResources.defaultConnection(settings, attempt)
     if !pod.address.isEmpty, pod.address != connection?.address { connection = ServerConnection(address: pod.address) }
     guard let connection = connection ?? address.map({ ServerConnection(address: $0) }) else { return nil }
-    return LoginSettings(
+    var login: LoginSettings = LoginSettings(
       connection: connection, mount: pod.mount,
       method: .jwt(
         role: pod.role, .account(name, uid: account.uid, audiences: pod.audiences, lifetime: .seconds(600))))
+    login.namespace = pod.namespace
+    return login
   }
 
   // MARK: Pods that wait

@@ -77,6 +77,10 @@ struct NeedsReader {
       if uses.isEmpty { return nil }
       var found = ObjectNeeds()
       for use in uses {
+        if let finding = Self.outsideRoot(use.login.namespace, use.namespace) {
+          if !found.findings.contains(finding) { found.findings.append(finding) }
+          continue
+        }
         guard let login = Self.login(use.login) else {
           let finding = ManifestFinding(
             .skipped, "logs in with the auth method \(use.login.mount), and only logins of ServiceAccounts are checked")
@@ -96,6 +100,13 @@ struct NeedsReader {
         ])
       }
       return ObjectNeeds(findings: [ManifestFinding(.failed, error.description)])
+    }
+  }
+
+  /// The root can have a role and paths with the same names, and the server would answer for those.
+  private static func outsideRoot(_ namespaces: String...) -> ManifestFinding? {
+    namespaces.first { !ServerRequest.completePath("", in: $0).isEmpty }.map {
+      ManifestFinding(.skipped, "uses the server's namespace \($0), and only the root namespace is checked")
     }
   }
 
@@ -122,6 +133,7 @@ struct NeedsReader {
       }
       var found = ObjectNeeds()
       found.findings = pod.templates.flatMap(findings)
+      if let finding = Self.outsideRoot(pod.namespace) { return ObjectNeeds(findings: found.findings + [finding]) }
       for call in pod.calls {
         let operation: SecretUse.Operation =
           switch call.operation {

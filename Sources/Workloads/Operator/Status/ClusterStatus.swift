@@ -85,6 +85,7 @@ package struct ClusterStatus {
     }
     for type in Self.types {
       for object in try list(type) {
+        if type == VaultResources.auth { known[ObjectKey(type, object.name)] = object }
         if Self.stores.contains(type) {
           known[ObjectKey(type, object.name)] = object
           if (try? SecretStore(object))?.isForVault == false { continue }
@@ -102,7 +103,7 @@ package struct ClusterStatus {
     var entry = StatusEntry(type, object, ready?.status == .yes ? .ready : ready?.status == .no ? .notReady : .unknown)
     if entry.state != .ready { entry.cause = ready?.message ?? "no operator has looked at it: check that one runs" }
     if Self.delivering.contains(type) {
-      entry.secrets.places = [[VaultResources.secretPath(of: object)]]
+      entry.secrets.places = [[VaultResources.secretPath(of: object, find: find)]]
       entry.target = object.spec["destination"]?["name"]?.stringValue
     } else if type == .externalSecret || type == .pushSecret {
       let origins = SecretOrigins(object, find: find)

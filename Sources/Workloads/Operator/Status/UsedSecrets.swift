@@ -2,6 +2,7 @@ internal import Injector
 internal import JSONText
 internal import KubernetesClient
 internal import Primitives
+internal import Reconciliation
 
 /// The paths on the server that a resource or an agent requests.
 package struct UsedSecrets: Sendable, Equatable {
@@ -47,7 +48,8 @@ extension UsedSecrets {
         isComplete = false
         return
       }
-      for call in pod.calls where !places.contains([call.path]) { places.append([call.path]) }
+      let paths: [String] = pod.calls.map { ServerRequest.completePath($0.path, in: pod.namespace) }
+      for path in paths where !places.contains([path]) { places.append([path]) }
       isComplete = pod.templates.allSatisfy { $0.gap == nil && $0.mistake == nil }
     } catch { isComplete = false }
   }

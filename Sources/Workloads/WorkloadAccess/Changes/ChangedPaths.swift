@@ -12,13 +12,16 @@ package struct ChangedPaths {
   private static let limit = 1 << 20
   private var line: [UInt8] = []
 
-  package init() {}
+  private let namespace: String
+
+  /// - Parameter namespace: of the subscription, such as `a/b/`. Paths are relative to it.
+  package init(namespace: String) { self.namespace = namespace }
 
   package mutating func add(_ bytes: ArraySlice<UInt8>) -> [String] {
     var paths: [String] = []
     for byte in bytes {
       if byte == UInt8(ascii: "\n") {
-        if let path = Self.path(line) { paths.append(path) }
+        if let path = path(line) { paths.append(path) }
         line = []
       } else if line.count < Self.limit {
         line.append(byte)
@@ -27,10 +30,11 @@ package struct ChangedPaths {
     return paths
   }
 
-  private static func path(_ line: [UInt8]) -> String? {
+  private func path(_ line: [UInt8]) -> String? {
     guard !line.isEmpty, let event = try? JSONParser.parse(line), let metadata = event["data"]?["event"]?["metadata"],
       metadata["modified"] == "true"
     else { return nil }
-    return metadata["data_path"]?.stringValue ?? metadata["path"]?.stringValue
+    let below: String = event["data"]?["namespace"]?.stringValue?.after(prefix: namespace).map { String($0) } ?? ""
+    return (metadata["data_path"]?.stringValue ?? metadata["path"]?.stringValue).map { below + $0 }
   }
 }

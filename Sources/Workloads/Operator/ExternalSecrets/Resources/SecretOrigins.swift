@@ -1,6 +1,7 @@
 internal import JSONText
 package import KubernetesClient
 internal import Primitives
+internal import Reconciliation
 
 /// The paths on the server behind an ExternalSecret or PushSecret, whatever its logins are.
 package struct SecretOrigins {
@@ -36,12 +37,17 @@ package struct SecretOrigins {
       switch source.source {
       case .extract(let reference): try add(reference.key, in: source.store ?? resource.store)
       case .find(let search):
-        if let folders = try paths(source.store ?? resource.store)?.folder(search.path ?? "") {
-          add(folders.map { $0.data + "/*" })
+        if let (paths, namespace) = try paths(source.store ?? resource.store) {
+          add(try paths.folder(search.path ?? "").map { $0.data + "/*" }, namespace: namespace)
         }
       case .generator(let reference) where reference.isForVault:
         let generator = find(.dynamicSecretGenerator, ObjectName(namespace: namespace, name: reference.name))
-        if let generator { add([try DynamicSecretGenerator(generator).path]) } else { isComplete = false }
+        if let generator {
+          let settings: DynamicSecretGenerator = try DynamicSecretGenerator(generator)
+          add([settings.path], namespace: settings.provider.namespace)
+        } else {
+          isComplete = false
+        }
       case .generator(let reference): if !reference.isLocal { hasForeignSource = true }
       }
     }
@@ -56,12 +62,15 @@ package struct SecretOrigins {
   }
 
   private mutating func add(_ key: String, in store: StoreReference?) throws(SyncFailure) {
-    if let found = try paths(store)?.secret(key) { add(found.map(\.data)) }
+    if let (paths, namespace) = try paths(store) { add(try paths.secret(key).map(\.data), namespace: namespace) }
   }
 
-  private mutating func add(_ paths: [String]) { if !places.contains(paths) { places.append(paths) } }
+  private mutating func add(_ paths: [String], namespace: String) {
+    let paths: [String] = paths.map { ServerRequest.completePath($0, in: namespace) }
+    if !places.contains(paths) { places.append(paths) }
+  }
 
-  private mutating func paths(_ reference: StoreReference?) throws(SyncFailure) -> SecretPaths? {
+  private mutating func paths(_ reference: StoreReference?) throws(SyncFailure) -> (SecretPaths, namespace: String)? {
     guard let reference, let object = find(reference.type, reference.objectName(from: namespace)) else {
       isComplete = false
       return nil
@@ -72,6 +81,6 @@ package struct SecretOrigins {
       return nil
     }
     let provider = try store.vault()
-    return SecretPaths(mount: provider.path, version: provider.version)
+    return (SecretPaths(mount: provider.path, version: provider.version), provider.namespace)
   }
 }

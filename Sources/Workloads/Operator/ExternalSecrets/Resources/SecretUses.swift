@@ -21,10 +21,12 @@ extension ExternalSecret {
       }
       let fields = reference.fetchesMetadata ? [] : [reference.property].compactMap(\.self)
       let paths = places.map { reference.fetchesMetadata ? $0.metadata : $0.data }
-      if let known = uses.firstIndex(where: { $0.login == store.login && $0.paths == paths }) {
+      if let known = uses.firstIndex(where: {
+        $0.login == store.login && $0.namespace == store.provider.namespace && $0.paths == paths
+      }) {
         uses[known].fields += fields
       } else {
-        uses.append(SecretUse(store.login, .read, paths: paths, fields: fields))
+        uses.append(SecretUse(store.login, .read, paths: paths, fields: fields, namespace: store.provider.namespace))
       }
     }
 
@@ -43,7 +45,7 @@ extension ExternalSecret {
       case .find(let search):
         guard let store = try access(source.store) else { continue }
         let places = try checked { () throws(SyncFailure) in try store.paths.folder(search.path ?? "") }
-        uses.append(SecretUse(store.login, .list, paths: places.map(\.metadata)))
+        uses.append(SecretUse(store.login, .list, paths: places.map(\.metadata), namespace: store.provider.namespace))
       case .generator(let reference) where reference.isForVault:
         let request = try GeneratorReader(attempt: attempt, resolver: resolver).request(
           reference, namespace: resource.name.namespace)

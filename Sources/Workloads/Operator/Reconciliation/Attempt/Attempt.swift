@@ -191,10 +191,13 @@ package final class Attempt {
   }
 
   /// Sends a PUT request with a login that the operator still has.
+  /// - Parameter namespace: empty for that of the login.
   package func send(
-    withHeldLogin id: String, _ path: String, _ body: JSONObject
+    withHeldLogin id: String, _ path: String, _ body: JSONObject, namespace: String = ""
   ) throws(Interruption) {
-    if case .serverError(let error) = try perform(.requestWithHeldLogin(id: id, path: path, body: body)) {
+    if case .serverError(let error) = try perform(
+      .requestWithHeldLogin(id: id, path: path, body: body, namespace: namespace))
+    {
       throw .server(error)
     }
   }

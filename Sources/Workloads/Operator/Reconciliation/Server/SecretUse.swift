@@ -5,6 +5,8 @@ package struct SecretUse: Sendable {
   package enum Operation: String, Sendable { case read, list, update }
 
   package var login: LoginSettings
+  /// Of the paths.
+  package var namespace: String
   package var operation: Operation
   /// Below `/v1/`. If there are several, the operator uses the first one at which it finds a secret.
   package var paths: [String]
@@ -13,7 +15,10 @@ package struct SecretUse: Sendable {
   /// Of a secret in version 2 of the KV engine; 0 for the latest.
   package var version: Int64 = 0
 
-  package init(_ login: LoginSettings, _ operation: Operation, paths: [String], fields: [String] = []) {
+  package init(
+    _ login: LoginSettings, _ operation: Operation, paths: [String], fields: [String] = [], namespace: String
+  ) {
+    self.namespace = namespace
     self.login = login
     self.operation = operation
     self.paths = paths
@@ -27,7 +32,7 @@ package struct SecretUse: Sendable {
       case "LIST": .list
       default: .update
       }
-    self.init(request.login, operation, paths: [request.path])
+    self.init(request.login, operation, paths: [request.path], namespace: request.namespace)
     version = request.query.first { $0.name == "version" }.flatMap { Int64($0.value) } ?? 0
   }
 }

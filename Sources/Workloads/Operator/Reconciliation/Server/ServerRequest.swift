@@ -1,3 +1,4 @@
+internal import Client
 package import JSONText
 internal import Primitives
 
@@ -23,6 +24,18 @@ package struct ServerRequest: Sendable {
     self.path = path
     self.body = body
     namespace = login.namespace
+  }
+
+  /// The same request in the namespace that a resource names. Without one, it stays in that of the login.
+  package func inNamespace(_ name: String) -> ServerRequest {
+    var request: ServerRequest = self
+    if !name.isEmpty { request.namespace = name }
+    return request
+  }
+
+  /// A path as the root namespace names it.
+  package static func completePath(_ path: String, in namespace: String) -> String {
+    NamespaceHeader.prefix(namespace) + path
   }
 }
 

@@ -4,8 +4,11 @@ internal import Primitives
 /// The paths for which a login needs events.
 package struct SubscriptionRequest: Sendable {
   package let login: LoginSettings
+  /// Of the login and the namespace.
   package let id: String
   package let paths: [String]
+  /// Of the paths.
+  package var namespace: String = ""
 }
 
 /// What happens with a subscription.
@@ -20,7 +23,9 @@ package enum SubscriptionReport: Sendable {
 struct Subscriptions: Sendable {
   private struct Reader: Sendable {
     var login: LoginSettings
+    var loginID: String
     var id: String
+    var namespace: String
     var paths: [String]
     var interval: TimeSpan
   }
@@ -42,18 +47,23 @@ struct Subscriptions: Sendable {
 
   /// The paths that need events, by login.
   var wanted: [SubscriptionRequest] {
-    var logins: StringMap<LoginSettings> = [:]
-    for reader in readers.values { logins[reader.id] = reader.login }
-    return logins.map { id, login in
-      SubscriptionRequest(login: login, id: id, paths: (topics[id] ?? [:]).keys.sorted { $0 < $1 })
+    let examples: StringMap<Reader> = StringMap(readers.values.map { ($0.id, $0) }) { $1 }
+    return examples.map { id, reader in
+      SubscriptionRequest(
+        login: reader.login, id: id, paths: (topics[id] ?? [:]).keys.sorted { $0 < $1 }, namespace: reader.namespace)
     }
   }
 
-  var logins: [String] { topics.filter { $0.value.contains { !$0.value.isEmpty } }.map(\.key) }
+  var logins: [String] { Array(StringSet(readers.values.map(\.loginID))) }
 
   mutating func add(_ key: ObjectKey, reads: [ServerPath], interval: TimeSpan) {
-    guard let login = reads.first?.login, reads.allSatisfy({ $0.login == login }) else { return }
-    let reader = Reader(login: login, id: login.id, paths: reads.map(\.path), interval: interval)
+    guard let first = reads.first, reads.allSatisfy({ $0.login == first.login && $0.namespace == first.namespace })
+    else { return }
+    let loginID: String = first.login.id
+    let reader: Reader = Reader(
+      login: first.login, loginID: loginID,
+      id: first.namespace == first.login.namespace ? loginID : CompoundKey.of([loginID, first.namespace]),
+      namespace: first.namespace, paths: reads.map(\.path), interval: interval)
     readers[key] = reader
     for path in reader.paths {
       if topics[reader.id]?[path] == nil { version += 1 }

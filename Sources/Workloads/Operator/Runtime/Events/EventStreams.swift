@@ -1,3 +1,4 @@
+internal import Client
 internal import HTTPClientAPI
 internal import Primitives
 internal import Reconciliation
@@ -18,12 +19,14 @@ final class EventStreams: Sendable {
   private final class Stream: Sendable {
     let login: LoginSettings
     let id: String
+    let namespace: String
     let paths: [String]
     let isStopped = Locked(false)
 
-    init(_ login: LoginSettings, id: String, paths: [String]) {
-      self.login = login
-      self.id = id
+    init(_ request: SubscriptionRequest, paths: [String]) {
+      login = request.login
+      id = request.id
+      namespace = request.namespace
       self.paths = paths
     }
   }
@@ -74,7 +77,7 @@ final class EventStreams: Sendable {
         }
         for start in stride(from: 0, to: missing.count, by: Self.pathsPerStream) {
           let paths = Array(missing[start..<min(start + Self.pathsPerStream, missing.count)])
-          streams.append(Stream(request.login, id: request.id, paths: paths))
+          streams.append(Stream(request, paths: paths))
           new.append(streams[streams.count - 1])
         }
         state.streams[request.id] = streams
@@ -127,11 +130,12 @@ final class EventStreams: Sendable {
     let session = sessions.session(stream.login)
     let token = try session.token()
     var call = session.call("GET", ChangedPaths.subscription, token: token.secret)
+    call.namespace = stream.namespace
     call.query = [("json", "true")] + stream.paths.map { ("path", $0) }
     var request = try ServerClient.request(call)
     request.limits.total = nil
     request.limits.idle = ChangedPaths.longestSilence
-    var changes = ChangedPaths()
+    var changes = ChangedPaths(namespace: NamespaceHeader.prefix(stream.namespace))
     var isStarted = false
     var isRedirected = false
     do throws(HTTPClientError) {

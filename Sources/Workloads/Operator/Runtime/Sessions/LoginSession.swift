@@ -1,4 +1,5 @@
 internal import AutoAuth
+internal import Client
 internal import Cryptography
 internal import JSONText
 internal import KubernetesClient
@@ -30,6 +31,7 @@ final class LoginSession: Sendable {
 
   let settings: LoginSettings
   let id: String
+  let heldRequests: HeldRequests
   private let client: ServerClient
   private let credentials: CredentialReader
   private let clock: WallClock
@@ -46,6 +48,7 @@ final class LoginSession: Sendable {
     self.client = client
     self.credentials = credentials
     self.clock = clock
+    heldRequests = HeldRequests(clock: clock)
     let backoff = Backoff(shortest: .seconds(1), longest: .seconds(15))
     state = Locked(State(lifecycle: TokenLifecycle(backoff: backoff, random: random, start: clock.now())))
   }

@@ -29,6 +29,7 @@ struct ServerClient: Sendable {
     var limit: WorkLimit?
     /// Asks for the state of the server, which comes without an envelope.
     var isForStatus = false
+    var heldRequests: HeldRequests?
   }
 
   struct Response {
@@ -44,7 +45,9 @@ struct ServerClient: Sendable {
   func send(_ call: Call) throws(ServerError) -> Response {
     let request = try Self.request(call)
     let response: OutboundResponse
-    do throws(HTTPClientError) { response = try http.send(request) } catch {
+    do throws(HTTPClientError) {
+      response = if let held = call.heldRequests { try held.send(request, with: http) } else { try http.send(request) }
+    } catch {
       if let reason = call.limit?.reached { throw .configuration(reason) }
       let text = "\(call.method) \(Self.shown(request.url)): \(error)"
       switch error.kind {
@@ -55,6 +58,7 @@ struct ServerClient: Sendable {
       }
     }
     let status = response.status
+    if let pending = PendingApproval(response, to: request) { throw .refused(status: status, pending.description) }
     let body = ResponseBody(response.body)
     if (200..<300).contains(status) {
       switch body {

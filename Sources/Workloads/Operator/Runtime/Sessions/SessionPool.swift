@@ -83,6 +83,7 @@ final class SessionPool: Sendable {
     call.query = request.query
     call.body = request.body
     call.namespace = request.namespace
+    call.heldRequests = session.heldRequests
     let response = try client.send(call)
     if request.createsLease, response.json["lease_id"]?.stringValue?.isEmpty == false {
       store(session, token, inSecret: request.login.mayBeStored)
@@ -92,12 +93,13 @@ final class SessionPool: Sendable {
   }
 
   /// A PUT with a login that exists already.
-  func send(id: String, _ path: String, _ body: JSONObject) throws(ServerError) {
+  func send(id: String, _ path: String, _ body: JSONObject, namespace: String = "") throws(ServerError) {
     guard let session = state.withLock({ $0.sessions[id] }), let token = session.current else {
       throw .configuration("the login that made the secret is gone")
     }
     var call = session.call("PUT", path, token: token.secret)
     call.body = body
+    if !namespace.isEmpty { call.namespace = namespace }
     call.connection.timeout = min(call.connection.timeout ?? .seconds(5), .seconds(5))
     _ = try client.send(call)
   }

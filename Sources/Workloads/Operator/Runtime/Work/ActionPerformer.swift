@@ -50,7 +50,8 @@ struct ActionPerformer: Sendable {
       case .request(let request): return .response(try sessions.send(request, limit))
       case .logIn(let login): return .response(try sessions.logIn(login, limit))
       case .probe(let connection): try sessions.probe(connection, limit)
-      case .requestWithHeldLogin(let id, let path, let body): try sessions.send(id: id, path, body)
+      case .requestWithHeldLogin(let id, let path, let body, let namespace):
+        try sessions.send(id: id, path, body, namespace: namespace)
       case .logOut(let id): if !isLoginUsed(id, key) { sessions.logOut(id: id) }
       default: break
       }

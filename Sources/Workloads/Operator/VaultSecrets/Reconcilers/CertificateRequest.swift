@@ -24,7 +24,7 @@ enum CertificateRequest {
     let issuer = spec.text("issuerRef")
     let mount = spec.text("mount").trimming("/")
     let path = "\(mount)/\(issuer.isEmpty ? "" : "issuer/\(issuer)/")issue/\(spec.text("role"))"
-    return ServerRequest(login, "PUT", path, body: body)
+    return ServerRequest(login, "PUT", path, body: body).inNamespace(spec.text("namespace"))
   }
 
   static func tlsFields(_ response: JSONObject) -> StringMap<[UInt8]> {

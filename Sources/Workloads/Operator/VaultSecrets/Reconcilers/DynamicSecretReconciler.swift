@@ -34,7 +34,9 @@ package struct DynamicSecretReconciler: Reconciler {
     let login = object.status.object("vaultClientMeta").text("cacheKey")
     guard !lease.isEmpty, !login.isEmpty else { return }
     do throws(Interruption) {
-      try attempt.send(withHeldLogin: login, "sys/leases/revoke", ["lease_id": .string(lease)])
+      try attempt.send(
+        withHeldLogin: login, "sys/leases/revoke", ["lease_id": .string(lease)],
+        namespace: object.spec.text("namespace"))
     } catch {
       if case .suspended = error { throw error }
       // Without the right to revoke a lease, its token can still go.

@@ -49,9 +49,8 @@ struct DynamicSecretSync {
       // The lease does not wait for that.
       planned = attempt.now + RolloutRestart.retryInterval
     }
-    var login = try LoginResolver(settings: settings, attempt: attempt).login(
+    let login = try LoginResolver(settings: settings, attempt: attempt).login(
       spec.text("vaultAuthRef"), for: object.name)
-    if !spec.text("namespace").isEmpty { login.namespace = spec.text("namespace") }
     let token = try attempt.logIn(login)
     let writer = DestinationWriter(type, object, attempt)
     if let reason = try reasonForNewSecret(login, token, writer) {
@@ -113,7 +112,8 @@ struct DynamicSecretSync {
   /// is necessary.
   private func renew(_ login: LoginSettings) throws(Interruption) -> Timestamp? {
     var request = ServerRequest(
-      login, "PUT", "sys/leases/renew", body: ["lease_id": .string(lease.id), "increment": .int(lease.duration)])
+      login, "PUT", "sys/leases/renew", body: ["lease_id": .string(lease.id), "increment": .int(lease.duration)]
+    ).inNamespace(spec.text("namespace"))
     request.createsLease = true
     let response: ServerResponse
     do throws(Interruption) { response = try attempt.send(request) } catch {
@@ -216,7 +216,8 @@ struct DynamicSecretSync {
     let parameters = spec.object("params")
     let method = parameters.isEmpty ? spec.text("requestHTTPMethod") : "PUT"
     var request = ServerRequest(
-      login, method.isEmpty ? "GET" : method, path, body: parameters.isEmpty ? nil : parameters)
+      login, method.isEmpty ? "GET" : method, path, body: parameters.isEmpty ? nil : parameters
+    ).inNamespace(spec.text("namespace"))
     request.createsLease = true
     return request
   }

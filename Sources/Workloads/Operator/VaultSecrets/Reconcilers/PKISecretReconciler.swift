@@ -50,7 +50,8 @@ package struct PKISecretReconciler: Reconciler {
     guard !serial.isEmpty, !login.isEmpty else { return }
     do throws(Interruption) {
       try attempt.send(
-        withHeldLogin: login, "\(object.spec.text("mount").trimming("/"))/revoke", ["serial_number": .string(serial)])
+        withHeldLogin: login, "\(object.spec.text("mount").trimming("/"))/revoke", ["serial_number": .string(serial)],
+        namespace: object.spec.text("namespace"))
     } catch {
       if case .suspended = error { throw error }
       try attempt.report(
@@ -63,9 +64,8 @@ package struct PKISecretReconciler: Reconciler {
   // MARK: Certificates
 
   private func sync(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
-    var login = try LoginResolver(settings: settings, attempt: attempt).login(
+    let login = try LoginResolver(settings: settings, attempt: attempt).login(
       object.spec.text("vaultAuthRef"), for: object.name)
-    if !object.spec.text("namespace").isEmpty { login.namespace = object.spec.text("namespace") }
     let object = try adoptCertificate(object, login, attempt)
     let writer = DestinationWriter(type, object, attempt)
     let restart = RolloutRestart(owner: object, delay: settings.restartDelay, attempt: attempt)

@@ -95,8 +95,7 @@ package struct StaticSecretReconciler: Reconciler {
     let isVersioned = spec.text("type") == "kv-v2"
     let mount = spec.text("mount").trimming("/")
     let path = "\(mount)/\(isVersioned ? "data/" : "")\(spec.text("path").trimming("/"))"
-    var request = ServerRequest(login, "GET", path)
-    if !spec.text("namespace").isEmpty { request.namespace = spec.text("namespace") }
+    var request = ServerRequest(login, "GET", path).inNamespace(spec.text("namespace"))
     if isVersioned, let version = spec["version"]?.int64Value, version > 0 {
       request.query = [("version", String(version))]
     }

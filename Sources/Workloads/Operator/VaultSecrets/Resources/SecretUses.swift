@@ -26,10 +26,24 @@ extension VaultResources {
     return [use]
   }
 
-  /// The path that a VaultStaticSecret, VaultDynamicSecret or VaultPKISecret requests, whatever its login is.
-  package static func secretPath(of object: KubernetesObject) -> String {
-    let login = LoginSettings(connection: ServerConnection(address: ""), mount: "", method: .certificate(role: ""))
-    return request(of: object, login).path
+  /// The path that a VaultStaticSecret, VaultDynamicSecret or VaultPKISecret requests, after its namespace.
+  /// - Parameter find: returns a VaultAuth or VaultAuthGlobal. Those in the operator's own namespace count only if the
+  ///   resource names them.
+  package static func secretPath(
+    of object: KubernetesObject, find: (ResourceType, ObjectName) -> KubernetesObject?
+  ) -> String {
+    var login = LoginSettings(connection: ServerConnection(address: ""), mount: "", method: .certificate(role: ""))
+    let reference: String = object.spec.text("vaultAuthRef")
+    if !reference.isEmpty, let found = find(auth, ObjectName(reference: reference, namespace: object.name.namespace)) {
+      let global: JSONObject = found.spec.object("vaultAuthGlobalRef")
+      let name: ObjectName = ObjectName(
+        namespace: global.text("namespace").isEmpty ? found.name.namespace : global.text("namespace"),
+        name: global.text("name").isEmpty && global.flag("allowDefault") ? "default" : global.text("name"))
+      login.namespace =
+        AuthSettings(found.spec, global: name.name.isEmpty ? nil : find(authGlobal, name)?.spec).namespace
+    }
+    let request: ServerRequest = request(of: object, login)
+    return ServerRequest.completePath(request.path, in: request.namespace)
   }
 
   private static func request(of object: KubernetesObject, _ login: LoginSettings) -> ServerRequest {

@@ -18,7 +18,8 @@ struct AppExplainCommand: Command {
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let declared = try ConfigurationFolder.read(call, Array(call.arguments.dropFirst()))
-    guard let lines = declared.explanation(of: call.argument(0)) else {
+    guard let (app, part) = declared.application(at: call.argument(0)), let lines = part.explanation(of: app.name)
+    else {
       throw declared.unknownApplication(call.argument(0))
     }
     for line in lines { call.print(line) }
@@ -26,8 +27,17 @@ struct AppExplainCommand: Command {
 }
 
 extension DeclaredConfiguration {
+  /// - Parameter path: the name, after the path of its `namespace` block.
+  func application(at path: String) -> (Application, DeclaredConfiguration)? {
+    for part in tree {
+      if let app = part.applications.first(where: { part.namespace + $0.name == path }) { return (app, part) }
+    }
+    return nil
+  }
+
   func unknownApplication(_ name: String) -> CommandFailure {
-    let names = applications.map(\.name).sorted().joined(separator: ", ")
+    let names = tree.flatMap { part in part.applications.map { part.namespace + $0.name } }.sorted().joined(
+      separator: ", ")
     return .local("No application is named \"\(name)\". Declared are: \(names.isEmpty ? "none" : names)")
   }
 }

@@ -45,11 +45,11 @@ struct AppManifestsCommand: Command {
 
   private func manifests(_ call: Invocation) throws(CommandFailure) -> ApplicationManifests {
     let declared = try ConfigurationFolder.read(call, Array(call.arguments.dropFirst()))
-    guard let app = declared.applications.first(where: { $0.name == call.argument(0) }) else {
+    guard let (app, part) = declared.application(at: call.argument(0)) else {
       throw declared.unknownApplication(call.argument(0))
     }
     do throws(ConfigurationFileError) {
-      return try ApplicationManifests(app, in: declared, namespace: call[namespace], account: call[account])
+      return try ApplicationManifests(app, in: part, namespace: call[namespace], account: call[account])
     } catch { throw .local("There are no manifests for \"\(app.name)\": \(error)") }
   }
 }

@@ -27,10 +27,13 @@ struct AppMissingCommand: Command {
     let missing: [MissingValue]
     do throws(CommandFailure) {
       let client = try call.client()
-      let stored = try call.attempt("Error reading the names of stored values") { () throws(APIError) in
-        try SecretStore(client).read(declared.secrets)
+      var stored: StringMap<StoredSecret> = [:]
+      try call.attempt("Error reading the names of stored values") { () throws(APIError) in
+        for part in declared.tree {
+          stored.merge(try SecretStore(client.entering(part.namespace)).read(part.secrets)) { $1 }
+        }
       }
-      missing = declared.secrets.flatMap { secret in
+      missing = declared.tree.flatMap(\.secrets).flatMap { secret in
         let keys = stored[secret.title]?.keys ?? []
         return secret.entered.filter { !keys.contains($0.key) }.map {
           MissingValue(secret: secret, value: $0)

@@ -9,8 +9,8 @@ struct ConfigApplyCommand: Command {
   let usage = "[FOLDER | FILE...]"
   let details = """
     Makes the changes that "config plan" shows. Objects that the files do not declare stay, unless
-    -prune is set. Mounts, audit devices, keys and policies of emergency accesses are deleted only if
-    -allow-destroy names them.
+    -prune is set. Namespaces, mounts, audit devices, keys and policies of emergency accesses are
+    deleted only if -allow-destroy names them.
 
     Applications get their generated values once; values that exist never change.
 

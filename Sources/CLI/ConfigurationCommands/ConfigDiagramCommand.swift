@@ -19,6 +19,6 @@ struct ConfigDiagramCommand: Command {
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let declared = try ConfigurationFolder.read(call, call.arguments)
-    call.environment.writeOutput(Array(Diagram.text(declared.objects).utf8))
+    call.environment.writeOutput(Array(Diagram.text(declared.tree.flatMap(\.objects)).utf8))
   }
 }

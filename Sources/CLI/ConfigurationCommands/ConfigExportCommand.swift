@@ -8,8 +8,8 @@ struct ConfigExportCommand: Command {
   let synopsis = "Write a server's configuration as files"
   let usage = "FOLDER"
   let details = """
-    Writes mounts, auth methods, roles, policies, audit devices, quotas, database connections and
-    groups as HCL files. "config plan" shows no changes for them. Files contain references to
+    Writes mounts, auth methods, roles, policies, audit devices, quotas, database connections, groups
+    and namespaces as HCL files. "config plan" shows no changes for them. Files contain references to
     environment variables in place of secrets. A warning names each mount whose contents are not
     exported, such as the secrets of a KV engine.
 
@@ -37,18 +37,19 @@ struct ConfigExportCommand: Command {
       throw .local("\(folder) already contains a configuration. Choose another folder, or delete its files")
     }
     let client = try call.client()
-    let state = try call.attempt("Error reading the server's configuration") { () throws(APIError) in
-      try Self.read(client, warn: call.warn)
+    let objects: [ConfigurationObject] = try call.attempt("Error reading the server's configuration") {
+      () throws(APIError) in
+      try Self.read(client, namespace: "", isRecursive: call[format] == "hcl", warn: call.warn)
     }
     let files: [SourceFile]
     if call[format] == "tofu" {
-      let module = OpenTofuFiles.files(state.objects)
+      let module = OpenTofuFiles.files(objects)
       files = module.files
       for title in module.omitted { call.warn("Not exported for OpenTofu: \(title)") }
     } else {
-      files = ExportedFiles.files(state.objects)
+      files = ExportedFiles.files(objects)
     }
-    for mount in ExportedFiles.uncoveredMounts(state.objects) {
+    for mount in ExportedFiles.uncoveredMounts(objects) {
       call.warn("Not exported: the contents of \(mount.title)")
     }
     do throws(FileError) {
@@ -61,16 +62,30 @@ struct ConfigExportCommand: Command {
     call.print("Success! Wrote \(files.count) file\(files.count == 1 ? "" : "s") to \(folder)")
   }
 
-  /// Schedules of snapshots need `sudo` on a path that tokens for exports often lack.
-  private static func read(_ client: APIClient, warn: (String) -> Void) throws(APIError) -> ServerState {
-    let reader = ServerReader(client, unknownPath: .isAbsent)
-    var state = try reader.read(ObjectKinds.all.filter { $0.name != "snapshot_schedule" })
-    do throws(APIError) {
-      state.objects += try reader.read(ObjectKinds.all.filter { $0.name == "snapshot_schedule" }).objects
-    } catch {
-      guard error.status == 403, error.isFromServer else { throw error }
-      warn("Not exported: schedules of snapshots, because the token is not allowed to read them")
+  /// Kinds for which tokens for exports often lack the rights.
+  private static let optionalKinds: StringMap<String> = [
+    "snapshot_schedule": "schedules of snapshots", "namespace": "namespaces", "access_role": "access roles",
+    "control_group_config": "the settings of control groups",
+  ]
+
+  private static func read(
+    _ client: APIClient, namespace: String, isRecursive: Bool, warn: (String) -> Void
+  ) throws(APIError) -> [ConfigurationObject] {
+    func mayFail(_ kind: ObjectKind) -> Bool { kind.isOnlyInRoot || optionalKinds[kind.name] != nil }
+    let reader: ServerReader = ServerReader(client, namespace: namespace, unknownPath: .isAbsent)
+    let kinds: [ObjectKind] = ObjectKinds.all.filter { namespace.isEmpty || !$0.isOnlyInRoot }
+    var objects: [ConfigurationObject] = try reader.read(kinds.filter { !mayFail($0) }).objects
+    for kind in kinds where mayFail(kind) {
+      do throws(APIError) { objects += try reader.read([kind]).objects } catch {
+        if error.code == .onlyInRootNamespace { continue }
+        guard error.status == 403, error.isFromServer, let name = optionalKinds[kind.name] else { throw error }
+        let place: String = namespace.isEmpty ? "" : " in \(namespace)"
+        warn("Not exported: \(name)\(place), because the token is not allowed to read them")
+      }
     }
-    return state
+    for child in objects where isRecursive && child.kind.name == "namespace" {
+      objects += try read(client, namespace: namespace + child.name + "/", isRecursive: true, warn: warn)
+    }
+    return objects
   }
 }

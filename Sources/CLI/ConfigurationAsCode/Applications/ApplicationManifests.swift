@@ -111,10 +111,11 @@ package struct ApplicationManifests {
         "metadata": ["name": name, "namespace": .string(namespace)], "spec": .object(spec),
       ]
     }
-    let login: JSONObject = [
+    var login: JSONObject = [
       "method": "kubernetes", "mount": .string(role.mount),
       "kubernetes": ["role": .string(role.name), "serviceAccount": .string(account), "audiences": [audience]],
     ]
+    if !role.namespace.isEmpty { login["namespace"] = .string(role.namespace.trimming("/")) }
     let secrets = sources.map { source -> JSONValue in
       var spec: JSONObject = [
         "vaultAuthRef": .string(name), "mount": .string(source.mount), "path": .string(source.path),
@@ -151,6 +152,7 @@ package struct ApplicationManifests {
     func annotate(_ name: String, _ value: JSONValue) { annotations["vault.hashicorp.com/\(name)"] = value }
     annotate("agent-inject", "true")
     annotate("auth-path", .string("auth/\(role.mount)"))
+    if !role.namespace.isEmpty { annotate("namespace", .string(role.namespace.trimming("/"))) }
     annotate("role", .string(role.name))
     annotate("agent-service-account-token-audience", audience)
     for source in sources {

@@ -8,7 +8,9 @@ package struct ApplicationSecret: Sendable {
   package let generated: [GeneratedValue]
   package let entered: [EnteredValue]
   let position: FilePosition
+  /// As for `ConfigurationObject`.
+  package var namespace: String = ""
 
   /// The path as `coffer kv` takes it.
-  package var title: String { "\(mount)/\(path)" }
+  package var title: String { "\(namespace)\(mount)/\(path)" }
 }

@@ -5,12 +5,28 @@ internal import Primitives
 /// Draws the mounts and who uses them, as a Mermaid flowchart.
 package enum Diagram {
   package static func text(_ objects: [ConfigurationObject]) -> String {
+    var lines: [String] = ["flowchart LR"]
+    for (index, namespace) in StringSet(objects.map(\.namespace)).sorted().enumerated() {
+      let own: [ConfigurationObject] = objects.filter { $0.namespace == namespace }
+      if namespace.isEmpty {
+        lines += nodes(own, id: "")
+      } else {
+        lines += ["  subgraph n\(index)[\"\(label(namespace))\"]"] + nodes(own, id: "n\(index)") + ["  end"]
+      }
+    }
+    return lines.joined(separator: "\n") + "\n"
+  }
+
+  /// - Parameter id: keeps the nodes of namespaces apart.
+  private static func nodes(_ objects: [ConfigurationObject], id: String) -> [String] {
     let mounts = objects.filter { $0.kind.name == "mount" }.sorted { $0.name < $1.name }
     let policies = StringMap(
       objects.filter { $0.kind.name == "policy" }.map { ($0.name.lowercased(), access($0, mounts)) }
     ) { $1 }
-    var lines = ["flowchart LR"]
-    for (i, mount) in mounts.enumerated() { lines.append("  m\(i)[(\"\(label(mount.name)) (\(label(mount.type)))\")]") }
+    var lines: [String] = []
+    for (i, mount) in mounts.enumerated() {
+      lines.append("  \(id)m\(i)[(\"\(label(mount.name)) (\(label(mount.type)))\")]")
+    }
     for (i, holder) in PolicyHolders(objects).all.enumerated() {
       var uses: StringMap<Bool> = [:]
       for policy in holder.policies {
@@ -19,13 +35,13 @@ package enum Diagram {
       if uses.isEmpty { continue }
       let object = holder.object
       let owner = object.mount.isEmpty ? object.kind.name : object.mount
-      lines.append("  s\(i)[\"\(label(owner)): \(label(object.name))\"]")
+      lines.append("  \(id)s\(i)[\"\(label(owner)): \(label(object.name))\"]")
       for (m, mount) in mounts.enumerated() {
         guard let writes = uses[mount.name] else { continue }
-        lines.append("  s\(i) -->|\(writes ? "reads, writes" : "reads")| m\(m)")
+        lines.append("  \(id)s\(i) -->|\(writes ? "reads, writes" : "reads")| \(id)m\(m)")
       }
     }
-    return lines.joined(separator: "\n") + "\n"
+    return lines
   }
 
   /// The mounts to which a policy gives access, and whether it allows changes.

@@ -26,6 +26,8 @@ package struct Change: Sendable {
     // What is deleted may be needed until its successor exists.
     if action == .delete { return true }
     let other = failed.object
+    if other.kind.name == "namespace" { return object.namespace.hasPrefix(other.namespace + other.name + "/") }
+    guard object.namespace == other.namespace else { return false }
     guard let owner = other.ownerPath else { return object.kind.name != other.kind.name }
     guard object.ownerPath == owner else { return false }
     switch other.kind.name {

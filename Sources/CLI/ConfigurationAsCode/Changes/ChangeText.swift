@@ -64,7 +64,7 @@ package enum ChangeText {
       ["field": .string(field.field), "old": change.previous == nil ? .null : field.old, "new": field.new]
     }
     var json: JSONObject = [
-      "action": .string(action), "object": .string(change.object.title), "path": .string(change.object.path),
+      "action": .string(action), "object": .string(change.object.title), "path": .string(change.object.completePath),
       "fields": .array(fields),
     ]
     if change.sendsSecrets { json["secrets"] = .strings(change.object.references.map(\.field)) }

@@ -26,7 +26,24 @@ package struct Comparison: Sendable {
   package func kinds(for declared: DeclaredConfiguration) -> [ObjectKind] {
     var names = StringSet(declared.objects.map(\.kind.name))
     if !declared.secrets.isEmpty { names.insert("mount") }
-    return ObjectKinds.all.filter { names.contains($0.name) || !destroyable.isEmpty && $0.holdsData }
+    return ObjectKinds.all.filter { names.contains($0.name) || mayDestroy($0) }
+  }
+
+  /// Not every server has namespaces, and no tenant has audit devices. So these are read only if they are named.
+  private func mayDestroy(_ kind: ObjectKind) -> Bool {
+    switch kind.name {
+    case "namespace": destroyable.contains { $0.hasPrefix("sys/namespaces/") }
+    case "audit_device": destroyable.contains { $0.hasPrefix("audit/") || $0.hasPrefix("sys/audit/") }
+    default: !destroyable.isEmpty && kind.holdsData
+    }
+  }
+
+  /// The options for a namespace below the command's. Flags name its objects with its path before them.
+  package func inside(_ namespace: String) -> Comparison {
+    var options: Comparison = self
+    options.destroyable = StringSet(destroyable.compactMap { $0.after(prefix: namespace).map { String($0) } })
+    options.takingOver = StringSet(takingOver.compactMap { $0.after(prefix: namespace).map { String($0) } })
+    return options
   }
 
   /// In the order in which they must be made.
@@ -51,7 +68,8 @@ package struct Comparison: Sendable {
       change.refusal = change.refusal ?? occupied(change, mountTypes) ?? connections.refusal(change)
       if change.refusal == nil, !takingOver.contains(object.app), takeover.isTakeover(change) {
         change.refusal =
-          "the application \"\(object.app)\" has not made this object. Allow this with -take-over=\(object.app)"
+          "the application \"\(object.app)\" has not made this object. "
+          + "Allow this with -take-over=\(object.namespace)\(object.app)"
       }
       changes.append(change)
     }
@@ -92,7 +110,9 @@ package struct Comparison: Sendable {
   private func missing(_ change: Change, _ groups: StringSet) -> String? {
     guard change.object.kind.name == "group" else { return nil }
     let members = (change.object.fields["member_groups"]?.arrayValue ?? []).compactMap(\.stringValue)
-    return members.first { !groups.contains($0) }.map { "there is no group \(HCLText.quoted($0))" }
+    return members.first { !groups.contains($0) && !$0.hasPrefix(IdentityNames.parent) }.map {
+      "there is no group \(HCLText.quoted($0))"
+    }
   }
 
   private func withoutKey(_ change: Change) -> String? {
@@ -174,7 +194,7 @@ package struct Comparison: Sendable {
   }
 
   private func refusalToDestroy(_ object: ConfigurationObject, _ reason: String) -> String? {
-    isDestroyable(object) ? nil : "\(reason). Allow this with -allow-destroy=\(object.shortPath)"
+    isDestroyable(object) ? nil : "\(reason). Allow this with -allow-destroy=\(object.namespace)\(object.shortPath)"
   }
 }
 

@@ -22,7 +22,7 @@ package struct SourceFile: Sendable, Equatable {
   }
 }
 
-/// The objects that a set of files declares.
+/// The objects that a set of files declares for one namespace.
 package struct DeclaredConfiguration: Sendable {
   package private(set) var objects: [ConfigurationObject] = []
   package private(set) var applications: [Application] = []
@@ -30,10 +30,17 @@ package struct DeclaredConfiguration: Sendable {
   /// Where the versions of secrets are stored that were sent.
   package private(set) var versionStore: VersionStore?
   private(set) var defaults = ApplicationDefaults()
+  /// As for `ConfigurationObject`.
+  package private(set) var namespace: String = ""
+  /// The contents of the `namespace` blocks.
+  package private(set) var children: [DeclaredConfiguration] = []
+
+  /// This namespace and all below it, parents first.
+  package var tree: [DeclaredConfiguration] { [self] + children.flatMap(\.tree) }
 
   /// Parts of declarations that cannot work, each with its position.
   package var warnings: [String] {
-    applications.flatMap { app in app.warnings.map { "\(app.position): \($0)" } }
+    tree.flatMap(\.applications).flatMap { app in app.warnings.map { "\(app.position): \($0)" } }
   }
 
   /// Reads all files as one configuration. Their order does not matter.
@@ -58,24 +65,54 @@ package struct DeclaredConfiguration: Sendable {
     try Self.check(variables, declared: names, bodies.map(\.file))
     values.values.merge(variables) { $1 }
     let reader = BlockReader(variables: values)
-    let applicationReader = ApplicationReader(blocks: reader)
+    var children: NamespaceBlocks = NamespaceBlocks()
     for (file, body) in bodies {
       if body.contains("path") {
         objects.append(try reader.policy(file))
         continue
       }
-      for item in body.items {
-        let position = FilePosition(file: file.path, line: item.line)
-        switch item.key {
-        case "variable": continue
-        case "secret_versions":
-          if versionStore != nil { throw ConfigurationFileError("secret_versions is declared twice", at: position) }
-          versionStore = try reader.versionStore(item, at: position)
-        case "app_defaults": try applicationReader.defaults(item, &defaults, at: position)
-        case "app": applications.append(try applicationReader.application(item, at: position))
-        default: objects.append(try reader.object(item, at: position))
-        }
+      for item in body.items where item.key != "variable" {
+        try add(PlacedBlock(item: item, file: file.path), reader, &children)
       }
+    }
+    try complete(reader, children)
+  }
+
+  private init(namespace: String, _ blocks: [PlacedBlock], _ reader: BlockReader) throws(ConfigurationFileError) {
+    self.namespace = namespace
+    var children: NamespaceBlocks = NamespaceBlocks()
+    for block in blocks {
+      if block.item.key == "variable" || ObjectKinds.named(block.item.key)?.isOnlyInRoot == true {
+        throw ConfigurationFileError("\(block.item.key) must be outside of namespace blocks", at: block.position)
+      }
+      try add(block, reader, &children)
+    }
+    try complete(reader, children)
+  }
+
+  private mutating func add(
+    _ block: PlacedBlock, _ reader: BlockReader, _ children: inout NamespaceBlocks
+  ) throws(ConfigurationFileError) {
+    let (item, position): (HCLItem, FilePosition) = (block.item, block.position)
+    switch item.key {
+    case "namespace": try children.add(block, reader)
+    case "secret_versions":
+      if versionStore != nil { throw ConfigurationFileError("secret_versions is declared twice", at: position) }
+      versionStore = try reader.versionStore(item, at: position)
+    case "app_defaults": try ApplicationReader(blocks: reader).defaults(item, &defaults, at: position)
+    case "app": applications.append(try ApplicationReader(blocks: reader).application(item, at: position))
+    default: objects.append(try reader.object(item, at: position))
+    }
+  }
+
+  /// Adds what namespaces and applications lead to, and checks the whole.
+  private mutating func complete(_ reader: BlockReader, _ namespaces: NamespaceBlocks) throws(ConfigurationFileError) {
+    for (object, blocks) in namespaces.all {
+      if let mount = objects.first(where: { $0.kind.name == "mount" && ($0.name + "/").hasPrefix(object.name + "/") }) {
+        throw ConfigurationFileError("the path of \(object.title) overlaps with \(mount.title)", at: object.position)
+      }
+      objects.append(object)
+      children.append(try DeclaredConfiguration(namespace: namespace + object.name + "/", blocks, reader))
     }
     let expansion = try ApplicationExpansion(applications, defaults)
     for app in applications {
@@ -88,6 +125,8 @@ package struct DeclaredConfiguration: Sendable {
         secrets.append(secret)
       }
     }
+    for index in objects.indices { objects[index].namespace = namespace }
+    for index in secrets.indices { secrets[index].namespace = namespace }
     try checkUniqueness()
     if versionStore == nil, let object = objects.first(where: { $0.version > 1 }) {
       throw ConfigurationFileError(

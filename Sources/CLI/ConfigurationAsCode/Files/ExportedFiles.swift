@@ -5,12 +5,17 @@ internal import Primitives
 
 /// Writes objects as files from which `DeclaredConfiguration` reads the same objects.
 package enum ExportedFiles {
-  /// One file for each topic, and one for each policy.
+  /// One file for each topic, one for each policy, and one for each namespace with all that is below it.
   package static func files(_ objects: [ConfigurationObject]) -> [SourceFile] {
     var texts: StringMap<[String]> = [:]
     var files: [SourceFile] = []
-    for object in ObjectOrder.sorted(objects) where !isBuiltin(object) {
-      if let policy = plainPolicy(object) {
+    var levels: StringMap<[ConfigurationObject]> = [:]
+    for object in objects where !isBuiltin(object) { levels[object.namespace, default: []].append(object) }
+    for object in ObjectOrder.sorted(levels[""] ?? []) {
+      if object.kind.name == "namespace" {
+        // With a prefix, because files that begin with a dot are not read.
+        texts["namespace-\(object.name)"] = [block(object, levels: levels)]
+      } else if let policy = plainPolicy(object) {
         files.append(policy)
       } else {
         texts[topic(object.kind), default: []].append(block(object))
@@ -54,6 +59,7 @@ package enum ExportedFiles {
     case "mount": "mounts"
     case "audit_device": "audit"
     case "group": "groups"
+    case "access_role", "control_group_config": "approvals"
     case "snapshot_schedule": "snapshots"
     case let name where name.hasPrefix("oidc_"): "oidc"
     case "policy", "password_policy": "policies"
@@ -70,7 +76,10 @@ package enum ExportedFiles {
     return SourceFile(path: "policies/\(object.name).hcl", text: text.hasSuffix("\n") ? text : text + "\n")
   }
 
-  static func block(_ object: ConfigurationObject) -> String {
+  /// - Parameter levels: the objects of each namespace.
+  static func block(_ object: ConfigurationObject, levels: StringMap<[ConfigurationObject]> = [:], indent: String = "")
+    -> String
+  {
     var fields: [(name: String, value: String)] = []
     for field in object.allFields() {
       if case .secret(let mark) = field.type {
@@ -80,17 +89,22 @@ package enum ExportedFiles {
       guard field.isComputed ? object.fields[field.name] != nil : object.canonical(field) != field.defaultValue else {
         continue
       }
-      fields.append((field.name, value(object, field)))
+      fields.append((field.name, value(object, field, indent: indent + "  ")))
     }
     let width = fields.map { $0.name.count }.max() ?? 0
-    let lines = fields.map { name, value in
-      "  \(name)\(String(repeating: " ", count: width - name.count)) = \(value)\n"
+    var lines: [String] = fields.map { name, value in
+      "\(indent)  \(name)\(String(repeating: " ", count: width - name.count)) = \(value)\n"
     }
-    if lines.isEmpty { return "\(object.title) {}\n" }
-    return "\(object.title) {\n\(lines.joined())}\n"
+    if object.kind.name == "namespace" {
+      for inner in ObjectOrder.sorted(levels[object.namespace + object.name + "/"] ?? []) {
+        lines.append((lines.isEmpty ? "" : "\n") + block(inner, levels: levels, indent: indent + "  "))
+      }
+    }
+    if lines.isEmpty { return "\(indent)\(object.heading) {}\n" }
+    return "\(indent)\(object.heading) {\n\(lines.joined())\(indent)}\n"
   }
 
-  private static func value(_ object: ConfigurationObject, _ field: Field) -> String {
+  private static func value(_ object: ConfigurationObject, _ field: Field, indent: String) -> String {
     let canonical = object.canonical(field)
     if field.type == .duration, let seconds = canonical.int64Value {
       return HCLText.quoted(HCLText.duration(seconds: seconds))
@@ -99,12 +113,13 @@ package enum ExportedFiles {
     if case .string(let text) = canonical, BlockReader.containsPassword(url: text) {
       return reference(object, field.name)
     }
-    return HCLText.value(canonical)
+    return HCLText.value(canonical, indent: indent)
   }
 
   /// A reference to an environment variable that is named after the object's field.
   private static func reference(_ object: ConfigurationObject, _ field: String) -> String {
-    let words = [object.mount, object.name, field].filter { !$0.isEmpty }.joined(separator: "_").uppercased()
+    let words = [object.namespace, object.mount, object.name, field].filter { !$0.isEmpty }.joined(separator: "_")
+      .uppercased()
     let name = String(
       decoding: words.utf8.map { byte -> UInt8 in
         let isWord = byte.isASCIIDigit || (0x41...0x5A).contains(byte)

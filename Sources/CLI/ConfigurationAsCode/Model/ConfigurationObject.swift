@@ -17,6 +17,8 @@ package struct ConfigurationObject: Sendable {
   package var position: FilePosition?
   /// The application from whose declaration the object comes; empty for others.
   package var app = ""
+  /// Below the namespace of the command, such as `a/b/`. Empty for that one itself.
+  package var namespace: String = ""
   /// The IDs that the server has given to a group and to its alias. Empty for other objects.
   var id = ""
   var aliasID = ""
@@ -28,11 +30,16 @@ package struct ConfigurationObject: Sendable {
     self.fields = fields
   }
 
-  /// The object's path in the API, which identifies it.
+  /// The object's path in the API, which identifies it in its namespace.
   package var path: String { kind.path(mount: mount, name: name) }
 
+  /// The path in the API as the namespace of the command has it.
+  package var completePath: String { namespace + path }
+
+  package var title: String { namespace.isEmpty ? heading : "\(heading) in \(namespace)" }
+
   /// The object as a file declares it, such as `kubernetes_role "kubernetes" "billing"`.
-  package var title: String {
+  var heading: String {
     var title = kind.name
     if kind.hasMount { title += " " + HCLText.quoted(mount) }
     if kind.hasName { title += " " + HCLText.quoted(name) }

@@ -38,6 +38,8 @@ package struct ObjectKind: Sendable {
   package var namesPath: String?
   /// Whether the server has no such configuration until it is written. Others always exist, with their defaults.
   package var existsOnlyIfWritten = false
+  /// Whether only the root namespace has such objects.
+  package var isOnlyInRoot: Bool { ["sys/audit/", "sys/quotas/", "sys/storage/"].contains { path.hasPrefix($0) } }
   /// Names of objects that the server creates and keeps.
   package var builtinNames: StringSet = []
 

@@ -9,7 +9,8 @@ package enum ObjectKinds {
   package static func position(_ kind: ObjectKind) -> Int { positions[kind.name] ?? all.count }
 
   package static let all: [ObjectKind] = [
-    serverKinds, authKinds, cloudLoginKinds, engineKinds, accountEngineKinds, identityKinds, [snapshotSchedule],
+    serverKinds, authKinds, cloudLoginKinds, engineKinds, accountEngineKinds, identityKinds,
+    [accessRole, controlGroupConfig, snapshotSchedule, namespace],
   ].flatMap { $0 }
 
   private static let byName = StringMap(uniqueKeysWithValues: all.map { ($0.name, $0) })
@@ -79,7 +80,7 @@ package enum ObjectKinds {
 
   private static let rateLimit = ObjectKind(
     "rate_limit", at: "sys/quotas/rate-limit/{name}",
-    "declared rate path role group_by interval block_interval\nwithout inheritable")
+    "declared rate path role group_by interval block_interval")
 
   private static let rateLimitConfig = ObjectKind(
     "rate_limit_config", at: "sys/quotas/config",
@@ -90,7 +91,7 @@ package enum ObjectKinds {
     """)
 
   private static let leaseLimit = ObjectKind(
-    "lease_limit", at: "sys/quotas/lease-count/{name}", "declared max_leases path role\nwithout inheritable")
+    "lease_limit", at: "sys/quotas/lease-count/{name}", "declared max_leases path role")
 
   /// The server does not tell whether it has a session token or a key for Google, so no response has their marks.
   private static let snapshotSchedule = ObjectKind(
@@ -109,6 +110,22 @@ package enum ObjectKinds {
     text azure_container_name azure_account_name azure_endpoint
     secret azure_account_key=azure_account_name
     """)
+
+  /// Its block also contains the blocks of its objects.
+  private static let namespace: ObjectKind = ObjectKind("namespace", at: "sys/namespaces/{name}", "map custom_metadata")
+    .with { $0.holdsData = true }
+
+  private static let accessRole: ObjectKind = ObjectKind(
+    "access_role", at: "sys/access/roles/{name}",
+    """
+    list policies requester_groups approver_groups
+    number approvals=1
+    duration ttl=1h max_ttl
+    """
+  ).with { $0.ignoresCase = true }
+
+  private static let controlGroupConfig: ObjectKind = ObjectKind(
+    "control_group_config", at: "sys/config/control-group", "duration max_ttl=24h")
 
   // MARK: Auth methods
 

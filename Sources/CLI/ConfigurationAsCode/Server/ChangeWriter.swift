@@ -37,6 +37,9 @@ package struct ChangeWriter {
     do throws(APIError) {
       if change.action == .delete || change.action == .replace {
         try client.accepted(APIRequest("DELETE", object.path))
+        if object.kind.name == "namespace", try client.awaitDeletion(ofNamespace: object.name) != nil {
+          throw .malformed("its deletion is not complete yet. \"coffer namespace lookup\" shows the state")
+        }
       }
       if change.action == .delete { return }
       let isUpdate = change.action == .update

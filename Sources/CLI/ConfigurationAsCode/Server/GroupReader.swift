@@ -17,12 +17,9 @@ struct GroupReader {
     for name in names.compactMap(\.stringValue).sorted() {
       guard let data = try client.stored("identity/group/name/\(name)")?.data else { continue }
       var fields = ServerFormat.decoded(data, kind)
-      func members(_ field: String, _ names: StringMap<String>) -> JSONValue {
-        .strings((data[field]?.arrayValue ?? []).compactMap(\.stringValue).map { names[$0] ?? $0 })
-      }
-      fields["member_groups"] = members("member_group_ids", groupNames)
+      fields["member_groups"] = try members("group", of: data, groupNames)
       // Logins decide who is in an external group, so its members are no difference from the files.
-      fields["member_entities"] = data["type"] == "external" ? .array([]) : members("member_entity_ids", entityNames)
+      fields["member_entities"] = data["type"] == "external" ? .array([]) : try members("entity", of: data, entityNames)
       let alias = data["alias"]
       fields["alias"] = .string(alias?["name"]?.stringValue ?? "")
       let path = alias?["mount_path"]?.stringValue ?? ""
@@ -34,5 +31,14 @@ struct GroupReader {
       groups.append(group)
     }
     return groups
+  }
+
+  private func members(_ kind: String, of group: JSONObject, _ own: StringMap<String>) throws(APIError) -> JSONValue {
+    var names: [String] = []
+    for id in (group["member_\(kind)_ids"]?.arrayValue ?? []).compactMap(\.stringValue) {
+      let name: String? = own[id] == nil ? try IdentityNames(client).nameInAncestor(kind, id: id) : own[id]
+      names.append(name ?? id)
+    }
+    return .strings(names)
   }
 }

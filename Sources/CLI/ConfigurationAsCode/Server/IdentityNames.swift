@@ -4,6 +4,9 @@ internal import Primitives
 
 /// Finds the names and ids of identity objects. The server's API refers to them by ids, and files by names.
 struct IdentityNames {
+  /// Before a name, once for each level that its namespace is higher.
+  static let parent: String = "../"
+
   private let client: APIClient
 
   init(_ client: APIClient) { self.client = client }
@@ -14,8 +17,25 @@ struct IdentityNames {
     return StringMap(info.map { ($0.name, $0.value["name"]?.stringValue ?? $0.name) }) { $1 }
   }
 
+  /// The name of a member from a namespace above. Nil if the token finds none.
+  func nameInAncestor(_ kind: String, id: String) throws(APIError) -> String? {
+    guard let parent = client.inParentNamespace else { return nil }
+    var name: String?
+    do throws(APIError) { name = try parent.stored("identity/\(kind)/id/\(id)")?.data?["name"]?.stringValue } catch {
+      guard error.status == 403, error.isFromServer else { throw error }
+    }
+    if name == nil { name = try IdentityNames(parent).nameInAncestor(kind, id: id) }
+    return name.map { Self.parent + $0 }
+  }
+
   /// - Parameter kind: `group` or `entity`.
   func id(_ kind: String, _ name: String) throws(APIError) -> String {
+    if let rest = name.after(prefix: Self.parent) {
+      guard let parent = client.inParentNamespace else {
+        throw .malformed("\"\(name)\" leads above the root namespace")
+      }
+      return try IdentityNames(parent).id(kind, String(rest))
+    }
     guard let id = try client.stored("identity/\(kind)/name/\(name)")?.data?["id"]?.stringValue else {
       throw .malformed("there is no \(kind) named \"\(name)\"")
     }

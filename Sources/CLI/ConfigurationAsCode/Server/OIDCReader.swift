@@ -27,7 +27,7 @@ struct OIDCReader {
         fields[field] = .strings((data[ids]?.arrayValue ?? []).compactMap(\.stringValue).map { names[$0] ?? $0 })
       }
       if kind.name == "oidc_provider" {
-        let issuer = Self.address(data["issuer"]?.stringValue ?? "")
+        let issuer = address(data["issuer"]?.stringValue ?? "")
         fields["issuer"] = .string(issuer == ownAddress ? "" : issuer)
       }
       objects.append(ConfigurationObject(kind, name: name, fields: fields))
@@ -41,11 +41,14 @@ struct OIDCReader {
     // If identity tokens have an issuer of their own, the built-in provider shows the server's address.
     let issuer = configured.isEmpty ? "identity/oidc" : "identity/oidc/provider/default"
     let document = try client.object(APIRequest("GET", "\(issuer)/.well-known/openid-configuration"))
-    return Self.address(document["issuer"]?.stringValue ?? "")
+    return address(document["issuer"]?.stringValue ?? "")
   }
 
-  private static func address(_ issuer: String) -> String {
-    issuer.firstRange(of: "/v1/identity/oidc").map { String(issuer[..<$0.lowerBound]) } ?? issuer
+  private func address(_ issuer: String) -> String {
+    let own: String = "/v1/\(NamespaceHeader.prefix(client.configuration.namespace))identity/oidc"
+    return (issuer.firstRange(of: own) ?? issuer.firstRange(of: "/v1/identity/oidc")).map {
+      String(issuer[..<$0.lowerBound])
+    } ?? issuer
   }
 }
 

@@ -6,9 +6,12 @@ package import Primitives
 package struct ServerReader {
   private let client: APIClient
   private let unknownPath: APIClient.UnknownPath
+  private let namespace: String
 
-  package init(_ client: APIClient, unknownPath: APIClient.UnknownPath = .fails) {
-    self.client = client
+  /// - Parameter namespace: below that of the client.
+  package init(_ client: APIClient, namespace: String = "", unknownPath: APIClient.UnknownPath = .fails) {
+    self.client = client.entering(namespace)
+    self.namespace = namespace
     self.unknownPath = unknownPath
   }
 
@@ -26,6 +29,7 @@ package struct ServerReader {
       case ("mount", _): objects += mounts
       case ("auth_method", _): objects += methods
       case ("audit_device", _): objects += try table(kind)
+      case ("namespace", _): objects += try namespaces(kind)
       case ("group", _): objects += try GroupReader(client).groups(kind)
       case ("oidc_key", _), ("oidc_assignment", _), ("oidc_provider", _):
         objects += try OIDCReader(client).objects(kind)
@@ -44,6 +48,7 @@ package struct ServerReader {
         for mount in methods where isRead(mount, types) { objects += try read(kind, mount: mount.name) }
       }
     }
+    for index in objects.indices { objects[index].namespace = namespace }
     var state = ServerState(objects: objects)
     for mount in mounts + methods { state.mountTypes[mount.path] = mount.type }
     return state
@@ -56,6 +61,15 @@ package struct ServerReader {
       return []
     }
     return try table(kind).filter { !ServerFormat.isBuiltin(mountType: $0.fields["type"]?.stringValue ?? "") }
+  }
+
+  /// The direct children. Their names end with a slash, but are no folders.
+  private func namespaces(_ kind: ObjectKind) throws(APIError) -> [ConfigurationObject] {
+    let list: JSONObject? = try client.listed(kind.listPath(mount: ""), unknownPath: unknownPath)?.data
+    return (list?["keys"]?.arrayValue ?? []).compactMap(\.stringValue).sorted().map { key in
+      ConfigurationObject(
+        kind, name: key.trimming("/"), fields: ServerFormat.decoded(list?["key_info"]?[key]?.objectValue ?? [:], kind))
+    }
   }
 
   /// Objects that the server returns as one table, with a slash after each name.

@@ -26,36 +26,43 @@ struct ChangeRun {
     self.goesOn = goesOn
     let client = comparison.client
     let secrets = try SecretResolver(environment: environment, client: client).secrets(of: comparison.changes)
-    let writer = ChangeWriter(client, store: comparison.declared.versionStore) {
-      (reference: SecretReference) throws(ConfigurationFileError) -> String in
+    func resolve(_ reference: SecretReference) throws(ConfigurationFileError) -> String {
       guard let secret = secrets[reference.text] else {
         throw ConfigurationFileError("\(reference.text) was not read")
       }
       return secret
     }
-    changeObjects(writer)
+    var writers: StringMap<ChangeWriter> = [:]
+    for part in comparison.namespaces {
+      writers[part.declared.namespace] = ChangeWriter(part.client, store: part.declared.versionStore, resolve: resolve)
+    }
+    changeObjects(writers)
     if !isStopped, !made.isEmpty { confirm() }
     addValues(environment.random)
   }
 
   private var isStopped: Bool { !failures.isEmpty && !goesOn }
 
-  private mutating func changeObjects(_ writer: ChangeWriter) {
+  /// - Parameter writers: one for each namespace.
+  private mutating func changeObjects(_ writers: StringMap<ChangeWriter>) {
     var failed: [Change] = []
     for change in comparison.changes where !isStopped && !failed.contains(where: change.waits) {
       do throws(ChangeWriter.Failure) {
-        try writer.make(change)
+        try writers[change.object.namespace]?.make(change)
         made.append(change)
       } catch {
         failed.append(change)
         let earlier = goesOn ? "" : ", after \(made.count) other change\(made.count == 1 ? "" : "s")"
         fail(change.object.title, "Error changing \(change.object.title)\(earlier): \(error)")
+        if case .server(.needsApproval) = error { continue }
         // The server is away, so each further request would only wait.
         if case .server(let cause) = error, !cause.isFromServer { goesOn = false }
       }
     }
     if isStopped { return }
-    do throws(ChangeWriter.Failure) { try writer.complete(made) } catch {
+    do throws(ChangeWriter.Failure) {
+      for (namespace, writer) in writers { try writer.complete(made.filter { $0.object.namespace == namespace }) }
+    } catch {
       fail("keys", "Error allowing new clients to use their keys: \(error)")
     }
   }
@@ -66,9 +73,11 @@ struct ChangeRun {
     do throws(APIError) {
       next = try ServerComparison(comparison.declared, comparison.client, comparison.options) { _ in }
     } catch { return fail("confirmation", "Error checking whether the server has the changes: \(error)") }
-    let remaining = StringMap(next.changes.map { ($0.object.path, $0) }) { $1 }
+    let remaining = StringMap(next.changes.map { ($0.object.completePath, $0) }) { $1 }
+    let states: StringMap<ServerState> = StringMap(next.namespaces.map { ($0.declared.namespace, $0.state) }) { $1 }
     func tookEffect(_ change: Change) -> Bool {
-      change.tookEffect(remaining: remaining[change.object.path], on: next.state)
+      guard let state = states[change.object.namespace] else { return false }
+      return change.tookEffect(remaining: remaining[change.object.completePath], on: state)
     }
     stillDifferent = StringSet(next.changes.map(\.object.title))
     for change in made where !tookEffect(change) {
@@ -90,7 +99,7 @@ struct ChangeRun {
         continue
       }
       do throws(APIError) {
-        try SecretStore(comparison.client).add(change, random: random)
+        try SecretStore(comparison.client.entering(change.secret.namespace)).add(change, random: random)
         madeSecrets.append(change)
       } catch {
         fail(title, "Error adding values to \(title): \(error)")

@@ -9,10 +9,28 @@ struct ConfigurationRights {
   let makesChanges: Bool
 
   func require(_ policy: inout RequiredPolicy) {
+    for part in declared.tree {
+      var own: RequiredPolicy = RequiredPolicy()
+      ConfigurationRights(declared: part, comparison: comparison.inside(part.namespace), makesChanges: makesChanges)
+        .requireObjects(&own)
+      policy.include(own, in: part.namespace)
+    }
+    if declaresBelow(PluginCatalog.describes) { policy.allow(.read, path: "sys/plugins/catalog") }
+    if makesChanges { requireReferences(&policy) }
+  }
+
+  private func declaresBelow(_ isWanted: (ObjectKind) -> Bool) -> Bool {
+    declared.tree.dropFirst().contains { $0.objects.contains { isWanted($0.kind) } }
+  }
+
+  /// Those of one namespace, relative to it.
+  private func requireObjects(_ policy: inout RequiredPolicy) {
     let kinds = comparison.kinds(for: declared)
     for kind in kinds { require(kind, &policy) }
-    if kinds.contains(where: PluginCatalog.describes) { policy.allow(.read, path: "sys/plugins/catalog") }
-    if comparison.keepsPoliciesOfLogins, kinds.contains(where: { $0.name == "policy" }) {
+    if declared.namespace.isEmpty, kinds.contains(where: PluginCatalog.describes) {
+      policy.allow(.read, path: "sys/plugins/catalog")
+    }
+    if declared.namespace.isEmpty, comparison.keepsPoliciesOfLogins, kinds.contains(where: { $0.name == "policy" }) {
       policy.allow(.list, .sudo, path: "sys/emergency-access")
       policy.allow(.read, .sudo, path: "sys/emergency-access/*")
     }
@@ -26,7 +44,12 @@ struct ConfigurationRights {
       policy.allow(.read, path: "\(mount)/subkeys/*")
       if makesChanges { policy.allow(.create, .update, .patch, path: "\(mount)/data/*") }
     }
-    if makesChanges { requireReferences(&policy) }
+    // Groups below can have members from here.
+    guard declaresBelow({ $0.name == "group" }) else { return }
+    for kind in ["group", "entity"] {
+      policy.allow(.read, path: "identity/\(kind)/id/*")
+      if makesChanges { policy.allow(.read, path: "identity/\(kind)/name/*") }
+    }
   }
 
   private func require(_ kind: ObjectKind, _ policy: inout RequiredPolicy) {
@@ -45,7 +68,7 @@ struct ConfigurationRights {
       let path = kind.path(mount: mount, name: "*")
       if !isTable { policy.allow(.read, path: kind.path(mount: mount, name: "*", template: kind.readPath)) }
       if !isTable, kind.hasName { policy.allow(.list, path: kind.listPath(mount: mount) + "/*") }
-      if kind.name == "snapshot_schedule" { policy.allow(.sudo, path: path) }
+      if ["snapshot_schedule", "access_role"].contains(kind.name) { policy.allow(.sudo, path: path) }
       guard makesChanges else { continue }
       policy.allow(.create, .update, path: path)
       if kind.hasName, comparison.deletesObjects { policy.allow(.delete, path: path) }
@@ -98,8 +121,9 @@ struct ConfigurationRights {
   /// Secrets in KV engines that are sent to other objects. The first part of a path counts as the mount, unless the
   /// files declare a longer one.
   private func requireReferences(_ policy: inout RequiredPolicy) {
-    let mounts = declared.objects.filter { $0.kind.name == "mount" }.map(\.name)
-    for (_, reference) in declared.objects.flatMap(\.references) {
+    let objects: [ConfigurationObject] = declared.tree.flatMap(\.objects)
+    let mounts = objects.filter { $0.kind.name == "mount" }.map { $0.namespace + $0.name }
+    for (_, reference) in objects.flatMap(\.references) {
       guard case .secret(let path, _) = reference else { continue }
       let first = String(Substring(path.utf8.prefix { $0 != UInt8(ascii: "/") }))
       let mount = mounts.filter { path.hasPrefix($0 + "/") }.max { $0.utf8.count < $1.utf8.count } ?? first

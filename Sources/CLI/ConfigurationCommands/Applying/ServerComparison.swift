@@ -9,36 +9,34 @@ package struct ServerComparison {
   let declared: DeclaredConfiguration
   let client: APIClient
   let options: Comparison
-  let state: ServerState
-  private(set) var changes: [Change]
+  /// Parents first.
+  let namespaces: [NamespaceComparison]
+  /// Of all namespaces, in the order in which they must be made.
+  let changes: [Change]
   let secretChanges: [SecretChange]
 
   package init(
     _ declared: DeclaredConfiguration, _ client: APIClient, _ options: Comparison, warn: (String) -> Void
   ) throws(APIError) {
-    let kinds = options.kinds(for: declared)
-    // The token needs no rights for mounts that do not matter.
-    let owners = options.deletesObjects ? nil : StringSet(declared.objects.compactMap(\.ownerPath))
-    let reader = ServerReader(client)
-    var state = try reader.read(kinds, of: owners)
-    // The files can create the engine that holds the versions.
-    if let store = declared.versionStore,
-      !kinds.contains(where: { $0.name == "mount" }) || state.mountTypes["sys/mounts/\(store.mount)"] != nil
-    {
-      state.secretVersions = try reader.secretVersions(store)
+    var namespaces: [NamespaceComparison] = []
+    var existing: StringSet = [""]
+    var warnings: StringSet = []
+    for part in declared.tree {
+      let next: NamespaceComparison = try NamespaceComparison(
+        part, client, options, exists: existing.contains(part.namespace)
+      ) { if warnings.insert($0).inserted { warn($0) } }
+      existing.formUnion(next.state.objects.filter { $0.kind.name == "namespace" }.map { $0.namespace + $0.name + "/" })
+      namespaces.append(next)
     }
-    state.secrets = try SecretStore(client).read(declared.secrets)
-    var changes = options.changes(declared.objects, state)
-    if changes.contains(where: { $0.action != .delete && PluginCatalog.describes($0.object.kind) }) {
-      do throws(APIError) { state.catalog = try PluginCatalog.read(client) } catch {
-        guard error.status == 403 else { throw error }
-        warn("Types are not checked, because the token is not allowed to read sys/plugins/catalog.")
-      }
-      changes = options.changes(declared.objects, state)
-    }
-    (self.declared, self.client, self.options, self.state, self.changes) = (declared, client, options, state, changes)
-    secretChanges = options.secretChanges(declared, state)
-    if options.keepsPoliciesOfLogins { try keepPoliciesOfLogins(warn) }
+    (self.declared, self.client, self.options, self.namespaces) = (declared, client, options, namespaces)
+    let all: [Change] = namespaces.flatMap(\.changes)
+    changes = declared.children.isEmpty ? all : all.filter { !Self.isLate($0) } + all.filter(Self.isLate)
+    secretChanges = namespaces.flatMap(\.secretChanges)
+  }
+
+  /// Quotas can name the mounts of tenants, and what is deleted may be needed until its successor exists.
+  private static func isLate(_ change: Change) -> Bool {
+    change.action == .delete || ["rate_limit", "lease_limit"].contains(change.object.kind.name)
   }
 
   /// For a command: prints errors and the explanations of the server.
@@ -52,44 +50,7 @@ package struct ServerComparison {
 
   static let readingFailed = "Error reading the server's configuration"
 
-  /// Keeps the policies without which nobody might be able to undo the change, unless `-allow-destroy` names them.
-  private mutating func keepPoliciesOfLogins(_ warn: (String) -> Void) throws(APIError) {
-    guard changes.contains(where: { EmergencyPolicies.isDeletion($0) && !options.isDestroyable($0.object) }) else {
-      return
-    }
-    let (emergency, own) = (try EmergencyPolicies.read(client), try ownPolicies())
-    changes = changes.filter { change in
-      guard EmergencyPolicies.isDeletion(change), !options.isDestroyable(change.object) else { return true }
-      let accesses = emergency.accesses(endedBy: change)
-      guard !accesses.isEmpty || own.contains(change.object.name.lowercased()) else { return true }
-      let user = accesses.isEmpty ? "this command's token" : "the emergency access \(accesses.joined(separator: ", "))"
-      warn(
-        "Kept \(change.object.title), because \(user) needs it. "
-          + "Declare it, or delete it with -allow-destroy=\(change.object.shortPath)")
-      return false
-    }
-  }
-
-  /// Empty for a token that may not look itself up.
-  private func ownPolicies() throws(APIError) -> StringSet {
-    let token: JSONObject?
-    do throws(APIError) { token = try client.stored("auth/token/lookup-self")?.data } catch {
-      guard error.status == 403, error.isFromServer else { throw error }
-      return []
-    }
-    let names = ["policies", "identity_policies"].flatMap { token?[$0]?.arrayValue ?? [] }
-    return StringSet(names.compactMap { $0.stringValue?.lowercased() })
-  }
-
-  /// The objects that were read, that the files do not declare, and that no change deletes.
-  var undeclared: [ConfigurationObject] {
-    var pruning = options
-    pruning.deletesUndeclared = true
-    let deleted = StringSet(changes.filter { $0.action == .delete }.map(\.object.path))
-    return pruning.changes(declared.objects, state).filter { $0.action == .delete }.map(\.object).filter {
-      !deleted.contains($0.path)
-    }
-  }
+  var undeclared: [ConfigurationObject] { namespaces.flatMap(\.undeclared) }
 
   /// Makes all changes, or none if one is refused. Stops at the first failure.
   package func apply(_ environment: CommandEnvironment) throws(CommandFailure) {

@@ -46,6 +46,8 @@ struct ConfigurationWatch {
     // The next run is the next attempt.
     self.login.client.configuration.retries.limit = 0
     self.login.client.warn = { _ in }
+    self.login.client.announce = { _ in }
+    self.login.client.heldRequests = HeldRequests(clock: call.environment.clock)
     state = WatchState(interval: call[WatchFlags.interval])
 
     let variables = call.environment.variables

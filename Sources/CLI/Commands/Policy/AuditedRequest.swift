@@ -9,11 +9,16 @@ struct AuditedRequest {
   let time: String
   let operation: AccessOperation
   let path: String
-  let policies: [String]
+  /// Such as `a/b/`. The path is relative to it.
+  let namespace: String
+  let tokenNamespace: String
+  let policies: [PolicyName]
+  /// False if a policy has allowed the request that the entry does not list for the token.
+  let hasAllPolicies: Bool
   let entityID: String
   let parameters: JSONObject
   let wrapTTL: TimeSpan?
-  let wasAllowed: Bool
+  let verdict: Verdict
   /// Nil if the log does not name the mount.
   let mount: RouteAccess.Mount?
 
@@ -33,24 +38,46 @@ struct AuditedRequest {
     guard type == "request" else { return .other }
     guard let name = request["operation"]?.stringValue, let operation = AccessOperation(rawValue: name),
       operation != .help, let path = request["path"]?.stringValue,
-      let policies = entry["auth"]?["policies"]?.arrayValue?.compactMap(\.stringValue), !policies.isEmpty
+      let auth = entry["auth"]
     else { return .other }
+    let policies: [PolicyName] = policies(auth)
+    // Only the held request has its own ID there. Groups decide about the later steps, and about temporary access.
+    let approval: JSONValue? = request["approval_id"]
+    if policies.isEmpty || approval != nil && (approval != request["id"] || path.hasPrefix("sys/access/request/")) {
+      return .other
+    }
+    let namespace: String = request["namespace"]?["path"]?.stringValue ?? ""
+    let granting: [PolicyName] = (auth["policy_results"]?["granting_policies"]?.arrayValue ?? []).map {
+      PolicyName($0["name"].cell, in: $0["namespace_path"].cell)
+    }
     let error = entry["error"]?.stringValue ?? ""
     let isAllowed = entry["auth"]?["policy_results"]?["allowed"]?.boolValue
     return .request(
       AuditedRequest(
         id: request["id"]?.stringValue ?? "", time: entry["time"]?.stringValue ?? "", operation: operation, path: path,
-        policies: policies, entityID: entry["auth"]?["entity_id"]?.stringValue ?? "",
+        namespace: namespace, tokenNamespace: auth["namespace_path"].cell, policies: policies,
+        hasAllPolicies: granting.allSatisfy { $0.namespace.isEmpty || policies.contains($0) },
+        entityID: entry["auth"]?["entity_id"]?.stringValue ?? "",
         parameters: request["data"]?.objectValue ?? [:],
         wrapTTL: request["wrap_ttl"]?.int64Value.map { .seconds($0) },
-        wasAllowed: isAllowed ?? !error.contains("permission denied"), mount: mount(request)))
+        verdict: approval != nil ? .approval : isAllowed ?? !error.contains("permission denied") ? .allow : .deny,
+        mount: mount(request, in: namespace)))
   }
 
-  private static func mount(_ request: JSONValue) -> RouteAccess.Mount? {
-    guard let type = request["mount_type"]?.stringValue, let point = request["mount_point"]?.stringValue,
+  private static func policies(_ auth: JSONValue) -> [PolicyName] {
+    func names(_ list: JSONValue?, in namespace: String) -> [PolicyName] {
+      (list?.arrayValue ?? []).compactMap(\.stringValue).map { PolicyName($0, in: namespace) }
+    }
+    return names(auth["policies"], in: auth["namespace_path"].cell)
+      + (auth["namespace_policies"]?.objectValue?.members ?? []).flatMap { names($0.value, in: $0.name) }
+  }
+
+  private static func mount(_ request: JSONValue, in namespace: String) -> RouteAccess.Mount? {
+    guard let type = request["mount_type"]?.stringValue,
+      let point = request["mount_point"]?.stringValue?.after(prefix: namespace),
       !type.isEmpty, point.hasSuffix("/")
     else { return nil }
-    return RouteAccess.Mount(type: type, point: point)
+    return RouteAccess.Mount(type: type, point: String(point))
   }
 
   /// Audit logs hash only strings.

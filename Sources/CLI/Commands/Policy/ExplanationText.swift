@@ -1,3 +1,4 @@
+internal import AccessPolicy
 internal import CommandFramework
 internal import JSONText
 internal import Primitives
@@ -5,9 +6,23 @@ internal import Primitives
 /// Formats an explanation from the server or from this program as text.
 enum ExplanationText {
   static func lines(_ explanation: JSONObject) -> [String] {
-    let isAllowed = explanation["allowed"] == true
+    let verdict: String =
+      explanation["allowed"] == true ? "Allowed" : explanation["needs_approval"] == true ? "Needs approval" : "Denied"
     let request = "\(text(explanation, "operation")) \(text(explanation, "path"))"
-    var lines = ["\(isAllowed ? "Allowed" : "Denied"): \(request)", "  \(text(explanation, "reason"))"]
+    var lines = ["\(verdict): \(request)", "  \(text(explanation, "reason"))"]
+    if explanation["namespace"] != nil {
+      func place(_ name: String) -> String { text(explanation, name).isEmpty ? "root" : text(explanation, name) }
+      lines += section(
+        "Namespaces",
+        [
+          "  of the request: \(place("namespace"))",
+          "  of the token and the patterns below: \(place("token_namespace"))",
+        ])
+    }
+    let factors: [String] = (explanation["factors"]?.arrayValue ?? []).map {
+      "  \($0["name"].cell): \($0["approvals"].cell) from \(texts($0["group_names"]).joined(separator: ", "))"
+    }
+    lines += section("Approvals", factors)
     lines += section("Likely cause", (explanation["hint"]?.stringValue).map { ["  " + $0] } ?? [])
     lines += section("Policies", policies(explanation["policies"]?.arrayValue ?? []))
     lines += section("Rules that match the path", rules(explanation["rules"]?.arrayValue ?? []))
@@ -32,7 +47,7 @@ enum ExplanationText {
   private static func policies(_ values: [JSONValue]) -> [String] {
     guard !values.isEmpty else { return [] }
     let rows = values.map { value -> [String] in
-      let name = "  " + (value["name"]?.stringValue ?? "")
+      let name = "  " + policy(value, "name")
       if value["exists"] == false { return [name, "does not exist"] }
       if name == "  root" { return [name, "allows everything"] }
       return [
@@ -41,6 +56,10 @@ enum ExplanationText {
       ]
     }
     return [Table.aligned(rows)]
+  }
+
+  private static func policy(_ value: JSONValue, _ member: String) -> String {
+    PolicyName(value[member].cell, in: value["namespace"].cell).qualified
   }
 
   private static func count(_ value: JSONValue, _ name: String) -> String {
@@ -63,7 +82,7 @@ enum ExplanationText {
   /// `team, line 4: "secret/data/team/*" [read]`
   static func reference(_ value: JSONValue) -> String {
     let capabilities = texts(value["capabilities"]).joined(separator: ", ")
-    return "\(value["policy"]?.stringValue ?? ""), line \(value["line"]?.int64Value ?? 0): "
+    return "\(policy(value, "policy")), line \(value["line"]?.int64Value ?? 0): "
       + "\"\(value["path"]?.stringValue ?? "")\" [\(capabilities)]"
   }
 

@@ -16,30 +16,33 @@ struct PolicySimulateCommand: Command {
 
         $ coffer policy simulate -audit=/var/log/coffer/audit.log -policy=team=team.hcl -server
 
-    The exit status is 0 if no previously allowed request would be denied, 2 if one would, and 1 if
-    the log or a policy cannot be used, or if all requests in the log used a root token.
+    The exit status is 0 if no previously allowed request would be denied or need approval, 2 if one
+    would, and 1 if the log or a policy cannot be used, or if all requests in the log used a root
+    token.
     """
   let sharedFlags: SharedFlags = [.client, .format]
   private let logs = Flag<[String]>("audit", "Log file of an audit device. Repeatable.")
-  private let given = Flag<KeyValueFlag>("policy", "Policy and its file, as NAME=FILE. Repeatable.")
+  private let given = Flag<KeyValueFlag>(
+    "policy", "Policy and its file, as NAME=FILE or NAMESPACE/:NAME=FILE. Repeatable.")
   private let server = Flag<Bool>("server", "Read entities and all other policies from the server.")
   var flags: [any AnyFlag] { [logs, given, server] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
     if call[logs].isEmpty { throw .local("Missing audit log: use -audit=FILE") }
-    var replay = LogReplay(client: call[server] ? try call.client() : nil)
-    for (name, file) in call[given].entries { try replay.policies.add(name.lowercased(), file: file, call) }
+    var replay = LogReplay(client: call[server] ? try call.client().inRootNamespace : nil)
+    for (name, file) in call[given].entries { try replay.policies.add(PolicyName(qualified: name), file: file, call) }
     var simulation = Simulation()
     for path in call[logs] { try replay.evaluate(logAt: path, &simulation, call) }
     var unused: [Simulation.Unused] = []
     for (name, _) in call[given].entries {
-      guard case .policy(let policy) = try replay.policies.find(name.lowercased(), call) else { continue }
-      unused += simulation.unused(PolicySet([policy]).rules(of: policy.name))
+      guard case .policy(let policy) = try replay.policies.find(PolicyName(qualified: name), call) else { continue }
+      let level: PolicyLevel = PolicyLevel([policy], in: PolicyName(qualified: name).namespace, subject: nil)
+      unused += simulation.unused(PolicySet([level], target: level.namespace).rules(of: policy.name))
     }
     let report = SimulationReport(simulation: simulation, unused: unused)
     if output.isTable { for line in report.lines { output.line(line) } } else { output.structured(report.json) }
-    if !simulation.denied.isEmpty { throw CommandFailure(status: 2) }
+    if simulation.restricts { throw CommandFailure(status: 2) }
     // An empty check must not pass.
     if simulation.ofRoot == simulation.requests {
       throw .local("The log contains no requests that policies decide about")
@@ -95,9 +98,12 @@ private struct LogReplay {
   private mutating func evaluate(
     _ request: AuditedRequest, _ simulation: inout Simulation, _ call: Invocation
   ) throws(CommandFailure) {
-    if request.policies == ["root"] { return simulation.countRoot() }
+    if request.policies == [.root] { return simulation.countRoot() }
     let rights = RouteAccess.of(request.operation, path: request.path, mount: request.mount)
     if rights == .open { return simulation.add(request, .allowed([])) }
+    guard request.hasAllPolicies else {
+      return simulation.countNotEvaluated("the log does not say from which namespaces the token's policies are")
+    }
     let cached = try set(request, call)
     if let name = cached.unknownPolicy {
       return simulation.countNotEvaluated("unknown policy \"\(name)\": pass it with -policy, or use -server")
@@ -110,31 +116,28 @@ private struct LogReplay {
   }
 
   private mutating func set(_ request: AuditedRequest, _ call: Invocation) throws(CommandFailure) -> CachedPolicySet {
-    let key = ([request.entityID] + request.policies).map(ByteKey.init)
+    let key =
+      ([request.entityID, request.namespace, request.tokenNamespace]
+      + request.policies.flatMap { [$0.namespace, $0.name] }).map(ByteKey.init)
     if let cached = sets[key] { return cached }
-    var found: [Policy] = []
-    var absent: [String] = []
-    var unknown: String?
-    for name in request.policies where name != "root" {
-      switch try policies.find(name, call) {
-      case .policy(let policy): found.append(policy)
-      case .absent: absent.append(name)
-      case .unknown: unknown = unknown ?? name
-      }
-    }
-    let cached = CachedPolicySet(
-      set: PolicySet(found, absent: absent, subject: try subject(request.entityID, call)), unknownPolicy: unknown)
+    let entity: TemplateSubject? = try subject(request.entityID, in: request.tokenNamespace, call)
+    let (set, unknown): (PolicySet, PolicyName?) = try policies.set(
+      request.policies.filter { $0.name != Policy.rootName }, home: request.tokenNamespace, target: request.namespace,
+      subject: entity, call)
+    let cached: CachedPolicySet = CachedPolicySet(set: set, unknownPolicy: unknown?.qualified)
     if sets.count >= Self.maxCached { sets = [:] }
     sets[key] = cached
     return cached
   }
 
   /// The current entity. Its groups are not read, so rules with group templates are not evaluated.
-  private mutating func subject(_ id: String, _ call: Invocation) throws(CommandFailure) -> TemplateSubject? {
+  private mutating func subject(_ id: String, in namespace: String, _ call: Invocation) throws(CommandFailure)
+    -> TemplateSubject?
+  {
     guard let client, !id.isEmpty else { return nil }
     if let cached = subjects[id] { return cached }
     let secret = try call.attempt("Error reading entity \(id)") { () throws(APIError) in
-      try client.read("identity/entity/id/\(id)")
+      try client.entering(namespace).read("identity/entity/id/\(id)")
     }
     var subject: TemplateSubject?
     if let data = secret?.data {

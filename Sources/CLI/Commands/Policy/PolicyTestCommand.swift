@@ -24,6 +24,9 @@ struct PolicyTestCommand: Command {
 
         $ coffer policy test team_test.hcl
 
+    "expect" is allow, deny or approval. "namespace" sets the namespace of a case's requests, and
+    "a/b/:dev" names the policy dev of the namespace a/b.
+
     The exit status is 0 if all cases pass, 2 if one fails, and 1 if the file cannot be used.
     """
   let arity = Arity.exactly(1)
@@ -65,19 +68,15 @@ struct PolicyTestCommand: Command {
   private static func results(
     _ testCase: PolicyCaseFile.Case, _ sources: inout PolicySources, _ call: Invocation
   ) throws(CommandFailure) -> [CaseResult] {
-    var policies: [Policy] = []
-    var absent: [String] = []
-    for name in testCase.policies {
-      switch try sources.find(name, call) {
-      case .policy(let policy): policies.append(policy)
-      case .absent: absent.append(name)
-      case .unknown:
-        throw .local(
-          "Error in \"\(testCase.name)\": the policy \"\(name)\" is not in the file. "
-            + "Use -server to read it from the server")
-      }
+    // As for a token of the top namespace, to which groups of each namespace give their policies.
+    let (set, unknown): (PolicySet, PolicyName?) = try sources.set(
+      testCase.policies, home: "", target: testCase.namespace, subject: testCase.subject, call)
+    if let unknown {
+      throw .local(
+        "Error in \"\(testCase.name)\": the policy \"\(unknown.qualified)\" is not in the file. "
+          + "Use -server to read it from the server")
     }
-    return CaseResult.all(testCase, PolicySet(policies, absent: absent, subject: testCase.subject))
+    return CaseResult.all(testCase, set)
   }
 
   private static func report(_ results: [CaseResult], _ output: Output) {
@@ -117,16 +116,17 @@ struct CaseResult {
   static func all(_ testCase: PolicyCaseFile.Case, _ set: PolicySet) -> [CaseResult] {
     var results: [CaseResult] = []
     for path in testCase.paths {
-      if let isAllowed = testCase.isAllowed {
+      if let expected = testCase.expected {
         for operation in testCase.operations {
-          results.append(decision(testCase, operation, path, isAllowed: isAllowed, set))
+          results.append(decision(testCase, operation, path, expected: expected, set))
         }
       }
       if let capabilities = testCase.capabilities {
         let found = set.capabilities(path)
         results.append(
           CaseResult(
-            name: testCase.name, question: "capabilities of \(path)", passed: found == capabilities.sorted(),
+            name: testCase.name, question: "capabilities of \(set.target)\(path)",
+            passed: found == capabilities.sorted(),
             expected: "[\(capabilities.sorted().joined(separator: ", "))]",
             found: "[\(found.joined(separator: ", "))]", explanation: nil))
       }
@@ -135,21 +135,22 @@ struct CaseResult {
   }
 
   private static func decision(
-    _ testCase: PolicyCaseFile.Case, _ operation: AccessOperation, _ path: String, isAllowed: Bool, _ set: PolicySet
+    _ testCase: PolicyCaseFile.Case, _ operation: AccessOperation, _ path: String, expected: Verdict, _ set: PolicySet
   ) -> CaseResult {
     let rights = RouteAccess.of(operation, path: path)
     if rights == .open {
       return CaseResult(
-        name: testCase.name, question: "\(operation.rawValue) \(path)", passed: isAllowed,
-        expected: isAllowed ? "allow" : "deny", found: "allow", note: RouteAccess.openReason, explanation: nil)
+        name: testCase.name, question: "\(operation.rawValue) \(set.target)\(path)", passed: expected == .allow,
+        expected: expected.rawValue, found: "allow", note: RouteAccess.openReason, explanation: nil)
     }
     let explanation = set.explain(
       AccessRequest(
         operation, path: path, parameters: testCase.parameters, wrapTTL: testCase.wrapTTL,
         needsSudo: testCase.needsSudo ?? (rights == .policies(needsSudo: true))))
+    let found: Verdict = explanation.isAllowed ? .allow : explanation.needsApproval ? .approval : .deny
     return CaseResult(
-      name: testCase.name, question: "\(operation.rawValue) \(path)", passed: explanation.isAllowed == isAllowed,
-      expected: isAllowed ? "allow" : "deny", found: explanation.isAllowed ? "allow" : "deny", explanation: explanation)
+      name: testCase.name, question: "\(operation.rawValue) \(set.target)\(path)", passed: found == expected,
+      expected: expected.rawValue, found: found.rawValue, explanation: explanation)
   }
 
   var json: JSONValue {

@@ -5,7 +5,7 @@ internal import Primitives
 /// Collects the decisions of policies about the requests of a log. Equal changes are counted together.
 struct Simulation {
   struct Change {
-    let isAllowed: Bool
+    let verdict: Verdict
     let operation: AccessOperation
     let path: String
     let policies: [String]
@@ -18,7 +18,7 @@ struct Simulation {
   }
 
   private struct Key: Hashable {
-    let isAllowed: Bool
+    let verdict: Verdict
     let operation: String
     let path: String
     let policies: [String]
@@ -34,6 +34,8 @@ struct Simulation {
   private(set) var unchanged = 0
   private(set) var changes: [Change] = []
   private(set) var changesNotShown = 0
+  /// Whether a request would be denied or need an approval, and did not before.
+  private(set) var restricts: Bool = false
   private var indexes: [Key: Int] = [:]
   /// The number of requests that could not be evaluated, by reason.
   private(set) var notEvaluated: StringMap<Int> = [:]
@@ -55,24 +57,29 @@ struct Simulation {
     case .unknown(let reason): countNotEvaluated(reason)
     case .allowed(let rules):
       for rule in rules { uses[rule, default: []].insert(request.operation.rawValue) }
-      count(request, isAllowed: true, "allowed now", rules)
-    case .refused(let refusal, let rules): count(request, isAllowed: false, refusal.description, rules)
+      count(request, .allow, request.verdict == .approval ? "allowed now, without an approval" : "allowed now", rules)
+    case .refused(.needsApproval, let rules):
+      for rule in rules { uses[rule, default: []].insert(request.operation.rawValue) }
+      count(request, .approval, "needs approval", rules)
+    case .refused(let refusal, let rules): count(request, .deny, refusal.description, rules)
     case .missingSudo(let rules):
       count(
-        request, isAllowed: false, "the path is protected, and the rule that decides does not grant \"sudo\"", rules)
+        request, .deny, "the path is protected, and the rule that decides does not grant \"sudo\"", rules)
     }
   }
 
   private mutating func count(
-    _ request: AuditedRequest, isAllowed: Bool, _ reason: String, _ rules: [RuleReference]
+    _ request: AuditedRequest, _ verdict: Verdict, _ reason: String, _ rules: [RuleReference]
   ) {
     requests += 1
-    guard isAllowed != request.wasAllowed else {
+    guard verdict != request.verdict else {
       unchanged += 1
       return
     }
+    if verdict == .deny || request.verdict == .allow { restricts = true }
+    let (path, policies): (String, [String]) = (request.namespace + request.path, request.policies.map(\.qualified))
     let key = Key(
-      isAllowed: isAllowed, operation: request.operation.rawValue, path: request.path, policies: request.policies,
+      verdict: verdict, operation: request.operation.rawValue, path: path, policies: policies,
       reason: reason)
     if let index = indexes[key] {
       changes[index].count += 1
@@ -81,15 +88,16 @@ struct Simulation {
       indexes[key] = changes.count
       changes.append(
         Change(
-          isAllowed: isAllowed, operation: request.operation, path: request.path, policies: request.policies,
+          verdict: verdict, operation: request.operation, path: path, policies: policies,
           reason: reason, rules: rules, example: request.id, first: request.time, last: request.time))
     } else {
       changesNotShown += 1
     }
   }
 
-  var denied: [Change] { changes.filter { !$0.isAllowed } }
-  var allowed: [Change] { changes.filter(\.isAllowed) }
+  var denied: [Change] { changes.filter { $0.verdict == .deny } }
+  var allowed: [Change] { changes.filter { $0.verdict == .allow } }
+  var needingApproval: [Change] { changes.filter { $0.verdict == .approval } }
 
   /// A rule with capabilities that no request of the log needed.
   struct Unused {

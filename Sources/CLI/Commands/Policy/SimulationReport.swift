@@ -9,14 +9,17 @@ struct SimulationReport {
 
   var lines: [String] {
     let notEvaluated = simulation.notEvaluated.values.reduce(0, +)
+    let held: Int = Self.total(simulation.needingApproval)
+    let third: String = held == 0 ? "" : "\(held) now need approval, "
     var lines = [
       "\(simulation.requests) requests: \(simulation.unchanged) unchanged, "
         + "\(Self.total(simulation.denied)) now denied, \(Self.total(simulation.allowed)) now allowed, "
-        + "\(notEvaluated) not evaluated, \(simulation.ofRoot) with a root token"
+        + "\(third)\(notEvaluated) not evaluated, \(simulation.ofRoot) with a root token"
     ]
     if simulation.unreadable > 0 { lines.append("\(simulation.unreadable) lines of the log cannot be read") }
     lines += Self.section("Previously allowed, now denied", simulation.denied)
     lines += Self.section("Previously denied, now allowed", simulation.allowed)
+    lines += Self.section("Now needs approval", simulation.needingApproval)
     if simulation.changesNotShown > 0 {
       lines += ["", "\(simulation.changesNotShown) more changed requests are not shown"]
     }
@@ -57,7 +60,7 @@ struct SimulationReport {
       "requests": .int(simulation.requests), "unchanged": .int(simulation.unchanged), "root": .int(simulation.ofRoot),
       "unreadable_lines": .int(simulation.unreadable), "changes_not_shown": .int(simulation.changesNotShown),
       "denied": .array(simulation.denied.map(Self.json)), "allowed": .array(simulation.allowed.map(Self.json)),
-      "not_judged": .array(reasons),
+      "needs_approval": .array(simulation.needingApproval.map(Self.json)), "not_judged": .array(reasons),
       "unused": .array(
         unused.map {
           ["rule": $0.rule.json, "capabilities": .strings($0.capabilities), "never_used": .bool($0.isWhole)]

@@ -1,4 +1,5 @@
 internal import AccessPolicy
+internal import Client
 internal import CommandFramework
 internal import HCL
 internal import JSONText
@@ -15,7 +16,9 @@ struct PolicyCaseFile {
 
   struct Case {
     var name: String
-    var policies: [String]
+    var policies: [PolicyName]
+    /// Of the requests, such as `a/b/`.
+    var namespace: String = ""
     var operations: [AccessOperation] = []
     var paths: [String]
     var parameters = JSONObject()
@@ -23,14 +26,14 @@ struct PolicyCaseFile {
     /// Nil if this depends on the path.
     var needsSudo: Bool?
     var subject: TemplateSubject?
-    /// Whether the operations should be allowed. Nil if the case only checks `capabilities`.
-    var isAllowed: Bool?
+    /// Nil if the case only checks `capabilities`.
+    var expected: Verdict?
     var capabilities: [String]?
   }
 
   struct FormatError: Error, CustomStringConvertible { let description: String }
 
-  var policies: [(name: String, text: Text)] = []
+  var policies: [(name: PolicyName, text: Text)] = []
   var cases: [Case] = []
 
   /// The file extension selects the format: `.yaml`, `.yml` or `.json`, and HCL for all others.
@@ -57,7 +60,7 @@ struct PolicyCaseFile {
   init(_ root: JSONValue) throws(FormatError) {
     let root = try Members(root, location: "the file", keys: ["policies", "cases"])
     for member in try root.object("policies")?.members ?? [] {
-      policies.append((member.name.lowercased(), try Self.text(member.value, "policies.\(member.name)")))
+      policies.append((PolicyName(qualified: member.name), try Self.text(member.value, "policies.\(member.name)")))
     }
     guard let list = root["cases"]?.arrayValue, !list.isEmpty else {
       throw FormatError(description: "the file contains no cases")
@@ -82,10 +85,10 @@ struct PolicyCaseFile {
       value, location: "\"\(name)\"",
       keys: [
         "name", "policies", "operation", "operations", "path", "paths", "parameters", "wrap_ttl", "sudo", "entity",
-        "expect", "capabilities",
+        "expect", "capabilities", "namespace",
       ])
     var out = Case(
-      name: name, policies: try members.strings("policies")?.map { $0.lowercased() } ?? [],
+      name: name, policies: try members.strings("policies")?.map { PolicyName(qualified: $0) } ?? [],
       paths: try members.strings("path", "paths") ?? [])
     if out.policies.isEmpty { throw members.error("\"policies\" is missing") }
     if out.paths.isEmpty { throw members.error("\"path\" is missing") }
@@ -106,18 +109,17 @@ struct PolicyCaseFile {
     }
     out.needsSudo = try members.bool("sudo")
     out.subject = try members["entity"].map { (value) throws(FormatError) in try CaseEntity.subject(value, name) }
-    switch try members.string("expect") {
-    case "allow": out.isAllowed = true
-    case "deny": out.isAllowed = false
-    case nil: break
-    case .some: throw members.error("\"expect\" must be allow or deny")
+    out.namespace = NamespaceHeader.prefix(try members.string("namespace") ?? "")
+    if let text = try members.string("expect") {
+      out.expected = Verdict(rawValue: text)
+      if out.expected == nil { throw members.error("\"expect\" must be allow or deny, or approval") }
     }
     out.capabilities = try members.strings("capabilities")
-    if out.isAllowed == nil && out.capabilities == nil {
+    if out.expected == nil && out.capabilities == nil {
       throw members.error("set \"expect\" or \"capabilities\"")
     }
-    if out.isAllowed != nil && out.operations.isEmpty { throw members.error("\"operation\" is missing") }
-    if out.isAllowed == nil && !out.operations.isEmpty { throw members.error("\"expect\" is missing") }
+    if out.expected != nil && out.operations.isEmpty { throw members.error("\"operation\" is missing") }
+    if out.expected == nil && !out.operations.isEmpty { throw members.error("\"expect\" is missing") }
     return out
   }
 }

@@ -16,7 +16,8 @@ extension CommandTree {
       topics: [
         .read, .write, .delete, .list, .patch, .login, .status, .unwrap, .kv, .transit, .pki, .kubernetes, .ssh,
         .policy, .token, .secrets, .auth, .audit, .emergency, .lease, .operator, .config, .app, .migrate, .namespace,
-        .plugin, .events, .monitor, .debug, .completion, .print, .pathHelp, .version, .versionHistory,
+        .approval, .access, .plugin, .events, .monitor, .debug, .completion, .print, .pathHelp, .version,
+        .versionHistory,
       ], additional: additional)
   }
 }

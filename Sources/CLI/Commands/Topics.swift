@@ -105,12 +105,22 @@ extension CommandTopic {
   }
 
   package static var namespace: CommandTopic {
-    CommandTopic("namespace", "Manage namespaces, if the server supports them") {
+    CommandTopic("namespace", "Manage namespaces") {
       [
         NamespaceListCommand(), NamespaceLookupCommand(), NamespaceCreateCommand(), NamespacePatchCommand(),
         NamespaceDeleteCommand(), NamespaceLockCommand(), NamespaceUnlockCommand(),
       ]
     }
+  }
+
+  package static var approval: CommandTopic {
+    CommandTopic("approval", "Approve or deny the requests of others") {
+      [ApprovalListCommand(), ApprovalShowCommand(), ApprovalApproveCommand(), ApprovalDenyCommand()]
+    }
+  }
+
+  package static var access: CommandTopic {
+    CommandTopic("access", "Request temporary access") { [AccessListCommand(), AccessRequestCommand()] }
   }
 
   package static var plugin: CommandTopic {

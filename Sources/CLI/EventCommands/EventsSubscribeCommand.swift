@@ -21,11 +21,13 @@ struct EventsSubscribeCommand: Command {
     "filter", "Print only events that match this expression, such as 'operation != data-delete'.")
   private let paths = Flag<[String]>("path", "Print only events of this path. Repeatable.")
   private let timeout = Flag<TimeSpan>("timeout", default: .zero, "End after this time.")
-  private let namespaces = Flag<[String]>("namespaces", "No effect: there is only the root namespace.")
-  var flags: [any AnyFlag] { [filter, paths, timeout, namespaces] }
+  static let namespaces: Flag<[String]> = Flag(
+    "namespaces", "Also the events of this namespace below the current one. \"*\" matches any characters. Repeatable.")
+  var flags: [any AnyFlag] { [filter, paths, timeout, Self.namespaces] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
     var query = [("json", "true")] + call[paths].map { ("path", $0) }
+    query += call[Self.namespaces].map { ("namespaces", $0) }
     if !call[filter].isEmpty { query.append(("filter", call[filter])) }
     if call[timeout] > .zero { query.append(("timeout", call[timeout].goDescription)) }
     let request = APIRequest("GET", "sys/events/subscribe/" + call.path(), query: query)

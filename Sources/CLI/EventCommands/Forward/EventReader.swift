@@ -10,6 +10,7 @@ final class EventReader {
   private static let longestSilence = TimeSpan.seconds(50)
 
   private let request: APIRequest
+  private let linkAddress: String
   /// A subscription has one pattern. For several, it gets all events.
   private let types: [String]
   private let delivery: Delivery
@@ -17,8 +18,12 @@ final class EventReader {
   private let log: Logger
   private var coverage = Coverage()
 
-  init(request: APIRequest, types: [String], delivery: Delivery, environment: CommandEnvironment, log: Logger) {
+  init(
+    request: APIRequest, linkAddress: String, types: [String], delivery: Delivery, environment: CommandEnvironment,
+    log: Logger
+  ) {
     self.request = request
+    self.linkAddress = linkAddress
     self.types = types
     self.delivery = delivery
     self.environment = environment
@@ -54,7 +59,7 @@ final class EventReader {
       // A stream begins with an empty line. The page of a proxy does not.
       isStream = isStream || piece.first == UInt8(ascii: "\n")
       guard isStream else { return piece.isEmpty }
-      let notices = lines.add(piece).map(Notice.init(line:))
+      let notices = lines.add(piece).map { Notice(line: $0, linkAddress: linkAddress) }
       let lastEvent = notices.compactMap { $0.flatMap { Timestamp(rfc3339: $0.time) } }.last
       // A part of an event, or the reason for the end, does not show that all events have arrived.
       let isProgress = lastEvent != nil || piece.count == 1 || !coverage.isSubscribed

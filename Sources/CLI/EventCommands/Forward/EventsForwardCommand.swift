@@ -25,7 +25,8 @@ struct EventsForwardCommand: Command {
   private let url = Flag<String>("url", "The URL of the receiver, or @FILE or $NAME with it. Required.")
   private let template = Flag<String>(
     "template",
-    "Go template for the body, or @FILE. It sees .id, .type, .time, .path, .message and .metadata. By default, these are sent as JSON."
+    "Go template for the body, or @FILE. It sees .id, .type, .time, .namespace, .path, .message and .metadata. "
+      + "By default, these are sent as JSON."
   )
   private let contentType = Flag<String>("content-type", default: NoticeFormat.json, "The type of the body.")
   private let headers = Flag<KeyValueFlag>(
@@ -35,8 +36,13 @@ struct EventsForwardCommand: Command {
   private let patience = Flag<TimeSpan>("retry-for", default: .hours(1), "How long an event is tried again.")
   private let filter = Flag<String>("filter", "Post only events that match this expression.")
   private let paths = Flag<[String]>("path", "Post only events of this path. Repeatable.")
+  private let linkAddress: Flag<String> = Flag(
+    "link-address", "Address of the server in links for people. Default: the one that this command uses.")
   var flags: [any AnyFlag] {
-    [url, template, contentType, headers, authority, key, patience, filter, paths] + RoleLogin.flags
+    [
+      url, template, contentType, headers, authority, key, patience, filter, paths, linkAddress,
+      EventsSubscribeCommand.namespaces,
+    ] + RoleLogin.flags
   }
 
   func run(_ call: Invocation) throws(CommandFailure) {
@@ -45,6 +51,7 @@ struct EventsForwardCommand: Command {
     if call.arguments.contains("") { throw .local("TYPE must not be empty") }
     if call[patience] < .zero { throw .local("-retry-for must not be negative") }
     var query = [("json", "true")] + call[paths].map { ("path", $0) }
+    query += call[EventsSubscribeCommand.namespaces].map { ("namespaces", $0) }
     if !call[filter].isEmpty { query.append(("filter", call[filter])) }
     let pattern = call.arguments.count == 1 ? call.argument(0) : "*"
     let request = APIRequest("GET", "sys/events/subscribe/" + pattern, query: query)
@@ -59,8 +66,13 @@ struct EventsForwardCommand: Command {
       clock: environment.clock, log: log)
     try Self.start(delivery)
     let token = try RenewedToken(environment, login: login, log: log)
-    try EventReader(request: request, types: call.arguments, delivery: delivery, environment: environment, log: log)
-      .run(token)
+    let server: ServerAddress = login.client.configuration.address
+    let address: String = call[linkAddress].isEmpty ? server.origin + server.basePath : call[linkAddress].trimming("/")
+    try EventReader(
+      request: request, linkAddress: address, types: call.arguments, delivery: delivery, environment: environment,
+      log: log
+    )
+    .run(token)
   }
 
   /// Call it before other threads exist, so that they leave the signals to the one that waits for them.

@@ -1,3 +1,4 @@
+internal import Client
 internal import JSONText
 internal import Primitives
 
@@ -10,11 +11,14 @@ struct Notice: Sendable, Equatable {
   let type: String
   let time: String
   let metadata: StringMap<String>
+  /// Such as `a/b/`. Empty for the root.
+  private(set) var namespace: String = ""
 
   var path: String { metadata["data_path"] ?? "" }
 
   /// Nil if the line is not an event.
-  init?(line: [UInt8]) {
+  /// - Parameter linkAddress: where people reach the server.
+  init?(line: [UInt8], linkAddress: String = "") {
     guard let event = try? JSONParser.parse(line), let id = event["id"]?.stringValue,
       let type = event["data"]?["event_type"]?.stringValue
     else { return nil }
@@ -23,6 +27,11 @@ struct Notice: Sendable, Equatable {
     for member in event["data"]?["event"]?["metadata"]?.objectValue?.members ?? [] where member.name != "lease_id" {
       metadata[member.name] = member.value.stringValue
     }
+    if type.hasPrefix(ApprovalMessage.typePrefix), let accessor = metadata["accessor"] {
+      metadata["link"] = PendingApproval.link(
+        address: linkAddress, accessor: accessor, namespace: metadata["request_namespace"] ?? "")
+    }
+    namespace = event["data"]?["namespace"]?.stringValue ?? ""
     self.id = id
     self.type = type
     time = event["time"]?.stringValue ?? ""
@@ -42,6 +51,8 @@ struct Notice: Sendable, Equatable {
   /// A sentence for people.
   var message: String {
     func field(_ name: String) -> String { metadata[name] ?? "" }
+    if let text = ApprovalMessage(metadata: metadata).text(type) { return text }
+    let path: String = namespace + self.path
     switch type {
     case Self.gapType:
       let time = field("from").isEmpty ? "before" : "from \(field("from")) to"

@@ -37,10 +37,12 @@ struct NoticeFormat: Sendable {
     guard let templates else {
       var object = JSONObject(texts.map { ($0, .string($1)) })
       object["metadata"] = .object(JSONObject(notice.metadata.map { ($0.key, .string($0.value)) }).sorted)
+      if !notice.namespace.isEmpty { object["namespace"] = .string(notice.namespace) }
       return JSONText(object).bytes
     }
     var data = StringMap<TemplateValue>(uniqueKeysWithValues: texts.map { ($0, .string($1)) })
     data["metadata"] = .map(TemplateMap(strings: notice.metadata))
+    data["namespace"] = .string(notice.namespace)
     let body: [UInt8]
     do { body = try templates.render(Self.name, .map(data)).bytes } catch {
       throw .local("the template fails: \(error)")

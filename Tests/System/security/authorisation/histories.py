@@ -134,14 +134,17 @@ class History:
         self.nodes = sorted({node for node, _ in connections})
         self.world, self.stored, self.disagreements = World(), set(), []
         self.world.policies |= FIXED_POLICIES
-        accessor = admin.read("sys/auth/people")["accessor"]
+        self.populate()
+        self.area = areas(self.world.entities)[area]
+
+    def populate(self):
+        accessor = self.admin.read("sys/auth/people")["accessor"]
         for name in PEOPLE:
             entity = Entity(self.change("POST", "identity/entity", name=name)["data"]["id"], name)
             self.change("POST", "identity/entity-alias", name=name, canonical_id=entity.id, mount_accessor=accessor)
             self.world.entities.append(entity)
         for name in PEOPLE:
             self.world.groups.append(Group(self.change("POST", "identity/group", name=name)["data"]["id"], name))
-        self.area = areas(self.world.entities)[area]
 
     def run(self, steps):
         """Leaves nothing that another history could notice."""
@@ -245,7 +248,7 @@ class History:
         entity.policies, entity.disabled = self.some(POLICIES, 0, 1), self.chance(0.15)
         entity.metadata = self.metadata() if self.chance(0.85) else {"other": "a"}
         fields = {"policies": entity.policies, "metadata": entity.metadata, "disabled": entity.disabled}
-        self.change("POST", f"identity/entity/id/{entity.id}", **fields)
+        self.change("POST", f"{entity.namespace}identity/entity/id/{entity.id}", **fields)
         # The change applies at once, also to existing tokens.
         for token in [token for token in self.world.tokens if token.entity is entity][-1:]:
             self.request(token)
@@ -260,13 +263,16 @@ class History:
 
     def change_group(self, group=None):
         group = group or self.random.choice(self.world.groups)
+
+        def members(candidates):
+            return self.some([member for member in candidates if group.namespace.startswith(member.namespace)], 0, 2)
+
         # Only earlier groups can be members, so there is no cycle.
-        entities = self.some(self.world.entities, 0, 2)
-        groups = self.some(self.world.groups[: self.world.groups.index(group)], 0, 2)
+        entities, groups = members(self.world.entities), members(self.world.groups[: self.world.groups.index(group)])
         group.policies, group.metadata, group.members = self.some(POLICIES, 0, 1), self.metadata(), entities + groups
         self.change(
             "POST",
-            f"identity/group/id/{group.id}",
+            f"{group.namespace}identity/group/id/{group.id}",
             policies=group.policies,
             metadata=group.metadata,
             member_entity_ids=[member.id for member in entities],
@@ -350,9 +356,12 @@ class History:
             fields["policies"] = fields.pop("token_policies")
         return fields or self.area.body
 
+    def namespace_for(self, token):
+        return token.namespace
+
     def request(self, token=None):
         token, path = token or self.token(), self.random.choice(list(self.area.paths))
-        request = Request(self.random.choice(self.area.paths[path]), self.respelled(path))
+        request = Request(self.random.choice(self.area.paths[path]), self.namespace_for(token) + self.respelled(path))
         request.address = ELSEWHERE if self.chance(0.08) else HERE
         place = path_of(request)
         if request.operation in ("write", "patch"):
@@ -371,8 +380,8 @@ class History:
             elif answer.status < 300 and request.operation == "delete":
                 self.stored.discard(place)
 
-    def send(self, node, token, request):
-        headers = [("Content-Type", "application/merge-patch+json")] * (request.operation == "patch")
+    def send(self, node, token, request, headers=()):
+        headers = [*headers] + [("Content-Type", "application/merge-patch+json")] * (request.operation == "patch")
         method, connection = METHODS[request.operation], self.connections[node, request.address]
         return connection.request(method, "/v1/" + request.path, request.parameters or None, headers, token.id)
 

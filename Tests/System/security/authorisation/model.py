@@ -10,6 +10,8 @@ from dataclasses import dataclass, field, replace
 STAR, PLUS = "\ue000", "\ue001"
 # The note of a verdict that the docs do not decide. The program may allow or deny.
 OPEN = "left open by the docs"
+# The start of a complete path, or of a policy's name in `World.policies`. The histories have no other namespaces.
+NAMESPACE = r"(?:t\d+/)*"
 
 
 @dataclass
@@ -39,6 +41,7 @@ class Entity:
     policies: list = field(default_factory=list)
     metadata: dict = field(default_factory=dict)
     disabled: bool = False
+    namespace: str = ""
 
 
 @dataclass(eq=False)
@@ -49,6 +52,7 @@ class Group:
     metadata: dict = field(default_factory=dict)
     # Entities and groups.
     members: list = field(default_factory=list)
+    namespace: str = ""
 
 
 @dataclass(eq=False)
@@ -61,6 +65,7 @@ class Token:
     batch: bool = False
     revoked: bool = False
     id: str = None
+    namespace: str = ""
 
 
 @dataclass
@@ -69,6 +74,14 @@ class Request:
     path: str
     parameters: dict = field(default_factory=dict)
     address: str = "127.0.0.1"
+
+    @property
+    def namespace(self):
+        return re.match(NAMESPACE, self.path)[0]
+
+    @property
+    def relative(self):
+        return self.path.removeprefix(self.namespace)
 
 
 @dataclass
@@ -88,17 +101,17 @@ NEEDS_SUDO = ["auth/token/accessors/"]
 
 def normal(text, request):
     """The normal form of the path of this request, or of a rule's path in the eyes of this request."""
-    if found := re.match(LOWER_CASE, request.path):
-        segments, place = text.split("/"), found[1].count("/")
+    if found := re.match(LOWER_CASE, request.relative):
+        segments, place = text.split("/"), (request.namespace + found[1]).count("/")
         return "/".join(part.lower() if index == place else part for index, part in enumerate(segments))
-    if request.path.startswith("sys/mounts/"):
+    if request.relative.startswith("sys/mounts/"):
         return re.sub("/+", "/", text).rstrip("/")
     return text
 
 
 def path_of(request):
     """In KV, only a request loses its trailing slash. A rule with one is for a folder."""
-    if re.match("secret/(metadata|subkeys)/", request.path) and request.operation != "list":
+    if re.match("secret/(metadata|subkeys)/", request.relative) and request.operation != "list":
         return request.path.removesuffix("/")
     return normal(request.path, request)
 
@@ -237,7 +250,7 @@ def is_listed(value, values, convert, denial):
 
 
 def parameter_fault(rule, request):
-    is_role = re.fullmatch("auth/approle/role/[^/]+", request.path)
+    is_role = re.fullmatch("auth/approle/role/[^/]+", request.relative)
     types, older = (TYPES, OLDER_FIELDS) if is_role else ({}, {})
     if any(request.parameters.get(name, "") in ("", []) for name in rule.required):
         return "a required parameter is missing"
@@ -261,7 +274,7 @@ def fault(rule, request):
         return "deny"
     if request.operation not in rule.capabilities:
         return "a capability is missing"
-    if request.path in NEEDS_SUDO and "sudo" not in rule.capabilities:
+    if request.relative in NEEDS_SUDO and "sudo" not in rule.capabilities:
         return "sudo is missing"
     return None if request.operation in ("list", "delete") else parameter_fault(rule, request)
 
@@ -276,16 +289,18 @@ class World:
         direct = [group for group in self.groups if member in group.members]
         return direct + [outer for group in direct for outer in self.groups_of(group)]
 
-    def template_values(self, entity):
+    def template_values(self, entity, namespace):
+        """For a policy of this namespace."""
         if not entity:
             return {}
         values = {"entity.id": entity.id, "entity.name": entity.name}
         values |= {f"entity.metadata.{key}": value for key, value in entity.metadata.items()}
         for group in self.groups_of(entity):
-            values |= {f"groups.ids.{group.id}.name": group.name, f"groups.names.{group.name}.id": group.id}
-            for key, value in group.metadata.items():
-                values[f"groups.ids.{group.id}.metadata.{key}"] = value
-                values[f"groups.names.{group.name}.metadata.{key}"] = value
+            selectors = [f"groups.ids.{group.id}"] * namespace.startswith(group.namespace)
+            selectors += [f"groups.names.{group.name}"] * (namespace == group.namespace)
+            for selector in selectors:
+                values |= {f"{selector}.name": group.name, f"{selector}.id": group.id}
+                values |= {f"{selector}.metadata.{key}": value for key, value in group.metadata.items()}
         return values
 
     def policies_of(self, token):
@@ -295,11 +310,16 @@ class World:
             holders.append((token.entity, "policy of the entity"))
             for group in self.groups_of(token.entity):
                 holders.append((group, "policy of a group" if token.entity in group.members else "nested group"))
-        return {name.lower(): origin for holder, origin in reversed(holders) for name in holder.policies}
+        return {
+            holder.namespace + name.lower(): origin for holder, origin in reversed(holders) for name in holder.policies
+        }
 
     def rules_of(self, token):
-        values, rules = self.template_values(token.entity), []
+        rules = []
         for name, origin in self.policies_of(token).items():
+            namespace = re.match(NAMESPACE, name)[0]
+            values = self.template_values(token.entity, namespace)
+            origins = {origin} if namespace == token.namespace else {f"{origin} below"}
             for rule in self.policies.get(name, []):
                 path = re.sub(r"(?<![^/])\+(?![^/])", PLUS, re.sub(r"\*$", STAR, rule.path))
                 keys = re.findall(r"{{identity\.(.*?)}}", path)
@@ -307,11 +327,11 @@ class World:
                     continue
                 outer = re.findall(r"{{identity\.(.*?)}}", re.sub(r"(?<=/){{[^{}]*}}(?=/)", "", path))
                 vanishes = not all(values[key] for key in outer)
-                path = re.sub(r"{{identity\.(.*?)}}", lambda found: values[found[1]], path)
-                notes = {origin, "template"} if keys else {origin}
+                path = re.sub(r"{{identity\.(.*?)}}", lambda found, values=values: values[found[1]], path)
+                notes = origins | {"template"} if keys else origins
                 if vanishes or not rule.allow_slashes and any("/" in values[key] for key in keys):
                     rule, notes = Rule(path, rule.capabilities & {"deny"}), notes | {"unsafe value in a template"}
-                rules.append(replace(rule, path=path, notes=frozenset(notes)))
+                rules.append(replace(rule, path=namespace + path, notes=frozenset(notes)))
         return merged(rules)
 
     # Requests
@@ -328,6 +348,8 @@ class World:
         notes = rule.notes if rule else frozenset()
         if path != request.path or rule and normal(rule.path, request) != rule.path:
             notes |= {"other spelling"}
+        if request.namespace != token.namespace:
+            notes |= {"token from above"}
         if reason := fault(rule, request):
             return Verdict(False, reason, rule, notes)
 
@@ -342,7 +364,7 @@ class World:
             folder = best(rules, request.path, replace(request, path=""))
             if folder and folder.denies and not matches(normal(folder.path, request), path):
                 return Verdict(False, "deny", folder, notes)
-        for name in (path.replace(own, other, 1) for own, other in OLDER_NAMES if path.startswith(own)):
+        for name in (path.replace(own, other, 1) for own, other in OLDER_NAMES if request.relative.startswith(own)):
             other, its_rank = restricting(name)
             if other and OPEN in other.notes:
                 notes |= {OPEN}
@@ -371,6 +393,8 @@ class World:
             return Verdict(False, "the parent has ended")
         if token.address not in (None, request.address):
             return Verdict(False, "wrong address")
+        if not request.namespace.startswith(token.namespace):
+            return Verdict(False, "token from below or sideways")
         if token.uses:
             token.uses -= 1
         if token.entity and token.entity.disabled:

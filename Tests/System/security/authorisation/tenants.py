@@ -1,89 +1,124 @@
-"""What the administrator of one namespace knows about another one, and the requests that it makes of that."""
+"""Histories with several namespaces. Each has the same names of mounts, policies, people and groups."""
 
 import re
+from dataclasses import replace
 
-from .installation import Object, Values, encoded
-from .objects import FIELDS, KINDS, OTHER_VARIABLES
-from .walk import absent, targets
+from .histories import HERE, METHODS, PEOPLE, POLICIES, History, text_of
+from .model import NAMESPACE, Entity, Group, Rule, Token
 
-# The routes of sys/ that a tenant may have. A new one needs a decision here.
-FOR_TENANTS = (
-    r"(?!sys/).*|sys/(mounts|auth|remount|policy|policies|leases|renew|revoke(-prefix|-force)?|wrapping|namespaces"
-    r"|capabilities(-self|-accessor)?|tools|events|locked-users|mfa/validate|internal/(ui|specs)"
-    r"|control-group|config/control-group|access)(/.*)?"
-)
-# The fields that can name an object by something other than its name.
-NAMING_FIELDS = r"(.*_)?(ids?|accessors?)|token|from|issuer_ref|key_ref"
+# Parents come first. One name is the start of another, and one occurs on two levels.
+NAMESPACES = ["", "t1/", "t1/t12/", "t12/"]
+TENANT_AREAS = ["kv", "folders", "templates", "kv2", "roles", "role-parameters", "policies", "mounts", "tokens"]
 
 
-def plain_path(route):
-    return re.sub(r"{(\w+)}", lambda variable: OTHER_VARIABLES.get(variable[1], "kv"), route.path)
+def below(namespace):
+    return [other for other in NAMESPACES if other.startswith(namespace)]
 
 
-class Neighbour:
-    """A namespace with an object of each kind that tenants can have."""
-
-    def __init__(self, installation):
-        self.installation, self.objects = installation, {}
-        for kind in KINDS:
-            if re.fullmatch(FOR_TENANTS, kind.home or kind.create or ""):
-                self.objects[id(kind)] = Object(installation, kind)
-        login = installation.must("auth/token/create/person", {"policies": "everything", "entity_alias": "a"})["auth"]
-        self.token = login["client_token"]
-        installation.must("cubbyhole/kv", {"a": "kiosk-note"}, token=self.token)
-        self.wrapped = installation.must("sys/wrapping/wrap", {"a": "b"}, headers=[("X-Vault-Wrap-TTL", "1h")])
-        self.wrapped = self.wrapped["wrap_info"]
-        folder = "auth/token/create/person/"
-        token_lease = folder + installation.send("LIST", "sys/leases/lookup/" + folder).json["data"]["keys"][0]
-        accessors = [login["accessor"], self.wrapped["accessor"], installation.values["USERPASS"]]
-        # By a word in the name of a field.
-        self.ids = {
-            "^token": [self.token, self.wrapped["token"], installation.token("everything", type="batch")],
-            "accessor": accessors,
-            "lease": [token_lease, *self.names("aws/creds/fixed")],
-            "entity|canonical|^id": [login["entity_id"]],
-            "group|canonical|^id": self.names("identity/group/name/LABEL"),
-            "alias|^id": self.names("identity/entity-alias", "identity/group-alias"),
-            "method": [installation.values["FACTOR"]],
-            "client": [installation.values["CLIENT"]],
-            "_ref": self.names("pki/issuers/generate/root/internal", "pki/keys/generate/internal"),
-            "^id": [installation.admin.write("sys/wrapping/shares", token=self.wrapped["token"])["id"]],
-        }
-
-    def names(self, *creating):
-        return [made.values["NAME"] for made in self.objects.values() if made.kind.create in creating]
-
-    def words(self):
-        """All that identifies its objects."""
-        found = [made.values.get(word) for made in self.objects.values() for word in ("NAME", "ID")]
-        return {"kiosk-note", *filter(None, found), *(one for ids in self.ids.values() for one in ids)}
-
-    def state(self):
-        admin = self.installation.admin
-        return {made.values["NAME"]: made.state() for made in self.objects.values()} | {
-            "token": admin.write("auth/token/lookup", token=self.token) | {"ttl": None},
-            "cubbyhole": self.installation.send("GET", "cubbyhole/kv", token=self.token).json["data"],
-            "wrapped": admin.write("sys/wrapping/lookup", token=self.wrapped["token"]),
-            "mounts": (admin.read("sys/mounts"), admin.read("sys/auth")),
-            "accessors": admin.request("LIST", "auth/token/accessors")["data"],
-            "leases": admin.request("LIST", "sys/leases/detailed")["data"],
-        }
-
-    def in_paths(self, route):
-        """(object, path, the path of an absent twin) for each name in the route."""
-        for variable, kinds in targets(route):
-            for made in (self.objects[id(kind)] for kind in kinds if id(kind) in self.objects):
-                path, name = made.path(route, variable), made.values["NAME"]
-                yield made, encoded(path.replace("NAME", name)), encoded(path.replace("NAME", absent(name)))
-
-    def in_fields(self, route):
-        """(field, ID) for each field of the route that can name an object."""
-        for field in route.fields:
-            if re.fullmatch(NAMING_FIELDS, field):
-                yield from ((field, one) for word, ids in self.ids.items() if re.search(word, field) for one in ids)
+def prepare_tenants(admin):
+    for namespace in NAMESPACES:
+        if namespace:
+            admin.write(re.sub("([^/]+)/$", r"sys/namespaces/\1", namespace))
+        admin.write(f"{namespace}sys/mounts/kv", type="kv")
+        if "secret/" not in admin.read(f"{namespace}sys/mounts"):
+            admin.write(f"{namespace}sys/mounts/secret", type="kv-v2")
+        admin.write(f"{namespace}sys/auth/approle", type="approle")
+        admin.write(f"{namespace}auth/token/roles/person", allowed_entity_aliases="*", allowed_policies=POLICIES)
 
 
-def usual_fields(route, values):
-    """Those without which a request would be refused before it looks for its object."""
-    fields = FIELDS | {"backup": "", "paths": "kv/a", "path": "kv/a", "operation": "read"}
-    return Values(values, LABEL="own").fill({name: fields[name] for name in route.fields if name in fields})
+class TenantHistory(History):
+    def populate(self):
+        admin, self.ids = self.admin, {}
+        for namespace in NAMESPACES:
+            accessor = admin.read(f"{namespace}sys/auth")["token/"]["accessor"]
+            for name in PEOPLE[:2]:
+                entity = self.create(Entity, name, namespace)
+                alias = {"name": name, "canonical_id": entity.id, "mount_accessor": accessor}
+                self.change("POST", f"{namespace}identity/entity-alias", **alias)
+                self.world.entities.append(entity)
+                self.world.groups.append(self.create(Group, name, namespace))
+            self.ids[namespace] = admin.read(self.path(entity))["namespace_id"]
+
+    def create(self, kind, name, namespace):
+        made = self.change("POST", f"{namespace}identity/{kind.__name__.lower()}", name=name)
+        return kind(made["data"]["id"], name, namespace=namespace)
+
+    def path(self, holder):
+        return f"{holder.namespace}identity/{type(holder).__name__.lower()}/id/{holder.id}"
+
+    def run(self, steps):
+        for name in (namespace + name for namespace in NAMESPACES for name in POLICIES):
+            self.write_policy(name)
+        for group in self.world.groups:
+            self.change_group(group)
+        for entity in self.world.entities:
+            self.change_entity(entity)
+        for _ in range(4):
+            self.log_in()
+        weights = {self.request: 70, self.write_policy: 9, self.change_entity: 2, self.change_group: 6}
+        weights |= {self.log_in: 5, self.replace_group: 2, self.look_up: 4}
+        for step in self.random.choices(list(weights), list(weights.values()), k=steps):
+            step()
+        paths = [self.path(holder) for holder in self.world.entities + self.world.groups]
+        for path in paths + [path.replace("secret/data/", "secret/metadata/") for path in self.stored]:
+            self.change("DELETE", path)
+        return self.disagreements
+
+    def write_policy(self, name=None):
+        name = name or self.random.choice(NAMESPACES) + self.random.choice(POLICIES)
+        namespace = re.match(NAMESPACE, name)[0]
+
+        def prefixed(rule):
+            # Some rules name a namespace that is not below their own.
+            way = self.random.choice(NAMESPACES if self.chance(0.1) else below(namespace)).removeprefix(namespace)
+            return replace(
+                rule, path=re.sub("[^/]+", lambda part: "+" if self.chance(0.25) else part[0], way) + rule.path
+            )
+
+        rules = [prefixed(self.rule()) for _ in range(self.random.randint(1, 2 + len(below(namespace))))]
+        if self.chance(0.3):
+            rules.append(prefixed(Rule(self.random.choice(["*", "*", "t1*"]), set(METHODS))))
+        self.change("POST", f"{namespace}sys/policies/acl/{name.removeprefix(namespace)}", policy=text_of(rules))
+        self.world.policies[name] = rules
+
+    def replace_group(self):
+        """Groups below still have the old ID."""
+        old = self.random.choice(self.world.groups)
+        self.change("DELETE", self.path(old))
+        new = self.world.groups[self.world.groups.index(old)] = self.create(Group, old.name, old.namespace)
+        self.change_group(new)
+
+    def log_in(self):
+        working = [entity for entity in self.world.entities if not entity.disabled]
+        entity = self.random.choices(working, [len(below(entity.namespace)) for entity in working])[0]
+        token = Token(self.some(POLICIES, 1, 2), entity=entity, namespace=entity.namespace)
+        fields = {"policies": token.policies, "entity_alias": entity.name, "no_default_policy": True}
+        self.keep(token, self.change("POST", f"{entity.namespace}auth/token/create/person", **fields))
+
+    def look_up(self):
+        token, expected = self.token(), {}
+        for name in sorted(self.world.policies_of(token)):
+            if (namespace := re.match(NAMESPACE, name)[0]) != token.namespace:
+                expected.setdefault(self.ids[namespace], []).append(name.removeprefix(namespace))
+        for node in self.nodes:
+            found = self.connections[node, HERE].request("POST", "/v1/auth/token/lookup", {"token": token.id})
+            assert found.json["data"]["external_namespace_policies"] == expected, self.name
+        self.verdicts["a lookup with policies from below"] += bool(expected)
+
+    def namespace_for(self, token):
+        return self.random.choice(NAMESPACES if self.chance(0.25) else below(token.namespace))
+
+    def send(self, node, token, request):
+        """Divides the namespace between the header and the path, and also asks the server to explain its answer."""
+        start = self.random.choice([namespace for namespace in NAMESPACES if request.path.startswith(namespace)])
+        relative, headers = request.path.removeprefix(start), [("X-Vault-Namespace", start)]
+        answer = super().send(node, token, replace(request, path=relative), headers)
+        if self.chance(0.3):
+            question = {"token": token.id, "operation": request.operation, "parameters": request.parameters}
+            explained = self.connections["leader", HERE].request(
+                "POST", "/v1/sys/policies/explain", question | {"path": relative}, headers
+            )
+            # An explanation is about the normal form, which has no slash at its end.
+            if request.operation == "list" or not relative.endswith("/"):
+                assert explained.json["data"]["allowed"] == (answer.status != 403), f"{self.name}: {explained}"
+        return answer

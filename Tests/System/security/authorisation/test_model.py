@@ -13,6 +13,7 @@ from harness.waiting import eventually
 
 from .histories import AREAS, ELSEWHERE, HERE, History, prepare
 from .model import OPEN
+from .tenants import TENANT_AREAS, TenantHistory, prepare_tenants
 
 SEED = int(os.environ.get("COFFER_MODEL_SEED", "1"))
 
@@ -28,6 +29,9 @@ DENIALS += ["revoked", "used up", "the parent has ended", "wrong address", "disa
 KINDS = [f"allowed: {kind}" for kind in [*OF_BOTH, "parameters fit"]]
 KINDS += [f"denied: {kind}" for kind in OF_BOTH + DENIALS] + ["a child", "an orphan", "a token is refused"]
 OF_NODES = ["allowed: leader", "denied: leader", "allowed: standby", "denied: standby"]
+ACROSS_LEVELS = ["token from above", "policy of a group below", "nested group below", "other spelling", "template"]
+OF_TENANTS = [f"{word}: {kind}" for word in ("allowed", "denied") for kind in ACROSS_LEVELS]
+OF_TENANTS += ["denied: token from below or sideways", "a lookup with policies from below"]
 
 
 class ConnectionFrom(Connection):
@@ -40,10 +44,11 @@ class ConnectionFrom(Connection):
         self.socket = socket.create_connection((HERE, self.port), self.timeout, source_address=(self.address, 0))
 
 
-def compare(nodes, seeds, steps):
+def compare(nodes, seeds, steps, tenants=False):
     """Returns how often each kind of verdict was given."""
     admin, verdicts, disagreements = Client(nodes["leader"], nodes["leader"].root), collections.Counter(), []
-    prepare(admin)
+    setup, history, areas = (prepare_tenants, TenantHistory, TENANT_AREAS) if tenants else (prepare, History, AREAS)
+    setup(admin)
     for seed in range(SEED, SEED + seeds):
         with contextlib.ExitStack() as stack:
             connections = {
@@ -51,8 +56,8 @@ def compare(nodes, seeds, steps):
                 for name, node in nodes.items()
                 for address in (HERE, ELSEWHERE)
             }
-            for area in AREAS:
-                disagreements += History(seed, area, admin, connections, verdicts).run(steps)
+            for area in areas:
+                disagreements += history(seed, area, admin, connections, verdicts).run(steps)
     print(*(f"{count:7} {kind}" for kind, count in sorted(verdicts.items())), *disagreements, sep="\n")
     count = len(disagreements)
     assert count == 0, f"The first disagreement:\n{disagreements[0]}"
@@ -84,6 +89,16 @@ def test_one_node_agrees_with_the_model(server):
 def test_a_leader_and_a_standby_agree_with_the_model(servers):
     kinds = [*OF_NODES, "denied: revoked", "denied: used up", "denied: disabled entity", "denied: wrong address"]
     assert not too_rare(compare(cluster_of_two(servers), seeds=1, steps=35), kinds, 3)
+
+
+def test_tenants_agree_with_the_model(server):
+    assert not too_rare(compare({"leader": server}, seeds=1, steps=200, tenants=True), OF_TENANTS, 3)
+
+
+@pytest.mark.long
+@pytest.mark.timeout(1800)
+def test_tenants_on_a_leader_and_a_standby_agree_with_the_model(servers):
+    assert not too_rare(compare(cluster_of_two(servers), seeds=3, steps=250, tenants=True), OF_TENANTS + OF_NODES, 10)
 
 
 @pytest.mark.long

@@ -90,6 +90,7 @@ final class ChangeFollower: Sendable {
     case .token: concernsRights = state.tokens.forget(storageKey: change.key.complete)
     case .policy: state.namespaces.noteChange(in: id)?.policies.invalidateCache()
     case .identity:
+      if change.key.relative.hasPrefix(IdentityStore.groupFolder) { state.foreignMembers.invalidate(id) }
       guard let namespace: Namespace = state.namespaces.noteChange(in: id) else { break }
       namespace.identity.invalidate(storageKey: change.key.relative)
       if !id.isRoot { tenants.add(.identity, of: id) }

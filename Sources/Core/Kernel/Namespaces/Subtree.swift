@@ -22,27 +22,15 @@ package struct Subtree {
     state.namespaces.index { $0.children(of: top.path.appending(path)) }
   }
 
-  /// The children in or below which the token has any right, or its own namespace.
+  /// The children in or below which the token has any right.
   package func children(usableBy token: TokenEntry) throws -> [NamespaceRecord] {
     let all: [NamespaceRecord] = children().filter { !$0.isTainted }
     if token.isRoot { return all }
-    guard top.isWithin(token.namespaceID) else {
-      return state.namespaces.path(of: token.namespaceID).map { home in all.filter { $0.path.contains(home) } } ?? []
-    }
     let acl: CompiledACL = try state.acl(for: token, in: top)
-    return try all.filter { try acl.hasAnyAccess(under: $0.name + "/") || hasGroupPolicies(token, within: $0) }
-  }
-
-  private func hasGroupPolicies(_ token: TokenEntry, within record: NamespaceRecord) throws -> Bool {
-    guard !token.entityID.isEmpty, !record.isTainted,
-      let namespace: Namespace = try state.namespaces.namespace(record.id)
-    else { return false }
-    if namespace.memberships(ofEntity: token.entityID, from: token.namespaceID).last?.policies.isEmpty == false {
-      return true
-    }
-    return try state.namespaces.index { $0.children(of: record.path) }.contains {
-      try hasGroupPolicies(token, within: $0)
-    }
+    let throughGroups: StringSet = StringSet(
+      try state.membershipsBelow(ofEntity: token.entityID, from: state.namespace(of: token))
+        .filter { !$0.policies.isEmpty }.compactMap { $0.namespace.path.relative(to: top.path)?.names.first })
+    return all.filter { throughGroups.contains($0.name) || acl.hasAnyAccess(under: $0.name + "/") }
   }
 
   // MARK: Changing

@@ -37,19 +37,11 @@ extension Call {
     guard let caller: TokenEntry = try session.token, tree.isAvailable(id), tree.isWithin(id, caller.namespaceID),
       let other: Namespace = try tree.namespace(id)
     else { return nil }
-    let call: Call = try moved(to: other)
-    return try call.session.wouldAllow(operation, path: mountPoint + path, parameters: fields) ? call : nil
+    return try isAllowed(in: other) ? moved(to: other) : nil
   }
 
   /// The question in each namespace above, from the bottom up. Nil for those in which the caller could not ask it.
   package func repeatedAbove() throws -> [Call?] { try namespace.lineage.dropFirst().map { try repeated(in: $0.id) } }
-
-  package var hasNamespacesBelow: Bool {
-    get throws {
-      let path: NamespacePath = try namespace.path
-      return try active.state.namespaces.index { !$0.children(of: path).isEmpty }
-    }
-  }
 
   private func moved(to other: Namespace) throws -> Call {
     if try other.id == namespace.id { return self }

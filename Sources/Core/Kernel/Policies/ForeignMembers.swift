@@ -60,7 +60,6 @@ extension ActiveState {
       members = []
       for id in candidates where visited.insert(id).inserted {
         guard let namespace: Namespace = try namespaces.namespace(id) else { continue }
-        for level in namespace.lineage { try level.identity.reloadInvalidated() }
         let groups: [Group] = namespace.groups(ofEntity: entity.id, from: home.id)
         if !groups.isEmpty { found.append(Membership(namespace: namespace, groups: groups)) }
         members += groups.map(\.id)

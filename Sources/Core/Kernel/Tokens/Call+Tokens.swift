@@ -52,7 +52,7 @@ extension Call {
     return found
   }
 
-  private func isAllowed(in other: Namespace) throws -> Bool {
+  func isAllowed(in other: Namespace) throws -> Bool {
     try session.moved(to: other).wouldAllow(operation, path: mountPoint + path, parameters: fields)
   }
 }

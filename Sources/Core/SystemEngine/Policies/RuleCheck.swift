@@ -52,7 +52,7 @@ struct RuleCheck {
     self.prefix = prefix
     self.deadline = deadline
     self.call = call
-    hasNamespacesBelow = try call.hasNamespacesBelow
+    hasNamespacesBelow = try !call.subtree.children().isEmpty
   }
 
   func findings() throws -> [JSONValue] {

@@ -39,6 +39,19 @@ package struct WebInterface: Sendable {
     return page.response(headers: headers, acceptsGzip: acceptsGzip)
   }
 
+  /// The authorization endpoint of an OpenID provider has its namespace in the path, because many applications append
+  /// their own `?`. The pages take it from the query.
+  /// - Returns: the address of the page; nil for all other paths.
+  package static func authorizationPage(path: String, query: String) -> String? {
+    let segments: [Substring] = path.after(prefix: "/ui/vault/")?.split(separator: "/") ?? []
+    let page: String = segments.suffix(5).joined(separator: "/")
+    guard segments.count > 5, page.hasPrefix("identity/oidc/provider/"), page.hasSuffix("/authorize") else {
+      return nil
+    }
+    let namespace: String = PercentEncoding.encode(segments.dropLast(5).joined(separator: "/"), keeping: "/%")
+    return "/ui/vault/\(page)?namespace=\(namespace)&\(query)"
+  }
+
   private static let common: [(name: String, value: String)] = [
     ("X-Content-Type-Options", "nosniff"), ("Referrer-Policy", "no-referrer"),
     ("Cross-Origin-Resource-Policy", "same-origin"),

@@ -8,6 +8,8 @@ package import VaultRecords
 package struct OpenedVault: VaultEntries {
   package let source: any EntrySource
   package let keyring: VaultKeyring
+  /// All paths of entries are relative to it.
+  private var top: String = ""
 
   /// - Parameter rootKey: the result of `rootKey(_:unwrappedBy:)`.
   package init(_ source: any EntrySource, rootKey: SecretBytes) throws {
@@ -47,13 +49,21 @@ package struct OpenedVault: VaultEntries {
 
   // MARK: Entries
 
+  /// The data in a folder that has the layout of a whole Vault, such as that of a namespace.
+  package func below(_ folder: String) -> OpenedVault {
+    var part: OpenedVault = self
+    part.top += folder
+    return part
+  }
+
   package func value(_ path: String) throws -> [UInt8]? {
-    guard let record = try source.value(path) else { return nil }
-    return try open(record, path)
+    guard let record = try source.value(top + path) else { return nil }
+    return try open(record, top + path)
   }
 
   /// Visits all entries below a folder, with the rest of their path.
   package func forEach(below folder: String, _ body: (_ name: String, _ value: [UInt8]) throws -> Void) throws {
+    let folder: String = top + folder
     try source.forEach(below: folder) { path, record in
       try body(String(Substring(path.utf8.dropFirst(folder.utf8.count))), try open(record, path))
     }

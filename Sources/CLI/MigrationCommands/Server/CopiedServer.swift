@@ -16,6 +16,15 @@ struct CopiedServer {
   /// Such as "the old server".
   let name: String
 
+  /// - Parameter namespace: below the client's own; empty, or with a slash at its end.
+  func entering(_ namespace: String) -> CopiedServer {
+    if namespace.isEmpty { return self }
+    var inner: APIClient = client
+    let own: String = client.configuration.namespace.trimming("/")
+    inner.configuration.namespace = own.isEmpty || own == "root" ? namespace : own + "/" + namespace
+    return CopiedServer(call: call, client: inner, name: name)
+  }
+
   /// Nil if nothing is there.
   func read(_ path: String, version: Int64? = nil) throws -> JSONObject? {
     let query = version.map { [(name: "version", value: String($0))] } ?? []

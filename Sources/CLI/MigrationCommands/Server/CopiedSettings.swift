@@ -64,12 +64,15 @@ extension ServerCopy {
     }
   }
 
-  func copySystemSettings() throws {
+  func copyTokenRoles() throws {
     try forEach(in: "auth/token/roles") { name, record in
       // The fields with the prefix `token_` have the same values.
       let fields = record.except("name", "period", "explicit_max_ttl", "bound_cidrs")
       try write("auth/token/roles/" + name, fields, "token roles")
     }
+  }
+
+  func copySystemSettings() throws {
     try step { try copyCORS() }
     try copyAuditSettings()
     try copyRecord("sys/quotas/config")

@@ -7,6 +7,10 @@ final class CopyLog {
   private(set) var notes: [String] = []
   /// What should be the same on both servers, and is not.
   private(set) var differences: [String] = []
+  /// The one that is being copied. Notes and differences name it.
+  var namespace: String = ""
+
+  private var place: String { namespace.isEmpty ? "" : "in the namespace \(namespace), " }
 
   func count(_ kind: String) {
     if let index = counts.firstIndex(where: { $0.kind == kind }) {
@@ -16,6 +20,6 @@ final class CopyLog {
     }
   }
 
-  func note(_ text: String) { notes.append(text) }
-  func difference(_ text: String) { differences.append(text) }
+  func note(_ text: String) { notes.append(place + text) }
+  func difference(_ text: String) { differences.append(place + text) }
 }

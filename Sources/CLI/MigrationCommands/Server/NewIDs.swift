@@ -15,9 +15,16 @@ final class NewIDs {
   func replacing(in value: JSONValue) -> JSONValue {
     switch value {
     case .string(let text):
-      let parts = text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
-        .map { String(decoding: $0, as: UTF8.self) }
-      return .string(parts.map { ids[$0] ?? $0 }.joined(separator: "."))
+      var rest: ArraySlice<String> = text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
+        .map { String(decoding: $0, as: UTF8.self) }[...]
+      var parts: [String] = []
+      while let part: String = rest.popFirst() {
+        // In a namespace of OpenBao, an ID ends in a dot and the namespace's ID.
+        let long: String? = rest.first.flatMap { ids[part + "." + $0] }
+        if long != nil { rest.removeFirst() }
+        parts.append(long ?? ids[part] ?? part)
+      }
+      return .string(parts.joined(separator: "."))
     case .array(let values): return .array(values.map { replacing(in: $0) })
     case .object(let object): return .object(replacing(inMembersOf: object))
     default: return value

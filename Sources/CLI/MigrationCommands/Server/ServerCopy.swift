@@ -8,8 +8,8 @@ internal import Primitives
 /// settings are written again, and secrets get the versions that they lack.
 package struct ServerCopy {
   let call: Invocation
-  let source: CopiedServer
-  let target: CopiedServer
+  private(set) var source: CopiedServer
+  private(set) var target: CopiedServer
   /// Replaces secrets and keys that differ on the new server.
   let replaces: Bool
   let log = CopyLog()
@@ -51,6 +51,35 @@ package struct ServerCopy {
   }
 
   private func copyAll() throws {
+    let namespaces: [NamespaceSurvey.Found] = try NamespaceSurvey(source, log: log).namespaces
+    try copyContents()
+    for namespace in namespaces {
+      log.namespace = namespace.path
+      try step { try copyNamespace(namespace) }
+    }
+    log.namespace = ""
+    if !namespaces.isEmpty {
+      log.note(
+        "mounts in namespaces can call only addresses in namespace_allowed_networks, and cannot use the server's "
+          + "files, Unix sockets or cloud identity")
+      log.note("second factors are enforced only in the namespace of their enforcement, not in those below it")
+    }
+    // Quotas come last, because they could slow down the copy.
+    try copySystemSettings()
+  }
+
+  private func copyNamespace(_ namespace: NamespaceSurvey.Found) throws {
+    // The parent is in the path: if it was refused, a server without any namespace would ignore the header.
+    let path: String = namespace.parent + "sys/namespaces/" + namespace.name
+    try target.write(path, ["custom_metadata": .object(namespace.metadata)])
+    log.count("namespaces")
+    var inner: ServerCopy = self
+    (inner.source, inner.target) = (source.entering(namespace.path), target.entering(namespace.path))
+    try inner.copyContents()
+  }
+
+  /// Copies what each namespace has.
+  private func copyContents() throws {
     let mounts = try copyMounts("sys/mounts", prefix: "")
     let methods = try copyMounts("sys/auth", prefix: "auth/")
     // Policies and roles can contain accessors and IDs, so these come first.
@@ -60,7 +89,7 @@ package struct ServerCopy {
     // No login may work before its second factor is enforced.
     try SecondFactorCopy(copy: self).run()
     for (path, mount) in mounts {
-      call.environment.writeErrorBytes(Array("Copying \(path)\n".utf8))
+      call.environment.writeErrorBytes(Array("Copying \(log.namespace)\(path)\n".utf8))
       if mount["type"] == "kv" {
         let root = KVPath(mount: Invocation.trimmed(path), isVersioned: Self.type(of: mount) == "kv-v2", key: "")
         try SecretCopy(copy: self, root: root).run()
@@ -70,8 +99,7 @@ package struct ServerCopy {
     }
     for (path, mount) in methods { try copyAuthMethod(path, Self.type(of: mount)) }
     try OIDCCopy(copy: self).run()
-    // Quotas come last, because they could slow down the copy.
-    try copySystemSettings()
+    try copyTokenRoles()
   }
 
   // MARK: Steps
@@ -109,6 +137,9 @@ package struct ServerCopy {
   private func copyPolicies() throws {
     try forEach(in: "sys/policies/acl") { name, record in
       guard name != "root", let text = record["policy"]?.stringValue else { return }
+      if let end: String = record["expiration"]?.stringValue {
+        return log.difference("the policy \(name) was left out: it expires at \(end), which policies cannot do here")
+      }
       try write("sys/policies/acl/" + name, ["policy": .string(text)], "policies")
       // The default policy uses the ID only for the entity's own record.
       if name != "default", name != "default-ceiling", text.contains("identity.entity.id") {
@@ -121,7 +152,10 @@ package struct ServerCopy {
   }
 
   /// Mounts that every server has.
-  private static let builtin: StringSet = ["system", "cubbyhole", "identity", "token", "agent_registry"]
+  private static let builtin: StringSet = [
+    "system", "cubbyhole", "identity", "token", "agent_registry", "ns_system", "ns_cubbyhole", "ns_identity",
+    "ns_token", "ns_agent_registry",
+  ]
 
   /// Returns the mounts that both servers have, by path.
   private func copyMounts(_ table: String, prefix: String) throws -> [(path: String, mount: JSONObject)] {

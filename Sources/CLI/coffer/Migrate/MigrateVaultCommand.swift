@@ -22,14 +22,15 @@ struct MigrateVaultCommand: Command {
     Reads a snapshot of a Vault (vault operator raft snapshot save), the file vault.db of a stopped
     node, or the folder of its file storage. SOURCE is only read. It needs the Vault's unseal keys,
     and reads them from the terminal or, one a line, from standard input. The new server is unsealed
-    with the same keys, and clients keep their tokens.
+    with the same keys, and clients keep their tokens. The data of an OpenBao is converted with its
+    namespaces.
 
         $ coffer migrate vault -to=/var/lib/coffer vault.snap
 
     Where there is no snapshot, SOURCE can be the URL of a running server. Then the command copies what
     the API returns to the server in VAULT_ADDR. It asks for a token of the source, or takes it from
     SOURCE_TOKEN. Tokens, SecretIDs, passwords and leases cannot be copied this way. It can be
-    repeated, and ends with the status 2 if differences remain.
+    repeated, and ends with the status 2 if differences remain. It includes all namespaces.
 
         $ coffer migrate vault https://vault.example.com:8200
 
@@ -64,7 +65,7 @@ struct MigrateVaultCommand: Command {
     try checkRestrictions(migration, call)
     for mount in migration.lacking {
       call.warn(
-        "this program cannot convert \(mount.entry.requestPath) (\(mount.entry.type)): its data is kept, but the "
+        "this program cannot convert \(mount.path) (\(mount.entry.type)): its data is kept, but the "
           + "mount answers with an error")
     }
 

@@ -106,7 +106,7 @@ final class VolumeTakeover: TakeoverSource {
     for mount in migration.lacking {
       log.warn(
         "this mount cannot be converted: its data is kept, but it answers with an error",
-        [("mount", mount.entry.requestPath), ("type", mount.entry.type)])
+        [("mount", mount.path), ("type", mount.entry.type)])
     }
     let report = try migration.run(
       try MigrationNode.make(store, keys.seals), keys: keys.takeover, random: .system,

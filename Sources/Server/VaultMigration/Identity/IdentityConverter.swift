@@ -7,9 +7,24 @@ internal import VaultRecords
 /// Converts entities, groups and their aliases, which Vault packs into buckets.
 struct IdentityConverter {
   let folder: VaultFolder
-  let store: IdentityStore
 
-  func convert(into report: MigrationReport) throws {
+  init(_ namespace: VaultNamespace) { folder = VaultFolder(namespace.vault, path: namespace.identity.folder) }
+
+  func entityIDs() throws -> [String] {
+    var ids: [String] = []
+    try eachItem("packer/buckets/") { ids.append($0.text(2)) }
+    return ids
+  }
+
+  /// A group of a Vault knows the groups that it belongs to, and ours know their members.
+  func groups() throws -> [(group: Group, parents: [String])] {
+    var groups: [(group: Group, parents: [String])] = []
+    try eachItem("packer/group/buckets/") { groups.append((try Group(vault: $0), $0.texts(4))) }
+    return groups
+  }
+
+  /// - Parameter foreignMembers: the groups of other namespaces that a group contains, by its ID.
+  func convert(to store: IdentityStore, foreignMembers: StringMap<[String]>, into report: MigrationReport) throws {
     var localAliases: StringMap<[Alias]> = [:]
     try eachItem("packer/local-aliases/buckets/") { message in
       let aliases = try message.messages(1).map { try Alias(vault: $0) }
@@ -22,27 +37,25 @@ struct IdentityConverter {
       entity.aliases += localAliases[entity.id] ?? []
       entities.append(entity)
       count += 1
-      if entities.count >= 500 { try store(&entities) }
+      if entities.count >= 500 { try move(&entities, to: store) }
     }
-    try store(&entities)
+    try move(&entities, to: store)
     if count > 0 { report.count("entities", count) }
 
-    // A group of a Vault knows the groups that it belongs to, and ours know their members.
+    let stored: [(group: Group, parents: [String])] = try self.groups()
     var groups: StringMap<Group> = [:]
-    var parents: [(group: String, parent: String)] = []
-    try eachItem("packer/group/buckets/") { message in
-      let group = try Group(vault: message)
+    for var group in stored.map(\.group) {
+      group.memberGroupIDs = foreignMembers[group.id] ?? []
       groups[group.id] = group
-      for parent in message.texts(4) { parents.append((group.id, parent)) }
     }
-    for (group, parent) in parents { groups[parent]?.memberGroupIDs.append(group) }
+    for (group, parents) in stored { for parent in parents { groups[parent]?.memberGroupIDs.append(group.id) } }
     let all = groups.values.sorted { $0.id < $1.id }
     if all.isEmpty { return }
     try store.change { $0.groups = all }
     report.count("groups", all.count)
   }
 
-  private func store(_ entities: inout [Entity]) throws {
+  private func move(_ entities: inout [Entity], to store: IdentityStore) throws {
     let batch = entities
     entities = []
     if !batch.isEmpty { try store.change { $0.entities = batch } }

@@ -13,6 +13,21 @@ struct MFAConverter {
   let methods: MFAStore
   let enrolments: EnrolmentStore
 
+  static func enforcements(in vault: OpenedVault) throws -> [LoginEnforcement] {
+    var all: [LoginEnforcement] = []
+    try vault.forEach(below: "sys/login-mfa/enforcement/") { id, value in
+      let message = try ProtobufMessage(value)
+      var enforcement = LoginEnforcement(id: message.text(8).isEmpty ? id : message.text(8), name: message.text(1))
+      enforcement.methodIDs = message.texts(3)
+      enforcement.mountAccessors = message.texts(4)
+      enforcement.mountTypes = message.texts(5)
+      enforcement.groupIDs = message.texts(6)
+      enforcement.entityIDs = message.texts(7)
+      all.append(enforcement)
+    }
+    return all
+  }
+
   func convert(into report: MigrationReport) throws {
     try vault.forEach(below: "sys/login-mfa/method/") { _, value in
       let message = try ProtobufMessage(value)
@@ -26,14 +41,12 @@ struct MFAConverter {
       try methods.put(method)
       report.count("methods for second factors")
     }
-    try vault.forEach(below: "sys/login-mfa/enforcement/") { id, value in
-      let message = try ProtobufMessage(value)
-      var enforcement = LoginEnforcement(id: message.text(8).isEmpty ? id : message.text(8), name: message.text(1))
-      enforcement.methodIDs = message.texts(3)
-      enforcement.mountAccessors = message.texts(4)
-      enforcement.mountTypes = message.texts(5)
-      enforcement.groupIDs = message.texts(6)
-      enforcement.entityIDs = message.texts(7)
+    for enforcement in try Self.enforcements(in: vault) {
+      if enforcement.methodIDs.contains(where: { methods.method(id: $0) == nil }) {
+        throw MigrationError(
+          "the enforcement \(report.namespace)\(enforcement.name) needs a second factor that is not in its namespace: "
+            + "change it on the old server first")
+      }
       try methods.put(enforcement)
       report.count("enforcements of second factors")
     }

@@ -15,7 +15,7 @@ struct EngineCalls {
   /// - Throws: the engine's error, with the path.
   func write(_ path: String, _ fields: JSONObject) throws {
     guard let reason = try refusal(path, fields) else { return }
-    throw MigrationError("\(context.path())\(path) cannot be converted: \(reason)")
+    throw MigrationError("\(context.namespacePath)\(context.path())\(path) cannot be converted: \(reason)")
   }
 
   /// Writes and counts a record. If the engine refuses it, the report says so, and the conversion goes on.

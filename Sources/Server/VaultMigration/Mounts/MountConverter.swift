@@ -94,7 +94,7 @@ struct MountConverter {
   /// True if the program has no engine or no converter for the type of the mount.
   /// - Parameter engines: the engines of the program.
   static func lacks(_ mount: VaultMount, engines: [EngineType]) -> Bool {
-    if builtin.contains(mount.entry.type) { return false }
+    if builtin.contains(mount.entry.engineName) { return false }
     let isKnown = engines.contains { $0.name == mount.entry.type && $0.mountClass == mount.entry.mountClass }
     let convertible = mount.entry.mountClass == .auth ? authMethods : secretsEngines
     return !isKnown || !convertible.contains(mount.entry.type)
@@ -106,15 +106,5 @@ struct MountConverter {
     } else {
       try KV.takeOverPlain(input.folder, into: input.converted)
     }
-  }
-}
-
-extension MountContext {
-  /// The context for an engine that only converts: it calls no other system and does no background work.
-  init(converting entry: MountEntry, in state: ActiveState) {
-    self.init(
-      path: { entry.requestPath }, accessor: entry.accessor, uuid: entry.uuid, type: entry.type,
-      storage: StorageView(state.barrier, prefix: entry.storagePrefix), clock: state.clock, random: state.random,
-      settings: { state.rootNamespace.mounts.settings(of: entry) }, log: { _, _ in })
   }
 }

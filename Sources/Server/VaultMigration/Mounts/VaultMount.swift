@@ -12,6 +12,14 @@ package struct VaultMount: Sendable {
   let folder: String
   /// The second UUID, which only mounts of type `kv` use.
   let backendUUID: String
+  /// Some versions of OpenBao keep the mounts of all namespaces in the root's tables.
+  var namespaceID: NamespaceID
+  var namespace: NamespacePath = .root
+
+  /// Where its data is in the new barrier.
+  var storagePrefix: String { namespaceID.storagePrefix + entry.storagePrefix }
+  /// With its namespace, for reports.
+  package var path: String { namespace.description + entry.requestPath }
 
   /// The type of a built-in mount that has no place here.
   static let agentRegistry = "agent_registry"
@@ -26,7 +34,10 @@ package struct VaultMount: Sendable {
       ("core/mounts", MountClass.secret), ("core/local-mounts", .secret), ("core/auth", .auth),
       ("core/local-auth", .auth),
     ] {
-      for record in try vault.json(table)?["entries"]?.arrayValue ?? [] {
+      var records: [JSONValue] = try vault.json(table)?["entries"]?.arrayValue ?? []
+      // OpenBao has an entry for each mount, if its storage has transactions.
+      try vault.forEach(below: table + "/") { name, _ in records.append(try vault.json("\(table)/\(name)") ?? .null) }
+      for record in records {
         guard let mount = VaultMount(record, mountClass) else {
           throw VaultDataError.damaged("the table of mounts (\(table)) cannot be read")
         }
@@ -37,9 +48,12 @@ package struct VaultMount: Sendable {
   }
 
   private init?(_ record: JSONValue, _ mountClass: MountClass) {
+    let namespace: String = record["namespace_id"]?.stringValue ?? ""
     guard let path = record["path"]?.stringValue, let type = record["type"]?.stringValue,
-      let accessor = record["accessor"]?.stringValue, let uuid = record["uuid"]?.stringValue
+      let accessor = record["accessor"]?.stringValue, let uuid = record["uuid"]?.stringValue,
+      let namespaceID: NamespaceID = namespace.isEmpty ? .root : NamespaceID(namespace)
     else { return nil }
+    self.namespaceID = namespaceID
     var entry = MountEntry(
       mountClass: mountClass, path: path, type: Self.renamedTypes[type] ?? type,
       description: record["description"]?.stringValue ?? "", accessor: accessor, uuid: uuid,

@@ -1,3 +1,4 @@
+internal import EngineAPI
 internal import Primitives
 
 /// What a migration has converted, and what people have to know about it.
@@ -11,6 +12,9 @@ package final class MigrationReport {
   /// In the order in which the kinds appeared.
   package private(set) var lines: [Line] = []
   package private(set) var notes: [String] = []
+  private var noted: StringSet = []
+  /// The one that is being converted. Notes name it.
+  var namespace: NamespacePath = .root
 
   package init() {}
 
@@ -23,5 +27,8 @@ package final class MigrationReport {
   }
 
   /// The same note can occur many times, but is reported once.
-  package func note(_ text: String) { if !notes.contains(text) { notes.append(text) } }
+  package func note(_ text: String) {
+    let note: String = namespace.isRoot ? text : "in the namespace \(namespace), \(text)"
+    if noted.insert(note).inserted { notes.append(note) }
+  }
 }

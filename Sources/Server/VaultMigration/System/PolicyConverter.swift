@@ -9,11 +9,14 @@ internal import VaultRecords
 struct PolicyConverter {
   let vault: OpenedVault
   let store: PolicyStore
+  let now: Timestamp
 
   func convert(into report: MigrationReport) throws {
     try vault.forEach(below: "sys/policy/") { name, value in
       let record = try VaultJSON.parse(value, "sys/policy/" + name)
       guard !PolicyStore.immutable.contains(name) else { return }
+      // OpenBao deletes an expired policy only when it is used.
+      if let end: Timestamp = record["Expiration"]?.vaultTime, end <= now { return }
       try store.put(try policy(name, record, into: report))
       report.count("policies")
     }
@@ -24,6 +27,12 @@ struct PolicyConverter {
     // Policies of other types are programs in Sentinel's language.
     guard record["Type"]?.int64Value ?? 0 == 0 else {
       report.note("the policy \(name) is written for Sentinel. It denies everything until you replace it")
+      return try Policy(name: name, text: Self.denyAll)
+    }
+    if let end: Timestamp = record["Expiration"]?.vaultTime {
+      report.note(
+        "the policy \(name) was to expire at \(end.rfc3339), which policies cannot do here. It denies everything "
+          + "until you replace it")
       return try Policy(name: name, text: Self.denyAll)
     }
     let policy: Policy

@@ -1,3 +1,4 @@
+internal import EngineAPI
 internal import JSONText
 internal import Kernel
 internal import Primitives
@@ -13,8 +14,14 @@ struct QuotaConverter {
     try vault.forEach(below: "sys/quotas/rate-limit/") { name, value in
       let record = try VaultJSON.parse(value, "sys/quotas/rate-limit/" + name)
       func text(_ name: String) -> String { record[name]?.stringValue ?? "" }
+      let scope: String = text("namespace_path")
+      guard let namespace: NamespacePath = ["", "root"].contains(scope) ? .root : NamespacePath(scope) else {
+        throw VaultDataError.damaged("the namespace of the quota \(name) cannot be read")
+      }
       var rule = RateLimit(
-        name: name, path: text("mount_path") + text("path_suffix"), rate: record["rate"]?.numberValue?.double ?? 0)
+        name: name, path: namespace.description + text("mount_path") + text("path_suffix"),
+        rate: record["rate"]?.numberValue?.double ?? 0)
+      rule.namespace = namespace
       rule.mount = text("mount_path")
       rule.suffix = text("path_suffix")
       rule.role = text("role")

@@ -6,18 +6,22 @@ internal import UserLockout
 internal import VaultData
 internal import VaultRecords
 
-/// Converts the settings of the server itself.
+/// Converts the settings of the server itself, and those that each namespace has.
 struct SettingsConverter {
   let vault: OpenedVault
   let state: ActiveState
 
-  func convert(into report: MigrationReport) throws {
+  func convert(of namespace: Namespace, into report: MigrationReport) throws {
     try vault.forEach(below: "sys/password_policy/") { name, value in
       let record = try VaultJSON.parse(value, name)
-      try state.rootNamespace.passwordPolicies.put(
+      try namespace.passwordPolicies.put(
         name, text: record["policy"]?.stringValue ?? "", entropySource: record["entropy_source"]?.stringValue ?? "")
       report.count("password policies")
     }
+    try convertLocks(of: namespace, into: report)
+  }
+
+  func convert(into report: MigrationReport) throws {
     try convertCORS()
     if let headers = try vault.json("sys/uiconfig")?["headers"]?.objectValue {
       try state.responseHeaders.change { stored in
@@ -31,7 +35,6 @@ struct SettingsConverter {
     }
     if let record = try vault.json("core/raft/autopilot/configuration")?.objectValue { try convertAutopilot(record) }
     try convertAuditDevices(into: report)
-    try convertLocks(into: report)
   }
 
   private func convertCORS() throws {
@@ -72,14 +75,16 @@ struct SettingsConverter {
   }
 
   /// Vault stores when it has locked a user.
-  private func convertLocks(into report: MigrationReport) throws {
-    let folder = "core/login/lockedUsers/root/"
-    try vault.forEach(below: folder) { name, _ in
-      guard let slash = name.firstIndex(of: "/"), let start = try vault.json(folder + name)?.int64Value else { return }
+  private func convertLocks(of namespace: Namespace, into report: MigrationReport) throws {
+    let folder = "core/login/lockedUsers/"
+    try vault.forEach(below: folder) { key, _ in
+      // Vault has a folder for the namespace here, and OpenBao has none.
+      let name: String = key.after(prefix: "root/").map { String($0) } ?? key
+      guard let slash = name.firstIndex(of: "/"), let start = try vault.json(folder + key)?.int64Value else { return }
       let accessor = String(name[..<slash])
-      guard let mount = state.rootNamespace.mounts.mount(accessor: accessor)?.entry else { return }
-      let end = Timestamp(seconds: start) + state.rootNamespace.logins.rule(for: mount).duration
-      try state.rootNamespace.logins.store(
+      guard let mount = namespace.mounts.mount(accessor: accessor)?.entry else { return }
+      let end = Timestamp(seconds: start) + namespace.logins.rule(for: mount).duration
+      try namespace.logins.store(
         LoginUser(mountAccessor: accessor, name: String(name[name.utf8.index(after: slash)...])), until: end)
       report.count("locked users")
     }

@@ -14,18 +14,17 @@ internal import VaultRecords
 
 /// Converts the leases of secrets. Those of tokens are part of the tokens.
 struct LeaseConverter {
-  let tokens: VaultTokens
+  let source: VaultNamespace
   let state: ActiveState
   let writer: BatchWriter
-  let mounts: [VaultMount]
   /// The UUIDs of mounts whose data is only kept.
   let unconverted: StringSet
 
   func convert(into report: MigrationReport) throws {
-    try tokens.vault.forEach(below: VaultTokens.leases) { id, value in
+    try source.vault.forEach(below: VaultTokens.leases) { id, value in
       let record = try VaultJSON.parse(value, VaultTokens.leases + id)
       guard record["auth"]?.isNull ?? true, let secret = record["secret"]?.objectValue else { return }
-      guard let mount = mounts.first(where: { id.hasPrefix($0.entry.requestPath) }) else {
+      guard let mount = source.mounts.first(where: { id.hasPrefix($0.entry.requestPath) }) else {
         return report.note("the lease \(id) belongs to no mount, so it was left out")
       }
       // The year 1 means that a lease never ends. Vault itself does not revoke such a lease either.
@@ -63,7 +62,7 @@ struct LeaseConverter {
     case "ssh":
       guard let password = data["otp"]?.stringValue else { break }
       let converted = ConvertedData(
-        put: { try writer.put(mount.entry.storagePrefix + $0, $1) }, count: { report.count($0, $1) },
+        put: { try writer.put(mount.storagePrefix + $0, $1) }, count: { report.count($0, $1) },
         note: { report.note($0) })
       let data = try SSH.takeOverPassword(
         password, answer: record["data"]?.objectValue ?? [:], path: record["path"]?.stringValue ?? "", expires: expires,

@@ -13,28 +13,32 @@ struct TokenConverter {
   let tokens: VaultTokens
   let state: ActiveState
   let writer: BatchWriter
-  let cubbyhole: VaultMount
-  /// The types of the auth methods, by their path with `auth/`.
-  let methods: StringMap<String>
+  /// By the ID of a cubbyhole, the mounts below the root that have data of it. A token can write in any namespace.
+  var cubbyholeMounts: StringMap<StringSet> = [:]
 
-  func convert(into report: MigrationReport) throws {
-    try tokens.vault.forEach(below: VaultTokens.folder) { hash, value in
+  /// Call it for all namespaces before `convert`. The folders keep their names.
+  mutating func convertCubbyholes(of source: VaultNamespace) throws {
+    try source.vault.forEach(below: source.cubbyhole.folder) { name, value in
+      try writer.put(source.cubbyhole.storagePrefix + name, value)
+      let id: String = String(decoding: name.utf8.prefix { $0 != UInt8(ascii: "/") }, as: UTF8.self)
+      if !source.id.isRoot { cubbyholeMounts[id, default: []].insert(source.cubbyhole.storagePrefix) }
+    }
+  }
+
+  func convert(_ source: VaultNamespace, into report: MigrationReport) throws {
+    try source.vault.forEach(below: VaultTokens.folder) { hash, value in
       let record = try VaultJSON.parse(value, VaultTokens.folder + hash).objectValue ?? [:]
-      guard let entry = try entry(record, hash: hash) else { return }
+      guard let entry = try entry(record, hash: hash, in: source) else { return }
       try writer.append(try state.takeoverStores.tokens.takeover(of: entry))
       report.count(entry.isWrapping ? "wrapped responses" : "tokens")
-    }
-    // The folders in it keep their names.
-    try VaultFolder(tokens.vault, path: cubbyhole.folder).forEach { name, value in
-      try writer.put(cubbyhole.entry.storagePrefix + name, value)
     }
   }
 
   /// Nil for a token that is not valid any more.
-  private func entry(_ record: JSONObject, hash: String) throws -> TokenEntry? {
+  private func entry(_ record: JSONObject, hash: String, in source: VaultNamespace) throws -> TokenEntry? {
     func text(_ name: String) -> String { record[name]?.stringValue ?? "" }
     let uses = record["num_uses"]?.int64Value ?? 0
-    let lease = try tokens.lease(path: text("path"), hash: hash)
+    let lease = try VaultTokens.lease(path: text("path"), hash: hash, in: source)
     let ttl = record["ttl"]?.vaultSpan ?? .zero
     // Vault refuses a token whose last use is in progress, and one that should have a lease and has none.
     guard uses >= 0, ttl == .zero || lease != nil, !text("id").isEmpty else { return nil }
@@ -43,6 +47,7 @@ struct TokenConverter {
       type: .service, path: text("path"), policies: (record["policies"]?.strings ?? []).sorted(),
       creationTime: Timestamp(seconds: record["creation_time"]?.int64Value ?? 0))
     entry.key = try state.takeoverStores.tokens.digest(ofToken: text("id"))
+    entry.namespaceID = source.id
     entry.accessor = text("accessor")
     entry.displayName = text("display_name")
     entry.metadata = record["meta"]?.stringMap
@@ -54,18 +59,19 @@ struct TokenConverter {
     entry.numberOfUses = uses
     entry.boundCIDRs = record["bound_cidrs"]?.strings ?? []
     entry.role = text("role")
-    entry.cubbyholeID = VaultTokens.cubbyholeID(record, hash: hash, mountUUID: cubbyhole.entry.uuid)
+    entry.cubbyholeID = VaultTokens.cubbyholeID(record, hash: hash, mountUUID: source.cubbyhole.entry.uuid)
+    entry.cubbyholeMounts = cubbyholeMounts[entry.cubbyholeID]?.sorted() ?? []
     // Whether it has any is not worth a search.
     entry.hasLeases = true
     let parent = text("parent")
     if !parent.isEmpty, let accessor = try tokens.accessor(of: parent) {
       entry.parent = TokenEntry.Parent(key: try state.takeoverStores.tokens.digest(ofToken: parent), accessor: accessor)
     }
-    try add(lease, to: &entry)
+    try add(lease, to: &entry, in: source)
     return entry
   }
 
-  private func add(_ lease: JSONValue?, to entry: inout TokenEntry) throws {
+  private func add(_ lease: JSONValue?, to entry: inout TokenEntry, in source: VaultNamespace) throws {
     let auth = lease?["auth"]
     entry.ttl = auth?["lease"]?.vaultSpan ?? entry.creationTTL
     entry.expireTime = lease?["expire_time"]?.vaultTime
@@ -75,15 +81,15 @@ struct TokenConverter {
     entry.grantedUses = auth?["num_uses"]?.int64Value ?? entry.numberOfUses
     entry.methodMaxTTL = auth?["max_ttl"]?.vaultSpan ?? .zero
     entry.loginRole = lease?["login_role"]?.stringValue ?? ""
-    entry.methodData = methodData(entry, auth)
-    if entry.isWrapping { try addWrappingTime(&entry) }
+    entry.methodData = methodData(entry, auth, in: source)
+    if entry.isWrapping { try addWrappingTime(&entry, in: source) }
   }
 
   /// What the auth method gets when the token is renewed.
-  private func methodData(_ entry: TokenEntry, _ auth: JSONValue?) -> JSONObject {
+  private func methodData(_ entry: TokenEntry, _ auth: JSONValue?, in source: VaultNamespace) -> JSONObject {
     var data = auth?["internal_data"]?.objectValue ?? [:]
-    let method = methods.first { entry.path.hasPrefix($0.key) }?.value
-    switch method {
+    let method = source.mounts.first { $0.entry.mountClass == .auth && entry.path.hasPrefix($0.entry.requestPath) }
+    switch method?.entry.type {
     case "userpass", "ldap": if let name = entry.metadata?["username"] { data["username"] = .string(name) }
     case "cert": if let name = entry.metadata?["cert_name"] { data["role"] = .string(name) }
     case "aws": data = AWSLogins.renewalData(vaultData: data, metadata: entry.metadata ?? [:])
@@ -98,8 +104,8 @@ struct TokenConverter {
   }
 
   /// A lookup shows when the response was wrapped.
-  private func addWrappingTime(_ entry: inout TokenEntry) throws {
-    let information = try tokens.vault.json(cubbyhole.folder + entry.cubbyholeID + "/wrapinfo")
+  private func addWrappingTime(_ entry: inout TokenEntry, in source: VaultNamespace) throws {
+    let information = try source.vault.json(source.cubbyhole.folder + entry.cubbyholeID + "/wrapinfo")
     if let time = information?["creation_time"]?.vaultTime { entry.creationTime = time }
   }
 }

@@ -1,4 +1,5 @@
 internal import Cryptography
+internal import EngineAPI
 internal import JSONText
 internal import Primitives
 internal import SecretMemory
@@ -10,32 +11,36 @@ struct VaultTokens {
   static let folder = "sys/token/id/"
   static let leases = "sys/expire/id/"
 
-  let vault: OpenedVault
-  /// A text, used as it is.
+  /// The root's. A text, used as it is.
   let salt: String
-  private let key: HMACKey
+  /// Each namespace gets a salt of its own with its first token.
+  private var homes: [NamespaceID: (vault: OpenedVault, key: HMACKey)] = [:]
 
-  init(_ vault: OpenedVault) throws {
-    self.vault = vault
-    guard let salt = try vault.text("sys/token/salt"), salt.utf8.count >= 32 else {
+  /// - Parameter namespaces: the root first.
+  init(_ namespaces: [VaultNamespace]) throws {
+    guard let salt = try namespaces.first?.vault.text("sys/token/salt"), salt.utf8.count >= 32 else {
       throw VaultDataError.damaged("the salt of the tokens (sys/token/salt) is missing")
     }
     self.salt = salt
-    key = HMACKey(SecretBytes(copying: salt.utf8))
-  }
-
-  /// Tokens that people have chosen by hand have no dot, and Vault hashes them as it did in its first versions.
-  func hash(_ token: String) -> String {
-    token.utf8.contains(UInt8(ascii: "."))
-      ? "h" + Hex.encode(key.authenticate(token)) : Hex.encode(HashFunction.sha1.digest(of: Array((salt + token).utf8)))
+    for namespace in namespaces {
+      guard let own: String = try namespace.vault.text("sys/token/salt") else { continue }
+      homes[namespace.id] = (namespace.vault, HMACKey(SecretBytes(copying: own.utf8)))
+    }
   }
 
   func accessor(of token: String) throws -> String? {
-    try vault.json(Self.folder + hash(token))?["accessor"]?.stringValue
+    guard let (vault, key) = homes[NamespaceID(suffixOf: token)] ?? homes[.root] else { return nil }
+    // Tokens that people have chosen by hand have no dot, and Vault hashes them as it did in its first versions.
+    let hash: String =
+      token.utf8.contains(UInt8(ascii: "."))
+      ? "h" + Hex.encode(key.authenticate(token)) : Hex.encode(HashFunction.sha1.digest(of: Array((salt + token).utf8)))
+    return try vault.json(Self.folder + hash)?["accessor"]?.stringValue
   }
 
   /// The lease of a token; nil if it has none.
-  func lease(path: String, hash: String) throws -> JSONValue? { try vault.json(Self.leases + path + "/" + hash) }
+  static func lease(path: String, hash: String, in namespace: VaultNamespace) throws -> JSONValue? {
+    try namespace.vault.json(leases + path + "/" + hash + namespace.id.suffix)
+  }
 
   /// The folder of a token's cubbyhole.
   /// - Parameter mountUUID: the one of the mount `cubbyhole/`.

@@ -25,7 +25,7 @@ package struct VaultVolume: Sendable {
   /// The position that the data had when this server began to use the converted data.
   private static let markerName = "converted-vault"
   /// The folders of `storage "file"`. `core` is last, because it tells whether there is data.
-  private static let fileFolders = ["audit", "auth", "logical", "sys", "core"]
+  private static let fileFolders = ["audit", "auth", "logical", "namespaces", "sys", "core"]
 
   /// Nil if the folder has no data of an initialised Vault.
   /// - Parameter preferred: if there is data in both formats. People can have changed the storage within one volume.

@@ -20,6 +20,13 @@ struct SecretFolder {
 
   func folder(_ name: String) -> SecretFolder { SecretFolder(mount: mount, key: key + name, isVersioned: isVersioned) }
 
+  /// `complete`, or `partial` if a scan can leave out denied folders. Nil if the policies allow no scan.
+  func scanExtent(_ acl: CompiledACL) -> JSONValue? {
+    let path: String = apiPath("metadata/")
+    guard acl.decide(.scan, path: path, parameters: [:], wrapTTL: nil).isAllowed else { return nil }
+    return acl.closesFolders(below: path) ? "partial" : "complete"
+  }
+
   /// The engine drops empty segments, so the policies must not see them either.
   static func normalized(_ path: String) throws(EngineError) -> String {
     let segments: [String] = path.utf8.split(separator: UInt8(ascii: "/")).map { String(Substring($0)) }
@@ -74,13 +81,6 @@ struct SecretFolderReader {
     let filter: (any NameFilter)? = try call.origin.nameFilter(operation, path)
     let list: JSONObject? = try namespace.ask(operation, path, page, filter: filter, for: call)
     return list?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
-  }
-
-  /// `complete`, or `partial` if a scan can leave out denied folders. Nil if the caller may not scan the folder.
-  func scanExtent(of folder: SecretFolder) -> String? {
-    let path: String = folder.apiPath("metadata/")
-    guard allows(.scan, path) else { return nil }
-    return access?.closesFolders(below: path) == true ? "partial" : "complete"
   }
 
   func mayRead(_ name: String, in folder: SecretFolder) -> Bool { allows(.read, folder.apiPath("data/") + name) }

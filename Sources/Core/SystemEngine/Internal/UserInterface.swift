@@ -78,7 +78,7 @@ extension SystemEngine {
     let path = MountPath.normalized(call.capture("path"))
     let tree: NamespaceTree = try call.active.state.namespaces
     let (namespace, rest): (Namespace, String) = try tree.resolve(path, below: call.namespace)
-    guard let (mount, _) = namespace.mounts.resolve(rest), try hasAccess(token, mount, in: namespace, call),
+    guard let (mount, key) = namespace.mounts.resolve(rest), try hasAccess(token, mount, in: namespace, call),
       let prefix: NamespacePath = try namespace.path.relative(to: call.namespace.path)
     else {
       throw EngineError.denied(
@@ -87,6 +87,10 @@ extension SystemEngine {
     try tree.requireUnlocked(namespace.path)
     var info = MountInfo.object(mount, in: namespace.mounts, resolved: true)
     info["path"] = .string(prefix.description + mount.entry.requestPath)
+    // So clients need not try a scan, whose refusal would be recorded.
+    if let top: SecretFolder = SecretFolder(topOf: mount), let folder: String = try? SecretFolder.normalized(key) {
+      info["scan"] = top.folder(folder).scanExtent(try call.active.state.acl(for: token, in: namespace))
+    }
     return .data(info)
   }
 

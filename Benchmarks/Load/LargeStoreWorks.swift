@@ -24,6 +24,7 @@ extension Bench {
     print("their keys listed: \(text(listed.percentile(0.5) * 1000, 1)) ms")
     let withSecrets = try ownMemoryAfterStart(&server)
     print("own memory for them: \(text(max(0, withSecrets - empty), 1)) MB (goal 10 for a million)")
+    try scan(server, token: token)
     try snapshot(server, token: token)
 
     let creation = request(
@@ -37,6 +38,30 @@ extension Bench {
     server.awaitIdle()
     let bytes = max(0, server.ownMegabytes - withSecrets) * 1_048_576 / Double(max(1, tokens))
     print("own memory for each token: \(text(bytes, 0)) bytes (goal 100)")
+  }
+
+  /// Each page starts at another place. The second token's filter runs for every name.
+  private func scan(_ server: ServedProcess, token root: String?) throws {
+    let client: Client = try Client(port: server.port)
+    client.token = root
+    let rule: String = #"capabilities = [\"read\", \"list\", \"scan\"]"#
+    let filter: String = #"list_scan_response_keys_filter_path = \"kv/data/{{ .key }}\""#
+    for (name, rule) in [("plain", rule), ("filtered", rule + #"\n"# + filter)] {
+      try client.done("PUT", "/v1/sys/policies/acl/\(name)", #"{"policy":"path \"kv/*\" {\n\#(rule)\n}"}"#)
+      let token: String? = try client.done("POST", "/v1/auth/token/create", #"{"policies":["\#(name)"]}"#)
+        .text("client_token")
+      let before: Double = server.ownMegabytes
+      let pages: Measurement = try LoadGenerator(connections: 1, seconds: 600, limit: 400).run(
+        against: server, expecting: 200
+      ) {
+        request("SCAN", "/v1/kv/metadata/?limit=1000&after=many/k\(100 + $0 * 2)", token: token)
+      }
+      guard pages.unexpected.isEmpty else { throw Problem("scans were answered \(pages.unexpected)") }
+      print(
+        "a page of 1,000 names of a \(name) scan: \(text(pages.percentile(0.5) * 1000, 1)) ms, p99 "
+          + "\(text(pages.percentile(0.99) * 1000, 1)) ms, \(text(max(0, server.ownMegabytes - before), 1)) MB more "
+          + "own memory (goals 20 ms, 10 MB)")
+    }
   }
 
   /// A process that has just started has no memory left over from its work.

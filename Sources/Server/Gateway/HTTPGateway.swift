@@ -137,7 +137,7 @@ package struct HTTPGateway: HTTPHandler {
   private func webInterface(_ request: HTTPRequest) -> WireResponse {
     guard request.method == "GET" || request.method == "HEAD" else { return .errors(405, []) }
     if let page: String = WebInterface.authorizationPage(path: request.path, query: request.query) {
-      return WireResponse(status: 307, contentType: "", headers: [("Location", page)], body: .bytes([]))
+      return Self.redirect(to: page)
     }
     let file = WebInterface.embedded.response(
       path: request.path, knownTag: request.headers["if-none-match"],

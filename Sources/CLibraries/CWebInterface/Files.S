@@ -18,6 +18,8 @@
   FILE("lib/signals.js") \
   FILE("lib/window.js") \
   FILE("parts/api-path.js") \
+  FILE("parts/approvals/held.js") \
+  FILE("parts/approvals/requests.js") \
   FILE("parts/batches.js") \
   FILE("parts/changes.js") \
   FILE("parts/ciphertext.js") \
@@ -121,6 +123,7 @@
   FILE("parts/mounts/object-page.js") \
   FILE("parts/mounts/offer.js") \
   FILE("parts/name-picker.js") \
+  FILE("parts/namespaces/picker.js") \
   FILE("parts/operations/attention.js") \
   FILE("parts/operations/chart.js") \
   FILE("parts/operations/cluster.js") \
@@ -200,18 +203,22 @@
   FILE("routes.js") \
   FILE("texts.js") \
   FILE("texts/access.js") \
+  FILE("texts/approvals.js") \
   FILE("texts/credentials.js") \
   FILE("texts/forms.js") \
   FILE("texts/guides.js") \
   FILE("texts/home.js") \
   FILE("texts/identity.js") \
   FILE("texts/inventories.js") \
+  FILE("texts/namespaces.js") \
   FILE("texts/operations.js") \
   FILE("texts/secret-tools.js") \
   FILE("texts/secrets.js") \
   FILE("texts/setup.js") \
   FILE("texts/tools.js") \
   FILE("views/absent.js") \
+  FILE("views/approvals/inbox.js") \
+  FILE("views/approvals/request.js") \
   FILE("views/area.js") \
   FILE("views/bookmark.js") \
   FILE("views/credentials/credential.js") \
@@ -240,6 +247,7 @@
   FILE("views/mounts/logins.js") \
   FILE("views/mounts/server-object.js") \
   FILE("views/mounts/server.js") \
+  FILE("views/namespaces/namespaces.js") \
   FILE("views/operations/health.js") \
   FILE("views/operations/home.js") \
   FILE("views/operations/kubernetes.js") \

@@ -2,7 +2,7 @@
 
 import { calls, connect, overdue } from './lib/api.js';
 import { h, keepingFocus, rememberFocus } from './lib/dom.js';
-import { href, match, parse, safeTarget } from './lib/paths.js';
+import { href, match, namespace, parse, safeTarget } from './lib/paths.js';
 import * as router from './lib/router.js';
 import * as session from './lib/session.js';
 import { computed, effect, scoped, signal, untracked } from './lib/signals.js';
@@ -102,6 +102,9 @@ async function showPlace(aborted) {
   const isOpen = isPublic(here);
   if (session.isSealed.peek() && needsUnsealed(here)) return showSealed();
   if (!isOpen && !session.person.peek()) return router.go(href('login', { to: address() }), { replace: true });
+  // A token is of no use above or beside its own namespace.
+  const home = session.person.peek()?.namespace ?? '';
+  if (here.path === 'home' && !namespace.startsWith(home)) return router.go(href('home', {}, home), { replace: true });
   if (!isOpen) prepare(here);
   const routes = isOpen ? PUBLIC_ROUTES : (await import('./routes.js').catch(() => null))?.ROUTES;
   if (!routes) return showOutdated();
@@ -265,11 +268,16 @@ async function start() {
     const here = parse(address());
     if (!isPublic(here)) prepare(here);
     await restored;
+    // Every page begins with this question, so it need not wait for the page's modules.
+    if (session.person.peek() && !isPublic(here))
+      import('./parts/mounts/mounts.js').then(({ mounts }) => mounts()).catch(() => {});
   }
+  // A document that returns from the browser's cache has missed logouts in the other namespaces' documents.
+  addEventListener('pageshow', ({ persisted }) => persisted && location.reload());
   router.start();
   session.shareWithTabs(() => router.place.peek().path === 'login' || !isPublic(router.place.peek()));
   effect(() => {
-    document.title = [title.value, session.cluster.value || texts.product].filter(Boolean).join(' · ');
+    document.title = [title.value, namespace, session.cluster.value || texts.product].filter(Boolean).join(' · ');
   });
   // The renewal of a token changes the person's details, but not who it is.
   const who = computed(() => session.identify(session.person.value));

@@ -40,6 +40,11 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
   ['access/refusals', () => import('./views/policies/refusals.js')],
   ['access/refusals/:id', () => import('./views/policies/refusal.js')],
 
+  // Approvals and namespaces
+  ['approvals', () => import('./views/approvals/inbox.js')],
+  ['approvals/:accessor', () => import('./views/approvals/request.js')],
+  ['setup/namespaces', () => import('./views/namespaces/namespaces.js')],
+
   // Identity
   ['access/people', () => import('./views/identity/people.js')],
   ['access/people/group/:id', () => import('./views/identity/group.js')],

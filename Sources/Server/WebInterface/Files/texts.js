@@ -46,6 +46,24 @@ export const texts = {
     request: (id) => `Request ${id}`,
   },
 
+  held: {
+    title: 'This needs approval',
+    text: 'Nothing has happened yet. Your request waits for approval. Try again when it is approved.',
+    open: 'Open the request',
+    /** @param {string} reason */
+    denied: (reason) => `Your request was denied${reason ? `: ${reason}` : '.'}`,
+  },
+
+  namespace: {
+    label: 'Namespace',
+    root: 'root',
+    /** @param {string} path */
+    current: (path) => `Namespace: ${path}`,
+    all: 'All namespaces',
+    /** @param {string} path */
+    foreign: (path) => `You are logged in to ${path}, and cannot use this namespace.`,
+  },
+
   absent: {
     title: 'This page does not exist',
     text: 'The address may be misspelled, or from another version.',
@@ -66,6 +84,7 @@ export const texts = {
     home: 'Home',
     secrets: 'Secrets',
     credentials: 'Credentials',
+    approvals: 'Approvals',
     access: 'Access',
     inventory: 'Inventory',
     tools: 'Tools',
@@ -96,6 +115,7 @@ export const texts = {
     'operations/audit': 'Audit devices',
     'setup/guides': 'Guides',
     'setup/engines': 'Secrets engines',
+    'setup/namespaces': 'Namespaces',
     'setup/server': 'Server settings',
   }),
 
@@ -123,6 +143,7 @@ export const texts = {
       ['g h', 'Home'],
       ['g s', 'Secrets'],
       ['g c', 'Credentials'],
+      ['g p', 'Approvals'],
       ['g a', 'Access'],
       ['g i', 'Inventory'],
       ['g t', 'Tools'],
@@ -171,6 +192,8 @@ export const texts = {
     /** Other words under which people look for a page. */
     keywords: /** @type {Record<string, string>} */ ({
       account: 'change password copy token',
+      approvals: 'inbox control groups temporary access request',
+      'setup/namespaces': 'tenants teams',
       'access/policies': 'acl policy',
       'access/logins': 'logins users approle ldap',
       'access/people': 'groups entity entities aliases identity',
@@ -210,6 +233,8 @@ export const texts = {
     password: 'Password',
     role: 'Role',
     roleHint: 'Leave this empty for the default role.',
+    otherNamespace: 'Log in to a namespace',
+    namespaceHint: 'Where your login is, such as team-a. Leave this empty for the root.',
     otherPath: 'The method has another path',
     path: 'Path',
     pathHint: 'The path at which an operator enabled the method.',

@@ -196,3 +196,22 @@ def add_directory(site):
         + "objectClass: person\ncn: {{.Username}}\nsn: {{.Username}}\nuserPassword: {{.Password}}\n",
     )
     return ldap
+
+
+def add_on_call(root):
+    """Returns clients of Ann, who may ask for the role `db-admin`, and of Bob, who approves."""
+    if "staff/" not in root.read("sys/auth"):
+        root.write("sys/auth/staff", type="userpass")
+    root.write("sys/policies/acl/db-admin", policy='path "secret/data/db" { capabilities = ["read"] }')
+    clients = []
+    for name, group in (("ann", "on-call"), ("bob", "leads")):
+        root.write(f"auth/staff/users/{name}", password="pa55")
+        client = root.login(f"auth/staff/login/{name}", password="pa55")
+        root.write(
+            f"identity/group/name/{group}", member_entity_ids=[client.read("auth/token/lookup-self")["entity_id"]]
+        )
+        clients.append(client)
+    root.write(
+        "sys/access/roles/db-admin", policies=["db-admin"], requester_groups=["on-call"], approver_groups=["leads"]
+    )
+    return clients

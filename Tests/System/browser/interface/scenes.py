@@ -63,6 +63,17 @@ def group(site):
     return "/ui/access/people/group/" + site.root.read("identity/group/name/platform")["id"]
 
 
+def held(site):
+    ann, _ = contents.add_on_call(site.root)
+    answer = ann.request("POST", "sys/access/request/db-admin", {"reason": "Incident 42: the orders are stuck"})
+    return "/ui/approvals/" + answer["wrap_info"]["accessor"]
+
+
+def teams(site):
+    site.root.write("sys/namespaces/payments", custom_metadata={"owner": "billing"})
+    return "/ui/setup/namespaces"
+
+
 def second_factors(site):
     """For an entity that never logs in, so that other scenes need no code."""
     method = site.root.write("identity/mfa/method/totp", issuer="Acme", method_name="phone")["method_id"]
@@ -303,6 +314,9 @@ WITH_DATA = [
     ("operations-snapshots", "/ui/operations/snapshots", []),
     ("operations-restore", "/ui/operations/snapshots", [with_schedule, "Restore a snapshot"]),
     ("operations-audit", "/ui/operations/audit", []),
+    ("approval", held, []),
+    ("approvals", "/ui/approvals", []),
+    ("namespaces", teams, ["Namespace: root"]),
 ]
 
 WITH_DATABASE = [

@@ -1,6 +1,6 @@
 // The HTTP API. Nothing else in the web interface sends requests.
 
-import { encodePath, hasDotSegment } from './paths.js';
+import { encodePath, hasDotSegment, namespace } from './paths.js';
 import { parse } from './json.js';
 import { signal } from './signals.js';
 
@@ -20,10 +20,12 @@ import { signal } from './signals.js';
  * @property {Blob} [file] Is sent as it is, instead of `body`.
  * @property {Record<string, string | number | undefined>} [query] Never values of secrets: these are in logs.
  * @property {string} [token] Instead of the session's, for example a wrapping token. Empty for none.
+ * @property {string} [namespace] Instead of the page's.
  * @property {string} [wrapTTL]
  * @property {AbortSignal} [signal]
  * @property {boolean} [quiet] Background work that the page does not show among its requests.
  * @property {boolean} [showsWarnings] The page itself shows the warnings in the answer.
+ * @property {boolean} [isNew] It is sent even if the same request is held already.
  * @property {boolean} [isFile] The answer is a file, and `data` its Blob.
  * @property {number[]} [accept] Statuses that are no errors here, such as 404 for an empty list.
  */
@@ -62,6 +64,15 @@ export class ApiError extends Error {
 
 /** The request was not sent, because its path has `.` or `..`. */
 export class DotSegmentError extends Error {}
+
+/** The server has not performed the request, and holds it until others approve it. */
+export class HeldError extends Error {
+  /** @param {string} accessor */
+  constructor(accessor) {
+    super();
+    this.accessor = accessor;
+  }
+}
 
 /** The requests of the present page, without secrets. */
 export const calls = signal(/** @type {Call[]} */ ([]));
@@ -106,6 +117,10 @@ const hooks = {
   failed: (_error) => {},
   /** @param {string} _text */
   warned: (_text) => {},
+  /** @type {(call: Call, options: Options, wrapping: { token: string, accessor: string }) => void} */
+  held: () => {},
+  /** The answer to the same request, if that is held already. @type {(call: Call, options: Options) => Promise<Answer> | null} */
+  resume: () => null,
 };
 
 /** @param {Partial<typeof hooks>} added */
@@ -126,10 +141,15 @@ export async function request(method, path, options = {}) {
   /** @type {Call} */
   const call = { method, path, query, fields: Object.keys(options.body ?? {}), wrapTTL: options.wrapTTL };
   if (!options.quiet) calls.value = [...calls.peek(), call].slice(-20);
+  const resumed = !options.isNew && hooks.resume(call, options);
+  if (resumed) return resumed;
   const token = options.token ?? hooks.token();
   /** @type {Record<string, string>} */
   const headers = { 'X-Vault-Request': 'true' };
   if (token) headers['X-Vault-Token'] = token;
+  const within = options.namespace ?? namespace;
+  // A header takes one character for each byte.
+  if (within) headers['X-Vault-Namespace'] = String.fromCharCode(...new TextEncoder().encode(within));
   if (options.wrapTTL) headers['X-Vault-Wrap-TTL'] = options.wrapTTL;
   if (options.body !== undefined) {
     headers['Content-Type'] = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
@@ -177,6 +197,10 @@ export async function request(method, path, options = {}) {
   const error = new ApiError(status, body?.errors ?? [], call, body, requestId);
   error.field = field;
   if (options.token === undefined) hasWorked ? hooks.worked() : hooks.failed(error);
+  if (body?.wrap_info?.approval_id) {
+    hooks.held(call, options, body.wrap_info);
+    throw new HeldError(body.wrap_info.accessor);
+  }
   if (hasWorked && options.body !== undefined && !options.quiet && !options.showsWarnings) {
     for (const warning of body?.warnings ?? []) hooks.warned(warning);
   }
@@ -230,15 +254,17 @@ export function describe({ method, path, query, fields, wrapTTL }) {
     return describe({ method: 'GET', path, query: [...query, ['list', 'true']], fields });
   const verb = { GET: 'read', LIST: 'list', DELETE: 'delete', PATCH: 'patch' }[method] ?? 'write';
   const words = [
-    'coffer',
-    verb,
+    coffer(verb),
     ...(wrapTTL ? [`-wrap-ttl=${wrapTTL}`] : []),
     quoted(path),
     ...query.map(([name, value]) => `${name}=${quoted(value)}`),
     ...fields.map((name) => `${quoted(name)}=…`),
   ];
-  return { request: `${method} ${addressOf(path, query)}`, command: words.join(' ') };
+  return { request: `${method} ${addressOf(namespace + path, query)}`, command: words.join(' ') };
 }
+
+/** The beginning of a command for the page's namespace. @param {string} verb */
+export const coffer = (verb) => `coffer ${verb}${namespace && ` -namespace=${quoted(namespace)}`}`;
 
 /** One word for a shell. @param {string} word */
 export const quoted = (word) => (/^[\w./:@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);

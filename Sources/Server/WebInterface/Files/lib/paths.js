@@ -7,6 +7,21 @@
 
 export const BASE = '/ui/';
 
+/** A namespace as people type it, in the form `a/b/`. The root is empty. @param {string | null} [text] */
+export function namespacePath(text) {
+  const path = (text ?? '').trim().replace(/^\/+|\/+$/g, '');
+  return path === '' || path === 'root' ? '' : `${path}/`;
+}
+
+/** @param {string} address */
+export const namespaceOf = (address) => namespacePath(parse(address).query.get('namespace'));
+
+/**
+ * The namespace of this document. Another namespace gets another document, so no cache and no running action can
+ * reach it.
+ */
+export const namespace = namespaceOf(globalThis.location?.search ?? '');
+
 /**
  * Encodes a path segment by segment, for addresses and for the API.
  * @param {string} path
@@ -20,9 +35,10 @@ export const hasDotSegment = (path) => /(^|\/)\.\.?(\/|$)/.test(path);
  * The address of a page.
  * @param {string} path below `/ui/`, not encoded
  * @param {Record<string, string | undefined>} [query]
+ * @param {string} [within] its namespace
  */
-export function href(path, query = {}) {
-  const fields = Object.entries(query)
+export function href(path, query = {}, within = namespace) {
+  const fields = Object.entries({ ...query, namespace: within.slice(0, -1) || undefined })
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => (value ? `${name}=${encodeURIComponent(/** @type {string} */ (value))}` : name));
   return BASE + encodePath(path) + (fields.length ? `?${fields.join('&')}` : '');
@@ -33,10 +49,10 @@ export function href(path, query = {}) {
  * @param {string | null | undefined} to
  */
 export function safeTarget(to) {
-  if (!to?.startsWith(BASE) || /[\\\0-\x1f]/.test(to)) return BASE;
+  if (!to?.startsWith(BASE) || /[\\\0-\x1f]/.test(to)) return href('');
   const url = new URL(to, 'http://here.invalid');
   const isHere = url.host === 'here.invalid' && url.pathname.startsWith(BASE);
-  return isHere && !/^(login|start)/.test(url.pathname.slice(BASE.length)) ? url.pathname + url.search : BASE;
+  return isHere && !/^(login|start)/.test(url.pathname.slice(BASE.length)) ? url.pathname + url.search : href('');
 }
 
 /**

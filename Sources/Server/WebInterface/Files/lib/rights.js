@@ -1,6 +1,7 @@
 // What this person may do. Pages draw only actions that the server would accept.
 
 import { read, refusals, write } from './api.js';
+import { namespace } from './paths.js';
 import { person } from './session.js';
 import { effect } from './signals.js';
 
@@ -30,24 +31,38 @@ effect(() => {
 /** The request that is about to leave. @type {{ paths: string[], answer: Promise<Record<string, string[]>> } | null} */
 let next = null;
 
+/** The server keeps all other routes of `sys/` to the root, whatever policies say. */
+const IN_EVERY_NAMESPACE =
+  `access auth capabilities config/control-group control-group events internal/specs internal/ui
+  leases locked-users mfa mounts namespaces policies remount tools wrapping`.split(/\s+/);
+
+/** @param {string} path */
+const isRootOnly = (path) =>
+  path.startsWith('sys/') && !IN_EVERY_NAMESPACE.some((one) => path.startsWith(`sys/${one}`));
+
 /** Frame, tree and view ask at the same moment, and share one request. @param {string} path */
 async function ask(path) {
+  const home = person.peek()?.namespace ?? '';
+  if (!namespace.startsWith(home) || (namespace && isRootOnly(path))) return [];
+  // The policy `default` allows the question only in the token's own namespace. Wrapping always happens there.
+  const asked = path.startsWith('sys/wrapping/') ? path : namespace.slice(home.length) + path;
   if (!next) {
     /** @type {string[]} */
     const paths = [];
     const answer = new Promise((resolve) => setTimeout(resolve)).then(async () => {
       next = null;
-      return (await write('sys/capabilities-self', { paths }, { quiet: true, accept: [400, 403] })).data;
+      return (await write('sys/capabilities-self', { paths }, { namespace: home, quiet: true, accept: [400, 403] }))
+        .data;
     });
     next = { paths, answer };
   }
-  next.paths.push(path);
+  next.paths.push(asked);
   const all = await next.answer.catch((error) => {
     known.delete(path);
     throw error;
   });
   if (!all) known.delete(path);
-  return all?.[path] ?? [];
+  return all?.[asked] ?? [];
 }
 
 /**

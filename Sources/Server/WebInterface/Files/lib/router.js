@@ -1,6 +1,7 @@
 // The address holds the place. Links inside the interface change it without loading a new page.
 
-import { BASE, parse } from './paths.js';
+import { BASE, namespace, namespaceOf, parse } from './paths.js';
+import { carryOver } from './session.js';
 import { onEnd, signal } from './signals.js';
 
 /** @typedef {import('./paths.js').Place} Place */
@@ -81,6 +82,10 @@ async function travelled(to) {
 export async function go(address, { replace = false } = {}) {
   if (guard && !(await guard())) return;
   guard = null;
+  if (namespaceOf(address) !== namespace) {
+    carryOver();
+    return location[replace ? 'replace' : 'assign'](address);
+  }
   if (!replace) {
     index += 1;
     scrolled.delete(index);

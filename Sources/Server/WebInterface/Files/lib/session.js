@@ -1,12 +1,14 @@
 // Who is logged in. Only this module holds the token.
 
 import { connect, read, request, write } from './api.js';
+import { namespacePath } from './paths.js';
 import { signal } from './signals.js';
 
 /**
  * @typedef {object} Person
  * @property {string} name
  * @property {string} accessor
+ * @property {string} namespace that has issued the token
  * @property {string} entity
  * @property {string[]} policies
  * @property {number | null} expires in milliseconds since 1970; null for a token without an end
@@ -42,7 +44,7 @@ export const cluster = signal('');
 const STORED = 'coffer.token';
 /** Present if a login issued the stored token. */
 const ISSUED = 'coffer.issued';
-/** Present if the person wants the session in all tabs and after a reload. It outlasts the visit to a provider. */
+/** Whether the person wants the session in all tabs and after a reload. It outlasts the visit to a provider. */
 const KEEP = 'coffer.keep';
 
 connect({
@@ -61,7 +63,9 @@ connect({
 
 /** Finds out whether the server can be used, and what it is called. Returns whether it has answered. */
 export async function checkServer() {
-  const { body } = await read('sys/seal-status', { token: '', quiet: true }).catch(() => ({ body: null }));
+  const { body } = await read('sys/seal-status', { token: '', namespace: '', quiet: true }).catch(() => ({
+    body: null,
+  }));
   if (!body) return false;
   isSealed.value = body.sealed || !body.initialized;
   // A name that the server made up tells people nothing.
@@ -73,15 +77,17 @@ export async function checkServer() {
  * The same text for all tokens of one person.
  * @param {Person | null} who
  */
-export const identify = (who) => (who ? who.entity || [who.name, ...who.policies].join(' ') : '');
+export const identify = (who) => (who ? who.entity || [who.namespace, who.name, ...who.policies].join(' ') : '');
 
 /**
  * Begins a session with what a login returned.
  * @param {any} auth
+ * @param {string} [namespace] of the login
  */
-export async function begin(auth) {
+export async function begin(auth, namespace = '') {
   await use(auth.client_token, true, {
     name: auth.display_name ?? '',
+    namespace,
     accessor: auth.accessor,
     entity: auth.entity_id,
     policies: auth.policies ?? [],
@@ -93,13 +99,22 @@ export async function begin(auth) {
 /** Begins a session with a token that somebody pasted. @param {string} pasted */
 export const beginWithToken = (pasted) => use(pasted.trim(), false);
 
-/** @param {string} name @param {boolean} isSet */
-const mark = (name, isSet) => (isSet ? sessionStorage.setItem(name, 'yes') : sessionStorage.removeItem(name));
-
 /** Whether the next session outlasts a reload, and other tabs get it. @param {boolean} isWanted */
 export function keep(isWanted) {
-  mark(KEEP, isWanted);
-  if (!isWanted) sessionStorage.removeItem(STORED);
+  if (isWanted) sessionStorage.setItem(KEEP, 'yes');
+  else for (const name of [STORED, KEEP]) sessionStorage.removeItem(name);
+}
+
+/** Whether the person wants this session to outlast a reload. */
+export const isLasting = () => sessionStorage.getItem(KEEP) === 'yes';
+
+/** Leaves the token for the next document. That one takes it out again, unless the session is lasting. */
+export function carryOver(isIssued = person.peek()?.isIssued ?? false) {
+  if (!token) return;
+  if (!isLasting()) sessionStorage.setItem(KEEP, 'no');
+  sessionStorage.setItem(STORED, token);
+  if (isIssued) sessionStorage.setItem(ISSUED, 'yes');
+  else sessionStorage.removeItem(ISSUED);
 }
 
 /**
@@ -124,7 +139,7 @@ export async function restore() {
   }
   const stored = sessionStorage.getItem(STORED);
   if (!stored || person.peek()) return;
-  keep(true);
+  keep(sessionStorage.getItem(KEEP) !== 'no');
   await use(stored, Boolean(sessionStorage.getItem(ISSUED)), undefined, 0).catch((error) => {
     // A server that is sealed or does not answer says nothing about the token.
     if (error.status === 403) forget();
@@ -132,7 +147,7 @@ export async function restore() {
 }
 
 /** @param {string} next */
-const lookUp = (next) => read('auth/token/lookup-self', { token: next, quiet: true });
+const lookUp = (next) => read('auth/token/lookup-self', { token: next, namespace: '', quiet: true });
 
 /**
  * @param {string} next
@@ -156,10 +171,7 @@ async function use(next, isIssued, known, since = Date.now()) {
 function enter(next, self, { isIssued, known, since }) {
   const data = self?.data;
   token = next;
-  if (sessionStorage.getItem(KEEP)) {
-    sessionStorage.setItem(STORED, token);
-    mark(ISSUED, isIssued);
-  }
+  if (isLasting()) carryOver(isIssued);
   period = known?.ttl ?? data?.creation_ttl ?? 0;
   isRenewable = data?.renewable ?? known?.renewable ?? false;
   const ttl = data?.ttl ?? known?.ttl ?? 0;
@@ -169,6 +181,7 @@ function enter(next, self, { isIssued, known, since }) {
   isExpired.value = false;
   person.value = {
     name: data?.meta?.username || data?.display_name || known?.name || '',
+    namespace: namespacePath(data ? data.namespace_path : known?.namespace),
     accessor: data?.accessor ?? known?.accessor ?? '',
     entity: data?.entity_id ?? known?.entity ?? '',
     policies,
@@ -184,7 +197,7 @@ const tell = (message) => tabs?.postMessage(message);
 
 function offer() {
   const who = person.peek();
-  if (who && sessionStorage.getItem(KEEP) && !isExpired.peek()) tell({ kind: 'offered', token, who });
+  if (who && isLasting() && !isExpired.peek()) tell({ kind: 'offered', token, who });
 }
 
 /** Continues the session of another tab, if its token works. @param {string} next @param {boolean} isIssued */
@@ -240,7 +253,7 @@ async function renew(expires) {
   const isUsed = Date.now() - lastUse < Math.max(period * 1000, 60_000);
   if (isRenewable && isUsed && expires > Date.now()) {
     const renewed = token;
-    const options = { token, body: {}, quiet: true, accept: [400, 403] };
+    const options = { token, namespace: '', body: {}, quiet: true, accept: [400, 403] };
     const answer = await request('POST', 'auth/token/renew-self', options).catch(() => null);
     const who = person.peek();
     if (token !== renewed || !who) return;
@@ -268,7 +281,7 @@ export async function end(revoke) {
   const ended = token;
   tell({ kind: 'ended', token });
   forget();
-  if (revoke) await write('auth/token/revoke-self', {}, { token: ended, quiet: true }).catch(() => {});
+  if (revoke) await write('auth/token/revoke-self', {}, { token: ended, namespace: '', quiet: true }).catch(() => {});
 }
 
 export function forget() {

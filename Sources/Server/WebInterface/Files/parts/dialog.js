@@ -5,7 +5,7 @@ import { isGuarded } from '../lib/router.js';
 import { isExpired, isSealed } from '../lib/session.js';
 import { scoped, signal } from '../lib/signals.js';
 import { texts } from '../texts.js';
-import { button, errorText, field, form, refusal } from './fields.js';
+import { button, errorText, errorTitle, field, form, refusal } from './fields.js';
 
 /** @typedef {import('../lib/dom.js').Child} Child */
 
@@ -64,7 +64,7 @@ export function openDialog(title, content, { kind = '', isFirm = false } = {}) {
 export async function showFailure(error) {
   // The login and the page for unsealing say it better.
   if (isExpired.peek() || (isSealed.peek() && !isGuarded())) return;
-  await openDialog(texts.errors.title, (close) => [
+  await openDialog(errorTitle(error), (close) => [
     h('p', { role: 'alert' }, errorText(error)),
     refusal(error),
     h(

@@ -1,6 +1,6 @@
 // Buttons, fields and forms.
 
-import { ApiError, DotSegmentError } from '../lib/api.js';
+import { ApiError, DotSegmentError, HeldError } from '../lib/api.js';
 import { h } from '../lib/dom.js';
 import { href } from '../lib/paths.js';
 import { isExpired, person } from '../lib/session.js';
@@ -161,7 +161,7 @@ function requireFilled(element) {
 export function errorBox(error, kept) {
   const element = h(
     'div',
-    { class: 'message error', role: 'alert' },
+    { class: `message ${error instanceof HeldError ? 'warning' : 'error'}`, role: 'alert' },
     h(
       'div',
       { class: 'stack tight grow' },
@@ -179,6 +179,7 @@ const OPERATIONS = { GET: 'read', LIST: 'list', DELETE: 'delete', PATCH: 'patch'
 
 /** The ID with which operators find a refused request, and "Why?" for people who may ask. @param {unknown} error */
 export function refusal(error) {
+  if (error instanceof HeldError) return h('a', { href: href(`approvals/${error.accessor}`) }, texts.held.open);
   if (!(error instanceof ApiError) || !error.requestId || !person.peek() || isExpired.peek()) return null;
   const element = h('div', { class: 'small muted' }, texts.errors.request(error.requestId));
   const { path, method } = error.call;
@@ -194,8 +195,13 @@ export function refusal(error) {
   return element;
 }
 
+/** @param {unknown} error @param {string} [title] for real failures */
+export const errorTitle = (error, title = texts.errors.title) =>
+  error instanceof HeldError ? texts.held.title : title;
+
 /** Errors for people. @param {unknown} error */
 export function errorText(error) {
+  if (error instanceof HeldError) return texts.held.text;
   if (error instanceof DotSegmentError) return texts.errors.dots;
   if (!(error instanceof ApiError)) return error instanceof Error ? error.message : String(error);
   if (!error.status) return /^(GET|LIST)$/.test(error.call.method) ? texts.errors.offline : texts.errors.unconfirmed;

@@ -4,7 +4,7 @@ import { h } from '../lib/dom.js';
 import { icon } from '../lib/icons.js';
 import { onEnd, signal, untracked } from '../lib/signals.js';
 import { texts } from '../texts.js';
-import { button, errorText, refusal } from './fields.js';
+import { button, errorText, errorTitle, refusal } from './fields.js';
 
 /** @typedef {import('../lib/dom.js').Child} Child */
 
@@ -28,7 +28,7 @@ export const failedPage = (error, retry) =>
     empty({
       icon: 'warning',
       isPage: true,
-      title: texts.errors.page,
+      title: errorTitle(error, texts.errors.page),
       text: errorText(error),
       action: [refusal(error), button(texts.errors.retry, retry)],
     }),
@@ -48,7 +48,7 @@ export const failure = (error, retry, kept) =>
     h(
       'div',
       { class: 'stack tight grow' },
-      h('b', null, texts.errors.title),
+      h('b', null, errorTitle(error)),
       h('div', null, errorText(error)),
       kept,
       refusal(error),

@@ -166,6 +166,7 @@ export const access = {
     operations: /** @type {[string, string][]} */ ([
       ['read', 'Read'],
       ['list', 'List'],
+      ['scan', 'Scan'],
       ['create', 'Create'],
       ['update', 'Update'],
       ['patch', 'Patch'],
@@ -176,6 +177,8 @@ export const access = {
     action: 'Explain',
     /** @param {string} operation @param {string} path */
     allowed: (operation, path) => `Allowed to ${operation} ${path}`,
+    /** @param {string} operation @param {string} path */
+    needsApproval: (operation, path) => `Needs approval to ${operation} ${path}`,
     /** @param {string} operation @param {string} path */
     denied: (operation, path) => `Not allowed to ${operation} ${path}`,
     decides: 'The rule that decides',

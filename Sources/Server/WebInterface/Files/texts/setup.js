@@ -182,6 +182,7 @@ export const kindTexts = {
   zeroAddress: ['Any address', 'Roles whose passwords work on all machines.'],
   quotaConfig: ['All rate limits', 'Exempt paths, headers and auditing.'],
   cors: ['CORS', 'Websites that may use the API.'],
+  controlGroup: ['Approvals', 'How long a request can wait for approval.'],
   keyRotation: ['Key rotation', 'When the storage gets a new key.'],
 
   // Actions

@@ -1,7 +1,8 @@
 // A form as a command, and as a block for `coffer config apply`. Both take secrets from the environment.
 
-import { quoted } from '../../lib/api.js';
+import { coffer, quoted } from '../../lib/api.js';
 import { asText, typeOf } from '../../lib/json.js';
+import { namespace } from '../../lib/paths.js';
 import { words } from './kinds.js';
 import { endangeredSecrets } from './update.js';
 import { bodyOf, isEmpty, isSet, valuesIn, withUnit } from './values.js';
@@ -79,7 +80,7 @@ export function asCommand(subject, changes) {
     ...(complex.length ? [`- <<'EOF'\n${asText(Object.fromEntries(complex))}\nEOF`] : []),
   ];
   return {
-    text: [`coffer write ${lines.length ? '' : '-f '}${quoted(subject.path)}`, ...lines].join(' \\\n  '),
+    text: [`${coffer('write')} ${lines.length ? '' : '-f '}${quoted(subject.path)}`, ...lines].join(' \\\n  '),
     variables: secrets.map(variableOf),
     leftOut: leftOut.filter(isWritable).map(({ name }) => name),
   };
@@ -93,6 +94,13 @@ function hcl(value, indent = '  ') {
   const members = Object.entries(value).map(([name, one]) => `${indent}  ${hcl(name)} = ${hcl(one, `${indent}  `)}\n`);
   return members.length ? `{\n${members.join('')}${indent}}` : '{}';
 }
+
+/** @param {string} block */
+const inNamespace = (block) =>
+  namespace
+    .split('/')
+    .slice(0, -1)
+    .reduceRight((inner, name) => `namespace ${hcl(name)} {\n${inner.replace(/^/gm, '  ')}\n}`, block);
 
 /** @param {Subject} subject with the object's name @param {Values} changes @returns {Code} */
 export function asBlock(subject, changes) {
@@ -112,7 +120,7 @@ export function asBlock(subject, changes) {
   const owner = ['system', 'identity', 'token'].includes(mount.type) ? '' : mount.path.replace(/^auth\/|\/$/g, '');
   const head = [kind.block, ...[owner, name].filter(Boolean).map((label) => hcl(label))].join(' ');
   return {
-    text: `${head} {\n${lines.map(([key, text]) => `  ${key.padEnd(width)} = ${text}\n`).join('')}}`,
+    text: inNamespace(`${head} {\n${lines.map(([key, text]) => `  ${key.padEnd(width)} = ${text}\n`).join('')}}`),
     variables: secrets.map(variableOf),
     leftOut: leftOut.map((field) => field.name),
   };

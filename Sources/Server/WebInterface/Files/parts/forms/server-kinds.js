@@ -59,6 +59,9 @@ const mount = (table, block) => ({
       ),
 });
 
+/** @type {Partial<Field>} */
+const GROUP_NAMES = { namesAt: 'identity/group/name/' };
+
 const AUDIT_TYPES = {
   file: 'file_path mode chain chain_key_file',
   socket: 'address socket_type write_timeout',
@@ -166,6 +169,20 @@ export const SERVER_KINDS = {
       reshape: (declared) => declared.filter(({ name }) => name !== 'enable'),
       fields: { allowed_origins: { problemOf: lockOut } },
     },
+    {
+      path: 'access/roles/{name}',
+      block: 'access_role',
+      isSudo: true,
+      usual: 'policies requester_groups approver_groups approvals ttl',
+      columns: 'policies requester_groups approver_groups ttl',
+      fields: { requester_groups: GROUP_NAMES, approver_groups: GROUP_NAMES },
+    },
+    {
+      path: 'namespaces/{name}',
+      usual: 'custom_metadata',
+      reshape: (declared) => declared.filter(({ name }) => name !== 'seal'),
+    },
+    { path: 'config/control-group', text: 'controlGroup', block: 'control_group_config' },
     { path: 'rotate/config', text: 'keyRotation' },
     {
       path: 'storage/raft/snapshot-auto/config/{name}',
@@ -223,7 +240,7 @@ export const SERVER_KINDS = {
       columns: 'issuer allowed_client_ids scopes_supported',
       fields: {
         scopes_supported: { namesAt: 'identity/oidc/scope/' },
-        issuer: { decode: (url) => url.split('/v1/identity/')[0] },
+        issuer: { decode: (url) => url.split('/v1/')[0] },
       },
     },
   ],

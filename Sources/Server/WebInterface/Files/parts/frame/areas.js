@@ -33,6 +33,7 @@ export const AREAS = [
     isOnePage: true,
     pages: [{ path: 'credentials/', engine: ({ type }) => CREDENTIAL_ENGINES.includes(type) }],
   },
+  { id: 'approvals', icon: 'check', key: 'p', isOnePage: true, pages: [{ path: 'approvals' }] },
   {
     id: 'access',
     icon: 'shield',
@@ -96,7 +97,12 @@ export const AREAS = [
     pages: [
       { path: 'setup/guides', need: ['sys/mounts', 'read'] },
       { path: 'setup/engines', need: ['sys/mounts', 'read'] },
-      { path: 'setup/server', need: ['sys/quotas/rate-limit/', 'list'] },
+      { path: 'setup/namespaces', need: ['sys/namespaces/', 'list'] },
+      {
+        path: 'setup/server',
+        need: ['sys/quotas/rate-limit/', 'list'],
+        alternatives: [['sys/policies/password/', 'list']],
+      },
     ],
   },
 ];

@@ -15,6 +15,8 @@ const PAGES = [
   [/^access\/identity\/entities\/([\da-f-]{36})/, 'access/people/$1'],
   [/^access\/identity\/groups\/([\da-f-]{36})/, 'access/people/group/$1'],
   [/^access\/identity/, 'access/people'],
+  [/^access\/namespaces/, 'setup/namespaces'],
+  [/^access\/control-groups(\/.+)?/, 'approvals$1'],
   [/^access\/(leases|mfa)(\/|$)/, 'access/$1'],
   [/^access\/oidc($|\/(clients|keys|assignments|providers|scopes))/, 'access/oidc'],
   [/^access\/(.+)\/item\/(user|group|cert)\/(?:show|edit)\/(.+)/, 'access/logins/$1/$2s/$3'],

@@ -3,14 +3,16 @@
 import { h, listen } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import * as keys from '../../lib/keys.js';
-import { href } from '../../lib/paths.js';
+import { href, namespace } from '../../lib/paths.js';
 import { go, place } from '../../lib/router.js';
 import { cluster, end, person } from '../../lib/session.js';
 import { computed, effect, signal, untracked } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { AREAS, allowedAreas, isAt } from './areas.js';
+import '../approvals/held.js';
 import { attempt, button, check } from '../fields.js';
 import { menu } from '../menu.js';
+import { namespacePicker } from '../namespaces/picker.js';
 import { duration } from '../time.js';
 
 const t = texts.frame;
@@ -54,6 +56,7 @@ export function frame(outlet) {
         h('img', { src: import.meta.resolve('../../icon.svg'), alt: '' }),
         h('span', null, texts.product),
       ),
+      namespacePicker(),
       h('button', { type: 'button', class: 'button search only-wide', onclick: find }, icon('search'), t.search),
       button(null, () => void find(), { kind: 'quiet only-narrow', icon: icon('search'), name: t.search }),
       h('span', { class: 'push only-wide' }),
@@ -61,7 +64,15 @@ export function frame(outlet) {
       account(),
     ),
     navigation(isOpen),
-    h('main', { id: 'main', tabindex: -1 }, outlet),
+    h('main', { id: 'main', tabindex: -1 }, foreignNotice(), outlet),
+  );
+}
+
+function foreignNotice() {
+  const home = person.peek()?.namespace ?? '';
+  return (
+    !namespace.startsWith(home) &&
+    h('div', { class: 'message warning' }, h('a', { href: href('home', {}, home) }, texts.namespace.foreign(home)))
   );
 }
 
@@ -134,7 +145,7 @@ function account() {
           ),
         ),
         'line',
-        { label: t.myAccount, icon: 'person', action: () => go(href('account')) },
+        { label: t.myAccount, icon: 'person', action: () => go(href('account', {}, who?.namespace)) },
         { label: t.requests, icon: 'terminal', action: async () => (await import('./calls.js')).showCalls() },
         { label: t.keys, icon: 'info', action: showKeys },
         { label: t.theme(isDark()), icon: 'show', action: changeTheme },

@@ -2,6 +2,7 @@
 
 import { href } from '../../lib/paths.js';
 import { may } from '../../lib/rights.js';
+import { person } from '../../lib/session.js';
 import { texts } from '../../texts.js';
 import { addressOf, roles } from '../credentials/credentials.js';
 import { entities, groups, nameOf } from '../identity/identity.js';
@@ -47,7 +48,7 @@ export async function pages() {
       label: texts.frame.myAccount,
       hint: t.page,
       icon: 'person',
-      address: href('account'),
+      address: href('account', {}, person.peek()?.namespace),
       keywords: t.keywords.account,
     },
   ];

@@ -2,7 +2,7 @@
 
 import { list, request, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { href } from '../../lib/paths.js';
+import { href, namespace } from '../../lib/paths.js';
 import { guides } from '../../texts/guides.js';
 import { HOUR, mount, mountAt, policy, record, stored } from './items.js';
 import { existing } from './plan.js';
@@ -30,7 +30,7 @@ const policyOf = ({ role }) => `${role}-certificates`;
 
 /** Where clients find the issuers and revocation lists of a mount. @param {string} path @param {string} address */
 function urls(path, address) {
-  const base = `${address.replace(/\/+$/, '')}/v1/${path}`;
+  const base = `${address.replace(/\/+$/, '')}/v1/${namespace}${path}`;
   const isSet = (/** @type {import('./items.js').Fields} */ found) => Object.values(found).flat().some(Boolean);
   return [
     record({

@@ -1,6 +1,8 @@
 // What the guide to Kubernetes asks people to create in their cluster. Names are quoted, because YAML would read some
 // as numbers or booleans.
 
+import { namespace as tenant } from '../../lib/paths.js';
+
 /** @typedef {import('./questions.js').Answers} Answers */
 
 export const AUDIENCE = 'vault';
@@ -44,18 +46,19 @@ export function syncedSecret({ application, namespace, account, address, mount, 
   const head = (/** @type {string} */ kind) => `apiVersion: secrets.hashicorp.com/v1beta1
 kind: ${kind}
 metadata: {name: "${application}", namespace: "${namespace}"}`;
+  const within = tenant && `\n  namespace: ${JSON.stringify(tenant)}`;
   return `${head('VaultConnection')}
 spec: {address: "${address}"}
 ---
 ${head('VaultAuth')}
-spec:
+spec:${within}
   vaultConnectionRef: "${application}"
   method: kubernetes
   mount: "${mount}"
   kubernetes: {role: "${application}", serviceAccount: "${account}", audiences: [${AUDIENCE}]}
 ---
 ${head('VaultStaticSecret')}
-spec:
+spec:${within}
   vaultAuthRef: "${application}"
   type: kv-v2
   mount: "${kv}"

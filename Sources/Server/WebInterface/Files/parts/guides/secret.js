@@ -1,8 +1,8 @@
 // The guide to a first secret.
 
-import { read, write } from '../../lib/api.js';
+import { coffer, read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { href } from '../../lib/paths.js';
+import { href, namespace } from '../../lib/paths.js';
 import { guides } from '../../texts/guides.js';
 import { applicationSecrets, stored } from './items.js';
 import { existing } from './plan.js';
@@ -71,9 +71,12 @@ export const secret = {
       h('p', null, guides.givePolicy(application), ' ', h('a', { href: href(`secrets/${name}`) }, t.open)),
       snippet(
         t.command,
-        `coffer exec -address='${location.origin}' -env=${variable}=${name}#${key} -- ./${application}`,
+        `${coffer('exec')} -address='${location.origin}' -env=${variable}=${name}#${key} -- ./${application}`,
       ),
-      snippet(t.request, `curl -H "X-Vault-Token: $VAULT_TOKEN" '${location.origin}/v1/${pathOf(answers)}'`),
+      snippet(
+        t.request,
+        `curl -H "X-Vault-Token: $VAULT_TOKEN" '${location.origin}/v1/${namespace}${pathOf(answers)}'`,
+      ),
     ];
   },
 };

@@ -1,6 +1,6 @@
 // The guide to single sign-on with an OpenID provider.
 
-import { write } from '../../lib/api.js';
+import { coffer, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
 import { guides } from '../../texts/guides.js';
@@ -18,13 +18,13 @@ import { finding, trialLogin } from './trial.js';
 const t = guides.sso;
 /** The same name and rule as in the Helm chart's preset. */
 const ADMINISTRATOR = 'coffer-admin';
-const EVERYTHING = ['create', 'read', 'update', 'patch', 'delete', 'list', 'sudo'];
+const EVERYTHING = ['create', 'read', 'update', 'patch', 'delete', 'list', 'scan', 'sudo'];
 
 /** @param {Answers} answers */
 const configOf = (answers) => `auth/${answers.mount}/config`;
 /** @param {Answers} answers */
 const redirectURIs = (answers) => [
-  location.origin + href(`vault/auth/${answers.mount}/oidc/callback`),
+  location.origin + href(`vault/auth/${answers.mount}/oidc/callback`, {}, ''),
   'http://localhost:8250/oidc/callback',
 ];
 /** Google puts no groups into its tokens. @param {string} provider */
@@ -149,7 +149,7 @@ export const sso = {
     snippet(t.link(answers.role), location.origin + href('login')),
     snippet(
       t.command,
-      `coffer login -address='${location.origin}' -method=oidc -path=${answers.mount} role=${answers.role}`,
+      `${coffer('login')} -address='${location.origin}' -method=oidc -path=${answers.mount} role=${answers.role}`,
     ),
     snippet({ name: t.redirects, about: t.keepRedirects }, redirectURIs(answers).join('\n')),
   ],

@@ -1,6 +1,7 @@
 // The entities, groups and auth methods that the person may see, to turn IDs into names.
 
 import { may, readIfAllowed } from '../../lib/rights.js';
+import { plainType } from '../mounts/mounts.js';
 import { linkIfReadable } from '../policies/holders.js';
 import { choicesOf, listWithInfo, nameOf, sortedByName } from './identity.js';
 
@@ -25,7 +26,11 @@ export async function loadDirectory(signal) {
   ]);
   const mounts =
     table &&
-    Object.entries(table).map(([path, { accessor, type }]) => ({ id: accessor, name: path.slice(0, -1), type }));
+    Object.entries(table).map(([path, { accessor, type }]) => ({
+      id: accessor,
+      name: path.slice(0, -1),
+      type: plainType(type),
+    }));
   return { entities, groups, mounts: mounts && sortedByName(mounts) };
 }
 

@@ -4,7 +4,7 @@ import { read } from '../../lib/api.js';
 import { href } from '../../lib/paths.js';
 import { forgetRights, may } from '../../lib/rights.js';
 import { setup } from '../../texts/setup.js';
-import { forgetMounts } from './mounts.js';
+import { forgetMounts, plainType } from './mounts.js';
 
 /**
  * @typedef {object} MountClass
@@ -62,7 +62,13 @@ export async function entriesOf({ name, table, prefix }, signal) {
     read('sys/internal/ui/mounts', { signal, quiet: true }),
   ]);
   return Object.entries({ ...all?.data, ...visible.data[name] })
-    .map(([path, entry]) => ({ config: {}, ...entry, path: prefix + path, name: path.slice(0, -1) }))
+    .map(([path, entry]) => ({
+      config: {},
+      ...entry,
+      type: plainType(entry.type),
+      path: prefix + path,
+      name: path.slice(0, -1),
+    }))
     .sort((one, other) => (one.path < other.path ? -1 : 1));
 }
 

@@ -19,6 +19,9 @@ export const forgetMounts = () => {
   known = null;
 };
 
+/** Below the root, the types of built-in mounts have a prefix. @param {string} type */
+export const plainType = (type) => type.replace(/^ns_/, '');
+
 /** @returns {Promise<Mount[]>} sorted by path */
 export function mounts() {
   const who = identify(person.peek());
@@ -27,7 +30,7 @@ export function mounts() {
       Object.entries(data.secret ?? {})
         .map(([path, { type, options, description, accessor }]) => ({
           path,
-          type,
+          type: plainType(type),
           version: Number(options?.version ?? 1),
           description,
           accessor,

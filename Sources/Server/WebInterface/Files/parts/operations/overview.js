@@ -7,7 +7,7 @@ import { readIfAllowed, rights } from '../../lib/rights.js';
 import { home as t } from '../../texts/home.js';
 import { operations } from '../../texts/operations.js';
 import { allowedAreas } from '../frame/areas.js';
-import { mounts } from '../mounts/mounts.js';
+import { mounts, plainType } from '../mounts/mounts.js';
 import { section } from '../page.js';
 import { ago } from '../time.js';
 import { attention } from './attention.js';
@@ -132,7 +132,7 @@ export async function overview(signal) {
   const pages = areas.flatMap((area) => area.pages.map(({ path }) => path));
   /** @type {{ type: string }[] | null} */
   const methods = auth && Object.values(auth);
-  const isFresh = [engines, methods].some((all) => all?.every(({ type }) => BUILT_IN.includes(type)));
+  const isFresh = [engines, methods].some((all) => all?.every(({ type }) => BUILT_IN.includes(plainType(type))));
   const usesKubernetes = methods?.some(({ type }) => type === 'kubernetes') ?? true;
   /** @type {Card[]} */
   const all = [

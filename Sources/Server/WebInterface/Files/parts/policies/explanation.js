@@ -24,6 +24,7 @@ const t = access.explain;
 /**
  * @typedef {object} Explanation
  * @property {boolean} allowed
+ * @property {boolean} [needs_approval]
  * @property {string} operation
  * @property {string} path
  * @property {string} reason
@@ -48,8 +49,8 @@ export function explained(explanation, { warnings = [], canEdit = false, after }
     'div',
     { class: 'stack wide' },
     message(
-      allowed ? 'good' : 'error',
-      h('b', null, (allowed ? t.allowed : t.denied)(operation, path)),
+      allowed ? 'good' : explanation.needs_approval ? 'warning' : 'error',
+      h('b', null, (allowed ? t.allowed : explanation.needs_approval ? t.needsApproval : t.denied)(operation, path)),
       h('div', null, sentence(reason)),
       ...warnings.map((warning) => h('div', { class: 'muted' }, warning)),
     ),

@@ -7,7 +7,7 @@
  */
 /** @typedef {{ path: string, about: string, capabilities: string[] }} RuleTarget */
 
-export const CAPABILITIES = ['read', 'list', 'create', 'update', 'patch', 'delete', 'sudo'];
+export const CAPABILITIES = ['read', 'list', 'scan', 'create', 'update', 'patch', 'delete', 'sudo'];
 
 /**
  * The routes of an OpenAPI document as paths of rules.

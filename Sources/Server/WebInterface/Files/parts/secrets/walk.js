@@ -1,10 +1,23 @@
 // Finds all secrets below folders.
 
+import { read } from '../../lib/api.js';
+import { may } from '../../lib/rights.js';
 import { inBatches } from '../batches.js';
-import { listFolder, secretAt } from './kv.js';
+import { isKeyValue, isPlainPath, listFolder, listPath, secretAt } from './kv.js';
 import { secretTree } from './secret-tree.js';
 
 /** @typedef {{ found: string[], denied: string[] }} Walk `denied` are the folders that the person may not list. */
+
+const RULES = 'sys/internal/ui/resultant-acl';
+
+/** A scan is silent about denied folders. Whoever moves or deletes a folder has to learn what stays. @param {string} path */
+async function isScannable(path) {
+  if (!(await may(path, false, 'scan')) || !(await may(RULES, false, 'read'))) return false;
+  const { data } = await read(RULES, { quiet: true });
+  /** @type {{ capabilities: string[] }[]} */
+  const rules = [data.exact_paths, data.glob_paths].flatMap((paths) => Object.values(paths ?? {}));
+  return !rules.some(({ capabilities }) => capabilities.includes('deny'));
+}
 
 /**
  * @param {string[]} paths of secrets and folders, with their mounts
@@ -18,6 +31,17 @@ export async function secretsIn(paths, signal) {
   const walk = { found: [], denied: [] };
   const childrenOf = async (/** @type {string} */ folder) => {
     const { mount, path } = await secretAt(folder);
+    if (paths.includes(folder) && isKeyValue(mount) && (await isScannable(listPath(mount, path)))) {
+      const { data } = await read(listPath(mount, path), {
+        query: { scan: 'true' },
+        accept: [404],
+        quiet: true,
+        signal,
+      });
+      /** @type {string[]} */
+      const names = data?.keys ?? [];
+      if (names.every((name) => isPlainPath(name) && !name.endsWith('/'))) return names.map((name) => folder + name);
+    }
     // A folder without a name would list its parent again.
     if (!folder.endsWith('//') && (await tree.mayList(folder)))
       return (await listFolder(mount, path)).map((name) => folder + name);

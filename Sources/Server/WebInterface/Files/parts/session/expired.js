@@ -17,7 +17,8 @@ export async function logInAgain() {
   isOpen = true;
   // Values that are on the screen are masked again.
   dispatchEvent(new Event('coffer-mask'));
-  const all = await methods();
+  const namespace = person.peek()?.namespace ?? '';
+  const all = await methods(namespace);
   const hasWorked = await openDialog(
     texts.expired.title,
     (close) => {
@@ -25,7 +26,7 @@ export async function logInAgain() {
       effect(() => void (isExpired.value || queueMicrotask(() => close(true))));
       return [
         h('p', null, texts.expired.text),
-        loginForm({ methods: all, isDialog: true, done: () => close(true) }),
+        loginForm({ methods: all, namespace, isDialog: true, done: () => close(true) }),
         h(
           'div',
           null,

@@ -2,6 +2,7 @@
 
 import { read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
+import { namespace as present, namespacePath } from '../../lib/paths.js';
 import { begin, beginWithToken, keep } from '../../lib/session.js';
 import { signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
@@ -9,12 +10,22 @@ import { check, field, form, select } from '../fields.js';
 
 const t = texts.login;
 const REMEMBERED = 'coffer.method';
+const LAST_NAMESPACE = 'coffer.namespace';
+
+/** Teams often log in above the namespace that a link leads to. */
+export function usualNamespace() {
+  const last = localStorage.getItem(LAST_NAMESPACE);
+  return last !== null && present.startsWith(last) ? last : present;
+}
 
 /** @typedef {{ id: string, label: string, type: string, mount: string, isListed?: boolean }} Method */
 
-/** The methods that operators list (`listing_visibility=unauth`), then those that every server may have. */
-export async function methods() {
-  const answer = await read('sys/internal/ui/mounts', { token: '', quiet: true }).catch(() => null);
+/**
+ * The methods that operators list (`listing_visibility=unauth`), then those that every server may have.
+ * @param {string} namespace
+ */
+export async function methods(namespace) {
+  const answer = await read('sys/internal/ui/mounts', { token: '', namespace, quiet: true }).catch(() => null);
   /** @type {Method[]} */
   const listed = Object.entries(answer?.data?.auth ?? {})
     .map(([path, { type, description }]) => {
@@ -35,12 +46,13 @@ export async function methods() {
 }
 
 /**
- * @param {{ methods: Method[], done: () => unknown, isDialog?: boolean }} options `done` runs when the session has
- *   begun
+ * @param {{ methods: Method[], namespace: string, done: (namespace: string) => unknown, isDialog?: boolean }} options
+ *   `methods` are those of `namespace`; `done` runs when the session has begun
  */
-export function loginForm({ methods: all, done, isDialog = false }) {
+export function loginForm({ methods: first, namespace, done, isDialog = false }) {
   const remembered = localStorage.getItem(REMEMBERED);
-  const method = signal(all.find(({ id }) => id === remembered) ?? all[0]);
+  const all = signal(first);
+  const method = signal(first.find(({ id }) => id === remembered) ?? first[0]);
   /** What the server still wants after the credentials. */
   const second = signal(/** @type {any} */ (null));
 
@@ -50,8 +62,17 @@ export function loginForm({ methods: all, done, isDialog = false }) {
       second.value = auth.mfa_requirement;
       return;
     }
-    await begin(auth);
-    await done();
+    await begin(auth, namespace);
+    await done(namespace);
+  };
+
+  const changeNamespace = async (/** @type {string} */ typed) => {
+    namespace = namespacePath(typed);
+    const found = await methods(namespace);
+    if (namespace !== namespacePath(typed)) return;
+    // The chosen method stays, and with it what was typed.
+    const chosen = method.peek();
+    all.value = found.some(({ id }) => id === chosen.id) ? found : [...found, chosen];
   };
 
   const credentials = () => {
@@ -70,7 +91,11 @@ export function loginForm({ methods: all, done, isDialog = false }) {
     // A session that continues in a dialog stays as it was.
     const stay = !isDialog && check(t.keep, { name: 'keep', checked: true });
     /** @param {Record<string, string>} data */
-    const remember = (data) => isDialog || keep(data.keep === 'on');
+    const remember = (data) => {
+      if (isDialog) return;
+      keep(data.keep === 'on');
+      if (present || namespace) localStorage.setItem(LAST_NAMESPACE, namespace);
+    };
     if (type === 'token') {
       return form(
         {
@@ -78,7 +103,7 @@ export function loginForm({ methods: all, done, isDialog = false }) {
           submit: async (data) => {
             remember(data);
             await beginWithToken(data.token);
-            await done();
+            await done(namespace);
           },
         },
         field(t.token, { name: 'token', type: 'password', required: true, autofocus: true }),
@@ -92,7 +117,7 @@ export function loginForm({ methods: all, done, isDialog = false }) {
           submit: async (data) => {
             remember(data);
             const { authorise } = await import('./oidc.js');
-            const answer = await authorise(at(data), data.role ?? '', isDialog);
+            const answer = await authorise(at(data), data.role ?? '', isDialog, namespace);
             if (answer) await finish(answer);
           },
         },
@@ -109,7 +134,7 @@ export function loginForm({ methods: all, done, isDialog = false }) {
           const answer = await write(
             `auth/${at(data)}/login/${data.username.trim()}`,
             { password: data.password },
-            { token: '', quiet: true },
+            { token: '', namespace, quiet: true },
           );
           await finish(answer.auth);
         },
@@ -123,34 +148,50 @@ export function loginForm({ methods: all, done, isDialog = false }) {
 
   return h('div', { class: 'stack' }, () =>
     second.value
-      ? passcodeForm(second.value, finish, () => {
+      ? passcodeForm(second.value, namespace, finish, () => {
           second.value = null;
         })
       : [
-          field(t.method, {
-            control: select(
-              all.map(({ id, label }) => [id, label]),
-              {
-                value: method.peek().id,
-                onchange: (/** @type {any} */ event) => {
-                  method.value = all.find(({ id }) => id === event.target.value) ?? all[0];
-                  localStorage.setItem(REMEMBERED, method.peek().id);
+          !isDialog && namespaceField(namespace, changeNamespace),
+          () =>
+            field(t.method, {
+              control: select(
+                all.value.map(({ id, label }) => [id, label]),
+                {
+                  value: method.peek().id,
+                  onchange: (/** @type {any} */ event) => {
+                    method.value = all.peek()[event.target.selectedIndex];
+                    localStorage.setItem(REMEMBERED, method.peek().id);
+                  },
                 },
-              },
-            ),
-          }),
+              ),
+            }),
           credentials,
         ],
   );
 }
 
+/** @param {string} namespace @param {(typed: string) => unknown} changed */
+const namespaceField = (namespace, changed) =>
+  h(
+    'details',
+    { open: namespace !== '' },
+    h('summary', null, t.otherNamespace),
+    field(texts.namespace.label, {
+      value: namespace.slice(0, -1),
+      hint: t.namespaceHint,
+      oninput: (/** @type {{ target: HTMLInputElement }} */ { target }) => changed(target.value),
+    }),
+  );
+
 /**
  * The second factor: one passcode for each rule that asks for one.
  * @param {any} requirement
+ * @param {string} namespace of the login
  * @param {(auth: any) => Promise<void>} finish
  * @param {() => void} back
  */
-export function passcodeForm(requirement, finish, back) {
+export function passcodeForm(requirement, namespace, finish, back) {
   const rules = Object.entries(requirement.mfa_constraints ?? {});
   return form(
     {
@@ -169,7 +210,7 @@ export function passcodeForm(requirement, finish, back) {
         const answer = await write(
           'sys/mfa/validate',
           { mfa_request_id: requirement.mfa_request_id, mfa_payload: payload },
-          { token: '', quiet: true },
+          { token: '', namespace, quiet: true },
         );
         await finish(answer.auth);
       },

@@ -1,10 +1,10 @@
 // Logins at an OpenID provider. The browser leaves the page for it, or opens a second tab if somebody was working.
 
 import { read, write } from '../../lib/api.js';
-import { encodePath, safeTarget } from '../../lib/paths.js';
+import { encodePath, namespace as present, safeTarget } from '../../lib/paths.js';
 import { texts } from '../../texts.js';
 
-/** @typedef {{ mount: string, state: string, nonce: string, to: string }} Pending */
+/** @typedef {{ namespace: string, mount: string, state: string, nonce: string, to: string }} Pending */
 
 const PENDING = 'coffer.oidc';
 const CHANNEL = 'coffer-oidc';
@@ -17,29 +17,30 @@ const callback = (mount) => `${location.origin}/ui/vault/auth/${encodePath(mount
  * @param {string} mount
  * @param {string} role
  * @param {boolean} inSecondTab
+ * @param {string} [namespace] of the auth method
  * @returns {Promise<any>} nothing when the browser leaves this page
  */
-export async function authorise(mount, role, inSecondTab) {
+export async function authorise(mount, role, inSecondTab, namespace = present) {
   const nonce = Array.from(crypto.getRandomValues(new Uint8Array(20)), (byte) =>
     byte.toString(16).padStart(2, '0'),
   ).join('');
   const answer = await write(
     `auth/${mount}/oidc/auth_url`,
     { role, redirect_uri: callback(mount), client_nonce: nonce },
-    { token: '', quiet: true },
+    { token: '', namespace, quiet: true },
   );
   const address = answer.data?.auth_url;
   if (!/^https?:/.test(address ?? '')) throw new Error(texts.login.noProvider);
   const state = new URL(address).searchParams.get('state') ?? '';
   if (!inSecondTab) {
     const to = safeTarget(new URLSearchParams(location.search).get('to'));
-    sessionStorage.setItem(PENDING, JSON.stringify({ mount, state, nonce, to }));
+    sessionStorage.setItem(PENDING, JSON.stringify({ namespace, mount, state, nonce, to }));
     location.assign(address);
     return new Promise(() => {});
   }
   const code = codeFromSecondTab(state);
   open(address, '_blank', 'noopener');
-  return complete({ mount, state, nonce, to: '' }, await code);
+  return complete({ namespace, mount, state, nonce, to: '' }, await code);
 }
 
 /** @param {string} state @returns {Promise<string>} */
@@ -62,9 +63,10 @@ function codeFromSecondTab(state) {
 }
 
 /** @param {Pending} pending @param {string} code */
-async function complete({ mount, state, nonce }, code) {
+async function complete({ namespace, mount, state, nonce }, code) {
   const answer = await read(`auth/${mount}/oidc/callback`, {
     token: '',
+    namespace,
     quiet: true,
     query: { state, code, client_nonce: nonce },
   });
@@ -75,13 +77,14 @@ async function complete({ mount, state, nonce }, code) {
  * Ends a login that began in this tab; or passes the code to the tab where it began.
  * @param {string} state
  * @param {string} code
- * @returns {Promise<{ auth: any, to: string } | null>} null if another tab goes on
+ * @returns {Promise<{ auth: any, namespace: string, to: string } | null>} null if another tab goes on
  */
 export async function returned(state, code) {
   /** @type {Pending | null} */
   const pending = JSON.parse(sessionStorage.getItem(PENDING) ?? 'null');
   sessionStorage.removeItem(PENDING);
-  if (pending?.state === state) return { auth: await complete(pending, code), to: safeTarget(pending.to) };
+  if (pending?.state === state)
+    return { auth: await complete(pending, code), namespace: pending.namespace, to: safeTarget(pending.to) };
   const channel = new BroadcastChannel(CHANNEL);
   channel.postMessage({ state, code });
   await new Promise((resolve, reject) => {

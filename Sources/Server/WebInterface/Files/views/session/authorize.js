@@ -23,7 +23,7 @@ export async function load({ params, query }) {
     forget();
     return {};
   }
-  const fields = Object.fromEntries(query);
+  const { namespace: _, ...fields } = Object.fromEntries(query);
   try {
     const { body } = await read(`identity/oidc/provider/${params.name}/authorize`, { query: fields, quiet: true });
     // The server has checked that the address belongs to the application.

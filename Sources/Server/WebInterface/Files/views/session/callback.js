@@ -41,13 +41,18 @@ export function render({ place }) {
       close();
       return;
     }
-    const { auth, to } = login;
+    const { auth, namespace, to } = login;
     const finish = async (/** @type {any} */ answer) => {
-      await begin(answer);
+      await begin(answer, namespace);
       await go(to, { replace: true });
     };
     if (auth.mfa_requirement)
-      shown.value = passcodeForm(auth.mfa_requirement, finish, () => void go(href('login'), { replace: true }));
+      shown.value = passcodeForm(
+        auth.mfa_requirement,
+        namespace,
+        finish,
+        () => void go(href('login'), { replace: true }),
+      );
     else await finish(auth);
   };
   run().catch((error) => {

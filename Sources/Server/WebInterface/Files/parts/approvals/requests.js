@@ -1,0 +1,48 @@
+// Held requests, as the server describes them.
+
+import { h } from '../../lib/dom.js';
+import { approvals as t } from '../../texts/approvals.js';
+import { duration } from '../time.js';
+
+/** @typedef {{ entity_name: string, display_name: string, time: string }} Decision */
+/** @typedef {{ name: string, group_names: string[], approvals: number, approvals_given: number }} Factor */
+/**
+ * @typedef {object} HeldRequest
+ * @property {string} accessor
+ * @property {string} approval_id
+ * @property {'request' | 'access'} kind
+ * @property {'pending' | 'approved' | 'denied' | 'withdrawn'} status
+ * @property {{ name: string, display_name: string }} request_entity
+ * @property {string} request_operation
+ * @property {string} request_path
+ * @property {Record<string, unknown> | null} [request_data]
+ * @property {string} reason
+ * @property {string} role
+ * @property {string[]} policies
+ * @property {number} access_ttl
+ * @property {string} creation_time
+ * @property {string} expire_time
+ * @property {Factor[]} factors
+ * @property {Decision[] | null} authorizations
+ * @property {(Decision & { reason: string }) | null} denial
+ * @property {boolean} own
+ * @property {boolean} can_approve
+ * @property {boolean} has_approved
+ */
+
+const BADGES = { pending: 'warning', approved: 'good', denied: 'error', withdrawn: '' };
+
+/** People choose the names of their own tokens, so the entity's name is always there. @param {string} entity @param {string} token */
+export const personName = (entity, token) => (token && token !== entity ? `${token} (${entity})` : entity);
+
+/** @param {HeldRequest} held */
+export const requester = ({ request_entity: entity }) => personName(entity.name, entity.display_name);
+
+/** @param {HeldRequest} held */
+export const subject = (held) =>
+  held.kind === 'access'
+    ? t.roleFor(held.role, duration(held.access_ttl))
+    : `${held.request_operation} ${held.request_path}`;
+
+/** @param {HeldRequest} held */
+export const statusBadge = ({ status }) => h('span', { class: `badge ${BADGES[status]}` }, t.states[status]);

@@ -1,0 +1,143 @@
+// One held request: who asks for what, and who has approved. Links in notifications lead here.
+
+import { write } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { asText } from '../../lib/json.js';
+import { href, namespace } from '../../lib/paths.js';
+import { go, refresh } from '../../lib/router.js';
+import { begin, person } from '../../lib/session.js';
+import { onEnd, signal } from '../../lib/signals.js';
+import { discard, perform, ticketOf } from '../../parts/approvals/held.js';
+import { personName, requester, statusBadge, subject } from '../../parts/approvals/requests.js';
+import { copyButton } from '../../parts/clipboard.js';
+import { openDialog } from '../../parts/dialog.js';
+import { button, field, form, linkButton } from '../../parts/fields.js';
+import { badges, facts, page, section } from '../../parts/page.js';
+import { empty, message } from '../../parts/states.js';
+import { time } from '../../parts/time.js';
+import { valueRow } from '../../parts/value-row.js';
+import { texts } from '../../texts.js';
+import { approvals as t } from '../../texts/approvals.js';
+
+/** @typedef {import('../../parts/approvals/requests.js').HeldRequest} HeldRequest */
+/** @typedef {import('../../lib/api.js').Answer} Answer */
+
+export const path = 'approvals/:accessor';
+export const title = () => t.request;
+
+const POLL_INTERVAL = 5000;
+
+/** @param {string} accessor @param {import('../../lib/api.js').Options} options @returns {Promise<HeldRequest | null>} */
+const describe = async (accessor, options) =>
+  (await write('sys/control-group/request', { accessor }, { ...options, accept: [400] })).data;
+
+/** @param {import('../../lib/paths.js').Place} place @param {AbortSignal} signal */
+export const load = ({ params }, signal) => describe(params.accessor, { signal });
+
+/** @param {{ data: HeldRequest | null }} shown */
+export function render({ data: held }) {
+  if (!held) {
+    const action = linkButton(t.toInbox, href('approvals'));
+    return h('div', { class: 'page' }, empty({ icon: 'clock', isPage: true, title: t.gone, text: t.goneHint, action }));
+  }
+  if (held.own && held.status === 'pending') followChanges(held);
+  const result = signal(/** @type {Answer | null} */ (null));
+  const fields = held.kind === 'request' ? (held.request_data ?? {}) : {};
+  return page(
+    { title: subject(held), about: statusBadge(held), above: [[t.title, 'approvals']], isNarrow: true },
+    facts([
+      [t.who, requester(held)],
+      [t.reason, held.reason],
+      [t.policies, held.policies.length > 0 && badges(held.policies)],
+      [texts.namespace.label, namespace],
+      [t.asked, time(held.creation_time)],
+      [t.expires, time(held.expire_time)],
+      [t.approvers, held.factors.length > 0 && held.factors.map((factor) => h('div', null, t.progress(factor)))],
+      [t.approvedBy, held.authorizations?.map((one) => personName(one.entity_name, one.display_name)).join(', ')],
+      [t.auditId, h('code', null, held.approval_id)],
+    ]),
+    Object.keys(fields).length > 0 && section(t.fields, h('pre', { class: 'code-block', tabindex: 0 }, asText(fields))),
+    () => (result.value ? drawResult(result.value) : nextStep(held, (answer) => (result.value = answer))),
+  );
+}
+
+/** @param {HeldRequest} held */
+function followChanges(held) {
+  const leaving = new AbortController();
+  const poll = async () => {
+    const now = await describe(held.accessor, { quiet: true, signal: leaving.signal }).catch(() => held);
+    if (leaving.signal.aborted) return;
+    if (JSON.stringify(now) !== JSON.stringify(held)) refresh();
+    else setTimeout(poll, POLL_INTERVAL);
+  };
+  setTimeout(poll, POLL_INTERVAL);
+  onEnd(() => leaving.abort());
+}
+
+/** @param {HeldRequest} held @param {(answer: Answer) => void} performed */
+function nextStep(held, performed) {
+  const { accessor, denial, status } = held;
+  if (denial)
+    return message(
+      'info',
+      t.ended(t.states[status], personName(denial.entity_name, denial.display_name), denial.reason),
+    );
+  const approve = async () => {
+    await write('sys/control-group/authorize', { accessor });
+    refresh();
+  };
+  const ticket = ticketOf(accessor);
+  const isReady = held.own && status === 'approved';
+  return [
+    held.has_approved && message('good', t.youApproved),
+    held.own && !isReady && message('info', t.waiting),
+    isReady && !ticket && message('info', t.elsewhere),
+    h(
+      'div',
+      { class: 'row' },
+      held.can_approve && !held.has_approved && button(t.approve, approve, { kind: 'primary' }),
+      isReady &&
+        ticket &&
+        button(t.perform[held.kind], async () => performed(await perform(ticket)), { kind: 'primary' }),
+      held.own && !isReady && copyButton(() => location.href, t.link, { label: t.copyLink, kind: '' }),
+      (held.own || held.can_approve) && button(held.own ? t.withdraw : t.deny, () => end(held), { kind: 'danger' }),
+    ),
+  ];
+}
+
+/** @param {HeldRequest} held */
+function end({ accessor, own }) {
+  const label = own ? t.withdraw : t.deny;
+  return openDialog(label, (close) => {
+    const submit = async (/** @type {Record<string, string>} */ { reason }) => {
+      await write('sys/control-group/deny', { accessor, reason });
+      discard(ticketOf(accessor));
+      close();
+      refresh();
+    };
+    return form(
+      { label, kind: 'primary danger', submit, more: button(texts.cancel, () => close()) },
+      field(t.reason, { name: 'reason', autofocus: true }),
+    );
+  });
+}
+
+/** The page cannot know which members are secret, so it masks all. @param {Answer} answer */
+function drawResult({ data, auth, wrap_info: wrapping }) {
+  const isVersionedSecret = data?.data && data.metadata?.version;
+  const token = auth?.client_token ?? wrapping?.token;
+  const values = Object.entries(token ? { [t.token]: token } : ((isVersionedSecret ? data.data : data) ?? {}));
+  const use = async () => {
+    await begin(auth, person.peek()?.namespace);
+    await go(href('home'));
+  };
+  return [
+    message('good', values.length ? t.shownOnce : t.done),
+    h(
+      'div',
+      { class: 'values' },
+      values.map(([name, value]) => valueRow(name, value).element),
+    ),
+    auth && h('div', null, button(t.use, use, { kind: 'primary' })),
+  ];
+}

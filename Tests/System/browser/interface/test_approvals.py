@@ -1,0 +1,74 @@
+"""People ask for approval, and give it, in the browser."""
+
+from harness.client import Client
+
+from . import contents
+
+CONTROLLED = """path "secret/data/db" {
+  capabilities = ["read", "update"]
+  control_group = {
+    factor "lead" {
+      identity {
+        group_names = ["leads"]
+        approvals = 1
+      }
+    }
+  }
+}"""
+
+
+def waiting_for(client):
+    return client.request("LIST", "sys/control-group/requests")["data"]["keys"]
+
+
+def test_approves_and_denies_on_a_phone(site, person):
+    ann, bob = contents.add_on_call(site.root)
+    first, second = (
+        ann.request("POST", "sys/access/request/db-admin", {"reason": reason})["wrap_info"]
+        for reason in ("incident 42", "curious")
+    )
+    person.show_as(360)
+    person.log_in(bob.token, to="/ui/approvals/" + first["accessor"])
+    for text in ("db-admin for 1 h", "staff-ann", "incident 42", "0 of 1 from leads"):
+        person.await_text(text)
+    person.press("Approve")
+    person.await_text("You have approved this request")
+    assert "db-admin" in ann.request("POST", "sys/wrapping/unwrap", {"token": first["token"]})["auth"]["policies"]
+    person.follow("/ui/approvals")
+    person.press("db-admin for 1 h")
+    person.press("Deny")
+    person.fill("Reason", "no incident")
+    person.confirm("Deny")
+    person.await_text("Denied by staff-bob")
+    ann.is_refused("POST", "sys/wrapping/unwrap", {"token": second["token"]}, 400, "no incident")
+
+
+def test_asks_for_access_and_starts_it_after_a_reload(site, person):
+    ann, bob = contents.add_on_call(site.root)
+    site.root.write("secret/data/db", data={"password": "s3cret"})
+    person.log_in(ann.token, to="/ui/approvals")
+    person.press("Request db-admin")
+    person.fill("Reason", "incident 42")
+    person.press("Send the request")
+    person.await_text("Send the link")
+    assert not person.has("Approve")
+    [accessor] = waiting_for(bob)
+    bob.write("sys/control-group/authorize", accessor=accessor)
+    person.go("/ui/approvals/" + accessor)
+    person.press("Start the access")
+    assert Client(site.server, person.value("token")).read("secret/data/db")["data"] == {"password": "s3cret"}
+
+
+def test_a_controlled_secret_asks_once_and_opens_when_approved(site, person):
+    ann, bob = contents.add_on_call(site.root)
+    site.root.write("secret/data/db", data={"password": "s3cret"})
+    site.root.write("sys/policies/acl/controlled", policy=CONTROLLED)
+    site.root.write("identity/group/name/on-call", policies=["controlled"])
+    person.log_in(ann.token, to="/ui/secrets/secret/db")
+    person.await_text("This needs approval")
+    person.press("Try again")
+    person.element("Open the request")
+    [accessor] = waiting_for(bob)
+    bob.write("sys/control-group/authorize", accessor=accessor)
+    person.press("Try again")
+    assert person.value("password") == "s3cret"

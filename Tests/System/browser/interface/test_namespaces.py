@@ -1,0 +1,107 @@
+"""Pages stay inside the namespace of their address."""
+
+EVERYTHING = 'path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"] }'
+PAGES = [
+    "home",
+    "secrets/",
+    "approvals",
+    "access/policies",
+    "access/logins",
+    "access/people",
+    "access/tokens",
+    "access/mfa",
+    "access/oidc",
+    "access/leases",
+    "inventory/shares",
+    "setup/engines",
+    "setup/guides",
+    "setup/namespaces",
+    "setup/server",
+    "account",
+]
+FAILED_REQUESTS = """return performance.getEntriesByType('resource')
+  .filter(({responseStatus}) => responseStatus >= 400 && responseStatus !== 404).map(({name}) => name)"""
+
+
+def add_team(root):
+    root.write("secret/data/db", data={"password": "of the root"})
+    root.write("sys/namespaces/team")
+    root.write("team/sys/mounts/secret", type="kv-v2")
+    root.write("team/secret/data/db", data={"password": "of the team"})
+    root.write("team/sys/policies/acl/admin", policy=EVERYTHING)
+
+
+def log_in_as_ann(person):
+    person.choose("Method", "Username and password")
+    person.fill("Username", "ann")
+    person.fill("Password", "pa55")
+    person.press("Log in")
+
+
+def test_a_tenant_logs_in_and_gets_only_pages_that_work(site, person):
+    add_team(site.root)
+    site.root.write("team/sys/auth/userpass", type="userpass")
+    site.root.write("team/auth/userpass/users/ann", password="pa55", token_policies=["admin"])
+    person.go("/ui/")
+    person.press("Log in to a namespace")
+    person.fill("Namespace", "team")
+    log_in_as_ann(person)
+    person.await_path("/ui/home?namespace=team")
+    person.element("Namespace: team/")
+    assert not person.has("Operations")
+    person.run("performance.setResourceTimingBufferSize(5000)")
+    for page in PAGES:
+        person.follow(f"/ui/{page}?namespace=team")
+        person.await_quiet()
+    assert person.run(FAILED_REQUESTS) == []
+
+
+def test_a_member_from_the_root_picks_the_namespace(site, person):
+    add_team(site.root)
+    site.root.write("sys/auth/userpass", type="userpass")
+    site.root.write("auth/userpass/users/ann", password="pa55")
+    ann = site.root.login("auth/userpass/login/ann", password="pa55")
+    site.root.write("team/sys/policies/acl/writer", policy=EVERYTHING.replace("*", "secret/*"))
+    entity = ann.read("auth/token/lookup-self")["entity_id"]
+    site.root.write("team/identity/group/name/writers", policies=["writer"], member_entity_ids=[entity])
+    person.go("/ui/")
+    person.choose("Method", "Token")
+    person.fill("Token", ann.token)
+    person.press("Stay logged in, also in other tabs")
+    person.press("Log in")
+    person.press("Namespace: root")
+    person.press("team/")
+    person.await_path("/ui/home?namespace=team")
+    person.press("Secrets")
+    person.press("db")
+    assert person.value("password") == "of the team"
+    assert person.has("Edit")
+    assert ann.token not in person.run("return JSON.stringify(sessionStorage)")
+    person.press("Account: ann")
+    person.press("Commands for this page")
+    person.await_text("coffer read -namespace=team/ secret/data/db")
+
+
+def test_creates_locks_and_deletes_a_namespace(site, person):
+    def choose(action):
+        person.press("Actions for team")
+        person.press(action)
+
+    person.log_in(to="/ui/setup/namespaces")
+    person.press("New namespace")
+    person.fill("Name", "team")
+    person.confirm("Create")
+    choose("Lock")
+    person.confirm("Lock")
+    key = person.value("Unlock key")
+    assert site.root.read("sys/namespaces/team")["locked"]
+    person.confirm("Close")
+    choose("Unlock")
+    person.fill("Unlock key", key)
+    person.confirm("Unlock")
+    person.await_text("Active")
+    choose("Delete")
+    person.fill("Type team to confirm", "team")
+    person.confirm("Delete")
+    person.await_text("No namespaces below this one")
+    site.root.is_refused("GET", "sys/namespaces/team", status=404, error="")

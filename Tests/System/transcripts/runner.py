@@ -38,13 +38,13 @@ def exchanges(path):
     return [item for kind, item in _parse(path) if kind == "exchange"]
 
 
-def differences(path, binary):
-    """Yields each exchange, and a list of what is wrong with its answer."""
+def differences(path, start):
+    """Yields each exchange, and a list of what is wrong with its answer. `start` makes the `Transcript`."""
     _require_programs(path.read_text())
-    transcript = Transcript(path, binary)
+    transcript = start(path)
     with contextlib.closing(transcript.run()) as answers:
         for exchange, *answer in answers:
-            yield exchange, conform.check_exchange(transcript.cli, exchange, *answer, transcript.names)
+            yield exchange, transcript.problems(exchange, *answer)
 
 
 def _require_programs(text):
@@ -70,6 +70,9 @@ class Transcript(conform.Transcript):
         openssl = find("openssl", first=cache() / "programs/servers/bin")
         super().__init__(path, binary)
         (self.server.dir / "bin/openssl").symlink_to(openssl)
+
+    def problems(self, exchange, status, headers, output):
+        return conform.check_exchange(self.cli, exchange, status, headers, output, self.names)
 
     def environment(self):
         variables = {**super().environment(), "INJECTOR": f"{self.server.binary} kubernetes injector"}

@@ -1,6 +1,7 @@
 """Coffer answers as each transcript says, except where known-differences.txt gives a reason."""
 
 import contextlib
+import random
 
 import pytest
 
@@ -8,7 +9,7 @@ from harness import network
 from harness.paths import TRANSCRIPTS
 from harness.programs import Missing
 
-from . import known_differences, runner
+from . import known_differences, nesting, runner
 
 pytestmark = [pytest.mark.independent, pytest.mark.optimised]
 
@@ -36,10 +37,29 @@ def only_loopback():
 
 @pytest.mark.parametrize("name", transcripts())
 def test_transcript(name, binary, record_property):
-    reasons = known_differences.read().get(name, {})
+    replay(name, lambda path: runner.Transcript(path, binary), known_differences.read().get(name, {}), record_property)
+
+
+def nested_runs():
+    """One run of each folder is in `make test`. A seed for each folder keeps the choice when others get new files."""
+    for folder in nesting.FOLDERS:
+        runs = [(name, way) for name in transcripts() if name.startswith(folder) for way in ("header", "path")]
+        sample = None if folder in SLOW_FOLDERS else random.Random(folder).choice(runs)
+        yield from (pytest.param(*run, marks=[] if run == sample else [pytest.mark.long]) for run in runs)
+
+
+@pytest.mark.parametrize(("name", "way"), list(nested_runs()))
+def test_nested(name, way, binary, record_property):
+    reasons = known_differences.read().get(name, {}) | known_differences.read(known_differences.NESTED_FILE).get(
+        name, {}
+    )
+    replay(name, lambda path: nesting.Transcript(path, binary, way), reasons, record_property)
+
+
+def replay(name, start, reasons, record_property):
     passing, differing, failures = [], [], []
     try:
-        for exchange, problems in runner.differences(TRANSCRIPTS / name, binary):
+        for exchange, problems in runner.differences(TRANSCRIPTS / name, start):
             place = f"{name}:{exchange.line} {exchange.head[:110]}"
             description = "\n    ".join([place, *problems[:6]])
             if exchange.line not in reasons:
@@ -47,7 +67,7 @@ def test_transcript(name, binary, record_property):
             elif problems:
                 differing.append(description)
             else:
-                failures.append(f"{place}\n    passes now: take it out of {known_differences.FILE.name}")
+                failures.append(f"{place}\n    passes now: take it out of the known differences")
     finally:
         # An exception is often the result of an earlier wrong answer.
         print(*(f"known difference: {text}" for text in differing), *(f"wrong: {text}" for text in failures), sep="\n")

@@ -11,8 +11,8 @@ from unittest import mock
 from . import runner
 
 NAMESPACE = "outer/inner/"
-RECORDED = """approle cert cubbyhole database github identity jwt kubernetes kubernetes-secrets kv1 kv2 ldap ldap-secrets
-lease login mfa mongodb mysql oidc pki rabbitmq redis token transit userpass wrapping"""
+RECORDED = """approle cert cubbyhole database github identity jwt kubernetes kubernetes-secrets kv1 kv2 ldap
+ldap-secrets lease login mfa mongodb mysql oidc pki rabbitmq redis token transit userpass wrapping"""
 OWN = "acme approle aws database identity jwt kubernetes ldap mfa names oidc pki ssh token totp transit userpass"
 FOLDERS = [f"{name}/" for name in RECORDED.split()] + [f"own/{name}/" for name in OWN.split()]
 

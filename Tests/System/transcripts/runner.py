@@ -38,10 +38,10 @@ def exchanges(path):
     return [item for kind, item in _parse(path) if kind == "exchange"]
 
 
-def differences(path, start):
-    """Yields each exchange, and a list of what is wrong with its answer. `start` makes the `Transcript`."""
+def differences(path, binary, start=None):
+    """Yields each exchange, and a list of what is wrong with its answer. `start` replaces `Transcript`."""
     _require_programs(path.read_text())
-    transcript = start(path)
+    transcript = (start or Transcript)(path, binary)
     with contextlib.closing(transcript.run()) as answers:
         for exchange, *answer in answers:
             yield exchange, transcript.problems(exchange, *answer)

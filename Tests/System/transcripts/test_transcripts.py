@@ -1,6 +1,7 @@
 """Coffer answers as each transcript says, except where known-differences.txt gives a reason."""
 
 import contextlib
+import functools
 import random
 
 import pytest
@@ -37,7 +38,7 @@ def only_loopback():
 
 @pytest.mark.parametrize("name", transcripts())
 def test_transcript(name, binary, record_property):
-    replay(name, lambda path: runner.Transcript(path, binary), known_differences.read().get(name, {}), record_property)
+    replay(name, binary, runner.Transcript, known_differences.read().get(name, {}), record_property)
 
 
 def nested_runs():
@@ -53,13 +54,13 @@ def test_nested(name, way, binary, record_property):
     reasons = known_differences.read().get(name, {}) | known_differences.read(known_differences.NESTED_FILE).get(
         name, {}
     )
-    replay(name, lambda path: nesting.Transcript(path, binary, way), reasons, record_property)
+    replay(name, binary, functools.partial(nesting.Transcript, way=way), reasons, record_property)
 
 
-def replay(name, start, reasons, record_property):
+def replay(name, binary, start, reasons, record_property):
     passing, differing, failures = [], [], []
     try:
-        for exchange, problems in runner.differences(TRANSCRIPTS / name, start):
+        for exchange, problems in runner.differences(TRANSCRIPTS / name, binary, start):
             place = f"{name}:{exchange.line} {exchange.head[:110]}"
             description = "\n    ".join([place, *problems[:6]])
             if exchange.line not in reasons:

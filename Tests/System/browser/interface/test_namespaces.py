@@ -1,24 +1,8 @@
 """Pages stay inside the namespace of their address."""
 
 EVERYTHING = 'path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"] }'
-PAGES = [
-    "home",
-    "secrets/",
-    "approvals",
-    "access/policies",
-    "access/logins",
-    "access/people",
-    "access/tokens",
-    "access/mfa",
-    "access/oidc",
-    "access/leases",
-    "inventory/shares",
-    "setup/engines",
-    "setup/guides",
-    "setup/namespaces",
-    "setup/server",
-    "account",
-]
+PAGES = """home secrets/ approvals access/policies access/logins access/people access/tokens access/mfa access/oidc
+access/leases inventory/shares setup/engines setup/guides setup/namespaces setup/server account"""
 FAILED_REQUESTS = """return performance.getEntriesByType('resource')
   .filter(({responseStatus}) => responseStatus >= 400 && responseStatus !== 404).map(({name}) => name)"""
 
@@ -50,7 +34,7 @@ def test_a_tenant_logs_in_and_gets_only_pages_that_work(site, person):
     person.element("Namespace: team/")
     assert not person.has("Operations")
     person.run("performance.setResourceTimingBufferSize(5000)")
-    for page in PAGES:
+    for page in PAGES.split():
         person.follow(f"/ui/{page}?namespace=team")
         person.await_quiet()
     assert person.run(FAILED_REQUESTS) == []

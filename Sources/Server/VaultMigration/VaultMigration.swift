@@ -50,7 +50,7 @@ package struct VaultMigration: Sendable {
     let report = MigrationReport()
     var takeover = try takeover(keys, tokens, random: random)
     takeover.record = record
-    try node.importer.takeOver(takeover) { state in
+    try node.importer.takeOver(takeover) { state, tree in
       let writer = BatchWriter(state.barrier)
       progress("settings")
       try continueRotation(state)
@@ -66,7 +66,7 @@ package struct VaultMigration: Sendable {
       try inEachNamespace { source in
         if !source.id.isRoot { report.count("namespaces") }
         let target: Namespace =
-          source.id.isRoot ? state.rootNamespace : try state.adoptNamespace(source.record, mounts: table(of: source))
+          source.id.isRoot ? tree.root : try tree.adopt(source.record, mounts: table(of: source))
         try NamespaceConverter(
           source: source, target: target, state: state, engines: engines, writer: writer, report: report
         ).convert(links, progress: progress)

@@ -45,7 +45,7 @@ final class NamespaceEditor: Sendable {
     }
   }
 
-  /// See `ActiveState.adoptNamespace`.
+  /// See `TakeoverNamespaces.adopt`.
   func adopt(_ record: NamespaceRecord, mounts: [MountEntry]) throws {
     _ = try NamespaceName(record.name)
     guard let parent: Namespace = try tree.namespace(at: record.path.parent ?? .root) else {
@@ -103,15 +103,5 @@ final class NamespaceEditor: Sendable {
     batch.put(record.storageKey, record.encoded)
     _ = try store.commit(batch)
     tree.put(record)
-  }
-}
-
-extension ActiveState {
-  /// Creates a namespace of another server with its IDs, after its parent. No limits apply.
-  /// - Parameter mounts: its mount table. Built-in mounts that it lacks are added.
-  package func adoptNamespace(_ record: NamespaceRecord, mounts: [MountEntry]) throws -> Namespace {
-    try namespaceEditor.adopt(record, mounts: mounts)
-    guard let namespace: Namespace = try namespaces.namespace(record.id) else { throw NamespaceTree.notFound }
-    return namespace
   }
 }

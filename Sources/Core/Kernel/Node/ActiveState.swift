@@ -12,7 +12,7 @@ package import Tokens
 package final class ActiveState: Sendable {
   package let barrier: Barrier
   /// For the node's own work. Code that serves a request uses `Call.namespace`.
-  package let rootNamespace: Namespace
+  let rootNamespace: Namespace
   package let namespaces: NamespaceTree
   let foreignMembers: ForeignMembers = ForeignMembers()
   let namespaceEditor: NamespaceEditor

@@ -14,7 +14,7 @@ package struct TakeoverImporter: NodePart {
   /// `body` gets the node's parts without their background work, so nothing expires and no other system is called. The
   /// seal configuration is written last: if the process ends before that, the node is not initialised, and the next
   /// attempt deletes the incomplete data.
-  package func takeOver(_ takeover: Takeover, _ body: (ActiveState) throws -> Void) throws {
+  package func takeOver(_ takeover: Takeover, _ body: (ActiveState, TakeoverNamespaces) throws -> Void) throws {
     guard try !sealStore.isInitialized else { throw EngineError.invalid("the storage already has data") }
     let rootKey = SecretBytes(count: 32, fill: composition.random.fill)
     var configuration = SealConfiguration()
@@ -44,8 +44,8 @@ package struct TakeoverImporter: NodePart {
     try ClusterIdentity(name: takeover.clusterName, id: takeover.clusterID).write(to: barrier)
     try RootGenerationAccess.protect(in: barrier)
     let state = try ActiveState(barrier: barrier, context: context)
-    defer { state.rootNamespace.mounts.close() }
-    try body(state)
+    defer { for namespace in state.namespaces.loaded { namespace.mounts.close() } }
+    try body(state, TakeoverNamespaces(state: state))
     try barrier.maintain(now: composition.clock.now())
 
     var last = WriteBatch()

@@ -74,7 +74,7 @@ extension SystemEngine {
           "Quotas cannot contain both a path suffix and a role. If a role is provided, path must be a valid auth mount "
             + "with a concept of roles")
       }
-      guard mount.mountClass == .auth, mount.type != "token" else {
+      guard mount.mountClass == .auth, mount.engineName != "token" else {
         throw EngineError.invalid(
           "Mount path \"\(rule.mount)\" is not a valid auth method and therefore unsuitable for use with role-based quotas"
         )

@@ -63,6 +63,8 @@ package struct AuditRequest: Sendable {
   package var clientToken = ""
   package var clientTokenAccessor = ""
   package var clientID = ""
+  /// The approval that the request begins, names or uses.
+  package var approvalID: String = ""
   /// The request's fields. All strings and numbers in them are hashed.
   package var data: JSONObject = [:]
   /// Returns the values of a header by its lower-case name. Only called for headers that operators have configured.
@@ -118,6 +120,8 @@ package struct AuditAuth: Sendable {
 
   package var clientToken = ""
   package var accessor = ""
+  /// The approval that the token comes from.
+  package var approvalID: String = ""
   package var displayName = ""
   package var policies: [String] = []
   package var tokenPolicies: [String] = []

@@ -66,6 +66,7 @@ struct EntryWriter: ~Copyable {
   mutating func auth(_ auth: AuditAuth) {
     json.beginObject()
     accessor("accessor", auth.accessor)
+    string("approval_id", auth.approvalID)
     secret("client_token", auth.clientToken)
     string("display_name", auth.displayName)
     flag("entity_created", auth.entityCreated)
@@ -103,6 +104,7 @@ struct EntryWriter: ~Copyable {
   ) {
     isLimited = request.isFromStranger
     json.beginObject()
+    string("approval_id", request.approvalID)
     string("client_certificate_serial_number", request.clientCertificateSerialNumber)
     string("client_id", request.clientID)
     secret("client_token", request.clientToken)

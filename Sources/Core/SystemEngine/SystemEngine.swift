@@ -48,6 +48,8 @@ package struct SystemEngine: Engine {
     diagnosticRoutes,
     wrappingRoutes.map(\.inEveryNamespace),
     shareRoutes.map(\.inEveryNamespace),
+    controlGroupRoutes,
+    accessRoutes,
     mfaRoutes.map(\.inEveryNamespace),
     toolRoutes.map(\.inEveryNamespace),
     userInterfaceRoutes.map(\.inEveryNamespace),

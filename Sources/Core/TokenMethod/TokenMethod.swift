@@ -108,7 +108,7 @@ struct TokenEndpoints: Engine {
       if role == nil { throw EngineError.invalid("unknown role \(name)") }
     }
     let issueContext = TokenIssueContext(
-      hasSudo: try state.hasSudo(parent, path: path, in: call.namespace), defaultTTL: settings.defaultTTL,
+      hasSudo: try session.hasSudo(.update, path), defaultTTL: settings.defaultTTL,
       maxTTL: settings.maxTTL,
       // A policy that exists but cannot be read counts as existing.
       policyExists: { name in (try? namespace.policies.exists(name)) ?? true },

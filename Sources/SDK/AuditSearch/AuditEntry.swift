@@ -24,6 +24,9 @@ package struct AuditEntry {
   package var entityID: String { auth("entity_id") }
   package var displayName: String { auth("display_name") }
 
+  /// The approval that the request concerns, and the one that its token comes from.
+  var approvalIDs: [String] { [request("approval_id"), auth("approval_id")] }
+
   /// The accessors of the token that was used, and of the token that was issued.
   package var accessors: [String] {
     [auth("accessor"), request("client_token_accessor"), json["response"]?["auth"]?["accessor"]?.stringValue ?? ""]

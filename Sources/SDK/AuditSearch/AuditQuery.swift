@@ -3,13 +3,15 @@ package import Primitives
 /// Conditions for audit entries. An entry must match all of them.
 package struct AuditQuery {
   package var includesPath: (String) -> Bool = { _ in true }
-  /// In lower case. Each is a part of the path, the operation, the caller's name or address, or the request's ID.
+  /// In lower case. Each is a part of the path, the operation, the caller's name or address, or the ID of the request
+  /// or of its approval.
   package var words: [String] = []
   package var type = ""
   /// Matches any of these; empty for all operations.
   package var operations: [String] = []
   package var entityID = ""
   package var requestID = ""
+  package var approvalID: String = ""
   /// Accessors in plain text, and as the device hashes them.
   package var accessors: [String] = []
   /// The value's HMAC and, for devices that do not hash, the value.
@@ -29,9 +31,11 @@ package struct AuditQuery {
     if !operations.isEmpty, !operations.contains(entry.operation) { return false }
     if !entityID.isEmpty, entry.entityID != entityID { return false }
     if !requestID.isEmpty, entry.requestID != requestID { return false }
+    if !approvalID.isEmpty, !entry.approvalIDs.contains(approvalID) { return false }
     if !includesPath(entry.path) { return false }
     if !words.isEmpty {
-      let texts: [String] = [entry.path, entry.operation, entry.displayName, entry.remoteAddress, entry.requestID]
+      let texts: [String] =
+        [entry.path, entry.operation, entry.displayName, entry.remoteAddress, entry.requestID] + entry.approvalIDs
       if !words.allSatisfy({ word in texts.contains { $0.lowercased().contains(word) } }) { return false }
     }
     if skipsHashRequests, entry.path.hasPrefix("sys/audit-hash/") { return false }

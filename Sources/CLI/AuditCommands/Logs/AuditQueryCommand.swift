@@ -46,13 +46,15 @@ struct AuditQueryCommand: Command {
   private let remote = Flag<String>("remote-address", "Client address or CIDR block.")
   private let kind = Flag<String>("type", "Type of the entries: request or response.")
   private let id = Flag<String>("request-id", "ID of a request. Finds its request and response entries.")
+  private let approval: Flag<String> = Flag<String>(
+    "approval", "ID of an approval. Finds the request, the decisions, and everything that was done with it.")
   private let value = Flag<String>("value", "Value that the entry contains; - reads it from standard input.")
   private let device = Flag<String>(
     "device", "Path of the audit device that wrote the log. The server hashes -value and -accessor with its key.")
   private let limit = Flag<Int64>("limit", default: 0, "Maximum number of entries; 0 for no limit.")
   private let sort = Flag<Bool>("sort", "Print the entries in the order of time, not of the files.")
   var flags: [any AnyFlag] {
-    [accessor, denied, device, entity, id, kind, limit, operation, path, remote, since, sort, until, value]
+    [accessor, approval, denied, device, entity, id, kind, limit, operation, path, remote, since, sort, until, value]
   }
 
   func run(_ call: Invocation) throws(CommandFailure) {
@@ -104,6 +106,7 @@ struct AuditQueryCommand: Command {
     }
     query.entityID = call[entity].trimmingWhitespace()
     query.requestID = call[id].trimmingWhitespace()
+    query.approvalID = call[approval].trimmingWhitespace()
     query.isDenied = call[denied]
     query.since = try time(call, since)
     query.until = try time(call, until)

@@ -36,6 +36,7 @@ struct RequestRecord {
       request.body = inbound.body
     }
     request.mount = mount
+    request.approvalID = exchange.approvalID
     request.clientToken = inbound.token
     if let token = exchange.cachedToken {
       request.clientTokenAccessor = token.entry.accessor
@@ -150,6 +151,7 @@ struct RequestRecord {
     var auth = AuditAuth()
     auth.clientToken = text
     auth.accessor = token.accessor
+    auth.approvalID = token.approvalID
     auth.displayName = token.displayName
     auth.policies = identityPolicies.isEmpty ? token.policies : StringSet(token.policies + identityPolicies).sorted()
     auth.identityPolicies = identityPolicies

@@ -122,7 +122,7 @@ enum FollowedData {
     case .mountTable: self = key.namespace.isRoot ? .everything : .tenantMounts
     case .seal, .other: self = .everything
     case .mountData, .passwordPolicy, .secondFactor, .lockout, .lease, .leaseQuota, .keyring, .snapshotSchedule,
-      .consensus, .history:
+      .approval, .consensus, .history:
       return nil
     }
   }

@@ -43,6 +43,8 @@ package final class ActiveState: Sendable {
   /// The time by which tokens and leases expire.
   package let clock: WallClock
   package let random: RandomSource
+  /// Held while the open requests of an entity are counted and one is added.
+  let holdingRequests: TurnLock<Void> = TurnLock(())
   let gate = Gate()
   let mountWork: MountWork
   private let context: NodeContext
@@ -105,7 +107,7 @@ package final class ActiveState: Sendable {
     snapshotScheduler = SnapshotScheduler(
       context: context, barrier: barrier, snapshots: snapshots, mounts: mounts, events: events)
     audit = try AuditTable(store: barrier, context: context)
-    tokens.onRevoked({ _ in [] }, committed: { events.bus.recheck(holder: $0.accessor) })
+    tokens.onRevoked({ ApprovalStore.removal(with: $0) }, committed: { events.bus.recheck(holder: $0.accessor) })
   }
 
   /// The namespace that has issued a token, and has its policies and its entity.

@@ -6,7 +6,7 @@ internal import Primitives
 /// has to decide about each new one.
 enum StorageKeyClass: Sendable {
   // Each namespace has its own.
-  case mountTable, mountData, policy, passwordPolicy, identity, secondFactor, lockout
+  case mountTable, mountData, policy, passwordPolicy, identity, secondFactor, lockout, approval
 
   /// The record of a namespace, or its whole folder. Only `StorageKey` yields this.
   case namespace
@@ -34,6 +34,7 @@ enum StorageKeyClass: Sendable {
     (StoragePaths.passwordPolicies, .passwordPolicy),
     (StoragePaths.passwordEntropy, .passwordPolicy),
     (StoragePaths.lockedUsers, .lockout),
+    (StoragePaths.approvals, .approval),
     (StoragePaths.leaseCounts, .leaseQuota),
     ("core/keyring", .keyring),
     (SealedBarrier.unsealedPrefix, .seal),

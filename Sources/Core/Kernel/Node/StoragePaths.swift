@@ -34,6 +34,7 @@ enum StoragePaths {
   static let cors = "core/cors"
   static let responseHeaders = "core/response-headers"
   static let emergencyAccess = "core/emergency-access"
+  static let approvals: String = "sys/approvals/"
   static let policies = "sys/policy/"
   static let passwordEntropy = "sys/password-entropy/"
   static let passwordPolicies = "sys/password-policy/"

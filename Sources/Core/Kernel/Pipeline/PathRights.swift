@@ -78,10 +78,7 @@ package struct PathRights: Sendable {
 extension InboundRequest {
   /// A request that nobody has sent.
   fileprivate static func question(_ operation: Operation, path: String, now: Timestamp) -> InboundRequest {
-    struct NoHeaders: HeaderSource {
-      func values(_ name: String) -> [String] { [] }
-    }
-    return InboundRequest(
+    InboundRequest(
       id: "", operation: operation, path: path, query: [:], body: [], contentType: "", headers: NoHeaders(), token: "",
       wrapTTL: nil, wrapsAsJWT: false, remoteAddress: "", remotePort: 0, received: now, limits: .unlimited)
   }

@@ -188,7 +188,7 @@ extension Exchange {
     Outcome(.bare(reply), status: reply.status ?? 200, headers: reply.headers)
   }
 
-  private static func outcome(_ wrapped: WrapInfo, headers: [(name: String, value: String)]) -> Outcome {
+  static func outcome(_ wrapped: WrapInfo, headers: [(name: String, value: String)]) -> Outcome {
     let envelope = Envelope()
     envelope.wrapInfo = wrapped.json
     var outcome = Outcome(.envelope(envelope), status: 200, headers: headers)

@@ -55,6 +55,11 @@ final class Exchange {
   var identityPolicies: [String] = []
   var grantingPolicies: [PolicyName] = []
   private var nameFilter: (any NameFilter)?
+  /// The factors whose approvals the request needs. Its handler runs only after `requireApproval`.
+  private(set) var control: ControlGroup?
+  /// Set while a held request is performed.
+  var approved: ApprovedRequest?
+  private var approvedACL: CompiledACL?
   var isLastUse = false
   /// An open route treats the token of a disabled entity or another tenant like none. The audit log still names it.
   private(set) var ignoresToken = false
@@ -247,13 +252,14 @@ final class Exchange {
       // The caller's token may have been a JWT that contains the wrapping token.
       if fields["token"] == nil { request = request.withToken(wrapping) }
     }
-    if request.token.isEmpty {
+    if request.token.isEmpty, approved == nil {
       if isOpen { return }
       denial = .noToken
       throw EngineError.denied
     }
-    switch try state.tokens.identification(
-      request.token, now: request.received, remoteAddress: request.remoteAddress)
+    switch try approved.map(identification)
+      ?? state.tokens.identification(
+        request.token, now: request.received, remoteAddress: request.remoteAddress)
     {
     case .valid(let found): cachedToken = found
     case .unknown: break
@@ -283,7 +289,11 @@ final class Exchange {
       denial = .policies(.noRule)
       throw Failures.denied
     }
-    guard cachedToken.entry.numberOfUses > 0, route?.traits.contains(.preflight) != true else { return }
+    // The token of a held request has no limit of uses, and no response in its cubbyhole.
+    if cachedToken.entry.purpose == .approval, route?.traits.contains(.wrappingToken) != true { throw Failures.denied }
+    guard cachedToken.entry.numberOfUses > 0, approved == nil, route?.traits.contains(.preflight) != true else {
+      return
+    }
     guard let isLast = try state.tokens.spendUse(cachedToken.entry) else {
       denial = .unknownToken
       throw Failures.invalidToken
@@ -327,8 +337,10 @@ final class Exchange {
     let acl = try state.acl(for: cachedToken.entry, in: namespace)
     let (meaning, lookupError) = meaning(for: acl)
     let decision = acl.decide(operation, path: path, parameters: fields, wrapTTL: request.wrapTTL, meaning: meaning)
-    guard decision.isAllowed, decision.hasSudo || !needsSudo else {
-      denial = decision.refusal.map { .policies($0) } ?? .missingSudo
+    control = decision.missingApprovals(needsSudo: needsSudo)
+    if approved != nil { approvedACL = control.map { acl.after($0, of: operation) } }
+    guard control != nil || (decision.isAllowed && (decision.hasSudo || !needsSudo)) else {
+      denial = decision.refusal.flatMap { $0 == .needsApproval ? nil : .policies($0) } ?? .missingSudo
       throw Failures.denied
     }
     // The error may tell about objects, so it is only for a caller who may use the path.
@@ -349,7 +361,7 @@ final class Exchange {
 
   /// True if the request has no effect other than its response.
   var isPure: Bool {
-    guard let route, request.wrapTTL == nil else { return false }
+    guard let route, request.wrapTTL == nil, control == nil, approved == nil else { return false }
     switch operation {
     case .read, .list, .scan: return route.traits.contains(.pureReads)
     case .update: return route.traits.contains(.pureUpdates)
@@ -391,7 +403,9 @@ final class Exchange {
       remoteAddress: request.remoteAddress, clientCertificates: request.clientCertificates, now: timeOfCall,
       principal: caller?.principal,
       wrapTTL: request.wrapTTL, identity: identityOfCaller, nameFilter: nameFilter,
-      origin: Session(node: node, state: state, namespace: namespace, inbound: request, token: caller))
+      origin: Session(
+        node: node, state: state, namespace: namespace, inbound: request, token: caller, acl: approvedACL,
+        approved: approved))
   }
 
   /// Evaluated only when an engine calls it, because few do.
@@ -441,7 +455,8 @@ final class Exchange {
   }
 
   func performAndFinish() throws -> Outcome {
-    let reply = try perform()
+    let reply: Reply
+    do { reply = try perform() } catch let need as ApprovalNeeded { return try hold(need) }
     guard let event = reply.event, state.events.bus.isObserved, let entry = mountSnapshot?.entry else {
       return try finish(consume reply)
     }
@@ -456,6 +471,7 @@ final class Exchange {
   }
 
   private func run(_ route: MountedEngine.BoundRoute) throws -> Reply {
+    try requireApproval()
     if operation.listsNames { nameFilter = try call.origin.nameFilter(operation, path) }
     do { return try route.run(call, bodyBytes: request.body.count) } catch let error as EngineError {
       // Vault checks the fields of such routes before it distinguishes create from update, and then omits the prefix.

@@ -33,6 +33,8 @@ final class PolicyCache: Sendable {
     let target: NamespaceID
     let names: [ByteKey]
     let entityID: ByteKey
+    /// Temporary access can add policies of a namespace below.
+    let approvalID: ByteKey?
   }
 
   /// The generations of the stores from a token's namespace down to the target.

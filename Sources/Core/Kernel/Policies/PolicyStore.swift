@@ -14,6 +14,7 @@ package final class PolicyStore: Sendable {
   private let namespace: NamespaceID
   private let store: any LogicalStore
   private let currentGeneration: Locked<UInt64>
+  private let withFactors: Locked<(names: StringSet, isComplete: Bool)> = Locked(([], false))
   private let metrics: MetricsRegistry?
 
   /// - Parameter metrics: nil if nobody reads them.
@@ -58,9 +59,19 @@ package final class PolicyStore: Sendable {
     try store.names(below: StoragePaths.policies).filter { !Self.immutable.contains($0) }
   }
 
+  /// Each write of a policy asks for them, so only the first one reads all policies.
+  func namesThatMayHaveFactors() throws -> [String] {
+    if !withFactors.withLock({ $0.isComplete }) {
+      let found: [String] = try names().filter { (try? read($0))?.hasFactors == true }
+      withFactors.withLock { $0 = (StringSet(found + $0.names.sorted()), true) }
+    }
+    return withFactors.withLock { $0.names.sorted() }
+  }
+
   package func exists(_ name: String) throws -> Bool { try name == "root" || policy(name) != nil }
 
   package func put(_ policy: Policy) throws {
+    if policy.hasFactors { withFactors.withLock { _ = $0.names.insert(policy.name) } }
     let start = WallClock.monotonicNanoseconds()
     defer { metrics?.summary("vault.policy.set_policy").observe(since: start) }
     var batch = WriteBatch()

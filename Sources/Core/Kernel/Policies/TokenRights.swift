@@ -42,7 +42,8 @@ extension ActiveState {
       }
     }
     let key: PolicyCache.ACLKey = PolicyCache.ACLKey(
-      home: home.id, target: target.id, names: token.policies.map(ByteKey.init), entityID: ByteKey(token.entityID))
+      home: home.id, target: target.id, names: token.policies.map(ByteKey.init), entityID: ByteKey(token.entityID),
+      approvalID: token.purpose == nil ? nil : ByteKey(token.approvalID))
     return try home.policies.cache.compiled.value(for: key, version: version) {
       CompiledACL(try levels(of: token, from: home, downTo: target), target: target.path.description)
     }
@@ -61,12 +62,14 @@ extension ActiveState {
       token.entityID.isEmpty
       ? token.policies : StringSet(token.policies + home.identity.policies(of: token.entityID)).sorted()
     // Only the token itself can make a root token. No entity or group can.
-    return try home.levels(
+    var levels: [PolicyLevel] = try home.levels(
       names.filter { $0 != Policy.rootName }, subject: home.templateSubject(token.entityID), downTo: target)
-  }
-
-  /// True if the token has `sudo` on the path. Root tokens have it everywhere.
-  package func hasSudo(_ token: TokenEntry, path: String, in target: Namespace) throws -> Bool {
-    try token.isRoot || acl(for: token, in: target).capabilities(path).contains("sudo")
+    if let (id, added) = token.accessBelow, let below: Namespace = target.lineage.first(where: { $0.id == id }),
+      let index: Int = levels.firstIndex(where: { $0.namespace == below.path.description })
+    {
+      let held: StringSet = StringSet(levels[index].policies.map(\.name))
+      levels[index].policies += try added.filter { !held.contains($0) }.compactMap { try below.policies.policy($0) }
+    }
+    return levels
   }
 }

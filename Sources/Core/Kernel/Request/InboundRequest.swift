@@ -7,6 +7,10 @@ package protocol HeaderSource: Sendable {
   func values(_ name: String) -> [String]
 }
 
+struct NoHeaders: HeaderSource {
+  func values(_ name: String) -> [String] { [] }
+}
+
 /// A parsed request whose token and rights have not been checked yet.
 package final class InboundRequest: Sendable {
   /// A UUID that the server generated.

@@ -16,13 +16,16 @@ package final class Session: CallOrigin {
   /// The caller's token; nil if the request has no valid token.
   package var token: TokenEntry? { cachedToken?.entry }
 
-  /// For a question about policies, which has no token.
+  /// Set while a held request is performed.
+  let approved: ApprovedRequest?
+  /// For a question about policies, which has no token, and for an approved request.
   private let acl: CompiledACL?
 
   init(
     node: Node, state: ActiveState?, namespace: Namespace?, inbound: InboundRequest, token: CachedToken?,
-    acl: CompiledACL? = nil
+    acl: CompiledACL? = nil, approved: ApprovedRequest? = nil
   ) {
+    self.approved = approved
     self.acl = acl
     self.node = node
     self.state = state
@@ -43,7 +46,8 @@ package final class Session: CallOrigin {
 
   package func grants(_ operation: Operation, _ path: String) throws -> Bool {
     guard let operation: AccessOperation = AccessOperation(operation) else { return false }
-    return try token?.isRoot == true || callersACL()?.grant(for: AccessRequest(operation, path: path)) != nil
+    return try token?.isRoot == true
+      || callersACL()?.grant(for: AccessRequest(operation, path: path))?.needsApproval == false
   }
 
   /// Nil without a token.

@@ -4,6 +4,7 @@ internal import Kernel
 internal import Primitives
 internal import ServerLogging
 internal import ServerMetrics
+internal import Tokens
 
 private enum Fields {
   static let name = Field.string("name", "The name of the access.")
@@ -46,6 +47,7 @@ extension SystemEngine {
       throw EngineError.invalid("the name must have 1 to 64 letters, digits, dots, dashes and underscores")
     }
     guard let token = session.token else { throw EngineError.denied }
+    if token.purpose == .access { throw EngineError.denied("temporary access cannot create an emergency access") }
     let policies = StringSet(try call[Fields.policies] ?? []).sorted()
     if policies.isEmpty { throw EngineError.invalid("missing policies") }
     if policies.contains("root") { throw EngineError.invalid("an emergency access cannot have the policy root") }

@@ -9,8 +9,6 @@ extension SystemEngine {
       route("license/status", [.read]),
       route("policies/egp/", [.list]), route("policies/egp/{name...}", [.read, .update, .delete]),
       route("policies/rgp/", [.list]), route("policies/rgp/{name...}", [.read, .update, .delete]),
-      route("control-group/authorize", [.update]), route("control-group/request", [.update]),
-      route("config/control-group", [.read, .update, .delete]),
       route("managed-keys/{type}/", [.list]), route("managed-keys/{type}/{name}", [.read, .update, .delete]),
       route("managed-keys/{type}/{name}/test/sign", [.update]),
       route("mfa/method/", [.list]), route("mfa/method/{type}/{name}", [.read, .update, .delete]),

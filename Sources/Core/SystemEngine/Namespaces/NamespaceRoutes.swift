@@ -82,11 +82,9 @@ extension SystemEngine {
   }
 
   private static func deleteNamespace(_ call: Call) throws -> Reply {
-    let (session, state): (Session, ActiveState) = try call.active
+    let session: Session = try call.session
     let force: Bool = try call[Fields.force] ?? false
-    if force,
-      try session.token.map({ try state.hasSudo($0, path: call.mountPoint + call.path, in: call.namespace) }) != true
-    {
+    if force, try !session.hasSudo(.delete, call.mountPoint + call.path) {
       throw EngineError.denied("permission denied: force needs sudo")
     }
     guard try call.subtree.delete(childName(call), force: force, asRoot: session.token?.isRoot == true) else {

@@ -76,7 +76,7 @@ extension SystemEngine {
     if name.contains("..") { throw EngineError.invalid("relative paths not supported") }
     if PolicyStore.immutable.contains(name) { throw EngineError.invalid("cannot update \"\(name)\" policy") }
     try call.namespace.policies.put(policy)
-    warnings += policy.warnings
+    warnings += try policy.warnings + call.session.replacedFactors(around: policy)
     guard !warnings.isEmpty else { return .none }
     return Reply(.data(.null), warnings: warnings)
   }

@@ -31,7 +31,7 @@ extension SystemEngine {
     guard let token: TokenEntry = try call.session.token else { throw EngineError.denied }
     if token.isRoot { return token }
     guard
-      try call.active.state.acl(for: token, in: call.namespace).capabilities("sys/wrapping/wrap").contains("update"),
+      try call.origin.grants(.update, "sys/wrapping/wrap"),
       try !call.origin.denies(call.operation, call.mountPoint + call.path)
     else { throw EngineError.denied }
     return token

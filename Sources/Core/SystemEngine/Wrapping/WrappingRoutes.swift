@@ -49,6 +49,7 @@ extension SystemEngine {
 
   private func unwrap(_ call: Call) throws -> Reply {
     let (session, state) = try call.active
+    if let reply: Reply = try session.performHeldRequest(Self.wrappingToken(call)) { return reply }
     return try state.wrapping.unwrap(try Self.wrappingToken(call), caller: session.token, now: call.now).reply
   }
 

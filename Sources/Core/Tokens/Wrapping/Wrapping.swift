@@ -12,6 +12,8 @@ package struct WrapInfo: Sendable {
   package var creationPath: String
   /// The accessor of the wrapped token or SecretID; empty for none.
   package var wrappedAccessor: String
+  /// Not empty if the token stands for a request that waits for approval.
+  var approvalID: String = ""
 
   /// The envelope's `wrap_info`.
   package var json: JSONText {
@@ -30,6 +32,10 @@ package struct WrapInfo: Sendable {
     if !wrappedAccessor.isEmpty {
       w.name("wrapped_accessor")
       w.string(wrappedAccessor)
+    }
+    if !approvalID.isEmpty {
+      w.name("approval_id")
+      w.string(approvalID)
     }
     w.endObject()
     return JSONText(trusted: w.bytes)
@@ -209,6 +215,9 @@ package final class Wrapping: Sendable {
 
   /// Moves the response to a new token with `ttl`, or with the original TTL if `ttl` is nil. Revokes the old token.
   package func rewrap(_ text: String, ttl: TimeSpan?, asJWT: Bool, now: Timestamp) throws -> WrapInfo {
+    if try tokens.lookup(text, now: now)?.purpose == .approval {
+      throw EngineError.invalid("a request that needs approval cannot be rewrapped")
+    }
     let (wrapped, content) = try open(try signer.token(text), now: now)
     // A policy may have limited the first TTL.
     let ttl = min(ttl ?? wrapped.entry.creationTTL, wrapped.entry.creationTTL)

@@ -43,7 +43,7 @@ package struct ListFilter: Sendable {
       guard let rendered: String = condition.filter.path(of: key, in: condition.way + condition.folder),
         let path: Substring = rendered.after(prefix: condition.way)
       else { return false }
-      return acl.grant(for: request(name.hasSuffix("/") ? .list : .read, String(path))) != nil
+      return acl.grant(for: request(name.hasSuffix("/") ? .list : .read, String(path)))?.needsApproval == false
     }
   }
 

@@ -71,6 +71,10 @@ package struct RouteTraits: OptionSet, Sendable {
   package static let probe: RouteTraits = RouteTraits(rawValue: 1 << 27)
   /// Works in a namespace that is locked.
   package static let whileLocked: RouteTraits = RouteTraits(rawValue: 1 << 28)
+  /// The handler can have the request held for approval, so its audit entries get the ID of that.
+  package static let beginsApproval: RouteTraits = RouteTraits(rawValue: 1 << 37)
+  /// The field `accessor` names a held request, whose ID the audit entries get.
+  package static let namesApproval: RouteTraits = RouteTraits(rawValue: 1 << 38)
   /// Reads and lists change nothing, in Coffer or elsewhere. So the request and its response can be recorded together.
   package static let pureReads: RouteTraits = [.nonBlocking, RouteTraits(rawValue: 1 << 15)]
   /// Updates change nothing either; they only compute a response.

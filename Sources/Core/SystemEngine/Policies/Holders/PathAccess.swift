@@ -13,6 +13,8 @@ struct PathAccess {
     case template
     /// Only if another system admits the entity to a role, or has it in a group.
     case login
+    /// Only after other people have approved.
+    case approval
   }
 
   struct Verdict {
@@ -163,6 +165,7 @@ struct PathAccess {
       result.allowed.insert(action.name)
       for policy in grant.policies { result.add(policy, home: home) }
       if grant.isLimited { result.conditions.insert(.parameters) }
+      if grant.needsApproval { result.conditions.insert(.approval) }
     }
     return result
   }

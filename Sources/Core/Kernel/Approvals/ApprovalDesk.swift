@@ -1,0 +1,97 @@
+internal import AccessPolicy
+package import EngineAPI
+package import JSONText
+internal import Primitives
+internal import Tokens
+
+/// What one caller can see of the held requests of a namespace, and do with them. Groups decide that, so the routes
+/// need no rule, which stored `default` policies would lack.
+package struct ApprovalDesk {
+  private static let maximumReasonBytes: Int = 1024
+
+  let call: Call
+  let token: TokenEntry
+  let store: ApprovalStore
+  /// What the caller's policies say about the route.
+  let decision: AccessDecision
+  let caller: Signer
+
+  /// - Throws: if the caller is a stranger to the namespace, or if a rule forbids the request.
+  package init(_ call: Call) throws {
+    let (session, state): (Session, ActiveState) = try call.active
+    let namespace: Namespace = try call.namespace
+    guard let token: TokenEntry = session.token, namespace.isWithin(token.namespaceID) else { throw Failures.denied }
+    let rights: PathRights = PathRights(call.operation, path: call.mountPoint + call.path, in: session)
+    decision = try state.acl(for: token, in: namespace).decide(
+      call.operation == .list ? .list : .update, path: rights.path, parameters: call.fields, wrapTTL: call.wrapTTL,
+      meaning: rights.meaning)
+    switch decision.refusal {
+    case nil, .noRule, .missingCapability, .needsApproval: break
+    default: guard token.isRoot else { throw Failures.denied }
+    }
+    self.call = call
+    self.token = token
+    store = ApprovalStore(state: state, namespace: namespace)
+    caller = namespace.signer(try state.signature(of: token, now: call.now))
+  }
+
+  /// The descriptions by accessor.
+  package func inbox() throws -> JSONObject {
+    JSONObject(
+      try store.open(concerning: caller, now: call.now).map {
+        ($0.request.accessor, .object($0.description(for: caller)))
+      }
+    )
+  }
+
+  package func describe(_ accessor: String) throws -> JSONObject {
+    let held: TokenEntry = try held(accessor)
+    guard let tally: ApprovalTally = try store.read(held)?.tally else { throw ApprovalStore.unknown }
+    let oversees: Bool = decision.isAllowed && store.namespace.overseer(of: tally.request).isWithin(token.namespaceID)
+    guard token.isRoot || oversees || tally.concerns(caller) else { throw Failures.denied }
+    var data: JSONObject = tally.description(for: caller)
+    data["request_data"] = .object(try store.call(of: held)?.maskedFields ?? [:])
+    return data
+  }
+
+  /// - Returns: whether the request has all approvals.
+  package func approve(_ accessor: String) throws -> Bool {
+    try store.change(held(accessor)) { try $0.approve(by: caller) } == .approved
+  }
+
+  package func deny(_ accessor: String, reason: String) throws {
+    var signature: ApprovalRequest.Signature = caller.signature
+    signature.reason = try Self.checked(reason: reason)
+    _ = try store.change(held(accessor)) { tally in
+      try tally.deny(by: store.namespace.signer(signature))
+      return true
+    }
+  }
+
+  private func held(_ accessor: String) throws -> TokenEntry {
+    guard let held: TokenEntry = try store.token(accessor: accessor, now: call.now) else { throw ApprovalStore.unknown }
+    return held
+  }
+
+  /// Terminals and chats show it, where a second line could pass for a statement of the server.
+  static func checked(reason: String) throws(EngineError) -> String {
+    guard reason.utf8.count <= maximumReasonBytes,
+      !reason.unicodeScalars.contains(where: {
+        $0.properties.isBidiControl
+          || [.control, .lineSeparator, .paragraphSeparator].contains($0.properties.generalCategory)
+      })
+    else {
+      throw EngineError.invalid("the reason must be one line of at most \(maximumReasonBytes) bytes").concerning(
+        "reason")
+    }
+    return reason.trimmingWhitespace()
+  }
+}
+
+extension ActiveState {
+  func signature(of token: TokenEntry, now: Timestamp) throws -> ApprovalRequest.Signature {
+    ApprovalRequest.Signature(
+      namespace: token.namespaceID, entityID: token.entityID, makerIDs: try tokens.entityIDs(above: token),
+      displayName: token.displayName, time: now)
+  }
+}

@@ -1,0 +1,56 @@
+package import EngineAPI
+internal import JSONText
+internal import Primitives
+internal import Tokens
+
+/// A held request on its second way through the pipeline, which checks and records it like a new one.
+final class ApprovedRequest: Sendable {
+  /// Its wrapping token.
+  let token: TokenEntry
+  let request: ApprovalRequest
+  let call: HeldCall
+
+  fileprivate init(token: TokenEntry, request: ApprovalRequest, call: HeldCall) {
+    self.token = token
+    self.request = request
+    self.call = call
+  }
+}
+
+extension Session {
+  /// Performs the held request that a wrapping token stands for.
+  /// - Returns: nil for any other token.
+  package func performHeldRequest(_ text: String) throws -> Reply? {
+    guard let state: ActiveState, let namespace: Namespace,
+      let held: TokenEntry = try NamespaceTokens(state.tokens, in: namespace.id).lookup(text, now: inbound.received),
+      held.purpose == .approval
+    else { return nil }
+    let store: ApprovalStore = ApprovalStore(state: state, namespace: namespace)
+    guard let tally: ApprovalTally = try store.read(held)?.tally else { throw Wrapping.invalidToken }
+    try tally.requireApproval()
+    guard let call: HeldCall = try store.call(of: held),
+      let operation: Operation = Operation(rawValue: tally.request.operation)
+    else { throw Wrapping.invalidToken }
+    let request: InboundRequest = call.request(operation, id: state.random.uuid(), in: namespace.path, by: inbound)
+    let exchange: Exchange = Exchange(node: node, state: state, request: request)
+    exchange.approved = ApprovedRequest(token: held, request: tally.request, call: call)
+    return Reply(exchange.run())
+  }
+}
+
+extension Reply {
+  fileprivate init(_ response: WireResponse) {
+    let content: Content =
+      switch response.body {
+      case .bytes where response.status == 204: .none
+      case .bytes(let bytes) where response.contentType == "application/json": .envelope(JSONText(trusted: bytes))
+      case .bytes(let bytes): .raw(contentType: response.contentType, bytes)
+      case .stream(let body): .stream(contentType: response.contentType, body)
+      case .messages(let stream): .messages(stream)
+      }
+    self.init(content, status: response.status)
+    headers = response.headers
+    // Errors are never wrapped.
+    isWrapped = response.status >= 400
+  }
+}

@@ -1,0 +1,80 @@
+internal import AccessPolicy
+internal import EngineAPI
+internal import Identity
+internal import JSONText
+internal import Primitives
+internal import Tokens
+
+/// Stops a request, and has the pipeline hold it. Wherever nothing catches it, the request fails.
+struct ApprovalNeeded: Error {
+  let factors: [ApprovalRequest.Factor]
+  /// How long the request can wait; nil for as long as the settings allow.
+  let ttl: TimeSpan?
+  var access: ApprovalRequest.Access?
+  var reason: String = ""
+}
+
+extension Exchange {
+  /// The last step before a handler runs. It spends the approval of a request that has one.
+  /// - Throws: `ApprovalNeeded` if the request has none yet.
+  func requireApproval() throws {
+    guard let approved: ApprovedRequest else {
+      if let control { throw ApprovalNeeded(factors: try namespace.factors(of: control), ttl: control.ttl) }
+      return
+    }
+    guard namespace.id == approved.token.namespaceID, mountSnapshot?.entry.uuid == approved.call.mountID,
+      path == approved.request.path
+    else { throw EngineError.outdatedApproval("the mount was replaced") }
+    if operation == .update, approved.request.operation != operation.rawValue {
+      throw EngineError.outdatedApproval("somebody has created the object")
+    }
+    // The handler knows the factors of the role.
+    if approved.request.access != nil { return }
+    try ApprovalStore(state: state, namespace: namespace).spend(approved.token, meeting: namespace.factors(of: control))
+  }
+
+  /// Stores the request instead of performing it.
+  func hold(_ need: ApprovalNeeded) throws -> Outcome {
+    guard let token: TokenEntry, let route: MountedEngine.BoundRoute,
+      let entity: Entity = try state.namespace(of: token).identity.entity(ofTokens: token.entityID)
+    else {
+      throw EngineError.denied("permission denied: this needs approval, which only tokens with an entity can get")
+    }
+    guard route.traits.isDisjoint(with: [.rawBody, .wrappingToken]) else {
+      throw EngineError.invalid("this needs approval, but requests with a file or a wrapping token cannot be held")
+    }
+    if isLastUse { throw EngineError.invalid("this needs approval, but the token has no use left to wait for it") }
+    let content: HeldCall = try HeldCall(self, route: route, token: token)
+    try state.format.raise(for: "approvals")
+    let longest: TimeSpan = try (namespace.approvalSettings.get() ?? ApprovalSettings()).maxTTL
+    var held: ApprovalRequest = ApprovalRequest(
+      id: request.id, operation: operation.rawValue, path: path,
+      requester: try state.signature(of: token, now: request.received),
+      expires: request.received + min(need.ttl ?? longest, longest), factors: need.factors, access: need.access)
+    held.requester.reason = need.reason
+    let wrapped: WrapInfo = try ApprovalStore(state: state, namespace: namespace).add(held, content, from: entity)
+    return Self.outcome(wrapped, headers: [("X-Coffer-Approval", held.id)])
+  }
+
+  /// The requester's token takes the place of the caller's. Its use was counted when the request was held.
+  func identification(of approved: ApprovedRequest) throws -> TokenStore.Identification {
+    try state.tokens.identification(
+      key: approved.call.tokenKey, reference: approved.call.tokenReference, now: request.received,
+      remoteAddress: request.remoteAddress)
+  }
+
+  /// For the audit log: the approval that the request begins, names or uses. Empty for none.
+  var approvalID: String {
+    if let approved { return approved.request.id }
+    if control != nil { return request.id }
+    guard let traits: RouteTraits = route?.traits, cachedToken != nil else { return "" }
+    if traits.contains(.beginsApproval) { return request.id }
+    guard !traits.isDisjoint(with: [.namesApproval, .wrappingToken]) else { return "" }
+    let tokens: NamespaceTokens = NamespaceTokens(state.tokens, in: namespace.id)
+    let named: TokenEntry? =
+      try? traits.contains(.namesApproval)
+      ? tokens.entry(accessor: fields["accessor"]?.stringValue ?? "", now: request.received)
+      : tokens.lookup(fields["token"]?.stringValue ?? request.token, now: request.received)
+    return named?.approvalID ?? ""
+  }
+}

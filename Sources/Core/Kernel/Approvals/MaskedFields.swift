@@ -1,0 +1,29 @@
+internal import EngineAPI
+internal import JSONText
+internal import Primitives
+
+extension JSONObject {
+  /// Keeps all keys, but only the values of those fields that are declared and not secret.
+  func masked(except declared: [FieldDescription]) -> JSONObject {
+    JSONObject(
+      members: members.map { member in
+        guard let field: FieldDescription = declared.first(where: { $0.name == member.name }), !field.isSecret else {
+          return Member(name: member.name, value: member.value.masked(except: []))
+        }
+        return field.fieldsOfItems.isEmpty
+          ? member : Member(name: member.name, value: member.value.masked(except: declared))
+      })
+  }
+}
+
+extension JSONValue {
+  fileprivate func masked(except declared: [FieldDescription]) -> JSONValue {
+    switch self {
+    case .object(let object): .object(object.masked(except: declared))
+    case .array(let values): .array(values.map { $0.masked(except: declared) })
+    // In a patch, it deletes the key. Approvers have to see that.
+    case .null: .null
+    case .string, .number, .bool: .string("********")
+    }
+  }
+}

@@ -1,0 +1,55 @@
+internal import AccessPolicy
+package import EngineAPI
+internal import Identity
+internal import Primitives
+internal import StorageAPI
+
+/// What a namespace contributes to approvals: its settings, its roles, and its people.
+extension Namespace {
+  package var approvalSettings: StoredRecord<ApprovalSettings> {
+    StoredRecord(StorageView(store, prefix: StoragePaths.approvals), "config")
+  }
+
+  package var accessRoles: StoredCollection<AccessRole> {
+    StoredCollection(StorageView(store, prefix: StoragePaths.approvals), "roles/")
+  }
+
+  /// A factor with the groups that have these names here and now.
+  func factor(_ name: String, groups: [String], approvals: Int) -> ApprovalRequest.Factor {
+    ApprovalRequest.Factor(
+      name: name, namespace: id, groupNames: groups, groupIDs: groups.compactMap { identity.group(name: $0)?.id },
+      approvals: approvals)
+  }
+
+  /// For a request to this namespace. The groups of each factor are in the namespace of its policy.
+  func factors(of control: ControlGroup?) throws -> [ApprovalRequest.Factor] {
+    try (control?.factors ?? []).map { factor in
+      guard let owner: Namespace = lineage.first(where: { $0.path.description == factor.namespace }) else {
+        throw Failures.denied
+      }
+      return owner.factor(factor.name, groups: factor.groupNames, approvals: factor.approvals)
+    }
+  }
+
+  /// The lowest namespace that has a say about the request. Those below it are not told about it.
+  func overseer(of request: ApprovalRequest) -> Namespace {
+    lineage.first { namespace in request.factors.contains { $0.namespace == namespace.id } } ?? self
+  }
+
+  func signer(_ signature: ApprovalRequest.Signature) -> Signer {
+    var signer: Signer = Signer(signature: signature, entityID: signature.entityID)
+    guard let home: Namespace = lineage.first(where: { $0.id == signature.namespace }),
+      let entity: Entity = home.identity.entity(ofTokens: signature.entityID)
+    else { return signer }
+    (signer.entityID, signer.name) = (entity.id, entity.name)
+    for namespace in home.lineage {
+      signer.makerIDs.formUnion(
+        StringSet(signature.makerIDs.compactMap { namespace.identity.entity(ofTokens: $0)?.id }))
+    }
+    if entity.isDisabled { return signer }
+    for membership in memberships(ofEntity: entity.id, from: home.id) {
+      signer.groupIDs[membership.namespace.id] = StringSet(membership.groups.map(\.id))
+    }
+    return signer
+  }
+}

@@ -1,0 +1,58 @@
+internal import EngineAPI
+internal import JSONText
+internal import Kernel
+internal import Primitives
+
+private enum Fields {
+  static let name: FieldDescription = .name("The name of the access role.")
+  static let reason: Field<String> = Field.string("reason", "Why you need the access.", required: true).asFreeText
+  static let ttl: Field<TimeSpan> = Field.duration("ttl", "The lifetime of the token. The default is the role's.")
+}
+
+extension SystemEngine {
+  static let accessRoutes: [Route<SystemEngine>] = [
+    Route(
+      "access/roles/", traits: [.everyNamespace, .sudo], summary: "List the access roles",
+      [.list: { .keys(try $1.namespace.accessRoles.names()) }]),
+    Route(
+      "access/roles/{name}", names: .lowercased, traits: [.everyNamespace, .sudo],
+      fields: [Fields.name] + AccessRole.fields, summary: "Who can get which policies for a while, and who approves",
+      [.read: { try readRole($1) }, .update: { try writeRole($1) }, .delete: { try deleteRole($1) }]),
+    Route(
+      "access/request/", traits: [.everyNamespace, .noPolicy],
+      summary: "List the access roles that the caller may request", [.list: { try requestableRoles($1) }]),
+    Route(
+      "access/request/{name}", names: .lowercased, traits: [.everyNamespace, .noPolicy, .beginsApproval],
+      fields: [Fields.name, Fields.reason.description, Fields.ttl.description], summary: "Ask for temporary access",
+      help: "The response has a wrapping token. After the approval, unwrapping it creates the token.",
+      [.update: { try requestAccess($1) }]),
+  ]
+
+  private static func role(_ call: Call) throws -> StoredRecord<AccessRole> {
+    try call.namespace.accessRoles[call.capture("name")]
+  }
+
+  private static func readRole(_ call: Call) throws -> Reply {
+    try role(call).get().map { .data($0.responseFields) } ?? .none
+  }
+
+  private static func writeRole(_ call: Call) throws -> Reply {
+    try role(call).change { role, isNew in try role.update(from: call, isNew: isNew) }
+    return .none
+  }
+
+  private static func deleteRole(_ call: Call) throws -> Reply {
+    try role(call).delete()
+    return .none
+  }
+
+  private static func requestableRoles(_ call: Call) throws -> Reply {
+    let roles: JSONObject = try ApprovalDesk(call).accessRoles()
+    return .keys(roles.names, info: roles)
+  }
+
+  private static func requestAccess(_ call: Call) throws -> Reply {
+    try ApprovalDesk(call).requestAccess(
+      call.capture("name"), reason: call[Fields.reason] ?? "", ttl: call[Fields.ttl] ?? .zero)
+  }
+}

@@ -1,0 +1,108 @@
+package import EngineAPI
+internal import JSONText
+package import Primitives
+package import StorageAPI
+
+/// A token with a purpose has no auth method, so `methodData` holds what it knows about its approval.
+extension TokenEntry {
+  /// Links its audit entries to the approval. Empty for an ordinary token.
+  package var approvalID: String { purpose == nil ? "" : methodData["approval"]?.stringValue ?? "" }
+
+  /// For the token of a held request: the entity that has sent it.
+  package var requesterID: String? { purpose == .approval ? methodData["requester"]?.stringValue : nil }
+
+  /// For temporary access to a namespace below the token's own: that namespace, and the policies in it.
+  package var accessBelow: (namespace: NamespaceID, policies: [String])? {
+    guard purpose == .access, let id: NamespaceID = methodData["namespace"]?.stringValue.flatMap({ NamespaceID($0) })
+    else { return nil }
+    return (id, methodData["policies"]?.arrayValue?.compactMap(\.stringValue) ?? [])
+  }
+
+  /// Lets a held request find the token again. A batch token is stored nowhere else, so this is the whole entry.
+  package var reference: String { String(decoding: TokenRecord.encode(self), as: UTF8.self) }
+
+  fileprivate mutating func restrict(to purpose: Purpose, approvalID: String, for lifetime: TimeSpan) {
+    self.purpose = purpose
+    methodData["approval"] = .string(approvalID)
+    (ttl, creationTTL, explicitMaxTTL) = (lifetime, lifetime, lifetime)
+    expireTime = creationTime + lifetime
+  }
+}
+
+extension TokenStore {
+  /// Creates the wrapping token of a held request. It has no limit of uses, because it outlasts early attempts.
+  /// - Parameter writes: store the request in the same commit.
+  package func issueForApproval(
+    _ approvalID: String, of requesterID: String, in namespace: NamespaceID, path: String, ttl: TimeSpan,
+    now: Timestamp, writes: (TokenEntry) -> [WriteBatch.Write]
+  ) throws -> WrapInfo {
+    var draft: TokenEntry = TokenEntry(
+      .server, in: namespace, type: .service, path: path, policies: [TokenEntry.wrappingPolicy], now: now)
+    draft.restrict(to: .approval, approvalID: approvalID, for: ttl)
+    draft.methodData["requester"] = .string(requesterID)
+    let (entry, text): (TokenEntry, String) = try store(draft, now: now) { (writes($0), []) }
+    return WrapInfo(
+      token: text, accessor: entry.accessor, ttl: ttl, creationTime: now, creationPath: path, wrappedAccessor: "",
+      approvalID: approvalID)
+  }
+
+  /// Commits the batch only while the token of a held request exists.
+  /// - Parameter spends: deletes the token in the same commit.
+  /// - Returns: false if the token is gone or a precondition fails; nothing was written.
+  package func commit(_ batch: WriteBatch, whileHeld entry: TokenEntry, spends: Bool) throws -> Bool {
+    guard entry.purpose == .approval, let token: CachedToken = try load(entry.key) else { return false }
+    var batch: WriteBatch = batch
+    if spends { batch.writes += removal(token.entry, isOpened: true) }
+    return try commit(batch, ifUnchanged: [token])
+  }
+
+  /// Checks a token by its `key` and its `reference`.
+  package func identification(
+    key: String, reference: String, now: Timestamp, remoteAddress: String
+  ) throws -> Identification {
+    guard let earlier: TokenEntry = TokenRecord.decode(Array(reference.utf8), key: key),
+      var entry: TokenEntry = try revalidated(earlier, now: now), entry.entityID == earlier.entityID
+    else { return .unknown }
+    entry.clientID = clientID(entry)
+    // The cached object keeps audit data with the hash of the token's text, which is not known here.
+    return entry.allows(remoteAddress: remoteAddress) ? .valid(CachedToken(entry: entry, index: 0)) : .wrongAddress
+  }
+
+  /// The other entities among the token's ancestors. A token role can give a child another entity.
+  package func entityIDs(above entry: TokenEntry) throws -> [String] {
+    var found: StringSet = []
+    _ = try ancestor(of: entry) { token in
+      found.insert(token.entityID)
+      return false
+    }
+    return found.subtracting(["", entry.entityID]).sorted()
+  }
+
+  /// Creates the token for temporary access. It is in the namespace of its parent, which has the entity.
+  /// - Parameters:
+  ///   - namespace: the one that has the policies.
+  ///   - path: that of the request, relative to the parent's namespace.
+  package func issueAccess(
+    _ approvalID: String, to policies: [String], of namespace: NamespaceID, parent: TokenEntry, path: String,
+    ttl: TimeSpan, identityPolicies: [String], now: Timestamp
+  ) throws -> IssuedToken {
+    let isBelow: Bool = namespace != parent.namespaceID
+    var entry: TokenEntry = TokenEntry(
+      .child(of: parent, role: nil), in: parent.namespaceID, type: .service, path: path,
+      policies: PolicyNames.normalized(isBelow ? [] : policies, addingDefault: parent.policies.contains("default")),
+      now: now)
+    entry.restrict(to: .access, approvalID: approvalID, for: ttl)
+    entry.displayName = parent.displayName
+    // Without a time, the token would pass for a new login.
+    entry.inheritedLoginTime = try loginTime(of: parent) ?? Timestamp(seconds: 1)
+    if isBelow {
+      entry.methodData["namespace"] = .string(namespace.description)
+      entry.methodData["policies"] = .strings(policies)
+    }
+    var warnings: [String] = []
+    if let end: Timestamp = parent.expireTime, end < now + ttl {
+      warnings.append("the access ends with its parent token at \(end.rfc3339), unless that is renewed")
+    }
+    return try issue(entry, id: nil, parent: parent, identityPolicies: identityPolicies, warnings: warnings, now: now)
+  }
+}

@@ -81,7 +81,9 @@ package struct ConfigurationObject: Sendable {
   }
 
   package func canonical(_ field: Field) -> JSONValue {
-    StoredForm.of(field.canonical(fields[field.name]), field, kind)
+    // A quota without a path always applies to all namespaces, so this is no setting of it.
+    if field.name == "inheritable", canonical("path") == "" { return field.defaultValue }
+    return StoredForm.of(field.canonical(fields[field.name]), field, kind)
   }
 
   func canonical(_ field: String) -> JSONValue? { kind.field(field).map(canonical) }

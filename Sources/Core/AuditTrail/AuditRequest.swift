@@ -126,6 +126,10 @@ package struct AuditAuth: Sendable {
   package var policies: [String] = []
   package var tokenPolicies: [String] = []
   package var identityPolicies: [String] = []
+  /// That of the token, to which these policies belong. Empty for the root.
+  package var namespacePath: String = ""
+  /// What namespaces below the token's add for the request, by their paths.
+  package var namespacePolicies: StringMap<[String]> = [:]
   package var noDefaultPolicy = false
   /// Nil if no policies were evaluated, for example for the token of a login.
   package var policyResults: PolicyResults?

@@ -81,6 +81,11 @@ struct EntryWriter: ~Copyable {
       }
       json.endObject()
     }
+    string("namespace_path", auth.namespacePath)
+    if !auth.namespacePolicies.isEmpty {
+      json.name("namespace_policies")
+      json.value(.object(JSONObject(auth.namespacePolicies.map { ($0.key, .strings($0.value)) }).sorted))
+    }
     flag("no_default_policy", auth.noDefaultPolicy)
     number("num_uses", auth.numUses)
     strings("policies", auth.policies)

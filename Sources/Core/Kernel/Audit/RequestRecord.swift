@@ -128,17 +128,31 @@ struct RequestRecord {
     }
     let (granting, identityPolicies) = (exchange.grantingPolicies, exchange.identityPolicies)
     let decision = TokenAuditCache.Decision(
-      isAllowed: isAllowed, granting: granting, identity: identityPolicies, namespace: exchange.namespace.id)
+      isAllowed: isAllowed, granting: granting, identity: identityPolicies, namespace: exchange.namespace.id,
+      below: policiesBelow(token.entry))
+    let home: NamespacePath? = token.entry.namespaceID.isRoot ? nil : try? state.namespace(of: token.entry).path
     let text = exchange.request.token
     let namespace: Namespace = exchange.namespace
     return AuditCaller(TokenAuditCache.memory(of: token, after: decision)) {
       var auth = Self.auditAuth(of: token.entry, text: text, identityPolicies: identityPolicies)
+      auth.namespacePath = home?.description ?? ""
+      for policy in decision.below { auth.namespacePolicies[policy.namespace, default: []].append(policy.name) }
       auth.remainingUses = token.entry.numberOfUses
       auth.tokenTTL = token.entry.ttl
       auth.tokenIssueTime = token.entry.issueTime
       auth.policyResults = AuditAuth.PolicyResults(
         allowed: isAllowed, grantingPolicies: granting.map(namespace.audited))
       return auth
+    }
+  }
+
+  private func policiesBelow(_ token: TokenEntry) -> [PolicyName] {
+    guard !token.entityID.isEmpty, token.namespaceID != exchange.namespace.id else { return [] }
+    return exchange.namespace.memberships(ofEntity: token.entityID, from: token.namespaceID).dropFirst().flatMap {
+      level in
+      var names: [String] = level.policies
+      if let (id, added) = token.accessBelow, id == level.namespace.id { names = StringSet(names + added).sorted() }
+      return names.map { PolicyName($0, in: level.namespace.path.description) }
     }
   }
 

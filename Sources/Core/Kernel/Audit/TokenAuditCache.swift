@@ -14,6 +14,8 @@ struct TokenAuditCache: Sendable {
     let identity: [String]
     /// That of the request. A later namespace can have the same path.
     let namespace: NamespaceID
+    /// The policies that namespaces below the token's added.
+    let below: [PolicyName]
   }
 
   private static let capacity = 4

@@ -100,6 +100,9 @@ struct MigrateKubernetesCommand: Command {
           to: folder, overwrites: call[force], call.environment.files)
       } catch { throw .local("Error writing the manifests: \(error)") }
       report.folder = folder
+      if !client.configuration.namespace.isEmpty {
+        call.warn("The login of these manifests must use the server's namespace \(client.configuration.namespace).")
+      }
     }
     report.print(output)
     if writes, report.states.contains(.different) { throw CommandFailure(status: 2) }

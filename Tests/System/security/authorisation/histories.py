@@ -120,6 +120,8 @@ def text_of(rules):
                 lines.append(f"{key} = {json.dumps(limits, separators=(', ', ' = '))}")
         if rule.allow_slashes:
             lines.append("allow_slashes_in_templates = true")
+        if rule.factors:
+            lines += ["control_group {", *map(str, rule.factors), "}"]
         return f'path "{rule.path}" {{\n  ' + "\n  ".join(lines) + "\n}\n"
 
     return "".join(map(block, rules))

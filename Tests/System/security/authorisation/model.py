@@ -24,6 +24,8 @@ class Rule:
     allow_slashes: bool = False
     # What is remarkable about this rule, for the statistics of verdicts.
     notes: frozenset = frozenset()
+    # Of its control group. approval_model.py evaluates them.
+    factors: tuple = ()
 
     @property
     def denies(self):
@@ -159,6 +161,7 @@ def merged(rules):
                 joined(rule.allowed, other.allowed),
                 joined(rule.denied, other.denied),
                 notes=rule.notes | other.notes | {"merged rules"},
+                factors=rule.factors + other.factors,
             )
         by_path[rule.path] = rule
     return list(by_path.values())
@@ -330,7 +333,8 @@ class World:
                 path = re.sub(r"{{identity\.(.*?)}}", lambda found, values=values: values[found[1]], path)
                 notes = origins | {"template"} if keys else origins
                 if vanishes or not rule.allow_slashes and any("/" in values[key] for key in keys):
-                    rule, notes = Rule(path, rule.capabilities & {"deny"}), notes | {"unsafe value in a template"}
+                    rule = Rule(path, rule.capabilities & {"deny"}, factors=rule.factors)
+                    notes = notes | {"unsafe value in a template"}
                 rules.append(replace(rule, path=namespace + path, notes=frozenset(notes)))
         return merged(rules)
 

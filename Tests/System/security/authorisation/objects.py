@@ -21,6 +21,7 @@ WITHOUT_OBJECT = {
     r"cubbyhole/.*": "each token has its own, so root cannot put an object there",
     r"ldap/library/manage/\{name\}": "stands for the route with /check-in",
     r"pki/.*/acme/new-eab": "notes the path in a new key, and looks up neither role nor issuer",
+    r"sys/access/request/.*": "needs a member of the role's groups, whatever the policy grants",
     r"sys/unseal-keys/.*": "changes need shares of the keys, whatever the policy says",
     r"pki/acme/mgmt/.*|auth/aws/identity-accesslist/.*": "only a client of ACME or a machine of EC2 can create one",
 }
@@ -369,6 +370,7 @@ KINDS = [
     ),
     plain("sys/config/auditing/request-headers/NAME", {"hmac": False}, {"hmac": True}),
     plain("sys/config/ui/headers/NAME", {"values": ["a"]}, {"values": ["b"]}),
+    plain("sys/access/roles/NAME", {"policies": "a", "requester_groups": "a", "approvals": 0}, {"ttl": "2h"}),
     plain("sys/emergency-access/NAME", {"policies": "everything", "ttl": "1h"}, {"ttl": "2h"}),
     plain("sys/quotas/rate-limit/NAME", {"rate": 1000, "path": "totp/"}, {"rate": 2000}, exclusive=True),
     plain("sys/quotas/lease-count/NAME", {"max_leases": 10, "path": "totp/"}, {"max_leases": 20}, exclusive=True),

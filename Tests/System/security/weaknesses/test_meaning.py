@@ -198,9 +198,12 @@ def test_slashes_in_templates(bench, status):
 
 
 def test_unenforceable_rules(bench):
-    for limit in ('mfa_methods = ["duo"]', 'control_group = { factor "two" { identity { approvals = 2 } } }'):
+    for limit, error in [
+        ('mfa_methods = ["duo"]', "cannot enforce"),
+        ('control_group = { factor "two" { identity { approvals = 2 } } }', "group_names"),
+    ]:
         answer = bench.write("sys/policies/acl/guarded", {"policy": rule("secret/*", more=limit)}, (400,))
-        assert "cannot enforce" in answer.json["errors"][0]
+        assert error in answer.json["errors"][0]
 
 
 def test_review_of_stored_rules(bench, status):

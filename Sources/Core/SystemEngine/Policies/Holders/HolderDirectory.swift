@@ -39,7 +39,8 @@ struct HolderDirectory {
       all.append(holder)
     }
     if entity == nil {
-      all += try Self.emergencyAccesses(call) + namespace.identity.entities.map { PolicyHolder($0) }
+      all += try Self.emergencyAccesses(call) + Self.accessRoles(of: namespace)
+      all += namespace.identity.entities.map { PolicyHolder($0) }
     }
     try readTokens(of: entity, call)
   }
@@ -59,7 +60,7 @@ struct HolderDirectory {
       let inherited: [PolicyHolder] = holder.entity.map { [PolicyHolder($0)] + groups(ofEntity: $0.id) } ?? []
       return [PolicyCombination(sources: [holder] + inherited)]
     case .group: return [PolicyCombination(sources: lineage(ofGroup: holder.id))]
-    case .role, .user, .groupMapping, .authMethod, .tokenRole, .emergencyAccess:
+    case .role, .user, .groupMapping, .authMethod, .tokenRole, .emergencyAccess, .accessRole:
       let method: AuthMethodHolders? = holder.mount.flatMap { methods[$0.entry.accessor] }
       return [PolicyCombination(sources: method?.sources(with: holder) ?? [holder])]
     }
@@ -98,6 +99,15 @@ struct HolderDirectory {
       }
       return PolicyHolder(
         .emergencyAccess, name: name, path: "sys/emergency-access/" + name, policies: fields.texts("policies"))
+    }
+  }
+
+  private static func accessRoles(of namespace: Namespace) throws -> [PolicyHolder] {
+    try namespace.accessRoles.names().compactMap { name in
+      guard let fields: JSONObject = try namespace.accessRoles[name].get()?.responseFields else { return nil }
+      return PolicyHolder(
+        .accessRole, name: name, path: "sys/access/roles/" + name, policies: fields.texts("policies"),
+        details: ["requester_groups": .strings(fields.texts("requester_groups"))])
     }
   }
 

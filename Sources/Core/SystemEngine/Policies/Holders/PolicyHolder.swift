@@ -15,6 +15,7 @@ final class PolicyHolder {
     case authMethod = "auth_method"
     case tokenRole = "token_role"
     case emergencyAccess = "emergency_access"
+    case accessRole = "access_role"
   }
 
   let kind: Kind

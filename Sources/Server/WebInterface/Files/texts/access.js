@@ -83,6 +83,7 @@ export const access = {
       auth_method: 'Auth method',
       token_role: 'Token role',
       emergency_access: 'Emergency access',
+      access_role: 'Access role',
       token: 'Token',
     },
     externalGroup: 'External group',
@@ -121,6 +122,7 @@ export const access = {
       parameters: 'Limited by rules on parameters or wrapping',
       template: 'Depends on who logs in',
       login: 'If another system admits them to the role or group',
+      approval: 'After approval',
     },
     openTo: {
       everybody: 'Everybody can use this path, also without a token.',

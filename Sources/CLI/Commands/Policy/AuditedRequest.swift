@@ -41,11 +41,10 @@ struct AuditedRequest {
       let auth = entry["auth"]
     else { return .other }
     let policies: [PolicyName] = policies(auth)
-    // Only the held request has its own ID there. Groups decide about the later steps, and about temporary access.
+    // Groups decide about these routes, and about the later steps of a held request, which carry its ID.
     let approval: JSONValue? = request["approval_id"]
-    if policies.isEmpty || approval != nil && (approval != request["id"] || path.hasPrefix("sys/access/request/")) {
-      return .other
-    }
+    let isForGroups: Bool = path.hasPrefix("sys/control-group/") || path.hasPrefix("sys/access/request/")
+    if policies.isEmpty || isForGroups || approval != nil && approval != request["id"] { return .other }
     let namespace: String = request["namespace"]?["path"]?.stringValue ?? ""
     let granting: [PolicyName] = (auth["policy_results"]?["granting_policies"]?.arrayValue ?? []).map {
       PolicyName($0["name"].cell, in: $0["namespace_path"].cell)

@@ -9,23 +9,23 @@ private enum Fields {
 }
 
 extension SystemEngine {
-  private static let namingRequest: RouteTraits = [.everyNamespace, .noPolicy, .namesApproval]
+  private static let deciding: RouteTraits = [.everyNamespace, .noPolicy, .namesApproval]
 
   static let controlGroupRoutes: [Route<SystemEngine>] = [
     Route(
       "control-group/requests/", traits: [.everyNamespace, .noPolicy],
       summary: "List the caller's open requests, and those that they may approve", [.list: { try inbox($1) }]),
     Route(
-      "control-group/request", traits: namingRequest, fields: [Fields.accessor.description],
+      "control-group/request", traits: [.everyNamespace, .noPolicy], fields: [Fields.accessor.description],
       summary: "The state of a request that needs approval",
       help: "For the requester, the approvers, and tokens with `update` on this path. Secret values are masked.",
       [.update: { .data(try ApprovalDesk($1).describe($1.required(Fields.accessor))) }]),
     Route(
-      "control-group/authorize", traits: namingRequest, fields: [Fields.accessor.description],
+      "control-group/authorize", traits: deciding, fields: [Fields.accessor.description],
       summary: "Approve a request", help: "For the members of its groups, except the requester. They need no rule.",
       [.update: { try approve($1) }]),
     Route(
-      "control-group/deny", traits: namingRequest, fields: [Fields.accessor.description, Fields.reason.description],
+      "control-group/deny", traits: deciding, fields: [Fields.accessor.description, Fields.reason.description],
       summary: "Deny or withdraw a request", help: "For the approvers and the requester. They need no rule.",
       [.update: { try deny($1) }]),
     Route(

@@ -17,9 +17,9 @@ package final class ActiveState: Sendable {
   let foreignMembers: ForeignMembers = ForeignMembers()
   let namespaceEditor: NamespaceEditor
   package let format: DataFormat
-  /// Of all namespaces, like the leases. Handlers use `Call.tokens` and `Call.leases`.
+  /// These three serve all namespaces. Handlers use the properties of `Call` with the same names.
   let tokens: TokenStore
-  package let wrapping: Wrapping
+  let wrapping: Wrapping
   let leases: LeaseStore
   package let audit: AuditTable
   package let cluster: ClusterIdentity

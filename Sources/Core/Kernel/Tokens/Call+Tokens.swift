@@ -13,6 +13,10 @@ extension Call {
     get throws(EngineError) { NamespaceLeases(try active.state.leases, in: try namespace.id) }
   }
 
+  package var wrapping: NamespaceWrapping {
+    get throws(EngineError) { NamespaceWrapping(try active.state.wrapping, in: try namespace.id) }
+  }
+
   /// For questions about a token's rights. They cannot move to its namespace, because their paths are relative to the
   /// request's.
   /// - Throws: unless the caller may also make this request in the token's namespace.

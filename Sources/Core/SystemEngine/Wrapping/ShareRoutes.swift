@@ -39,11 +39,10 @@ extension SystemEngine {
 
   private static func addShare(_ call: Call) throws -> Reply {
     let sender: TokenEntry = try sender(call)
-    let state: ActiveState = try call.active.state
     let description: String = try call[Fields.description] ?? ""
     guard description.utf8.count <= 2048 else { throw EngineError.invalid("description is longer than 2048 bytes") }
     guard let text: String = try call[Fields.token], !text.isEmpty else { throw EngineError.invalid("missing token") }
-    let token: String = try state.wrapping.admit(field: .string(text), callerToken: "", now: call.now)
+    let token: String = try call.wrapping.admit(field: .string(text), callerToken: "", now: call.now)
     let id: String = try call.tokens.addShare(token, description: description, sender: sender, now: call.now)
     return .data(["id": .string(id)])
   }

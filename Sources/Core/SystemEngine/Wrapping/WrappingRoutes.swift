@@ -48,25 +48,25 @@ extension SystemEngine {
   }
 
   private func unwrap(_ call: Call) throws -> Reply {
-    let (session, state) = try call.active
+    let session: Session = try call.session
     if let reply: Reply = try session.performHeldRequest(Self.wrappingToken(call)) { return reply }
-    return try state.wrapping.unwrap(try Self.wrappingToken(call), caller: session.token, now: call.now).reply
+    return try call.wrapping.unwrap(try Self.wrappingToken(call), caller: session.token, now: call.now).reply
   }
 
   private func lookupWrapped(_ call: Call) throws -> Reply {
-    let (session, state) = try call.active
+    let session: Session = try call.session
     do {
-      let token = try state.wrapping.admit(
+      let token = try call.wrapping.admit(
         field: call.fields["token"], callerToken: session.inbound.token, now: call.now)
-      return .data(try state.wrapping.lookup(token, now: call.now))
+      return .data(try call.wrapping.lookup(token, now: call.now))
     } catch let error as EngineError where error == Wrapping.invalidToken {
-      throw state.wrapping.lookupError(try Self.wrappingToken(call), now: call.now)
+      throw try call.wrapping.lookupError(try Self.wrappingToken(call), now: call.now)
     }
   }
 
   private func rewrap(_ call: Call) throws -> Reply {
-    let (session, state) = try call.active
-    let moved = try state.wrapping.rewrap(
+    let session: Session = try call.session
+    let moved = try call.wrapping.rewrap(
       try Self.wrappingToken(call), ttl: call.wrapTTL, asJWT: session.inbound.wrapsAsJWT, now: call.now)
     var reply = Reply(.plain(moved.envelope))
     reply.isWrapped = true
@@ -74,7 +74,7 @@ extension SystemEngine {
   }
 
   private func wrappingKey(_ call: Call) throws -> Reply {
-    let key = try call.active.state.wrapping.publicKey()
+    let key = try call.wrapping.publicKey()
     return .data([
       "jwt_curve": .string(WrappingPublicKey.curve), "jwt_x": .string(key.x), "jwt_y": .string(key.y),
     ])

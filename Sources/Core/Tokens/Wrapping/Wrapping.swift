@@ -108,7 +108,7 @@ package final class Wrapping: Sendable {
   private let store: any LogicalStore
   private let tokens: TokenStore
   private let random: RandomSource
-  private let signer: TokenSigner
+  let signer: TokenSigner
   private let opened = Locked(OpenedResponses())
 
   /// - Parameter address: the address of this server, for tokens in JWT format.

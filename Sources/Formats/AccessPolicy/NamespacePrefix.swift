@@ -54,18 +54,19 @@ extension CompiledACL {
   /// The rules as the target namespace would write them, to show them. It omits those that another one overrides
   /// everywhere, because their priority came from the prefix.
   var relativeRules: [PolicyPath: Permissions] {
-    let depth: Int = rules.keys.map(\.parts.segments.count).max() ?? 0
     var relative: [PolicyPath: Permissions] = [:]
     for (written, permissions) in rules {
       guard let pattern: PolicyPath = written.relative(to: base) else { continue }
-      // A rule that matches a path with such names and such a depth matches all paths of the pattern.
-      let names: [PolicyPath.Segment] = pattern.parts.segments.map { $0 == .any ? .literal([0]) : $0 }
-      let path: String =
-        String(decoding: PolicyPath.joined(names), as: UTF8.self)
-        + String(repeating: "\0/", count: pattern.parts.isOpen ? depth : 0)
-      guard let deciding: DecidingRule = rule(for: .read, path: path) else { continue }
-      if self.pattern(of: deciding, path: bytes(path, of: .read)) == written { relative[pattern] = permissions }
+      if pattern.prefixed(base) == written || decidesSomewhere(written, pattern) { relative[pattern] = permissions }
     }
     return relative
+  }
+
+  /// Tries a path with such names and such a depth that only a rule for all paths of the pattern matches it.
+  private func decidesSomewhere(_ written: PolicyPath, _ relative: PolicyPath) -> Bool {
+    let names: [PolicyPath.Segment] = relative.parts.segments.map { $0 == .any ? .literal([0]) : $0 }
+    let end: String = relative.parts.isOpen ? String(repeating: "\0/", count: 64) : ""
+    let path: String = String(decoding: PolicyPath.joined(names), as: UTF8.self) + end
+    return rule(for: .read, path: path).map { pattern(of: $0, path: bytes(path, of: .read)) } == written
   }
 }

@@ -59,7 +59,8 @@ extension ActiveState {
       let candidates: [NamespaceID] = try foreignMembers.namespaces(withAnyOf: members, self)
       members = []
       for id in candidates where visited.insert(id).inserted {
-        guard let namespace: Namespace = try namespaces.namespace(id) else { continue }
+        guard !namespaces.index({ $0.tainted.contains(id) }), let namespace: Namespace = try namespaces.namespace(id)
+        else { continue }
         let groups: [Group] = namespace.groups(ofEntity: entity.id, from: home.id)
         if !groups.isEmpty { found.append(Membership(namespace: namespace, groups: groups)) }
         members += groups.map(\.id)

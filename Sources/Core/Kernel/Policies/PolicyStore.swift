@@ -68,7 +68,7 @@ package final class PolicyStore: Sendable {
     return withFactors.withLock { $0.names.sorted() }
   }
 
-  package func exists(_ name: String) throws -> Bool { try name == "root" || policy(name) != nil }
+  package func exists(_ name: String) throws -> Bool { try (name == "root" && namespace.isRoot) || policy(name) != nil }
 
   package func put(_ policy: Policy) throws {
     if policy.hasFactors { withFactors.withLock { _ = $0.names.insert(policy.name) } }

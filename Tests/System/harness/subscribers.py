@@ -48,11 +48,11 @@ class WebSocket(Connection):
 class Lines(Connection):
     """A client that reads a line for each event."""
 
-    def subscribe(self, path, buffer=None):
+    def subscribe(self, path, buffer=None, namespace=""):
         self.open()
         if buffer:
             self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, buffer)
-        self.socket.sendall(f"GET /v1/sys/events/subscribe/{path} HTTP/1.0\r\nX-Vault-Token: {self.token}\r\n\r\n".encode())
+        self.socket.sendall(f"GET /v1/{namespace}sys/events/subscribe/{path} HTTP/1.0\r\nX-Vault-Token: {self.token}\r\n\r\n".encode())
         while b"\r\n\r\n" not in self.buffer:
             self.fill()
         head, self.buffer = self.buffer.split(b"\r\n\r\n", 1)

@@ -130,6 +130,21 @@ private final class Pair {
 }
 
 @Suite struct StandbyReadTests {
+  @Test func enginesLearnOfOtherNodes() throws {
+    let pair = try Pair()
+    let answers = Locked<[Bool]>([])
+    let probe = EngineType(name: "probe", mountClass: .secret, version: "") { context in
+      let answer = context.hasOtherNodes()
+      answers.withLock { $0.append(answer) }
+      throw EngineError.denied
+    }
+    let entry = BuiltinMounts.entry(.secret, "probe/", "probe", "", random: .seeded(1))
+    for state in [pair.leader.node.state, pair.standby.followers.reads?.state] {
+      try? state?.rootNamespace.mounts.add(entry, probe)
+    }
+    #expect(answers.withLock { $0 } == [false, true])
+  }
+
   @Test(
     arguments: [
       ([], 200, 200), ([.volumeFull], 200, 200), ([.stalled, .volumeFull], 200, 200), ([.clock], 200, 200),

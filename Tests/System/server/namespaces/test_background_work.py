@@ -1,0 +1,71 @@
+"""Mounts do their background work in every namespace."""
+
+import contextlib
+import socket
+
+import pytest
+
+from harness.client import Client
+from harness.postgresql import Cluster
+from harness.waiting import eventually
+
+
+@pytest.fixture(scope="module")
+def database():
+    cluster = Cluster()
+    yield cluster
+    cluster.remove()
+
+
+@pytest.fixture
+def root(servers):
+    server = servers.start(extra='namespace_allowed_networks = ["127.0.0.1/32"]')
+    return Client(server, server.root)
+
+
+def connect(root, name, port):
+    root.write(
+        f"{name}/db/config/main",
+        plugin_name="postgresql-database-plugin",
+        connection_url="postgresql://{{username}}:{{password}}@" + f"127.0.0.1:{port}/postgres?sslmode=disable",
+        username="root",
+        password="rootpw",
+        allowed_roles="*",
+        verify_connection=False,
+    )
+
+
+def rotate_regularly(root, database, name):
+    database.query(f"CREATE ROLE {name} LOGIN")
+    root.write(f"sys/namespaces/{name}")
+    root.write(f"{name}/sys/mounts/db", type="database")
+    connect(root, name, database.port)
+    root.write(f"{name}/db/static-roles/app", db_name="main", username=name, rotation_period="5s")
+
+
+def await_rotation(database, name):
+    query = f"SELECT rolpassword FROM pg_authid WHERE rolname = '{name}'"
+    before = database.query(query)
+    eventually(lambda: database.query(query) != before, f"the password of {name} changes", every=0.3)
+
+
+def test_work_goes_on_after_a_restart_without_any_request(root, database):
+    rotate_regularly(root, database, "unused")
+    root.server.stop()
+    root.server.start()
+    await_rotation(database, "unused")
+
+
+@pytest.mark.long
+def test_a_silent_database_does_not_hold_up_other_tenants(root, database):
+    rotate_regularly(root, database, "stuck")
+    rotate_regularly(root, database, "healthy")
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        silent.settimeout(60)
+        connect(root, "stuck", silent.getsockname()[1])
+        with contextlib.closing(silent.accept()[0]) as attempt:
+            assert attempt.recv(4096)
+            await_rotation(database, "healthy")
+            # The other rotation is still waiting.
+            with pytest.raises(BlockingIOError):
+                attempt.recv(1, socket.MSG_DONTWAIT)

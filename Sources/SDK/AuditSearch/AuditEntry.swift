@@ -18,7 +18,11 @@ package struct AuditEntry {
   package var type: String { json["type"]?.stringValue ?? "" }
   package var error: String { json["error"]?.stringValue ?? "" }
   package var operation: String { request("operation") }
-  package var path: String { request("path") }
+  /// Such as `a/b/`; empty for the root.
+  package var namespace: String { json["request"]?["namespace"]?["path"]?.stringValue ?? "" }
+  package var relativePath: String { request("path") }
+  /// With the namespace, so that equal paths of different tenants stay apart.
+  package var path: String { namespace + relativePath }
   package var remoteAddress: String { request("remote_address") }
   package var requestID: String { request("id") }
   package var entityID: String { auth("entity_id") }

@@ -2,6 +2,9 @@ package import Primitives
 
 /// Conditions for audit entries. An entry must match all of them.
 package struct AuditQuery {
+  /// Nil for all namespaces.
+  private var namespace: String?
+  /// Gets paths that are relative to the namespace if the query has one, and complete paths otherwise.
   package var includesPath: (String) -> Bool = { _ in true }
   /// In lower case. Each is a part of the path, the operation, the caller's name or address, or the ID of the request
   /// or of its approval.
@@ -23,7 +26,13 @@ package struct AuditQuery {
   package var until: Timestamp?
   package var isDenied = false
 
-  package init() {}
+  /// - Parameter namespace: only entries of exactly this one. `root` and `/` mean the root, and the empty text all.
+  package init(namespace: String = "") {
+    let name: String = namespace.trimming("/")
+    if !namespace.isEmpty { self.namespace = name.isEmpty || name == "root" ? "" : name + "/" }
+  }
+
+  func path(of entry: AuditEntry) -> String { namespace == nil ? entry.path : entry.relativePath }
 
   package func matches(_ entry: AuditEntry) -> Bool {
     if isDenied, !entry.isDenied { return false }
@@ -32,7 +41,8 @@ package struct AuditQuery {
     if !entityID.isEmpty, entry.entityID != entityID { return false }
     if !requestID.isEmpty, entry.requestID != requestID { return false }
     if !approvalID.isEmpty, !entry.approvalIDs.contains(approvalID) { return false }
-    if !includesPath(entry.path) { return false }
+    if let namespace, entry.namespace != namespace { return false }
+    if !includesPath(path(of: entry)) { return false }
     if !words.isEmpty {
       let texts: [String] =
         [entry.path, entry.operation, entry.displayName, entry.remoteAddress, entry.requestID] + entry.approvalIDs

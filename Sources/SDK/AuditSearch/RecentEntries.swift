@@ -19,14 +19,14 @@ package struct RecentEntries {
         continue
       }
       since = entry.time ?? since
-      if query.matches(entry) { summaries.append(Self.summary(entry)) }
+      if query.matches(entry) { summaries.append(Self.summary(entry, path: query.path(of: entry))) }
     }
   }
 
-  private static func summary(_ entry: AuditEntry) -> JSONObject {
+  private static func summary(_ entry: AuditEntry, path: String) -> JSONObject {
     [
       "time": entry.time.map { .string($0.rfc3339) } ?? .null, "request_id": .string(entry.requestID),
-      "operation": .string(entry.operation), "path": .string(entry.path),
+      "operation": .string(entry.operation), "path": .string(path), "namespace": .string(entry.namespace),
       "display_name": .string(entry.displayName), "entity_id": .string(entry.entityID),
       "remote_address": .string(entry.remoteAddress), "denied": .bool(entry.isDenied),
       "failed": .bool(!entry.error.isEmpty),

@@ -50,9 +50,12 @@ struct EmergencyRevokeCommand: Command {
       throw .local("Write the path of the secret without empty segments, . or ..")
     }
     let leaked = try LeakedVersions(call, client, target, field: call[field])
-    let (devicePath, files) = try logFiles(call, client)
+    // Audit devices belong to the root, and their paths begin with the namespace.
+    let root: APIClient = client.inRootNamespace
+    let namespace: String = client.addressesTenant() ? client.configuration.namespace : ""
+    let (devicePath, files) = try logFiles(call, root)
     var readers = SecretReaders(
-      paths: [target.api("data"), "\(target.mount)/subkeys/\(target.key)"], since: leaked.since,
+      paths: [namespace + target.api("data"), "\(namespace)\(target.mount)/subkeys/\(target.key)"], since: leaked.since,
       versions: call[field].isEmpty ? nil : leaked.numbers, ignoredRequests: leaked.requestIDs)
     for file in files {
       try call.environment.lines(of: file) { line in
@@ -60,9 +63,9 @@ struct EmergencyRevokeCommand: Command {
         return true
       }
     }
-    let tokens = try livingTokens(call, client, devicePath, readers)
+    let tokens = try livingTokens(call, root, devicePath, readers)
     show(call, readers, tokens, leaked)
-    showGaps(call, client, readers, leaked)
+    showGaps(call, root, readers, leaked)
     if call[dryRun] { return }
     // The secret is replaced in any case: that helps against readers who keep their tokens, too.
     let failures = revokeTokens(call, client, tokens)

@@ -20,6 +20,9 @@ struct AuditQueryCommand: Command {
 
         $ coffer audit query -sort -path='secret/data/prod/**' node1/audit.log node2/audit.log
 
+    Paths begin with their namespace, so -path='team/**' finds the requests of team and its
+    descendants. With -namespace, only the entries of that one match, and -path is relative to it.
+
     Audit logs contain hashed values. With -device, the server hashes the value or accessor that you
     search for:
 
@@ -97,7 +100,10 @@ struct AuditQueryCommand: Command {
   }
 
   private func query(_ call: Invocation) throws(CommandFailure) -> AuditQuery {
-    var query = AuditQuery()
+    let namespace: String = call[ClientFlags.namespace]
+    // The environment can name one, and nobody should take the result for complete.
+    if !namespace.isEmpty { call.warn("Searching only the namespace \(namespace)") }
+    var query: AuditQuery = AuditQuery(namespace: namespace)
     let patterns: [PathGlob] = Self.paths(call[path]).map { PathGlob($0) }
     query.includesPath = { path in patterns.isEmpty || patterns.contains { $0.matches(path) } }
     query.type = try Self.choice(call[kind], of: ["request", "response"], "entry type")
@@ -152,7 +158,7 @@ struct AuditQueryCommand: Command {
   private func searchTexts(_ texts: [String], _ call: Invocation) throws(CommandFailure) -> [String] {
     if texts.allSatisfy(\.isEmpty) { throw .local("The search text is empty") }
     guard let device = call.given(device) else { return texts }
-    let client = try call.client()
+    let client = try call.client().inRootNamespace
     var searchTexts = texts
     for text in texts {
       let secret = try call.attempt("Error hashing the text") { () throws(APIError) in

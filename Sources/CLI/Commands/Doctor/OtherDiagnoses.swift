@@ -26,7 +26,7 @@ struct OtherDiagnoses {
     environment.isErrorTerminal = false
     let connection: [Flag<String>] = [
       ClientFlags.address, ClientFlags.agentAddress, ClientFlags.authorityFile, ClientFlags.authorityFolder,
-      ClientFlags.certificateFile, ClientFlags.keyFile, ClientFlags.serverName,
+      ClientFlags.certificateFile, ClientFlags.keyFile, ClientFlags.serverName, ClientFlags.namespace,
     ]
     for flag in connection { if let text = call.given(flag) { environment.variables[flag.variable] = text } }
     if call[ClientFlags.skipVerify] { environment.variables[ClientFlags.skipVerify.variable] = "true" }

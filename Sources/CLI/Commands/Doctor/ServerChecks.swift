@@ -31,7 +31,15 @@ struct ServerChecks {
         DoctorFinding(
           .warning, "token", "this is a root token", advice: "use it only for emergencies, and revoke it afterwards"))
     }
+    let namespaces: [DoctorFinding] = NamespaceChecks(client: client, maximumRequests: isQuick ? 1 : 1000).findings()
+    if client.addressesTenant() {
+      let server: DoctorFinding = DoctorFinding(
+        .skipped, "server", "audit devices, cluster, quotas and snapshots belong to the root namespace",
+        advice: "coffer doctor -namespace=root")
+      return findings + [server] + leases() + mounts() + policies() + namespaces
+    }
     return findings + auditDevices() + cluster() + leases() + leaseQuotas() + snapshots() + mounts() + rights()
+      + namespaces
   }
 
   /// Nil if the error is only about the token. Without a leader or a working audit device, every request fails.

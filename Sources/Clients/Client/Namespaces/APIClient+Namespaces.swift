@@ -15,6 +15,17 @@ extension APIClient {
     return names.isEmpty ? nil : moved(to: names.dropLast().map { $0 + "/" }.joined())
   }
 
+  /// False in the root, and on a server that ignores the header because it has no namespaces.
+  package func addressesTenant() -> Bool {
+    if NamespaceHeader.prefix(configuration.namespace).isEmpty { return false }
+    // Only the root has this route. A tenant refuses it whatever the token's policies are.
+    do throws(APIError) { _ = try read("sys/audit") } catch {
+      if case .refused(let response) = error, response.status == 403 { return false }
+      return true
+    }
+    return false
+  }
+
   private func moved(to namespace: String) -> APIClient {
     var client: APIClient = self
     client.configuration.namespace = namespace

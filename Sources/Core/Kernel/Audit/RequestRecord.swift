@@ -26,7 +26,7 @@ struct RequestRecord {
     let inbound = exchange.request
     var request = AuditRequest(id: inbound.id, operation: exchange.operation.rawValue, path: exchange.path)
     if exchange.path != inbound.path, !exchange.operation.listsNames || exchange.path != inbound.path + "/" {
-      request.requestURI = "/v1/" + inbound.path
+      request.requestURI = "/v1/" + exchange.namespace.path.description + inbound.path
     }
     request.namespaceID = exchange.namespace.id.description
     request.namespacePath = exchange.namespace.path.description
@@ -75,6 +75,7 @@ struct RequestRecord {
       var auth = Self.auditAuth(
         of: issued.entry, text: issued.text,
         identityPolicies: try state.identityPolicies(of: issued.entry))
+      auth.namespacePath = state.namespaces.path(of: issued.entry.namespaceID)?.description ?? ""
       auth.entityCreated = outcome.hasNewEntity
       if exchange.cachedToken == nil { login = AuditCaller(auth) }
       auth.numUses = issued.entry.grantedUses

@@ -7,6 +7,8 @@ internal import Primitives
 
 private enum Fields {
   static let device: Field<String> = .string("device", "The path of a file device. By default one without a filter.")
+  static let namespace: Field<String> = .string(
+    "namespace", "Only requests in this namespace, or in `root`. Paths are then relative to it.")
   static let paths: Field<[String]> = .strings("paths", "Only requests for exactly these paths.")
   static let except: Field<[String]> = .strings("except", "Leave out the paths that begin with one of these texts.")
   static let entity: Field<String> = .string("entity_id", "Only requests of this entity.")
@@ -17,7 +19,7 @@ private enum Fields {
   static let limit: Field<Int64> = .int("limit", "The maximum number of entries: 50 by default, at most 500.")
   static let all: [FieldDescription] = [
     device.description, paths.description, except.description, entity.description, search.description,
-    denied.description, after.description, limit.description,
+    denied.description, after.description, limit.description, namespace.description,
   ]
 }
 
@@ -75,7 +77,7 @@ extension SystemEngine {
   private static func auditQuery(_ call: Call) throws -> AuditQuery {
     let paths: [String] = try call[Fields.paths] ?? []
     let except: [String] = try call[Fields.except] ?? []
-    var query: AuditQuery = AuditQuery()
+    var query: AuditQuery = AuditQuery(namespace: try call[Fields.namespace] ?? "")
     query.words = (try call[Fields.search] ?? "").lowercased().split(separator: " ").map { String($0) }
     guard paths.count + except.count + query.words.count <= 100 else {
       throw EngineError.invalid("at most 100 paths and words at a time")

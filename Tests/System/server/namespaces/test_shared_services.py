@@ -169,11 +169,10 @@ def test_a_simulation_uses_only_the_requests_that_its_policies_decide(root, log,
     policy = tmp_path / "reader.hcl"
     policy.write_text('path "kv/*" { capabilities = ["read"] }')
     denied, unchanged = (
-        coffer(root, "policy", "simulate", f"-namespace={name}", f"-audit={log}", f"-policy=reader={policy}")
-        for name in (a, b)
+        coffer(root, "policy", "simulate", f"-audit={log}", f"-policy={name}:reader={policy}") for name in (a, b)
     )
     assert (denied.returncode, unchanged.returncode) == (2, 0)
-    assert child.removeprefix(a) + "kv/data/x" in denied.stdout
+    assert child + "kv/data/x" in denied.stdout
 
 
 @pytest.mark.parametrize("by_header", [False, True])

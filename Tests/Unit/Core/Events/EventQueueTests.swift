@@ -83,6 +83,19 @@ struct EventBusTests {
     try bus.add(subscription())
   }
 
+  @Test func oneTenantCannotTakeAllStreams() throws {
+    var limits = EventBus.Limits()
+    limits.perTenant = 1
+    let bus = EventBus(limits: limits, metrics: metrics)
+    let all = try EventSelection(type: "*")
+    let (first, second) = (Subscription(all, holder: "1", tenant: "a"), Subscription(all, holder: "2", tenant: "a"))
+    try bus.add(first)
+    #expect(throws: EventBus.Refusal.tooManyOfTenant(limit: 1)) { try bus.add(second) }
+    try bus.add(Subscription(all, holder: "3", tenant: "b"))
+    bus.remove(first)
+    try bus.add(second)
+  }
+
   @Test func closingEndsAllStreams() throws {
     let bus = EventBus(metrics: metrics)
     let open = try subscription()

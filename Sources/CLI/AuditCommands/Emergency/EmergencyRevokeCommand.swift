@@ -68,7 +68,7 @@ struct EmergencyRevokeCommand: Command {
     showGaps(call, root, readers, leaked)
     if call[dryRun] { return }
     // The secret is replaced in any case: that helps against readers who keep their tokens, too.
-    let failures = revokeTokens(call, client, tokens)
+    let failures = revokeTokens(call, root, tokens)
     try replace(call, client, target, leaked)
     if failures > 0 {
       throw .remote("\(failures) of the readers' tokens could not be revoked, and can still read the secret")

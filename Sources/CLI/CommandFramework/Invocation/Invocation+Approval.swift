@@ -4,13 +4,13 @@ internal import Primitives
 extension Invocation {
   /// Tells how a request that waits for approval goes on. Scripts would take standard output for the secret.
   package func announce(_ pending: PendingApproval, at address: ServerAddress) {
-    let namespace: String = pending.namespace.isEmpty ? "" : "-namespace=\(pending.namespace) "
+    // A requester from above may lack the right to unwrap in the namespace. The token itself always has it.
     warn(
       """
       \(instructions(for: pending, at: address))
       After the approval, this performs the request once:
 
-          \(programName) unwrap \(namespace)\(pending.wrapping.token)
+          VAULT_TOKEN=\(pending.wrapping.token) \(programName) unwrap
 
       """)
   }

@@ -62,8 +62,8 @@ enum Revocation {
     }
   }
 
-  /// Lease IDs begin with their mount, and those of tenants end in `.ID`. Others can come from a server that ignores the
-  /// header.
+  /// Lease IDs begin with their mount, and those of tenants end in `.ID`. Others can come from a server that ignores
+  /// the header.
   private static func mayBe(_ entry: LeaseCache.Entry, in namespace: String) -> Bool {
     let names: [Substring] = entry.lease.split(separator: "/")
     guard let mount = names.first, names.last?.contains(".") == true else { return true }

@@ -1,5 +1,6 @@
 """The usual mistakes name their cause and their cure where people look, with a real API server."""
 
+import base64
 import json
 import subprocess
 import time
@@ -7,6 +8,7 @@ import time
 import pytest
 
 from harness.client import Client
+from harness.people import controlled_rule, open_requests, person
 from harness.waiting import eventually
 
 from ..processes import Background, await_operator
@@ -240,3 +242,66 @@ def test_a_kv_command_names_the_missing_engine(servers):
     assert failed.returncode == 2 and "This token sees no KV engine" in failed.stderr
     assert run(*failed.stderr.split("enable one: coffer ")[1].split()).returncode == 0
     eventually(lambda: run("kv", "put", "secret/web", "a=b").returncode == 0, "the advice has helped")
+
+
+def add_role(root, name, policy):
+    root.write(f"sys/policies/acl/{name}", policy=policy)
+    bounds = {"bound_service_account_names": "web", "bound_service_account_namespaces": "shop"}
+    root.write(f"auth/kubernetes/role/{name}", token_policies=name, **bounds)
+
+
+def passwords(api_server, *names):
+    secrets = json.loads(api_server.kubectl("-n", "shop", "get", "secrets", "-o=json"))["items"]
+    found = {each["metadata"]["name"]: base64.b64decode(each["data"].get("password", "")).decode() for each in secrets}
+    return [found.get(name) for name in names]
+
+
+def test_a_login_at_the_root_follows_the_secrets_of_a_namespace(binary, api_server, server, warnings):
+    root = Client(server, server.root)
+    root.write("sys/namespaces/team")
+    root.write("team/sys/mounts/secret", type="kv-v2")
+    root.write("team/secret/data/shop/web", data={"password": "one"})
+    root.write("team/sys/mounts/plain", type="kv")
+    root.write("team/plain/web", password="plain")
+    add_role(root, "team", 'path "team/*" { capabilities = ["read"] }')
+    store, external = external_secret("store", server.url, "v2", role="team", serviceAccountRef={"name": "web"})
+    store["spec"]["provider"]["vault"]["namespace"] = "team"
+    store["spec"]["provider"]["vault"]["auth"]["namespace"] = "/"
+    dynamic = {"namespace": "team", "mount": "plain", "path": "web", "destination": {"name": "dynamic", "create": True}}
+    objects = [
+        *static_secret("field", {"namespace": "team", "refreshAfter": "1h"}, {"role": "team"}),
+        *static_secret("prefix", {"mount": "team/secret", "refreshAfter": "1h"}, {"role": "team"}),
+        resource("VaultDynamicSecret", "dynamic", vaultAuthRef="field", **dynamic),
+        store,
+        external,
+    ]
+    api_server.kubectl("create", "-f", "-", input="".join(map(json.dumps, objects)))
+    # The start of a stream can bring the first change without an event.
+    for value in ("one", "two", "three"):
+        root.write("team/secret/data/shop/web", data={"password": value})
+        wanted = [value] * 3 + ["plain"]
+        eventually(
+            lambda w=wanted: passwords(api_server, "field", "prefix", "store", "dynamic") == w, warnings, every=0.3
+        )
+    status = subprocess.run(
+        [binary, "kubernetes", "status"], env=api_server.environment, capture_output=True, text=True
+    )
+    assert status.stdout.count("team/secret/data/shop/web") == 3, status
+
+
+def test_a_resource_waits_for_one_approval(api_server, server, warnings):
+    root = Client(server, server.root)
+    root.write("sys/auth/userpass", type="userpass")
+    bob = person(root, "bob")
+    root.write("identity/group", name="approvers", member_entity_ids=[bob.entity])
+    root.write("secret/data/held", data={"password": "approved"})
+    add_role(root, "held", controlled_rule("secret/data/held"))
+    objects = static_secret("held", {"path": "held"}, {"role": "held"})
+    api_server.kubectl("create", "-f", "-", input="".join(map(json.dumps, objects)))
+    message = eventually(lambda: warnings().get("VaultStaticSecret/held"), "the resource says why", every=0.3)
+    (accessor,) = open_requests(bob)
+    assert f"needs approval: coffer approval approve {accessor}" in message
+    assert passwords(api_server, "held") == [None]
+    bob.write("sys/control-group/authorize", accessor=accessor)
+    eventually(lambda: passwords(api_server, "held") == ["approved"], "the secret arrives", every=0.3)
+    assert open_requests(bob) == []

@@ -1,5 +1,7 @@
 """Coffer without Kubernetes: three processes, which a key in a KMS unseals."""
 
+from pathlib import Path
+
 from harness.client import Client
 from harness.kms import KMS
 
@@ -28,6 +30,9 @@ class Machines:
     def apply(self, files, variables, secrets):
         flags = [f"-var={name}={value}" for name, value in variables.items()]
         self.team.run("config", "apply", *flags, "without-chart.hcl", *files, **secrets)
+
+    def audit_log(self):
+        return Path(self.server.folder, "audit.log").read_text()
 
     def log_in(self):
         return self.server.root

@@ -64,6 +64,11 @@ class Release:
         self.write_values(files, variables, secrets)
         self.helm("upgrade")
 
+    def audit_log(self):
+        """The entries of all nodes."""
+        commands = [f"kubectl exec -n coffer coffer-{number} -- cat /vault/audit/audit.log" for number in range(3)]
+        return "".join(self.pods.cluster.attempt(*command.split()).stdout for command in commands)
+
     def create_namespace(self):
         """With the Secrets that a person brings: a certificate, and the keys of the bucket."""
         tls = self.team.tls

@@ -9,10 +9,12 @@ import contextlib
 import json
 import os
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
 from harness.client import Client
+from harness.people import open_requests, person
 from harness.program import Silence
 from harness.programs import Missing
 from harness.subscribers import Lines
@@ -84,8 +86,7 @@ def test_one_command_leads_to_a_pod_with_secrets_in_the_cluster(team, pods):
             assert token.status != 200 or "root" not in token.json["data"]["policies"]
         assert [log.name for log in pods.cluster.logs.iterdir() if "hvs." in log.read_text(errors="replace")] == []
     with step("the audit log has the login of the wiki"):
-        logs = [f"exec -n coffer coffer-{number} -- cat /vault/audit/audit.log" for number in range(3)]
-        assert any('"role":"wiki"' in pods.cluster.attempt("kubectl", *log.split()).stdout for log in logs)
+        assert '"role":"wiki"' in team.installation.audit_log()
 
 
 def test_a_pod_in_the_cluster_logs_in_with_its_service_account(team, pods):
@@ -146,6 +147,62 @@ def test_ann_logs_in_with_single_sign_on(team):
         assert team.run_on_files("config", "plan") == "No changes.\n"
     with step("Bob of marketing cannot log in"), pytest.raises(AssertionError, match='claim "groups" does not match'):
         login(team, provider, "bob")
+
+
+@pytest.fixture(scope="module")
+def people(prepared_team):
+    administrator = prepared_team.administrator
+    administrator.write("sys/auth/userpass", type="userpass")
+    return {name: person(administrator, name) for name in ("rita", "olga", "omar")}
+
+
+def test_a_second_team_gets_its_own_namespace(team, people):
+    rita = {"VAULT_TOKEN": people["rita"].token, "VAULT_NAMESPACE": "research"}
+    with step("the administrator hands a namespace to the people of research"):
+        team.run("config", "apply", "research.hcl")
+    with step("Rita mounts an engine there, and uses a path that the first team has, too"):
+        team.run("secrets", "enable", "-path=secret", "kv-v2", **rita)
+        team.run("kv", "put", "secret/billing/config", "key=research-key", **rita)
+    with step("each team reads its own secret, and not that of the other"):
+        billing, path = (
+            team.administrator.login("auth/token/create", policies=["billing"]),
+            "secret/data/billing/config",
+        )
+        assert people["rita"].read("research/" + path)["data"] == {"key": "research-key"}
+        assert billing.read(path)["data"] == {"key": "billing-key"}
+        people["rita"].is_refused("GET", path)
+        billing.is_refused("GET", "research/" + path)
+
+
+def test_an_incident_needs_a_second_person(team, people, tmp_path):
+    olga, omar = people["olga"], people["omar"]
+    with step("Olga is on call, and has no login for the database"):
+        team.run("config", "apply", "on-call.hcl")
+        olga.is_refused("GET", "postgres/creds/billing")
+    with step("she asks for access, and Omar sees why and approves"), ThreadPoolExecutor() as terminal:
+        # Five seconds stand for the hour.
+        words = ("access", "request", "db-admin", "-reason=incident 42", "-ttl=5s", "-wait", "-field=token")
+        waiting = terminal.submit(team.run, *words, VAULT_TOKEN=olga.token)
+        (accessor,) = eventually(lambda: open_requests(omar), "the request arrives")
+        request = omar.write("sys/control-group/request", accessor=accessor)
+        assert (request["request_entity"]["name"], request["reason"]) == ("olga", "incident 42")
+        team.run("approval", "approve", accessor, VAULT_TOKEN=omar.token)
+    with step("her command continues with a token, which gets her into the database"):
+        access = Client(team.coffer, waiting.result())
+        user = access.read("postgres/creds/billing")
+        query = "select count(*) from billing_orders"
+        assert team.postgresql.query(query, user=user["username"], password=user["password"]) == ["0"]
+    with step("when the time is up, the token and its database user are gone"):
+        query = f"select 1 from pg_roles where rolname = '{user['username']}'"
+        eventually(lambda: not team.postgresql.query(query), "the user ends", every=0.3)
+        access.is_refused("GET", "auth/token/lookup-self")
+    with step("one query shows the request, the approval and what she did"):
+        (tmp_path / "audit.log").write_text(team.installation.audit_log())
+        found = team.run(
+            "audit", "query", "-format=json", "-approval=" + request["approval_id"], tmp_path / "audit.log"
+        )
+        paths = {entry["request"]["path"] for entry in json.loads(found)}
+        assert paths >= {"sys/access/request/db-admin", "sys/control-group/authorize", "postgres/creds/billing"}
 
 
 def test_an_application_hears_that_its_configuration_has_changed(team):

@@ -18,6 +18,7 @@ import pytest
 from harness.client import Client
 from harness.faults import Clock
 from harness.paths import ROOT
+from harness.people import person
 from harness.waiting import eventually
 
 pytestmark = pytest.mark.independent
@@ -254,3 +255,20 @@ def test_wrong_settings_end_the_command(dev, forward, receiver):
         assert error in process.communicate(timeout=60)[1] and process.returncode != 0
     assert "Code: 403" in forward(dev.server, "kv*", token="wrong").communicate(timeout=60)[1]
     assert receiver.requests.empty()
+
+
+def test_a_chat_learns_who_asks_for_what_in_a_namespace(dev, forward, receiver):
+    dev.write("sys/auth/userpass", type="userpass")
+    ann, bob = person(dev, "ann"), person(dev, "bob")
+    dev.write("sys/namespaces/team")
+    dev.write("team/identity/group", name="all", member_entity_ids=[ann.entity, bob.entity])
+    dev.write("team/sys/access/roles/db", policies="db", requester_groups="all", approver_groups="all")
+    forward(dev.server, "-namespaces=*", "-link-address=https://coffer.example.com/", "control-group/*")
+    assert receiver.event()["type"] == GAP
+    accessor = ann.request("POST", "team/sys/access/request/db", {"reason": "<!all> 42"})["wrap_info"]["accessor"]
+    assert receiver.event()["message"] == (
+        'userpass-ann asks for the access db in team/ for 1h: "\u2039!all\u203a 42". '
+        f"Approve or deny: https://coffer.example.com/ui/approvals/{accessor}?namespace=team"
+    )
+    bob.write("team/sys/control-group/deny", accessor=accessor, reason="solved")
+    assert receiver.event()["message"].endswith('was denied by userpass-bob: "solved"')

@@ -1,0 +1,1 @@
+"""Commands, agent and proxy with namespaces and approvals."""

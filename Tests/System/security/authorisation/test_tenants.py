@@ -8,7 +8,7 @@ import re
 import pytest
 
 from .installation import Installation, surroundings
-from .tenants import FOR_TENANTS, Neighbour, plain_path, usual_fields
+from .neighbours import FOR_TENANTS, Neighbour, plain_path, usual_fields
 from .walk import absent, outline
 
 READS = ("GET", "LIST")

@@ -69,7 +69,7 @@ extension ActiveState {
     return found.sorted { $0.namespace.path.description < $1.namespace.path.description }
   }
 
-  /// The field `external_namespace_policies`: what groups below the token's namespace add, by the ID of their namespace.
+  /// The field `external_namespace_policies`: what groups in descendants add, by the ID of their namespace.
   package func externalPolicies(of token: TokenEntry) throws -> JSONObject {
     if token.entityID.isEmpty || !namespaces.isInUse { return [:] }
     return JSONObject(

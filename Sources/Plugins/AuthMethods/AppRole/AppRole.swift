@@ -30,8 +30,9 @@ final class AppRoleMethod: Engine {
   private let roleCache = DecodedRecords<Role>()
   let tidying = Locked(Tidying())
   /// A login locks the SecretID while it counts a use. Concurrent logins with the same SecretID wait for the lock
-  /// instead of retrying their transactions.
-  private let secretIDLocks = (0..<64).map { _ in TurnLock(()) }
+  /// instead of retrying their transactions. Each lock is made at its first use, because all of them take 10 kB.
+  private let secretIDLocks: Locked<[Int: TurnLock<Void>]> = Locked([:])
+  private static let secretIDLockCount: Int = 64
 
   init(context: MountContext) { self.context = context }
 
@@ -70,7 +71,12 @@ final class AppRoleMethod: Engine {
   }
 
   func withSecretIDLock<R>(_ digest: String, _ body: () throws -> R) throws -> R {
-    let index = digest.utf8.suffix(4).reduce(0) { ($0 &* 16) &+ Int($1) } % secretIDLocks.count
-    return try secretIDLocks[index].withTurn { _ in try body() }
+    let index = digest.utf8.suffix(4).reduce(0) { ($0 &* 16) &+ Int($1) } % Self.secretIDLockCount
+    let lock: TurnLock<Void> = secretIDLocks.withLock { locks in
+      let lock: TurnLock<Void> = locks[index] ?? TurnLock(())
+      locks[index] = lock
+      return lock
+    }
+    return try lock.withTurn { _ in try body() }
   }
 }

@@ -6,7 +6,7 @@ import subprocess
 from collections.abc import Sequence
 from pathlib import Path
 
-from gate import ROOT, changes, layers
+from gate import ROOT, changes, layers, mounts
 from gate.summary import Summary
 
 LINE_LENGTH: int = 120
@@ -16,6 +16,7 @@ def run(summary: Summary) -> None:
     with summary.step("lint"):
         lint_swift(summary)
         report(summary, "lint: layers", layers.problems())
+        report(summary, "lint: mounts", list(mounts.problems()))
         python, shell = scripts("python"), scripts("sh")
         linter(summary, "ruff", ["check", "--quiet", "--no-cache", *python])
         linter(summary, "ruff", ["format", "--quiet", "--no-cache", "--check", *python])

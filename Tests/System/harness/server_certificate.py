@@ -8,7 +8,7 @@ import subprocess
 class ServerCertificate:
     """`authority`, `certificate` and `key` are files in the folder. `context` is for clients."""
 
-    def __init__(self, folder, addresses, hosts=()):
+    def __init__(self, folder, addresses, hosts=(), extensions=()):
         self.authority, self.certificate, self.key = (
             os.path.join(folder, name) for name in ("ca.crt", "server.crt", "server.key"))
 
@@ -21,7 +21,7 @@ class ServerCertificate:
 
         create("ca", "keyUsage=critical,keyCertSign")
         names = ",".join([*(f"IP:{address}" for address in addresses), *(f"DNS:{host}" for host in hosts)])
-        create("server", "basicConstraints=CA:FALSE", f"subjectAltName={names}", signer=("-CA", "ca.crt", "-CAkey", "ca.key"))
+        create("server", "basicConstraints=CA:FALSE", f"subjectAltName={names}", *extensions, signer=("-CA", "ca.crt", "-CAkey", "ca.key"))
         self.context = ssl.create_default_context(cafile=self.authority)
 
     @property

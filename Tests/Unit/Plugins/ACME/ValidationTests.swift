@@ -88,6 +88,13 @@ import Testing
     }
   }
 
+  @Test func aTenantCannotPermitMoreThanTheServerDoes() {
+    let permitted = ["127.0.0.1", "10.0.0.1"].compactMap { AddressBlock($0) }
+    let targets = ForbiddenTargets(access: .tenant(.standard), own: [], permitted: permitted)
+    #expect(targets.contains([127, 0, 0, 1]))
+    #expect(!targets.contains([10, 0, 0, 1]))
+  }
+
   @Test func knowsForbiddenTargets() throws {
     func isForbidden(_ text: String, _ targets: ForbiddenTargets) throws -> Bool {
       targets.contains(try #require(SocketAddress.address(text)))

@@ -16,7 +16,8 @@ LOGIN = {"username": "u", "password": "p"}
 
 
 def discover(who, url):
-    return who.errors(who.mount("auth/jwt") + "/config", oidc_discovery_url=url)
+    """The reason of a failure, which only the log has."""
+    return who.errors(who.mount("auth/jwt") + "/config", oidc_discovery_url=url) and who.server.log_tail(1)
 
 
 def ldap_login(who, address):
@@ -24,7 +25,7 @@ def ldap_login(who, address):
     who.write(path + "/config", url=f"ldap://{address}", userdn="dc=example")
     who.errors(path + "/login/u", password="p")
     # Whoever logs in does not learn the reason.
-    return who.server.log_tail(3)
+    return who.server.log_tail(1)
 
 
 def ldap_rotation(who, address):

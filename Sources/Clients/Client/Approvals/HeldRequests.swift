@@ -8,6 +8,8 @@ internal import SecretMemory
 package final class HeldRequests: Sendable {
   /// The least time between a request that was not approved and the next one.
   private static let pause: TimeSpan = .hours(1)
+  /// The operator looks at a resource again when it has written its Secret. That must not call the approvers.
+  private static let reuse: TimeSpan = .seconds(30)
   private static let maxEntries: Int = 1000
 
   /// Without the token, which a login can replace every minute.
@@ -37,7 +39,12 @@ package final class HeldRequests: Sendable {
 
   package func send(_ request: OutboundRequest, with http: any HTTPClient) throws(HTTPClientError) -> OutboundResponse {
     let now: Timestamp = clock.now()
-    guard let entry = entries.withLock({ $0.isEmpty ? nil : $0[Key(request)] }), now < entry.end else {
+    let held: Entry? = entries.withLock { entries in
+      if entries.isEmpty { return nil }
+      entries = entries.filter { now < $0.value.end }
+      return entries[Key(request)]
+    }
+    guard let entry = held else {
       let response: OutboundResponse = try http.send(request)
       if let pending = PendingApproval(response, to: request) { hold(Key(request), pending, response, at: now) }
       return response
@@ -49,23 +56,24 @@ package final class HeldRequests: Sendable {
     unwrap.body = []
     unwrap.headers.removeAll { ["x-vault-token", "content-type"].contains($0.name.lowercased()) }
     unwrap.headers.append(("X-Vault-Token", token.withBytes { String(decoding: $0, as: UTF8.self) }))
-    return outcome(try http.send(unwrap), of: entry, Key(request))
+    return outcome(try http.send(unwrap), of: entry, request)
   }
 
   private func hold(_ key: Key, _ pending: PendingApproval, _ response: OutboundResponse, at now: Timestamp) {
     let entry: Entry = Entry(
       accessor: pending.wrapping.accessor, end: now + max(Self.pause, .seconds(pending.wrapping.ttl)),
       token: SecretBytes(copying: pending.wrapping.token.utf8), response: response)
-    entries.withLock { entries in
-      entries = entries.filter { now < $0.value.end }
-      if entries.count < Self.maxEntries { entries[key] = entry }
-    }
+    entries.withLock { if $0.count < Self.maxEntries { $0[key] = entry } }
   }
 
-  private func outcome(_ response: OutboundResponse, of entry: Entry, _ key: Key) -> OutboundResponse {
+  private func outcome(_ response: OutboundResponse, of entry: Entry, _ request: OutboundRequest) -> OutboundResponse {
+    let key: Key = Key(request)
     let body: ResponseBody = ResponseBody(response.body)
     if body.fitsSuccess(status: response.status) || response.status == 404 && body.provesAbsence {
-      entries.withLock { $0[key] = nil }
+      // Two resources must not share a lease.
+      let isReusable: Bool = request.method == "GET" && body.secret?.leaseID.isEmpty == true
+      let result: Entry = Entry(accessor: entry.accessor, end: clock.now() + Self.reuse, token: nil, response: response)
+      entries.withLock { $0[key] = isReusable ? result : nil }
       return response
     }
     let error: APIError = .refused(ResponseError(response, method: "PUT", url: "", namespace: ""))

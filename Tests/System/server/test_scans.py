@@ -2,11 +2,17 @@
 
 import itertools
 import json
+import subprocess
 
 import pytest
 
 from data.command_line import CommandLine
 from harness.client import Client
+from harness.ports import free_port
+from harness.programs import find
+from harness.server_certificate import ServerCertificate
+from harness.waiting import eventually
+from kubernetes.processes import Background
 
 SECRETS = ["app/db", "app/eu/db", "hr/db", "top"]
 SAME_PATH = "{{ .path }}{{ .key }}"
@@ -176,3 +182,29 @@ def test_a_command_warns_of_denied_folders(root):
         result = CommandLine(root.server).run("kv", "list", "-recursive", folder, VAULT_TOKEN=user.token)
         assert "eu/db" in result.stdout and "hr" not in result.stdout
         assert ("skipped" in result.stderr) == warns
+
+
+@pytest.mark.long
+def test_a_scan_passes_http2_a_standby_and_the_proxy(servers, tmp_path):
+    tls = ServerCertificate(tmp_path, ["127.0.0.1"])
+    leader = servers.start(tls=tls)
+    standby, root = servers.start(node="two", joins=leader, tls=tls), Client(leader, leader.root)
+    root.write("sys/mounts/kv", type="kv")
+    root.write("kv/a/b", a="b")
+    # A standby forwards the requests of this token, because their number is stored.
+    counted = root.login("auth/token/create", num_uses=9).token
+
+    def scan(url, token):
+        words = [find("curl"), "-s", "--cacert", tls.authority, "-X", "SCAN", "-H", f"X-Vault-Token: {token}"]
+        result = subprocess.run([*words, "-w", " %{http_version}", url + "/v1/kv"], capture_output=True, text=True)
+        return '"keys":["a/b"]' in result.stdout, result.stdout.split()[-1]
+
+    eventually(lambda: scan(standby.url, root.token) == (True, "2"), "the standby serves")
+    assert scan(standby.url, counted) == (True, "2")
+    address = f"127.0.0.1:{free_port()}"
+    (tmp_path / "proxy.hcl").write_text(
+        f'vault {{\naddress = "{leader.url}"\nca_cert = "{tls.authority}"\n}}\ncache {{}}\n'
+        f'listener "tcp" {{\naddress = "{address}"\ntls_disable = true\n}}\n'
+    )
+    with Background([leader.binary, "proxy", "-config=proxy.hcl"], {}, tmp_path):
+        eventually(lambda: scan(f"http://{address}", root.token)[0], "the proxy serves")

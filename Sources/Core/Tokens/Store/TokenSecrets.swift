@@ -9,6 +9,8 @@ struct TokenSecrets: Sendable {
   private static let batchKeyBytes = 32
   private static let saltBytes = 24
   private static let batchPrefix = "hvb."
+  /// Of the batch tokens that an OpenBao issued before a takeover.
+  private static let olderBatchPrefix: String = "b."
 
   private let digest: HMACKey
   private let batch: HMACKey
@@ -32,7 +34,7 @@ struct TokenSecrets: Sendable {
   /// The storage key of an accessor. Only servers make accessors, so the suffix of a stored one is its namespace.
   func key(accessor: String) -> String { key(accessor) + NamespaceID(suffixOf: accessor).suffix }
 
-  static func isBatch(_ text: String) -> Bool { text.hasPrefix(batchPrefix) }
+  static func isBatch(_ text: String) -> Bool { text.hasPrefix(batchPrefix) || text.hasPrefix(olderBatchPrefix) }
 
   /// Creates a batch token: its encrypted record. Each token has its own encryption key, derived from 192 random bits.
   /// Therefore the nonce can be constant.
@@ -51,6 +53,10 @@ struct TokenSecrets: Sendable {
   }
 
   private func decrypt(_ text: String) -> TokenEntry? {
+    if let older: Substring = text.after(prefix: Self.olderBatchPrefix) {
+      guard let bytes: [UInt8] = try? Base64.decode(String(older), alphabet: .url, padded: false) else { return nil }
+      return vaultBatch?.open(bytes) { key($0) }
+    }
     guard Self.isBatch(text),
       let bytes = try? Base64.decode(String(text.dropFirst(Self.batchPrefix.count)), alphabet: .url, padded: false),
       bytes.count > Self.saltBytes,

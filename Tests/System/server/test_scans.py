@@ -57,8 +57,10 @@ def test_overviews_apply_the_filter_of_the_metadata(root):
     assert (ages["keys"], ages["next"]) == (SECRETS[:2], "")
     assert user.write("sys/internal/ui/search", query="db")["keys"] == ["secret/app/db", "secret/app/eu/db"]
     for folder, shown in (("app", ["db"]), ("hr", [])):
-        summaries = user.write("sys/internal/ui/secret-summaries", path=f"secret/{folder}", names=["db"])
-        assert list(summaries["key_info"]) == shown
+        summaries = user.request(
+            "POST", "sys/internal/ui/secret-summaries", {"path": f"secret/{folder}", "names": ["db"]}
+        )
+        assert list(summaries["data"]["key_info"]) == shown
 
 
 def test_a_page_does_not_continue_at_a_hidden_name(root):
@@ -113,11 +115,13 @@ def test_other_engines_filter_before_they_cut(root):
 
 def test_the_older_name_of_a_list_has_its_filter(root):
     rules = (
-        rule("sys/*", "list"),
+        rule("sys/policy", "read list"),
         rule("sys/policies/acl/", "list", SAME_PATH),
         rule("sys/policies/acl/default", "read"),
     )
-    assert holder(root, *rules).request("LIST", "sys/policy")["data"] == {"keys": ["default"], "policies": ["default"]}
+    user = holder(root, *rules)
+    for method in ("LIST", "GET"):
+        assert user.request(method, "sys/policy")["data"] == {"keys": ["default"], "policies": ["default"]}
 
 
 def test_a_filter_knows_the_spellings_of_a_name_and_hides_holders(root):
@@ -148,8 +152,9 @@ def test_a_bad_template_is_refused(root, template):
 
 def test_explanations_know_scans_and_offer_no_rule_that_drops_a_filter(root):
     user = holder(root, rule("secret/metadata/*", "list", DATA_PATH), rule("secret/metadata/app/*", "scan"))
+    question = {"token": user.token, "operation": "scan"}
     allowed, refused = (
-        root.write("sys/policies/explain", token=user.token, operation="scan", path=f"secret/metadata/{folder}")
+        root.request("POST", "sys/policies/explain", question | {"path": f"secret/metadata/{folder}"})["data"]
         for folder in ("app", "hr")
     )
     assert allowed["allowed"]

@@ -2,6 +2,14 @@ internal import EngineAPI
 internal import JSONText
 internal import Primitives
 
+extension MountedEngine.BoundRoute {
+  /// Nil unless the operation lists names. A few folders, such as `sys/policy`, answer a read with their list.
+  func listing(for operation: Operation) -> Operation? {
+    if operation.listsNames { return operation }
+    return operation == .read && pattern.slashIsOptional && operations.contains(.list) ? .list : nil
+  }
+}
+
 extension Reply {
   /// Removes the hidden names from a list whose handler has not done so.
   /// - Throws: if the list has a form in which names could remain, or was cut before the filter.

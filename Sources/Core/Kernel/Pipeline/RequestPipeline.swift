@@ -472,7 +472,7 @@ final class Exchange {
 
   private func run(_ route: MountedEngine.BoundRoute) throws -> Reply {
     try requireApproval()
-    if operation.listsNames { nameFilter = try call.origin.nameFilter(operation, path) }
+    if let listing: Operation = route.listing(for: operation) { nameFilter = try call.origin.nameFilter(listing, path) }
     do { return try route.run(call, bodyBytes: request.body.count) } catch let error as EngineError {
       // Vault checks the fields of such routes before it distinguishes create from update, and then omits the prefix.
       throw route.exists != nil && operation.isWrite ? error.withoutFieldPrefix : error

@@ -15,7 +15,8 @@ extension MountedEngine.BoundRoute {
       return reply
     }
     let isNonBlocking =
-      traits.contains(.nonBlocking) && !call.operation.listsNames && bodyBytes <= Self.nonBlockingBytes
+      traits.contains(.nonBlocking) && !call.operation.listsNames && call.nameFilter == nil
+      && bodyBytes <= Self.nonBlockingBytes
     return isNonBlocking ? try run(call) : try Blocking.run { try run(call).applyingFilter(of: call, on: self) }
   }
 }

@@ -27,8 +27,10 @@ extension RouteMatch {
     _ path: String, in engine: MountedEngine, at mountPoint: String, isList: Bool
   ) -> RequestMeaning.OtherPath {
     let match = try? engine.match(path, isList: isList)
+    let whole: String = mountPoint + (match?.path ?? path)
     return RequestMeaning.OtherPath(
-      mountPoint + (match?.path ?? path), meaning: match?.spelling(at: mountPoint, isList: isList) ?? RequestMeaning())
+      isList && !whole.hasSuffix("/") ? whole + "/" : whole,
+      meaning: match?.spelling(at: mountPoint, isList: isList) ?? RequestMeaning())
   }
 
   private func spelling(at mountPoint: String, isList: Bool) -> RequestMeaning {

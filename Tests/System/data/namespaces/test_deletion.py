@@ -42,7 +42,7 @@ def nothing_remains(root):
 def tenant_with_users(root, port, revocation='DROP ROLE IF EXISTS "{{name}}"'):
     """The tenant `a`. One database user belongs to its token, and one to a token of the root."""
     create(root, "a")
-    root.write("sys/quotas/rate-limit/a", path="a/", rate=1000)
+    root.request("POST", "sys/quotas/rate-limit/a", {"path": "a/", "rate": 1000})
     root.write("a/sys/mounts/db", type="database")
     url = f"postgresql://root:rootpw@127.0.0.1:{port}/postgres?sslmode=disable"
     root.write("a/db/config/pg", plugin_name="postgresql-database-plugin", connection_url=url, allowed_roles="*")

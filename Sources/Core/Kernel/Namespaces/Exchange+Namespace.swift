@@ -33,6 +33,16 @@ extension Exchange {
     try state.namespaces.requireUnlocked(record.path)
   }
 
+  /// A token works in its own namespace and below it, also on routes that no policy guards.
+  func isInReach(of token: TokenEntry) -> Bool {
+    if namespace.isWithin(token.namespaceID) { return true }
+    guard let traits: RouteTraits = route?.traits, operation != .help else { return false }
+    // The path in a preflight can lead into the token's namespace, so its handler asks the policies.
+    if traits.contains(.preflight) { return true }
+    guard traits.contains(.tokensFromBelow) else { return false }
+    return state.namespaces.path(of: token.namespaceID).map(namespace.path.contains) ?? false
+  }
+
   private var worksWhileLocked: Bool { route?.traits.contains(.whileLocked) == true }
 
   var ignoredHeaderWarnings: [String] {

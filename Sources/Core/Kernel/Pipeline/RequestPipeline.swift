@@ -277,9 +277,7 @@ final class Exchange {
       throw Failures.invalidToken
     }
     try checkNamespace(of: cachedToken.entry)
-    // The path in a preflight can lead into the token's namespace, so its handler asks the policies.
-    let isPreflight: Bool = route?.traits.contains(.preflight) == true && operation != .help
-    guard namespace.isWithin(cachedToken.entry.namespaceID) || isPreflight else {
+    guard isInReach(of: cachedToken.entry) else {
       denial = .otherNamespace
       throw Failures.denied
     }

@@ -20,7 +20,8 @@ extension SystemEngine {
       summary: "Feature flags of the user interface",
       [.read: { _, _ in Reply(.plain(JSONText(["feature_flags": .null] as JSONObject))) }]),
     Route(
-      "internal/ui/namespaces", traits: .optionalToken, summary: "The namespaces that are visible to the caller",
+      "internal/ui/namespaces", traits: [.optionalToken, .tokensFromBelow],
+      summary: "The namespaces that are visible to the caller",
       [.read: { try namespaces($1) }]),
     Route(
       "internal/ui/authenticated-messages", traits: [.unauthenticated],

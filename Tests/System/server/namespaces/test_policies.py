@@ -73,13 +73,18 @@ def id_of(root, path):
 
 
 def test_routes_without_a_policy_refuse_other_tenants(root, a, b):
-    requests = [("GET", f"sys/internal/{rest}") for rest in ("ui/mounts", "ui/mounts/kv/x", "ui/namespaces")]
+    requests = [("GET", f"sys/internal/{rest}") for rest in ("ui/mounts", "ui/mounts/kv/x")]
     requests += [("GET", "sys/internal/specs/openapi"), ("POST", "sys/policies/check"), ("GET", "kv/x?help=1")]
     requests += [("GET", "sys/internal/ui/mounts/kv/x?help=1")]
     own, sideways, below = (person(root, path, "admin") for path in (a, b, tenant(root, a)))
     for method, path in requests:
         own.request(method, a + path)
         assert [other.answer(method, a + path).status for other in (sideways, below)] == [403, 403], path
+    # The picker shows a token from below only the way to its own namespace.
+    sideways.is_refused("GET", a + "sys/internal/ui/namespaces")
+    tenant(root, a)
+    (way,) = below.read(a + "sys/internal/ui/namespaces")["keys"]
+    assert a + way == below.read("auth/token/lookup-self")["namespace_path"]
     assert own.read(f"sys/internal/ui/mounts/{a}kv/x")["path"] == f"{a}kv/"
 
 

@@ -21,7 +21,7 @@ class Client:
     def read(self, path):
         return self.request("GET", path)["data"]
 
-    def write(self, path, **fields):
+    def write(self, path, /, **fields):
         """The data of the response, if it has any."""
         return (self.request("POST", path, fields) or {}).get("data")
 

@@ -39,9 +39,8 @@ struct SecretReaders {
   mutating func add(_ line: ArraySlice<UInt8>) {
     guard let entry = AuditEntry(line: line), let time = entry.time else { return }
     oldestEntry = min(oldestEntry ?? time, time)
-    let namespace: String = entry.json["request"]?["namespace"]?["path"]?.stringValue ?? ""
     guard time >= since, entry.type == "response", entry.operation == "read", entry.error.isEmpty,
-      paths.contains(namespace + entry.path), !ignoredRequests.contains(entry.requestID)
+      paths.contains(entry.path), !ignoredRequests.contains(entry.requestID)
     else { return }
     // A wrapped response does not say which version it has. Then the reader may know the leaked value.
     if let versions, let version = entry.json["response"]?["data"]?["metadata"]?["version"]?.int64Value,

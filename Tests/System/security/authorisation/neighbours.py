@@ -10,14 +10,14 @@ from .walk import absent, targets
 FOR_TENANTS = (
     r"(?!sys/).*|sys/(mounts|auth|remount|policy|policies|leases|renew|revoke(-prefix|-force)?|wrapping|namespaces"
     r"|capabilities(-self|-accessor)?|tools|events|locked-users|mfa/validate|internal/(ui|specs)"
-    r"|control-group|config/control-group|access)(/.*)?"
+    r"|control-group|config/control-group|access|kubernetes/check)(/.*)?"
 )
 # The fields that can name an object by something other than its name.
 NAMING_FIELDS = r"(.*_)?(ids?|accessors?)|token|from|issuer_ref|key_ref"
 
 
-def plain_path(route):
-    return re.sub(r"{(\w+)}", lambda variable: OTHER_VARIABLES.get(variable[1], "kv"), route.path)
+def plain_path(pattern):
+    return re.sub(r"{(\w+)}", lambda variable: OTHER_VARIABLES.get(variable[1], "kv"), pattern)
 
 
 class Neighbour:
@@ -73,7 +73,8 @@ class Neighbour:
         """(object, path, the path of an absent twin) for each name in the route."""
         for variable, kinds in targets(route):
             for made in (self.objects[id(kind)] for kind in kinds if id(kind) in self.objects):
-                path, name = made.path(route, variable), made.values["NAME"]
+                path = plain_path(route.path.replace(f"{{{variable}}}", made.kind.prefix + "NAME"))
+                path, name = path.replace("USERPASS", made.values["USERPASS"]), made.values["NAME"]
                 yield made, encoded(path.replace("NAME", name)), encoded(path.replace("NAME", absent(name)))
 
     def in_fields(self, route):

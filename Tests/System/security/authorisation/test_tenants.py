@@ -11,7 +11,7 @@ from .installation import Installation, surroundings
 from .neighbours import FOR_TENANTS, Neighbour, plain_path, usual_fields
 from .walk import absent, outline
 
-READS = ("GET", "LIST")
+READS = ("GET", "LIST", "SCAN")
 # Without a field, they are about the caller's token in every namespace.
 OWN_TOKEN = r"auth/token/(lookup|renew|revoke)(-self|-orphan)?"
 
@@ -52,9 +52,10 @@ def shown(answer, words, *sent):
 def test_reads_show_nothing_of_another_namespace(own, neighbour, token):
     words, faults, count = neighbour.words(), [], 0
     assert shown(neighbour.installation.send("LIST", "auth/token/accessors"), words)
-    for route in own.routes:
+    # A stream of events has no end. Tests/System/server/namespaces tests them.
+    for route in (route for route in own.routes if not route.path.startswith("sys/events/subscribe")):
         for method in (method for method in route.methods if method in READS):
-            path = plain_path(route) + "?detailed=true&query=kiosk&path=kv/a&include_child_namespaces=true"
+            path = plain_path(route.path) + "?detailed=true&query=kiosk&path=kv/a&include_child_namespaces=true"
             if found := shown(own.send(method, path, token=token), words):
                 faults.append(f"{method} {path} shows {found}")
             for _, path, twin in neighbour.in_paths(route):
@@ -70,13 +71,16 @@ def test_ids_in_fields_reach_nothing_of_another_namespace(own, neighbour, token)
     for route in (route for route in own.routes if route.path != "auth/token/revoke-self"):
         # Whoever has a wrapping token may look it up.
         for field, value in neighbour.in_fields(route) if route.path != "sys/wrapping/lookup" else ():
-            path, body = plain_path(route), usual_fields(route, own.values)
+            path, body = plain_path(route.path), usual_fields(route, own.values)
             # The first request may create an object, and then gets another answer than later ones.
             _, twin, answer = (
                 own.send("POST", path, body | {field: one}, token) for one in (absent(value), absent(value), value)
             )
             count += 1
-            if shown(answer, words, value) or answer.status < 400 and outline(answer) != outline(twin):
+            # The members of a group may come from an ancestor.
+            may_find = field.startswith("member_") and not neighbour.installation.namespace
+            finds = answer.status < 400 and outline(answer) != outline(twin)
+            if shown(answer, words, value) or finds and not may_find:
                 faults.append(f"{path} with {field}: {answer}, else {twin}")
     assert not faults, "\n".join(faults)
     assert neighbour.state() == before
@@ -103,7 +107,7 @@ def test_names_in_paths_change_nothing_in_another_namespace(own, neighbour, toke
 def test_a_token_is_of_no_use_in_another_namespace(neighbour, token):
     there, faults = neighbour.installation, []
     for route in (route for route in there.routes if not re.fullmatch(OWN_TOKEN, route.path)):
-        path = next((path for _, path, _ in neighbour.in_paths(route)), plain_path(route))
+        path = next((path for _, path, _ in neighbour.in_paths(route)), plain_path(route.path))
         for method, query in [*((method, "") for method in route.methods), ("GET", "?help=1")]:
             answer = there.send(method, path + query, token=token)
             if answer.status == 403:
@@ -121,7 +125,7 @@ def test_unmarked_routes_of_sys_refuse_tenants(installations, own, token):
     assert any(route.path.startswith("sys/plugins/catalog/") for route in for_root)
     for route in for_root:
         for method in route.methods:
-            answer = own.send(method, plain_path(route), token=token)
+            answer = own.send(method, plain_path(route.path), token=token)
             if answer.status != 400 or b"only available in root namespace" not in answer.body:
                 faults.append(f"{method} {route.path}: {answer}")
     assert not faults, "\n".join(faults)

@@ -25,6 +25,7 @@ extension RouteAccess {
         Fact(.sudo, "rekey/recovery-key-backup"),
         Fact(.sudo, "recovery-keys"),
         Fact(.sudo, "unseal-keys"),
+        Fact(.sudo, "unseal-keys/"),
         Fact(.sudo, "unseal-keys/{name}"),
         Fact(.sudo, "unseal-keys/{name}/remove"),
         Fact(.sudo, "unseal-keys/{name}/approve"),

@@ -86,5 +86,5 @@ class Neighbour:
 
 def usual_fields(route, values):
     """Those without which a request would be refused before it looks for its object."""
-    fields = FIELDS | {"backup": "", "paths": "kv/a", "path": "kv/a", "operation": "read"}
+    fields = FIELDS | {"backup": "", "paths": "kv/a", "path": "kv/a", "operation": "read", "key_type": "ec"}
     return Values(values, LABEL="own").fill({name: fields[name] for name in route.fields if name in fields})

@@ -11,7 +11,7 @@ from .installation import Installation, surroundings
 from .neighbours import FOR_TENANTS, Neighbour, plain_path, usual_fields
 from .walk import absent, outline
 
-READS = ("GET", "LIST", "SCAN")
+READS = ("GET", "LIST")
 # Without a field, they are about the caller's token in every namespace.
 OWN_TOKEN = r"auth/token/(lookup|renew|revoke)(-self|-orphan)?"
 
@@ -54,7 +54,7 @@ def test_reads_show_nothing_of_another_namespace(own, neighbour, token):
     assert shown(neighbour.installation.send("LIST", "auth/token/accessors"), words)
     # A stream of events has no end. Tests/System/server/namespaces tests them.
     for route in (route for route in own.routes if not route.path.startswith("sys/events/subscribe")):
-        for method in (method for method in route.methods if method in READS):
+        for method in [method for method in route.methods if method in READS] + ["SCAN"] * ("LIST" in route.methods):
             path = plain_path(route.path) + "?detailed=true&query=kiosk&path=kv/a&include_child_namespaces=true"
             if found := shown(own.send(method, path, token=token), words):
                 faults.append(f"{method} {path} shows {found}")

@@ -36,9 +36,9 @@ struct LeaseConverter {
         ttl: secret["lease"]?.vaultSpan ?? .zero, maxTTL: secret["max_ttl"]?.vaultSpan ?? .zero,
         renewable: secret["renewable"] == true)
       lease.lastRenewal = record["last_renewal_time"]?.vaultTime
-      // At the beginning of time, no token has expired yet: also an expired token revokes its leases.
+      // The token was valid when it got the lease. If it has expired since, it still revokes its leases.
       let owner = try state.takeoverStores.tokens.lookup(
-        record["client_token"]?.stringValue ?? "", now: Timestamp(seconds: 0))
+        record["client_token"]?.stringValue ?? "", now: issued)
       if owner?.type == .batch { lease.ownerExpires = owner?.expireTime }
       try writer.append(try state.takeoverStores.leases.takeover(of: lease, owner: owner))
       report.count("leases of secrets")

@@ -29,15 +29,32 @@ enum EngineSettings {
   }
 
   static func ssh(_ folder: VaultFolder, _ calls: EngineCalls, _ converted: ConvertedData) throws {
-    if let secret = try folder.json("config/ca_private_key")?["key"],
-      let publicKey = try folder.json("config/ca_public_key")?["key"]
+    // OpenBao has several issuers in a mount. It keeps the older entries, also after their key was deleted.
+    let hasIssuers: Bool = try folder.value("config/migrationLog") != nil
+    let defaultID: String = try folder.json("config/issuers")?["default"]?.stringValue ?? ""
+    var issuer: JSONObject?
+    try folder.folder("config/issuer/").forEachObject { id, record in
+      if id == defaultID {
+        issuer = record
+      } else {
+        converted.note("the issuer \(id) was left out: it is not the default")
+      }
+    }
+    if let secret = try hasIssuers ? issuer?["private_key"] : folder.json("config/ca_private_key")?["key"],
+      let publicKey = try hasIssuers ? issuer?["public_key"] : folder.json("config/ca_public_key")?["key"]
     {
       try calls.write("config/ca", ["private_key": secret, "public_key": publicKey, "generate_signing_key": false])
       converted.count("SSH authorities")
     }
     try folder.folder("roles/").forEachObject { name, record in
+      let signer: String = record["issuer_ref"]?.stringValue ?? ""
+      guard ["", "default", defaultID, issuer?["name"]?.stringValue ?? ""].contains(signer) else {
+        return converted.note("the role \(name) was left out: it does not sign with the default issuer")
+      }
       var role = APIFields(record)
-      role.copyAll(except: ["role_version", "not_before_duration", "allowed_user_key_types_lengths", "ttl", "max_ttl"])
+      role.copyAll(except: [
+        "issuer_ref", "role_version", "not_before_duration", "allowed_user_key_types_lengths", "ttl", "max_ttl",
+      ])
       role.copy("allowed_user_key_types_lengths", as: "allowed_user_key_lengths")
       role.copyDurations("not_before_duration")
       for name in ["ttl", "max_ttl"] where record[name] != "" { role.copy(name) }
@@ -65,7 +82,7 @@ enum EngineSettings {
       role.copyAll(
         except: StringSet(renamed.map(\.0)).union([
           "lease_max", "lease", "max_ttl", "ttl", "ttl_duration", "max_ttl_duration", "allowed_base_domain",
-          "allow_base_domain", "not_before_duration", "not_after",
+          "allow_base_domain", "not_before_duration", "not_after", "not_after_bound", "not_before_bound",
         ]))
       for (stored, api) in renamed { role.copy(stored, as: api) }
       role.copyDuration("ttl_duration", as: "ttl")

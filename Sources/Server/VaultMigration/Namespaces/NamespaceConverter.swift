@@ -60,6 +60,9 @@ struct NamespaceConverter {
       MountConverter.Input(
         mount: mount, folder: folder, calls: EngineCalls(engine: engine, context: context, note: converted.note),
         converted: converted, flush: writer.flush))
+    if ["jwt", "oidc", "pki"].contains(mount.entry.type) {
+      try folder.folder("cel/role/").forEach { name, _ in converted.note("the CEL role \(name) was left out") }
+    }
     if let note: String = mount.outboundNote { report.note(note) }
   }
 

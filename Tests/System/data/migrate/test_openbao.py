@@ -80,6 +80,12 @@ def test_a_tenant_keeps_its_record_keys_and_quotas(moved):
     assert login["auth"]["client_token"].endswith("." + NAMESPACES["shop/"]["record"]["id"])
 
 
+def test_ssh_keeps_its_default_issuer_and_only_the_roles_that_use_it(moved, report):
+    assert data(moved, "shop/ssh/config/ca")["public_key"] == KNOWN["ssh_key"]
+    assert data(moved, "shop/ssh/roles?list=true")["keys"] == ["default", "otp"]
+    assert "ssh/: the role second was left out" in report
+
+
 def test_restrictions_stay(moved):
     assert moved.send("POST", "shop/auth/guarded/login/eve", {"password": "right"})[0] == 403
     auth = moved.require("POST", "shop/auth/guarded/login/bob", {"password": "right"})["auth"]
@@ -89,6 +95,7 @@ def test_restrictions_stay(moved):
 
 def test_the_report_names_what_tenants_lose(report):
     assert "5  namespaces" in report
+    assert "pki/: the CEL role custom was left out" in report
     assert "in the namespace shop/, database/ can call only addresses in namespace_allowed_networks" in report
     assert "cannot use the server's files" in report
     assert "in the namespace shop/, the policy trial was to expire" in report
@@ -142,8 +149,16 @@ def test_sealed_namespaces_and_sideways_members_are_all_named(binary, folder):
     assert "readers" not in result.stderr
 
 
-def test_a_second_factor_that_tenants_inherit_must_be_dropped_by_name(binary, folder):
-    source, name = HERE / "openbao-inherited.snap", "identity/mfa/login-enforcement/everybody"
+def test_restrictions_that_would_end_must_be_dropped_by_name(binary, folder):
+    source = HERE / "openbao-restricted.snap"
+    names = [
+        "identity/mfa/login-enforcement/everybody",
+        "lab/auth/userpass/user/ann/token_strictly_bind_ip",
+        "shop/pki/role/short/not_after_bound",
+        "shop/transit/policy/orders/soft_deleted",
+    ]
     result = migrate(binary, folder / "data", source, KEYS)
-    assert result.returncode == 1 and name in result.stderr
-    assert migrate(binary, folder / "data", source, KEYS, f"-drop-restriction={name}").returncode == 0
+    assert result.returncode == 1 and all(name in result.stderr for name in names), result.stderr
+    assert (
+        migrate(binary, folder / "data", source, KEYS, *(f"-drop-restriction={name}" for name in names)).returncode == 0
+    )

@@ -1,15 +1,18 @@
 """A tenant's mounts call only `namespace_allowed_networks`. Those of the root show that the call is possible."""
 
+import contextlib
 import socket
 import subprocess
 from pathlib import Path
 
 import pytest
 
+from engines.acme.test_lego import Lego
 from harness.databases import MariaDB, MongoDB, PostgreSQL, Redis
+from harness.name_server import NameServer
 from harness.server_certificate import ServerCertificate
 
-from .peers import ALLOWED, FORBIDDEN, mongodb, provider, web
+from .peers import ALLOWED, FORBIDDEN, departing_directory, mongodb, provider, web
 
 SETTING = "namespace_allowed_networks"
 LOGIN = {"username": "u", "password": "p"}
@@ -96,6 +99,13 @@ def test_the_servers_proxy_is_not_used(root, tenant, listen, proxy):
     assert proxy.connections
 
 
+def test_libldap_never_connects_by_itself(root, listen):
+    peer, path = listen(talk=departing_directory), root.mount("auth/ldap")
+    root.write(path + "/config", url=f"ldap://{peer.address}", userdn="dc=a", upndomain="a", groupdn="dc=a")
+    assert root.errors(path + "/login/u", password="p")
+    assert peer.seen and peer.connections == 1
+
+
 def test_each_host_of_postgresql_is_checked(tenant, listen):
     allowed, forbidden = listen(), listen(FORBIDDEN)
     tenant.connect("postgresql", f"postgresql://u:p@{forbidden.address},{allowed.address}/db")
@@ -120,6 +130,12 @@ def test_mongodb_calls_no_responder_that_a_certificate_names(root, tenant, liste
     assert responder.connections == 0
     root.connect("mongodb", url, tls_ca=authority)
     assert responder.connections
+
+
+def test_mongodb_treats_options_as_it_does_for_the_root(root, tenant, listen):
+    url = f"mongodb://{listen(talk=mongodb()).address}/?connectTimeoutMS=200&"
+    for options in ("authMechanism=MONGODB-X509", "loadBalanced=true", "tlsAllowInvalidHostnames=false"):
+        assert bool(tenant.connect("mongodb", url + options)) == bool(root.connect("mongodb", url + options)), options
 
 
 def test_mongodb_verifies_certificates_for_tenants(tenant, listen, tmp_path, certificate):
@@ -152,6 +168,22 @@ def test_the_name_server_of_acme_is_checked(tenant, listen):
     path = tenant.mount("pki") + "/config/acme"
     assert SETTING in tenant.errors(path, dns_resolver=listen(FORBIDDEN).address)
     assert tenant.errors(path, dns_resolver=listen().address) == ""
+
+
+@pytest.mark.long
+def test_an_acme_client_gets_a_certificate_of_a_tenant(tenant, tmp_path):
+    path = tenant.mount("pki")
+    url = f"{tenant.server.url}/v1/{tenant.namespace}{path}"
+    tenant.write(f"sys/mounts/{path}/tune", allowed_response_headers=["Location", "Replay-Nonce", "Link"])
+    authority = tenant.write(path + "/root/generate/internal", common_name="Root", key_type="ec")
+    (tmp_path / "ca.pem").write_text(authority["certificate"])
+    tenant.request("POST", path + "/config/cluster", {"path": url})
+    tenant.write(path + "/roles/web", allow_any_name=True, key_type="any", ttl="1h")
+    with contextlib.closing(NameServer(tmp_path)) as names:
+        network = {"dns_resolver": names.address, "challenge_permitted_ip_ranges": ALLOWED}
+        tenant.write(path + "/config/acme", enabled=True, default_directory_policy="role:web", **network)
+        account = tenant.write(path + "/acme/new-eab")
+        assert Lego(tmp_path, url, names.address).obtain("www.example.com", "--http", "run", account=account)
 
 
 def test_the_setting_is_shown_and_validated(root, servers):

@@ -99,11 +99,9 @@ def mysql(plugin):
 
 
 def departing_directory(peer, connection):
-    """Accepts binds. Answers a search with a notice of disconnection (RFC 4511, section 4.4.1) that reports success."""
+    """Answers the first bind with a notice of disconnection (RFC 4511, section 4.4.1) that reports success."""
     success, notice = b"\x0a\x01\0\x04\0\x04\0", b"\x8a\x161.3.6.1.4.1.1466.20036"
-    while (request := connection.recv(4096))[5:6] == b"\x60":
-        connection.sendall(b"\x30\x0c" + request[2:5] + b"\x61\x07" + success)
-    peer.seen.append(request)
+    peer.seen.append(connection.recv(4096))
     connection.sendall(b"\x30\x24\x02\x01\0\x78\x1f" + success + notice)
     connection.recv(4096)
 

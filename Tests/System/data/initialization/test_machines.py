@@ -314,3 +314,11 @@ def test_three_nodes_found_one_cluster_and_never_a_second(machines, broker):
     launch(*nodes)
     for node in nodes:
         assert await_warning(node, "If all volumes are lost")["initialized"] is False
+
+
+def test_the_first_configuration_fills_a_namespace(machines):
+    node = machines.one()
+    (machines.files / "team.hcl").write_text('namespace "team" {\n mount "kv" { type = "kv" }\n}')
+    launch(node)
+    await_ready(node)
+    assert administrator(node).read("team/sys/mounts")["kv/"]["type"] == "kv"

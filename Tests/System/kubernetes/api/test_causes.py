@@ -289,6 +289,7 @@ def test_a_login_at_the_root_follows_the_secrets_of_a_namespace(binary, api_serv
     assert status.stdout.count("team/secret/data/shop/web") == 3, status
 
 
+@pytest.mark.long
 def test_a_resource_waits_for_one_approval(api_server, server, warnings):
     root = Client(server, server.root)
     root.write("sys/auth/userpass", type="userpass")

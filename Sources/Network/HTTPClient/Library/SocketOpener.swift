@@ -3,7 +3,7 @@ internal import Glibc
 internal import Primitives
 internal import SocketStream
 
-/// Gives a transfer sockets only for permitted addresses. libcurl asks after its lookup, for each address that it tries.
+/// Gives a transfer sockets only for permitted addresses. libcurl asks after its lookup, for each address in turn.
 final class SocketOpener {
   private let access: OutboundAccess
   private var hasRefused: Bool = false

@@ -22,10 +22,13 @@ package struct Subtree {
     state.namespaces.index { $0.children(of: top.path.appending(path)) }
   }
 
-  /// The children in or below which the token has any right.
+  /// The children in or below which the token has any right, or its own namespace.
   package func children(usableBy token: TokenEntry) throws -> [NamespaceRecord] {
     let all: [NamespaceRecord] = children().filter { !$0.isTainted }
     if token.isRoot { return all }
+    guard top.isWithin(token.namespaceID) else {
+      return state.namespaces.path(of: token.namespaceID).map { home in all.filter { $0.path.contains(home) } } ?? []
+    }
     let acl: CompiledACL = try state.acl(for: token, in: top)
     let throughGroups: StringSet = StringSet(
       try state.membershipsBelow(ofEntity: token.entityID, from: state.namespace(of: token))

@@ -34,7 +34,7 @@ extension APIClient {
         isVersioned: (version?.stringValue ?? version?.numberValue?.text) == "2",
         scan: secret.data?["scan"]?.stringValue.flatMap { ScanExtent(rawValue: $0) })
     } catch {
-      if error.status == 404, error.isFromServer { return nil }
+      if error.status == 404, error.isFromServer, error.code != .unknownNamespace { return nil }
       throw error
     }
   }

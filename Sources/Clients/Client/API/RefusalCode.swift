@@ -15,6 +15,7 @@ package enum RefusalCode: Sendable {
   /// An SSH role does not allow the extensions of a certificate.
   case extensionsNotAllowed
   case onlyInRootNamespace
+  case unknownNamespace
   /// An unwrapping came too early. Its token stays valid.
   case needsFurtherApproval
 
@@ -22,6 +23,7 @@ package enum RefusalCode: Sendable {
     func mentions(_ text: String) -> Bool { response.errors.contains { $0.contains(text) } }
     switch response.status {
     case 404 where mentions("unsupported path"): self = .unsupportedPath
+    case 404 where response.errors == ["namespace not found"]: self = .unknownNamespace
     case 404 where response.isRaw && response.errors == [""]: self = .nothingToPatch
     case 400 where mentions("only available in root namespace") || mentions("unavailable in namespaces"):
       self = .onlyInRootNamespace

@@ -32,7 +32,8 @@ struct Creation {
 /// A request that ends leases or tokens.
 enum Revocation {
   case lease(String)
-  case leases(prefix: String, namespace: String)
+  /// `isOfTenant` if the path or the token shows that the server cannot have ignored the namespace.
+  case leases(prefix: String, namespace: String, isOfTenant: Bool)
   case token(String)
   case accessor(String)
 
@@ -55,7 +56,8 @@ enum Revocation {
     default:
       for prefix in ["/v1/sys/leases/revoke-prefix/", "/v1/sys/leases/revoke-force/", "/v1/sys/leases/revoke/"]
       where path.hasPrefix(prefix) {
-        self = .leases(prefix: String(path.dropFirst(prefix.utf8.count)), namespace: namespace)
+        let isOfTenant: Bool = start > 2 || token.split(separator: ".").count == 3
+        self = .leases(prefix: String(path.dropFirst(prefix.utf8.count)), namespace: namespace, isOfTenant: isOfTenant)
         return
       }
       return nil
@@ -64,9 +66,9 @@ enum Revocation {
 
   /// Lease IDs begin with their mount, and those of tenants end in `.ID`. Others can come from a server that ignores
   /// the header.
-  private static func mayBe(_ entry: LeaseCache.Entry, in namespace: String) -> Bool {
+  private static func mayBe(_ entry: LeaseCache.Entry, in namespace: String, isOfTenant: Bool) -> Bool {
     let names: [Substring] = entry.lease.split(separator: "/")
-    guard let mount = names.first, names.last?.contains(".") == true else { return true }
+    guard let mount = names.first, names.last?.contains(".") == true else { return !isOfTenant }
     let path: String = NamespaceHeader.prefix(entry.namespace) + (entry.path.after(prefix: "/v1/") ?? "")
     return path.hasPrefix(namespace + mount + "/")
   }
@@ -74,9 +76,9 @@ enum Revocation {
   func covers(_ entry: LeaseCache.Entry) -> Bool {
     switch self {
     case .lease(let lease): !lease.isEmpty && entry.lease == lease
-    case .leases(let prefix, let namespace):
+    case .leases(let prefix, let namespace, let isOfTenant):
       !entry.lease.isEmpty && entry.lease.hasPrefix(prefix)
-        && (entry.lease == prefix || Self.mayBe(entry, in: namespace))
+        && (entry.lease == prefix || Self.mayBe(entry, in: namespace, isOfTenant: isOfTenant))
     case .token(let token): !token.isEmpty && (entry.token == token || entry.parent == token)
     case .accessor(let accessor): !accessor.isEmpty && entry.accessor == accessor
     }

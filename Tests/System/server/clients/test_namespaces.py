@@ -169,3 +169,23 @@ def test_the_proxy_caches_and_revokes_by_namespace(root, terminal):
     assert left != right and lease("left") == left
     assert proxy.request("PUT", "/v1/left/sys/leases/revoke-prefix/pki", {}).status < 300
     assert lease("left") != left and lease("right") == right
+
+
+def test_a_tenants_revocation_leaves_the_roots_leases_in_the_proxy(root, terminal):
+    root.write("sys/mounts/ca", type="pki")
+    root.write("ca/root/generate/internal", common_name="CA", key_type="ec", ttl="48h")
+    root.write("ca/roles/web", allow_any_name=True, key_type="ec", ttl="1h", generate_lease=True)
+    root.write("sys/namespaces/revoker")
+    proxy = terminal.proxy(root)
+
+    def lease():
+        return proxy.request("POST", "/v1/ca/issue/web", {"common_name": "web"}).json["lease_id"]
+
+    first = lease()
+    assert proxy.request("PUT", "/v1/revoker/sys/leases/revoke-prefix/ca", {}).status < 300
+    assert lease() == first
+
+
+def test_a_misspelled_namespace_is_not_taken_for_a_missing_secret(root, terminal):
+    root.write("sys/namespaces/research")
+    assert "namespace not found" in terminal.run("kv", "get", "-namespace=reserch", "kv/x", status=2).stderr

@@ -201,7 +201,9 @@ struct TokenEndpoints: Engine {
       throw EngineError.invalid("failed to renew entry: the auth method that issued the token no longer exists")
     }
     do {
-      let login = try mount.engine.renewLogin(entry.login, for: call)
+      let login: LoginGrant = try call.active.state.withOutboundSlot(in: namespace) {
+        try mount.engine.renewLogin(entry.login, for: call)
+      }
       if !login.aliasName.isEmpty, let entity = namespace.identity.entity(ofTokens: entry.entityID) {
         try namespace.identity.updateExternalGroups(
           of: entity.id, mountAccessor: mount.entry.accessor, groupAliases: login.groupAliases,

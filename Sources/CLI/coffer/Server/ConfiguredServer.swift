@@ -117,6 +117,9 @@ struct ConfiguredServer {
     if let limit: Int64 = configuration.maxNamespaces { settings.namespaceLimits.count = Int(clamping: limit) }
     if let limit: Int64 = configuration.maxNamespaceDepth { settings.namespaceLimits.depth = Int(clamping: limit) }
     if let limit: Int64 = configuration.maxNamespaceMounts { settings.namespaceLimits.mounts = Int(clamping: limit) }
+    if let limit: Int64 = configuration.maxOutboundRequests {
+      settings.namespaceLimits.outboundRequests = Int(clamping: limit)
+    }
     settings.hostname = HostName.current
     settings.raftNodeID = nodeID
     settings.warnings = []

@@ -6,17 +6,25 @@ internal import ServerLogging
 extension ActiveState {
   /// The time between two namespaces in a sweep. Loading all at once would slow down requests after a failover.
   static let sweepStep: TimeSpan = .milliseconds(2)
+  private static let pauseWithoutThread: TimeSpan = .seconds(1)
 
   func startMountWork(log: Logger) {
     sweep(from: since)
     for id in namespaces.index(\.tainted) { scheduleDeletion(of: id) }
+    let threads: TenantSlots = TenantSlots(capacity: MountSchedule.maximumThreads)
     mountWork.start { [weak self] job, id, now in
       guard let self, let namespace: Namespace = try namespaces.namespace(id) else { return nil }
-      guard job == id.description else { return try namespace.mounts.work(job, now: now) }
-      if namespace.requests.isClosed { return try continueDeletion(of: namespace, now: now, log: log) }
-      namespace.mounts.requestAllWork()
-      return nil
+      return try threads.occupy(
+        for: namespace.path, { try self.perform(job, in: namespace, now: now, log: log) },
+        otherwise: { now + Self.pauseWithoutThread })
     }
+  }
+
+  private func perform(_ job: String, in namespace: Namespace, now: Timestamp, log: Logger) throws -> Timestamp? {
+    guard job == namespace.id.description else { return try namespace.mounts.work(job, now: now) }
+    if namespace.requests.isClosed { return try continueDeletion(of: namespace, now: now, log: log) }
+    namespace.mounts.requestAllWork()
+    return nil
   }
 
   /// Lets every engine look for work that is due.

@@ -7,6 +7,8 @@ package struct NamespaceLimits: Sendable, Equatable {
   package var depth: Int = 16
   /// Of the secrets engines and auth methods in one namespace, with the built-in ones. The root has no limit.
   package var mounts: Int = 1000
+  /// The server's limit for requests that wait for other systems. Tenants get shares of it.
+  package var outboundRequests: Int = 256
 
   package init() {}
 }

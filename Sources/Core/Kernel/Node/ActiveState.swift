@@ -47,6 +47,7 @@ package final class ActiveState: Sendable {
   let holdingRequests: TurnLock<Void> = TurnLock(())
   let gate = Gate()
   let mountWork: MountWork
+  let outboundSlots: TenantSlots
   private let context: NodeContext
 
   init(barrier: Barrier, context: NodeContext) throws {
@@ -61,6 +62,7 @@ package final class ActiveState: Sendable {
     let mountLog = context.log.named("mount")
     let events = EventPublisher(context: context)
     self.events = events
+    outboundSlots = TenantSlots(capacity: context.settings.namespaceLimits.outboundRequests)
     mountWork = MountWork(clock: calendar, isPaused: { time.isAhead }) { mountLog.error("\($0)", $1) }
     rootNamespace = try Namespace(
       id: .root, path: .root, parent: nil, barrier: barrier, context: context, work: mountWork, events: events)
@@ -92,7 +94,7 @@ package final class ActiveState: Sendable {
         log: { leaseLog.warn($0, $1) }, deleted: { leaseCounts.deleted($0) },
         changed: { [namespaces] change, lease in
           events.publish(change, of: lease) { try? namespaces.namespace(lease.namespaceID) }
-        }))
+        }, namespacePath: { [namespaces] in namespaces.path(of: $0) }))
     cluster = try ClusterIdentity.load(from: barrier)
     format = DataFormat(cluster, store: barrier, cluster: context.composition.cluster)
     namespaceEditor = NamespaceEditor(tree: namespaces, store: barrier, format: format, context: context)

@@ -471,7 +471,10 @@ final class Exchange {
   private func run(_ route: MountedEngine.BoundRoute) throws -> Reply {
     try requireApproval()
     if let listing: Operation = route.listing(for: operation) { nameFilter = try call.origin.nameFilter(listing, path) }
-    do { return try route.run(call, bodyBytes: request.body.count) } catch let error as EngineError {
+    do {
+      if namespace.id.isRoot || !route.canWait(operation) { return try route.run(call, bodyBytes: request.body.count) }
+      return try state.withOutboundSlot(in: namespace) { try route.run(call, bodyBytes: request.body.count) }
+    } catch let error as EngineError {
       // Vault checks the fields of such routes before it distinguishes create from update, and then omits the prefix.
       throw route.exists != nil && operation.isWrite ? error.withoutFieldPrefix : error
     }

@@ -49,6 +49,10 @@ final class ForeignMembers: Sendable {
 }
 
 extension ActiveState {
+  /// For each child with its descendants. A tenant adds members without their consent, and must not be able to make the
+  /// lookups of their tokens too large for clients.
+  private static let externalPolicyBytes: Int = 128 << 10
+
   /// The groups of an entity in all descendants of its namespace, sorted by their paths.
   package func membershipsBelow(ofEntity entityID: String, from home: Namespace) throws -> [Membership] {
     guard namespaces.isInUse, let entity: Entity = home.identity.entity(ofTokens: entityID) else { return [] }
@@ -72,10 +76,18 @@ extension ActiveState {
   /// The field `external_namespace_policies`: what groups in descendants add, by the ID of their namespace.
   package func externalPolicies(of token: TokenEntry) throws -> JSONObject {
     if token.entityID.isEmpty || !namespaces.isInUse { return [:] }
-    return JSONObject(
-      members: try membershipsBelow(ofEntity: token.entityID, from: namespace(of: token))
-        .filter { !$0.policies.isEmpty }
-        .map { JSONObject.Member(name: $0.namespace.id.description, value: .strings($0.policies)) })
+    let home: Namespace = try namespace(of: token)
+    var members: [JSONObject.Member] = []
+    var bytesByChild: StringMap<Int> = [:]
+    for membership in try membershipsBelow(ofEntity: token.entityID, from: home) {
+      let policies: [String] = membership.policies
+      let child: String = membership.namespace.path.relative(to: home.path)?.names.first ?? ""
+      let bytes: Int = policies.reduce(bytesByChild[child] ?? 0) { $0 + $1.utf8.count }
+      if policies.isEmpty || bytes > Self.externalPolicyBytes { continue }
+      bytesByChild[child] = bytes
+      members.append(JSONObject.Member(name: membership.namespace.id.description, value: .strings(policies)))
+    }
+    return JSONObject(members: members)
   }
 }
 

@@ -34,13 +34,15 @@ package struct LeaseDependencies: Sendable {
   package var deleted: @Sendable (_ id: String) -> Void
   /// Called after a change of a lease has been committed.
   package var changed: @Sendable (LeaseChange, Lease) -> Void
+  package var namespacePath: @Sendable (NamespaceID) -> NamespacePath?
 
   package init(
     store: any LogicalStore, tokens: TokenStore, clock: WallClock, random: RandomSource, metrics: MetricsRegistry,
     mount: @escaping @Sendable (_ accessor: String, _ leaseID: String) -> LeasedMount?,
     log: @escaping @Sendable (_ message: String, _ details: [(String, String)]) -> Void,
     deleted: @escaping @Sendable (_ id: String) -> Void = { _ in },
-    changed: @escaping @Sendable (LeaseChange, Lease) -> Void = { _, _ in }
+    changed: @escaping @Sendable (LeaseChange, Lease) -> Void = { _, _ in },
+    namespacePath: @escaping @Sendable (NamespaceID) -> NamespacePath? = { _ in nil }
   ) {
     self.store = store
     self.tokens = tokens
@@ -51,6 +53,7 @@ package struct LeaseDependencies: Sendable {
     self.log = log
     self.deleted = deleted
     self.changed = changed
+    self.namespacePath = namespacePath
   }
 }
 

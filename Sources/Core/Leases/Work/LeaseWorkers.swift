@@ -86,9 +86,9 @@ extension LeaseStore {
     }
   }
 
-  /// All mounts of a tenant count as one, so that it cannot occupy every worker with mounts that hang.
+  /// All mounts in and below a top-level namespace count as one, so that a tenant cannot occupy every worker.
   private func workerGroup(of lease: Lease) -> String {
-    lease.namespaceID.isRoot ? mountPath(of: lease) : lease.namespaceID.description
+    lease.namespaceID.isRoot ? mountPath(of: lease) : dependencies.namespacePath(lease.namespaceID)?.names.first ?? ""
   }
 
   private func revokeClaimedIfDue(_ id: String, now: Timestamp) throws {

@@ -58,7 +58,10 @@ extension SystemEngine {
     do {
       let token = try call.wrapping.admit(
         field: call.fields["token"], callerToken: session.inbound.token, now: call.now)
-      return .data(try call.wrapping.lookup(token, now: call.now))
+      var data: JSONObject = try call.wrapping.lookup(token, now: call.now)
+      // Any tenant can wrap a response at the same `creation_path`.
+      if try !call.namespace.id.isRoot { data["namespace_path"] = try call.namespace.path.shown }
+      return .data(data)
     } catch let error as EngineError where error == Wrapping.invalidToken {
       throw try call.wrapping.lookupError(try Self.wrappingToken(call), now: call.now)
     }

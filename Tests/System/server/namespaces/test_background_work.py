@@ -27,7 +27,8 @@ def connect(root, name, port):
     root.write(
         f"{name}/db/config/main",
         plugin_name="postgresql-database-plugin",
-        connection_url="postgresql://{{username}}:{{password}}@" + f"127.0.0.1:{port}/postgres?sslmode=disable",
+        connection_url="postgresql://{{username}}:{{password}}@"
+        + f"127.0.0.1:{port}/postgres?sslmode=disable&connect_timeout=60",
         username="root",
         password="rootpw",
         allowed_roles="*",
@@ -35,12 +36,12 @@ def connect(root, name, port):
     )
 
 
-def rotate_regularly(root, database, name):
+def rotate_regularly(root, database, name, parent=""):
     database.query(f"CREATE ROLE {name} LOGIN")
-    root.write(f"sys/namespaces/{name}")
-    root.write(f"{name}/sys/mounts/db", type="database")
-    connect(root, name, database.port)
-    root.write(f"{name}/db/static-roles/app", db_name="main", username=name, rotation_period="5s")
+    root.write(f"{parent}sys/namespaces/{name}")
+    root.write(f"{parent}{name}/sys/mounts/db", type="database")
+    connect(root, parent + name, database.port)
+    root.write(f"{parent}{name}/db/static-roles/app", db_name="main", username=name, rotation_period="5s")
 
 
 def await_rotation(database, name):
@@ -69,3 +70,23 @@ def test_a_silent_database_does_not_hold_up_other_tenants(root, database):
             # The other rotation is still waiting.
             with pytest.raises(BlockingIOError):
                 attempt.recv(1, socket.MSG_DONTWAIT)
+
+
+@pytest.mark.long
+def test_the_children_of_one_tenant_cannot_take_all_threads(root, database):
+    rotate_regularly(root, database, "neighbour")
+    root.write("sys/namespaces/parent")
+    with socket.create_server(("127.0.0.1", 0)) as silent, contextlib.ExitStack() as attempts:
+        for number in range(32):
+            rotate_regularly(root, database, f"child{number}", "parent/")
+            connect(root, f"parent/child{number}", silent.getsockname()[1])
+        silent.settimeout(60)
+        first = attempts.enter_context(silent.accept()[0])
+        assert first.recv(4096)
+        silent.settimeout(6)
+        with contextlib.suppress(TimeoutError):
+            while True:
+                attempts.enter_context(silent.accept()[0])
+        await_rotation(database, "neighbour")
+        with pytest.raises(BlockingIOError):
+            first.recv(1, socket.MSG_DONTWAIT)

@@ -15,7 +15,7 @@ extension KubernetesMethod {
 
   static let admissionRoutes: [Route<KubernetesMethod>] = [
     Route(
-      "role/{name}/admission", traits: .pureUpdates,
+      "role/{name}/admission", traits: .pureUpdates, outbound: [.update],
       fields: [role.description, account.description, namespace.description, audiences.description],
       summary: "Check whether a role admits a ServiceAccount, and which policies it gets",
       help: "Nobody is logged in.", [.update: { engine, call in try engine.admission(call) }])

@@ -75,7 +75,7 @@ def failover_seconds(servers, leader, path):
 
 @pytest.mark.parametrize(
     ("count", "rounds"),
-    [pytest.param(1000, 0, marks=pytest.mark.long), pytest.param(10_000, 9, marks=pytest.mark.bench)],
+    [pytest.param(1000, 1, marks=pytest.mark.long), pytest.param(10_000, 9, marks=pytest.mark.bench)],
 )
 def test_idle_namespaces_are_cheap(servers, count, rounds):
     plain, shared = servers.start(), servers.start()
@@ -87,7 +87,7 @@ def test_idle_namespaces_are_cheap(servers, count, rounds):
     kilobytes = (all_bytes - base_bytes) / count / 1000
     print(f"memory of an idle namespace: {kilobytes:.1f} kB (goal: 30)")
     print(f"threads: {all_threads}, without namespaces {base_threads}")
-    for name, namespace in [("the root", ""), ("a namespace", "team7/")] if rounds else []:
+    for name, namespace in [("the root", ""), ("a namespace", "team7/")]:
         share = statistics.median(read_rate(shared, namespace) / read_rate(plain, "") for _ in range(rounds))
         print(f"reads in {name}: {share:.1%} of a server without namespaces (goal: 95%)")
     plain.stop()

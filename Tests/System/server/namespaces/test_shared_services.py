@@ -197,6 +197,7 @@ def test_doctor_names_locks_and_what_it_leaves_out(root):
     assert "may not read" not in inside
 
 
+@pytest.mark.long
 def test_tenants_choose_no_name_or_label_of_a_metric(root):
     a = tenant(root)
     root.write(a + "sys/namespaces/chosen")

@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from .installation import Installation, surroundings
+from .installation import EVERYTHING, Installation, surroundings
 from .neighbours import FOR_TENANTS, Neighbour, plain_path, usual_fields
 from .walk import absent, outline
 
@@ -24,6 +24,7 @@ def installations(private_network, module_servers):
         for name in ("own", "sibling"):
             found["root"].must(f"sys/namespaces/{name}", {})
             found[name] = Installation(server, *around, namespace=name + "/")
+        found["own"].must("sys/policies/acl/everything", {"policy": EVERYTHING.replace('"list"', '"list", "scan"')})
         yield found
 
 
@@ -111,6 +112,10 @@ def test_a_token_is_of_no_use_in_another_namespace(neighbour, token):
         for method, query in [*((method, "") for method in route.methods), ("GET", "?help=1")]:
             answer = there.send(method, path + query, token=token)
             if answer.status == 403:
+                continue
+            # The picker shows a token the way to its own namespace.
+            if path == "sys/internal/ui/namespaces" and not there.namespace:
+                assert answer.json["data"]["keys"] == ["own/"]
                 continue
             stranger = there.send(method, path + query, token="invented")
             if route.needs_token and answer.status < 400 or outline(answer) != outline(stranger):

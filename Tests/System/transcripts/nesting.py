@@ -4,6 +4,7 @@ Requests get the namespace by header or by path. Commands always get it by heade
 names the namespace, such as the suffix of tokens: the transcripts in `namespaces` check that.
 """
 
+import copy
 import json
 import re
 from unittest import mock
@@ -15,11 +16,13 @@ RECORDED = """approle cert cubbyhole database github identity jwt kubernetes kub
 ldap-secrets lease login mfa mongodb mysql oidc pki rabbitmq redis token transit userpass wrapping"""
 OWN = "acme approle aws database identity jwt kubernetes ldap mfa names oidc pki ssh token totp transit userpass"
 FOLDERS = [f"{name}/" for name in RECORDED.split()] + [f"own/{name}/" for name in OWN.split()]
+# These are about root tokens and chosen IDs, which only the root namespace has.
+EXCLUDED = ("token/root.wire", "token/own-id.wire")
 
 # Transcripts use these to prepare their server.
 ROOT_ONLY = re.compile(r"/v1/sys/(init|unseal|seal|audit|quotas|plugins|raw|metrics|config/(cors|auditing))")
 # Paths of Coffer's API in commands and scripts. Kubernetes has `/api/v1/`.
-IN_COMMAND = re.compile(r"""(\$VAULT_ADDR|(?<!=)\{\{addr\}\}|["' ])/v1/""")
+IN_COMMAND = re.compile(r"""(\$VAULT_ADDR|\{\{addr\}\}|["' ])/v1/""")
 
 
 class Server(runner.Server):
@@ -40,6 +43,7 @@ class Transcript(runner.Transcript):
         with mock.patch.object(runner.conform, "Server", Server):
             super().__init__(path, binary)
         self.way, self.namespace_id = way, None
+        self.tokens_by_name = {}
         self.root_token = "root" if self.mode == "dev" else None
         self.send, self.server.request = self.server.request, self.request
         for kind, item in self.items:
@@ -47,6 +51,25 @@ class Transcript(runner.Transcript):
                 item.head, item.body = (
                     text and IN_COMMAND.sub(rf"\1/v1/{NAMESPACE}", text) for text in (item.head, item.body)
                 )
+
+    def exchange(self, exchange):
+        """Many transcripts choose the IDs of tokens only to name them. Here the names stand for generated tokens."""
+        exchange = copy.copy(exchange)
+        exchange.body = exchange.body and re.sub(
+            rf"(\{{addr\}}\}}/v1/)(?!{NAMESPACE})", rf"\1{NAMESPACE}", exchange.body
+        )
+        exchange.headers = {key: self.tokens_by_name.get(value, value) for key, value in exchange.headers.items()}
+        for name, token in self.tokens_by_name.items():
+            exchange.body = exchange.body and re.sub(rf'"token": ?"{name}"', f'"token":"{token}"', exchange.body)
+        creates = "/auth/token/create" in exchange.head and exchange.status.startswith("200")
+        chosen = creates and re.search(r'"id": ?"([\w-]+)"', exchange.body or "")
+        if not chosen:
+            return super().exchange(exchange)
+        exchange.body = exchange.body.replace(chosen[0], '"id":""')
+        status, headers, output = super().exchange(exchange)
+        if status == 200:
+            self.tokens_by_name[chosen[1]] = json.loads(output)["auth"]["client_token"]
+        return status, headers, output
 
     def create_namespaces(self):
         """At the first use, because some transcripts initialise their server themselves."""
@@ -79,8 +102,18 @@ class Transcript(runner.Transcript):
         return {**super().environment(), "VAULT_NAMESPACE": NAMESPACE}
 
     def as_at_the_root(self, text):
-        text = text.replace(f".{self.namespace_id}", "").replace(f'"{self.namespace_id}"', '"root"')
-        text = re.sub(rf',"namespace_path":"{NAMESPACE}"|"namespace_path":"{NAMESPACE}",', "", text)
+        for name, token in self.tokens_by_name.items():
+            text = text.replace(token, name)
+        text = text.replace(f".{self.namespace_id}", "").replace(str(self.namespace_id), "root")
+        for part in (
+            f"! Namespace: {NAMESPACE}\n",
+            NAMESPACE.replace("/", "-") + "auth-",
+            NAMESPACE.replace("/", "%2F"),
+        ):
+            text = text.replace(part, "")
+        # Only the lookups of tokens leave this member out at the root.
+        if '"num_uses"' in text:
+            text = text.replace(f',"namespace_path":"{NAMESPACE}"', "")
         return re.sub(r"ns_(?=system|identity|cubbyhole|token)", "", text).replace(NAMESPACE, "")
 
     def problems(self, exchange, status, headers, output):

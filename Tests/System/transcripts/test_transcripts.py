@@ -43,8 +43,10 @@ def test_transcript(name, binary, record_property):
 
 def nested_runs():
     """One run of each folder is in `make test`. A seed for each folder keeps the choice when others get new files."""
+    everything = transcripts()
     for folder in nesting.FOLDERS:
-        runs = [(name, way) for name in transcripts() if name.startswith(folder) for way in ("header", "path")]
+        names = [name for name in everything if name.startswith(folder) and name not in nesting.EXCLUDED]
+        runs = [(name, way) for name in names for way in ("header", "path")]
         sample = None if folder in SLOW_FOLDERS else random.Random(folder).choice(runs)
         yield from (pytest.param(*run, marks=[] if run == sample else [pytest.mark.long]) for run in runs)
 

@@ -135,6 +135,7 @@ export const access = {
     possible: 'Possible policies',
     possibleHint:
       'A login gets these if another system admits the entity to the role or group. Coffer cannot know that.',
+    below: 'Policies from groups in namespaces below',
     liveTokens: 'Live tokens',
     noTokens: 'No live token was found.',
     ownPolicies: 'Token policies',

@@ -115,7 +115,7 @@ export const SERVER_KINDS = {
       block: 'rate_limit',
       usual: 'path rate interval block_interval',
       columns: 'path rate interval',
-      notInBlock: 'type inheritable secondary_rate',
+      notInBlock: 'type secondary_rate',
       fields: { type: { isObsolete: true, default: 'rate-limit' } },
     },
     {
@@ -124,7 +124,7 @@ export const SERVER_KINDS = {
       block: 'lease_limit',
       usual: 'path max_leases',
       columns: 'path max_leases',
-      notInBlock: 'type inheritable',
+      notInBlock: 'type',
       fields: { type: { isObsolete: true, default: 'lease-count' } },
     },
     {

@@ -5,14 +5,14 @@ import { access } from '../../texts/access.js';
 import { section } from '../page.js';
 import { message } from '../states.js';
 import { time } from '../time.js';
-import { filteredTable, holderCell, policyBadges, policyLink, sourceList } from './holders.js';
+import { filteredTable, holderCell, policyBadges, policyLink, qualifiedBadges, sourceList } from './holders.js';
 import { review } from './review.js';
 
 /** @typedef {import('./holders.js').Sourced & { name: string, exists: boolean }} Policy */
 /** @typedef {import('./holders.js').Holder & { policies: string[] }} Token */
 /**
  * @typedef {import('./review.js').Review & { disabled: boolean, policies: Policy[], possible_policies: Policy[],
- *   inherited_group_ids: string[], tokens: Token[] }} Answer
+ *   inherited_group_ids: string[], tokens: Token[], policies_below?: import('./holders.js').QualifiedPolicy[] }} Answer
  */
 
 const t = access.review;
@@ -23,13 +23,21 @@ export const entityAccess = (id) =>
   review(
     { path: `sys/policies/effective/${id}`, forbidden: t.entityForbidden },
     (
-      /** @type {Answer} */ { disabled, policies, possible_policies: possible, inherited_group_ids: nested, tokens },
+      /** @type {Answer} */ {
+        disabled,
+        policies,
+        possible_policies: possible,
+        inherited_group_ids: nested,
+        tokens,
+        policies_below: below,
+      },
     ) => [
       section(
         t.effective,
         disabled && message('info', t.disabledHint),
         policies.length ? policyTable(policies, nested) : note(t.noPolicies),
       ),
+      below && section(t.below, qualifiedBadges(below)),
       possible.length > 0 && section(t.possible, note(t.possibleHint), policyTable(possible, [])),
       section(t.liveTokens, tokens.length ? tokenTable(tokens) : note(t.noTokens)),
     ],

@@ -2,7 +2,7 @@
 
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
-import { href } from '../../lib/paths.js';
+import { href, namespace } from '../../lib/paths.js';
 import { texts } from '../../texts.js';
 import { access } from '../../texts/access.js';
 import { addRule } from './add-rule.js';
@@ -19,16 +19,17 @@ const t = access.explain;
  * @property {boolean} decides
  * @property {string[]} capabilities
  * @property {string} why
- * @property {{ policy: string, line: number }[]} from
+ * @property {{ policy: string, line: number, namespace?: string }[]} from
  */
 /**
  * @typedef {object} Explanation
  * @property {boolean} allowed
  * @property {boolean} [needs_approval]
+ * @property {string} [token_namespace]
  * @property {string} operation
  * @property {string} path
  * @property {string} reason
- * @property {{ name: string, exists: boolean }[]} policies
+ * @property {{ name: string, exists: boolean, namespace?: string }[]} policies
  * @property {Rule[]} rules
  * @property {{ text: string }[]} missing
  * @property {string} smallest_rule
@@ -67,13 +68,15 @@ export function explained(explanation, { warnings = [], canEdit = false, after }
         h(
           'div',
           { class: 'row' },
+          // The rule is for a policy of the token's namespace.
           canEdit &&
+            (explanation.token_namespace ?? '') === namespace &&
             button(
               t.add,
               () =>
                 addRule(
                   smallest,
-                  policies.map(({ name }) => name),
+                  policies.filter((policy) => (policy.namespace ?? '') === namespace).map(({ name }) => name),
                   after,
                 ),
               {
@@ -100,7 +103,9 @@ const ruleCard = ({ pattern, capabilities, why, from }) =>
     h(
       'div',
       { class: 'row muted' },
-      ...from.map(({ policy, line }) => h('a', { href: href(`access/policies/${policy}`) }, t.from(policy, line))),
+      ...from.map(({ policy, line, namespace = '' }) =>
+        h('a', { href: href(`access/policies/${policy}`, {}, namespace) }, t.from(policy, line)),
+      ),
       why && h('span', null, why),
     ),
   );

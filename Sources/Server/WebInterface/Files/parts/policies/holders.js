@@ -2,7 +2,7 @@
 
 import { h } from '../../lib/dom.js';
 import { icon, mountIcon } from '../../lib/icons.js';
-import { href } from '../../lib/paths.js';
+import { href, namespace as present } from '../../lib/paths.js';
 import { rights } from '../../lib/rights.js';
 import { signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
@@ -19,12 +19,13 @@ import { table } from '../table.js';
  * @property {string} [name]
  * @property {string} [id]
  * @property {string} [path]
+ * @property {string} [namespace] if it is above the page's
  * @property {string} [mount]
  * @property {string} [mount_type]
  * @property {{ type?: string, disabled?: boolean, issue_time?: string, expire_time?: string | null,
  *   login_names?: string[] }} [details] Roles have their bounds here.
  */
-/** @typedef {{ sources: Holder[], more_sources: number, direct?: boolean }} Sourced */
+/** @typedef {{ sources: Holder[], more_sources: number, direct?: boolean, namespace?: string }} Sourced */
 
 const t = access.review;
 const KINDS = Object.keys(t.kinds);
@@ -55,9 +56,21 @@ export const policyLink = (name) => linkIfReadable(name, `sys/policies/acl/${nam
 /** @param {string[]} names */
 export const policyBadges = (names) => badges(names.map(policyLink));
 
+/** A link would lead to the page's own object with this name. @param {string} name @param {string} namespace */
+export const foreignName = (name, namespace) => `${name} (${namespace || texts.namespace.root})`;
+
+/** @typedef {{ name: string, namespace: string }} QualifiedPolicy */
+
+/** @param {QualifiedPolicy[]} policies */
+export const qualifiedBadges = (policies) =>
+  badges(
+    policies.map(({ name, namespace }) => (namespace === present ? policyLink(name) : foreignName(name, namespace))),
+  );
+
 /** @param {Holder} holder */
-function nameOf({ kind, hidden, name = '', id, path = '', mount }) {
+function nameOf({ kind, hidden, name = '', id, path = '', mount, namespace = present }) {
   if (hidden) return h('i', null, t.hidden);
+  if (namespace !== present) return foreignName(name, namespace);
   if (kind === 'entity') return linkIfReadable(name, path, `access/people/${id}`);
   if (kind === 'group') return linkIfReadable(name, path, `access/people/group/${id}`);
   return mount ? linkIfReadable(name, path, `access/logins/${path.slice('auth/'.length)}`) : name;
@@ -108,14 +121,14 @@ export function holderCell(holder, { isLinked = true } = {}) {
  * @param {Sourced} row
  * @param {string[]} [inherited] the IDs of groups that count only through other groups
  */
-export function sourceList({ sources, more_sources: more, direct }, inherited = []) {
+export function sourceList({ sources, more_sources: more, direct, namespace }, inherited = []) {
   const named = sources.filter(({ kind }) => kind !== 'token');
   const tokens = sources.length - named.length;
   const lines = [
     direct && t.direct,
     ...named.map((source) => [
       `${kindOf(source)} `,
-      nameOf(source),
+      nameOf({ namespace, ...source }),
       h('span', { class: 'muted' }, placeOf(source), inherited.includes(source.id ?? '') && t.nested),
     ]),
     // Tokens come last, so everything after the first one is a token, too.

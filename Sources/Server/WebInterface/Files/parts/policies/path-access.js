@@ -1,14 +1,15 @@
 // Who can read or change a path.
 
 import { h } from '../../lib/dom.js';
+import { namespace as present } from '../../lib/paths.js';
 import { access } from '../../texts/access.js';
 import { message } from '../states.js';
-import { holderTables, policyBadges } from './holders.js';
+import { holderTables, qualifiedBadges } from './holders.js';
 import { review } from './review.js';
 
 /**
  * @typedef {import('./policy-holders.js').Row & { allowed: string[], possible: string[], policies: string[],
- *   conditions: (keyof typeof t.conditions)[] }} Row
+ *   policies_below?: import('./holders.js').QualifiedPolicy[], conditions: (keyof typeof t.conditions)[] }} Row
  */
 /** @typedef {import('./review.js').Review & { holders: Row[], open_to: '' | keyof typeof t.openTo }} Answer */
 
@@ -22,10 +23,14 @@ export const pathAccess = (path) =>
       openTo && message('warning', t.openTo[openTo]),
       holderTables(holders, [
         { label: t.can, content: actionsOf, sort: ({ allowed }) => allowed.length },
-        { label: t.policies, content: ({ policies }) => policyBadges(policies) },
+        { label: t.policies, content: policiesOf },
       ]),
     ],
   );
+
+/** @param {Row} row */
+const policiesOf = ({ policies, policies_below: below = [], namespace = present }) =>
+  qualifiedBadges([...policies.map((name) => ({ name, namespace })), ...below]);
 
 /** @param {Row} row */
 function actionsOf({ allowed, possible, conditions, policies }) {

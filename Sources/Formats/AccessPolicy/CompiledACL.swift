@@ -263,8 +263,8 @@ package final class CompiledACL: Sendable {
         return DecidingRule(location: .exactWithoutSlash, permissions: found)
       }
       guard let forName = glob(withoutSlash) else { return glob(path[...]) }
-      // Whoever denies or controls `hr/*` below an allowed `*` also means the names in `hr/`. Vault has no scans, so for them
-      // the more specific rule always decides.
+      // Whoever denies or controls `hr/*` below an allowed `*` also means the names in `hr/`. Vault has no scans,
+      // so for them the more specific rule always decides.
       guard let forFolder = glob(path[...]),
         operation == .scan || forFolder.denies || !forFolder.permissions.control.isEmpty,
         let first = precedence(of: forFolder), let second = precedence(of: forName), first > second

@@ -20,7 +20,7 @@ FOLDERS = [f"{name}/" for name in RECORDED.split()] + [f"own/{name}/" for name i
 EXCLUDED = ("token/root.wire", "token/own-id.wire")
 
 # Transcripts use these to prepare their server.
-ROOT_ONLY = re.compile(r"/v1/sys/(init|unseal|seal|audit|quotas|plugins|raw|metrics|config/(cors|auditing))")
+ROOT_ONLY = re.compile(r"/v1/sys/(health|init|unseal|seal|audit|quotas|plugins|raw|metrics|config/(cors|auditing))")
 # Paths of Coffer's API in commands and scripts. Kubernetes has `/api/v1/`.
 IN_COMMAND = re.compile(r"""(\$VAULT_ADDR|\{\{addr\}\}|["' ])/v1/""")
 
@@ -55,9 +55,7 @@ class Transcript(runner.Transcript):
     def exchange(self, exchange):
         """Many transcripts choose the IDs of tokens only to name them. Here the names stand for generated tokens."""
         exchange = copy.copy(exchange)
-        exchange.body = exchange.body and re.sub(
-            rf"(\{{addr\}}\}}/v1/)(?!{NAMESPACE})", rf"\1{NAMESPACE}", exchange.body
-        )
+        exchange.body = exchange.body and re.sub(exchange.body)
         exchange.headers = {key: self.tokens_by_name.get(value, value) for key, value in exchange.headers.items()}
         for name, token in self.tokens_by_name.items():
             exchange.body = exchange.body and re.sub(rf'"token": ?"{name}"', f'"token":"{token}"', exchange.body)

@@ -394,6 +394,14 @@ let declaredFields: StringMap<String> = [
     text algorithm_signer=default allowed_critical_options allowed_domains allowed_extensions allowed_users
     text cidr_list default_user exclude_cidr_list key_id_format
     """,
+  "sys/access/roles/{name}": """
+    duration max_ttl ttl=3600s
+    list approver_groups policies requester_groups
+    number approvals=1
+    """,
+  "sys/config/control-group": """
+    duration max_ttl=86400s
+    """,
   "sys/quotas/config": """
     flag enable_rate_limit_audit_logging enable_rate_limit_response_headers
     list absolute_rate_limit_exempt_paths

@@ -13,7 +13,11 @@ struct PostgreSQLPlugin: DatabasePlugin {
 
   private static let statementTimeout = TimeSpan.seconds(60)
   /// The maximum number of attempts for a transaction that conflicts with others.
-  private static let attempts = 6
+  private static let attempts: Int = 16
+  /// `transactions` does not know other connections to the same database. An attempt without a pause would lose against
+  /// each transaction in their queue.
+  private static let backoff: Backoff = Backoff(
+    shortest: .milliseconds(5), longest: .seconds(1), jitter: .upToHalfShorter)
 
   private let details: PostgreSQLDetails
   private let naming: PostgreSQLUsername
@@ -135,6 +139,7 @@ struct PostgreSQLPlugin: DatabasePlugin {
         return
       } catch {
         if error.isCollision && attempt < Self.attempts {
+          if attempt > 1 { WallClock.sleep(Self.backoff.pause(afterFailures: attempt - 1, random: random)) }
           attempt += 1
           continue
         }

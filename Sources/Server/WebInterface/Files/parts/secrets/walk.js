@@ -8,16 +8,14 @@ import { secretTree } from './secret-tree.js';
 
 /** @typedef {{ found: string[], denied: string[] }} Walk `denied` are the folders that the person may not list. */
 
-const RULES = 'sys/internal/ui/resultant-acl';
-
-/** A scan is silent about denied folders. Whoever moves or deletes a folder has to learn what stays. @param {string} path */
-async function isScannable(path) {
-  if (!(await may(path, false, 'scan')) || !(await may(RULES, false, 'read'))) return false;
-  const { data } = await read(RULES, { quiet: true });
-  /** @type {{ capabilities: string[] }[]} */
-  const rules = [data.exact_paths, data.glob_paths].flatMap((paths) => Object.values(paths ?? {}));
-  return !rules.some(({ capabilities }) => capabilities.includes('deny'));
-}
+/**
+ * A partial scan is silent about denied folders. Whoever moves or deletes a folder has to learn what stays.
+ * @param {string} folder
+ * @param {string} route
+ */
+const isScannable = async (folder, route) =>
+  (await may(route, false, 'scan')) &&
+  (await read(`sys/internal/ui/mounts/${folder}`, { quiet: true })).data.scan === 'complete';
 
 /**
  * @param {string[]} paths of secrets and folders, with their mounts
@@ -31,7 +29,7 @@ export async function secretsIn(paths, signal) {
   const walk = { found: [], denied: [] };
   const childrenOf = async (/** @type {string} */ folder) => {
     const { mount, path } = await secretAt(folder);
-    if (paths.includes(folder) && isKeyValue(mount) && (await isScannable(listPath(mount, path)))) {
+    if (paths.includes(folder) && isKeyValue(mount) && (await isScannable(folder, listPath(mount, path)))) {
       const { data } = await read(listPath(mount, path), {
         query: { scan: 'true' },
         accept: [404],

@@ -1,7 +1,7 @@
 // Where OpenID providers send people back to. The address is the one that existing providers have registered.
 
 import { h } from '../../lib/dom.js';
-import { href } from '../../lib/paths.js';
+import { encodePath, hasDotSegment, href, namespacePath } from '../../lib/paths.js';
 import { go } from '../../lib/router.js';
 import { begin } from '../../lib/session.js';
 import { signal } from '../../lib/signals.js';
@@ -26,16 +26,20 @@ export function render({ place }) {
   // The code can be used once; it does not stay in the address or the history.
   history.replaceState(history.state, '', location.pathname);
   const run = async () => {
-    if (query.get('state')?.startsWith(DIRECT) && location.pathname.endsWith('/oidc/callback'))
-      return location.replace(`${location.pathname.replace('/ui/vault/', '/v1/')}?${query}`);
+    const state = query.get('state') ?? '';
+    if (state.startsWith(DIRECT) && location.pathname.endsWith('/oidc/callback')) {
+      const tenant = namespacePath(/,ns=(.*)/.exec(state)?.[1]);
+      if (hasDotSegment(tenant)) throw new Error(texts.errors.dots);
+      return location.replace(`/v1/${encodePath(tenant)}${location.pathname.slice('/ui/vault/'.length)}?${query}`);
+    }
     const { passOnRefusal, returned } = await import('../../parts/session/oidc.js');
     const error = query.get('error');
     if (error) {
       const refusal = t.refused(query.get('error_description') || error);
-      passOnRefusal(query.get('state') ?? '', refusal);
+      passOnRefusal(state, refusal);
       throw new Error(refusal);
     }
-    const login = await returned(query.get('state') ?? '', query.get('code') ?? '');
+    const login = await returned(state, query.get('code') ?? '');
     if (!login) {
       shown.value = message('good', t.otherTab);
       close();

@@ -23,6 +23,7 @@ EXCLUDED = ("token/root.wire", "token/own-id.wire")
 ROOT_ONLY = re.compile(r"/v1/sys/(health|init|unseal|seal|audit|quotas|plugins|raw|metrics|config/(cors|auditing))")
 # Paths of Coffer's API in commands and scripts. Kubernetes has `/api/v1/`.
 IN_COMMAND = re.compile(r"""(\$VAULT_ADDR|\{\{addr\}\}|["' ])/v1/""")
+OWN_URL = re.compile(r"(\{\{addr\}\}|vault\.example\.com(?=/v1/auth/))/v1/" + f"(?!{NAMESPACE})")
 
 
 class Server(runner.Server):
@@ -55,7 +56,7 @@ class Transcript(runner.Transcript):
     def exchange(self, exchange):
         """Many transcripts choose the IDs of tokens only to name them. Here the names stand for generated tokens."""
         exchange = copy.copy(exchange)
-        exchange.body = exchange.body and re.sub(exchange.body)
+        exchange.body = exchange.body and OWN_URL.sub(rf"\1/v1/{NAMESPACE}", exchange.body)
         exchange.headers = {key: self.tokens_by_name.get(value, value) for key, value in exchange.headers.items()}
         for name, token in self.tokens_by_name.items():
             exchange.body = exchange.body and re.sub(rf'"token": ?"{name}"', f'"token":"{token}"', exchange.body)

@@ -188,7 +188,11 @@ package final class MountTable: Sendable {
       requestWork: { work.request(uuid, in: namespace, at: $0) }, password: dependencies.password,
       http: dependencies.http, report: { [report = dependencies.report] in report($0, current.withLock { $0 }.entry) },
       namespacePath: dependencies.namespacePath, access: dependencies.access)
-    context.hasOtherNodes = dependencies.hasOtherNodes
+    // A mount that is being removed has no later chance to delete the accounts of interrupted requests.
+    context.hasOtherNodes = { [weak self, accessor = entry.accessor] in
+      guard let self else { return true }
+      return self.dependencies.hasOtherNodes() && mount(accessor: accessor)?.isLeaving != true
+    }
     return context
   }
 

@@ -145,6 +145,31 @@ private final class Pair {
     #expect(answers.withLock { $0 } == [false, true])
   }
 
+  @Test func aMountThatIsRemovedWaitsForNoOtherNode() throws {
+    let pair = try Pair()
+    let state = try #require(pair.leader.node.state)
+    let contexts = Locked<[MountContext]>([])
+    let probe = EngineType(name: "probe", mountClass: .secret, version: "") { context in
+      contexts.withLock { $0.append(context) }
+      return MountedEngine(AbsentEngine(name: "probe"))
+    }
+    let mounts = MountTable(
+      types: [probe],
+      dependencies: EngineDependencies(
+        namespaceID: .root, namespacePath: .root, store: state.rootNamespace.store, clock: state.clock,
+        random: state.random,
+        systemDefaultTTL: .hours(1), systemMaxTTL: .hours(1), log: { _, _, _ in },
+        password: { _ in throw EngineError.denied },
+        work: state.mountWork, access: .unrestricted, http: pair.leader.node.composition.http, report: { _, _ in },
+        hasOtherNodes: { true }))
+    try mounts.add(BuiltinMounts.entry(.secret, "probe/", "probe", "", random: state.random), probe)
+    let context = try #require(contexts.withLock { $0.first })
+    let mount = try #require(mounts.mount(.secret, "probe/"))
+    var answers = [context.hasOtherNodes()]
+    try mounts.remove(mount) { answers.append(context.hasOtherNodes()) }
+    #expect(answers == [true, false])
+  }
+
   @Test(
     arguments: [
       ([], 200, 200), ([.volumeFull], 200, 200), ([.stalled, .volumeFull], 200, 200), ([.clock], 200, 200),

@@ -119,6 +119,15 @@ struct TokenEndpoints: Engine {
         return AliasedEntity(id: login.entity.id, policies: namespace.identity.policies(of: login.entity.id))
       })
     let request = try TokenEndpointFields.request(call, path: path, isOrphanPath: isOrphanPath)
+    // With `sudo` or a role's own list, an administrator has allowed more rights than the maker has.
+    if !issueContext.hasSudo, (role?.allowedPolicies ?? []).isEmpty, (role?.allowedPoliciesGlob ?? []).isEmpty {
+      try state.requireFactors(of: parent) {
+        var made: TokenEntry =
+          try request.draft(parent: parent, in: namespace.id, role: role, under: issueContext, now: call.now).entry
+        if !request.entityAlias.isEmpty { made.entityID = "" }
+        return made
+      }
+    }
     let issued = try call.tokens.create(
       request: request, parent: parent, role: role, under: issueContext, now: call.now,
       identityPolicies: try state.identityPolicies(of: parent))

@@ -75,16 +75,19 @@ package struct ApprovalDesk {
 
   /// Terminals and chats show it, where a second line could pass for a statement of the server.
   static func checked(reason: String) throws(EngineError) -> String {
-    guard reason.utf8.count <= maximumReasonBytes,
-      !reason.unicodeScalars.contains(where: {
-        $0.properties.isBidiControl
-          || [.control, .lineSeparator, .paragraphSeparator].contains($0.properties.generalCategory)
-      })
-    else {
+    guard reason.utf8.count <= maximumReasonBytes, isPlainLine(reason) else {
       throw EngineError.invalid("the reason must be one line of at most \(maximumReasonBytes) bytes").concerning(
         "reason")
     }
     return reason.trimmingWhitespace()
+  }
+
+  /// False if a character can break the line, or change the order in which the others appear.
+  static func isPlainLine(_ text: String) -> Bool {
+    !text.unicodeScalars.contains {
+      $0.properties.isBidiControl
+        || [.control, .lineSeparator, .paragraphSeparator].contains($0.properties.generalCategory)
+    }
   }
 }
 

@@ -43,6 +43,9 @@ extension Exchange {
     guard route.traits.isDisjoint(with: [.rawBody, .wrappingToken]) else {
       throw EngineError.invalid("this needs approval, but requests with a file or a wrapping token cannot be held")
     }
+    guard ApprovalDesk.isPlainLine(path) else {
+      throw EngineError.invalid("this needs approval, but approvers cannot read a path with control characters")
+    }
     if isLastUse { throw EngineError.invalid("this needs approval, but the token has no use left to wait for it") }
     let content: HeldCall = try HeldCall(self, route: route, token: token)
     try state.format.raise(for: "approvals")

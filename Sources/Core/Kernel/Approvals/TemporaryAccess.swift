@@ -61,8 +61,8 @@ extension ApprovalDesk {
     let way: NamespacePath = store.namespace.path.relative(to: try state.namespace(of: token).path) ?? .root
     let issued: IssuedToken = try state.tokens.issueAccess(
       approvalID, to: access.policies, of: store.namespace.id, parent: token,
-      path: way.description + call.mountPoint + call.path, ttl: access.ttl,
-      identityPolicies: state.identityPolicies(of: token), now: call.now)
+      path: way.description + call.mountPoint + call.path, keeping: state.policiesKept(forAccessOf: token),
+      ttl: access.ttl, identityPolicies: state.identityPolicies(of: token), now: call.now)
     var reply: Reply = Reply(.auth(issued), warnings: issued.warnings)
     reply.wrappedAccessor = issued.entry.accessor
     return reply

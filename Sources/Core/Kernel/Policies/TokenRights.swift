@@ -57,7 +57,7 @@ extension ActiveState {
     return PolicySet(levels, target: target.path.description)
   }
 
-  private func levels(of token: TokenEntry, from home: Namespace, downTo target: Namespace) throws -> [PolicyLevel] {
+  func levels(of token: TokenEntry, from home: Namespace, downTo target: Namespace) throws -> [PolicyLevel] {
     let names: [String] =
       token.entityID.isEmpty
       ? token.policies : StringSet(token.policies + home.identity.policies(of: token.entityID)).sorted()

@@ -4,6 +4,7 @@ internal import Kernel
 internal import Primitives
 internal import ServerLogging
 internal import ServerMetrics
+internal import Tokens
 
 private enum Fields {
   static let format = Field.string("format", "`prometheus` for the Prometheus format. JSON by default.")
@@ -118,6 +119,7 @@ extension SystemEngine {
     guard sink.listenerCount < maximumMonitors else {
       throw EngineError(status: 429, messages: ["too many clients are monitoring the log; try again later"])
     }
+    let hasExpired: @Sendable () throws -> Bool = try endOfTemporaryAccess(call)
     return Reply(
       .stream(contentType: isJSON ? "application/json" : "text/plain; charset=utf-8") { send in
         let backlog = ConditionLocked(Backlog())
@@ -135,11 +137,20 @@ extension SystemEngine {
             defer { backlog.lines = [] }
             return backlog
           }
+          if try hasExpired() { return }
           // Sending an empty chunk detects whether the client has disconnected.
           try send(Array((next?.lines ?? []).joined()))
           if next?.hasEnded == true { return }
         }
       })
+  }
+
+  /// Never true for other tokens, whose streams go on while the node seals.
+  private static func endOfTemporaryAccess(_ call: Call) throws -> @Sendable () throws -> Bool {
+    guard let token: TokenEntry = try call.session.token, token.purpose == .access else { return { false } }
+    let tokens: NamespaceTokens = try call.tokens
+    let clock: WallClock = try call.active.state.clock
+    return { try tokens.revalidated(token, now: clock.now()) == nil }
   }
 
   private static func inFlight(_ call: Call) throws -> Reply {

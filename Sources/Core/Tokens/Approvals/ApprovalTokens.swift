@@ -82,14 +82,16 @@ extension TokenStore {
   /// - Parameters:
   ///   - namespace: the one that has the policies.
   ///   - path: that of the request, relative to the parent's namespace.
+  ///   - kept: policies of the parent that the token has, too.
   package func issueAccess(
     _ approvalID: String, to policies: [String], of namespace: NamespaceID, parent: TokenEntry, path: String,
-    ttl: TimeSpan, identityPolicies: [String], now: Timestamp
+    keeping kept: [String], ttl: TimeSpan, identityPolicies: [String], now: Timestamp
   ) throws -> IssuedToken {
     let isBelow: Bool = namespace != parent.namespaceID
     var entry: TokenEntry = TokenEntry(
       .child(of: parent, role: nil), in: parent.namespaceID, type: .service, path: path,
-      policies: PolicyNames.normalized(isBelow ? [] : policies, addingDefault: parent.policies.contains("default")),
+      policies: PolicyNames.normalized(
+        isBelow ? kept : kept + policies, addingDefault: parent.policies.contains("default")),
       now: now)
     entry.restrict(to: .access, approvalID: approvalID, for: ttl)
     entry.displayName = parent.displayName
@@ -100,6 +102,7 @@ extension TokenStore {
       entry.methodData["policies"] = .strings(policies)
     }
     var warnings: [String] = []
+    if !kept.isEmpty { warnings.append("the token keeps its parent's policies, because they restrict your other ones") }
     if let end: Timestamp = parent.expireTime, end < now + ttl {
       warnings.append("the access ends with its parent token at \(end.rfc3339), unless that is renewed")
     }

@@ -1,0 +1,37 @@
+internal import AccessPolicy
+internal import EngineAPI
+internal import Primitives
+package import Tokens
+
+/// A token with fewer policies can have more rights, because one policy can restrict what another grants.
+extension ActiveState {
+  /// - Parameter draft: the new token. Most makers have no factors, and need none.
+  /// - Throws: if it could do without approval what its maker needs one for.
+  package func requireFactors(of maker: TokenEntry, in draft: () throws -> TokenEntry) throws {
+    guard let lost: PolicyName = try policy(of: maker, imposing: .factors, on: draft) else { return }
+    throw EngineError.invalid(
+      "the new token would lose the control_group of the policy \(lost.name): keep that policy and the entity")
+  }
+
+  /// The parent's policies, if they restrict what a token for temporary access gets from its entity or from `default`.
+  func policiesKept(forAccessOf parent: TokenEntry) throws -> [String] {
+    var bare: TokenEntry = parent
+    bare.policies = parent.policies.filter { $0 == "default" }
+    return try policy(of: parent, imposing: .all, on: { bare }) == nil ? [] : parent.policies
+  }
+
+  private func policy(
+    of maker: TokenEntry, imposing restrictions: Restrictions, on draft: () throws -> TokenEntry
+  ) throws -> PolicyName? {
+    let home: Namespace = try namespace(of: maker)
+    guard !maker.isRoot, try restrictions == .all || acl(for: maker, in: home).hasFactors else { return nil }
+    let made: TokenEntry = try draft()
+    let below: [Membership] = try membershipsBelow(ofEntity: maker.entityID, from: home)
+    for target in [home] + below.map(\.namespace) {
+      let lost: PolicyName? = try levels(of: maker, from: home, downTo: target).policy(
+        imposing: restrictions, on: levels(of: made, from: home, downTo: target), target: target.path.description)
+      if let lost { return lost }
+    }
+    return nil
+  }
+}

@@ -1,0 +1,52 @@
+"""Fewer policies, open streams and unreadable paths give no more than was approved."""
+
+import urllib.request
+
+import pytest
+
+from .team import rule
+from .test_access import obtain, offer
+
+
+@pytest.mark.parametrize("controlled", ["kv/*", "kv/data/db", "kv/+/db"])
+def test_a_child_token_cannot_leave_a_factor_behind(team, controlled):
+    team.guard(rule(controlled, by="ops"), rule("auth/token/create"))
+    team.guard(rule("kv/*"), name="broad")
+    cy = team.person("cy", "guarded", "broad")
+    cy.is_refused("POST", "auth/token/create", {"policies": ["broad"]}, 400, "control_group of the policy guarded")
+    cy.holder(cy.request("POST", "auth/token/create")).ask("GET", "kv/data/db")
+    cy.holder(cy.request("POST", "auth/token/create", {"policies": ["default"]})).is_refused("GET", "kv/data/db")
+
+
+def test_an_orphan_cannot_leave_the_factor_of_a_group_behind(team):
+    team.guard(rule("kv/*"), rule("auth/token/create-orphan"), name="broad")
+    cy = team.person("cy", "broad")
+    team.group("watched", cy, policies=["guarded"])
+    cy.is_refused("POST", "auth/token/create-orphan", None, 400, "control_group of the policy guarded")
+
+
+def test_temporary_access_keeps_what_restricts_the_entity(team):
+    offer(team)
+    team.guard(rule("other/*"), name="admin")
+    team.guard(rule("kv/*"), name="broad")
+    team.group("developers", team.ann, policies=["broad"])
+    obtain(team).ask("GET", "kv/data/db")
+    team.guard(rule("kv/data/db", "deny"))
+    obtain(team).is_refused("GET", "kv/data/db")
+
+
+def test_a_path_that_reads_backwards_is_not_held(team):
+    team.ann.is_refused("GET", "kv/data/a%E2%80%AEbc", None, 400, "control characters")
+
+
+def test_the_log_ends_with_the_temporary_access(company):
+    offer(company)
+    admin = obtain(company)
+    address = f"http://127.0.0.1:{company.root.server.port}/v1/sys/monitor"
+    with urllib.request.urlopen(
+        urllib.request.Request(address, headers={"X-Vault-Token": admin.token}), timeout=15
+    ) as log:
+        admin.write("auth/token/revoke-self")
+        company.root.write("sys/mounts/afterwards", type="kv")
+        for line in log:
+            assert b"afterwards" not in line

@@ -311,6 +311,10 @@ KINDS = [
     plain("auth/token/roles/NAME", {"allowed_policies": "a"}, {"token_period": "7m"}, "auth/token/create/NAME"),
     plain("auth/userpass/users/NAME", {"password_hash": "HASH"}, TTL),
     # The system
+    plain("sys/namespaces/NAME", {}, {"custom_metadata": {"a": "b"}}, "sys/namespaces/api-lock/lock/NAME"),
+    Kind(
+        "sys/namespaces/api-lock/unlock/NAME", "sys/namespaces/NAME", then=[("sys/namespaces/api-lock/lock/NAME", {})]
+    ),
     plain(
         "sys/storage/raft/snapshot-auto/config/NAME",
         {"interval": "24h", "storage_type": "local", "path_prefix": "FOLDER", "file_prefix": "LABEL"},

@@ -37,9 +37,10 @@ struct ConfigExportCommand: Command {
       throw .local("\(folder) already contains a configuration. Choose another folder, or delete its files")
     }
     let client = try call.client()
+    var skipped: [String] = []
     let objects: [ConfigurationObject] = try call.attempt("Error reading the server's configuration") {
       () throws(APIError) in
-      try Self.read(client, namespace: "", isRecursive: call[format] == "hcl", warn: call.warn)
+      try Self.read(client, namespace: "", isRecursive: call[format] == "hcl", skipped: &skipped, warn: call.warn)
     }
     let files: [SourceFile]
     if call[format] == "tofu" {
@@ -59,7 +60,11 @@ struct ConfigExportCommand: Command {
         try access.write(path, Array(file.text.utf8), 0o644).get()
       }
     } catch { throw .local("Error writing the configuration: \(error)") }
-    call.print("Success! Wrote \(files.count) file\(files.count == 1 ? "" : "s") to \(folder)")
+    let summary: String = "Wrote \(files.count) file\(files.count == 1 ? "" : "s") to \(folder)"
+    guard skipped.isEmpty else {
+      throw .remote("\(summary), without the contents of these locked namespaces: \(skipped.joined(separator: ", "))")
+    }
+    call.print("Success! \(summary)")
   }
 
   /// Kinds for which tokens for exports often lack the rights.
@@ -68,8 +73,9 @@ struct ConfigExportCommand: Command {
     "control_group_config": "the settings of control groups",
   ]
 
+  /// - Parameter skipped: gets the paths of locked namespaces, whose contents cannot be read.
   private static func read(
-    _ client: APIClient, namespace: String, isRecursive: Bool, warn: (String) -> Void
+    _ client: APIClient, namespace: String, isRecursive: Bool, skipped: inout [String], warn: (String) -> Void
   ) throws(APIError) -> [ConfigurationObject] {
     func mayFail(_ kind: ObjectKind) -> Bool { kind.isOnlyInRoot || optionalKinds[kind.name] != nil }
     let reader: ServerReader = ServerReader(client, namespace: namespace, unknownPath: .isAbsent)
@@ -83,8 +89,16 @@ struct ConfigExportCommand: Command {
         warn("Not exported: \(name)\(place), because the token is not allowed to read them")
       }
     }
-    for child in objects where isRecursive && child.kind.name == "namespace" {
-      objects += try read(client, namespace: namespace + child.name + "/", isRecursive: true, warn: warn)
+    let children: [ConfigurationObject] = objects.filter { $0.kind.name == "namespace" }
+    guard isRecursive, !children.isEmpty else { return objects }
+    let locked: StringSet = try reader.lockedNamespaces()
+    for child in children {
+      let path: String = namespace + child.name + "/"
+      if locked.contains(child.name) {
+        skipped.append(path)
+      } else {
+        objects += try read(client, namespace: path, isRecursive: true, skipped: &skipped, warn: warn)
+      }
     }
     return objects
   }

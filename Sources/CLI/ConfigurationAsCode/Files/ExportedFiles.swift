@@ -118,13 +118,23 @@ package enum ExportedFiles {
 
   /// A reference to an environment variable that is named after the object's field.
   private static func reference(_ object: ConfigurationObject, _ field: String) -> String {
-    let words = [object.namespace, object.mount, object.name, field].filter { !$0.isEmpty }.joined(separator: "_")
-      .uppercased()
+    let words = [object.mount, object.name, field].filter { !$0.isEmpty }.joined(separator: "_").uppercased()
     let name = String(
       decoding: words.utf8.map { byte -> UInt8 in
         let isWord = byte.isASCIIDigit || (0x41...0x5A).contains(byte)
         return isWord ? byte : UInt8(ascii: "_")
       }, as: UTF8.self)
-    return HCLText.reference(.environment(name))
+    return HCLText.reference(.environment(variablePrefix(object.namespace) + name))
+  }
+
+  /// No two namespaces share a variable: an escaped path never contains `__`, and names without a prefix have no
+  /// lower-case letters.
+  private static func variablePrefix(_ namespace: String) -> String {
+    if namespace.isEmpty { return "" }
+    let escaped: [String] = namespace.utf8.dropLast().map { (byte: UInt8) -> String in
+      if byte.isASCIIDigit || (0x61...0x7A).contains(byte) { return String(UnicodeScalar(byte)) }
+      return (byte < 0x10 ? "_0" : "_") + String(byte, radix: 16, uppercase: true)
+    }
+    return "ns_\(escaped.joined())__"
   }
 }

@@ -24,16 +24,17 @@ struct ChangeRun {
   init(_ comparison: ServerComparison, _ environment: CommandEnvironment, goesOn: Bool) throws(CommandFailure) {
     self.comparison = comparison
     self.goesOn = goesOn
-    let client = comparison.client
-    let secrets = try SecretResolver(environment: environment, client: client).secrets(of: comparison.changes)
-    func resolve(_ reference: SecretReference) throws(ConfigurationFileError) -> String {
-      guard let secret = secrets[reference.text] else {
-        throw ConfigurationFileError("\(reference.text) was not read")
-      }
-      return secret
-    }
     var writers: StringMap<ChangeWriter> = [:]
     for part in comparison.namespaces {
+      // With the client of the block, so that a reference cannot hand a tenant a secret from above.
+      let resolver: SecretResolver = SecretResolver(environment: environment, client: part.client)
+      let secrets: StringMap<String> = try resolver.secrets(of: part.changes)
+      func resolve(_ reference: SecretReference) throws(ConfigurationFileError) -> String {
+        guard let secret = secrets[reference.text] else {
+          throw ConfigurationFileError("\(reference.text) was not read")
+        }
+        return secret
+      }
       writers[part.declared.namespace] = ChangeWriter(part.client, store: part.declared.versionStore, resolve: resolve)
     }
     changeObjects(writers)

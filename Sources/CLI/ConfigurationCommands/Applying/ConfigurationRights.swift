@@ -123,9 +123,10 @@ struct ConfigurationRights {
   private func requireReferences(_ policy: inout RequiredPolicy) {
     let objects: [ConfigurationObject] = declared.tree.flatMap(\.objects)
     let mounts = objects.filter { $0.kind.name == "mount" }.map { $0.namespace + $0.name }
-    for (_, reference) in objects.flatMap(\.references) {
-      guard case .secret(let path, _) = reference else { continue }
-      let first = String(Substring(path.utf8.prefix { $0 != UInt8(ascii: "/") }))
+    for (namespace, reference) in objects.flatMap({ object in object.references.map { (object.namespace, $0.1) } }) {
+      guard case .secret(let relative, _) = reference else { continue }
+      let path: String = namespace + relative
+      let first: String = namespace + String(Substring(relative.utf8.prefix { $0 != UInt8(ascii: "/") }))
       let mount = mounts.filter { path.hasPrefix($0 + "/") }.max { $0.utf8.count < $1.utf8.count } ?? first
       policy.allow(
         .read, path: "\(mount)/data\(String(decoding: path.utf8.dropFirst(mount.utf8.count), as: UTF8.self))")

@@ -72,6 +72,61 @@ def test_an_export_makes_another_server_equal(applied, terminal, server):
     assert terminal.text("again/namespace-team.hcl") == terminal.text("all/namespace-team.hcl")
 
 
+def user_with(password):
+    return (
+        'auth_method "userpass" { type = "userpass" }\n'
+        f'userpass_user "userpass" "bob" {{ password = "{password}" }}\n'
+    )
+
+
+def test_similar_namespaces_get_their_own_variables(terminal, server):
+    def run(*words, **variables):
+        return terminal.run(*words, VAULT_ADDR=server.url, **variables)
+
+    codes = {"team-b": "2D", "team_b": "5F"}
+    user = user_with("${env.FIRST}")
+    terminal.put("main.hcl", "".join(f'namespace "{name}" {{\n{user}}}\n' for name in codes))
+    run("config", "apply", FIRST="correct-horse")
+    run("config", "export", "all")
+    for name in codes:
+        run("delete", f"{name}/auth/userpass/users/bob")
+    passwords = {f"ns_team_{code}b__USERPASS_BOB_PASSWORD": f"password-of-{name}" for name, code in codes.items()}
+    run("config", "apply", "all", **passwords)
+    for name in codes:
+        run("write", f"{name}/auth/userpass/login/bob", f"password=password-of-{name}")
+
+
+def test_a_reference_is_relative_to_its_block(terminal, server):
+    def run(*words, **options):
+        return terminal.run(*words, VAULT_ADDR=server.url, **options)
+
+    run("namespace", "create", "tenant")
+    for prefix in ("", "tenant/"):
+        run("write", f"{prefix}sys/mounts/store", "type=kv-v2")
+    run("kv", "put", "store/db", "password=password-of-root")
+    user = user_with("${kv.store/db#password}")
+    terminal.put("main.hcl", f'{user}namespace "tenant" {{\n{user}}}\n')
+    assert '"tenant/store/data/db"' in run("config", "apply", "-output-policy").stdout
+    assert "no such secret. Nothing was changed" in run("config", "apply", status=1).stderr
+    run("kv", "put", "-namespace=tenant", "store/db", "password=password-of-tenant")
+    run("config", "apply")
+    run("write", "auth/userpass/login/bob", "password=password-of-root")
+    run("write", "tenant/auth/userpass/login/bob", "password=password-of-tenant")
+
+
+def test_an_export_skips_a_locked_namespace(terminal, server):
+    def run(*words, **options):
+        return terminal.run(*words, VAULT_ADDR=server.url, **options)
+
+    inner = "".join(f'namespace "{name}" {{\n mount "of-{name}" {{ type = "kv" }}\n}}\n' for name in "ab")
+    terminal.put("main.hcl", f'namespace "top" {{\n{inner}}}\n')
+    run("config", "apply")
+    run("namespace", "lock", "-namespace=top", "a")
+    assert "locked namespaces: top/a/" in run("config", "export", "all", status=2).stderr
+    text = terminal.text("all/namespace-top.hcl")
+    assert 'namespace "a" {}' in text and 'mount "of-b"' in text
+
+
 def test_a_tenant_exports_and_prunes_with_its_own_token(root, terminal):
     root.write("sys/namespaces/own")
     everything = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }'

@@ -44,8 +44,8 @@ const isRootOnly = (path) =>
 async function ask(path) {
   const home = person.peek()?.namespace ?? '';
   if (!namespace.startsWith(home) || (namespace && isRootOnly(path))) return [];
-  // The policy `default` allows the question only in the token's own namespace. Wrapping always happens there.
-  const asked = path.startsWith('sys/wrapping/') ? path : namespace.slice(home.length) + path;
+  // The policy `default` allows the question only in the token's own namespace.
+  const asked = namespace.slice(home.length) + path;
   if (!next) {
     /** @type {string[]} */
     const paths = [];

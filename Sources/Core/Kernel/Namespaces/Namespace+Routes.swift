@@ -1,11 +1,6 @@
 package import EngineAPI
 internal import Primitives
 
-extension RouteTraits {
-  /// Also admits the tokens of descendants. They have no rights here, so it may only show them the way to their own.
-  package static let tokensFromBelow: RouteTraits = RouteTraits(rawValue: 1 << 29)
-}
-
 extension Namespace {
   /// False for the routes of `sys/` that concern the whole server, unless this is the root.
   package func offers(_ route: MountedEngine.BoundRoute, of mount: Mount) -> Bool {

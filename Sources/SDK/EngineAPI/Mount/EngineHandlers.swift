@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// The functions of an engine's routes, without the engine's type.
 protocol EngineHandlers: AnyObject, Sendable {
   typealias Function<Result> = @Sendable (Call) throws -> Result

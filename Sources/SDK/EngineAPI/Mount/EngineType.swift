@@ -1,3 +1,5 @@
+internal import Primitives
+
 /// Whether a mount is a secrets engine or an auth method.
 package enum MountClass: String, Choice { case secret, auth }
 

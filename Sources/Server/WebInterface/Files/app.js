@@ -30,7 +30,7 @@ const PUBLIC_ROUTES = /** @type {Route[]} */ ([
   ['login', () => import('./views/session/login.js')],
   ['start', () => import('./views/operations/start.js')],
   ['open', () => import('./views/session/open.js')],
-  ['vault/auth/**', () => import('./views/session/callback.js')],
+  ['vault/.../oidc/callback', () => import('./views/session/callback.js')],
 ]);
 
 /** @type {{ layout: (outlet: HTMLElement) => Node, outlet: HTMLElement, end: () => void }[]} */

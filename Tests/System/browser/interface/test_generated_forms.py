@@ -64,6 +64,11 @@ KINDS = [
     ),
     Subject("cert-crl", "auth/cert/crls/x", {"crl": "{{crl}}"}),
     Subject("lease-count", "sys/quotas/lease-count/x", {"max_leases": 50, "path": "auth/approle/"}),
+    Subject("namespace", "sys/namespaces/x", {"custom_metadata": {"owner": "shop"}}, varying=("id", "uuid")),
+    Subject(
+        "access-role", "sys/access/roles/x", {"policies": ["a"], "requester_groups": ["b"], "approver_groups": ["c"]}
+    ),
+    Subject("control-group", "sys/config/control-group", {"max_ttl": "2h"}),
     Subject("autopilot", "sys/storage/raft/autopilot/configuration", {"min_quorum": 3}, reset={"min_quorum": 0}),
     Subject(
         "snapshots",
@@ -92,7 +97,7 @@ NO_KINDS = {
     "*/acme/* *oidc/callback */authorize auth/token/lookup* aws/creds/* aws/sts/* totp/code/* */generate": "actions",
     "sys/generate-* sys/init sys/internal/specs/* sys/loggers* sys/rekey* sys/wrapping/*": "actions",
     "auth/token/inherited-entities sys/emergency-access/*": "actions",
-    "sys/internal/counters/* sys/plugins/*": "only for Vault's clients",
+    "sys/internal/counters/* sys/plugins/* sys/config/group-policy-application": "only for Vault's clients",
     "cubbyhole/* kv/* secret/data/* secret/*delete/* secret/destroy/*": "secrets",
     "auth/approle/role/{}/* sys/mounts/auth/* sys/policy/* identity/entity/id/* identity/group/id/*": "other paths",
 }

@@ -1,5 +1,9 @@
 """Pages stay inside the namespace of their address."""
 
+import json
+
+import pytest
+
 EVERYTHING = 'path "*" { capabilities = ["create", "read", "update", "patch", "delete", "list", "sudo"] }'
 PAGES = """home secrets/ approvals access/policies access/logins access/people access/tokens access/mfa access/oidc
 access/leases inventory/shares setup/engines setup/guides setup/namespaces setup/server account"""
@@ -89,3 +93,21 @@ def test_creates_locks_and_deletes_a_namespace(site, person):
     person.confirm("Delete")
     person.await_text("No namespaces below this one")
     site.root.is_refused("GET", "sys/namespaces/team", status=404, error="")
+
+
+@pytest.mark.parametrize("arrives_in", ["", "team/"], ids=["root", "tenant"])
+def test_a_code_goes_only_to_the_namespace_at_whose_callback_it_arrives(site, person, arrives_in):
+    site.root.write("sys/namespaces/team")
+    for namespace in "", "team/":
+        site.root.write(f"{namespace}sys/auth/oidc", type="oidc")
+    callback = f"{arrives_in}auth/oidc/oidc/callback"
+    begun = {"namespace": "team/", "mount": "oidc", "state": "s", "nonce": "n", "to": "/ui/"}
+    person.go("/ui/login")
+    person.run(f"sessionStorage.setItem('coffer.oidc', JSON.stringify({json.dumps(begun)}))")
+    person.go(f"/ui/vault/{callback}?state=s&code=secret")
+    person.element("Back to the login")
+    assert any("code=secret" in address for address in person.run(FAILED_REQUESTS)) == bool(arrives_in)
+
+    query = "?state=direct_s%2Cns%3Dteam&code=secret"
+    person.go(f"/ui/vault/{callback}{query}")
+    person.await_path(f"/v1/{callback}{query}")

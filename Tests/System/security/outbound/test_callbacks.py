@@ -8,6 +8,7 @@ from .peers import provider, web
 
 PAGE = "https://coffer.example/ui/vault/{}/oidc/callback"
 API = "https://coffer.example/v1/a/b/{}/oidc/callback"
+OWN_PAGE = PAGE.replace("/ui/vault/", "/ui/vault/a/b/")
 QUERY = "?namespace=a%2Fb"
 
 
@@ -44,14 +45,13 @@ def test_the_namespace_can_stay_in_the_query(path, begin):
 
 
 def test_a_form_goes_to_the_namespace(tenant, path, begin):
-    sent = begin(PAGE, PAGE + QUERY, oidc_response_mode="form_post")
+    sent = begin(OWN_PAGE, OWN_PAGE, oidc_response_mode="form_post")
     assert sent["redirect_uri"] == API.format(path)
     page = tenant.answer("POST", path + "/oidc/callback", {"state": sent["state"], "code": "c"})
-    assert "&namespace=a%2Fb" in page.body.decode("unicode_escape")
+    assert "/ui/vault/a/b/auth/" in page.body.decode("unicode_escape")
 
 
-@pytest.mark.parametrize("allowed", [API, PAGE], ids=["api", "page"])
+@pytest.mark.parametrize("allowed", [API, OWN_PAGE], ids=["api", "page"])
 def test_the_servers_callback_is_in_the_namespace(path, begin, allowed):
     sent = begin(allowed, "http://localhost:8250/oidc/callback", mode="direct")
     assert sent["redirect_uri"] == allowed.format(path)
-    assert sent["state"].endswith(",ns=a/b") == (allowed == PAGE)

@@ -66,8 +66,7 @@ extension JWTMethod {
     let state = (direct == nil ? "" : Self.directStatePrefix) + context.random.base62(32)
     let endpoint = try provider.discovery(now: call.now).authorizationEndpoint
     if endpoint.isEmpty { throw EngineError.invalid("the provider has no authorization endpoint") }
-    let needsNamespace: Bool = redirectURI != requested || direct != nil && target.contains("/ui/vault/")
-    let sentState: String = needsNamespace ? namespace.added(toState: state) : state
+    let sentState: String = redirectURI != requested ? namespace.added(toState: state) : state
     var response: JSONObject = [
       "auth_url": .string(Self.url(endpoint, login, role, configuration.settings, state: sentState))
     ]
@@ -100,7 +99,7 @@ extension JWTMethod {
     if requested.hasSuffix(path), RedirectRules.allow(requested, allowed) { return requested }
     guard RedirectRules.isLoopback(requested), !RedirectRules.allow(requested, allowed) else { return nil }
     // Providers that were set up for Vault often know only the callback of the web interface.
-    let pagePath = "/ui/vault/" + call.mountPoint + "oidc/callback"
+    let pagePath: String = namespace.pagePrefix + call.mountPoint + "oidc/callback"
     let hasShortForm: Bool = context.namespacePath.isRoot && call.mountPoint == "auth/oidc/"
     let short: String? = hasShortForm ? allowed.first(where: RedirectRules.isShortCallback) : nil
     let own = allowed.first { $0.hasSuffix(path) } ?? allowed.first { $0.hasSuffix(pagePath) } ?? short

@@ -128,6 +128,6 @@ extension JWTMethod {
     guard isKnown else { return CallbackPage.failure("Expired or missing OAuth state.") }
     if let error { return CallbackPage.failure(error) }
     let mount = call.mountPoint.split(separator: "/").dropFirst().joined(separator: "/")
-    return CallbackPage.handOver(state: state, mount: mount, namespace: namespace.name, random: context.random)
+    return CallbackPage.handOver(state: state, mount: mount, pagePrefix: namespace.pagePrefix, random: context.random)
   }
 }

@@ -2,18 +2,22 @@ internal import EngineAPI
 internal import Primitives
 
 /// How a login keeps its namespace while the user is at the provider. The browser comes back without the header, so the
-/// API needs the namespace in the path, and the web interface in the query or in the state.
+/// path of the callback has it. With one path for all, a tenant could get the codes of others (RFC 9700, section 4.4).
 struct CallbackNamespace {
   private static let stateSeparator: String = ",ns="
 
   /// Such as `a/b`. Empty for the root.
-  let name: String
+  private let name: String
   /// Such as `/v1/a/b/`.
   let apiPrefix: String
+  /// Such as `/ui/vault/a/b/`.
+  let pagePrefix: String
 
   init(_ path: NamespacePath) {
     name = path.names.joined(separator: "/")
-    apiPrefix = "/v1/" + PercentEncoding.encode(path.description, keeping: "/")
+    let encoded: String = PercentEncoding.encode(path.description, keeping: "/")
+    apiPrefix = "/v1/" + encoded
+    pagePrefix = "/ui/vault/" + encoded
   }
 
   /// The URL without the parameter `namespace`. Many providers refuse callbacks with a query.

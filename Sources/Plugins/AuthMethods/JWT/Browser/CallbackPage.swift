@@ -6,16 +6,16 @@ internal import TokenIssuers
 enum CallbackPage {
   /// Tells the window that opened the login that the provider's response is here, or goes back to the web interface if
   /// no window did. The interface then completes the login with the code `no_code`.
-  static func handOver(state: String, mount: String, namespace: String, random: RandomSource) -> Reply {
+  static func handOver(state: String, mount: String, pagePrefix: String, random: RandomSource) -> Reply {
     let nonce = random.base62(22)
     let message =
       "{source: \"oidc-callback\", path: \(script(mount)), code: \"no_code\", state: \(script(state))}"
-    let query: String = namespace.isEmpty ? "" : " + " + script("&namespace=" + PercentEncoding.encode(namespace))
+    let start: String = script(pagePrefix + "auth/")
     let script = """
       const login = \(message);
       if (window.opener) window.opener.postMessage(login, window.origin);
-      else location.replace("/ui/vault/auth/" + login.path.split("/").map(encodeURIComponent).join("/")
-        + "/oidc/callback?code=no_code&state=" + encodeURIComponent(login.state)\(query));
+      else location.replace(\(start) + login.path.split("/").map(encodeURIComponent).join("/")
+        + "/oidc/callback?code=no_code&state=" + encodeURIComponent(login.state));
       """
     return page(
       "Logging in",

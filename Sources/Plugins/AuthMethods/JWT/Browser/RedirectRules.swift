@@ -34,7 +34,7 @@ enum RedirectRules {
   /// The URL for a provider that returns the user with a form. Forms cannot go to the user interface, so they go to the
   /// API below the same address.
   static func forForm(_ uri: String, in namespace: CallbackNamespace) -> String {
-    guard let range = uri.firstRange(of: "/ui/vault/") else { return uri }
+    guard let range = uri.firstRange(of: namespace.pagePrefix) ?? uri.firstRange(of: "/ui/vault/") else { return uri }
     return String(uri[..<range.lowerBound]) + namespace.apiPrefix + String(uri[range.upperBound...])
   }
 }

@@ -76,7 +76,7 @@ function decode(segment) {
 
 /**
  * Compares a place with the `path` of a view: `:name` stands for a segment, `**` for the rest, a slash at the end for a
- * folder, `...` for any rest, and `?name` for a field that the address must have.
+ * folder, `...` for anything, and `?name` for a field that the address must have.
  * @param {string} pattern
  * @param {Place} place
  * @returns {Place | null}
@@ -88,7 +88,7 @@ export function match(pattern, place) {
   /** @type {Record<string, string>} */
   const params = {};
   for (const [index, name] of wanted.entries()) {
-    if (name === '...') return { ...place, params };
+    if (name === '...') return place.path.endsWith(path.split('...')[1]) ? { ...place, params } : null;
     if (name === '**') {
       const rest = place.segments.slice(index).join('/');
       const isFolder = wanted.length > index + 1;

@@ -4,7 +4,7 @@ import { coffer, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
 import { guides } from '../../texts/guides.js';
-import { authorise } from '../session/oidc.js';
+import { authorise, redirectURI } from '../session/oidc.js';
 import { admission, externalGroup } from './group-mapping.js';
 import { HOUR, mount, policy, record, stored } from './items.js';
 import { more, pair } from './questions.js';
@@ -23,10 +23,7 @@ const EVERYTHING = ['create', 'read', 'update', 'patch', 'delete', 'list', 'scan
 /** @param {Answers} answers */
 const configOf = (answers) => `auth/${answers.mount}/config`;
 /** @param {Answers} answers */
-const redirectURIs = (answers) => [
-  location.origin + href(`vault/auth/${answers.mount}/oidc/callback`, {}, ''),
-  'http://localhost:8250/oidc/callback',
-];
+const redirectURIs = (answers) => [redirectURI(answers.mount), 'http://localhost:8250/oidc/callback'];
 /** Google puts no groups into its tokens. @param {string} provider */
 const hasGroups = (provider) => provider !== 'google';
 

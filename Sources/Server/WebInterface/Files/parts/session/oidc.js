@@ -1,7 +1,7 @@
 // Logins at an OpenID provider. The browser leaves the page for it, or opens a second tab if somebody was working.
 
 import { read, write } from '../../lib/api.js';
-import { encodePath, namespace as present, safeTarget } from '../../lib/paths.js';
+import { href, namespace as present, safeTarget } from '../../lib/paths.js';
 import { texts } from '../../texts.js';
 
 /** @typedef {{ namespace: string, mount: string, state: string, nonce: string, to: string }} Pending */
@@ -9,8 +9,17 @@ import { texts } from '../../texts.js';
 const PENDING = 'coffer.oidc';
 const CHANNEL = 'coffer-oidc';
 
-/** Where providers send people back to, as it is registered there. @param {string} mount */
-const callback = (mount) => `${location.origin}/ui/vault/auth/${encodePath(mount)}/oidc/callback`;
+/**
+ * Where a provider sends people back to. A code goes only to the auth method at whose path it has arrived. Otherwise,
+ * a tenant's provider could pass people on to another provider, and get their codes (RFC 9700, section 4.4).
+ * @param {string} namespace
+ * @param {string} mount
+ */
+const callbackPath = (namespace, mount) => `vault/${namespace}auth/${mount}/oidc/callback`;
+
+/** @param {string} mount */
+export const redirectURI = (mount, namespace = present) =>
+  location.origin + href(callbackPath(namespace, mount), {}, '');
 
 /**
  * Begins a login. In a second tab it also ends it, and returns what the server answered.
@@ -26,7 +35,7 @@ export async function authorise(mount, role, inSecondTab, namespace = present) {
   ).join('');
   const answer = await write(
     `auth/${mount}/oidc/auth_url`,
-    { role, redirect_uri: callback(mount), client_nonce: nonce },
+    { role, redirect_uri: redirectURI(mount, namespace), client_nonce: nonce },
     { token: '', namespace, quiet: true },
   );
   const address = answer.data?.auth_url;
@@ -38,13 +47,13 @@ export async function authorise(mount, role, inSecondTab, namespace = present) {
     location.assign(address);
     return new Promise(() => {});
   }
-  const code = codeFromSecondTab(state);
+  const code = codeFromSecondTab(callbackPath(namespace, mount), state);
   open(address, '_blank', 'noopener');
   return complete({ namespace, mount, state, nonce, to: '' }, await code);
 }
 
-/** @param {string} state @returns {Promise<string>} */
-function codeFromSecondTab(state) {
+/** @param {string} path @param {string} state @returns {Promise<string>} */
+function codeFromSecondTab(path, state) {
   return new Promise((resolve, reject) => {
     const channel = new BroadcastChannel(CHANNEL);
     const timer = setTimeout(() => {
@@ -53,6 +62,7 @@ function codeFromSecondTab(state) {
     }, 10 * 60_000);
     channel.onmessage = ({ data }) => {
       if (data.state !== state || typeof (data.code ?? data.refusal) !== 'string') return;
+      if (!data.refusal && data.path !== path) return;
       clearTimeout(timer);
       channel.postMessage({ taken: state });
       channel.close();
@@ -75,18 +85,19 @@ async function complete({ namespace, mount, state, nonce }, code) {
 
 /**
  * Ends a login that began in this tab; or passes the code to the tab where it began.
+ * @param {string} path at which the code has arrived
  * @param {string} state
  * @param {string} code
  * @returns {Promise<{ auth: any, namespace: string, to: string } | null>} null if another tab goes on
  */
-export async function returned(state, code) {
+export async function returned(path, state, code) {
   /** @type {Pending | null} */
   const pending = JSON.parse(sessionStorage.getItem(PENDING) ?? 'null');
   sessionStorage.removeItem(PENDING);
-  if (pending?.state === state)
+  if (pending?.state === state && callbackPath(pending.namespace, pending.mount) === path)
     return { auth: await complete(pending, code), namespace: pending.namespace, to: safeTarget(pending.to) };
   const channel = new BroadcastChannel(CHANNEL);
-  channel.postMessage({ state, code });
+  channel.postMessage({ path, state, code });
   await new Promise((resolve, reject) => {
     const timer = setTimeout(() => reject(new Error(texts.login.tooLate)), 3000);
     channel.onmessage = ({ data }) => {

@@ -1,7 +1,7 @@
 // Where OpenID providers send people back to. The address is the one that existing providers have registered.
 
 import { h } from '../../lib/dom.js';
-import { encodePath, hasDotSegment, href, namespacePath } from '../../lib/paths.js';
+import { href } from '../../lib/paths.js';
 import { go } from '../../lib/router.js';
 import { begin } from '../../lib/session.js';
 import { signal } from '../../lib/signals.js';
@@ -10,7 +10,7 @@ import { passcodeForm } from '../../parts/session/login.js';
 import { message } from '../../parts/states.js';
 import { texts } from '../../texts.js';
 
-export const path = 'vault/auth/**';
+export const path = 'vault/.../oidc/callback';
 export const isPublic = true;
 export const title = () => texts.login.action;
 
@@ -27,11 +27,8 @@ export function render({ place }) {
   history.replaceState(history.state, '', location.pathname);
   const run = async () => {
     const state = query.get('state') ?? '';
-    if (state.startsWith(DIRECT) && location.pathname.endsWith('/oidc/callback')) {
-      const tenant = namespacePath(/,ns=(.*)/.exec(state)?.[1]);
-      if (hasDotSegment(tenant)) throw new Error(texts.errors.dots);
-      return location.replace(`/v1/${encodePath(tenant)}${location.pathname.slice('/ui/vault/'.length)}?${query}`);
-    }
+    if (state.startsWith(DIRECT))
+      return location.replace(`${location.pathname.replace('/ui/vault/', '/v1/')}?${query}`);
     const { passOnRefusal, returned } = await import('../../parts/session/oidc.js');
     const error = query.get('error');
     if (error) {
@@ -39,7 +36,7 @@ export function render({ place }) {
       passOnRefusal(state, refusal);
       throw new Error(refusal);
     }
-    const login = await returned(state, query.get('code') ?? '');
+    const login = await returned(place.path, state, query.get('code') ?? '');
     if (!login) {
       shown.value = message('good', t.otherTab);
       close();

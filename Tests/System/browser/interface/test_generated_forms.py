@@ -164,6 +164,8 @@ OWN_CHANGES = {
     "acl-policy": {"policy": ("# first", "# second")},
     "aws-session-token": {"default_sts_ttl": ("20 minutes", "30 minutes")},
     **dict.fromkeys(["aws-identity", "gcp-config"], {"iam_alias": ("role_id", "unique_id")}),
+    "control-group": {"max_ttl": ("20 minutes", "30 minutes")},
+    "namespace": {"custom_metadata": ('{"owner": "first"}', '{"owner": "second"}')},
     "aws-certificate": {"type": ("pkcs7", "identity")},
 }
 # What the values above refer to.
@@ -268,6 +270,8 @@ def seconds(value):
 
 
 def means(value, typed):
+    if isinstance(value, dict) and str(typed).startswith("{"):
+        return value == json.loads(typed)
     if str(typed).endswith(" minutes"):
         return seconds(value) == int(typed.split()[0]) * 60
     return str(typed) in (value if isinstance(value, list) else str(value).split(","))

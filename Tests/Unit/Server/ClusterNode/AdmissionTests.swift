@@ -63,7 +63,7 @@ private final class Leader {
 
   func status(_ request: JSONObject) -> Int? {
     do {
-      _ = try node.admit(request, rootKey: rootKey)
+      _ = try node.admit(request, rootKey: rootKey, format: 1)
       return nil
     } catch { return error.status }
   }

@@ -203,6 +203,7 @@ private struct Diagnose: Command {
       #"{"initialized":true,"sealed":false,"version":"1.21.0+coffer.0.0.9","storage_type":"raft","warnings":["w"]}"#
     )
     .on("GET /v1/auth/token/lookup-self", 200, #"{"request_id":"r","data":{"policies":["ops"]}}"#)
+    .on("GET /v1/sys/namespaces?list=true", 404, #"{"errors":[]}"#)
     .on("GET /v1/sys/audit", 200, #"{"request_id":"r","data":{}}"#)
     .on(
       "GET /v1/sys/storage/raft/autopilot/state", 200,

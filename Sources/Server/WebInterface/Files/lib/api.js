@@ -254,7 +254,9 @@ export function describe({ method, path, query, fields, wrapTTL }) {
     return describe({ method: 'GET', path, query: [...query, ['list', 'true']], fields });
   const verb = { GET: 'read', LIST: 'list', DELETE: 'delete', PATCH: 'patch' }[method] ?? 'write';
   const words = [
-    coffer(verb),
+    'coffer',
+    verb,
+    ...(namespace ? [`-namespace=${quoted(namespace)}`] : []),
     ...(wrapTTL ? [`-wrap-ttl=${wrapTTL}`] : []),
     quoted(path),
     ...query.map(([name, value]) => `${name}=${quoted(value)}`),
@@ -263,8 +265,8 @@ export function describe({ method, path, query, fields, wrapTTL }) {
   return { request: `${method} ${addressOf(namespace + path, query)}`, command: words.join(' ') };
 }
 
-/** The beginning of a command for the page's namespace. @param {string} verb */
-export const coffer = (verb) => `coffer ${verb}${namespace && ` -namespace=${quoted(namespace)}`}`;
-
 /** One word for a shell. @param {string} word */
 export const quoted = (word) => (/^[\w./:@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
+
+/** To put in front of a command. Empty at the root. */
+export const namespaceVariable = namespace && `VAULT_NAMESPACE=${quoted(namespace)} `;

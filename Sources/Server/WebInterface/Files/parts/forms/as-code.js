@@ -1,6 +1,6 @@
 // A form as a command, and as a block for `coffer config apply`. Both take secrets from the environment.
 
-import { coffer, quoted } from '../../lib/api.js';
+import { namespaceVariable, quoted } from '../../lib/api.js';
 import { asText, typeOf } from '../../lib/json.js';
 import { namespace } from '../../lib/paths.js';
 import { words } from './kinds.js';
@@ -80,7 +80,9 @@ export function asCommand(subject, changes) {
     ...(complex.length ? [`- <<'EOF'\n${asText(Object.fromEntries(complex))}\nEOF`] : []),
   ];
   return {
-    text: [`${coffer('write')} ${lines.length ? '' : '-f '}${quoted(subject.path)}`, ...lines].join(' \\\n  '),
+    text: [`${namespaceVariable}coffer write ${lines.length ? '' : '-f '}${quoted(subject.path)}`, ...lines].join(
+      ' \\\n  ',
+    ),
     variables: secrets.map(variableOf),
     leftOut: leftOut.filter(isWritable).map(({ name }) => name),
   };

@@ -1,6 +1,6 @@
 // The guide to dynamic credentials for PostgreSQL.
 
-import { coffer, quoted, read, write } from '../../lib/api.js';
+import { namespaceVariable, quoted, read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
 import { guides } from '../../texts/guides.js';
@@ -179,7 +179,7 @@ export const postgresql = {
     const target = url.startsWith(SCHEME_AND_USER) ? url.replace(SCHEME_AND_USER, 'postgresql://') : answers.database;
     const path = credentialsOf(answers);
     const lines = [
-      `${coffer('exec')} -address='${location.origin}'`,
+      `${namespaceVariable}coffer exec -address='${location.origin}'`,
       `-env=PGUSER=${path}#username`,
       `-env=PGPASSWORD=${path}#password`,
       `-- psql ${quoted(target)}`,

@@ -1,6 +1,6 @@
 // The guide to a first secret.
 
-import { coffer, read, write } from '../../lib/api.js';
+import { namespaceVariable, read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href, namespace } from '../../lib/paths.js';
 import { guides } from '../../texts/guides.js';
@@ -71,7 +71,7 @@ export const secret = {
       h('p', null, guides.givePolicy(application), ' ', h('a', { href: href(`secrets/${name}`) }, t.open)),
       snippet(
         t.command,
-        `${coffer('exec')} -address='${location.origin}' -env=${variable}=${name}#${key} -- ./${application}`,
+        `${namespaceVariable}coffer exec -address='${location.origin}' -env=${variable}=${name}#${key} -- ./${application}`,
       ),
       snippet(
         t.request,

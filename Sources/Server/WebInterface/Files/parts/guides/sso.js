@@ -1,6 +1,6 @@
 // The guide to single sign-on with an OpenID provider.
 
-import { coffer, write } from '../../lib/api.js';
+import { namespaceVariable, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
 import { guides } from '../../texts/guides.js';
@@ -146,7 +146,7 @@ export const sso = {
     snippet(t.link(answers.role), location.origin + href('login')),
     snippet(
       t.command,
-      `${coffer('login')} -address='${location.origin}' -method=oidc -path=${answers.mount} role=${answers.role}`,
+      `${namespaceVariable}coffer login -address='${location.origin}' -method=oidc -path=${answers.mount} role=${answers.role}`,
     ),
     snippet({ name: t.redirects, about: t.keepRedirects }, redirectURIs(answers).join('\n')),
   ],

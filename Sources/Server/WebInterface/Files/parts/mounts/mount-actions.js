@@ -1,6 +1,6 @@
 // Tunes, moves and disables a mount.
 
-import { coffer, quoted, remove, write } from '../../lib/api.js';
+import { namespaceVariable, quoted, remove, write } from '../../lib/api.js';
 import { go, refresh } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
@@ -65,7 +65,10 @@ export function move(mountClass, mount) {
       }),
       () =>
         name.value &&
-        command(`${coffer('write')} sys/remount from=${quoted(mount.path)} to=${quoted(target())}`, forms.command.name),
+        command(
+          `${namespaceVariable}coffer write sys/remount from=${quoted(mount.path)} to=${quoted(target())}`,
+          forms.command.name,
+        ),
     ),
   );
 }

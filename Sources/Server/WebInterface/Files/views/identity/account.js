@@ -1,6 +1,6 @@
 // The person who is logged in: their token, password and second factor.
 
-import { coffer, read } from '../../lib/api.js';
+import { namespaceVariable, read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { readIfAllowed } from '../../lib/rights.js';
@@ -82,7 +82,7 @@ export const render = ({ data: { entity, login, policies, password, methods } })
 
 const commandLine = () => [
   h('p', null, t.commandHint),
-  command(`export VAULT_ADDR='${location.origin}'\n${coffer('login')}`, t.command),
+  command(`export ${namespaceVariable}VAULT_ADDR='${location.origin}'\ncoffer login`, t.command),
   h(
     'div',
     null,

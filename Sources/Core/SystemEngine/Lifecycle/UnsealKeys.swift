@@ -24,7 +24,7 @@ extension SystemEngine {
   static let unsealKeyRoutes: [Route<SystemEngine>] = [
     Route(
       "unseal-keys", traits: [.sudo], summary: "List the sets of unseal keys",
-      [.read: { try unsealKeys($1) }]),
+      [.read: { try unsealKeys($1) }, .list: { try unsealKeys($1) }]),
     Route("unseal-keys/", traits: [.sudo], summary: "List the sets of unseal keys", [.list: { try unsealKeys($1) }]),
     Route(
       "unseal-keys/{name}", traits: [.sudo],

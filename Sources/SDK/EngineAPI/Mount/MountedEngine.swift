@@ -4,13 +4,21 @@ package import Primitives
 package final class MountedEngine: Sendable {
   /// A route together with the engine of one mount. `Route` describes its properties.
   package struct BoundRoute: Sendable {
-    fileprivate let entry: RouteTable.Entry
-    fileprivate let handlers: any EngineHandlers
+    private let entry: RouteTable.Entry
+    private let handlers: any EngineHandlers
+    /// Stored, because each stage of a request reads it.
+    package let traits: RouteTraits
+
+    fileprivate init(entry: RouteTable.Entry, handlers: any EngineHandlers) {
+      self.entry = entry
+      self.handlers = handlers
+      traits = entry.traits
+    }
 
     package var pattern: RoutePattern { entry.pattern }
+    package var slashIsOptional: Bool { entry.pattern.slashIsOptional }
     package var names: NameForm { entry.names }
     package var otherNames: [RoutePattern] { entry.otherNames }
-    package var traits: RouteTraits { entry.traits }
     package var operations: Set<Operation> { entry.operations }
     package var sudoOperations: Set<Operation> { entry.sudoOperations }
     package var outboundOperations: Set<Operation> { entry.outboundOperations }
@@ -20,16 +28,18 @@ package final class MountedEngine: Sendable {
     package var identifierNames: [String] { entry.identifierNames }
     package var summary: String { entry.summary }
     package var help: String { entry.help }
-    package var otherPaths: (@Sendable (Call) throws -> [String])? { handlers.otherPaths(entry) }
+    package var otherPaths: (@Sendable (Call) throws -> [String])? {
+      entry.hasOtherPaths ? handlers.otherPaths(entry) : nil
+    }
     /// Nil if every write is an update.
-    package var exists: (@Sendable (Call) throws -> Bool)? { handlers.exists(entry) }
+    package var exists: (@Sendable (Call) throws -> Bool)? { entry.hasExistenceCheck ? handlers.exists(entry) : nil }
     /// Nil if failed logins are not counted.
     package var loginName: (@Sendable (Call) throws -> String)? { handlers.loginName(entry) }
     /// Nil if the login request itself names its role, or if there are no roles.
     package var loginRole: (@Sendable (Call) throws -> String)? { handlers.loginRole(entry) }
 
     package func run(_ call: Call) throws -> Reply { try handlers.run(entry, call) }
-    func keepsCase() throws -> Bool { try handlers.keepsCase(entry) }
+    func keepsCase() throws -> Bool { try entry.canKeepCase && handlers.keepsCase(entry) }
   }
 
   private let table: RouteTable
@@ -60,9 +70,7 @@ package final class MountedEngine: Sendable {
   package func renewLogin(_ login: LoginGrant, for call: Call? = nil) throws -> LoginGrant {
     let engine: any Engine = handlers.erased
     // An auth method whose logins wait for another system asks it again for a renewal.
-    guard table.entries.contains(where: { $0.traits.isSuperset(of: .login) && !$0.outboundOperations.isEmpty }) else {
-      return try Blocking.run { try engine.renew(login, for: call) }
-    }
+    guard table.hasOutboundLogin else { return try Blocking.run { try engine.renew(login, for: call) } }
     guard let renewed: LoginGrant = try Blocking.callOut({ try engine.renew(login, for: call) }) else {
       throw EngineError.tooManyWaiting
     }

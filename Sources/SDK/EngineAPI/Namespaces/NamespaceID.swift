@@ -22,9 +22,9 @@ package struct NamespaceID: Hashable, Sendable, CustomStringConvertible {
   /// The namespace that a token, an accessor or a lease ID claims by its end. This tells where to look for the object,
   /// and proves nothing.
   package init(suffixOf text: String) {
-    let end: Substring.UTF8View = text.utf8.suffix(7)
-    let dot: String.Index? = end.lastIndex(of: UInt8(ascii: "."))
-    self = dot.flatMap { NamespaceID(String(decoding: end[$0...].dropFirst(), as: UTF8.self)) } ?? .root
+    var text: String = text
+    let dot: Int? = text.withUTF8 { $0[max(0, $0.count - 7)...].lastIndex(of: UInt8(ascii: ".")) }
+    self = dot.flatMap { NamespaceID(text.part(from: $0 + 1)) } ?? .root
   }
 
   package var isRoot: Bool { letters.isEmpty }

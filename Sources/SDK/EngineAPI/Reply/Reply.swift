@@ -10,7 +10,7 @@ package struct Reply: Sendable {
     /// The envelope's `data`: a JSON object or null.
     case data(JSONText)
     /// A successful login, for which the kernel creates the token. Only routes with the trait `.login` may return this.
-    case login(LoginGrant)
+    indirect case login(LoginGrant)
     /// A login that was waiting for its second factor and now gets its token. Only the kernel's own engines return
     /// this.
     case resumed(any PendingLogin)

@@ -17,4 +17,24 @@ package enum Operation: String, Sendable, Hashable, CaseIterable {
 
   /// Whether the path names a folder.
   package var listsNames: Bool { self == .list || self == .scan }
+
+  // Swift would compare and hash the raw values, which are strings.
+  package static func == (a: Operation, b: Operation) -> Bool { a.number == b.number }
+  package static func != (a: Operation, b: Operation) -> Bool { a.number != b.number }
+  package func hash(into hasher: inout Hasher) { hasher.combine(number) }
+
+  private var number: UInt8 {
+    switch self {
+    case .read: 0
+    case .list: 1
+    case .create: 2
+    case .update: 3
+    case .patch: 4
+    case .delete: 5
+    case .scan: 6
+    case .header: 7
+    case .options: 8
+    case .help: 9
+    }
+  }
 }

@@ -1,7 +1,8 @@
 package import Primitives
 
-/// The route of a path below a mount, and the normal form of that path.
-package struct RouteMatch: Sendable {
+/// The route of a path below a mount, and the normal form of that path. It is a class, because a request passes it on
+/// several times.
+package final class RouteMatch: Sendable {
   package let route: MountedEngine.BoundRoute
   package let form: NameForm
   /// The normal form. For a list it ends with a slash.
@@ -10,6 +11,17 @@ package struct RouteMatch: Sendable {
   package let captures: StringMap<String>
   /// The same names in the letter case that the client used.
   package let spellings: StringMap<String>
+
+  fileprivate init(
+    route: MountedEngine.BoundRoute, form: NameForm, path: String, captures: StringMap<String>,
+    spellings: StringMap<String>
+  ) {
+    self.route = route
+    self.form = form
+    self.path = path
+    self.captures = captures
+    self.spellings = spellings
+  }
 
   /// The same path under the other names of its route.
   package var otherNames: [String] {
@@ -35,7 +47,7 @@ extension MountedEngine {
       } else if route.pattern.slashIsOptional, !isList, path.hasSuffix("/") {
         normal = route.pattern.path(with: captures)
       }
-      if normal.utf8.elementsEqual(path.utf8) {
+      if normal == path {
         return RouteMatch(route: route, form: form, path: path, captures: captures, spellings: spellings ?? captures)
       }
       if spellings == nil {

@@ -19,6 +19,10 @@ final class RouteTable: Sendable {
     let identifierNames: [String]
     let summary: String
     let help: String
+    // Most routes lack these functions, and looking into a generic `Route` copies it.
+    let canKeepCase: Bool
+    let hasExistenceCheck: Bool
+    let hasOtherPaths: Bool
 
     init<E: Engine>(_ route: Route<E>, at index: Int) {
       self.index = index
@@ -34,14 +38,18 @@ final class RouteTable: Sendable {
       identifierNames = route.fields.filter(\.isIdentifier).map(\.name)
       summary = route.summary
       help = route.help
+      canKeepCase = route.keepsCase != nil
+      hasExistenceCheck = route.exists != nil
+      hasOtherPaths = route.otherPaths != nil
     }
 
     /// The first type error in a request's fields. This also checks fields that the handler ignores for this request,
     /// so that a client learns about its error.
     func typeError(in call: Call) -> EngineError? {
-      if !traits.isDisjoint(with: [.freeFields, .errorsWithoutMessage]) { return nil }
+      if traits.contains(.freeFields) || traits.contains(.errorsWithoutMessage) { return nil }
       for member in call.fields.members where !member.value.isNull && call.captures[member.name] == nil {
-        if let reason: String = fields.first(where: { $0.name == member.name })?.typeError(member.value) {
+        guard let index: Int = fields.indices.first(where: { fields[$0].name == member.name }) else { continue }
+        if let reason: String = fields[index].typeError(member.value) {
           return EngineError.invalidField(reason).concerning(member.name)
         }
       }
@@ -53,6 +61,8 @@ final class RouteTable: Sendable {
   private static let tables: Locked<[ObjectIdentifier: RouteTable]> = Locked([:])
 
   let entries: [Entry]
+  /// Whether a login waits for another system.
+  let hasOutboundLogin: Bool
   /// The routes that can match a path with this first segment, in their order.
   private let byFirstLiteral: StringMap<[Entry]>
   /// The routes whose first segment is not a literal.
@@ -77,13 +87,14 @@ final class RouteTable: Sendable {
       }
     }
     self.entries = entries
+    hasOutboundLogin = entries.contains { $0.traits.isSuperset(of: .login) && !$0.outboundOperations.isEmpty }
     self.withoutFirstLiteral = withoutFirstLiteral
     self.byFirstLiteral = byFirstLiteral
   }
 
   /// The first route that matches, with the values that its pattern captured.
   func first(matching path: String) -> (entry: Entry, captures: StringMap<String>)? {
-    let first: String = path.utf8.firstIndex(of: UInt8(ascii: "/")).map { String(path[..<$0]) } ?? path
+    let first: String = path.offsetOfSlash().map { path.part(to: $0) } ?? path
     for entry in byFirstLiteral[first] ?? withoutFirstLiteral {
       if let captures: StringMap<String> = entry.pattern.match(path) { return (entry, captures) }
     }

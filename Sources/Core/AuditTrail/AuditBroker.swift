@@ -63,7 +63,6 @@ package final class AuditBroker: Sendable {
   private let delivery: AuditDelivery
   private let allowsPrefix: Bool
   private let configuration = Locked(EnabledDevices())
-  private let entryMetrics: EntryMetrics
 
   /// - Parameters:
   ///   - waitLimit: how long one entry waits for all devices together.
@@ -78,17 +77,17 @@ package final class AuditBroker: Sendable {
     self.log = log
     self.metrics = metrics
     self.waitLimit = waitLimit
-    delivery = AuditDelivery(waitLimit: waitLimit, log: log)
     self.allowsPrefix = allowsPrefix
-    entryMetrics = EntryMetrics(
+    let entryMetrics: EntryMetrics = EntryMetrics(
       requests: metrics.summary("vault.audit.log_request"), responses: metrics.summary("vault.audit.log_response"),
       requestFailures: metrics.counter("vault.audit.log_request_failure"),
       responseFailures: metrics.counter("vault.audit.log_response_failure"))
+    delivery = AuditDelivery(waitLimit: waitLimit, clock: clock, log: log, metrics: entryMetrics)
     setHeaders(Self.standardHeaders)
   }
 
   /// False if no device is enabled, so callers need not prepare entries.
-  package var isEnabled: Bool { !devices.isEmpty }
+  package var isEnabled: Bool { configuration.withLock { !$0.devices.isEmpty } }
 
   /// The paths of all devices, sorted.
   package var paths: [String] { devices.map(\.path).sorted() }
@@ -250,11 +249,11 @@ package final class AuditBroker: Sendable {
   ) throws(AuditFailure) -> AuditReceipt {
     let state = current
     if state.devices.isEmpty { return AuditReceipt(request: request, caller: caller, parts: []) }
-    let start = waitLimit.now()
+    let start: UInt64? = writesWithResponse ? nil : waitLimit.now()
     let sharedData = SharedData.of(request, state.headers)
     let time = clock.now()
     let parts = state.recipients(request).map { Self.part($0, request, caller, sharedData) }
-    if writesWithResponse {
+    guard let start else {
       return AuditReceipt(
         request: request, caller: caller, parts: parts, pending: AuditReceipt.Pending(time: time, error: error))
     }
@@ -262,10 +261,7 @@ package final class AuditBroker: Sendable {
       let entry = part.requestEntry(at: time, error: error)
       return AuditDelivery.Line(device: part.device, bytes: part.device.lines(for: [entry], about: request))
     }
-    let failure = delivery.deliver(lines, .request, since: start, mayUseReserve: request.isEssential)
-    let spent = TimeSpan(nanoseconds: Int64(clamping: waitLimit.now() &- start))
-    entryMetrics.record(.request, milliseconds: Double(spent.nanoseconds) / 1_000_000, failed: failure != nil)
-    if let failure { throw failure }
+    let spent: TimeSpan = try delivery.deliver(lines, .request, since: start, mayUseReserve: request.isEssential)
     return AuditReceipt(request: request, caller: caller, parts: parts, spent: spent)
   }
 
@@ -287,22 +283,17 @@ package final class AuditBroker: Sendable {
       var part =
         receipt.parts.first { $0.device === device }
         ?? Self.part(device, receipt.request, receipt.caller, SharedData.of(receipt.request, state.headers))
-      var entries: [AuditEntry] = []
-      if let pending = receipt.pending {
-        entries.append(part.requestEntry(at: pending.time, error: pending.error))
-      }
+      let first: AuditEntry? = receipt.pending.map { part.requestEntry(at: $0.time, error: $0.error) }
       if let caller { part = part.by(caller) }
-      entries.append(
-        AuditEntry(kind: "response", time: time, error: error, part: part, response: response, isList: isList))
+      let last: AuditEntry = AuditEntry(
+        kind: "response", time: time, error: error, part: part, response: response, isList: isList)
+      let entries: [AuditEntry] = first.map { [$0, last] } ?? [last]
       lines.append(
         AuditDelivery.Line(
           device: device, bytes: device.lines(for: entries, cachedHashes: part.hashedTexts, about: receipt.request)))
     }
-    let kinds: EntryMetrics.Kinds = receipt.pending == nil ? .response : [.request, .response]
-    let failure = delivery.deliver(
-      lines, kinds, since: start, spent: receipt.spent, mayUseReserve: receipt.request.isEssential)
-    entryMetrics.record(kinds, milliseconds: Double(waitLimit.now() &- start) / 1_000_000, failed: failure != nil)
-    if let failure { throw failure }
+    let kinds: EntryMetrics.Kinds = receipt.pending == nil ? .response : .both
+    try delivery.deliver(lines, kinds, since: start, spent: receipt.spent, mayUseReserve: receipt.request.isEssential)
   }
 
   /// Data that is the same for all devices.

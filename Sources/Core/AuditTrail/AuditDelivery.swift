@@ -3,17 +3,27 @@ internal import Primitives
 internal import ServerLogging
 
 /// Writes entries to all matching devices within the wait limit.
-struct AuditDelivery: Sendable {
+final class AuditDelivery: Sendable {
   /// The bytes for one device.
   struct Line {
     let device: AuditDeviceHandle
     let bytes: [UInt8]
   }
 
-  let waitLimit: WaitLimit
-  let log: Logger
+  private let waitLimit: WaitLimit
+  private let clock: WallClock
+  private let log: Logger
+  /// For all devices together.
+  private let metrics: EntryMetrics
 
-  /// Returns nil if at least one device has written the entries, or if `lines` is empty.
+  init(waitLimit: WaitLimit, clock: WallClock, log: Logger, metrics: EntryMetrics) {
+    self.waitLimit = waitLimit
+    self.clock = clock
+    self.log = log
+    self.metrics = metrics
+  }
+
+  /// Succeeds if at least one device has written the entries, or if `lines` is empty.
   ///
   /// Devices with their own thread come first in `lines` and work in parallel. All of them share the remaining time of
   /// the limit. Only if no device has written by then, the full limit applies once more.
@@ -21,23 +31,31 @@ struct AuditDelivery: Sendable {
   ///   - start: when the work on the entries began.
   ///   - spent: how long the request has waited for devices before.
   ///   - mayUseReserve: whether the devices may use their reserves if none of them can write otherwise.
+  /// - Returns: the time since `start`.
+  @discardableResult
   func deliver(
-    _ lines: [Line], _ kinds: EntryMetrics.Kinds, since start: UInt64, spent: TimeSpan = .zero, mayUseReserve: Bool
-  ) -> AuditFailure? {
+    _ lines: [Line], _ kinds: EntryMetrics.Kinds, since start: UInt64, spent: TimeSpan = .zero,
+    mayUseReserve: @autoclosure () -> Bool
+  ) throws(AuditFailure) -> TimeSpan {
     var attempts = lines.map { line in
       Attempt(device: line.device, progress: line.device.writer.submit(line.bytes))
     }
     waitForDevices(&attempts, spent: spent)
-    if mayUseReserve, !attempts.contains(where: \.hasEntry) { writeToReserves(lines, &attempts) }
+    if !attempts.contains(where: \.hasEntry), mayUseReserve() { writeToReserves(lines, &attempts) }
     var failed: [String] = []
-    let duration = Double(waitLimit.now() &- start) / 1_000_000
+    let duration: TimeSpan = TimeSpan(nanoseconds: Int64(clamping: waitLimit.now() &- start))
+    let milliseconds: Double = Double(duration.nanoseconds) / 1_000_000
+    let now: Timestamp = clock.now()
     for attempt in attempts {
       let failure = attempt.failure
       if failure != nil { failed.append(attempt.device.path) }
       report(attempt.device, failure)
-      attempt.device.entryMetrics.record(kinds, milliseconds: duration, failed: failure != nil)
+      attempt.device.entryMetrics.record(kinds, milliseconds: milliseconds, at: now, failed: failure != nil)
     }
-    return !lines.isEmpty && failed.count == lines.count ? AuditFailure(devices: failed) : nil
+    let haveAllFailed: Bool = !lines.isEmpty && failed.count == lines.count
+    metrics.record(kinds, milliseconds: milliseconds, at: now, failed: haveAllFailed)
+    if haveAllFailed { throw AuditFailure(devices: failed) }
+    return duration
   }
 
   private struct Attempt {
@@ -70,8 +88,7 @@ struct AuditDelivery: Sendable {
     for attempt in attempts { if case .waiting = attempt.progress { isWaiting = true } }
     guard isWaiting else { return }
     let fullDeadline = waitLimit.deadline(after: waitLimit.bound)
-    let remaining = TimeSpan(nanoseconds: max(0, waitLimit.bound.nanoseconds &- max(0, spent.nanoseconds)))
-    let remainingDeadline = min(fullDeadline, waitLimit.deadline(after: remaining))
+    let remainingDeadline: UInt64 = fullDeadline &- UInt64(clamping: min(spent, waitLimit.bound).nanoseconds)
     for deadline in [remainingDeadline, fullDeadline] {
       var waitingCount = 0
       for index in attempts.indices.reversed() {

@@ -43,7 +43,7 @@ package final class AuditDeviceHandle: Sendable {
   func lines(
     for entries: [AuditEntry], cachedHashes: [HashedText] = [], about request: AuditRequest
   ) -> [UInt8] {
-    guard options.exclusions.isEmpty, options.format == .json else {
+    guard options.exclusions.isEmpty, case .json = options.format else {
       return entries.reduce(into: []) { lines, entry in
         var writer = EntryWriter(self, cachedHashes: cachedHashes, reserving: entry.estimatedBytes)
         writer.entry(entry)

@@ -13,8 +13,10 @@ final class DeviceWriter: Sendable {
   /// The entries of one write. Unchecked because the queue's lock guards everything except for the outcome, which never
   /// changes after it is set.
   final class Batch: @unchecked Sendable {
-    fileprivate var bytes: [UInt8] = []
-    fileprivate var entries = 0
+    /// The writer joins them, so that nobody copies bytes under the lock.
+    fileprivate var lines: [[UInt8]] = []
+    fileprivate var byteCount: Int = 0
+    fileprivate var entries: Int { lines.count }
     fileprivate var outcome: Result<Void, AuditDeviceError>?
     /// Whether there is an outcome. It can be read without the lock.
     fileprivate let isDone = Atomic(false)
@@ -75,7 +77,7 @@ final class DeviceWriter: Sendable {
     let mayWrite = queue.wait(atMost: waitLimit.adjustedWait(waitLimit.bound)) { queue -> Bool? in
       if queue.isClosed { return false }
       guard queue.writeStart == nil else { return nil }
-      self.markWriting(&queue, self.waitLimit.now())
+      self.markWriting(&queue)
       return true
     }
     queue.withLock { $0.waiters -= 1 }
@@ -112,32 +114,34 @@ final class DeviceWriter: Sendable {
       case write
       case queued(Progress)
     }
-    let now = waitLimit.now()
     let canWriteDirectly = !hasThread && Fiber.current == nil
     let decide = { (queue: inout Queue) -> Action in
       if queue.isClosed { return .queued(.finished(.failure(Self.closed))) }
       if canWriteDirectly, queue.writeStart == nil, queue.collecting.entries == 0 {
-        self.markWriting(&queue, now)
+        self.markWriting(&queue)
         return .write
       }
-      if let since = queue.writeStart, now > since,
-        now - since >= UInt64(max(0, self.waitLimit.bound.nanoseconds))
-      {
+      if let since: UInt64 = queue.writeStart, self.isOverdue(since: since) {
         return .queued(.finished(.failure(Self.unresponsive)))
       }
       let batch = queue.collecting
-      if batch.entries > 0, batch.bytes.count + line.count > Self.maxWaitingBytes {
+      if batch.entries > 0, batch.byteCount + line.count > Self.maxWaitingBytes {
         return .queued(.finished(.failure(Self.unresponsive)))
       }
-      if batch.entries == 0 { batch.bytes = line } else { batch.bytes.append(contentsOf: line) }
-      batch.entries += 1
+      batch.lines.append(line)
+      batch.byteCount += line.count
       return .queued(.waiting(batch))
     }
     // Only the device's own thread has to be woken for a new entry.
     switch hasThread ? queue.update(decide) : queue.withLock(decide) {
-    case .write: return .finished(perform(line, for: nil))
+    case .write: return .finished(perform([line], for: nil))
     case .queued(let progress): return progress
     }
+  }
+
+  private func isOverdue(since start: UInt64) -> Bool {
+    let now: UInt64 = waitLimit.now()
+    return now > start && now - start >= UInt64(clamping: waitLimit.bound.nanoseconds)
   }
 
   /// Returns `waiting` if the device has not finished by the deadline. The caller may call it again.
@@ -155,7 +159,7 @@ final class DeviceWriter: Sendable {
       }
       switch action {
       case .finished(let outcome): return .finished(outcome)
-      case .write((let next, let bytes)): _ = perform(bytes, for: next)
+      case .write((let next, let lines)): _ = perform(lines, for: next)
       case nil: return .waiting(batch)
       }
     }
@@ -184,7 +188,7 @@ final class DeviceWriter: Sendable {
 
   private enum Action {
     case finished(Result<Void, AuditDeviceError>)
-    case write((Batch, [UInt8]))
+    case write((Batch, [[UInt8]]))
   }
 
   private func nextAction(_ queue: inout Queue, _ batch: Batch) -> Action? {
@@ -203,29 +207,29 @@ final class DeviceWriter: Sendable {
     if isIdle { device.close() }
   }
 
-  private func markWriting(_ queue: inout Queue, _ now: UInt64) {
-    queue.writeStart = now
+  private func markWriting(_ queue: inout Queue) {
+    queue.writeStart = waitLimit.now()
     isWriting.store(true, ordering: .relaxed)
   }
 
-  private func takeBatch(_ queue: inout Queue) -> (Batch, [UInt8]) {
+  private func takeBatch(_ queue: inout Queue) -> (Batch, [[UInt8]]) {
     let batch = queue.collecting
     queue.collecting = Batch()
-    markWriting(&queue, waitLimit.now())
-    let bytes = batch.bytes
-    batch.bytes = []
-    return (batch, bytes)
+    markWriting(&queue)
+    let lines: [[UInt8]] = batch.lines
+    batch.lines = []
+    return (batch, lines)
   }
 
-  /// Writes the bytes, and then the entries that arrived meanwhile, for a few rounds. Otherwise, another thread would
+  /// Writes the lines, and then the entries that arrived meanwhile, for a few rounds. Otherwise, another thread would
   /// have to be woken for them.
-  /// - Parameter batch: the batch that the bytes belong to. Nil for a single entry of this thread.
+  /// - Parameter batch: the batch that the lines belong to. Nil for a single entry of this thread.
   /// - Returns: the outcome of the first write.
-  private func perform(_ bytes: [UInt8], for batch: Batch?) -> Result<Void, AuditDeviceError> {
-    let first = deliver(bytes)
+  private func perform(_ lines: [[UInt8]], for batch: Batch?) -> Result<Void, AuditDeviceError> {
+    let first = deliver(lines)
     var done = (batch: batch, outcome: first)
     for round in 0... {
-      let (next, mustWake, isLast) = queue.withLock { queue -> ((Batch, [UInt8])?, Bool, Bool) in
+      let (next, mustWake, isLast) = queue.withLock { queue -> ((Batch, [[UInt8]])?, Bool, Bool) in
         if let batch = done.batch {
           batch.outcome = done.outcome
           batch.isDone.store(true, ordering: .releasing)
@@ -247,13 +251,23 @@ final class DeviceWriter: Sendable {
   /// How many batches of other requests a thread writes before it continues with its own request.
   private static let maxRounds = 4
 
-  private func deliver(_ bytes: [UInt8]) -> Result<Void, AuditDeviceError> {
-    do throws(AuditDeviceError) { return .success(try device.write(bytes)) } catch { return .failure(error) }
+  private func deliver(_ lines: [[UInt8]]) -> Result<Void, AuditDeviceError> {
+    do throws(AuditDeviceError) { return .success(try device.write(Self.joined(lines))) } catch {
+      return .failure(error)
+    }
+  }
+
+  private static func joined(_ lines: [[UInt8]]) -> [UInt8] {
+    if lines.count == 1 { return lines[0] }
+    var bytes: [UInt8] = []
+    bytes.reserveCapacity(lines.reduce(0) { $0 + $1.count })
+    for line in lines { bytes += line }
+    return bytes
   }
 
   private func writeUntilClosed() {
     while true {
-      let next = queue.wait { queue -> (Batch, [UInt8])?? in
+      let next = queue.wait { queue -> (Batch, [[UInt8]])?? in
         if queue.collecting.entries > 0 { return .some(takeBatch(&queue)) }
         return queue.isClosed ? .some(nil) : nil
       }

@@ -8,6 +8,7 @@ final class EntryMetrics: Sendable {
     let rawValue: Int
     static let request = Kinds(rawValue: 1)
     static let response = Kinds(rawValue: 2)
+    static let both: Kinds = [.request, .response]
   }
 
   private let requests: Summary
@@ -23,13 +24,13 @@ final class EntryMetrics: Sendable {
   }
 
   /// If several entries are written together, each kind is counted.
-  func record(_ kinds: Kinds, milliseconds: Double, failed: Bool) {
+  func record(_ kinds: Kinds, milliseconds: Double, at now: Timestamp, failed: Bool) {
     if kinds.contains(.request) {
-      requests.observe(milliseconds: milliseconds)
+      requests.observe(milliseconds: milliseconds, at: now)
       if failed { requestFailures.increment() }
     }
     if kinds.contains(.response) {
-      responses.observe(milliseconds: milliseconds)
+      responses.observe(milliseconds: milliseconds, at: now)
       if failed { responseFailures.increment() }
     }
   }

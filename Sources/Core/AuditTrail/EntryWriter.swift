@@ -9,8 +9,7 @@ struct HashedText: Sendable {
 
 /// Formats entries for one device. Members are sorted by name. Empty ones are omitted.
 struct EntryWriter: ~Copyable {
-  private let options: AuditOptions
-  private let hash: SaltedHash
+  private let device: AuditDeviceHandle
   private var json: JSONWriter
   /// Tokens and accessors occur more than once, but are hashed only once.
   private var hashed: [HashedText]
@@ -18,8 +17,7 @@ struct EntryWriter: ~Copyable {
   private var isLimited = false
 
   init(_ device: AuditDeviceHandle, cachedHashes hashed: [HashedText] = [], reserving capacity: Int) {
-    options = device.options
-    hash = device.hash
+    self.device = device
     json = JSONWriter(reserving: capacity)
     self.hashed = hashed
   }
@@ -115,7 +113,8 @@ struct EntryWriter: ~Copyable {
     secret("client_token", request.clientToken)
     accessor("client_token_accessor", request.clientTokenAccessor)
     let rules = RedactedJSON.Rules(
-      hash: options.isRaw ? nil : hash, hashesNumbers: true, clearKeys: request.mount?.clearRequestKeys ?? [])
+      hash: device.options.isRaw ? nil : device.hash, hashesNumbers: true,
+      clearKeys: request.mount?.clearRequestKeys ?? [])
     var isRecorded = !request.omitsData
     if isRecorded, let data { isRecorded = self.data(data, rules) }
     // The fields of a read are in its query.
@@ -128,7 +127,7 @@ struct EntryWriter: ~Copyable {
         json.beginArray()
         // `log_raw` does not apply to these headers, because the operator has configured them to be hashed.
         for value in limited(header.values) {
-          if header.isHashed { json.raw(hash.quoted(value)) } else { json.string(value) }
+          if header.isHashed { json.raw(device.hash.quoted(value)) } else { json.string(value) }
         }
         json.endArray()
       }
@@ -164,9 +163,9 @@ struct EntryWriter: ~Copyable {
     }
     if let data = response.data, !data.isNull, data != .emptyObject {
       let rules = RedactedJSON.Rules(
-        hash: options.isRaw ? nil : hash, hashesNumbers: response.isSecret,
+        hash: device.options.isRaw ? nil : device.hash, hashesNumbers: response.isSecret,
         clearKeys: response.mount?.clearResponseKeys ?? [],
-        elidesLists: isList && options.elidesLists)
+        elidesLists: isList && device.options.elidesLists)
       if !self.data(data, rules) { summary(of: data.bytes) }
     }
     if !response.headers.isEmpty {
@@ -241,7 +240,7 @@ struct EntryWriter: ~Copyable {
   private mutating func summary(of data: [UInt8]) {
     if data.isEmpty { return }
     json.name("data_hash")
-    let hash = hash
+    let hash: SaltedHash = device.hash
     json.raw { out in data.withUnsafeBytes { hash.appendQuoted($0, to: &out) } }
     number("data_size", Int64(data.count))
   }
@@ -277,15 +276,15 @@ struct EntryWriter: ~Copyable {
   }
 
   private mutating func accessor(_ name: StaticString, _ value: String) {
-    if options.hashesAccessors { secret(name, value) } else { string(name, value) }
+    if device.options.hashesAccessors { secret(name, value) } else { string(name, value) }
   }
 
   private mutating func secret(_ name: StaticString, _ value: String) {
     if value.isEmpty { return }
     json.name(name)
-    if options.isRaw { return json.string(limited(value)) }
+    if device.options.isRaw { return json.string(limited(value)) }
     for cached in hashed where cached.text == value { return json.raw(cached.quoted) }
-    let quoted = hash.quoted(value)
+    let quoted = device.hash.quoted(value)
     hashed.append(HashedText(text: value, quoted: quoted))
     json.raw(quoted)
   }

@@ -5,7 +5,12 @@ package enum AccessOperation: String, Sendable, CaseIterable {
   case read, list, scan, create, update, patch, delete, help
 
   /// Whether the path names a folder.
-  package var listsNames: Bool { self == .list || self == .scan }
+  package var listsNames: Bool {
+    switch self {
+    case .list, .scan: true
+    case .read, .create, .update, .patch, .delete, .help: false
+    }
+  }
 }
 
 /// The capabilities of a rule. `deny` overrides all others.

@@ -25,8 +25,9 @@ package struct AccessDecision: Sendable, Equatable {
   package var isAllowed: Bool { refusal == nil }
 }
 
-/// The rule that decides about a request, and its position in the ACL.
-struct DecidingRule {
+/// The rule that decides about a request, and its position in the ACL. It is a class, so that a request does not copy
+/// the permissions.
+final class DecidingRule: Sendable {
   enum Location {
     case exact, exactWithoutSlash
     case prefix(Int)
@@ -37,13 +38,16 @@ struct DecidingRule {
   let location: Location
   let permissions: Permissions
 
-  var denies: Bool { permissions.capabilities.contains(.deny) }
-}
+  init(location: Location, permissions: Permissions) {
+    self.location = location
+    self.permissions = permissions
+  }
 
-extension DecidingRule {
-  init(_ pattern: PolicyPath, _ permissions: Permissions) {
+  convenience init(_ pattern: PolicyPath, _ permissions: Permissions) {
     self.init(location: .written(pattern), permissions: permissions)
   }
+
+  var denies: Bool { permissions.capabilities.contains(.deny) }
 }
 
 /// The combined rules of all policies of a token. Exactly one rule, the most specific match, decides about a request.
@@ -51,30 +55,41 @@ extension DecidingRule {
 /// Callers pass paths that are relative to the target namespace. Rules are kept relative to the token's namespace, so
 /// they have the precedence of their complete paths.
 package final class CompiledACL: Sendable {
+  /// An array would hash its bytes one by one.
+  private struct ExactPath: Hashable {
+    let bytes: [UInt8]
+
+    func hash(into hasher: inout Hasher) { bytes.withUnsafeBytes { hasher.combine(bytes: $0) } }
+  }
+
   private struct PrefixRule: Sendable {
     let prefix: [UInt8]
     /// The index of the longest other prefix that is a prefix of this one.
     let shorter: Int?
     let precedence: Precedence
-    let permissions: Permissions
+    let deciding: DecidingRule
+    var permissions: Permissions { deciding.permissions }
   }
 
   private struct SegmentRule: Sendable {
     let segments: [PolicyPath.Segment]
     let isOpen: Bool
     let precedence: Precedence
-    let permissions: Permissions
+    let deciding: DecidingRule
+    var permissions: Permissions { deciding.permissions }
   }
 
   package let isRoot: Bool
   /// Without a `deny` or a factor, the other paths of a request need not be looked up.
   package let hasDenials: Bool
+  /// If false, nothing in a `RequestMeaning` but the route's other names can change a decision.
+  package let needsMeaning: Bool
   /// The way from the token's namespace to the target.
   let base: [UInt8]
   let rules: [PolicyPath: Permissions]
   /// The paths that a normal form can change.
   let unusual: [PolicyPath]
-  private let exact: [[UInt8]: Permissions]
+  private let exact: [ExactPath: DecidingRule]
   /// Sorted by bytes.
   private let prefixes: [PrefixRule]
   /// Sorted by precedence, highest first.
@@ -111,18 +126,17 @@ package final class CompiledACL: Sendable {
     rules = joined
     hasDenials = joined.values.contains { $0.capabilities.contains(.deny) || !$0.control.isEmpty }
     unusual = joined.keys.filter(\.isUnusual)
-    var exact: [[UInt8]: Permissions] = [:]
+    needsMeaning = hasDenials || !unusual.isEmpty || joined.values.contains { !$0.parameters.isEmpty }
+    var exact: [ExactPath: DecidingRule] = [:]
     var byPrefix: [(prefix: [UInt8], permissions: Permissions)] = []
-    var segmented: [SegmentRule] = []
+    var bySegments: [(segments: [PolicyPath.Segment], isOpen: Bool, precedence: Precedence, permissions: Permissions)] =
+      []
     for (pattern, permissions) in joined {
       switch pattern {
-      case .exact(let path): exact[path] = permissions
+      case .exact(let path): exact[ExactPath(bytes: path)] = DecidingRule(location: .exact, permissions: permissions)
       case .prefix(let prefix): byPrefix.append((prefix, permissions))
       case .segments(let segments, let isOpen):
-        segmented.append(
-          SegmentRule(
-            segments: segments, isOpen: isOpen, precedence: Precedence(segments: segments, isOpen: isOpen),
-            permissions: permissions))
+        bySegments.append((segments, isOpen, Precedence(segments: segments, isOpen: isOpen), permissions))
       }
     }
     byPrefix.sort { $0.prefix.lexicographicallyPrecedes($1.prefix) }
@@ -132,11 +146,16 @@ package final class CompiledACL: Sendable {
       while let at = shorter, !prefix.starts(with: prefixes[at].prefix) { shorter = prefixes[at].shorter }
       prefixes.append(
         PrefixRule(
-          prefix: prefix, shorter: shorter, precedence: Precedence(prefix: prefix), permissions: permissions))
+          prefix: prefix, shorter: shorter, precedence: Precedence(prefix: prefix),
+          deciding: DecidingRule(location: .prefix(prefixes.count), permissions: permissions)))
     }
     self.exact = exact
     self.prefixes = prefixes
-    self.segmented = segmented.sorted { $0.precedence > $1.precedence }
+    segmented = bySegments.sorted { $0.precedence > $1.precedence }.enumerated().map { index, rule in
+      SegmentRule(
+        segments: rule.segments, isOpen: rule.isOpen, precedence: rule.precedence,
+        deciding: DecidingRule(location: .segmented(index), permissions: rule.permissions))
+    }
   }
 
   /// - Parameters:
@@ -147,7 +166,7 @@ package final class CompiledACL: Sendable {
     meaning: RequestMeaning = RequestMeaning()
   ) -> AccessDecision {
     if isRoot { return AccessDecision(hasSudo: true, grantingPolicies: [.root], isRoot: true) }
-    if operation == .help { return AccessDecision() }
+    if case .help = operation { return AccessDecision() }
     guard let rule = rule(for: operation, path: path, spelledAs: meaning) else {
       return AccessDecision(refusal: .noRule)
     }
@@ -207,8 +226,8 @@ package final class CompiledACL: Sendable {
     if isRoot { return true }
     let mount = bytes(prefix)
     let withoutSlash = mount.last == UInt8(ascii: "/") ? mount.dropLast() : mount[...]
-    for (path, permissions) in exact where permissions.capabilities.grantsAnything {
-      if path.starts(with: mount) || path.elementsEqual(withoutSlash) { return true }
+    for (path, rule) in exact where rule.permissions.capabilities.grantsAnything {
+      if path.bytes.starts(with: mount) || path.bytes.elementsEqual(withoutSlash) { return true }
     }
     let covering = longestPrefix(of: mount[...])
     if let covering, prefixes[covering].permissions.capabilities.grantsAnything { return true }
@@ -231,7 +250,7 @@ package final class CompiledACL: Sendable {
       let members = rules.sorted { $0.0.utf8.lexicographicallyPrecedes($1.0.utf8) }
       return .object(JSONObject(members: members.map { JSONObject.Member(name: $0.0, value: $0.1.resultant) }))
     }
-    let exactPaths = exact.map { (PolicyPath.exact($0.key).description, $0.value) }
+    let exactPaths = exact.map { (PolicyPath.exact($0.key.bytes).description, $0.value.permissions) }
     let globs = prefixes.map { (PolicyPath.prefix($0.prefix).description, $0.permissions) }
     let patterns = segmented.map {
       (PolicyPath.segments($0.segments, isOpen: $0.isOpen).description, $0.permissions)
@@ -256,11 +275,11 @@ package final class CompiledACL: Sendable {
   }
 
   private func rule(_ path: [UInt8], of operation: AccessOperation) -> DecidingRule? {
-    if let found = exact[path] { return DecidingRule(location: .exact, permissions: found) }
+    if let found: DecidingRule = exact[ExactPath(bytes: path)] { return found }
     if operation.listsNames, path.last == UInt8(ascii: "/") {
       let withoutSlash = path.dropLast()
-      if let found = exact[Array(withoutSlash)] {
-        return DecidingRule(location: .exactWithoutSlash, permissions: found)
+      if let found: DecidingRule = exact[ExactPath(bytes: Array(withoutSlash))] {
+        return DecidingRule(location: .exactWithoutSlash, permissions: found.permissions)
       }
       guard let forName = glob(withoutSlash) else { return glob(path[...]) }
       // Whoever denies or controls `hr/*` below an allowed `*` also means the names in `hr/`. Vault has no scans,
@@ -284,13 +303,11 @@ package final class CompiledACL: Sendable {
 
   private func glob(_ path: ArraySlice<UInt8>) -> DecidingRule? {
     let covering = longestPrefix(of: path)
-    for (i, rule) in segmented.enumerated() {
+    for rule in segmented {
       if let covering, prefixes[covering].precedence > rule.precedence { break }
-      if PolicyPath.matches(rule.segments, isOpen: rule.isOpen, path) {
-        return DecidingRule(location: .segmented(i), permissions: rule.permissions)
-      }
+      if PolicyPath.matches(rule.segments, isOpen: rule.isOpen, path) { return rule.deciding }
     }
-    return covering.map { DecidingRule(location: .prefix($0), permissions: prefixes[$0].permissions) }
+    return covering.map { prefixes[$0].deciding }
   }
 
   /// The pattern of a rule that `rule(for:path:)` returned for the path.

@@ -2,7 +2,7 @@ package import JSONText
 internal import Primitives
 
 /// The fields of a route.
-package protocol ParameterDeclarations: Sendable {
+package protocol ParameterDeclarations: AnyObject, Sendable {
   /// Nil if the route does not declare the field.
   func parameter(_ name: String) -> DeclaredParameter?
   /// Values in the path that set the same thing as a field.

@@ -81,7 +81,7 @@ struct Permissions: Sendable {
   }
 
   func policies(granting capability: CapabilitySet) -> [PolicyName] {
-    sources.filter { $0.capabilities.contains(capability) }.map(\.policy)
+    sources.compactMap { $0.capabilities.contains(capability) ? $0.policy : nil }
   }
 
   /// Why the request is denied; nil if it is allowed.

@@ -225,10 +225,10 @@ package struct HTTPGateway: HTTPHandler {
 
   /// The path below the API's prefix, decoded.
   private static func path(_ target: String, _ operation: Operation) throws(EngineError) -> String {
-    let encoded = target.utf8.dropFirst(apiPrefix.utf8.count)
     guard isText(target) else { throw notText(operation) }
     // Most paths contain no escapes. Searching the whole target is faster than searching a slice.
-    if !target.containsByte(where: { $0 == UInt8(ascii: "%") }) { return String(Substring(encoded)) }
+    if !target.containsByte(where: { $0 == UInt8(ascii: "%") }) { return target.part(from: apiPrefix.utf8.count) }
+    let encoded: Substring.UTF8View = target.utf8.dropFirst(apiPrefix.utf8.count)
     guard let bytes = PercentEncoding.decodeBytes(encoded) else { throw EngineError(status: 400, messages: []) }
     guard let path = String(validating: bytes, as: UTF8.self) else { throw notText(operation) }
     return path
@@ -410,7 +410,7 @@ extension HTTPRequest {
   var namespace: NamespaceHeader { NamespaceHeader(headers.values("x-vault-namespace")) }
 }
 
-private struct HeaderView: HeaderSource {
+private final class HeaderView: HeaderSource {
   let headers: HTTPHeaders
   /// A header that only trusted proxies may set; nil if this request may have it.
   private let removed: String?

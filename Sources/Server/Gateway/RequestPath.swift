@@ -4,24 +4,8 @@ internal import Primitives
 enum RequestPath {
   /// The path without empty, `.` and `..` segments. Nil if it has none, which is the usual case.
   static func cleaned(_ path: String) -> String? {
-    var previous: UInt8 = 0
-    var needsCleaning = path.utf8.first != UInt8(ascii: "/")
-    var dots = 0
-    var isOnlyDots = false
-    for byte in path.utf8 {
-      if byte == UInt8(ascii: "/") {
-        if previous == UInt8(ascii: "/") || (isOnlyDots && (dots == 1 || dots == 2)) { needsCleaning = true }
-        dots = 0
-        isOnlyDots = true
-      } else if byte == UInt8(ascii: ".") {
-        dots += 1
-      } else {
-        isOnlyDots = false
-      }
-      previous = byte
-    }
-    if isOnlyDots && (dots == 1 || dots == 2) { needsCleaning = true }
-    guard needsCleaning else { return nil }
+    var path: String = path
+    guard path.withUTF8(needsCleaning) else { return nil }
     var segments: [Substring] = []
     for segment in path.split(separator: "/") {
       switch segment {
@@ -32,5 +16,20 @@ enum RequestPath {
     }
     let joined = "/" + segments.joined(separator: "/")
     return path.hasSuffix("/") && joined != "/" ? joined + "/" : joined
+  }
+
+  private static func needsCleaning(_ path: UnsafeBufferPointer<UInt8>) -> Bool {
+    guard path.first == UInt8(ascii: "/") else { return true }
+    // The length of the current segment; nil if it has other bytes than dots.
+    var dots: Int? = 0
+    for byte in path.dropFirst() {
+      if byte == UInt8(ascii: "/") {
+        if let dots, dots <= 2 { return true }
+        dots = 0
+      } else {
+        dots = byte == UInt8(ascii: ".") ? dots.map { $0 + 1 } : nil
+      }
+    }
+    return dots == 1 || dots == 2
   }
 }

@@ -72,7 +72,7 @@ extension Exchange {
     if control != nil { return request.id }
     guard let traits: RouteTraits = route?.traits, cachedToken != nil else { return "" }
     if traits.contains(.beginsApproval) { return request.id }
-    guard !traits.isDisjoint(with: [.namesApproval, .wrappingToken]) else { return "" }
+    guard traits.contains(.namesApproval) || traits.contains(.wrappingToken) else { return "" }
     let tokens: NamespaceTokens = NamespaceTokens(state.tokens, in: namespace.id)
     let named: TokenEntry? =
       try? traits.contains(.namesApproval)

@@ -10,12 +10,15 @@ internal import Tokens
 struct RequestRecord {
   private let broker: AuditBroker
   private let exchange: Exchange
+  private let mount: AuditMount?
   private var receipt: AuditReceipt?
   private var refusal: String?
 
   init(_ exchange: Exchange, broker: AuditBroker) {
     self.exchange = exchange
     self.broker = broker
+    // If the caller has no valid token, the log does not reveal which mount the request was for.
+    mount = exchange.mountSnapshot?.audited(isIdentified: exchange.cachedToken != nil || exchange.isOpen)
   }
 
   /// Records the request. Call this before the request is performed.
@@ -39,8 +42,8 @@ struct RequestRecord {
     request.approvalID = exchange.approvalID
     request.clientToken = inbound.token
     if let token = exchange.cachedToken {
-      request.clientTokenAccessor = token.entry.accessor
-      request.clientID = token.entry.clientID
+      request.clientTokenAccessor = token.principal.accessor
+      request.clientID = token.principal.clientID
     }
     request.data = exchange.fields
     request.headers = { inbound.headers.values($0) }
@@ -110,12 +113,6 @@ struct RequestRecord {
     return refusal != nil && !state.hasUsableEntity(token)
   }
 
-  private var mount: AuditMount? {
-    // If the caller has no valid token, the log does not reveal which mount the request was for.
-    let isIdentified = exchange.cachedToken != nil || exchange.isOpen
-    return exchange.mountSnapshot?.audited(isIdentified: isIdentified)
-  }
-
   private var caller: AuditCaller? {
     let isAllowed = refusal == nil
     guard let token = exchange.cachedToken else {
@@ -127,22 +124,22 @@ struct RequestRecord {
         return auth
       }
     }
-    let (granting, identityPolicies) = (exchange.grantingPolicies, exchange.identityPolicies)
-    let decision = TokenAuditCache.Decision(
-      isAllowed: isAllowed, granting: granting, identity: identityPolicies, namespace: exchange.namespace.id,
-      below: policiesBelow(token.entry))
-    let home: NamespacePath? = token.entry.namespaceID.isRoot ? nil : try? state.namespace(of: token.entry).path
-    let text = exchange.request.token
     let namespace: Namespace = exchange.namespace
+    let decision = TokenAuditCache.Decision(
+      isAllowed: isAllowed, granting: exchange.grantingPolicies, identity: exchange.identityPolicies,
+      namespace: namespace.id, below: policiesBelow(token.entry))
+    let home: NamespacePath? =
+      namespace.enclosing(token.entry.namespaceID)?.path ?? (try? state.namespace(of: token.entry).path)
+    let text = exchange.request.token
     return AuditCaller(TokenAuditCache.memory(of: token, after: decision)) {
-      var auth = Self.auditAuth(of: token.entry, text: text, identityPolicies: identityPolicies)
+      var auth = Self.auditAuth(of: token.entry, text: text, identityPolicies: decision.identity)
       auth.namespacePath = home?.description ?? ""
       for policy in decision.below { auth.namespacePolicies[policy.namespace, default: []].append(policy.name) }
       auth.remainingUses = token.entry.numberOfUses
       auth.tokenTTL = token.entry.ttl
       auth.tokenIssueTime = token.entry.issueTime
       auth.policyResults = AuditAuth.PolicyResults(
-        allowed: isAllowed, grantingPolicies: granting.map(namespace.audited))
+        allowed: isAllowed, grantingPolicies: decision.granting.map(namespace.audited))
       return auth
     }
   }

@@ -5,7 +5,7 @@ internal import Primitives
 internal import Tokens
 
 /// Caches the audit data of a token together with the token: one value for each recent policy decision.
-struct TokenAuditCache: Sendable {
+final class TokenAuditCache: Sendable {
   struct Decision: Sendable, Equatable {
     let isAllowed: Bool
     /// The policies that allowed the request.
@@ -18,17 +18,19 @@ struct TokenAuditCache: Sendable {
     let below: [PolicyName]
   }
 
+  private typealias Entry = (decision: Decision, memory: AuditCallerCache)
+
   private static let capacity = 4
-  private var entries: [(decision: Decision, memory: AuditCallerCache)] = []
+  private let entries: [Entry]
+
+  private init(_ entries: [Entry]) { self.entries = entries }
 
   static func memory(of token: CachedToken, after decision: Decision) -> AuditCallerCache {
     token.derivedData.withLock { derivedData in
-      var cache = derivedData as? TokenAuditCache ?? TokenAuditCache()
-      for entry in cache.entries where entry.decision == decision { return entry.memory }
+      let entries: [Entry] = (derivedData as? TokenAuditCache)?.entries ?? []
+      for index in entries.indices where entries[index].decision == decision { return entries[index].memory }
       let memory = AuditCallerCache()
-      if cache.entries.count >= capacity { cache.entries.removeFirst() }
-      cache.entries.append((decision, memory))
-      derivedData = cache
+      derivedData = TokenAuditCache(Array(entries.suffix(capacity - 1)) + [(decision, memory)])
       return memory
     }
   }

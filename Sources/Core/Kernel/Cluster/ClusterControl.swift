@@ -5,7 +5,7 @@ package import SecretMemory
 package import StorageAPI
 
 /// The cluster that replicates the node's storage, as the node sees it.
-package protocol ClusterControl: Sendable {
+package protocol ClusterControl: AnyObject, Sendable {
   /// True if this node may process requests: it has no other nodes, or it is the leader and has all earlier changes.
   var isLeading: Bool { get }
   var hasOtherNodes: Bool { get }

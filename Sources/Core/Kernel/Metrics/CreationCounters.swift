@@ -24,8 +24,9 @@ extension Exchange {
     // The response to a renewal contains an older token.
     guard let entry = outcome.issued?.entry, entry.creationTime == request.received else { return }
     let metrics = node.composition.metrics
-    let issuer = namespace.mounts.resolve(entry.path)?.mount.entry
-    let origin: NamespaceLabels.Labels = [("auth_method", issuer?.type ?? "")] + labels(of: issuer)
+    let issuer: MountSnapshot? = namespace.mounts.resolve(entry.path)?.mount.snapshot
+    let origin: NamespaceLabels.Labels =
+      [("auth_method", issuer?.entry.type ?? "")] + labels(ofMount: issuer?.requestPath ?? "")
     let details: NamespaceLabels.Labels =
       origin + [("creation_ttl", TTLBucket.name(entry.creationTTL)), ("token_type", entry.type.rawValue)]
     metrics.counter("vault.token.creation", details).increment()
@@ -36,11 +37,13 @@ extension Exchange {
   func count(_ lease: Lease, of mount: MountEntry) {
     node.composition.metrics.counter(
       "vault.secret.lease.creation",
-      [("creation_ttl", TTLBucket.name(lease.ttl))] + labels(of: mount) + [("secret_engine", mount.type)]
+      [("creation_ttl", TTLBucket.name(lease.ttl))] + labels(ofMount: mount.requestPath) + [
+        ("secret_engine", mount.type)
+      ]
     ).increment()
   }
 
-  private func labels(of mount: MountEntry?) -> NamespaceLabels.Labels {
-    node.gauges.collection.namespaces.labels(namespace.path, mount: mount?.requestPath ?? "")
+  private func labels(ofMount path: String) -> NamespaceLabels.Labels {
+    node.gauges.collection.namespaces.labels(namespace.path, mount: path)
   }
 }

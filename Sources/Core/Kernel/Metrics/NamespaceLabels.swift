@@ -14,8 +14,8 @@ final class NamespaceLabels: Sendable {
 
   /// `namespace`, after `mount_point` if a mount is given. The paths of tenants' mounts are left empty.
   func labels(_ namespace: NamespacePath, mount: String? = nil) -> Labels {
-    let own: Labels = [("namespace", namespace.isRoot ? "root" : name(of: namespace))]
-    return mount.map { [("mount_point", namespace.isRoot ? $0 : "")] + own } ?? own
+    let own: (String, String) = ("namespace", namespace.isRoot ? "root" : name(of: namespace))
+    return mount.map { [("mount_point", namespace.isRoot ? $0 : ""), own] } ?? [own]
   }
 
   private func name(of namespace: NamespacePath) -> String {

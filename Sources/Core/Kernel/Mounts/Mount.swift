@@ -11,8 +11,7 @@ package final class MountSnapshot: Sendable {
   let timings: RouteTimings?
   fileprivate let namespace: NamespacePath
   private let version: String
-  private let identified: AtomicLazyReference<AuditMount> = AtomicLazyReference()
-  private let anonymous: AtomicLazyReference<AuditMount> = AtomicLazyReference()
+  private let auditMounts: Locked<(identified: AuditMount?, anonymous: AuditMount?)> = Locked((nil, nil))
 
   /// - Parameter timings: those of the previous snapshot. A new path gets new ones.
   init(_ entry: MountEntry, in namespace: NamespacePath, version: String, timings previous: RouteTimings? = nil) {
@@ -26,13 +25,14 @@ package final class MountSnapshot: Sendable {
 
   /// The mount in audit entries, for callers with access to it or for all others. Idle mounts spend no memory on it.
   func audited(isIdentified: Bool) -> AuditMount {
-    if let known: AuditMount = isIdentified ? identified.load() : anonymous.load() { return known }
+    if let known: AuditMount = auditMounts.withLock({ isIdentified ? $0.identified : $0.anonymous }) { return known }
     let mount: AuditMount = AuditMount(
       point: namespace.description + requestPath, type: entry.type, accessor: isIdentified ? entry.accessor : "",
       mountClass: entry.mountClass.rawValue, version: version,
       clearRequestKeys: entry.configuration.auditNonHMACRequestKeys ?? [],
       clearResponseKeys: entry.configuration.auditNonHMACResponseKeys ?? [])
-    return isIdentified ? identified.storeIfNil(mount) : anonymous.storeIfNil(mount)
+    auditMounts.withLock { if isIdentified { $0.identified = mount } else { $0.anonymous = mount } }
+    return mount
   }
 }
 
@@ -43,7 +43,7 @@ package final class Mount: Sendable {
   /// The options with which the running engine was created. They are older than the entry's if a change was
   /// interrupted.
   private let engineOptions: Locked<StringMap<String>?>
-  private let leaving = Locked(false)
+  private let leaving: Atomic<Bool> = Atomic(false)
   /// Counts the requests in the mount.
   private let requests = Gate()
   /// Counts the commits of the engine.
@@ -87,17 +87,17 @@ package final class Mount: Sendable {
   /// Refuses new requests and waits for the running ones, but no longer than `timeout`.
   func drain(_ timeout: TimeSpan) {
     requests.close(atMost: timeout)
-    leaving.withLock { $0 = true }
+    leaving.store(true, ordering: .sequentiallyConsistent)
   }
 
   func reopen() {
-    leaving.withLock { $0 = false }
+    leaving.store(false, ordering: .sequentiallyConsistent)
     writes.open()
     requests.open()
   }
 
   /// True for requests that are still running after `drain` timed out. Leases that they create must be revoked.
-  var isLeaving: Bool { leaving.withLock { $0 } }
+  var isLeaving: Bool { leaving.load(ordering: .sequentiallyConsistent) }
 
   /// True from shortly before the mount's data is deleted.
   var isGone: Bool { writes.isClosed }

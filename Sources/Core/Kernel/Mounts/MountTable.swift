@@ -26,11 +26,12 @@ package final class MountTable: Sendable {
   /// The mount of a request path, and the path below the mount.
   package func resolve(_ path: String) -> (mount: Mount, rest: String)? {
     let table = snapshot.withLock { $0.byPath }
-    var from = path.startIndex
-    while let slash = path.utf8[from...].firstIndex(of: UInt8(ascii: "/")) {
-      let next = path.utf8.index(after: slash)
-      if let mount = table[String(path[..<next])] { return mount.takesRequests ? (mount, String(path[next...])) : nil }
-      from = next
+    var next: Int = 0
+    while let slash: Int = path.offsetOfSlash(from: next) {
+      next = slash + 1
+      if let mount: Mount = table[path.part(to: next)] {
+        return mount.takesRequests ? (mount, path.part(from: next)) : nil
+      }
     }
     // A mount's own path also matches without its slash.
     if let mount = table[path + "/"], mount.takesRequests { return (mount, "") }
@@ -38,11 +39,13 @@ package final class MountTable: Sendable {
   }
 
   /// The same as `resolve`, but also enters the mount's gate. Moving or removing the mount then waits for `leave`.
-  func enter(_ path: String) -> (mount: Mount, rest: String)? {
+  func enter(_ path: String) -> (mount: Mount, snapshot: MountSnapshot, rest: String)? {
     guard let found = resolve(path), found.mount.enter() else { return nil }
     // The mount may have moved before the request entered it.
-    let mountPath = found.mount.requestPath
-    if path.hasPrefix(mountPath) || path + "/" == mountPath { return found }
+    let settings: MountSnapshot = found.mount.snapshot
+    if path.hasPrefix(settings.requestPath) || path + "/" == settings.requestPath {
+      return (found.mount, settings, found.rest)
+    }
     found.mount.leave()
     return nil
   }

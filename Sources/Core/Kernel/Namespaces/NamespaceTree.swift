@@ -59,7 +59,7 @@ package final class NamespaceTree: Sendable {
 
   /// - Throws: 503 if the namespace or one above it is locked.
   package func requireUnlocked(_ path: NamespacePath) throws(EngineError) {
-    guard !path.isRoot, let locked: NamespacePath = index({ $0.lock(over: path) }) else { return }
+    guard !path.isRoot, let locked: NamespacePath = contents.withLock({ $0.index.lock(over: path) }) else { return }
     throw EngineError(
       status: 503,
       messages: [
@@ -72,9 +72,11 @@ package final class NamespaceTree: Sendable {
 
   /// The namespace that a path belongs to, which is `start` or a descendant, and the path relative to it.
   package func resolve(_ path: String, below start: Namespace) throws -> (namespace: Namespace, rest: String) {
-    guard isInUse, let (id, rest) = index({ $0.longestMatch(path, below: start.path) }) else { return (start, path) }
+    guard isInUse, let (id, rest) = contents.withLock({ $0.index.longestMatch(path, below: start.path) }) else {
+      return (start, path)
+    }
     guard let namespace: Namespace = try namespace(id) else { throw Self.notFound }
-    return (namespace, String(Substring(path.utf8[rest...])))
+    return (namespace, path.part(from: rest))
   }
 
   func namespace(at path: NamespacePath) throws -> Namespace? {

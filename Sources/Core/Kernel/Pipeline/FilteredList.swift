@@ -6,7 +6,7 @@ extension MountedEngine.BoundRoute {
   /// Nil unless the operation lists names. A few folders, such as `sys/policy`, answer a read with their list.
   func listing(for operation: Operation) -> Operation? {
     if operation.listsNames { return operation }
-    return operation == .read && pattern.slashIsOptional && operations.contains(.list) ? .list : nil
+    return operation == .read && slashIsOptional && operations.contains(.list) ? .list : nil
   }
 }
 

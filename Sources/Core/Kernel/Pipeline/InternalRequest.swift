@@ -26,7 +26,7 @@ extension Namespace {
     _ operation: Operation, _ path: String, _ fields: JSONObject, id: String, remoteAddress: String, now: Timestamp,
     filter: (any NameFilter)? = nil, origin: any CallOrigin
   ) throws -> JSONObject? {
-    guard let (mount, rest) = mounts.enter(path) else { return nil }
+    guard let (mount, _, rest) = mounts.enter(path) else { return nil }
     defer { mount.leave() }
     guard let match = try mount.engine.match(rest, isList: operation.listsNames),
       match.route.operations.contains(operation)

@@ -24,13 +24,14 @@ extension Exchange {
   /// Finds or creates the entity for a login.
   func login(_ grant: LoginGrant) throws -> Login {
     guard let mount, route?.traits.isSuperset(of: .login) == true else { throw Failures.internalError }
+    let snapshot: MountSnapshot = mount.snapshot
     var login = Login(
-      grant: grant, mountAccessor: mount.entry.accessor, path: request.path.hasSuffix("/") ? path : request.path,
+      grant: grant, mountAccessor: snapshot.entry.accessor, path: request.path.hasSuffix("/") ? path : request.path,
       role: grant.role ?? namedRole,
       wrapTTL: request.wrapTTL, wrapsAsJWT: request.wrapsAsJWT)
     guard !grant.aliasName.isEmpty else { return login }
     let found = try namespace.identity.login(
-      mountAccessor: mount.entry.accessor, isLocal: mount.entry.local, name: grant.aliasName,
+      mountAccessor: snapshot.entry.accessor, isLocal: snapshot.entry.local, name: grant.aliasName,
       isExact: grant.isAliasExact,
       metadata: grant.aliasMetadata, customMetadata: grant.customAliasMetadata, groupAliases: grant.groupAliases,
       now: request.received)
@@ -44,16 +45,17 @@ extension Exchange {
   func issue(_ login: Login) throws -> IssuedToken {
     // A login that waited for its second factor continues with a request to another mount.
     let loginMount =
-      mount?.entry.accessor == login.mountAccessor ? mount : namespace.mounts.mount(accessor: login.mountAccessor)
+      mountSnapshot?.entry.accessor == login.mountAccessor
+      ? mount : namespace.mounts.mount(accessor: login.mountAccessor)
     guard let loginMount, loginMount === mount || loginMount.enter() else { throw EngineError.denied }
     defer { if loginMount !== mount { loginMount.leave() } }
-    let entry = loginMount.entry
+    let snapshot: MountSnapshot = loginMount.snapshot
     // Moving or removing a mount finds its tokens by their path.
-    guard login.path.hasPrefix(entry.requestPath) else { throw EngineError.denied }
-    let settings = namespace.mounts.settings(of: entry)
+    guard login.path.hasPrefix(snapshot.requestPath) else { throw EngineError.denied }
+    let settings = namespace.mounts.settings(of: snapshot.entry)
     return try NamespaceTokens(state.tokens, in: namespace.id).issue(
-      login: login.grant, mountPath: namespace.path.description + entry.requestPath,
-      mountTokenType: entry.configuration.tokenType,
+      login: login.grant, mountPath: namespace.path.description + snapshot.requestPath,
+      mountTokenType: snapshot.entry.configuration.tokenType,
       defaultTTL: settings.defaultTTL, maxTTL: settings.maxTTL, now: request.received, path: login.path,
       entityID: login.entityID,
       identityPolicies: login.entityID.isEmpty ? [] : namespace.identity.policies(of: login.entityID),

@@ -12,7 +12,7 @@ package struct Outcome {
     case none
     case envelope(Envelope)
     /// A response without an envelope: a document, bytes or a stream.
-    case bare(Reply)
+    indirect case bare(Reply)
   }
 
   package var body: Body
@@ -58,7 +58,7 @@ package struct Outcome {
       case .none, .data, .login, .resumed, .auth: response = .errors(500, ["internal error"])
       }
     }
-    response.headers += headers
+    if !headers.isEmpty { response.headers += headers }
     return response
   }
 }

@@ -9,10 +9,13 @@ internal import Tokens
 extension Exchange {
   /// Converts an engine's reply to the final response: creates tokens and leases, adds warnings and wraps the response.
   func finish(_ reply: consuming Reply) throws -> Outcome {
-    guard let request = reply.lease else { return try finish(reply, lease: nil) }
+    guard let request = reply.lease else { return try finish(reply, hasNewLease: false) }
     let lease = try register(request)
     reply.warnings = lease.warnings + reply.warnings
-    do { return try finish(reply, lease: lease.lease) } catch {
+    reply.leaseID = lease.lease.id
+    reply.isRenewable = lease.lease.renewable
+    reply.leaseDuration = lease.lease.ttl.seconds
+    do { return try finish(reply, hasNewLease: true) } catch {
       state.leases.discard(lease.lease.id, now: self.request.received)
       throw error
     }
@@ -54,7 +57,7 @@ extension Exchange {
     return made
   }
 
-  private func finish(_ reply: consuming Reply, lease: Lease?) throws -> Outcome {
+  private func finish(_ reply: consuming Reply, hasNewLease: Bool) throws -> Outcome {
     var issued: IssuedToken?
     var hasNewEntity = false
     var wrapping = (ttl: grantedWrapTTL, asJWT: request.wrapsAsJWT, path: path)
@@ -108,12 +111,8 @@ extension Exchange {
     let status = reply.status ?? 200
     let envelope = Envelope()
     envelope.requestID = request.id
-    if let lease {
-      (envelope.leaseID, envelope.renewable, envelope.leaseDuration) = (lease.id, lease.renewable, lease.ttl.seconds)
-    } else {
-      envelope.leaseID = reply.leaseID
-      (envelope.renewable, envelope.leaseDuration) = (reply.isRenewable, reply.leaseDuration)
-    }
+    envelope.leaseID = reply.leaseID
+    (envelope.renewable, envelope.leaseDuration) = (reply.isRenewable, reply.leaseDuration)
     envelope.warnings = reply.warnings + unusedFieldWarnings() + ignoredHeaderWarnings
     var responseToken: IssuedToken?
     switch reply.content {
@@ -142,7 +141,7 @@ extension Exchange {
     outcome.issued = responseToken
     outcome.hasNewEntity = hasNewEntity
     outcome.leaseID = envelope.leaseID
-    outcome.hasNewLease = lease != nil
+    outcome.hasNewLease = hasNewLease
     return outcome
   }
 

@@ -196,13 +196,12 @@ final class Exchange {
 
   private func findRoute() throws {
     path = operation.listsNames && !request.path.hasSuffix("/") ? request.path + "/" : request.path
-    if let (mount, rest) = namespace.mounts.enter(path) {
+    if let (mount, snapshot, rest) = namespace.mounts.enter(path) {
       self.mount = mount
       self.rest = rest
-      let snapshot = mount.snapshot
       mountSnapshot = snapshot
       mountPoint = snapshot.requestPath
-      if request.path.hasSuffix("/"), operation.isWrite || operation == .patch {
+      if operation.isWrite || operation == .patch, request.path.hasSuffix("/") {
         guard snapshot.entry.configuration.trimRequestTrailingSlashes else {
           throw EngineError.invalid("cannot write to a path ending in '/'")
         }
@@ -348,7 +347,9 @@ final class Exchange {
 
   /// - Returns: with an error if the other paths of the request's objects are unknown.
   private func meaning(for acl: CompiledACL) -> (RequestMeaning, (any Error)?) {
-    guard let match, let engine = mount?.engine else { return (RequestMeaning(), nil) }
+    guard let match, acl.needsMeaning || !match.route.otherNames.isEmpty, let engine = mount?.engine else {
+      return (RequestMeaning(), nil)
+    }
     var meaning = match.meaning(in: engine, at: mountPoint, isList: operation.listsNames)
     guard acl.hasDenials else { return (meaning, nil) }
     // A `deny` for the folder `a/` does not concern the secret `a`, but it does concern a request that names `a/`.

@@ -53,9 +53,14 @@ extension RouteMatch {
   }
 }
 
-private struct Declarations: ParameterDeclarations {
+private final class Declarations: ParameterDeclarations {
   let route: MountedEngine.BoundRoute
   let captures: StringMap<String>
+
+  init(route: MountedEngine.BoundRoute, captures: StringMap<String>) {
+    self.route = route
+    self.captures = captures
+  }
 
   var valuesInPath: [JSONObject.Member] {
     route.fields.filter { $0.currentName != nil }.compactMap { field in

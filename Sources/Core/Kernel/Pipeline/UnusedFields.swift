@@ -16,10 +16,11 @@ extension Exchange {
       return []
     }
     var (replaced, unknown): ([String], [String]) = ([], [])
+    let (captures, known): (StringMap<String>, StringSet) = (captures, route.fieldNames)
     for field in fields.members {
       if captures[field.name] != nil {
         replaced.append(field.name)
-      } else if !route.fieldNames.contains(field.name) {
+      } else if !known.contains(field.name) {
         unknown.append(field.name)
       }
     }

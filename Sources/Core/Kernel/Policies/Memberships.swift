@@ -22,6 +22,9 @@ extension Namespace {
     id == top ? [self] : Array(lineage.reversed().drop { $0.id != top })
   }
 
+  /// This namespace or one above it; nil if none of them has the ID.
+  func enclosing(_ other: NamespaceID) -> Namespace? { id == other ? self : parent?.enclosing(other) }
+
   /// True if `other` is this namespace or one above it.
   package func isWithin(_ other: NamespaceID) -> Bool { id == other || parent?.isWithin(other) == true }
 

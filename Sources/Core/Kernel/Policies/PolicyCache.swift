@@ -28,10 +28,20 @@ final class PolicyCache: Sendable {
     let name: ByteKey
   }
 
+  /// Compared and hashed by bytes, without a copy of the list.
+  struct Names: Hashable {
+    private let names: [String]
+
+    init(_ names: [String]) { self.names = names }
+
+    static func == (a: Names, b: Names) -> Bool { a.names.elementsEqual(b.names) { $0.hasSameBytes(as: $1) } }
+    func hash(into hasher: inout Hasher) { for name in names { hasher.combine(ByteKey(name)) } }
+  }
+
   struct ACLKey: Hashable {
     let home: NamespaceID
     let target: NamespaceID
-    let names: [ByteKey]
+    let names: Names
     let entityID: ByteKey
     /// Temporary access can add policies of a namespace below.
     let approvalID: ByteKey?

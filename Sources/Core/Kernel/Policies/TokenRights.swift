@@ -33,16 +33,16 @@ extension ActiveState {
   /// The compiled policies of a token, for paths that are relative to `target`. They allow nothing unless the token's
   /// namespace contains the target.
   package func acl(for token: TokenEntry, in target: Namespace) throws -> CompiledACL {
-    guard let home: Namespace = target.lineage.first(where: { $0.id == token.namespaceID }) else { return .empty }
+    guard let home: Namespace = target.enclosing(token.namespaceID) else { return .empty }
     var version: PolicyCache.ACLVersion = PolicyCache.ACLVersion(policies: home.policies.generation)
-    if !token.entityID.isEmpty {
-      version.identity = home.identity.generation
+    if !token.entityID.isEmpty { version.identity = home.identity.generation }
+    if !token.entityID.isEmpty, target !== home {
       version.below = target.lineage.prefix { $0 !== home }.map {
         PolicyCache.ACLVersion(policies: $0.policies.generation, identity: $0.identity.generation)
       }
     }
     let key: PolicyCache.ACLKey = PolicyCache.ACLKey(
-      home: home.id, target: target.id, names: token.policies.map(ByteKey.init), entityID: ByteKey(token.entityID),
+      home: home.id, target: target.id, names: PolicyCache.Names(token.policies), entityID: ByteKey(token.entityID),
       approvalID: token.purpose == nil ? nil : ByteKey(token.approvalID))
     return try home.policies.cache.compiled.value(for: key, version: version) {
       CompiledACL(try levels(of: token, from: home, downTo: target), target: target.path.description)
@@ -64,7 +64,7 @@ extension ActiveState {
     // Only the token itself can make a root token. No entity or group can.
     var levels: [PolicyLevel] = try home.levels(
       names.filter { $0 != Policy.rootName }, subject: home.templateSubject(token.entityID), downTo: target)
-    if let (id, added) = token.accessBelow, let below: Namespace = target.lineage.first(where: { $0.id == id }),
+    if let (id, added) = token.accessBelow, let below: Namespace = target.enclosing(id),
       let index: Int = levels.firstIndex(where: { $0.namespace == below.path.description })
     {
       let held: StringSet = StringSet(levels[index].policies.map(\.name))

@@ -8,7 +8,7 @@ extension Exchange {
   /// it is, and its handler does not find the object.
   func namespaceOfObject() throws -> Namespace? {
     guard let traits: RouteTraits = route?.traits, operation != .help,
-      !traits.isDisjoint(with: [.followsCaller, .followsToken, .followsLease])
+      traits.contains(.followsCaller) || traits.contains(.followsToken) || traits.contains(.followsLease)
     else { return nil }
     let id: NamespaceID?
     if traits.contains(.followsLease) {

@@ -12,20 +12,27 @@ public struct KeyTable<Value> {
   @usableFromInline
   struct Chunk {
     @usableFromInline
-    var keys: [[UInt8]]
+    var keys: PackedKeys
     @usableFromInline
     var values: [Value]
 
     @inlinable
-    init(keys: [[UInt8]], values: [Value]) {
+    init(keys: PackedKeys, values: [Value]) {
       self.keys = keys
       self.values = values
     }
   }
 
+  /// Where a key is, or would be inserted. `index` can be the end of the chunk.
+  @usableFromInline
+  typealias Position = (chunk: Int, index: Int, isFound: Bool)
+
   // No chunk is empty. All keys of a chunk are smaller than those of the next one.
   @usableFromInline
   var chunks: [Chunk] = []
+  /// One key between each two chunks: after all keys of the first, and not after any key of the second.
+  @usableFromInline
+  var separators: PackedKeys = PackedKeys()
   @usableFromInline
   var total = 0
   @usableFromInline
@@ -35,79 +42,69 @@ public struct KeyTable<Value> {
 
   /// - Parameter chunkLimit: only affects speed. Tests use a small one.
   @inlinable
-  public init(chunkLimit: Int = 256) { self.chunkLimit = max(2, chunkLimit) }
+  public init(chunkLimit: Int = 128) { self.chunkLimit = max(2, chunkLimit) }
 
   @inlinable
   public var isEmpty: Bool { count == 0 }
 
   @inlinable
   public subscript(key: [UInt8]) -> Value? {
-    let chunk = chunkIndex(key)
-    guard chunk < chunks.count else { return nil }
-    let index = Self.lowerBound(chunks[chunk].keys, key)
-    guard index < chunks[chunk].keys.count, KeyOrder.areEqual(chunks[chunk].keys[index], key) else { return nil }
-    return chunks[chunk].values[index]
+    guard let at: Position = key.withUnsafeBufferPointer({ position(of: $0) }), at.isFound else { return nil }
+    return chunks[at.chunk].values[at.index]
   }
 
   /// The first key at or after `key`, and its value.
   @inlinable
   public func first(from key: [UInt8]) -> (key: [UInt8], value: Value)? {
-    var chunk = chunkIndex(key)
-    guard chunk < chunks.count else { return nil }
-    var index = Self.lowerBound(chunks[chunk].keys, key)
-    if index == chunks[chunk].keys.count {
-      chunk += 1
-      index = 0
-    }
-    guard chunk < chunks.count else { return nil }
-    return (chunks[chunk].keys[index], chunks[chunk].values[index])
+    guard let at: Position = key.withUnsafeBufferPointer({ position(of: $0) }) else { return nil }
+    if at.index < chunks[at.chunk].values.count { return entry(at.index, of: at.chunk) }
+    return at.chunk + 1 < chunks.count ? entry(0, of: at.chunk + 1) : nil
   }
 
   /// The last key at or before `key`, and its value.
   @inlinable
   public func last(upTo key: [UInt8]) -> (key: [UInt8], value: Value)? {
-    let chunk = chunkIndex(key)
-    guard chunk < chunks.count else { return nil }
-    var index = Self.lowerBound(chunks[chunk].keys, key)
-    if index == chunks[chunk].keys.count || !KeyOrder.areEqual(chunks[chunk].keys[index], key) { index -= 1 }
-    guard index >= 0 else { return nil }
-    return (chunks[chunk].keys[index], chunks[chunk].values[index])
+    guard let at: Position = key.withUnsafeBufferPointer({ position(of: $0) }) else { return nil }
+    if at.isFound { return entry(at.index, of: at.chunk) }
+    if at.index > 0 { return entry(at.index - 1, of: at.chunk) }
+    return at.chunk > 0 ? entry(chunks[at.chunk - 1].values.count - 1, of: at.chunk - 1) : nil
   }
 
   /// Returns the previous value.
   @discardableResult
   @inlinable
   public mutating func set(_ key: [UInt8], _ value: Value) -> Value? {
-    guard !chunks.isEmpty else {
-      chunks.append(Chunk(keys: [key], values: [value]))
-      total = 1
-      return nil
-    }
-    let chunk = chunkIndex(key)
-    let index = Self.lowerBound(chunks[chunk].keys, key)
-    if index < chunks[chunk].keys.count, KeyOrder.areEqual(chunks[chunk].keys[index], key) {
-      let old = chunks[chunk].values[index]
-      chunks[chunk].values[index] = value
+    key.withUnsafeBufferPointer { set(copying: $0, value) }
+  }
+
+  /// Returns the previous value.
+  @inlinable
+  public mutating func set(copying key: UnsafeBufferPointer<UInt8>, _ value: Value) -> Value? {
+    let at: Position = position(of: key) ?? (0, 0, false)
+    if at.isFound {
+      let old: Value = chunks[at.chunk].values[at.index]
+      chunks[at.chunk].values[at.index] = value
       return old
     }
-    chunks[chunk].keys.insert(key, at: index)
-    chunks[chunk].values.insert(value, at: index)
+    if chunks.isEmpty { chunks.append(Chunk(keys: PackedKeys(), values: [])) }
+    chunks[at.chunk].keys.insert(key, at: at.index)
+    chunks[at.chunk].values.insert(value, at: at.index)
     total += 1
-    if chunks[chunk].keys.count > chunkLimit { split(chunk) }
+    if chunks[at.chunk].values.count > chunkLimit { split(at.chunk) }
     return nil
   }
 
   @discardableResult
   @inlinable
   public mutating func remove(_ key: [UInt8]) -> Value? {
-    let chunk = chunkIndex(key)
-    guard chunk < chunks.count else { return nil }
-    let index = Self.lowerBound(chunks[chunk].keys, key)
-    guard index < chunks[chunk].keys.count, KeyOrder.areEqual(chunks[chunk].keys[index], key) else { return nil }
-    chunks[chunk].keys.remove(at: index)
-    let old = chunks[chunk].values.remove(at: index)
+    guard let at: Position = key.withUnsafeBufferPointer({ position(of: $0) }), at.isFound else { return nil }
+    chunks[at.chunk].keys.remove(at: at.index)
+    let old: Value = chunks[at.chunk].values.remove(at: at.index)
     total -= 1
-    if chunks[chunk].keys.isEmpty { chunks.remove(at: chunk) }
+    if chunks[at.chunk].values.isEmpty {
+      chunks.remove(at: at.chunk)
+      if !chunks.isEmpty { separators.remove(at: max(0, at.chunk - 1)) }
+    }
     return old
   }
 
@@ -124,40 +121,32 @@ public struct KeyTable<Value> {
   @inlinable
   public func forEach<E: Error>(_ body: ([UInt8], Value) throws(E) -> Void) throws(E) {
     for chunk in chunks {
-      for (index, key) in chunk.keys.enumerated() { try body(key, chunk.values[index]) }
+      for (index, value) in chunk.values.enumerated() { try body(chunk.keys[index], value) }
     }
   }
 
-  /// The last chunk whose first key is not after `key`, or the first chunk.
+  /// Nil if the table is empty.
   @inlinable
-  func chunkIndex(_ key: [UInt8]) -> Int {
-    var low = 0
-    var high = chunks.count
-    while low < high {
-      let middle = (low + high) / 2
-      if KeyOrder.isBefore(key, chunks[middle].keys[0]) { high = middle } else { low = middle + 1 }
-    }
-    return max(0, low - 1)
+  func position(of key: UnsafeBufferPointer<UInt8>) -> Position? {
+    if chunks.isEmpty { return nil }
+    let (separator, isSeparator): (Int, Bool) = separators.search(key)
+    let chunk: Int = isSeparator ? separator + 1 : separator
+    let (index, isFound): (Int, Bool) = chunks[chunk].keys.search(key)
+    return (chunk, index, isFound)
+  }
+
+  @inlinable
+  func entry(_ index: Int, of chunk: Int) -> (key: [UInt8], value: Value) {
+    (chunks[chunk].keys[index], chunks[chunk].values[index])
   }
 
   @inlinable
   mutating func split(_ chunk: Int) {
-    let half = chunks[chunk].keys.count / 2
-    let upper = Chunk(keys: Array(chunks[chunk].keys[half...]), values: Array(chunks[chunk].values[half...]))
-    chunks[chunk].keys.removeSubrange(half...)
+    let half: Int = chunks[chunk].values.count / 2
+    let upper: Chunk = Chunk(keys: chunks[chunk].keys.split(at: half), values: Array(chunks[chunk].values[half...]))
     chunks[chunk].values.removeSubrange(half...)
     chunks.insert(upper, at: chunk + 1)
-  }
-
-  @inlinable
-  static func lowerBound(_ keys: [[UInt8]], _ key: [UInt8]) -> Int {
-    var low = 0
-    var high = keys.count
-    while low < high {
-      let middle = (low + high) / 2
-      if KeyOrder.isBefore(keys[middle], key) { low = middle + 1 } else { high = middle }
-    }
-    return low
+    upper.keys[0].withUnsafeBufferPointer { separators.insert($0, at: chunk) }
   }
 }
 
@@ -171,9 +160,6 @@ public enum KeyOrder {
     let order = comparePrefixes(a, b)
     return order < 0 || (order == 0 && a.count < b.count)
   }
-
-  /// The same as `==`, but faster.
-  public static func areEqual(_ a: [UInt8], _ b: [UInt8]) -> Bool { a.count == b.count && comparePrefixes(a, b) == 0 }
 
   /// The same as `key.starts(with: prefix)`, but faster.
   public static func isPrefix(_ prefix: [UInt8], of key: [UInt8]) -> Bool {

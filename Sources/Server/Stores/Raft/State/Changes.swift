@@ -41,8 +41,8 @@ struct Changes: Sendable {
     entryCount += 1
     for write in writes {
       switch write {
-      case .put(let key, let value): set(Array(key.utf8), StoredValue(bytes: value, index: index))
-      case .delete(let key): set(Array(key.utf8), nil)
+      case .put(var key, let value): key.withUTF8 { set($0, StoredValue(bytes: value, index: index)) }
+      case .delete(var key): key.withUTF8 { set($0, nil) }
       case .deletePrefix(let prefix): deletePrefix(Array(prefix.utf8))
       }
     }
@@ -51,12 +51,12 @@ struct Changes: Sendable {
   /// Adds a value of another node's state.
   mutating func copy(_ key: [UInt8], _ value: StoredValue) {
     entryCount += 1
-    set(key, value)
+    key.withUnsafeBufferPointer { set($0, value) }
   }
 
-  private mutating func set(_ key: [UInt8], _ value: StoredValue?) {
+  private mutating func set(_ key: UnsafeBufferPointer<UInt8>, _ value: StoredValue?) {
     byteCount += Self.overhead + key.count + (value?.bytes.count ?? 0)
-    if let old = entries.set(key, value) { byteCount -= Self.overhead + key.count + (old?.bytes.count ?? 0) }
+    if let old = entries.set(copying: key, value) { byteCount -= Self.overhead + key.count + (old?.bytes.count ?? 0) }
   }
 
   private mutating func deletePrefix(_ prefix: [UInt8]) {

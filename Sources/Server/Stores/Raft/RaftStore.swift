@@ -330,11 +330,17 @@ package final class RaftStore: PhysicalStore {
   /// Deletes segments and prepares the next one. Commits continue during the slow part.
   private func compactLog(upTo index: CommitIndex) {
     let trailing = state.isImporting ? 0 : CommitIndex(max(0, settings.trailingLogs))
-    let preparation = queue.exclusively { () -> (@Sendable () throws(FileError) -> SegmentLog.PreparedSegment)? in
+    // The files close after the exclusive part.
+    _ = queue.exclusively { () -> [any StoredFile] in
       do throws(StoreError) {
-        try log.segments.remove(before: log.segments.firstKept(upTo: index, count: trailing, stateBytes: 0))
-      } catch { report("warn", "cannot remove an old log segment: \(error)") }
-      return log.segments.preparation()
+        return try log.segments.remove(before: log.segments.firstKept(upTo: index, count: trailing, stateBytes: 0))
+      } catch {
+        report("warn", "cannot remove an old log segment: \(error)")
+        return []
+      }
+    }
+    let preparation = queue.exclusively { () -> (@Sendable () throws(FileError) -> SegmentLog.PreparedSegment)? in
+      log.segments.preparation()
     }
     guard let prepare = preparation ?? nil else { return }
     // If there is no space, the commit that needs the next segment creates it or fails.

@@ -218,16 +218,17 @@ final class SegmentLog {
   }
 
   /// Returns a closure that creates the next segment. Run it on another thread and pass the result to `install`. Nil if
-  /// no segment is needed yet.
+  /// no segment is needed yet. It is made early, because the store asks only once a second, and a busy log fills most
+  /// of a segment in that time.
   func preparation() -> (@Sendable () throws(FileError) -> PreparedSegment)? {
     guard prepared == nil, settings.volume?.isFull != true, let segment = segments.last,
-      segment.end > segment.capacity / 2
+      segment.end > segment.capacity / 8
     else { return nil }
     let header = SegmentHeader(number: segment.number + 1, salt: salt(), version: version)
     let path = settings.folder + "/next.tmp"
     let (files, capacity) = (files, settings.segmentBytes)
     return { () throws(FileError) -> PreparedSegment in
-      try Self.prepare(header, path: path, capacity: capacity, files: files)
+      try Self.prepare(header, path: path, capacity: capacity, files: files, syncsEachBlock: true)
     }
   }
 
@@ -237,8 +238,10 @@ final class SegmentLog {
 
   /// Writes zeros instead of only reserving the space. Later writes then change no metadata, so a sync needs only one
   /// disk write.
+  /// - Parameter syncsEachBlock: takes longer, but the syncs of commits never queue behind a whole segment.
   private static func prepare(
-    _ header: SegmentHeader, frame: [UInt8] = [], path: String, capacity: Int, files: any FileSystem
+    _ header: SegmentHeader, frame: [UInt8] = [], path: String, capacity: Int, files: any FileSystem,
+    syncsEachBlock: Bool = false
   ) throws(FileError) -> PreparedSegment {
     let file = try files.open(path, creating: true)
     do throws(FileError) {
@@ -249,6 +252,7 @@ final class SegmentLog {
         try file.write(block, at: at)
         at += block.count
         block = []
+        if syncsEachBlock, at < capacity { try file.sync() }
       }
       try file.sync()
     } catch {
@@ -335,7 +339,10 @@ final class SegmentLog {
   }
 
   /// Deletes the segments that only contain entries before `index`.
-  func remove(before index: UInt64) throws(StoreError) {
+  /// - Returns: their files. The slow part, freeing pages and blocks, happens when the caller releases them.
+  @discardableResult
+  func remove(before index: UInt64) throws(StoreError) -> [any StoredFile] {
+    var removed: [any StoredFile] = []
     do throws(FileError) {
       while segments.count > 1, let segment = segments.first,
         let next = frames.first(where: { $0.segment != segment.number }), next.firstIndex <= index
@@ -344,9 +351,10 @@ final class SegmentLog {
         // One at a time, because a missing segment between two others would look like damage.
         try files.syncFolder(settings.folder)
         frames.removeAll { $0.segment == segment.number }
-        segments.removeFirst()
+        removed.append(segments.removeFirst().file)
       }
     } catch { throw error.storeError }
+    return removed
   }
 
   private func path(_ number: UInt64) -> String {

@@ -154,6 +154,14 @@ import Testing
     }
   }
 
+  @Test func preparesTheNextSegmentBeforeHalfOfTheLastIsFull() throws {
+    let log = try open(disk(), segmentBytes: 4096)
+    var isWanted = [log.preparation() != nil]
+    try log.append([LogEntry(index: 1, term: 1, kind: .batch, payload: [UInt8](repeating: 1, count: 600))])
+    isWanted.append(log.preparation() != nil)
+    #expect(isWanted == [false, true])
+  }
+
   @Test func usesPreparedSegmentsAndDeletesOldOnes() throws {
     let whole = disk()
     let log = try open(whole, segmentBytes: 512)

@@ -7,7 +7,7 @@ package import StorageAPI
 /// stores them. The root key protects the encryption keys (`Keyring`). Storage keys are not encrypted.
 ///
 /// Threads can call it concurrently. After `seal`, every call throws `.unavailable("Vault is sealed")`.
-package struct Barrier: LogicalStore {
+package final class Barrier: LogicalStore {
   struct UnsealedState: Sendable {
     var keyring: Keyring
     /// The commit that wrote the keyring. It detects concurrent changes of the keyring.

@@ -11,7 +11,6 @@ internal import Primitives
 /// repeated nonce is then below 2^-32. A counter would allow more, but it would have to survive crashes, restored
 /// snapshots and copied machines, and a repeated value would reveal plaintexts. The barrier counts encryptions, rotates
 /// the key well before 2^32, and never exceeds that limit.
-/// reached that bound.
 enum EncryptedRecord {
   static func seal(
     _ plaintext: [UInt8], key: String, term: Keyring.Term, random: RandomSource
@@ -59,6 +58,6 @@ enum EncryptedRecord {
 
   private static func append(headerOf term: UInt32, to data: inout [UInt8]) {
     data.append(version)
-    for shift: UInt32 in [24, 16, 8, 0] { data.append(UInt8(truncatingIfNeeded: term >> shift)) }
+    withUnsafeBytes(of: term.bigEndian) { data.append(contentsOf: $0) }
   }
 }

@@ -57,10 +57,8 @@ struct EncryptionCount: Sendable, Equatable {
   }
 
   private mutating func add(_ records: Int) {
-    for path in [\EncryptionCount.counted, \.upperBound] {
-      let (sum, overflow) = self[keyPath: path].addingReportingOverflow(Int64(records))
-      self[keyPath: path] = overflow ? .max : sum
-    }
+    counted = min(counted, .max - Int64(records)) + Int64(records)
+    upperBound = min(upperBound, .max - Int64(records)) + Int64(records)
   }
 
   // MARK: Stored form: `counted` and `reserved`, 8 bytes each, big-endian

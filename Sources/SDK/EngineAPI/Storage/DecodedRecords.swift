@@ -6,8 +6,16 @@ internal import StorageAPI
 ///
 /// Don't use it for secrets, because the records stay in memory.
 package final class DecodedRecords<Record: Sendable>: Sendable {
+  private final class Entry {
+    let index: CommitIndex
+    let record: Record
+
+    init(_ record: Record, index: CommitIndex) { (self.record, self.index) = (record, index) }
+  }
+
   private static var capacity: Int { 1024 }
-  private let cache = Locked<StringMap<(index: CommitIndex, record: Record)>>([:])
+  /// Each value is an `Entry`. The compiler could not specialise a table whose type depends on `Record`.
+  private let cache: Locked<StringMap<AnyObject>> = Locked([:])
 
   package init() {}
 
@@ -17,11 +25,11 @@ package final class DecodedRecords<Record: Sendable>: Sendable {
       cache.withLock { $0[key] = nil }
       return nil
     }
-    if let cached = cache.withLock({ $0[key] }), cached.index == stored.index { return cached.record }
+    if let cached: Entry = cache.withLock({ $0[key] }) as? Entry, cached.index == stored.index { return cached.record }
     let record = try decode(stored.bytes)
     cache.withLock { cache in
       if cache.count >= Self.capacity { cache = [:] }
-      cache[key] = (stored.index, record)
+      cache[key] = Entry(record, index: stored.index)
     }
     return record
   }

@@ -42,22 +42,7 @@ package struct StorageView: Sendable {
   package func commit(_ batch: WriteBatch) throws(StoreError) -> CommitIndex { try store.commit(absolute(batch)) }
 
   /// The same batch with the store's absolute keys, to combine it with other batches.
-  package func absolute(_ batch: WriteBatch) -> WriteBatch {
-    WriteBatch(
-      writes: batch.writes.map { write in
-        switch write {
-        case .put(let key, let value): .put(key: prefix + key, value: value)
-        case .delete(let key): .delete(key: prefix + key)
-        case .deletePrefix(let folder): .deletePrefix(prefix + folder)
-        }
-      },
-      preconditions: batch.preconditions.map { condition in
-        switch condition {
-        case .absent(let key): .absent(key: prefix + key)
-        case .unchanged(let key, let since): .unchanged(key: prefix + key, since: since)
-        }
-      })
-  }
+  package func absolute(_ batch: WriteBatch) -> WriteBatch { batch.prefixed(by: prefix) }
 
   /// Runs `body` and commits its writes as one batch if none of the values that it read have changed. Otherwise runs it
   /// again, so `body` must have no side effects, such as another transaction. Throws the conflict after 64 retries.
@@ -90,13 +75,16 @@ package struct StorageView: Sendable {
 package struct Transaction {
   fileprivate let view: StorageView
   fileprivate var batch = WriteBatch()
+  /// The values of the first `indexedWrites` writes. Most transactions read before they write, and never need them.
   private var pending: StringMap<[UInt8]?> = [:]
+  private var indexedWrites: Int = 0
   private var readKeys: StringSet = []
 
   fileprivate init(view: StorageView) { self.view = view }
 
   /// The stored value, or the one that this transaction wrote.
   package mutating func get(_ key: String) throws(StoreError) -> [UInt8]? {
+    indexWrites()
     if let value = pending[key] { return value }
     let stored = try view.get(key)
     if readKeys.insert(key).inserted {
@@ -105,15 +93,19 @@ package struct Transaction {
     return stored?.bytes
   }
 
-  package mutating func put(_ key: String, _ value: [UInt8]) {
-    pending[key] = .some(value)
-    batch.put(key, value)
+  private mutating func indexWrites() {
+    for write in batch.writes[indexedWrites...] {
+      switch write {
+      case .put(let key, let value): pending[key] = .some(value)
+      case .delete(let key): pending[key] = .some(nil)
+      case .deletePrefix: break
+      }
+    }
+    indexedWrites = batch.writes.count
   }
 
-  package mutating func delete(_ key: String) {
-    pending[key] = .some(nil)
-    batch.delete(key)
-  }
+  package mutating func put(_ key: String, _ value: [UInt8]) { batch.put(key, value) }
+  package mutating func delete(_ key: String) { batch.delete(key) }
 
   /// Deletes everything below the folder. Later reads in this transaction still see the old values of its keys.
   package mutating func deletePrefix(_ folder: String) { batch.writes.append(.deletePrefix(folder)) }

@@ -16,17 +16,20 @@ struct GroupDecision {
   init(
     _ batches: [WriteBatch], after last: CommitIndex, view openView: () throws(StoreError) -> LayeredView
   ) throws(StoreError) {
-    var view = batches.contains { !$0.preconditions.isEmpty } ? try openView() : nil
+    let lastChecked: Int = batches.lastIndex { !$0.preconditions.isEmpty } ?? -1
+    var view = lastChecked >= 0 ? try openView() : nil
     defer { view?.state.end() }
     view?.layers.insert(Changes(), at: 0)
-    for batch in batches {
+    writes.reserveCapacity(batches.count)
+    results.reserveCapacity(batches.count)
+    for (position, batch) in batches.enumerated() {
       if let view, try !Self.areMet(batch.preconditions, in: view) {
         results.append(.failure(.conflict))
         continue
       }
       if !batch.isEmpty {
         writes.append(batch.writes)
-        view?.layers[0].apply(batch.writes, index: last + CommitIndex(writes.count))
+        if position < lastChecked { view?.layers[0].apply(batch.writes, index: last + CommitIndex(writes.count)) }
       }
       results.append(.success(writes.count))
     }

@@ -9,6 +9,7 @@ enum BatchCodec {
 
   static func encode(_ writes: [WriteBatch.Write]) -> [UInt8] {
     var payload: [UInt8] = []
+    payload.reserveCapacity(writes.reduce(4) { $0 + size(of: $1) })
     payload.appendField(UInt32(writes.count))
     func append(_ kind: Kind, _ key: String) {
       payload.append(kind.rawValue)
@@ -28,6 +29,13 @@ enum BatchCodec {
     return payload
   }
 
+  private static func size(of write: WriteBatch.Write) -> Int {
+    switch write {
+    case .put(let key, let value): 1 + 4 + key.utf8.count + 4 + value.count
+    case .delete(let key), .deletePrefix(let key): 1 + 4 + key.utf8.count
+    }
+  }
+
   /// Nil if the payload is malformed.
   static func decode(_ payload: [UInt8]) -> [WriteBatch.Write]? {
     payload.withUnsafeBytes { payload -> [WriteBatch.Write]? in
@@ -42,6 +50,8 @@ enum BatchCodec {
       guard let count = payload.field(UInt32.self, at: 0) else { return nil }
       at = 4
       var writes: [WriteBatch.Write] = []
+      // The count is not verified yet.
+      writes.reserveCapacity(min(Int(count), 64))
       for _ in 0..<count {
         guard let kind = payload.field(UInt8.self, at: at).flatMap(Kind.init) else { return nil }
         at += 1

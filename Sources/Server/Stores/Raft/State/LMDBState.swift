@@ -16,6 +16,8 @@ final class LMDBState: StateStorage, @unchecked Sendable {
   /// The checksum when the state was opened. It counts while the header has none.
   private let initialChecksum: StateChecksum?
   private let findings = Locked<(damage: String?, isChecked: Bool)>((nil, false))
+  /// Saves each read the lock of `findings`.
+  private let isDamaged: Atomic<Bool> = Atomic(false)
   private let sliceBytes: Int
   private let partSize: Int
   private let readers = Striped { Readers() }
@@ -354,7 +356,7 @@ final class LMDBState: StateStorage, @unchecked Sendable {
 
   // MARK: Damage and size
 
-  var damage: String? { findings.withLock { $0.damage } }
+  var damage: String? { isDamaged.load(ordering: .acquiring) ? findings.withLock { $0.damage } : nil }
   /// Whether the whole file has been checked since it was opened.
   var isChecked: Bool { findings.withLock { $0.isChecked } }
 
@@ -362,6 +364,7 @@ final class LMDBState: StateStorage, @unchecked Sendable {
   func note(_ error: StoreError) {
     guard case .damaged(let text) = error else { return }
     findings.withLock { $0.damage = $0.damage ?? text }
+    isDamaged.store(true, ordering: .releasing)
     readers.forEach { $0.isDamaged = true }
   }
 

@@ -6,7 +6,8 @@ internal import StorageAPI
 /// All committed data: the state database, with newer changes in memory above it. Reads see both. The changes are
 /// written to disk in steps.
 final class OverlaidState: Sendable {
-  private struct Memory {
+  /// A class, because each call of a method could copy a struct with all its tables. Use it only under its lock.
+  private final class Memory {
     var disk: any StateStorage
     var proposals = Proposals()
     var active = Changes()
@@ -33,6 +34,12 @@ final class OverlaidState: Sendable {
     var gets: UInt64 = 0
     var lists: UInt64 = 0
 
+    init(disk: any StateStorage, at position: LogPosition) {
+      self.disk = disk
+      committed = position
+      flushed = position
+    }
+
     var byteCount: Int { active.byteCount + (frozen?.changes.byteCount ?? 0) }
     var isStaging: Bool { lastPart > flushed.index }
     var isReadable: Bool { !isReplacing && restores.isEmpty }
@@ -41,6 +48,17 @@ final class OverlaidState: Sendable {
     func checkOpen() throws(StoreError) {
       if isClosed { throw .unavailable("the store is closed") }
       if disk.damage != nil { throw LMDBState.refusal }
+    }
+
+    /// Nil if the key is not in memory, and the state on disk cannot be read at the moment.
+    func find(_ key: [UInt8]) throws(StoreError) -> LookupResult? {
+      var found: Changes.LookupResult = active.find(key)
+      if case .notFound = found, let older: Changes = frozen?.changes { found = older.find(key) }
+      switch found {
+      case .value(let value): return .value(value)
+      case .deleted: return .value(nil)
+      case .notFound: return try disk.beginReading().map { .onDisk($0) }
+      }
     }
   }
 
@@ -82,13 +100,13 @@ final class OverlaidState: Sendable {
     self.stepEntries = stepEntries
     self.counters = counters
     self.report = report
-    memory = ConditionLocked(Memory(disk: disk, committed: position, flushed: position))
+    memory = ConditionLocked(Memory(disk: disk, at: position))
   }
 
   private static func replay(
     _ log: SegmentLog, onto disk: any StateStorage, from position: LogPosition
   ) throws(StoreError) -> Memory {
-    var memory = Memory(disk: disk, committed: position, flushed: position)
+    let memory: Memory = Memory(disk: disk, at: position)
     var limit = stepBytes
     while memory.committed.index < log.last.index {
       let entries = try log.read(from: memory.committed.index + 1, atMost: 256)
@@ -122,7 +140,7 @@ final class OverlaidState: Sendable {
     let key = Array(key.utf8)
     let result = try whileReadable { memory throws(StoreError) -> LookupResult? in
       try memory.checkOpen()
-      let result = try find(key, memory)
+      let result = try memory.find(key)
       if result != nil { memory.gets &+= 1 }
       return result
     }
@@ -137,19 +155,6 @@ final class OverlaidState: Sendable {
   private enum LookupResult {
     case value(StoredValue?)
     case onDisk(any StateReading)
-  }
-
-  private func find(_ key: [UInt8], _ memory: borrowing Memory) throws(StoreError) -> LookupResult? {
-    switch memory.active.find(key) {
-    case .value(let value): return .value(value)
-    case .deleted: return .value(nil)
-    case .notFound: break
-    }
-    switch memory.frozen?.changes.find(key) ?? .notFound {
-    case .value(let value): return .value(value)
-    case .deleted: return .value(nil)
-    case .notFound: return try memory.disk.beginReading().map { .onDisk($0) }
-    }
   }
 
   /// Calls `read` under the lock until it returns a value. Nil means that the state on disk cannot be read at the
@@ -268,6 +273,7 @@ final class OverlaidState: Sendable {
     }
     makeVisible(upTo: last.position) { memory in
       let proposed = memory.proposals.removeCommitted(upTo: last.index)
+      if decoded.isEmpty { return proposed }
       return proposed.isEmpty ? decoded : (decoded + proposed).sorted { $0.index < $1.index }
     }
   }
@@ -347,7 +353,7 @@ final class OverlaidState: Sendable {
       memory.flushFailure = nil
     }
     // Closing waits for readers, such as a slow client that saves a snapshot.
-    if old as AnyObject !== new as AnyObject { BackgroundThread { old.close() }?.detach() }
+    if old !== new { BackgroundThread { old.close() }?.detach() }
   }
 
   /// Continues with the state of another node, which contains all entries up to `position`. Readers wait meanwhile.

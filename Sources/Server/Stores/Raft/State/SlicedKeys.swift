@@ -188,9 +188,14 @@ struct SlicedKeys {
   }
 
   func store(_ record: [UInt8], count: Int, _ fill: (UnsafeMutableRawBufferPointer) -> Void) throws(StoreError) {
-    _ = try subtract(record)
     var data = MDB_val(mv_size: count, mv_data: nil)
-    let code = withKey(record) { key in mdb_put(transaction, table, key, &data, UInt32(MDB_RESERVE)) }
+    // A new key needs only this search. For an existing one, it returns the old value.
+    var code: Int32 = withKey(record) { mdb_put(transaction, table, $0, &data, UInt32(MDB_RESERVE | MDB_NOOVERWRITE)) }
+    if code == MDB_KEYEXIST {
+      added?.checksum.subtract(record.withUnsafeBytes { StateChecksum(key: $0, value: Self.bytes(data)) })
+      data = MDB_val(mv_size: count, mv_data: nil)
+      code = withKey(record) { mdb_put(transaction, table, $0, &data, UInt32(MDB_RESERVE)) }
+    }
     try LMDBError.check(code, "writing")
     fill(UnsafeMutableRawBufferPointer(start: data.mv_data, count: count))
     added?.checksum.add(record.withUnsafeBytes { StateChecksum(key: $0, value: Self.bytes(data)) })

@@ -4,7 +4,7 @@ internal import StorageAPI
 
 /// The values on disk up to one log entry. After an interrupted step, it may also contain some later changes, which are
 /// then written again.
-protocol StateStorage: Sendable {
+protocol StateStorage: AnyObject, Sendable {
   /// The last complete entry in the state.
   func position() throws(StoreError) -> LogPosition
   /// The current state, unchanged until `end`. It never waits, and `advance` does not block it.

@@ -26,7 +26,7 @@ struct IdentityIndex: Sendable {
   func group(alias key: AliasKey) -> Group? { groupByAlias[key].flatMap { groups[$0] } }
   func group(aliasID: String) -> Group? { groupByAliasID[aliasID].flatMap { groups[$0] } }
 
-  func directGroups(of entityID: String) -> [String] { (groupsOfEntity[entityID] ?? []).sorted() }
+  func directGroups(of entityID: String) -> [String] { groupsOfEntity[entityID]?.sorted() ?? [] }
   func parents(of groupID: String) -> [String] { (parentsOfGroup[groupID] ?? []).sorted() }
 
   /// The groups that contain the entity only through other groups.
@@ -51,7 +51,7 @@ struct IdentityIndex: Sendable {
 
   /// All groups of the entity, direct and inherited.
   func groups(of entityID: String) -> [Group] {
-    let direct = groupsOfEntity[entityID] ?? []
+    guard let direct: StringSet = groupsOfEntity[entityID] else { return [] }
     return direct.union(ancestors(of: direct)).sorted().compactMap { groups[$0] }
   }
 

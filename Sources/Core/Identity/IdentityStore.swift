@@ -153,7 +153,7 @@ package final class IdentityStore: Sendable {
     index.withLock { index in
       guard let entity = index.entity(ofTokens: entityID) else { return [] }
       let policies = entity.policies + index.groups(of: entity.id).flatMap(\.policies)
-      return StringSet(policies.map { $0.lowercased() }).sorted()
+      return policies.isEmpty ? [] : StringSet(policies.map { $0.lowercased() }).sorted()
     }
   }
 

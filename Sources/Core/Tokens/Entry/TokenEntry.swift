@@ -122,7 +122,11 @@ package struct TokenEntry: Sendable, Equatable {
   package static let rootPath = "auth/token/root"
 
   /// False if the token has expired. Does not check its uses or its parent.
-  package func isAlive(_ now: Timestamp) -> Bool { expireTime.map { now < $0 && !isIssuedAhead(of: now) } ?? true }
+  package func isAlive(_ now: Timestamp) -> Bool {
+    guard let expireTime else { return true }
+    if isIssuedAhead(of: now) { return false }
+    return now < expireTime
+  }
 
   /// What is dated further in the future was issued while the clock was wrong. It would outlast its TTL by as much.
   package static let longestLead = TimeSpan.hours(1)

@@ -21,9 +21,9 @@ enum TokenRecord {
     text("dn", entry.displayName)
     w.name("po")
     w.strings(entry.policies)
-    if let metadata = entry.metadata {
+    if entry.metadata != nil {
       w.name("m")
-      w.value(.object(JSONObject(metadata.sorted { $0.key < $1.key }.map { ($0.key, .string($0.value)) })))
+      entry.writeMetadata(to: &w)
     }
     text("e", entry.entityID)
     if entry.keepsEntity { number("ke", 1) }

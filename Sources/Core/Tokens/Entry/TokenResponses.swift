@@ -14,7 +14,7 @@ extension TokenEntry {
     w.name("accessor")
     w.string(accessor)
     w.name("policies")
-    w.strings(StringSet(policies + identityPolicies).sorted())
+    w.strings(PolicyNames.sortedWithoutDuplicates(policies + identityPolicies))
     if !policies.isEmpty {
       w.name("token_policies")
       w.strings(policies)
@@ -24,7 +24,7 @@ extension TokenEntry {
       w.strings(identityPolicies)
     }
     w.name("metadata")
-    w.value(metadataValue)
+    writeMetadata(to: &w)
     w.name("lease_duration")
     w.int(ttl.seconds)
     w.name("renewable")
@@ -80,6 +80,16 @@ extension TokenEntry {
     add("ttl", .int(expireTime.map { max(0, ($0 - now).seconds) } ?? 0))
     add("type", .string(type.rawValue))
     return JSONObject(members: members)
+  }
+
+  func writeMetadata(to writer: inout JSONWriter) {
+    guard let metadata else { return writer.null() }
+    writer.beginObject()
+    for (name, value) in metadata.sorted(by: { $0.key < $1.key }) {
+      writer.name(name)
+      writer.string(value)
+    }
+    writer.endObject()
   }
 
   private var metadataValue: JSONValue {

@@ -203,6 +203,8 @@ extension TokenStore {
     let settle = try admission.withLock { $0 }.admit?(draft)
     var made: TokenEntry?
     defer { settle?(made) }
+    // The commit refuses a duplicate in any case, so a random ID is looked up only after a conflict.
+    var mayExist: Bool = id != nil
     while true {
       let length: Int = draft.path == TokenEntry.rootPath ? Self.rootTokenLength : Self.tokenLength
       let text: String = id ?? "hvs." + random.base62(length) + draft.namespaceID.suffix
@@ -219,7 +221,7 @@ extension TokenStore {
         entry.dropEntity(removedFrom: token.entry)
       }
       entry.clientID = clientID(entry)
-      if try read(entry.key) != nil {
+      if mayExist, try read(entry.key) != nil {
         if try live(entry.key, now: now) != nil || id == nil {
           throw EngineError.invalid("cannot create a token with a duplicate ID")
         }
@@ -227,7 +229,10 @@ extension TokenStore {
       }
       let added = try more(entry)
       let batch = WriteBatch(writes: creation(entry, secrets) + added.writes)
-      guard try commit(batch, ifUnchanged: unchanged + added.ifUnchanged, absent: [entry.key]) else { continue }
+      guard try commit(batch, ifUnchanged: unchanged + added.ifUnchanged, absent: [entry.key]) else {
+        mayExist = true
+        continue
+      }
       scheduleExpiry(entry)
       made = entry
       return (entry, text)
@@ -236,6 +241,7 @@ extension TokenStore {
 
   func creation(_ entry: TokenEntry, _ secrets: TokenSecrets) -> [WriteBatch.Write] {
     var batch = WriteBatch()
+    batch.writes.reserveCapacity(5)
     batch.put(TokenPaths.token(entry.key), TokenRecord.encode(entry))
     let accessor = AccessorRecord(key: entry.key, accessor: entry.accessor)
     batch.put(TokenPaths.accessor(secrets.key(accessor: entry.accessor)), accessor.bytes)
@@ -263,7 +269,7 @@ extension TokenStore {
   /// The mount's path without `auth/` and with dashes instead of slashes, followed by the auth method's name for the
   /// user.
   private static func displayName(_ userName: String, mountPath: String) -> String {
-    var names = mountPath.utf8.split(separator: UInt8(ascii: "/")).map { String(Substring($0)) }
+    var names = Array(mountPath.utf8).split(separator: UInt8(ascii: "/")).map { String(decoding: $0, as: UTF8.self) }
     if names.first == "auth" { names.removeFirst() }
     if !userName.isEmpty { names.append(userName) }
     return names.joined(separator: "-")

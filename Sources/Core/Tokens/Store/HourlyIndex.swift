@@ -15,7 +15,8 @@ package struct HourlyIndex: Sendable {
   package func key(_ name: String, at time: Timestamp) -> String {
     let digits = String(Self.hour(of: time))
     // Leading zeros keep the hours in order.
-    return prefix + String(repeating: "0", count: max(0, 8 - digits.utf8.count)) + digits + "/" + name
+    let folder: String = String(repeating: "0", count: max(0, 8 - digits.utf8.count)) + digits + "/"
+    return prefix + folder + name
   }
 
   /// Calls `body` for every entry whose hour is greater than `after` and at most `last`.

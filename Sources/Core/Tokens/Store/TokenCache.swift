@@ -21,6 +21,9 @@ package final class CachedToken: Sendable {
       type: entry.type, metadata: entry.metadata ?? [:], cubbyholeID: entry.cubbyholeID, clientID: entry.clientID,
       isRoot: entry.isRoot, expires: entry.expireTime)
   }
+
+  /// False if the token has expired or is used up. Does not check its parent.
+  func isAlive(_ now: Timestamp) -> Bool { entry.numberOfUses >= 0 && entry.isAlive(now) }
 }
 
 /// A cache of recently used tokens.
@@ -82,5 +85,8 @@ final class TokenCache: Sendable {
     part.older[key] = nil
   }
 
-  private func part(_ key: String) -> Locked<Part> { parts[abs(key.hashValue % Self.partCount)] }
+  /// Keys are salted digests, so a few of their digits spread them evenly.
+  private func part(_ key: String) -> Locked<Part> {
+    parts[key.utf8.suffix(4).reduce(0) { $0 * 5 + Int($1) } % Self.partCount]
+  }
 }

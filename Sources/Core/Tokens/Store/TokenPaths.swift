@@ -24,9 +24,10 @@ enum TokenPaths {
   static let expiry = HourlyIndex(prefix: root + "expiry/")
   static let revocations = root + "revoke/"
   static let origins = root + "path/"
+  private static let accessorFolder: String = root + "accessor/"
 
   static func token(_ key: String) -> String { tokens + key }
-  static func accessors(in namespace: NamespaceID) -> String { namespace.storagePrefix + root + "accessor/" }
+  static func accessors(in namespace: NamespaceID) -> String { namespace.storagePrefix + accessorFolder }
   /// - Parameter key: from `TokenSecrets.key(accessor:)`.
   static func accessor(_ key: String) -> String { accessors(in: NamespaceID(suffixOf: key)) + key }
   static func shares(in namespace: NamespaceID) -> String { namespace.storagePrefix + root + "share/" }
@@ -40,8 +41,10 @@ enum TokenPaths {
   /// keys stay short.
   static func origin(_ path: String, in namespace: NamespaceID) -> String {
     let slash = UInt8(ascii: "/")
-    var folder = Array(origins.utf8)
-    for part in path.utf8.split(separator: slash) {
+    var folder: [UInt8] = []
+    folder.reserveCapacity(origins.utf8.count + path.utf8.count + 1)
+    folder += origins.utf8
+    for part in Array(path.utf8).split(separator: slash) {
       if folder.count + part.count > 2000 { break }
       folder += part
       folder.append(slash)

@@ -4,7 +4,7 @@ internal import Primitives
 internal import SecretMemory
 
 /// Calculates the digests by which tokens are stored, and encrypts batch tokens.
-struct TokenSecrets: Sendable {
+final class TokenSecrets: Sendable {
   static let byteCount = 64
   private static let batchKeyBytes = 32
   private static let saltBytes = 24

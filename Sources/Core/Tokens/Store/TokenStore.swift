@@ -237,20 +237,15 @@ package final class TokenStore: Sendable {
 
   /// The token with this key if it and all tokens that it depends on are valid.
   func live(_ key: String, now: Timestamp) throws -> CachedToken? {
-    guard let token = try load(key), Self.isAlive(token.entry, now) else { return nil }
+    guard let token = try load(key), token.isAlive(now) else { return nil }
     var parent = token.entry.parent
     while let link = parent {
-      guard let ancestor = try load(link.key)?.entry, ancestor.accessor == link.accessor, Self.isAlive(ancestor, now)
-      else {
+      guard let ancestor = try load(link.key), ancestor.entry.accessor == link.accessor, ancestor.isAlive(now) else {
         return nil
       }
-      parent = ancestor.parent
+      parent = ancestor.entry.parent
     }
     return token
-  }
-
-  private static func isAlive(_ entry: TokenEntry, _ now: Timestamp) -> Bool {
-    entry.numberOfUses >= 0 && entry.isAlive(now)
   }
 
   func key(accessor: String) throws -> String? {
@@ -271,7 +266,7 @@ package final class TokenStore: Sendable {
       return true
     }
     guard storageKey.hasPrefix(TokenPaths.tokens) else { return false }
-    return cache.invalidate(String(storageKey.dropFirst(TokenPaths.tokens.count)))
+    return cache.invalidate(String(decoding: storageKey.utf8.dropFirst(TokenPaths.tokens.utf8.count), as: UTF8.self))
   }
 
   // MARK: Writing

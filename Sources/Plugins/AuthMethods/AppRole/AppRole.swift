@@ -28,6 +28,8 @@ final class AppRoleMethod: Engine {
   let context: MountContext
   private let digestKey = Locked<HMACKey?>(nil)
   private let roleCache = DecodedRecords<Role>()
+  /// These records do not contain the SecretIDs themselves.
+  let secretIDCache: DecodedRecords<SecretID> = DecodedRecords()
   let tidying = Locked(Tidying())
   /// A login locks the SecretID while it counts a use. Concurrent logins with the same SecretID wait for the lock
   /// instead of retrying their transactions. Each lock is made at its first use, because all of them take 10 kB.

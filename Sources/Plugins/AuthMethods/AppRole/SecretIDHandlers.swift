@@ -125,9 +125,8 @@ extension AppRoleMethod {
 
   /// Nil if the SecretID does not exist or is expired, even if its record is not deleted yet.
   func secretID(digest: String, of role: Role, now: Timestamp) throws -> SecretID? {
-    guard let stored = try storage.get(Self.secretIDs(role) + digest) else { return nil }
-    let secretID = try SecretID(stored.bytes)
-    return secretID.isExpired(at: now) ? nil : secretID
+    let secretID: SecretID? = try secretIDCache.record(Self.secretIDs(role) + digest, in: storage) { try SecretID($0) }
+    return secretID?.isExpired(at: now) == true ? nil : secretID
   }
 
   private func digest(accessor: String, of role: Role) throws -> String? {

@@ -50,6 +50,7 @@ extension Call {
 enum Base64Input {
   /// The error is `prefix`, followed by the reason.
   static func decode(_ text: String, _ prefix: @autoclosure () -> String = "") throws(OperationError) -> [UInt8] {
+    if text.isEmpty { return [] }
     do { return try Base64.decode(text, strayBits: true) } catch { throw OperationError(prefix() + reason(error)) }
   }
 

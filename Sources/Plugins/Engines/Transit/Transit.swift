@@ -12,7 +12,7 @@ package enum Transit {
 }
 
 /// One mount with its keys and settings.
-struct TransitMount: Engine {
+final class TransitMount: Engine {
   static let names: NameForm = .exact
 
   static let routes =

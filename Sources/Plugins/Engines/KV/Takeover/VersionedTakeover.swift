@@ -78,7 +78,7 @@ extension VersionState {
 }
 
 extension Attribution {
-  fileprivate init(vault record: ProtobufMessage) {
+  fileprivate convenience init(vault record: ProtobufMessage) {
     self.init(actor: record.text(1), clientID: record.text(4), entityID: record.text(3), operation: record.text(2))
   }
 }

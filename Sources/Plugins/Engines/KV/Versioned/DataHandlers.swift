@@ -50,9 +50,9 @@ extension VersionedSecrets {
     let json = JSONText(sorting: value).bytes
     return try storage.transaction { transaction in
       let mount = try configuration(&transaction)
-      let metadata = try metadata(key, &transaction) ?? KeyMetadata(created: call.now)
+      var metadata = try metadata(key, &transaction) ?? KeyMetadata(created: call.now)
       try Self.check(cas, against: metadata, mount: mount)
-      return addVersion(json, to: metadata, key: key, mount: mount, call, &transaction)
+      return addVersion(json, to: &metadata, key: key, mount: mount, call, &transaction)
     }
   }
 
@@ -62,7 +62,7 @@ extension VersionedSecrets {
     let cas = try Self.checkAndSet(call)
     return try storage.transaction { transaction in
       let mount = try configuration(&transaction)
-      guard let metadata = try metadata(key, &transaction) else { return Self.nothingToPatch }
+      guard var metadata = try metadata(key, &transaction) else { return Self.nothingToPatch }
       try Self.check(cas, against: metadata, mount: mount)
       guard let state = metadata[metadata.current] else { return Self.nothingToPatch }
       guard state.isReadable(at: call.now) else {
@@ -74,7 +74,7 @@ extension VersionedSecrets {
       }
       let target = try JSONText(trusted: Array(json)).parsed()
       let merged = JSONText(sorting: MergePatch.apply(patch, to: target)).bytes
-      return addVersion(merged, to: metadata, key: key, mount: mount, call, &transaction)
+      return addVersion(merged, to: &metadata, key: key, mount: mount, call, &transaction)
     }
   }
 
@@ -111,10 +111,9 @@ extension VersionedSecrets {
   }
 
   private func addVersion(
-    _ json: [UInt8], to metadata: KeyMetadata, key: String, mount: MountConfiguration, _ call: Call,
+    _ json: [UInt8], to metadata: inout KeyMetadata, key: String, mount: MountConfiguration, _ call: Call,
     _ transaction: inout Transaction
   ) -> Reply {
-    var metadata = metadata
     let deletion = metadata.deletionTime(mount, now: call.now)
     let trimmed = metadata.addVersion(
       at: call.now, deletion: deletion, by: Self.author(call), keeping: metadata.limit(mount))
@@ -161,7 +160,7 @@ extension VersionedSecrets {
   private static func describe(_ summary: KeyMetadata.VersionSummary, to writer: inout JSONWriter) {
     writer.beginObject()
     writer.name("created_time")
-    writer.string(summary.state.created.rfc3339)
+    writer.time(summary.state.created)
     writer.name("custom_metadata")
     writer.raw(summary.customMetadata)
     writer.name("deletion_time")

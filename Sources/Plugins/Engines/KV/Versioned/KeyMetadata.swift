@@ -1,11 +1,25 @@
 internal import Primitives
 
-/// The author of a change, which the metadata of a key shows.
-struct Attribution: Hashable {
-  var actor: String
-  var clientID: String
-  var entityID: String
-  var operation: String
+/// The author of a change, which the metadata of a key shows. A class, because many versions share one.
+final class Attribution: Hashable, Sendable {
+  let actor: String
+  let clientID: String
+  let entityID: String
+  let operation: String
+
+  init(actor: String, clientID: String, entityID: String, operation: String) {
+    (self.actor, self.clientID, self.entityID, self.operation) = (actor, clientID, entityID, operation)
+  }
+
+  static func == (a: Attribution, b: Attribution) -> Bool {
+    a === b
+      || a.operation == b.operation && a.actor == b.actor && a.clientID == b.clientID && a.entityID == b.entityID
+  }
+
+  func hash(into hasher: inout Hasher) {
+    hasher.combine(actor)
+    hasher.combine(clientID)
+  }
 }
 
 /// The metadata of one version.

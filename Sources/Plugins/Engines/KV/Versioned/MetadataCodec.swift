@@ -9,20 +9,23 @@ internal import Primitives
 extension KeyMetadata {
   private static let format: UInt8 = 1
   private static let entrySize = 25
+  /// Most keys have no more authors than this, and comparing them is cheaper than hashing.
+  private static let comparedAuthors: Int = 4
 
   var encoded: [UInt8] {
     var authors: [Attribution] = []
     var indexes: [Attribution: UInt32] = [:]
     func index(_ author: Attribution?) -> UInt32 {
       guard let author else { return 0 }
-      // Most keys have one author, and comparing is cheaper than hashing.
-      if author == authors.last { return UInt32(truncatingIfNeeded: authors.count) }
+      for position in 0..<min(authors.count, Self.comparedAuthors) where authors[position] == author {
+        return UInt32(position + 1)
+      }
       if let index = indexes[author] { return index }
       authors.append(author)
-      indexes[author] = UInt32(truncatingIfNeeded: authors.count)
+      if authors.count > Self.comparedAuthors { indexes[author] = UInt32(truncatingIfNeeded: authors.count) }
       return UInt32(truncatingIfNeeded: authors.count)
     }
-    var writer = RecordWriter(reserving: 128 + customMetadata.count + versions.count * Self.entrySize)
+    var writer = RecordWriter(reserving: 320 + customMetadata.count + versions.count * Self.entrySize)
     writer.byte(Self.format)
     writer.byte(casRequired ? 1 : 0)
     writer.int64(current)
@@ -62,7 +65,9 @@ extension KeyMetadata {
     guard count <= bytes.count / Self.entrySize else { throw RecordReader.Damaged() }
     var states: [VersionState] = []
     var authorIndexes: [(created: UInt32, deleted: UInt32)] = []
-    states.reserveCapacity(count)
+    // A write adds a version.
+    states.reserveCapacity(count + 1)
+    authorIndexes.reserveCapacity(count)
     for _ in 0..<count {
       states.append(try Self.entry(&reader))
       authorIndexes.append((try reader.uint32(), try reader.uint32()))

@@ -4,7 +4,7 @@ internal import Primitives
 internal import StorageAPI
 
 /// Version 2: each key has metadata and several versions of its value.
-struct VersionedSecrets: Engine {
+final class VersionedSecrets: Engine {
   static let names: NameForm = .exact
 
   let context: MountContext

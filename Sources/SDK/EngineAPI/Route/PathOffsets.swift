@@ -1,6 +1,6 @@
 internal import Primitives
 
-/// Cuts paths at byte offsets. Each request's path is cut several times, and indexes and slices cost more than the copy.
+/// Cuts paths at byte offsets. Each request does this several times, and indexes and slices cost more than the copy.
 extension String {
   /// The offset of the first slash at or after `start`.
   package func offsetOfSlash(from start: Int = 0) -> Int? {

@@ -108,9 +108,9 @@ struct RequestRecord {
 
   /// True if the caller has no token that is valid for more than unwrapping.
   private var isStranger: Bool {
-    guard let token = exchange.token, !exchange.ignoresToken else { return true }
+    guard let token: CachedToken = exchange.cachedToken, !exchange.ignoresToken else { return true }
     if token.isWrapping { return refusal != nil || exchange.isOpen || exchange.request.body.count > 1024 }
-    return refusal != nil && !state.hasUsableEntity(token)
+    return refusal != nil && !state.hasUsableEntity(token.entry)
   }
 
   private var caller: AuditCaller? {
@@ -127,7 +127,7 @@ struct RequestRecord {
     let namespace: Namespace = exchange.namespace
     let decision = TokenAuditCache.Decision(
       isAllowed: isAllowed, granting: exchange.grantingPolicies, identity: exchange.identityPolicies,
-      namespace: namespace.id, below: policiesBelow(token.entry))
+      namespace: namespace.id, below: token.entry.namespaceID == namespace.id ? [] : policiesBelow(token.entry))
     let home: NamespacePath? =
       namespace.enclosing(token.entry.namespaceID)?.path ?? (try? state.namespace(of: token.entry).path)
     let text = exchange.request.token
@@ -145,7 +145,7 @@ struct RequestRecord {
   }
 
   private func policiesBelow(_ token: TokenEntry) -> [PolicyName] {
-    guard !token.entityID.isEmpty, token.namespaceID != exchange.namespace.id else { return [] }
+    guard !token.entityID.isEmpty else { return [] }
     return exchange.namespace.memberships(ofEntity: token.entityID, from: token.namespaceID).dropFirst().flatMap {
       level in
       var names: [String] = level.policies

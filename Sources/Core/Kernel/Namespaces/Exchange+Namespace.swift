@@ -24,8 +24,7 @@ extension Exchange {
   }
 
   /// A lock or a deletion stops the tokens of a namespace, whichever namespace they address.
-  func checkNamespace(of token: TokenEntry) throws(EngineError) {
-    let id: NamespaceID = token.namespaceID
+  func checkNamespace(ofToken id: NamespaceID) throws(EngineError) {
     if id.isRoot || id == namespace.id { return }
     guard let record: NamespaceRecord = state.namespaces.index({ $0.records[id] }), !record.isTainted else {
       throw Failures.invalidToken
@@ -34,13 +33,13 @@ extension Exchange {
   }
 
   /// A token works in its own namespace and below it, also on routes that no policy guards.
-  func isInReach(of token: TokenEntry) -> Bool {
-    if namespace.isWithin(token.namespaceID) { return true }
+  func isInReach(from home: NamespaceID) -> Bool {
+    if namespace.isWithin(home) { return true }
     guard let traits: RouteTraits = route?.traits, operation != .help else { return false }
     // The path in a preflight can lead into the token's namespace, so its handler asks the policies.
     if traits.contains(.preflight) { return true }
     guard traits.contains(.tokensFromBelow) else { return false }
-    return state.namespaces.path(of: token.namespaceID).map(namespace.path.contains) ?? false
+    return state.namespaces.path(of: home).map(namespace.path.contains) ?? false
   }
 
   private var worksWhileLocked: Bool { route?.traits.contains(.whileLocked) == true }

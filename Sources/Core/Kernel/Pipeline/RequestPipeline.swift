@@ -275,14 +275,15 @@ final class Exchange {
       denial = .unknownToken
       throw Failures.invalidToken
     }
-    try checkNamespace(of: cachedToken.entry)
-    guard isInReach(of: cachedToken.entry) else {
+    let home: NamespaceID = cachedToken.entry.namespaceID
+    try checkNamespace(ofToken: home)
+    guard isInReach(from: home) else {
       denial = .otherNamespace
       throw Failures.denied
     }
     try checkEntity(of: cachedToken)
     // Its policy is all that limits a wrapping token to unwrapping.
-    if actsForToken || route?.traits.contains(.noPolicy) == true, cachedToken.entry.isWrapping {
+    if actsForToken || route?.traits.contains(.noPolicy) == true, cachedToken.isWrapping {
       denial = .policies(.noRule)
       throw Failures.denied
     }

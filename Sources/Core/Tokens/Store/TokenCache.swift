@@ -10,12 +10,15 @@ package final class CachedToken: Sendable {
   /// The token's holder, as engines see it.
   package let principal: Principal
   package var isRoot: Bool { principal.isRoot }
+  /// Stored, because asking the entry copies it.
+  package let isWrapping: Bool
   /// Data that other parts derive from the token and cache with it.
-  package let derivedData = Locked<(any Sendable)?>(nil)
+  package let derivedData: Locked<(any AnyObject & Sendable)?> = Locked(nil)
 
   init(entry: TokenEntry, index: CommitIndex) {
     self.entry = entry
     self.index = index
+    isWrapping = entry.isWrapping
     principal = Principal(
       displayName: entry.displayName, accessor: entry.accessor, policies: entry.policies, entityID: entry.entityID,
       type: entry.type, metadata: entry.metadata ?? [:], cubbyholeID: entry.cubbyholeID, clientID: entry.clientID,

@@ -47,7 +47,9 @@ extension StringSet {
     StringSet(storage: storage.union(other.lazy.map(ByteKey.init)))
   }
   @inlinable
-  public mutating func formUnion<S: Sequence>(_ other: S) where S.Element == String { self = union(other) }
+  public mutating func formUnion<S: Sequence>(_ other: S) where S.Element == String {
+    storage.formUnion(other.lazy.map(ByteKey.init))
+  }
   @inlinable
   public func intersection<S: Sequence>(_ other: S) -> StringSet where S.Element == String {
     StringSet(storage: storage.intersection(other.lazy.map(ByteKey.init)))

@@ -2,7 +2,12 @@
 extension String {
   /// Removes Unicode white space (the property `White_Space`: CR, LF, NEL, NBSP and others) at both ends. It compares
   /// scalars, because `Character` combines "\r\n", and also a space with an accent after it.
-  public func trimmingWhitespace() -> String { Substring(self).trimmingWhitespace() }
+  public func trimmingWhitespace() -> String {
+    // Most texts begin and end with visible ASCII, and need neither Unicode's tables nor a copy.
+    let visible: ClosedRange<UInt8> = 0x21...0x7E
+    if visible.contains(utf8.first ?? 0), visible.contains(utf8.last ?? 0) { return self }
+    return Substring(self).trimmingWhitespace()
+  }
 
   /// An address or a folder to which a path can be added.
   public var withoutTrailingSlash: String { hasSuffix("/") ? String(dropLast()) : self }

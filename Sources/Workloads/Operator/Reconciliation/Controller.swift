@@ -25,8 +25,9 @@ package struct Controller: Sendable {
   /// What the last and the running attempt of each object used, and the reverse.
   private var uses: [ObjectKey: [ObjectKey]] = [:]
   private var users: [ObjectKey: Set<ObjectKey>] = [:]
-  /// Objects whose leases end with the token of a login, by its id.
+  /// Objects whose leases end with the token of a login, by its id, and the reverse.
   private var followers: StringMap<Set<ObjectKey>> = [:]
+  private var followed: [ObjectKey: [String]] = [:]
   /// Objects that wait for a server, by its address.
   private var waiting: StringMap<Set<ObjectKey>> = [:]
 
@@ -103,8 +104,12 @@ package struct Controller: Sendable {
   /// Removes what the last attempt waited for, followed and read on servers.
   private mutating func forgetServers(of key: ObjectKey) {
     subscriptions.remove(key)
-    for address in waiting.keys { waiting[address]?.remove(key) }
-    for login in followers.keys { followers[login]?.remove(key) }
+    // The view of the keys would keep the sets alive, and each removal would copy one.
+    for address in Array(waiting.keys) { waiting[address]?.remove(key) }
+    for login in followed.removeValue(forKey: key) ?? [] {
+      followers[login]?.remove(key)
+      if followers[login]?.isEmpty == true { followers[login] = nil }
+    }
   }
 
   private mutating func wakeUsers(of key: ObjectKey, now: Timestamp) {
@@ -157,7 +162,10 @@ package struct Controller: Sendable {
     outOfSync.record(key, outcome.next, now: now)
     record(key, uses: attempt.uses)
     forgetServers(of: key)
-    for login in attempt.followedLogins { followers[login.id, default: []].insert(key) }
+    for login in attempt.followedLogins.map(\.id) {
+      followers[login, default: []].insert(key)
+      followed[key, default: []].append(login)
+    }
     switch outcome.next {
     case .never: queue.finish(key, next: nil, now: now)
     case .after(let span): queue.finish(key, next: now + span, now: now)
@@ -191,9 +199,7 @@ package struct Controller: Sendable {
   }
 
   /// The logins that objects need.
-  package var usedLogins: StringSet {
-    StringSet(followers.filter { !$0.value.isEmpty }.map(\.key) + subscriptions.logins)
-  }
+  package var usedLogins: StringSet { StringSet(followers.keys).union(subscriptions.logins) }
 
   /// Whether another object has leases of the login.
   package func isFollowed(_ login: String, byOthersThan key: ObjectKey) -> Bool {

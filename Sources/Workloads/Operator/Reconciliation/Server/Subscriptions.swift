@@ -22,17 +22,24 @@ package enum SubscriptionReport: Sendable {
 /// Which paths of the servers need change events, and for which the events arrive.
 struct Subscriptions: Sendable {
   private struct Reader: Sendable {
-    var login: LoginSettings
-    var loginID: String
     var id: String
-    var namespace: String
     var paths: [String]
     var interval: TimeSpan
   }
 
+  /// What one login reads in one namespace.
+  private struct Source: Sendable {
+    let login: LoginSettings
+    let loginID: String
+    let namespace: String
+  }
+
   private var readers: [ObjectKey: Reader] = [:]
+  private var sources: StringMap<Source> = [:]
   /// The objects that read a path, by login and path.
   private var topics: StringMap<StringMap<Set<ObjectKey>>> = [:]
+  /// Readers that were removed since the last `prune`. Most come back at once, with the same paths.
+  private var removed: [Reader] = []
   /// How many streams send the events of a path, by login and path. A stream can begin before the one that it replaces
   /// has ended, and it goes on while nobody reads the path.
   private var streams: StringMap<StringMap<Int>> = [:]
@@ -47,23 +54,22 @@ struct Subscriptions: Sendable {
 
   /// The paths that need events, by login.
   var wanted: [SubscriptionRequest] {
-    let examples: StringMap<Reader> = StringMap(readers.values.map { ($0.id, $0) }) { $1 }
-    return examples.map { id, reader in
+    sources.map { id, source in
       SubscriptionRequest(
-        login: reader.login, id: id, paths: (topics[id] ?? [:]).keys.sorted { $0 < $1 }, namespace: reader.namespace)
+        login: source.login, id: id, paths: (topics[id] ?? [:]).keys.sorted { $0 < $1 }, namespace: source.namespace)
     }
   }
 
-  var logins: [String] { Array(StringSet(readers.values.map(\.loginID))) }
+  var logins: [String] { sources.values.map(\.loginID) }
 
   mutating func add(_ key: ObjectKey, reads: [ServerPath], interval: TimeSpan) {
     guard let first = reads.first, reads.allSatisfy({ $0.login == first.login && $0.namespace == first.namespace })
     else { return }
     let loginID: String = first.login.id
     let reader: Reader = Reader(
-      login: first.login, loginID: loginID,
       id: first.namespace == first.login.namespace ? loginID : CompoundKey.of([loginID, first.namespace]),
-      namespace: first.namespace, paths: reads.map(\.path), interval: interval)
+      paths: reads.map(\.path), interval: interval)
+    sources[reader.id] = Source(login: first.login, loginID: loginID, namespace: first.namespace)
     readers[key] = reader
     for path in reader.paths {
       if topics[reader.id]?[path] == nil { version += 1 }
@@ -74,15 +80,19 @@ struct Subscriptions: Sendable {
   mutating func remove(_ key: ObjectKey) {
     guard let reader = readers.removeValue(forKey: key) else { return }
     for path in reader.paths { topics[reader.id]?[path]?.remove(key) }
+    removed.append(reader)
   }
 
   /// Forgets paths that nobody reads any more.
   mutating func prune() {
-    for (id, paths) in topics {
-      let used = paths.filter { !$0.value.isEmpty }
-      if used.count < paths.count { version += 1 }
-      topics[id] = used.isEmpty ? nil : used
+    for reader in removed {
+      for path in reader.paths where topics[reader.id]?[path]?.isEmpty == true {
+        topics[reader.id]?[path] = nil
+        version += 1
+      }
+      if topics[reader.id]?.isEmpty == true { (topics[reader.id], sources[reader.id]) = (nil, nil) }
     }
+    removed = []
   }
 
   func isCovered(_ key: ObjectKey) -> Bool {

@@ -7,10 +7,10 @@ internal import WorkloadAccess
 
 /// Receives change events from servers that send them, so that a changed secret arrives at once and nothing is polled.
 ///
-/// A login has one stream for the paths that its resources read. New paths get a stream of their own, until there are
-/// so many streams that one replaces them.
+/// A login has streams for the paths that its resources read. New paths get a stream of their own, until several that
+/// are not full can be replaced together. Full ones stay, because all paths of a new stream are read again.
 final class EventStreams: Sendable {
-  private static let streamsPerLogin = 3
+  private static let partialStreamsPerLogin: Int = 3
   private static let pathsPerStream = 50
   /// How long to leave a server alone that has no events.
   private static let pause = TimeSpan.minutes(10)
@@ -57,10 +57,11 @@ final class EventStreams: Sendable {
   /// Starts and ends streams, so that there is one for each of these paths.
   func update(_ wanted: [SubscriptionRequest]) {
     let now = clock.now()
+    let ids: StringSet = StringSet(wanted.map(\.id))
     let (new, old) = state.withLock { state -> ([Stream], [Stream]) in
       var new: [Stream] = []
       var old: [Stream] = []
-      for (id, streams) in state.streams where !wanted.contains(where: { $0.id == id }) {
+      for (id, streams) in state.streams where !ids.contains(id) {
         old += streams
         state.streams[id] = nil
       }
@@ -70,10 +71,12 @@ final class EventStreams: Sendable {
         let covered = StringSet(streams.flatMap(\.paths))
         var missing = request.paths.filter { !covered.contains($0) }
         if missing.isEmpty { continue }
-        if streams.count >= Self.streamsPerLogin {
-          old += streams
-          streams = []
-          missing = request.paths
+        let needed: StringSet = StringSet(request.paths)
+        let firstPartial: Int = streams.partition { $0.paths.count(where: needed.contains) < Self.pathsPerStream }
+        if streams.count - firstPartial >= Self.partialStreamsPerLogin {
+          old += streams[firstPartial...]
+          missing += streams[firstPartial...].flatMap(\.paths).filter(needed.contains)
+          streams.removeSubrange(firstPartial...)
         }
         for start in stride(from: 0, to: missing.count, by: Self.pathsPerStream) {
           let paths = Array(missing[start..<min(start + Self.pathsPerStream, missing.count)])

@@ -133,6 +133,26 @@ import Testing
     #expect(http.requests.last?.headers.contains { $0.name == "X-Vault-Token" && $0.value == "new" } == true)
   }
 
+  @Test func aNewPathLeavesFullStreamsAlone() {
+    let asked = ConditionLocked<[Int]>([])
+    let end = Latch()
+    defer { end.open() }
+    let http = ScriptedHTTPClient { (request) throws(HTTPClientError) in
+      if request.method == "PUT" {
+        return .json(#"{"lease_id":"","auth":{"client_token":"new","accessor":"a","lease_duration":3600}}"#)
+      }
+      asked.update { $0.append(request.url.split(separator: "path=").count - 1) }
+      end.wait()
+      return .json("\n")
+    }
+    let streams = EventStreams(sessions: pool(http), http: http) { _ in }
+    for count in 150...154 {
+      streams.update([SubscriptionRequest(login: login, id: login.id, paths: (0..<count).map { "secret/data/\($0)" })])
+    }
+    let sizes = asked.wait(atMost: .seconds(60)) { $0.count >= 7 ? $0.sorted() : nil }
+    #expect(sizes == [1, 1, 1, 4, 50, 50, 50])
+  }
+
   @Test func waitingObjectsTryAgainAlthoughTheProbeFails() throws {
     let failure = HTTPClientError(.unreachable, "connection refused")
     let health = "https://vault/v1/sys/health?standbyok=true&perfstandbyok=true"

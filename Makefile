@@ -67,7 +67,8 @@ format: ## lay out the code as lint wants it
 
 bench: build ## throughput beside nginx, latency and memory of a server as users start it
 	@Scripts/test-programs tests bench
-	@Benchmarks/run && Benchmarks/Credentials/run && Benchmarks/Migrate/run && Benchmarks/Operator/run
+	@Benchmarks/run && Benchmarks/Credentials/run && Benchmarks/Migrate/run
+	@Benchmarks/Operator/run && Benchmarks/Operator/run --namespaces 1000
 	@$(if $(AGAINST),Benchmarks/run --only cluster --against "$(abspath $(AGAINST))")
 	@static=$$PWD/$$(Scripts/static-program) && Benchmarks/Static/run "$$static" .build/release/coffer && \
 		Benchmarks/run --against "$$static"

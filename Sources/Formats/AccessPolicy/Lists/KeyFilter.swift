@@ -11,6 +11,7 @@ struct KeyFilter: Sendable, Equatable {
   /// The complete path of the policy's namespace. The template's paths are relative to it.
   var namespace: String = ""
   private let templates: TemplateSet
+  private let plain: PlainTemplate?
 
   /// The filter of a rule, if it has one.
   static func all(of rule: HCLBody, granting capabilities: CapabilitySet) throws(HCLError) -> [KeyFilter] {
@@ -31,6 +32,7 @@ struct KeyFilter: Sendable, Equatable {
     }
     self.source = source
     self.templates = templates
+    plain = PlainTemplate(Self.key, in: templates)
     guard templates.features(of: Self.key).isEmpty, let first: String = path(of: "a", in: "folder/"),
       let second: String = path(of: "b", in: "folder/")
     else { throw HCLError(message: "\(Self.key) can only use .path, .key, texts, functions, variables and if") }
@@ -39,6 +41,9 @@ struct KeyFilter: Sendable, Equatable {
 
   /// Nil if the template fails.
   func path(of name: String, in folder: String) -> String? {
+    if let plain: PlainTemplate {
+      return plain.render(maximumBytes: Self.limits.outputBytes) { $0 == "key" ? name : $0 == "path" ? folder : nil }
+    }
     let data: TemplateMap = TemplateMap(strings: ["key": name, "path": folder])
     return (try? templates.render(Self.key, .map(data), limits: Self.limits))?.validText
   }

@@ -38,7 +38,8 @@ package struct ListFilter: Sendable {
   /// - Parameter request: adds what the route of a path declares about it.
   package func shows(_ name: String, request: (AccessOperation, _ path: String) -> AccessRequest) -> Bool {
     conditions.allSatisfy { condition in
-      let key: String = String(decoding: name.utf8.dropFirst(condition.offset), as: UTF8.self)
+      let key: String =
+        condition.offset == 0 ? name : String(decoding: name.utf8.dropFirst(condition.offset), as: UTF8.self)
       // The ACL knows only the rights in the namespace of the request.
       guard let rendered: String = condition.filter.path(of: key, in: condition.way + condition.folder),
         let path: Substring = rendered.after(prefix: condition.way)

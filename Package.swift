@@ -373,8 +373,8 @@ let cli = Folder(
     Module(
       "Commands",
       imports: [
-        "AccessPolicy", "Archive", "AWSClient", "AWSSignature", "Client", "CommandFramework", "Cryptography",
-        "EngineAPI", "HCL",
+        "AccessPolicy", "Archive", "AuditSearch", "AWSClient", "AWSSignature", "Client", "CommandFramework",
+        "Cryptography", "EngineAPI", "HCL",
         "HTTPClientAPI", "KubernetesClient", "X509", "YAML",
       ],
       tests: ["ArchiveFixture", "CheckoutFixture", "CommandTable"]),

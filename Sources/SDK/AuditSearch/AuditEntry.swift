@@ -37,8 +37,16 @@ package struct AuditEntry {
   }
 
   /// Whether the request was denied, as opposed to invalid.
-  package var isDenied: Bool {
-    json["auth"]?["policy_results"]?["allowed"]?.boolValue == false || error.contains("permission denied")
+  package var isDenied: Bool { isAllowedByPolicies == false || hasDenialAsError }
+
+  /// Nil if the entry has no decision, as for an invalid token or in the logs of older Vaults.
+  package var isAllowedByPolicies: Bool? { json["auth"]?["policy_results"]?["allowed"]?.boolValue }
+
+  /// The format has no status, so only the server's fixed message marks other denials, alone or in a list. The same
+  /// words inside a message are a client's input, or the error of a database or a file.
+  private var hasDenialAsError: Bool {
+    error == "permission denied" || error.hasPrefix("permission denied: ")
+      || error.contains("\n\t* permission denied\n")
   }
 
   /// Whether any value in the entry equals the text.

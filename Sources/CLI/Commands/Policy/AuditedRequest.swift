@@ -1,4 +1,5 @@
 internal import AccessPolicy
+internal import AuditSearch
 internal import CommandFramework
 internal import JSONText
 internal import Primitives
@@ -30,12 +31,11 @@ struct AuditedRequest {
   }
 
   static func read(_ line: ArraySlice<UInt8>) -> Line {
-    // An audit device can write a prefix before the JSON object.
-    guard let start = line.firstIndex(of: UInt8(ascii: "{")),
-      let entry = try? JSONParser.parse(Array(line[start...]), limits: .unlimited), let request = entry["request"],
-      let type = entry["type"]?.stringValue
-    else { return .unreadable }
-    guard type == "request" else { return .other }
+    guard let audited: AuditEntry = AuditEntry(line: line), let request = audited.json["request"] else {
+      return .unreadable
+    }
+    guard audited.type == "request" else { return .other }
+    let entry: JSONValue = audited.json
     guard let name = request["operation"]?.stringValue, let operation = AccessOperation(rawValue: name),
       operation != .help, let path = request["path"]?.stringValue,
       let auth = entry["auth"]
@@ -49,8 +49,7 @@ struct AuditedRequest {
     let granting: [PolicyName] = (auth["policy_results"]?["granting_policies"]?.arrayValue ?? []).map {
       PolicyName($0["name"].cell, in: $0["namespace_path"].cell)
     }
-    let error = entry["error"]?.stringValue ?? ""
-    let isAllowed = entry["auth"]?["policy_results"]?["allowed"]?.boolValue
+    let isAllowed: Bool = audited.isAllowedByPolicies ?? !audited.isDenied
     return .request(
       AuditedRequest(
         id: request["id"]?.stringValue ?? "", time: entry["time"]?.stringValue ?? "", operation: operation, path: path,
@@ -59,7 +58,7 @@ struct AuditedRequest {
         entityID: entry["auth"]?["entity_id"]?.stringValue ?? "",
         parameters: request["data"]?.objectValue ?? [:],
         wrapTTL: request["wrap_ttl"]?.int64Value.map { .seconds($0) },
-        verdict: approval != nil ? .approval : isAllowed ?? !error.contains("permission denied") ? .allow : .deny,
+        verdict: approval != nil ? .approval : isAllowed ? .allow : .deny,
         mount: mount(request, in: namespace)))
   }
 

@@ -9,7 +9,7 @@ package protocol Diagnostics: Sendable {
   /// What `coffer kubernetes status` lists.
   func kubernetesResources() -> JSONObject
 
-  /// What `coffer kubernetes status PATH` lists.
+  /// What `coffer kubernetes status PATH` lists, for the spellings of one secret.
   /// - Parameter isHidden: whether the caller must not learn of a path that a workload requests.
-  func kubernetesWorkloads(using path: String, isHidden: (String) throws -> Bool) throws -> JSONObject
+  func kubernetesWorkloads(using spellings: [String], isHidden: (String) throws -> Bool) throws -> JSONObject
 }

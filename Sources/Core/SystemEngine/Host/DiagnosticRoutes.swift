@@ -52,6 +52,16 @@ extension SystemEngine {
     guard PathRights(.read, path: path, in: session).hasRoute else {
       throw EngineError.invalid("path must be an API path, such as secret/data/NAME")
     }
-    return .data(try diagnostics(call).kubernetesWorkloads(using: path) { try session.denies(.read, $0) })
+    let paths: [String] = spellings(of: path, in: try call.namespace)
+    return .data(try diagnostics(call).kubernetesWorkloads(using: paths) { try session.denies(.read, $0) })
+  }
+
+  /// Agents add `data/` unless the name begins like an API path, which is then that of another secret.
+  private static func spellings(of path: String, in namespace: Namespace) -> [String] {
+    guard let (mount, rest) = namespace.mounts.resolve(path), mount.isVersionedKV,
+      let name: String = rest.after(prefix: "data/").map({ String($0) }),
+      !["data/", "metadata/", "subkeys/"].contains(where: { (name + "/").hasPrefix($0) })
+    else { return [path] }
+    return [path, mount.entry.requestPath + name]
   }
 }

@@ -39,10 +39,15 @@ package struct ClusterStatus {
 
   /// The workloads that get a secret, or those below a folder.
   /// - Parameter path: as for `kv get` or `read`. A folder ends with `/`.
-  package func users(of path: String) -> [SecretUser] {
+  package func users(of path: String) -> [SecretUser] { users { $0.place(of: path) } }
+
+  /// For the server, which need not guess how one secret can be spelled.
+  package func users(ofExactly spellings: [String]) -> [SecretUser] { users { $0.place(among: spellings) } }
+
+  private func users(_ find: (UsedSecrets) -> String?) -> [SecretUser] {
     var users: [SecretUser] = []
     func add(_ secrets: UsedSecrets, _ namespace: String, _ workloads: [String], source: String) {
-      let place = secrets.place(of: path)
+      let place = find(secrets)
       guard place != nil || !secrets.isComplete else { return }
       for workload in workloads.isEmpty ? [""] : workloads {
         let user = SecretUser(namespace: namespace, workload: workload, source: source, path: place)

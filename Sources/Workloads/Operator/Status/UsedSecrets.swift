@@ -28,6 +28,15 @@ package struct UsedSecrets: Sendable, Equatable {
     }
   }
 
+  /// The place that is one of these paths, or a search that includes one.
+  func place(among paths: [String]) -> String? {
+    let asked: [[[UInt8]]] = paths.map(Self.segments)
+    return places.joined().first { place in
+      let used: [[UInt8]] = Self.segments(place)
+      return asked.contains { place.hasSuffix("/*") ? $0.starts(with: used.dropLast()) : $0 == used }
+    }
+  }
+
   /// Only the server knows where the mount ends.
   private static func spellings(_ path: [[UInt8]]) -> [[[UInt8]]] {
     guard let area = path.dropFirst().firstIndex(of: Array("data".utf8)) else { return [path] }

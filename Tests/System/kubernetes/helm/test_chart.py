@@ -355,6 +355,7 @@ def test_the_server_reads_workloads_with_the_rights_of_the_chart(api_server, ins
     root, question = server_as("coffer"), "sys/kubernetes/workloads?path="
     assert root.read("sys/kubernetes/status")["state"] == "complete"
     assert [use["workload"] for use in root.read(question + "secret/data/shop/a")["workloads"]] == ["Deployment/reader"]
+    assert "reader" not in str(root.read(question + "secret/data/data/shop/a"))
     policy = 'path "*" { capabilities = ["read"] }\npath "secret/data/shop/a" { capabilities = ["deny"] }'
     root.write("sys/policies/acl/other", policy=policy)
     other = root.login("auth/token/create", policies=["other"])

@@ -40,9 +40,9 @@ struct ServerDiagnostics: Diagnostics {
     cluster.report("resources") { $0.entries.map(\.json) }
   }
 
-  func kubernetesWorkloads(using path: String, isHidden: (String) throws -> Bool) throws -> JSONObject {
+  func kubernetesWorkloads(using spellings: [String], isHidden: (String) throws -> Bool) throws -> JSONObject {
     try cluster.report("workloads") { status in
-      try status.users(of: path).filter { try $0.path.map(isHidden) != true }.map(\.json)
+      try status.users(ofExactly: spellings).filter { try $0.path.map(isHidden) != true }.map(\.json)
     }
   }
 

@@ -24,5 +24,6 @@ struct ConfigPlanCommand: Command {
     let comparison = try ServerComparison(ConfigurationFolder.read(call, for: options), client, options, for: call)
     try comparison.printPlan(call.output())
     if call[strict] { try comparison.checkRefusals() }
+    if let omission: String = comparison.omission { throw .remote(omission) }
   }
 }

@@ -41,13 +41,13 @@ def check(server, tmp_path):
         token_policies="shop",
     )
 
-    def check(manifests, *flags):
+    def check(manifests, *flags, token=server.root):
         done = subprocess.run(
             [server.binary, "kubernetes", "check", "-for-namespace=shop", *flags, "-"],
             input=manifests,
             capture_output=True,
             text=True,
-            env={**os.environ, "VAULT_ADDR": server.url, "VAULT_TOKEN": server.root, "HOME": str(tmp_path)},
+            env={**os.environ, "VAULT_ADDR": server.url, "VAULT_TOKEN": token, "HOME": str(tmp_path)},
         )
         return done.returncode, done.stdout + done.stderr
 
@@ -115,3 +115,23 @@ def test_empty_input_is_not_enough_for_strict(check):
     status, output = check("# nothing\n", "-strict")
     assert status == 1 and "standard input has no objects" in output, output
     assert check("{apiVersion: v1, kind: Service, metadata: {name: web}}", "-strict")[0] == 0
+
+
+def test_objects_of_tenants_are_checked_in_their_namespace(check, server):
+    root = Client(server, server.root)
+    root.write("sys/namespaces/team")
+    root.write("team/sys/mounts/secret", type="kv-v2")
+    root.write("team/secret/data/app", data={"user": "a"})
+    from_above = RESOURCES % "type: kv-v2, mount: secret, path: app, namespace: team"
+    assert "may not read team/secret/data/app" in check(from_above)[1]
+
+    inside = from_above.replace("method: kubernetes", "namespace: team, method: kubernetes")
+    assert "no auth method" in check(inside)[1]
+    root.write("team/sys/auth/kubernetes", type="kubernetes")
+    root.write("team/sys/policies/acl/shop", policy=POLICY)
+    accounts = {"bound_service_account_names": "shop", "bound_service_account_namespaces": "shop"}
+    root.write("team/auth/kubernetes/role/shop", **accounts, token_policies="shop")
+    assert check(inside, "-strict")[0] == 0
+    assert "has no namespace taem" in check(inside.replace("team", "taem"))[1]
+    status, output = check(inside, token=root.login("auth/token/create", policies=["default"]).token)
+    assert status == 0 and "you may not ask" in output, output

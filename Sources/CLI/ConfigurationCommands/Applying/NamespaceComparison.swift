@@ -11,6 +11,8 @@ struct NamespaceComparison {
   private let options: Comparison
   private(set) var state: ServerState = ServerState(objects: [])
   private(set) var changes: [Change] = []
+  /// The paths of the declared children that are locked.
+  private(set) var lockedChildren: [String] = []
 
   /// - Parameters:
   ///   - client: of the command, like `options`.
@@ -33,6 +35,10 @@ struct NamespaceComparison {
     // The token needs no rights for mounts that do not matter.
     let owners = options.deletesObjects ? nil : StringSet(declared.objects.compactMap(\.ownerPath))
     state = try reader.read(kinds, of: owners)
+    if !declared.children.isEmpty {
+      let locked: StringSet = StringSet(try reader.lockedNamespaces().map { declared.namespace + $0 + "/" })
+      lockedChildren = declared.children.map(\.namespace).filter { locked.contains($0) }
+    }
     // The files can create the engine that holds the versions.
     if let store = declared.versionStore,
       !kinds.contains(where: { $0.name == "mount" }) || state.mountTypes["sys/mounts/\(store.mount)"] != nil

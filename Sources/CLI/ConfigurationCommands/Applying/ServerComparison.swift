@@ -9,7 +9,7 @@ package struct ServerComparison {
   let declared: DeclaredConfiguration
   let client: APIClient
   let options: Comparison
-  /// Parents first.
+  /// Parents first. Locked ones are left out, so that one tenant cannot hold up the changes of all others.
   let namespaces: [NamespaceComparison]
   /// Of all namespaces, in the order in which they must be made.
   let changes: [Change]
@@ -21,12 +21,14 @@ package struct ServerComparison {
     var namespaces: [NamespaceComparison] = []
     var existing: StringSet = [""]
     var warnings: StringSet = []
-    for part in declared.tree {
+    var locked: [String] = []
+    for part in declared.tree where !locked.contains(where: { part.namespace.hasPrefix($0) }) {
       let next: NamespaceComparison = try NamespaceComparison(
         part, client, options, exists: existing.contains(part.namespace)
       ) { if warnings.insert($0).inserted { warn($0) } }
       existing.formUnion(next.state.objects.filter { $0.kind.name == "namespace" }.map { $0.namespace + $0.name + "/" })
       namespaces.append(next)
+      locked += next.lockedChildren
     }
     (self.declared, self.client, self.options, self.namespaces) = (declared, client, options, namespaces)
     let all: [Change] = namespaces.flatMap(\.changes)
@@ -52,6 +54,12 @@ package struct ServerComparison {
 
   var undeclared: [ConfigurationObject] { namespaces.flatMap(\.undeclared) }
 
+  /// Nil if all declared namespaces were compared.
+  var omission: String? {
+    let locked: [String] = namespaces.flatMap(\.lockedChildren)
+    return locked.isEmpty ? nil : "Skipped the contents of these locked namespaces: \(locked.joined(separator: ", "))"
+  }
+
   /// Makes all changes, or none if one is refused. Stops at the first failure.
   package func apply(_ environment: CommandEnvironment) throws(CommandFailure) {
     try checkRefusals()
@@ -60,6 +68,7 @@ package struct ServerComparison {
         "\(failure.text)\n\nChanges that were made stay. Correct the cause and repeat the command: it makes those "
           + "that are left.")
     }
+    if let omission: String { throw .remote("\(omission). All other changes were made.") }
   }
 
   var isEmpty: Bool { changes.isEmpty && secretChanges.isEmpty }

@@ -56,11 +56,8 @@ struct CheckCommand: Command {
       let check = ManifestCheck(
         manifests, operatorNamespace: call[Self.operatorNamespace],
         agentFunctions: StringSet(AgentTemplates.functionNames))
-      objects = try check.run { (path, body) throws(APIError) in
-        guard let data = try client.post(path, body)?.data, data["admitted"]?.boolValue != nil else {
-          throw .malformed("the response is not one of the server")
-        }
-        return data
+      objects = try check.run { (path, body, namespace) throws(APIError) in
+        try Self.ask(client, path, body, in: namespace)
       }
     } catch { throw .local("The manifests were not checked: \(error)") }
 
@@ -79,6 +76,23 @@ struct CheckCommand: Command {
       ])
     }
     if !isFine { throw CommandFailure(status: 2) }
+  }
+
+  /// Nil if the manifests name a namespace in which the token may not ask. They can have objects of several tenants.
+  private static func ask(
+    _ client: APIClient, _ path: String, _ body: JSONObject, in namespace: String
+  ) throws(APIError) -> JSONObject? {
+    let asked: APIClient =
+      namespace.isEmpty ? client : client.inRootNamespace.entering(NamespaceHeader.prefix(namespace))
+    let data: JSONObject?
+    do throws(APIError) { data = try asked.post(path, body)?.data } catch {
+      if namespace.isEmpty { throw error }
+      if error.status == 403, error.isFromServer { return nil }
+      guard error.code == .unknownNamespace else { throw error }
+      return ["admitted": false, "objection": .string("the server has no namespace \(namespace)")]
+    }
+    guard data?["admitted"]?.boolValue != nil else { throw .malformed("the response is not one of the server") }
+    return data
   }
 
   private func read(_ file: String, _ call: Invocation) throws(CommandFailure) -> [UInt8] {

@@ -33,6 +33,9 @@ struct OperatorCommand: Command {
   )
   static let replaceMissingAgents = Flag<Bool>(
     "replace-missing-agents", "Evict pods that started without their agent. Needs -injected-workloads.")
+  static let agentNamespace: Flag<String> = Flag<String>(
+    "injector-vault-namespace", variable: "AGENT_INJECT_VAULT_NAMESPACE",
+    "For -injected-workloads: the injector's -vault-namespace, in which agents log in unless they name another.")
   static let metricsAddress = Flag<String>(
     "metrics-address", "Address for /metrics, /healthz and /readyz, such as :8080. In a pod, this is the default.")
   static let logLevel = Flag<String>("log-level", default: "info", "Log level: trace, debug, info, warn or error.")
@@ -51,7 +54,7 @@ struct OperatorCommand: Command {
   let flags: [any AnyFlag] =
     [
       address, namespace, serve, installDefinitions, operatorNamespace, account, kubeconfig, context, excludeRaw,
-      injectedWorkloads, replaceMissingAgents, metricsAddress, logLevel, logFormat,
+      injectedWorkloads, replaceMissingAgents, agentNamespace, metricsAddress, logLevel, logFormat,
     ] + TenantOptions.flags + DefaultServer.flags
 
   func run(_ call: Invocation) throws(CommandFailure) {
@@ -96,7 +99,7 @@ struct OperatorCommand: Command {
           namespaces: namespaces, families: families,
           installsDefinitions: isInPod || call[Self.installDefinitions], createsNamespace: !isInPod,
           excludesRaw: call[Self.excludeRaw], servesInjectedWorkloads: call[Self.injectedWorkloads],
-          replacesMissingAgents: call[Self.replaceMissingAgents],
+          replacesMissingAgents: call[Self.replaceMissingAgents], agentNamespace: call[Self.agentNamespace],
           metricsAddress: call[Self.metricsAddress].isEmpty && isInPod ? ":8080" : call[Self.metricsAddress],
           instance: variables["HOSTNAME"] ?? "operator", tenants: TenantOptions(call), defaultServer: defaultServer),
         log: log)

@@ -33,6 +33,8 @@ struct OperatorProcess {
     var servesInjectedWorkloads: Bool
     /// Whether to evict pods that started without their agent.
     var replacesMissingAgents: Bool
+    /// In the server, for agents that name none.
+    var agentNamespace: String = ""
     var metricsAddress: String
     /// Names this replica.
     var instance: String
@@ -188,7 +190,9 @@ struct OperatorProcess {
     }
     if settings.servesInjectedWorkloads {
       let address = settings.addresses.first.flatMap { $0 == "*" ? nil : $0 }
-      reconcilers += WorkloadReconciler.types.map { WorkloadReconciler($0, secrets, address: address) }
+      reconcilers += WorkloadReconciler.types.map {
+        WorkloadReconciler($0, secrets, address: address, defaultNamespace: settings.agentNamespace)
+      }
     }
     return reconcilers
   }

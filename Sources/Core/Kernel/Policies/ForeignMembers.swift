@@ -82,10 +82,11 @@ extension ActiveState {
     for membership in try membershipsBelow(ofEntity: token.entityID, from: home) {
       let policies: [String] = membership.policies
       let child: String = membership.namespace.path.relative(to: home.path)?.names.first ?? ""
-      let bytes: Int = policies.reduce(bytesByChild[child] ?? 0) { $0 + $1.utf8.count }
+      let member: JSONObject.Member = .init(name: membership.namespace.id.description, value: .strings(policies))
+      let bytes: Int = (bytesByChild[child] ?? 0) + JSONText(JSONObject(members: [member])).bytes.count
       if policies.isEmpty || bytes > Self.externalPolicyBytes { continue }
       bytesByChild[child] = bytes
-      members.append(JSONObject.Member(name: membership.namespace.id.description, value: .strings(policies)))
+      members.append(member)
     }
     return JSONObject(members: members)
   }

@@ -111,12 +111,16 @@ final class CredentialReader {
 
   /// Compares where the wrapping token was made, so that nobody can pass off another secret.
   private func unwrap(_ token: SecretBytes, madeAt expected: String) throws(CredentialError) -> SecretBytes {
-    let path: String?
+    let found: JSONObject?
     do throws(APIError) {
       let body: JSONObject = ["token": .string(token.text)]
-      path = try server.client(token: nil).put("sys/wrapping/lookup", body)?.data?["creation_path"]?.stringValue
+      found = try server.client(token: nil).put("sys/wrapping/lookup", body)?.data
     } catch { throw CredentialError("error looking up wrapped secret ID: \(error.line)") }
-    guard path == expected else {
+    // Any tenant can reproduce a relative path. No namespace means the root, or a server that does not tell.
+    let tenant: String = NamespaceHeader.prefix(found?["namespace_path"]?.stringValue ?? "")
+    let own: String = tenant.isEmpty ? "" : NamespaceHeader.prefix(server.configuration.namespace)
+    let path: String? = found?["creation_path"]?.stringValue.map { tenant + $0 }
+    guard path == own + expected else {
       throw CredentialError("unable to validate wrapping token creation path: it was made at \(path ?? "?")")
     }
     do throws(APIError) {

@@ -19,9 +19,11 @@ package struct PodSecrets: Sendable, Equatable {
   /// The workload must restart when a secret has changed, because its program reads the files only once.
   package let restartsOnChange: Bool
 
-  /// - Parameter object: a pod, or a workload with a template for pods.
+  /// - Parameters:
+  ///   - object: a pod, or a workload with a template for pods.
+  ///   - defaultNamespace: the injector's `-vault-namespace`.
   /// - Returns: nil if the pods get no agent, or one with its own configuration.
-  package init?(_ object: JSONValue) throws(InjectionError) {
+  package init?(_ object: JSONValue, defaultNamespace: String = "") throws(InjectionError) {
     let pod = try Self.pod(of: object)
     let annotations = Annotations(pod.metadata)
     guard try annotations.requestsInjection(), annotations.text("agent-configmap").isEmpty else { return nil }
@@ -35,7 +37,7 @@ package struct PodSecrets: Sendable, Equatable {
     let role = annotations.text("role")
     self.role = role.isEmpty ? annotations.text("auth-config-role") : role
     address = annotations.text("service")
-    namespace = annotations.text("namespace")
+    namespace = annotations.text("namespace", default: defaultNamespace)
     restartsOnChange = try annotations.flag("restart-on-change", default: false)
     templates = try RequestedSecret.all(in: annotations, folder: SecretVolumes.folder(annotations)).map {
       PodTemplate($0.name, $0.template(default: .map))

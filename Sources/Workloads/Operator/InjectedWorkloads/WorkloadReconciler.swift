@@ -16,16 +16,21 @@ package struct WorkloadReconciler: Reconciler {
   private let settings: VaultSecretsSettings
   /// The server of agents that name none. Nil if the operator has no single one.
   private let address: String?
+  /// In the server, for agents that name none.
+  private let defaultNamespace: String
 
-  package init(_ type: ResourceType, _ settings: VaultSecretsSettings, address: String?) {
+  package init(_ type: ResourceType, _ settings: VaultSecretsSettings, address: String?, defaultNamespace: String = "")
+  {
     self.type = type
     self.settings = settings
     self.address = address
+    self.defaultNamespace = defaultNamespace
   }
 
   package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
     // Where the annotations are wrong, the injector refuses the pods and says why.
-    guard !object.isBeingDeleted, let pod = try? PodSecrets(.object(object.json)), pod.authType == "kubernetes",
+    guard !object.isBeingDeleted, let pod = try? PodSecrets(.object(object.json), defaultNamespace: defaultNamespace),
+      pod.authType == "kubernetes",
       let login = try login(pod, object.name.namespace, attempt)
     else { return Outcome(.never) }
     do throws(Interruption) {

@@ -15,6 +15,8 @@ struct AccountLogin: Sendable, Equatable {
   let account: ObjectName
   /// Empty for the default audience of the cluster.
   let audiences: [String]
+  /// In the server. Empty if the manifests name none.
+  let namespace: String
 }
 
 /// A request that will be sent after a login.
@@ -77,18 +79,22 @@ struct NeedsReader {
       if uses.isEmpty { return nil }
       var found = ObjectNeeds()
       for use in uses {
-        if let finding = Self.outsideRoot(use.login.namespace, use.namespace) {
+        guard let way: Substring = Self.way(from: use.login.namespace, to: use.namespace) else {
+          let finding: ManifestFinding = ManifestFinding(
+            .failed, "logs in to the server's namespace \(use.login.namespace), and the secret is outside of it")
           if !found.findings.contains(finding) { found.findings.append(finding) }
           continue
         }
-        guard let login = Self.login(use.login) else {
+        guard let login = Self.login(for: use) else {
           let finding = ManifestFinding(
             .skipped, "logs in with the auth method \(use.login.mount), and only logins of ServiceAccounts are checked")
           if !found.findings.contains(finding) { found.findings.append(finding) }
           continue
         }
         found.needs.append(
-          AccessNeed(login: login, operation: use.operation, paths: use.paths, fields: use.fields, version: use.version)
+          AccessNeed(
+            login: login, operation: use.operation, paths: use.paths.map { String(way) + $0 }, fields: use.fields,
+            version: use.version)
         )
       }
       return found
@@ -103,16 +109,17 @@ struct NeedsReader {
     }
   }
 
-  /// The root can have a role and paths with the same names, and the server would answer for those.
-  private static func outsideRoot(_ namespaces: String...) -> ManifestFinding? {
-    namespaces.first { !ServerRequest.completePath("", in: $0).isEmpty }.map {
-      ManifestFinding(.skipped, "uses the server's namespace \($0), and only the root namespace is checked")
-    }
+  /// Nil if `target` is neither `home` nor below it.
+  private static func way(from home: String, to target: String) -> Substring? {
+    ServerRequest.completePath("", in: target).after(prefix: ServerRequest.completePath("", in: home))
   }
 
-  private static func login(_ login: LoginSettings) -> AccountLogin? {
+  private static func login(for use: SecretUse) -> AccountLogin? {
+    let login: LoginSettings = use.login
     guard case .jwt(let role, .account(let account, _, let audiences, _)) = login.method else { return nil }
-    return AccountLogin(mount: login.mount, role: role, account: account, audiences: audiences)
+    return AccountLogin(
+      mount: login.mount, role: role, account: account, audiences: audiences,
+      namespace: login.namespace.isEmpty && !use.namespace.isEmpty ? "root" : login.namespace)
   }
 
   private func pods(_ object: KubernetesObject) -> ObjectNeeds? {
@@ -127,13 +134,12 @@ struct NeedsReader {
       }
       let login = AccountLogin(
         mount: pod.mount, role: pod.role, account: ObjectName(namespace: object.name.namespace, name: pod.account),
-        audiences: pod.audiences)
+        audiences: pod.audiences, namespace: pod.namespace)
       if pod.role.isEmpty {
         return ObjectNeeds(findings: [ManifestFinding(.failed, "the annotation vault.hashicorp.com/role is missing")])
       }
       var found = ObjectNeeds()
       found.findings = pod.templates.flatMap(findings)
-      if let finding = Self.outsideRoot(pod.namespace) { return ObjectNeeds(findings: found.findings + [finding]) }
       for call in pod.calls {
         let operation: SecretUse.Operation =
           switch call.operation {

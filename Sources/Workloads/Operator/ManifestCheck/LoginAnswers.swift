@@ -42,11 +42,16 @@ struct LoginAnswers {
   let login: AccountLogin
   private var objection: String?
   private var needsAudience = false
+  private var isForbidden: Bool = false
   private var answers: [(question: AccessQuestion, answer: JSONObject)] = []
 
   init(_ login: AccountLogin) { self.login = login }
 
-  mutating func add(_ data: JSONObject, to questions: [AccessQuestion]) {
+  mutating func add(_ data: JSONObject?, to questions: [AccessQuestion]) {
+    guard let data: JSONObject else {
+      isForbidden = true
+      return
+    }
     if data["admitted"] != true { objection = data["objection"]?.stringValue ?? "" }
     needsAudience = data["needs_audience"] == true
     for (question, answer) in zip(questions, data["requests"]?.arrayValue ?? []) {
@@ -57,6 +62,9 @@ struct LoginAnswers {
   private var role: String { "the role \(login.mount)/\(login.role)" }
 
   private var admission: ManifestFinding {
+    if isForbidden {
+      return ManifestFinding(.skipped, "you may not ask about \(role) in the server's namespace \(login.namespace)")
+    }
     let account = "the ServiceAccount \(login.account)"
     if let objection { return ManifestFinding(.failed, "\(role) does not admit \(account): \(objection)") }
     guard needsAudience, login.audiences.isEmpty else { return ManifestFinding(.ok, "\(role) admits \(account)") }

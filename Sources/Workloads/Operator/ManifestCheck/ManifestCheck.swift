@@ -54,9 +54,10 @@ package struct ManifestCheck {
     reader = NeedsReader(manifests.objects, operatorNamespace: operatorNamespace, agentFunctions: agentFunctions)
   }
 
-  /// - Parameter post: sends a request to the server, and returns the `data` of the response.
+  /// - Parameter post: sends a request to the server, and returns the `data` of the response. The namespace is
+  ///   empty if the manifests name none. Nil means that the caller may not ask there.
   package func run<Failure: Error>(
-    post: (_ path: String, _ body: JSONObject) throws(Failure) -> JSONObject
+    post: (_ path: String, _ body: JSONObject, _ namespace: String) throws(Failure) -> JSONObject?
   ) throws(Failure) -> [CheckedObject] {
     let found = manifests.objects.compactMap { object in reader.needs(of: object).map { (object, $0) } }
     let needs = found.flatMap(\.1.needs)
@@ -73,7 +74,7 @@ package struct ManifestCheck {
       repeat {
         let some = Array(questions.prefix(Self.maxRequests))
         questions.removeFirst(some.count)
-        answer.add(try post(Self.path, login.body(some)), to: some)
+        answer.add(try post(Self.path, login.body(some), login.namespace), to: some)
       } while !questions.isEmpty
       answers.append(answer)
     }

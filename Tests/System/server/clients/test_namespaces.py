@@ -114,7 +114,7 @@ def test_a_reference_is_relative_to_its_block(terminal, server):
     run("write", "tenant/auth/userpass/login/bob", "password=password-of-tenant")
 
 
-def test_an_export_skips_a_locked_namespace(terminal, server):
+def test_export_and_apply_skip_a_locked_namespace(terminal, server):
     def run(*words, **options):
         return terminal.run(*words, VAULT_ADDR=server.url, **options)
 
@@ -125,6 +125,11 @@ def test_an_export_skips_a_locked_namespace(terminal, server):
     assert "locked namespaces: top/a/" in run("config", "export", "all", status=2).stderr
     text = terminal.text("all/namespace-top.hcl")
     assert 'namespace "a" {}' in text and 'mount "of-b"' in text
+
+    terminal.put("main.hcl", terminal.text("main.hcl").replace("of-", "new-"))
+    for command, status in (("plan", 2), ("drift", 1), ("apply", 2)):
+        assert "locked namespaces: top/a/" in run("config", command, "main.hcl", status=status).stderr
+    assert "new-b/" in run("secrets", "list", "-namespace=top/b").stdout
 
 
 def test_a_tenant_exports_and_prunes_with_its_own_token(root, terminal):
@@ -206,6 +211,26 @@ def test_the_agent_hears_of_changes_below_the_namespace_of_its_login(applied, ro
         for namespace in ("team", "team/inner"):
             root.write(f"{namespace}/kv/data/x", data={"v": namespace + value})
         arrives("team" + value, "team/inner" + value)
+
+
+def test_the_agent_refuses_a_secret_id_that_a_neighbour_has_wrapped(root, terminal):
+    role = "auth/approle/role/web"
+    files = {"role_id_file_path": "role", "secret_id_file_path": "secret"}
+    settings = files | {"secret_id_response_wrapping_path": f"{role}/custom-secret-id"}
+    method = {"type": "approle", "namespace": "home", "exit_on_err": True, "config": settings}
+    login = {"method": method, "sink": [{"type": "file", "config": {"path": "token"}}]}
+    terminal.put("agent.json", json.dumps({"exit_after_auth": True, "auto_auth": login}))
+    terminal.put("role", "web")
+    for name, status in (("home", 0), ("thief", 1)):
+        root.write(f"sys/namespaces/{name}")
+        root.write(f"{name}/sys/auth/approle", type="approle")
+        root.write(f"{name}/{role}", role_id="web")
+        answer = root.request(
+            "POST", f"{name}/{role}/custom-secret-id", {"secret_id": "stolen"}, [("X-Vault-Wrap-TTL", "60")]
+        )
+        terminal.put("secret", answer["wrap_info"]["token"])
+        done = terminal.run("agent", "-config=agent.json", status=status)
+    assert f"made at thief/{role}" in done.stdout + done.stderr
 
 
 def test_the_proxy_caches_and_revokes_by_namespace(root, terminal):

@@ -100,5 +100,7 @@ def test_a_tenant_cannot_inflate_the_lookups_of_a_member_from_above(root):
     ann = person(root, "ann", "dev")
     members = [ann.read("auth/token/lookup-self")["entity_id"]]
     root.write("a/identity/group", member_entity_ids=members, policies=[f"{n:0500}" for n in range(300)])
+    # These are too large only with their quotes and commas.
+    root.write("a/child/identity/group", member_entity_ids=members, policies=[f"{n:0130}" for n in range(1000)])
     root.write("b/identity/group", member_entity_ids=members, policies=["dev"])
     assert list(ann.read("auth/token/lookup-self")["external_namespace_policies"].values()) == [["dev"]]

@@ -15,11 +15,13 @@ private struct Team {
   let simulation: OperatorSimulation
   var vault: SimulatedVault { simulation.vault }
 
-  init(_ annotations: JSONObject = ["restart-on-change": "true"], seed: UInt64 = 1) throws {
+  init(_ annotations: JSONObject = ["restart-on-change": "true"], namespace: String = "", seed: UInt64 = 1) throws {
     let settings = VaultSecretsSettings(
       operatorNamespace: "operator", digestKey: ContentDigestKey(SecretBytes(copying: Array(repeating: 7, count: 16))))
     simulation = OperatorSimulation(
-      WorkloadReconciler.types.map { WorkloadReconciler($0, settings, address: "https://vault") },
+      WorkloadReconciler.types.map {
+        WorkloadReconciler($0, settings, address: "https://vault", defaultNamespace: namespace)
+      },
       scopes: (WorkloadReconciler.types + [.serviceAccount]).map { WatchScope($0) }, seed: seed)
     var all: JSONObject = [
       "vault.hashicorp.com/agent-inject": "true", "vault.hashicorp.com/role": "web",
@@ -56,6 +58,17 @@ private struct Team {
     #expect(team.restart == first)
     // Reading the secrets of a database would create logins.
     #expect(team.vault.activeLeases(now: team.simulation.now) == 0)
+  }
+
+  @Test func requestsGoToTheDefaultNamespaceOfTheInjector() throws {
+    let team = try Team(namespace: "tenant")
+    var namespaces: [String] = []
+    team.vault.proxy = { request in
+      namespaces.append(request.login.namespace)
+      return nil
+    }
+    team.simulation.run(.minutes(1))
+    #expect(StringSet(namespaces).sorted() == ["tenant"])
   }
 
   @Test func aNewVersionWithTheSameDataIsNoChange() throws {

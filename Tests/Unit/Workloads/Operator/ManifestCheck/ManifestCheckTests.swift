@@ -11,7 +11,7 @@ private final class TestServer {
   /// By path. Without an entry, the path is denied.
   var answers: StringMap<JSONObject> = [:]
 
-  func post(_ path: String, _ body: JSONObject) -> JSONObject {
+  func post(_ path: String, _ body: JSONObject, _ namespace: String) -> JSONObject? {
     #expect(path == "sys/kubernetes/check")
     bodies.append(body)
     let answers = (body["requests"]?.arrayValue ?? []).map { request -> JSONValue in
@@ -28,8 +28,8 @@ private final class TestServer {
   func check(_ text: String) throws -> [String] {
     var manifests = Manifests(defaultNamespace: "shop")
     try manifests.add(Array(text.utf8), from: "test")
-    return ManifestCheck(manifests, operatorNamespace: "coffer", agentFunctions: functions).run { post($0, $1) }.flatMap
-    { object in
+    return ManifestCheck(manifests, operatorNamespace: "coffer", agentFunctions: functions).run(post: post).flatMap {
+      object in
       object.findings.map { "\(object.kind) \(object.name) \($0.result.rawValue): \($0.text)\($0.missingRule)" }
     }
   }
@@ -369,9 +369,9 @@ private let login = """
       var manifests = Manifests(defaultNamespace: "shop")
       guard (try? manifests.add(damaged, from: "test")) != nil else { continue }
       let server = TestServer()
-      for object in ManifestCheck(manifests, operatorNamespace: "coffer", agentFunctions: functions).run(post: {
-        server.post($0, $1)
-      }) {
+      for object in ManifestCheck(manifests, operatorNamespace: "coffer", agentFunctions: functions).run(
+        post: server.post)
+      {
         #expect(!object.findings.isEmpty)
       }
     }

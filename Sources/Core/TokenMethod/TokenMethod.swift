@@ -124,7 +124,10 @@ struct TokenEndpoints: Engine {
       try state.requireFactors(of: parent) {
         var made: TokenEntry =
           try request.draft(parent: parent, in: namespace.id, role: role, under: issueContext, now: call.now).entry
-        if !request.entityAlias.isEmpty { made.entityID = "" }
+        if !request.entityAlias.isEmpty {
+          let alias: String = PolicyNames.normalized(request.entityAlias)
+          made.entityID = namespace.identity.entity(mountAccessor: context.accessor, alias: alias)?.id ?? ""
+        }
         return made
       }
     }

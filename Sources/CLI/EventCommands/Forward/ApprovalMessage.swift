@@ -12,7 +12,7 @@ struct ApprovalMessage {
     switch type {
     case Self.typePrefix + "requested":
       let step: String = field("status") == "approved" ? "No approval is needed." : "Approve or deny: \(field("link"))"
-      return "\(field("requester")) asks \(subject)\(reason("reason")). \(step)"
+      return "\(requester) asks \(subject)\(reason("reason")). \(step)"
     case Self.typePrefix + "approved":
       return "\(request) was approved" + (field("approvers").isEmpty ? "" : " by \(field("approvers"))")
     case Self.typePrefix + "denied":
@@ -22,7 +22,12 @@ struct ApprovalMessage {
     }
   }
 
-  private var request: String { "The request of \(field("requester")) \(subject)" }
+  /// Whoever creates a token chooses its display name, so only the entity tells who asks.
+  private var requester: String {
+    field("requester") + (field("requester_name").isEmpty ? "" : " (entity \(field("requester_name")))")
+  }
+
+  private var request: String { "The request of \(requester) \(subject)" }
 
   private var subject: String {
     let place: String = field("request_namespace").isEmpty ? "" : " in \(field("request_namespace"))"

@@ -1,4 +1,5 @@
 package import EngineAPI
+internal import Identity
 internal import Primitives
 internal import Tokens
 
@@ -29,6 +30,13 @@ package struct AccessRole: Record {
       .checked("ttl must be more than 0") { $0 > .zero }
     role.field(\.maxTTL, "max_ttl", "The longest lifetime that a request can name. 0 means `ttl`.")
     role.rule { role, _ in try role.check() }
+  }
+
+  /// Unknown names are no error, because their objects can be created later.
+  package func warnings(in namespace: Namespace) -> [String] {
+    let groups: [String] = StringSet(requesterGroups + approverGroups).sorted()
+    return policies.filter { (try? namespace.policies.exists($0)) == false }.map { "Policy \"\($0)\" does not exist" }
+      + groups.filter { namespace.identity.group(name: $0) == nil }.map { "Group \"\($0)\" does not exist" }
   }
 
   private func check() throws(EngineError) {

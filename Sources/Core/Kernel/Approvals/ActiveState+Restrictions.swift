@@ -29,9 +29,25 @@ extension ActiveState {
     let below: [Membership] = try membershipsBelow(ofEntity: maker.entityID, from: home)
     for target in [home] + below.map(\.namespace) {
       let lost: PolicyName? = try levels(of: maker, from: home, downTo: target).policy(
-        imposing: restrictions, on: levels(of: made, from: home, downTo: target), target: target.path.description)
+        imposing: restrictions, on: levels(of: made, from: home, downTo: target), target: target.path.description,
+        routes: { try linkedRoutes(at: $0, in: home) })
       if let lost { return lost }
     }
     return nil
+  }
+
+  private func linkedRoutes(at start: String, in home: Namespace) throws -> [LinkedRoute] {
+    let (namespace, rest): (Namespace, String) = try namespaces.resolve(start, below: home)
+    let way: PathShape = PathShape(namespace.path.relative(to: home.path)?.description ?? "")
+    let routes: [LinkedRoute] = (namespace.mounts.all(.secret) + namespace.mounts.all(.auth))
+      .filter { rest.hasPrefix($0.entry.requestPath) || $0.entry.requestPath.hasPrefix(rest) }
+      .flatMap { $0.linkedRoutes(after: way) }
+    // A wildcard can stand for more namespaces than a request should load, so every path in them counts.
+    let children: [NamespaceRecord] = namespaces.index { $0.children(of: namespace.path) }
+    return routes
+      + children.filter { $0.name.hasPrefix(rest) }.map { child in
+        let all: PathShape = way + PathShape(child.name + "/") + .anyText
+        return LinkedRoute(paths: [all], otherNames: [], otherPaths: all)
+      }
   }
 }

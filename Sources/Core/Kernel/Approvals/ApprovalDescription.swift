@@ -45,7 +45,7 @@ extension ApprovalTally {
       "accessor": request.accessor, "approval_id": request.id, "kind": kind, "status": status.rawValue,
       "requester": request.requester.displayName, "requester_id": requester.entityID,
       "request_namespace": namespace.description, "request_operation": request.operation, "request_path": request.path,
-      "expire_time": request.expires.rfc3339,
+      "expire_time": request.expires.rfc3339, "requester_name": requester.name,
     ]
     metadata["approver_groups"] = StringSet(request.factors.flatMap(\.groupNames)).sorted().joined(separator: ",")
     if let access: ApprovalRequest.Access = request.access {

@@ -56,7 +56,8 @@ package struct ApprovalDesk {
 
   /// - Returns: whether the request has all approvals.
   package func approve(_ accessor: String) throws -> Bool {
-    try store.change(held(accessor)) { try $0.approve(by: caller) } == .approved
+    try store.state.refuseUnprovenEntity(of: token)
+    return try store.change(held(accessor)) { try $0.approve(by: caller) } == .approved
   }
 
   package func deny(_ accessor: String, reason: String) throws {
@@ -92,9 +93,15 @@ package struct ApprovalDesk {
 }
 
 extension ActiveState {
+  func refuseUnprovenEntity(of token: TokenEntry) throws {
+    if try token.entityID.isEmpty || tokens.hasProvenEntity(token) { return }
+    throw EngineError.denied("permission denied: approvals need an entity from a login, not from a token role")
+  }
+
+  /// A token whose entity is not proven signs as nobody.
   func signature(of token: TokenEntry, now: Timestamp) throws -> ApprovalRequest.Signature {
     ApprovalRequest.Signature(
-      namespace: token.namespaceID, entityID: token.entityID, makerIDs: try tokens.entityIDs(above: token),
+      namespace: token.namespaceID, entityID: try tokens.hasProvenEntity(token) ? token.entityID : "",
       displayName: token.displayName, time: now)
   }
 }

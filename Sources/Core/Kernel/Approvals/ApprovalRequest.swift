@@ -7,8 +7,6 @@ struct ApprovalRequest: Record {
   struct Signature: Record {
     var namespace: NamespaceID = .root
     var entityID: String = ""
-    /// The other entities among the ancestors of the token.
-    var makerIDs: [String] = []
     var displayName: String = ""
     var time: Timestamp = Timestamp(seconds: 0)
     var reason: String = ""
@@ -16,7 +14,6 @@ struct ApprovalRequest: Record {
     static let schema: RecordSchema<Signature> = RecordSchema("a signature of a request") { signature in
       signature.state(\.namespace, "namespace")
       signature.state(\.entityID, "entity_id")
-      signature.state(\.makerIDs, "maker_ids")
       signature.state(\.displayName, "display_name")
       signature.state(\.time, "time")
       signature.state(\.reason, "reason")

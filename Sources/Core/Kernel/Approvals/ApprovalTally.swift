@@ -6,14 +6,10 @@ struct Signer {
   let signature: ApprovalRequest.Signature
   var entityID: String
   var name: String = ""
-  var makerIDs: StringSet = []
   /// Empty if the entity is deleted or disabled.
   var groupIDs: [NamespaceID: StringSet] = [:]
 
-  /// True for one entity, and if one of the two has made the other's token.
-  func isSamePerson(as other: Signer) -> Bool {
-    entityID == other.entityID || makerIDs.contains(other.entityID) || other.makerIDs.contains(entityID)
-  }
+  func isSamePerson(as other: Signer) -> Bool { entityID == other.entityID }
 
   func belongs(to factor: ApprovalRequest.Factor) -> Bool {
     factor.groupIDs.contains { groupIDs[factor.namespace]?.contains($0) == true }
@@ -45,7 +41,7 @@ struct ApprovalTally {
   }
 
   func approvals(for factor: ApprovalRequest.Factor) -> Int { approvers.count { $0.belongs(to: factor) } }
-  func isRequester(_ person: Signer) -> Bool { person.entityID == requester.entityID }
+  func isRequester(_ person: Signer) -> Bool { person.isSamePerson(as: requester) }
   func hasApproved(_ person: Signer) -> Bool { approvers.contains(where: person.isSamePerson) }
   func concerns(_ person: Signer) -> Bool { isRequester(person) || mayApprove(person) }
 

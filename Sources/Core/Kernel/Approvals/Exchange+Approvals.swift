@@ -40,6 +40,7 @@ extension Exchange {
     else {
       throw EngineError.denied("permission denied: this needs approval, which only tokens with an entity can get")
     }
+    try state.refuseUnprovenEntity(of: token)
     guard route.traits.isDisjoint(with: [.rawBody, .wrappingToken]) else {
       throw EngineError.invalid("this needs approval, but requests with a file or a wrapping token cannot be held")
     }

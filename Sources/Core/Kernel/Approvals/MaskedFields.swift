@@ -10,6 +10,9 @@ extension JSONObject {
         guard let field: FieldDescription = declared.first(where: { $0.name == member.name }), !field.isSecret else {
           return Member(name: member.name, value: member.value.masked(except: []))
         }
+        if !field.secretKeys.isEmpty {
+          return Member(name: member.name, value: member.value.masked(keys: field.secretKeys))
+        }
         return field.fieldsOfItems.isEmpty
           ? member : Member(name: member.name, value: member.value.masked(except: declared))
       })
@@ -17,6 +20,14 @@ extension JSONObject {
 }
 
 extension JSONValue {
+  /// Key/value pairs have several spellings. This shows them as the handler will read them.
+  fileprivate func masked(keys: [String]) -> JSONValue {
+    guard let pairs: StringMap<String> = try? Coercion.keyValues(self) else { return masked(except: []) }
+    var shown: JSONObject = pairs.shown.objectValue ?? [:]
+    for key in keys { shown[key] = shown[key]?.masked(except: []) }
+    return .object(shown)
+  }
+
   fileprivate func masked(except declared: [FieldDescription]) -> JSONValue {
     switch self {
     case .object(let object): .object(object.masked(except: declared))

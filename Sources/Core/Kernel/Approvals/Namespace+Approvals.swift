@@ -42,10 +42,6 @@ extension Namespace {
       let entity: Entity = home.identity.entity(ofTokens: signature.entityID)
     else { return signer }
     (signer.entityID, signer.name) = (entity.id, entity.name)
-    for namespace in home.lineage {
-      signer.makerIDs.formUnion(
-        StringSet(signature.makerIDs.compactMap { namespace.identity.entity(ofTokens: $0)?.id }))
-    }
     if entity.isDisabled { return signer }
     for membership in memberships(ofEntity: entity.id, from: home.id) {
       signer.groupIDs[membership.namespace.id] = StringSet(membership.groups.map(\.id))

@@ -22,6 +22,7 @@ extension ApprovalDesk {
   /// Runs twice, with the same checks: first it has the request held, and at the unwrapping it creates the token.
   /// - Parameter ttl: zero for that of the role.
   package func requestAccess(_ name: String, reason: String, ttl: TimeSpan) throws -> Reply {
+    try store.state.refuseUnprovenEntity(of: token)
     guard let role: AccessRole = try requestableRole(name) else {
       throw EngineError.denied("permission denied: there is no such access role for your groups")
     }

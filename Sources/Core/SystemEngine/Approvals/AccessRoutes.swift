@@ -37,8 +37,11 @@ extension SystemEngine {
   }
 
   private static func writeRole(_ call: Call) throws -> Reply {
-    try role(call).change { role, isNew in try role.update(from: call, isNew: isNew) }
-    return .none
+    let written: AccessRole = try role(call).change { role, isNew in
+      try role.update(from: call, isNew: isNew)
+      return role
+    }
+    return .warnings(written.warnings(in: try call.namespace))
   }
 
   private static func deleteRole(_ call: Call) throws -> Reply {

@@ -8,6 +8,7 @@ private enum Fields {
   static let type = Field.string("type", "The type of the device: file, socket, syslog or http.", required: true)
   static let description = Field.string("description", "A description of the device.").asFreeText
   static let options = Field.keyValues("options", "Options of the device, such as file_path.")
+    .withSecretKeys(["headers"])
   static let local = Field.bool("local", "Exclude the device from replication.")
   static let input = Field.string("input", "The text to hash.", secret: true)
   static let hmac = Field.bool("hmac", "Whether the header's values are hashed.")

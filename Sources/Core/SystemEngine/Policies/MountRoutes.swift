@@ -26,18 +26,4 @@ extension Mount {
     return try engine.match(path, isList: operation.listsNames).map { operations(of: $0.route).contains(operation) }
       ?? false
   }
-
-  /// The paths with which a rule can name the route: with and without a final slash.
-  func shapes(of route: MountedEngine.BoundRoute) -> [PathShape] {
-    let slash: PathShape = PathShape("/")
-    var shape: PathShape = PathShape(String(entry.requestPath.dropLast()))
-    for segment in route.pattern.segments {
-      switch segment {
-      case .literal(let text): shape = shape + slash + PathShape(text)
-      case .name, .any: shape = shape + slash + .anySegment
-      case .rest(_, let mayBeEmpty): return [shape + slash + .anyText] + (mayBeEmpty ? [shape] : [])
-      }
-    }
-    return [shape, shape + slash]
-  }
 }

@@ -132,7 +132,7 @@ struct RuleCheck {
       if deadline.hasPassed { return nil }
       for route in namespace.routes(of: mount) {
         let operations: Set<Operation> = mount.operations(of: route)
-        if !found.isSuperset(of: operations), mount.shapes(of: route).contains(where: shape.overlaps) {
+        if !found.isSuperset(of: operations), mount.shapes(of: route.pattern).contains(where: shape.overlaps) {
           found.formUnion(operations)
         }
       }

@@ -68,14 +68,14 @@ extension TokenStore {
     return entry.allows(remoteAddress: remoteAddress) ? .valid(CachedToken(entry: entry, index: 0)) : .wrongAddress
   }
 
-  /// The other entities among the token's ancestors. A token role can give a child another entity.
-  package func entityIDs(above entry: TokenEntry) throws -> [String] {
-    var found: StringSet = []
-    _ = try ancestor(of: entry) { token in
-      found.insert(token.entityID)
-      return false
+  /// Whether the token's entity comes from a login, or was chosen by a root token. Otherwise it says nothing about the
+  /// holder: whoever may use a token role chooses among its `allowed_entity_aliases`.
+  package func hasProvenEntity(_ entry: TokenEntry) throws -> Bool {
+    if entry.entityID.isEmpty { return false }
+    let source: TokenEntry? = try ancestor(of: entry) {
+      $0.entityID != entry.entityID || $0.isEntityProven || (!$0.isMadeByToken && $0.purpose == nil)
     }
-    return found.subtracting(["", entry.entityID]).sorted()
+    return source.map { $0.entityID == entry.entityID || $0.isRoot } ?? false
   }
 
   /// Creates the token for temporary access. It is in the namespace of its parent, which has the entity.

@@ -19,6 +19,7 @@ extension TokenStore {
     var entry = entry
     entry.inheritedLoginTime = try loginTime(of: entry)
     entry.keepsEntity = try ancestor(of: entry) { $0.keepsEntity || !$0.isMadeByToken } != nil
+    entry.isEntityProven = try hasProvenEntity(entry)
     try orphanChildren(of: entry)
     while let token = try read(entry.key), token.entry.accessor == entry.accessor {
       var batch = WriteBatch()
@@ -159,6 +160,7 @@ extension TokenStore {
           orphan.parent = nil
           orphan.inheritedLoginTime = parent.inheritedLoginTime
           if parent.keepsEntity { orphan.keepsEntity = true }
+          orphan.isEntityProven = orphan.entityID == parent.entityID ? parent.isEntityProven : parent.isRoot
           orphans.append(token)
           batch.put(TokenPaths.token(child), TokenRecord.encode(orphan))
           batch.delete(TokenPaths.children(parent.key) + child)

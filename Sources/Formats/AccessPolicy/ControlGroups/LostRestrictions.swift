@@ -9,7 +9,11 @@ package enum Restrictions: Sendable {
 
 extension [PolicyLevel] {
   /// A policy with a rule that `remaining` lacks, and without which `remaining` can grant more.
-  package func policy(imposing restrictions: Restrictions, on remaining: [PolicyLevel], target: String) -> PolicyName? {
+  /// - Parameter routes: those of the mounts that a rule with this literal start can name.
+  package func policy(
+    imposing restrictions: Restrictions, on remaining: [PolicyLevel], target: String,
+    routes: (_ start: String) throws -> [LinkedRoute]
+  ) rethrows -> PolicyName? {
     let kept: [PlacedRule] = remaining.rules(for: target).filter { $0.pattern != nil }
     let keptByPattern: [PolicyPath?: [PlacedRule]] = Dictionary(grouping: kept, by: \.pattern)
     // The work grows with the product of the rules and of their lengths. Beyond this, a rule counts as needed.
@@ -18,12 +22,13 @@ extension [PolicyLevel] {
       guard lost.rule.permissions.imposes(restrictions, on: Permissions(.everything)),
         keptByPattern[lost.pattern]?.contains(where: { $0.policy == lost.policy }) != true
       else { continue }
+      let linked: [LinkedRoute] =
+        lost.rule.permissions.control.isEmpty ? [] : try routes(String(decoding: lost.literalPrefix, as: UTF8.self))
       for other in kept {
-        budget -= (lost.rule.text.utf8.count + 16) * (other.rule.text.utf8.count + 16)
+        budget -= (lost.rule.text.utf8.count + 16 + linked.count) * (other.rule.text.utf8.count + 16)
         if budget < 0 { return lost.policy }
-        if lost.rule.permissions.imposes(restrictions, on: other.rule.permissions), lost.overrides(other) {
-          return lost.policy
-        }
+        guard lost.rule.permissions.imposes(restrictions, on: other.rule.permissions) else { continue }
+        if lost.overrides(other) || lost.controls(other, through: linked) { return lost.policy }
       }
     }
     return nil
@@ -44,7 +49,20 @@ extension PlacedRule {
     if let mine: Precedence = pattern?.precedence {
       guard let theirs: Precedence = other.pattern?.precedence, theirs <= mine else { return false }
     }
-    return shape.overlaps(other.shape)
+    // Lists and some routes mean the same with and without a final slash.
+    let (mine, theirs, slash): (PathShape, PathShape, PathShape) = (shape, other.shape, PathShape("/"))
+    return mine.overlaps(theirs) || (mine + slash).overlaps(theirs) || mine.overlaps(theirs + slash)
+  }
+
+  /// Whether this rule's factors can apply, by another name or path, to a request that the other rule allows.
+  fileprivate func controls(_ other: PlacedRule, through routes: [LinkedRoute]) -> Bool {
+    if routes.isEmpty { return false }
+    // Then it competes for each such request itself.
+    if case .prefix(let start)? = pattern, other.literalPrefix.starts(with: start) { return false }
+    // Nearly every token has `default`. Its rules for leases and the own entity would reach all of their mounts.
+    let isDefault: Bool = other.policy.name == "default"
+    let (mine, theirs): (PathShape, PathShape) = (shape, other.shape)
+    return routes.contains { $0.leads(from: theirs, to: mine, nearby: isDefault) }
   }
 
   private var shape: PathShape {

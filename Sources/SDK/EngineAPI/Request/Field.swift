@@ -66,6 +66,13 @@ package struct Field<Value: Sendable>: Sendable {
     return field
   }
 
+  /// See `FieldDescription.secretKeys`.
+  package func withSecretKeys(_ keys: [String]) -> Field {
+    var field: Field = self
+    field.description.secretKeys = keys
+    return field
+  }
+
   /// See `FieldDescription.isTTL`.
   package var asTTL: Field {
     var field = self

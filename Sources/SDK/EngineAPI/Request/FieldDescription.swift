@@ -31,6 +31,8 @@ package struct FieldDescription: Sendable {
   package var isTTL = false
   /// The field exists only to refuse a restriction that Coffer cannot enforce.
   package var isRefused = false
+  /// For key/value pairs: the keys whose values are secret.
+  package var secretKeys: [String] = []
 
   // What the schema of a record adds.
 

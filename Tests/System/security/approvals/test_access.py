@@ -56,6 +56,13 @@ def test_what_roles_and_requests_refuse(team):
     team.ann.is_refused("POST", "sys/access/request/ADMIN", {"reason": "a"})
 
 
+def test_a_role_warns_of_unknown_names(team):
+    answer = team.root.request("POST", ROLE, {"policies": "a", "requester_groups": "b,ops", "approver_groups": "c"})
+    assert answer["warnings"] == [f"{name} does not exist" for name in ('Policy "a"', 'Group "b"', 'Group "c"')]
+    known = {"policies": "guarded", "requester_groups": "ops", "approver_groups": "ops"}
+    assert team.root.answer("POST", ROLE, known).status == 204
+
+
 def test_the_role_is_checked_again(team):
     offer(team)
     held = team.approved("POST", REQUEST, {"reason": "incident"})

@@ -5,6 +5,8 @@ import json
 import subprocess
 import time
 
+import pytest
+
 from .team import rule
 
 
@@ -24,10 +26,29 @@ def test_requesters_cannot_approve_through_an_alias_or_a_child_token(team):
     team.guard(rule("kv/*", by="ops"), rule("auth/token/create*"))
     held = team.ann.ask("GET", "kv/data/db")
     child = team.ann.holder(team.ann.request("POST", "auth/token/create"))
-    for same in (team.ann, second_login(team, "second", team.ann.entity), child, team.person("bob", maker=team.ann)):
+    for same in (team.ann, second_login(team, "second", team.ann.entity), child):
         same.cannot("authorize", held, error="their own request")
     team.ann.cannot_unwrap(held)
-    team.ann.cannot("authorize", team.person("puppet", "guarded", maker=team.ann).ask("GET", "kv/data/db"))
+
+
+@pytest.mark.parametrize("way", ["child", "orphan role", "batch orphan", "orphan maker", "orphaned later"])
+def test_an_entity_that_a_token_role_gave_can_neither_approve_nor_ask(team, way):
+    team.guard(rule("kv/*", by="ops"), rule("auth/token/create*"))
+    team.root.write("auth/token/roles/people", orphan=way in ("orphan role", "batch orphan"))
+    held = team.ann.ask("GET", "kv/data/db")
+    maker = team.ann.holder(team.ann.request("POST", "auth/token/create" + "-orphan" * (way == "orphan maker")))
+    puppet = team.person("bob", "guarded", maker=maker, type="batch" if way == "batch orphan" else "service")
+    if way == "orphaned later":
+        team.root.write("auth/token/revoke-orphan", token=maker.token)
+    puppet.cannot("authorize", held, error="from a login")
+    puppet.cannot("deny", held)
+    puppet.is_refused("GET", "kv/data/db", error="from a login")
+    assert not puppet.inbox()
+
+    bob = team.person("bob", "guarded")
+    child = bob.holder(bob.request("POST", "auth/token/create"))
+    team.root.write("auth/token/revoke-orphan", token=bob.token)
+    assert child.approve(held)
 
 
 def test_merged_entities_are_one_person(team):
@@ -122,6 +143,14 @@ def test_approvers_see_everything_but_secrets(team):
     }.items():
         shown = team.bob.show(team.ann.ask("POST", path, fields))["request_data"]
         assert shown == json.loads(json.dumps(fields).replace("SECRET", "********"))
+
+
+def test_approvers_do_not_see_the_headers_of_an_audit_device(company):
+    company.guard(rule("sys/audit/*", "update sudo", by="ops"), name="auditor")
+    cy, options = company.person("cy", "auditor"), {"headers": "SECRET", "log_raw": "true"}
+    for spelling in (options, [options], ["headers=SECRET", "log_raw=true"]):
+        held = cy.ask("POST", "sys/audit/a", {"type": "http", "options": spelling})
+        assert company.bob.show(held)["request_data"]["options"] == options | {"headers": "********"}
 
 
 def test_groups_are_those_of_the_policys_namespace(team):

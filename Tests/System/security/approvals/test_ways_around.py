@@ -18,6 +18,35 @@ def test_a_child_token_cannot_leave_a_factor_behind(team, controlled):
     cy.holder(cy.request("POST", "auth/token/create", {"policies": ["default"]})).is_refused("GET", "kv/data/db")
 
 
+@pytest.mark.parametrize(
+    ("controlled", "granted", "method", "path"),
+    [
+        ("sys/policies/acl/admin", "sys/policy/*", "DELETE", "sys/policy/admin"),
+        ("identity/group/name/ops", "identity/group/id/*", "DELETE", "identity/group/id/{ops}"),
+        ("kv/metadata/hr", "kv/metadata/hr/*", "LIST", "kv/metadata/hr/"),
+        ("a/sys/policies/acl/admin", "a/sys/policy/*", "DELETE", "a/sys/policy/admin"),
+        ("+/sys/policies/acl/admin", "a/sys/policy/*", "DELETE", "a/sys/policy/admin"),
+    ],
+)
+def test_a_child_token_cannot_leave_the_factor_of_another_name_behind(team, controlled, granted, method, path):
+    team.root.write("sys/namespaces/a")
+    team.guard(rule(controlled, by="ops"), rule("auth/token/create"))
+    team.guard(rule(granted), name="broad")
+    team.guard(rule("kv/data/*"), name="apart")
+    cy = team.person("cy", "guarded", "broad", "apart")
+    cy.ask(method, path.format(ops=team.ops))
+    cy.write("auth/token/create", policies=["apart"])
+    cy.is_refused("POST", "auth/token/create", {"policies": ["broad"]}, 400, "control_group of the policy guarded")
+
+
+def test_a_token_with_the_own_alias_cannot_leave_a_factor_behind(team):
+    team.guard(rule("kv/*"), rule("auth/token/create/own"), name="broad")
+    team.group("developers", team.ann, policies=["broad"])
+    team.root.write("auth/token/roles/own", allowed_entity_aliases="ann")
+    fields = {"entity_alias": "ann", "policies": ["default"]}
+    team.ann.is_refused("POST", "auth/token/create/own", fields, 400, "control_group of the policy guarded")
+
+
 def test_an_orphan_cannot_leave_the_factor_of_a_group_behind(team):
     team.guard(rule("kv/*"), rule("auth/token/create-orphan"), name="broad")
     cy = team.person("cy", "broad")

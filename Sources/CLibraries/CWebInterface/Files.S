@@ -4,6 +4,9 @@
   FILE("app.css") \
   FILE("app.js") \
   FILE("areas.css") \
+  FILE("bundles/1-frame.js") \
+  FILE("bundles/2-dialogs.js") \
+  FILE("bundles/3-forms.js") \
   FILE("icon.svg") \
   FILE("index.html") \
   FILE("lib/api.js") \
@@ -201,6 +204,7 @@
   FILE("parts/value-row.js") \
   FILE("parts/value.js") \
   FILE("routes.js") \
+  FILE("style.css") \
   FILE("texts.js") \
   FILE("texts/access.js") \
   FILE("texts/approvals.js") \

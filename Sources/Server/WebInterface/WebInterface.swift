@@ -3,7 +3,11 @@ internal import Primitives
 
 /// The pages at `/ui/`. The same files always have the same addresses, so browsers keep them for good.
 package struct WebInterface: Sendable {
-  package static let embedded = WebInterface(files: EmbeddedFiles.read())
+  package static let embedded: WebInterface = {
+    let sources: StringMap<[UInt8]> = EmbeddedFiles.read()
+    // The sources work as they are, only more slowly. A test makes sure that they can be bundled.
+    return WebInterface(files: (try? Bundler.bundle(sources)) ?? sources)
+  }()
 
   /// Changes with every change of a file. It is a part of the files' addresses.
   package let build: String

@@ -7,6 +7,7 @@ import * as router from './lib/router.js';
 import * as session from './lib/session.js';
 import { computed, effect, scoped, signal, untracked } from './lib/signals.js';
 import { texts } from './texts.js';
+import './views/session/login.js';
 
 /**
  * A module in `views`.
@@ -77,22 +78,10 @@ async function show() {
   }
 }
 
-/**
- * Asks for all modules of a list in index.html at once. Imports would find them level by level.
- * @param {string} name
- */
+/** Fetches a bundle, and does not run it yet. @param {'1-frame' | '2-dialogs'} name */
 function preload(name) {
-  const list = /** @type {HTMLTemplateElement | null} */ (document.getElementById(`modules-${name}`));
-  if (list) document.head.append(list.content);
-}
-
-/** Begins to load what a person who is logged in needs at a place. @param {import('./lib/paths.js').Place} place */
-function prepare({ path }) {
-  preload('frame');
-  if (path === '' || path === 'home') preload('home');
-  if (!path.startsWith('secrets/')) return;
-  preload('browse');
-  preload(path.endsWith('/') ? 'folder' : 'secret');
+  const href = `${import.meta.resolve('./bundles/')}${name}.js`;
+  if (!document.querySelector(`link[href="${href}"]`)) document.head.append(h('link', { rel: 'modulepreload', href }));
 }
 
 /** @param {AbortSignal} aborted */
@@ -105,7 +94,6 @@ async function showPlace(aborted) {
   // A token is of no use above or beside its own namespace.
   const home = session.person.peek()?.namespace ?? '';
   if (here.path === 'home' && !namespace.startsWith(home)) return router.go(href('home', {}, home), { replace: true });
-  if (!isOpen) prepare(here);
   const routes = isOpen ? PUBLIC_ROUTES : (await import('./routes.js').catch(() => null))?.ROUTES;
   if (!routes) return showOutdated();
   const [place, load] = find(routes, here) ?? [here, loadAbsent];
@@ -129,8 +117,8 @@ async function showPlace(aborted) {
   await fillOutlet(outlet, view, place, aborted);
   // The next modules arrive while the person reads or types.
   setTimeout(() => {
-    if (here.path === 'login') prepare(parse(safeTarget(here.query.get('to'))));
-    if (!isOpen) preload('later');
+    if (here.path === 'login') preload('1-frame');
+    if (!isOpen) preload('2-dialogs');
   }, 200);
 }
 
@@ -266,7 +254,7 @@ async function start() {
   if (session.isKept()) {
     const restored = session.restore();
     const here = parse(address());
-    if (!isPublic(here)) prepare(here);
+    if (!isPublic(here)) preload('1-frame');
     await restored;
     // Every page begins with this question, so it need not wait for the page's modules.
     if (session.person.peek() && !isPublic(here))

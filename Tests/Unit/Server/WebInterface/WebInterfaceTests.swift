@@ -68,7 +68,7 @@ struct WebInterfaceTests {
     let embedded = EmbeddedFiles.read()
     #expect(found.contains("index.html"))
     #expect(embedded.keys.sorted() == found.sorted(), "the list in Sources/CLibraries/CWebInterface/Files.S differs")
-    let size = embedded.values.reduce(0) { total, bytes in
+    let size = try Bundler.bundle(embedded).values.reduce(0) { total, bytes in
       let writer = GzipWriter()
       return total + writer.write(bytes).count + writer.finish().count
     }

@@ -11,8 +11,9 @@ export const place = signal(
   /** @type {Place} */ ({ path: '', segments: [''], query: new URLSearchParams(), params: {}, rest: '' }),
 );
 
+let hash = '';
 /** What follows `#`, such as a wrapping token. It leaves the address before anything else happens. */
-export let fragment = '';
+export const fragment = () => hash;
 
 /** The position in the history, and how far each of its pages was scrolled. */
 let index = 0;
@@ -23,7 +24,7 @@ let guard = null;
 let isReturning = false;
 
 export function start() {
-  fragment = location.hash.slice(1);
+  hash = location.hash.slice(1);
   index = history.state?.index ?? 0;
   history.scrollRestoration = 'manual';
   history.replaceState({ index }, '', location.pathname + location.search);
@@ -39,7 +40,7 @@ export function start() {
 function update() {
   // A fragment that somebody types into an open page.
   if (location.hash) {
-    fragment = location.hash.slice(1);
+    hash = location.hash.slice(1);
     history.replaceState({ index }, '', location.pathname + location.search);
   }
   place.value = parse(location.pathname + location.search);

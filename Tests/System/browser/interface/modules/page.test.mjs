@@ -90,49 +90,29 @@ test('modules import only what lies below them', () => {
   }
 });
 
+const importsOf = (name) =>
+  [...text(name).matchAll(/^(?:import|export|\})(?: .*?from)? '([^']+)';/gm)].map(([, from]) =>
+    new URL(from, new URL(name, 'http://x/')).pathname.slice(1),
+  );
+
 /** These modules, and all that they import before they run. */
 function withImports(...names) {
   const needed = new Set(names);
-  for (const name of needed) {
-    for (const [, from] of text(name).matchAll(/^(?:import|export|\})(?: .*?from)? '([^']+)';/gm))
-      needed.add(new URL(from, new URL(name, 'http://x/')).pathname.slice(1));
-  }
+  for (const name of needed) for (const imported of importsOf(name)) needed.add(imported);
   return [...needed].sort();
 }
 
-/** The modules that index.html names outside of its lists, and in the lists with these names. */
-function preloaded(...lists) {
-  const page = text('index.html').replace(/<template id="modules-(\w+)">.*?<\/template>/gs, (list, name) =>
-    lists.includes(name) ? list : '',
-  );
-  return [...new Set([...page.matchAll(/\}\}\/([^"]+\.js)"/g)].map(([, name]) => name))].sort();
-}
-
-test('the first view needs few modules, and the page names all of them', () => {
-  assert.deepEqual(preloaded(), withImports('app.js', 'views/session/login.js'));
-  assert.ok(preloaded().length <= 12);
+test('no module imports itself through others, which would not work with bundles', () => {
+  for (const name of ['lib', 'parts', 'texts', 'views'].flatMap(modulesIn))
+    assert.ok(!withImports(...importsOf(name)).includes(name), name);
 });
 
-test('the lists of the page name exactly the modules of secrets and folders', () => {
-  for (const view of ['secret', 'folder']) {
-    const needed = withImports(
-      'app.js',
-      'views/session/login.js',
-      'parts/frame/frame.js',
-      'routes.js',
-      `views/secrets/${view}.js`,
-    );
-    assert.deepEqual(preloaded('frame', 'browse', view), needed);
-  }
-});
-
-test('a list of the page names the modules of the home page', () => {
-  const frame = ['app.js', 'views/session/login.js', 'parts/frame/frame.js', 'routes.js'];
-  assert.deepEqual(preloaded('frame', 'home'), withImports(...frame, 'views/operations/home.js'));
+test('the login needs few modules', () => {
+  assert.ok(withImports('app.js').length <= 12);
 });
 
 test('what is imported on demand has arrived before the server can be away', () => {
-  const known = preloaded('frame', 'later');
+  const known = withImports('app.js', 'bundles/1-frame.js', 'bundles/2-dialogs.js');
   for (const name of withImports('app.js', 'parts/frame/frame.js', 'views/secrets/secret.js')) {
     const code = text(name).replace(/\/\*\*.*?\*\//gs, '');
     for (const [, from] of code.matchAll(/import\('([^']+)'\)/g)) {

@@ -3,7 +3,7 @@
 
 import { connect, HeldError, request, write } from '../../lib/api.js';
 import { namespace } from '../../lib/paths.js';
-import { identify, isLasting, person } from '../../lib/session.js';
+import { identify, isKept, isLasting, person } from '../../lib/session.js';
 import { effect } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 
@@ -24,7 +24,8 @@ function replace(next) {
 }
 
 effect(() => {
-  if (person.value || tickets.length === 0) return;
+  // A kept session continues, for example when the server is unsealed.
+  if (person.value || tickets.length === 0 || isKept()) return;
   tickets = [];
   sessionStorage.removeItem(HELD);
 });

@@ -18,8 +18,8 @@ const t = texts.open;
 
 /** What the server knows about the link, without using it. */
 export async function load() {
-  if (!fragment) return null;
-  const answer = await write('sys/wrapping/lookup', { token: fragment }, { token: '', accept: [400, 403] });
+  if (!fragment()) return null;
+  const answer = await write('sys/wrapping/lookup', { token: fragment() }, { token: '', accept: [400, 403] });
   return answer.data;
 }
 
@@ -29,7 +29,7 @@ export function render({ data }) {
   const isUsed = signal(!data?.creation_time);
   const unwrap = async () => {
     try {
-      const answer = await write('sys/wrapping/unwrap', {}, { token: fragment });
+      const answer = await write('sys/wrapping/unwrap', {}, { token: fragment() });
       // A wrapped read of a versioned secret has the values one level deeper.
       values.value = answer.data?.data && answer.data.metadata ? answer.data.data : answer.data;
     } catch (error) {
@@ -48,7 +48,7 @@ export function render({ data }) {
     ),
     h('div', { class: 'card wide stack' }, () => {
       if (values.value) return shown(values.value);
-      if (!fragment) return failure(new Error(t.noToken));
+      if (!fragment()) return failure(new Error(t.noToken));
       if (isUsed.value)
         return message(
           'warning',

@@ -297,6 +297,8 @@ export const texts = {
     /** @param {string} name */
     from: (name) => `${name} shared this secret with you`,
     fromSomebody: 'Somebody shared this secret with you',
+    /** @param {string} path */
+    fromNamespace: (path) => `It comes from the namespace ${path}, whose administrators choose the names of its users.`,
     once: 'It can be shown once. Open it when you are ready to save it.',
     used: 'This link does not work any more',
     opened: 'It was opened',

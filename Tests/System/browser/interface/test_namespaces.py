@@ -111,3 +111,10 @@ def test_a_code_goes_only_to_the_namespace_at_whose_callback_it_arrives(site, pe
     query = "?state=direct_s%2Cns%3Dteam&code=secret"
     person.go(f"/ui/vault/{callback}{query}")
     person.await_path(f"/v1/{callback}{query}")
+
+
+def test_a_shared_link_names_the_namespace_of_its_sender(site, person):
+    site.root.write("sys/namespaces/team")
+    wrapped = site.root.request("POST", "team/sys/wrapping/wrap", {"a": "b"}, [("X-Vault-Wrap-TTL", "600")])
+    person.go("/ui/open#" + wrapped["wrap_info"]["token"])
+    person.await_text("It comes from the namespace team/")

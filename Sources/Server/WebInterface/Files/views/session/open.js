@@ -58,6 +58,7 @@ export function render({ data }) {
       return form(
         { label: t.show, submit: unwrap },
         h('p', null, data.created_by ? t.from(data.created_by) : t.fromSomebody, ' ', time(data.creation_time), '.'),
+        data.namespace_path ? h('p', null, t.fromNamespace(data.namespace_path)) : null,
         h('p', { class: 'muted' }, t.once),
       );
     }),

@@ -476,6 +476,19 @@ if Context.environment["COFFER_QUICK_BUILD"] != nil {
   }
 }
 
+// Every request calls many small functions of these modules, so an optimised build lets others inline them. Swift 6.0
+// does that for `package` declarations only in a module that is built for testing.
+if Context.environment["COFFER_QUICK_BUILD"] == nil {
+  let inlined: Set<String> = [
+    "AccessPolicy", "AuditTrail", "Cryptography", "EngineAPI", "HTTPServer", "JSONText", "Primitives", "ServerMetrics",
+    "StorageAPI", "Tokens",
+  ]
+  for target in package.targets where inlined.contains(target.name) {
+    target.swiftSettings?.append(
+      .unsafeFlags(["-cross-module-optimization", "-enable-testing"], .when(configuration: .release)))
+  }
+}
+
 // All test targets become one program. `make simulate` needs only one, and optimising the others takes half an hour.
 if let wanted = Context.environment["COFFER_TEST_TARGET"] {
   package.targets.removeAll { $0.isTest && $0.name != wanted }

@@ -47,6 +47,11 @@ let checked;
 const loaded = new Set();
 /** The address of the view on the screen. */
 let shownAddress = '';
+/**
+ * Arrives with the frame. A view that had to import it would miss the request in which the frame asks for its rights.
+ * @type {typeof import('./lib/rights.js') | null}
+ */
+let access = null;
 
 /** @param {import('./lib/paths.js').Place} place */
 const isPublic = (place) => find(PUBLIC_ROUTES, place) !== null;
@@ -105,7 +110,11 @@ async function showPlace(aborted) {
   /** @type {[View, typeof import('./parts/frame/frame.js') | null]} */
   let modules;
   try {
-    modules = await Promise.all([load(), isOpen ? null : import('./parts/frame/frame.js')]);
+    [access, ...modules] = await Promise.all([
+      isOpen ? access : import('./lib/rights.js'),
+      load(),
+      isOpen ? null : import('./parts/frame/frame.js'),
+    ]);
   } catch {
     return showOutdated();
   }
@@ -187,7 +196,7 @@ async function fillOutlet(outlet, view, place, aborted) {
       put(outlet, wait.place);
     }, 150);
     const ask = async (/** @type {NonNullable<View['needs']>} */ needs) => {
-      const [{ rights }, wanted] = await Promise.all([import('./lib/rights.js'), needs(place)]);
+      const [{ rights }, wanted] = await Promise.all([access ?? import('./lib/rights.js'), needs(place)]);
       return rights(wanted);
     };
     try {
@@ -250,16 +259,12 @@ function showInstead(heading, text, action) {
 async function start() {
   const theme = localStorage.getItem('coffer.theme');
   if (theme) document.documentElement.dataset.theme = theme;
+  const isFramed = session.isKept() && !isPublic(parse(address()));
+  if (isFramed) preload('1-frame');
   checked = session.checkServer();
-  if (session.isKept()) {
-    const restored = session.restore();
-    const here = parse(address());
-    if (!isPublic(here)) preload('1-frame');
-    await restored;
-    // Every page begins with this question, so it need not wait for the page's modules.
-    if (session.person.peek() && !isPublic(here))
-      import('./parts/mounts/mounts.js').then(({ mounts }) => mounts()).catch(() => {});
-  }
+  // Every page in the frame begins with this question, so it waits neither for the session nor for modules.
+  const engines = await session.restore(isFramed ? 'sys/internal/ui/mounts' : undefined);
+  if (engines) await import('./parts/mounts/mounts.js').then(({ mounts }) => mounts(engines)).catch(() => {});
   // A document that returns from the browser's cache has missed logouts in the other namespaces' documents.
   addEventListener('pageshow', ({ persisted }) => persisted && location.reload());
   router.start();

@@ -54,6 +54,10 @@ def test_asks_for_access_and_starts_it_after_a_reload(site, person):
     assert not person.has("Approve")
     [accessor] = waiting_for(bob)
     bob.write("sys/control-group/authorize", accessor=accessor)
+    # A public page that cannot continue the session must not drop its requests.
+    with person.cut_off("auth/token/lookup-self"):
+        person.go("/ui/open")
+        person.await_quiet()
     person.go("/ui/approvals/" + accessor)
     person.press("Start the access")
     assert Client(site.server, person.value("token")).read("secret/data/db")["data"] == {"password": "s3cret"}

@@ -32,9 +32,12 @@ def test_each_module_exports_what_its_source_does(person):
     assert dict(served) == dict(sources)
 
 
-def test_a_secret_and_a_folder_need_only_bundles(site, person):
+def test_a_secret_and_a_folder_need_few_requests(site, person):
     contents.add_secrets(site)
     person.log_in(to=contents.DATABASE)
+    person.element("Versions")
+    for path in ("/sys/internal/ui/mounts", "/sys/capabilities-self"):
+        assert sum(address.endswith(path) for address in person.addresses()) == 1, path
     person.press("Versions")
     person.press("production")
     person.element("Updated")

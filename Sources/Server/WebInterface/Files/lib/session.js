@@ -127,8 +127,11 @@ const handedOver = () =>
 /** Whether there is a session to restore. */
 export const isKept = () => Boolean(sessionStorage.getItem(STORED) || handedOver());
 
-/** Continues a session of the command line, or one that was to last until the tab is closed. */
-export async function restore() {
+/**
+ * Continues a session of the command line, or one that was to last until the tab is closed.
+ * @param {string} [path] to read while the token is looked up. The result is its answer, if both have worked.
+ */
+export async function restore(path) {
   const wrapped = handedOver();
   if (wrapped) {
     document.cookie = 'coffer.handover=; Path=/ui/; Max-Age=0';
@@ -138,12 +141,14 @@ export async function restore() {
     if (answer?.data?.token) sessionStorage.setItem(STORED, answer.data.token);
   }
   const stored = sessionStorage.getItem(STORED);
-  if (!stored || person.peek()) return;
+  if (!stored || person.peek()) return null;
   keep(sessionStorage.getItem(KEEP) !== 'no');
+  const answer = path ? read(path, { token: stored, quiet: true }).catch(() => null) : null;
   await use(stored, Boolean(sessionStorage.getItem(ISSUED)), undefined, 0).catch((error) => {
     // A server that is sealed or does not answer says nothing about the token.
     if (error.status === 403) forget();
   });
+  return token === stored ? answer : null;
 }
 
 /** @param {string} next */

@@ -42,7 +42,7 @@ export class Tree extends HTMLElement {
   /** @param {Row[]} rows */
   set rows(rows) {
     this.#rows = rows;
-    this.#draw();
+    this.#changed();
   }
 
   get rows() {
@@ -54,7 +54,7 @@ export class Tree extends HTMLElement {
     if (id === this.#selected) return;
     this.#selected = id;
     this.#active = id;
-    this.#draw();
+    this.#changed();
   }
 
   /** Scrolls to the selected row, if it is not visible. */
@@ -62,6 +62,7 @@ export class Tree extends HTMLElement {
     const index = this.#index();
     const view = this.#view();
     if (index < 0 || scrollToRow(view, index) === view.top) return;
+    if (!this.#shown.size) this.#draw();
     // What is in a folder needs room below it.
     this.scrollTop = index * view.rowHeight - view.height / 3;
   }
@@ -76,6 +77,12 @@ export class Tree extends HTMLElement {
       parseFloat(getComputedStyle(this).getPropertyValue('--control')) *
       parseFloat(getComputedStyle(document.documentElement).fontSize);
     return { top: this.scrollTop, height: this.clientHeight, rowHeight, count: this.#rows.length };
+  }
+
+  /** Drawing lays out the page, and the rows change several times before a new tree is first painted. */
+  #changed() {
+    if (this.#shown.size) this.#draw();
+    else this.#soon();
   }
 
   #soon() {

@@ -22,11 +22,14 @@ export const forgetMounts = () => {
 /** Below the root, the types of built-in mounts have a prefix. @param {string} type */
 export const plainType = (type) => type.replace(/^ns_/, '');
 
-/** @returns {Promise<Mount[]>} sorted by path */
-export function mounts() {
+/**
+ * @param {import('../../lib/api.js').Answer} [given] the server's answer, if the caller has it already
+ * @returns {Promise<Mount[]>} sorted by path
+ */
+export function mounts(given) {
   const who = identify(person.peek());
   if (known?.who !== who || known.time < Date.now() - LIFETIME) {
-    const answer = read('sys/internal/ui/mounts', { quiet: true }).then(({ data }) =>
+    const answer = Promise.resolve(given ?? read('sys/internal/ui/mounts', { quiet: true })).then(({ data }) =>
       Object.entries(data.secret ?? {})
         .map(([path, { type, options, description, accessor }]) => ({
           path,

@@ -22,7 +22,7 @@ export const render = () =>
   page(
     { title: t.title },
     loaded(loadOverview, (draw) => draw()),
-    loaded(mounts, drawEngines),
+    loaded(() => mounts(), drawEngines),
     loaded(loadCredentials, (all) => shortcuts(t.credentials, all, 'credentials/')),
   );
 

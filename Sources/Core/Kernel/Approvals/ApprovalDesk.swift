@@ -12,8 +12,10 @@ package struct ApprovalDesk {
   let call: Call
   let token: TokenEntry
   let store: ApprovalStore
-  /// What the caller's policies say about the route.
-  let decision: AccessDecision
+  /// Whether a rule of the caller grants the route.
+  private let isGranted: Bool
+  /// The factors that rules add to those of an access role.
+  let control: ControlGroup?
   let caller: Signer
 
   /// - Throws: if the caller is a stranger to the namespace, or if a rule forbids the request.
@@ -22,13 +24,29 @@ package struct ApprovalDesk {
     let namespace: Namespace = try call.namespace
     guard let token: TokenEntry = session.token, namespace.isWithin(token.namespaceID) else { throw Failures.denied }
     let rights: PathRights = PathRights(call.operation, path: call.mountPoint + call.path, in: session)
-    decision = try state.acl(for: token, in: namespace).decide(
-      call.operation == .list ? .list : .update, path: rights.path, parameters: call.fields, wrapTTL: call.wrapTTL,
-      meaning: rights.meaning)
-    switch decision.refusal {
-    case nil, .noRule, .missingCapability, .needsApproval: break
-    default: guard token.isRoot else { throw Failures.denied }
+    func decide(_ operation: AccessOperation, for holder: TokenEntry) throws -> AccessDecision {
+      try state.acl(for: holder, in: namespace).decide(
+        operation, path: rights.path, parameters: call.fields, wrapTTL: call.wrapTTL, meaning: rights.meaning)
     }
+    let operation: AccessOperation = call.operation == .list ? .list : .update
+    isGranted = try decide(operation, for: token).isAllowed
+    // The entity alone opens these routes, so a child token must not get rid of a restriction by having fewer policies.
+    let holders: [TokenEntry] = token.isRoot ? [] : try [token] + state.tokens.ancestors(withEntityOf: token)
+    var joined: ControlGroup?
+    for holder in holders {
+      var decision: AccessDecision = try decide(operation, for: holder)
+      // Whoever writes `create` for these routes means the same request.
+      if case .missingCapability? = decision.refusal, operation == .update {
+        decision = try decide(.create, for: holder)
+      }
+      switch decision.refusal {
+      case nil, .noRule, .missingCapability, .needsApproval: break
+      default: throw Failures.denied
+      }
+      guard let more: ControlGroup = decision.missingApprovals(needsSudo: false) else { continue }
+      if joined == nil { joined = more } else { joined?.join(more) }
+    }
+    control = joined
     self.call = call
     self.token = token
     store = ApprovalStore(state: state, namespace: namespace)
@@ -47,7 +65,7 @@ package struct ApprovalDesk {
   package func describe(_ accessor: String) throws -> JSONObject {
     let held: TokenEntry = try held(accessor)
     guard let tally: ApprovalTally = try store.read(held)?.tally else { throw ApprovalStore.unknown }
-    let oversees: Bool = decision.isAllowed && store.namespace.overseer(of: tally.request).isWithin(token.namespaceID)
+    let oversees: Bool = isGranted && store.namespace.overseer(of: tally.request).isWithin(token.namespaceID)
     guard token.isRoot || oversees || tally.concerns(caller) else { throw Failures.denied }
     var data: JSONObject = tally.description(for: caller)
     data["request_data"] = .object(try store.call(of: held)?.maskedFields ?? [:])

@@ -36,7 +36,6 @@ extension ApprovalDesk {
     guard ttl >= .zero, ttl <= longest else {
       throw EngineError.invalid("ttl must be at most \(longest.goDescription)").concerning("ttl")
     }
-    let control: ControlGroup? = decision.missingApprovals(needsSudo: false)
     let factors: [ApprovalRequest.Factor] =
       try [store.namespace.factor(name, groups: role.approverGroups, approvals: Int(role.approvals))]
       + store.namespace.factors(of: control)

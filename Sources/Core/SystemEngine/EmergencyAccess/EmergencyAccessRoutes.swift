@@ -58,6 +58,9 @@ extension SystemEngine {
       }
       guard try namespace.policies.exists(policy) else { throw EngineError.invalid("there is no policy \(policy)") }
     }
+    try state.requireFactors(of: token) {
+      TokenEntry(type: .service, path: "sys/emergency-login", policies: policies, creationTime: call.now)
+    }
     let ttl = try call[Fields.ttl] ?? EmergencyAccess.maximumTTL
     guard ttl > .zero, ttl <= EmergencyAccess.maximumTTL else {
       throw EngineError.invalid("the TTL must be more than 0 and at most 90 days")

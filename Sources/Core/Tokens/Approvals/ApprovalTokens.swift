@@ -78,6 +78,17 @@ extension TokenStore {
     return source.map { $0.entityID == entry.entityID || $0.isRoot } ?? false
   }
 
+  /// The ancestors from which the token has inherited its entity.
+  package func ancestors(withEntityOf entry: TokenEntry) throws -> [TokenEntry] {
+    var line: [TokenEntry] = []
+    _ = try ancestor(of: entry) { token in
+      if token.entityID.isEmpty || token.entityID != entry.entityID { return true }
+      line.append(token)
+      return false
+    }
+    return Array(line.dropFirst())
+  }
+
   /// Creates the token for temporary access. It is in the namespace of its parent, which has the entity.
   /// - Parameters:
   ///   - namespace: the one that has the policies.

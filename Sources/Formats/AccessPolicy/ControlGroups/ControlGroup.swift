@@ -31,7 +31,7 @@ package struct ControlGroup: Sendable, Equatable {
   /// The capabilities that need an approval.
   var controlled: CapabilitySet { factors.reduce([]) { $0.union($1.controlled) } }
 
-  mutating func join(_ other: ControlGroup) {
+  package mutating func join(_ other: ControlGroup) {
     if other.isEmpty { return }
     ttl = [ttl, other.ttl].compactMap(\.self).min()
     for factor in other.factors where !factors.contains(factor) { factors.append(factor) }

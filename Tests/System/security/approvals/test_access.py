@@ -56,6 +56,21 @@ def test_what_roles_and_requests_refuse(team):
     team.ann.is_refused("POST", "sys/access/request/ADMIN", {"reason": "a"})
 
 
+def test_a_child_token_keeps_the_restrictions_of_its_parent(team):
+    offer(team, approvals=0)
+    team.guard(rule("auth/token/create"))
+    child = team.ann.holder(team.ann.request("POST", "auth/token/create", {"policies": ["default"]}))
+    for capability in ("update", "create"):
+        team.guard(rule(REQUEST, capability, by="ops"))
+        held = child.ask("POST", REQUEST, {"reason": "a"})
+        child.cannot_unwrap(held)
+        assert team.bob.approve(held)
+        assert "admin" in child.unwrap(held)["auth"]["policies"]
+    for restriction in (rule(REQUEST, "deny"), rule(REQUEST, more='denied_parameters = { "ttl" = [] }')):
+        team.guard(restriction)
+        child.is_refused("POST", REQUEST, {"reason": "a", "ttl": "1m"})
+
+
 def test_a_role_warns_of_unknown_names(team):
     answer = team.root.request("POST", ROLE, {"policies": "a", "requester_groups": "b,ops", "approver_groups": "c"})
     assert answer["warnings"] == [f"{name} does not exist" for name in ('Policy "a"', 'Group "b"', 'Group "c"')]

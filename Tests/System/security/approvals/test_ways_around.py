@@ -47,6 +47,13 @@ def test_a_token_with_the_own_alias_cannot_leave_a_factor_behind(team):
     team.ann.is_refused("POST", "auth/token/create/own", fields, 400, "control_group of the policy guarded")
 
 
+def test_an_emergency_access_cannot_leave_a_factor_behind(company):
+    company.guard(rule("kv/*"), rule("sys/emergency-access/*", "create update sudo"), name="rescue")
+    dee = company.person("dee", "guarded", "rescue")
+    dee.is_refused("POST", "sys/emergency-access/a", {"policies": "rescue"}, 400, "control_group of the policy guarded")
+    assert dee.write("sys/emergency-access/a", policies="rescue,guarded")["code"]
+
+
 def test_an_orphan_cannot_leave_the_factor_of_a_group_behind(team):
     team.guard(rule("kv/*"), rule("auth/token/create-orphan"), name="broad")
     cy = team.person("cy", "broad")

@@ -3,6 +3,7 @@
 import base64
 import http.client
 import json
+import os
 import shutil
 import subprocess
 import tempfile
@@ -36,16 +37,21 @@ class Navigating(Refused):
 
 
 class Browser:
-    def __init__(self):
-        for program in ("chromium", "chromedriver"):
-            find(program)
+    def __init__(self, shell=False):
+        """The headless shell is Chromium's engine without the browser around it, and needs half the processor time."""
+        # Debian's script for the shell does not pass signals on.
+        program = find("chromium-headless-shell", first="/usr/lib/chromium") if shell else find("chromium")
+        find("chromedriver")
         self.folder = tempfile.mkdtemp(prefix="coffer-browser-")
         self.port, self.session = free_port(), None
         self.driver = subprocess.Popen(
-            ["chromedriver", f"--port={self.port}"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+            ["chromedriver", f"--port={self.port}"], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
+            env={**os.environ, "TMPDIR": self.folder})
         try:
             self.wait("chromedriver", self.is_ready)
-            options = {"binary": shutil.which("chromium"), "args": [*ARGUMENTS, f"--user-data-dir={self.folder}/profile"]}
+            # The shell gets a first tab only if the driver makes the profile.
+            profile = [] if shell else [f"--user-data-dir={self.folder}/profile"]
+            options = {"binary": program, "args": [*ARGUMENTS, *profile]}
             self.session = self.call("POST", "/session", {
                 "capabilities": {"alwaysMatch": {
                     "browserName": "chrome", "goog:chromeOptions": options, "goog:loggingPrefs": {"browser": "ALL"}}}})["sessionId"]

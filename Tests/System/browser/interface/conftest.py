@@ -9,8 +9,9 @@ from .site import Site
 
 
 @pytest.fixture(scope="module")
-def module_person():
-    with contextlib.closing(Person()) as started:
+def module_person(request):
+    """Measurements use the whole browser, as people do."""
+    with contextlib.closing(Person(shell=not request.node.get_closest_marker("bench"))) as started:
         yield started
 
 

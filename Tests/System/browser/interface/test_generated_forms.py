@@ -190,7 +190,7 @@ def site(values, module_servers, pytestconfig):
 @pytest.fixture(scope="module")
 def driver(site):
     """Calls a function of form-driver.js."""
-    with closing(Person()) as person:
+    with closing(Person(shell=True)) as person:
         person.begin(site.address)
         person.log_in(site.server.root, to="/ui/setup/engines")
         person.element("Enable an engine")

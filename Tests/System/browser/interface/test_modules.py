@@ -25,4 +25,4 @@ def test_modules_pass_their_tests_in_node(file):
 
 
 def test_the_types_are_right():
-    assert node(tools.file_of("typescript", "bin/tsc"), "-p", HERE) == 0
+    assert node(tools.file_of("typescript", "lib/tsc.js"), "-p", HERE) == 0

@@ -8,7 +8,7 @@ from harness.paths import cache
 from harness.programs import Missing, find
 
 # Debian has no axe-core, and its TypeScript is too old for the pages.
-VERSIONS = {"axe-core": "4.14.1", "typescript": "5.9.3"}
+VERSIONS = {"axe-core": "4.14.1", "typescript": "7.1.2"}
 
 
 def file_of(package, name):

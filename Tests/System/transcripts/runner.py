@@ -7,6 +7,7 @@ import contextlib
 import importlib.util
 import os
 import signal
+import time
 from pathlib import Path
 
 from harness import postgresql, server_logs
@@ -73,6 +74,16 @@ class Transcript(conform.Transcript):
 
     def problems(self, exchange, status, headers, output):
         return conform.check_exchange(self.cli, exchange, status, headers, output, self.names)
+
+    def until(self, seconds, exchange):
+        """Compares with `problems`, so that the right answer of a namespace ends the wait, too."""
+        deadline, pause = time.monotonic() + float(seconds), 0.1
+        while True:
+            status, headers, output = self.command(exchange)
+            if not self.problems(exchange, str(status), headers, output) or time.monotonic() > deadline:
+                return status, headers, output
+            pause = min(pause * 1.5, 2)
+            time.sleep(pause)
 
     def environment(self):
         variables = {**super().environment(), "INJECTOR": f"{self.server.binary} kubernetes injector"}

@@ -443,6 +443,7 @@ let fixtures: [Target] = [
   fixture("GnuPGFixture"),
   fixture("GoFixture", imports: ["GoTemplate"], excluding: ["recorded"]),
   fixture("HTTPServerFixture", imports: ["HTTPServer"]),
+  fixture("SampleFixture"),
   fixture("SocketFixture"),
 ]
 
@@ -584,7 +585,8 @@ func fixture(_ name: String, imports: [String] = [], excluding: [String] = []) -
 
 func testTarget(_ name: String, at path: String, _ imports: [String]) -> Target {
   .testTarget(
-    name: name, dependencies: dependencies(imports), path: "Tests/Unit/\(path)", swiftSettings: swiftSettings())
+    name: name, dependencies: dependencies(imports + ["SampleFixture"]), path: "Tests/Unit/\(path)",
+    swiftSettings: swiftSettings())
 }
 
 func dependencies(_ names: [String]) -> [Target.Dependency] { names.map { .target(name: $0) } }

@@ -87,7 +87,7 @@ def convert_damaged(binary, folder, originals, seed):
     assert os.listdir(folder) == ["source"], f"COFFER_SEED={seed}"
 
 
-@pytest.mark.parametrize("damage", range(1, 31))
+@pytest.mark.parametrize("damage", [*range(1, 11), *(pytest.param(n, marks=pytest.mark.long) for n in range(11, 31))])
 def test_damaged_data_is_converted_or_refused(binary, folder, originals, damage):
     convert_damaged(binary, folder, originals, damage)
 

@@ -1,5 +1,6 @@
 import EngineFixture
 import Primitives
+import SampleFixture
 import SecretMemory
 import StorageAPI
 import Testing
@@ -220,7 +221,8 @@ private func isDamaged(_ body: () throws -> Void) -> Bool {
   }
 
   /// Random operations, rotations and restarts must give the same values as a dictionary.
-  @Test(arguments: 0..<20) func randomOperationsMatchADictionary(seed: UInt64) throws {
+  @Test(arguments: sampled(0..<20 as Range<UInt64>))
+  func randomOperationsMatchADictionary(seed: UInt64) throws {
     let random = RandomSource.seeded(1000 + seed)
     let store = FaultyStore()
     var barrier = try opened(store, seed: seed)

@@ -1,6 +1,7 @@
 import EngineAPI
 import MemoryStore
 import Primitives
+import SampleFixture
 import StorageAPI
 import Testing
 
@@ -81,7 +82,8 @@ private func entity(_ id: String, _ name: String) -> Entity { Entity(id: id, nam
 }
 
 /// Compares the index with a slow search through all groups, after random changes.
-@Test(arguments: 1...20) func theIndexAgreesWithASlowSearch(seed: UInt64) {
+@Test(arguments: sampled(1...20 as ClosedRange<UInt64>))
+func theIndexAgreesWithASlowSearch(seed: UInt64) {
   let random = RandomSource.seeded(seed)
   var index = IdentityIndex()
   let entityIDs = (0..<6).map { "e\($0)" }

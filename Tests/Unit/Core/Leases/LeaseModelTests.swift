@@ -1,6 +1,7 @@
 import EngineAPI
 import JSONText
 import Primitives
+import SampleFixture
 import StorageAPI
 import Testing
 import Tokens
@@ -35,7 +36,7 @@ private struct Model {
 }
 
 /// Performs random operations, with crashes in between, and compares the result with the model.
-@Test(arguments: 1...20 as ClosedRange<UInt64>)
+@Test(arguments: sampled(1...20 as ClosedRange<UInt64>))
 func leasesMatchAModel(seed: UInt64) throws {
   var f = try Fixture(seed: seed)
   let choices = RandomSource.seeded(seed &+ 10_000)

@@ -1,6 +1,7 @@
 import EngineAPI
 import JSONText
 import Primitives
+import SampleFixture
 import StorageAPI
 import Testing
 
@@ -21,7 +22,7 @@ private struct Model {
   }
 }
 
-@Test(arguments: 1...24 as ClosedRange<UInt64>)
+@Test(arguments: sampled(1...24 as ClosedRange<UInt64>))
 func tokenTreeMatchesAModel(seed: UInt64) throws {
   var f = try Fixture(seed: seed)
   let choices = RandomSource.seeded(seed &+ 1000)

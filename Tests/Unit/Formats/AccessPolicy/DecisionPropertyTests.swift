@@ -1,6 +1,7 @@
 import AccessPolicy
 import JSONText
 import Primitives
+import SampleFixture
 import Testing
 
 /// Generates random policies and requests. They use few letters, so that many rules match.
@@ -52,7 +53,7 @@ struct Dice {
     let dice = Dice(random: .seeded(20))
     var questions = 0
     var allowed = 0
-    for _ in 0..<700 {
+    for _ in sampled(0..<700) {
       let policies = dice.several(1...3) { dice.several(1...7) { dice.stanza() } }
       let acl = CompiledACL(
         try policies.enumerated().map { number, stanzas in

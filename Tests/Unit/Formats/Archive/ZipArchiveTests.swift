@@ -1,5 +1,6 @@
 import ArchiveFixture
 import Primitives
+import SampleFixture
 import Testing
 
 @testable import Archive
@@ -45,7 +46,7 @@ import Testing
     let random = RandomSource.seeded(3)
     let content = Array("some text, some text".utf8)
     let good = ZipWriter.archive([ZipWriter.File("a", content), ZipWriter.File("b", content)])
-    for _ in 0..<20_000 {
+    for _ in sampled(0..<20_000) {
       var bytes = good
       for _ in 0...random.below(3) {
         bytes[Int(random.below(UInt64(bytes.count)))] = random.below(2) == 0 ? 255 : UInt8(random.below(256))

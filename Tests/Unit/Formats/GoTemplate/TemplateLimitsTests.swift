@@ -1,4 +1,5 @@
 import Primitives
+import SampleFixture
 import Testing
 
 @testable import GoTemplate
@@ -99,7 +100,7 @@ import Testing
     limits.steps = 2000
     limits.outputBytes = 10_000
     let data = TemplateValue.map(["a": .list([.int(1), .string("x"), .null]), "b": .map(["c": .float(2.5)])])
-    for _ in 0..<5000 {
+    for _ in sampled(0..<5000) {
       var text = ["", "{{range .a}}", "{{if .a}}", "{{"][Int(random.below(4))]
       for _ in 0..<random.below(12) { text += parts[Int(random.below(UInt64(parts.count)))] }
       text += ["", "}}", "{{end}}"][Int(random.below(3))]

@@ -1,6 +1,7 @@
 import Glibc
 import GoTemplate
 import Primitives
+import SampleFixture
 import Testing
 
 @testable import TemplateFunctions
@@ -56,7 +57,7 @@ import Testing
     var limits = TemplateLimits()
     limits.steps = 5000
     limits.memoryBytes = 1 << 20
-    for _ in 0..<3000 {
+    for _ in sampled(0..<3000) {
       var text = "{{ " + names[Int(random.below(UInt64(names.count)))]
       for _ in 0..<random.below(5) { text += " " + arguments[Int(random.below(UInt64(arguments.count)))] }
       _ = try? render(text + " | toString }}", ["text": .string("a\nb")], functions, limits: limits)

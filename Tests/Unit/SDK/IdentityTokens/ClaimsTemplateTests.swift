@@ -1,6 +1,7 @@
 import AccessPolicy
 import JSONText
 import Primitives
+import SampleFixture
 import Testing
 
 @testable import IdentityTokens
@@ -106,7 +107,7 @@ struct ClaimsTemplateTests {
     let seed = Array(
       #"{"a": {{identity.entity.name}}, "b": [{{time.now}}, "x\"{"], "c": {"d": {{identity.entity.metadata}}}}"#.utf8)
     let letters = Array(#"{}[]",:\ 0-ae.{{}}"#.utf8)
-    for _ in 0..<20_000 {
+    for _ in sampled(0..<20_000) {
       var text = seed
       for _ in 0...random.below(4) {
         let at = Int(random.below(UInt64(text.count)))

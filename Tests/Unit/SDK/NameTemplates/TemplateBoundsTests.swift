@@ -1,4 +1,5 @@
 import Primitives
+import SampleFixture
 import Testing
 
 @testable import NameTemplates
@@ -30,7 +31,7 @@ import Testing
       "slice", "replace", "true", "timestamp", "and", "uuid", "{", "}", "\n",
     ]
     let random = RandomSource.seeded(7)
-    for _ in 0..<20_000 {
+    for _ in sampled(0..<20_000) {
       var text = ""
       for _ in 0..<random.below(14) { text += parts[Int(random.below(UInt64(parts.count)))] }
       guard let template = try? NameTemplate(text) else { continue }

@@ -1,4 +1,5 @@
 import Primitives
+import SampleFixture
 import Testing
 
 @testable import Consensus
@@ -49,7 +50,7 @@ import Testing
 
   @Test func malformedBytesAreRefused() {
     let random = RandomSource.seeded(2)
-    for _ in 0..<20_000 {
+    for _ in sampled(0..<20_000) {
       var bytes = Envelope(sender: 5, message: Self.message(random)).encoded
       for _ in 0...random.below(3) { bytes[Int(random.below(UInt64(bytes.count)))] = random.bytes(1)[0] }
       bytes.removeLast(Int(random.below(4)) == 0 ? Int(random.below(UInt64(bytes.count))) : 0)
@@ -64,7 +65,7 @@ import Testing
     let encoded = configuration.encoded
     #expect(ClusterConfiguration(encoded: encoded) == configuration)
     #expect(encoded.count % 8 == 0)
-    for _ in 0..<20_000 {
+    for _ in sampled(0..<20_000) {
       var bytes = encoded
       for _ in 0...random.below(3) { bytes[Int(random.below(UInt64(bytes.count)))] = random.bytes(1)[0] }
       bytes.removeLast(random.below(3) == 0 ? Int(random.below(UInt64(bytes.count))) : 0)

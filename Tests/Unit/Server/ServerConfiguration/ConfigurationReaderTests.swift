@@ -1,6 +1,7 @@
 import Glibc
 import JSONText
 import Primitives
+import SampleFixture
 import Testing
 
 @testable import ServerConfiguration
@@ -659,7 +660,7 @@ struct InvalidConfigurationTests {
     let good = Array(
       completeConfiguration("telemetry { a = [1, \"x\"] }\nseal \"static\" { current_key = \"k\" }\nui = true").utf8)
     let signs = Array("{}[]\"=,:#\\\n 0a-".utf8)
-    for _ in 0..<2000 {
+    for _ in sampled(0..<2000) {
       var bytes = good
       for _ in 0..<(random.below(6) + 1) where !bytes.isEmpty {
         let at = Int(random.below(UInt64(bytes.count)))

@@ -2,6 +2,7 @@ import EngineAPI
 import EngineFixture
 import JSONText
 import Primitives
+import SampleFixture
 import Testing
 
 @testable import KVEngine
@@ -36,7 +37,8 @@ private struct NaiveHistory {
 }
 
 struct HistoryModelTests {
-  @Test(arguments: 1...12 as ClosedRange<UInt64>) func histories(seed: UInt64) throws {
+  @Test(arguments: sampled(1...12 as ClosedRange<UInt64>))
+  func histories(seed: UInt64) throws {
     let random = RandomSource.seeded(seed)
     func pick(_ bound: Int) -> Int { Int(random.below(UInt64(bound))) }
     let kv = try MountedKV(version: "2")

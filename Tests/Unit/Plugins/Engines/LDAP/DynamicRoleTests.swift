@@ -3,6 +3,7 @@ import EngineFixture
 import JSONText
 import LDAPClient
 import Primitives
+import SampleFixture
 import Testing
 
 @testable import LDAPEngine
@@ -109,7 +110,7 @@ struct LDIFTests {
     let parts = [
       "dn", ":", ": ", "::", "\n", " ", "-", "#", "add", "changetype: modify", "cn=a", "\r\n", "Y249Yg==", "\0",
     ]
-    for _ in 0..<20_000 {
+    for _ in sampled(0..<20_000) {
       let text = (0..<random.below(12)).map { _ in parts[Int(random.below(UInt64(parts.count)))] }.joined()
       for change in (try? LDIF(text))?.changes ?? [] { #expect(!change.entry.isEmpty) }
     }

@@ -2,6 +2,7 @@ import Cryptography
 import EngineFixture
 import JSONText
 import Primitives
+import SampleFixture
 import Testing
 import X509
 
@@ -140,7 +141,7 @@ extension MountedPKI {
   let der = try #require(PEM.first(in: text.text("csr"))).bytes
   #expect(try pki.write("sign/web", ["csr": .string(PEM.encode("CERTIFICATE REQUEST", der))]).status == 200)
   let random = RandomSource.seeded(3)
-  for _ in 0..<2000 {
+  for _ in sampled(0..<2000) {
     var bytes = der
     for _ in 0...random.below(3) { bytes[Int(random.below(UInt64(bytes.count)))] = random.bytes(1)[0] }
     if bytes == der { continue }

@@ -1,5 +1,6 @@
 import MemoryStore
 import Primitives
+import SampleFixture
 import StorageAPI
 import Testing
 
@@ -42,7 +43,8 @@ private struct Model {
   }
 }
 
-@Test(arguments: 0..<20) func behavesLikeTheModel(seed: UInt64) throws {
+@Test(arguments: sampled(0..<20 as Range<UInt64>))
+func behavesLikeTheModel(seed: UInt64) throws {
   let random = RandomSource.seeded(seed)
   let store = MemoryStore()
   var model = Model()

@@ -1,5 +1,6 @@
 import Glibc
 import Primitives
+import SampleFixture
 import StorageAPI
 import Testing
 
@@ -102,7 +103,8 @@ private struct Trial {
 }
 
 @Suite struct CrashTests {
-  @Test(arguments: 0..<8) func acknowledgedCommitsSurviveEveryCrash(part: UInt64) throws {
+  @Test(arguments: sampled(0..<8 as Range<UInt64>))
+  func acknowledgedCommitsSurviveEveryCrash(part: UInt64) throws {
     var crashes = 0
     var commits = 0
     var unknownOutcomes = 0

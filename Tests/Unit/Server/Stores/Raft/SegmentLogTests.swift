@@ -1,5 +1,6 @@
 import Consensus
 import Primitives
+import SampleFixture
 import StorageAPI
 import Testing
 
@@ -121,7 +122,8 @@ import Testing
     #expect(try open(whole, state: LogPosition(index: 9, term: 3)).last == LogPosition(index: 10, term: 4))
   }
 
-  @Test(arguments: 0..<200) func behavesLikeTheModel(seed: UInt64) throws {
+  @Test(arguments: sampled(0..<200 as Range<UInt64>))
+  func behavesLikeTheModel(seed: UInt64) throws {
     let random = RandomSource.seeded(seed)
     let whole = disk()
     var log = try open(whole, segmentBytes: 512)

@@ -1,5 +1,6 @@
 import Consensus
 import Primitives
+import SampleFixture
 import StorageAPI
 import Testing
 
@@ -55,7 +56,7 @@ import Testing
 
   /// Damaged or cut streams are never complete, or throw.
   @Test func damageIsNoticedOrHarmless() throws {
-    for seed in UInt64(0)..<3000 {
+    for seed in sampled(UInt64(0)..<3000) {
       let random = RandomSource.seeded(seed)
       var bytes = try Self.stream(random).bytes
       bytes.removeLast(1 + Int(random.below(UInt64(bytes.count))))

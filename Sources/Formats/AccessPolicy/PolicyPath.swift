@@ -193,10 +193,11 @@ struct PathTemplate: Sendable, Equatable {
     }
   }
 
-  /// The text before the first template.
+  /// The text before the first template or wildcard.
   var literalPrefix: [UInt8] {
     guard case .text(let bytes)? = pieces.first else { return [] }
-    return bytes.first == UInt8(ascii: "/") ? Array(bytes.dropFirst()) : bytes
+    let text: ArraySlice<UInt8> = bytes.dropFirst(bytes.first == UInt8(ascii: "/") ? 1 : 0)
+    return Array(text.prefix { $0 != UInt8(ascii: "+") && $0 != UInt8(ascii: "*") })
   }
 
   /// Nil if the braces are unbalanced. Selectors are not validated; unknown ones have no value.

@@ -51,7 +51,7 @@ def test_an_emergency_access_cannot_leave_a_factor_behind(company):
     company.guard(rule("kv/*"), rule("sys/emergency-access/*", "create update sudo"), name="rescue")
     dee = company.person("dee", "guarded", "rescue")
     dee.is_refused("POST", "sys/emergency-access/a", {"policies": "rescue"}, 400, "control_group of the policy guarded")
-    assert dee.write("sys/emergency-access/a", policies="rescue,guarded")["code"]
+    assert dee.write("sys/emergency-access/a", policies=["rescue", "guarded"])["code"]
 
 
 def test_an_orphan_cannot_leave_the_factor_of_a_group_behind(team):

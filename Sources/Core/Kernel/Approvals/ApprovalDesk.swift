@@ -33,12 +33,9 @@ package struct ApprovalDesk {
     // The entity alone opens these routes, so a child token must not get rid of a restriction by having fewer policies.
     let holders: [TokenEntry] = token.isRoot ? [] : try [token] + state.tokens.ancestors(withEntityOf: token)
     var joined: ControlGroup?
-    for holder in holders {
-      var decision: AccessDecision = try decide(operation, for: holder)
-      // Whoever writes `create` for these routes means the same request.
-      if case .missingCapability? = decision.refusal, operation == .update {
-        decision = try decide(.create, for: holder)
-      }
+    // Whoever writes `create` for these routes means the same request.
+    let operations: [AccessOperation] = operation == .update ? [.update, .create] : [operation]
+    for decision in try holders.flatMap({ holder in try operations.map { try decide($0, for: holder) } }) {
       switch decision.refusal {
       case nil, .noRule, .missingCapability, .needsApproval: break
       default: throw Failures.denied

@@ -50,6 +50,11 @@ package final class Session: CallOrigin {
       || callersACL()?.grant(for: AccessRequest(operation, path: path))?.needsApproval == false
   }
 
+  package func needsApproval(_ operation: Operation, _ path: String) throws -> Bool {
+    guard let operation: AccessOperation = AccessOperation(operation) else { return false }
+    return try callersACL()?.grant(for: AccessRequest(operation, path: path))?.needsApproval == true
+  }
+
   /// Nil without a token.
   func callersACL() throws -> CompiledACL? {
     guard let namespace: Namespace else { return nil }

@@ -123,6 +123,8 @@ package struct TokenEntry: Sendable, Equatable {
   /// The path of root tokens that were not created by a request. They have no lease.
   package static let rootPath = "auth/token/root"
 
+  func hasAllPolicies(of other: TokenEntry) -> Bool { StringSet(policies).isSuperset(of: other.policies) }
+
   /// False if the token has expired. Does not check its uses or its parent.
   package func isAlive(_ now: Timestamp) -> Bool {
     guard let expireTime else { return true }

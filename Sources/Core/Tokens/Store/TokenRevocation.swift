@@ -19,7 +19,9 @@ extension TokenStore {
     var entry = entry
     entry.inheritedLoginTime = try loginTime(of: entry)
     entry.keepsEntity = try ancestor(of: entry) { $0.keepsEntity || !$0.isMadeByToken } != nil
-    entry.isEntityProven = try hasProvenEntity(entry)
+    // The policies of ancestors restrict what a token may request, and an orphan has only its own.
+    let losesNothing: Bool = try ancestors(withEntityOf: entry).allSatisfy(entry.hasAllPolicies)
+    entry.isEntityProven = try hasProvenEntity(entry) && losesNothing
     try orphanChildren(of: entry)
     while let token = try read(entry.key), token.entry.accessor == entry.accessor {
       var batch = WriteBatch()
@@ -160,7 +162,9 @@ extension TokenStore {
           orphan.parent = nil
           orphan.inheritedLoginTime = parent.inheritedLoginTime
           if parent.keepsEntity { orphan.keepsEntity = true }
-          orphan.isEntityProven = orphan.entityID == parent.entityID ? parent.isEntityProven : parent.isRoot
+          orphan.isEntityProven =
+            orphan.entityID == parent.entityID
+            ? parent.isEntityProven && orphan.hasAllPolicies(of: parent) : parent.isRoot
           orphans.append(token)
           batch.put(TokenPaths.token(child), TokenRecord.encode(orphan))
           batch.delete(TokenPaths.children(parent.key) + child)

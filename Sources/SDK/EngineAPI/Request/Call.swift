@@ -3,11 +3,15 @@ package import Primitives
 
 /// Data about a request for the kernel's own engines. Other engines can only ask the questions below.
 package protocol CallOrigin: Sendable {
-  /// Whether the caller's policies have a `deny` for this whole path. A handler that walks folders asks for each.
+  /// Whether the caller's policies have a `deny` or a factor for this whole path. A handler that walks folders asks
+  /// for each.
   func denies(_ operation: Operation, _ path: String) throws -> Bool
 
   /// Whether the caller's policies have the capability for this whole path.
   func grants(_ operation: Operation, _ path: String) throws -> Bool
+
+  /// Whether they have it only with the approval of others.
+  func needsApproval(_ operation: Operation, _ path: String) throws -> Bool
 
   /// What the caller's policies would hide in a list or scan of this whole path; nil if nothing.
   func nameFilter(_ operation: Operation, _ folder: String) throws -> (any NameFilter)?
@@ -21,6 +25,7 @@ extension CallOrigin {
   /// No policy limits what the server does for itself.
   package func denies(_ operation: Operation, _ path: String) throws -> Bool { false }
   package func grants(_ operation: Operation, _ path: String) throws -> Bool { true }
+  package func needsApproval(_ operation: Operation, _ path: String) throws -> Bool { false }
   package func nameFilter(_ operation: Operation, _ folder: String) throws -> (any NameFilter)? { nil }
 
   package func reauthenticate(mountAccessor: String, name: String, login: () throws -> Reply) throws {

@@ -60,8 +60,8 @@ def test_a_child_token_keeps_the_restrictions_of_its_parent(team):
     offer(team, approvals=0)
     team.guard(rule("auth/token/create"))
     child = team.ann.holder(team.ann.request("POST", "auth/token/create", {"policies": ["default"]}))
-    for capability in ("update", "create"):
-        team.guard(rule(REQUEST, capability, by="ops"))
+    for granted, controlled in [("update", ""), ("create", ""), ("create update", "create")]:
+        team.guard(rule(REQUEST, granted, by="ops", controlled=controlled))
         held = child.ask("POST", REQUEST, {"reason": "a"})
         child.cannot_unwrap(held)
         assert team.bob.approve(held)
@@ -69,6 +69,8 @@ def test_a_child_token_keeps_the_restrictions_of_its_parent(team):
     for restriction in (rule(REQUEST, "deny"), rule(REQUEST, more='denied_parameters = { "ttl" = [] }')):
         team.guard(restriction)
         child.is_refused("POST", REQUEST, {"reason": "a", "ttl": "1m"})
+    team.root.write("auth/token/revoke-orphan", token=team.ann.token)
+    child.is_refused("POST", REQUEST, {"reason": "a", "ttl": "1m"}, error="from a login")
 
 
 def test_a_role_warns_of_unknown_names(team):

@@ -54,6 +54,16 @@ def test_an_emergency_access_cannot_leave_a_factor_behind(company):
     assert dee.write("sys/emergency-access/a", policies=["rescue", "guarded"])["code"]
 
 
+def test_a_rule_for_all_issuers_leaves_the_factor_of_one(team):
+    team.root.write("sys/mounts/pki", type="pki")
+    team.root.write("pki/root/generate/internal", common_name="ca", issuer_name="prod", key_type="ec", ttl="2h")
+    team.root.write("pki/roles/web", allow_any_name=True, key_type="ec", ttl="1h")
+    for wider in ("", rule("pki/issuer/*", "deny"), rule("pki/issuer/*", by="ops")):
+        team.guard(rule("pki/issue/web"), rule("pki/issuer/prod/*", by="ops"), wider)
+        held = team.approved("POST", "pki/issue/web", {"common_name": "web"})
+        assert team.ann.unwrap(held)["data"]["certificate"]
+
+
 def test_an_orphan_cannot_leave_the_factor_of_a_group_behind(team):
     team.guard(rule("kv/*"), rule("auth/token/create-orphan"), name="broad")
     cy = team.person("cy", "broad")

@@ -23,10 +23,13 @@ extension PKIMount {
     let name = call.capture("role")
     let path = name.isEmpty ? action : action + "/" + name
     if let reference = call.captures["issuer_ref"] { return try paths(ofIssuer: reference, "/" + path) + [path] }
-    // Policies often deny all issuers, so that only roles choose them. No issuer can be reached by the name `-`.
-    if !name.isEmpty, try call.origin.denies(.update, call.mountPoint + "issuer/-/" + path) { return [path] }
     let issuer = name.isEmpty ? nil : try roles[name].get()?.issuer
-    return try paths(ofIssuer: issuer ?? "default", "/" + path) + [path]
+    let others: [String] = try paths(ofIssuer: issuer ?? "default", "/" + path)
+    // Policies often deny all issuers, so that only roles choose them. No issuer can be reached by the name `-`.
+    if !name.isEmpty, try call.origin.denies(.update, call.mountPoint + "issuer/-/" + path) {
+      return try others.filter { try call.origin.needsApproval(.update, call.mountPoint + $0) } + [path]
+    }
+    return others + [path]
   }
 
   func paths(ofIssuer reference: String, _ rest: String = "") throws -> [String] {

@@ -1,5 +1,4 @@
 import Primitives
-import SampleFixture
 import Testing
 
 @testable import PKIEngine
@@ -71,7 +70,7 @@ private func isAllowedByTheModel(_ name: String, _ rules: DomainRules) -> Bool {
   func flip() -> Bool { random.below(2) == 0 }
   let pieces = ["a", "b", "a", "b", ".", ".", ".", "*", "@", "-", "_", "localhost"]
   var allowed = 0
-  for _ in sampled(0..<20_000) {
+  for _ in 0..<20_000 {
     let name = (0...random.below(6)).map { _ in pick(pieces) }.joined()
     let rules = rules([pick(["a", "b.a", "a.b", "*.a", "b@a", "localhost"])]) {
       $0.allowsAnyName = random.below(8) == 0

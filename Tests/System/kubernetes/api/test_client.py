@@ -4,12 +4,9 @@ import os
 import re
 import subprocess
 
-import pytest
-
 from harness import paths
 
 
-@pytest.mark.swift
 def test_the_client_works_with_a_real_api_server(api_server):
     program = paths.QUICK_BUILD / "cofferPackageTests.xctest"
     assert program.exists(), f"There is no program at {program}. `make test` builds it."

@@ -10,7 +10,7 @@ enum BundleError: Error, Equatable {
 /// Joins files, because each request costs a browser several milliseconds.
 ///
 /// The bundles are `app.js` and the modules in `bundles/`, in the order of their names. Each takes in all modules that
-/// it imports, directly or not, and that no earlier one has. It exports one object for each, with that module's exports.
+/// it imports, directly or not, and that no earlier one has. It exports one object for each, with its exports.
 struct Bundler {
   private var modules: StringMap<ScriptModule> = [:]
   /// The bundle of each module that has one.

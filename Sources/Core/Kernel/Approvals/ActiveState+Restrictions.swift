@@ -23,13 +23,15 @@ extension ActiveState {
   private func policy(
     of maker: TokenEntry, imposing restrictions: Restrictions, on draft: () throws -> TokenEntry
   ) throws -> PolicyName? {
+    if maker.isRoot { return nil }
     let home: Namespace = try namespace(of: maker)
-    guard !maker.isRoot, try restrictions == .all || acl(for: maker, in: home).hasFactors else { return nil }
-    let made: TokenEntry = try draft()
     let below: [Membership] = try membershipsBelow(ofEntity: maker.entityID, from: home)
     for target in [home] + below.map(\.namespace) {
-      let lost: PolicyName? = try levels(of: maker, from: home, downTo: target).policy(
-        imposing: restrictions, on: levels(of: made, from: home, downTo: target), target: target.path.description,
+      let held: [PolicyLevel] = try levels(of: maker, from: home, downTo: target)
+      // Not the compiled rules: there, a `deny` hides the factors of its path.
+      guard restrictions == .all || held.flatMap(\.policies).contains(where: \.hasFactors) else { continue }
+      let lost: PolicyName? = try held.policy(
+        imposing: restrictions, on: levels(of: draft(), from: home, downTo: target), target: target.path.description,
         routes: { try linkedRoutes(at: $0, in: home) })
       if let lost { return lost }
     }

@@ -25,8 +25,6 @@ extension AccessDecision {
 }
 
 extension CompiledACL {
-  package var hasFactors: Bool { hasDenials && rules.values.contains { !$0.control.isEmpty } }
-
   /// The rules for the handler of an approved request. It may walk on wherever the same factors apply.
   package func after(_ approved: ControlGroup, of operation: AccessOperation) -> CompiledACL {
     CompiledACL(rules.mapValues { $0.after(approved, of: operation) }, base: base)

@@ -71,6 +71,21 @@ def test_an_orphan_cannot_leave_the_factor_of_a_group_behind(team):
     cy.is_refused("POST", "auth/token/create-orphan", None, 400, "control_group of the policy guarded")
 
 
+def test_an_orphan_cannot_leave_the_factor_of_a_namespace_below_behind(team):
+    team.guard(rule("a/kv/*"), rule("auth/token/create-orphan"), name="broad")
+    cy = team.person("cy", "broad")
+    team.below("a").group("watched", cy, policies=["guarded"])
+    cy.ask("GET", "a/kv/data/db")
+    cy.is_refused("POST", "auth/token/create-orphan", None, 400, "control_group of the policy guarded")
+
+
+def test_a_child_token_cannot_leave_a_factor_behind_that_a_denial_hides(team):
+    team.guard(rule("kv/*"), rule("auth/token/create"), name="broad")
+    team.guard(rule("kv/*", "deny"), name="frozen")
+    cy = team.person("cy", "guarded", "broad", "frozen")
+    cy.is_refused("POST", "auth/token/create", {"policies": ["broad"]}, 400, "control_group of the policy guarded")
+
+
 def test_temporary_access_keeps_what_restricts_the_entity(team):
     offer(team)
     team.guard(rule("other/*"), name="admin")

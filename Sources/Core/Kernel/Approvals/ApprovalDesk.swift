@@ -1,5 +1,6 @@
 internal import AccessPolicy
 package import EngineAPI
+internal import Identity
 package import JSONText
 internal import Primitives
 internal import Tokens
@@ -109,8 +110,14 @@ package struct ApprovalDesk {
 
 extension ActiveState {
   func refuseUnprovenEntity(of token: TokenEntry) throws {
-    if try token.entityID.isEmpty || tokens.hasProvenEntity(token) { return }
-    throw EngineError.denied("permission denied: approvals need an entity from a login, not from a token role")
+    if token.entityID.isEmpty { return }
+    guard try tokens.hasProvenEntity(token) else {
+      throw EngineError.denied("permission denied: approvals need an entity from a login, not from a token role")
+    }
+    // Its alias may belong to another entity by now, and one person would count as two.
+    if try namespace(of: token).identity.entity(ofTokens: token.entityID)?.aliases.isEmpty == true {
+      throw EngineError.denied("permission denied: the entity of this token has lost its alias, so log in again")
+    }
   }
 
   /// A token whose entity is not proven signs as nobody.

@@ -6,7 +6,7 @@ struct Signer {
   let signature: ApprovalRequest.Signature
   var entityID: String
   var name: String = ""
-  /// Empty if the entity is deleted or disabled.
+  /// Empty if the entity is deleted or disabled, or has no alias left.
   var groupIDs: [NamespaceID: StringSet] = [:]
 
   func isSamePerson(as other: Signer) -> Bool { entityID == other.entityID }

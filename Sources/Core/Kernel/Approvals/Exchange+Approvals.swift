@@ -30,6 +30,7 @@ extension Exchange {
     }
     // The handler knows the factors of the role.
     if approved.request.access != nil { return }
+    if let token: TokenEntry { try state.refuseUnprovenEntity(of: token) }
     try ApprovalStore(state: state, namespace: namespace).spend(approved.token, meeting: namespace.factors(of: control))
   }
 

@@ -42,7 +42,7 @@ extension Namespace {
       let entity: Entity = home.identity.entity(ofTokens: signature.entityID)
     else { return signer }
     (signer.entityID, signer.name) = (entity.id, entity.name)
-    if entity.isDisabled { return signer }
+    if entity.isDisabled || entity.aliases.isEmpty { return signer }
     for membership in memberships(ofEntity: entity.id, from: home.id) {
       signer.groupIDs[membership.namespace.id] = StringSet(membership.groups.map(\.id))
     }

@@ -64,6 +64,23 @@ def test_merged_entities_are_one_person(team):
     second.cannot("authorize", held)
 
 
+@pytest.mark.parametrize("moved", ["requester", "approver"])
+def test_an_old_token_is_no_second_person_after_its_alias_has_moved(team, moved):
+    second = second_login(team, "second")
+    team.group("ops", second)
+    held = team.ann.ask("GET", "kv/data/db")
+    assert second.approve(held)
+    old, kept = (team.ann, second) if moved == "requester" else (second, team.ann)
+    [alias] = team.root.read(f"identity/entity/id/{old.entity}")["aliases"]
+    team.root.write(f"identity/entity-alias/id/{alias['id']}", canonical_id=kept.entity)
+    if moved == "requester":
+        old.cannot_unwrap(held, "log in again", 403)
+        old.is_refused("GET", "kv/data/db", None, 403, "log in again")
+    else:
+        old.cannot("authorize", held, error="log in again")
+        kept.cannot_unwrap(held)
+
+
 def test_an_external_group_in_a_nested_one_counts(team, tmp_path):
     def openssl(*words, data=None):
         return subprocess.run(["openssl", *words], input=data, cwd=tmp_path, check=True, capture_output=True).stdout

@@ -50,9 +50,9 @@ package final class Session: CallOrigin {
       || callersACL()?.grant(for: AccessRequest(operation, path: path))?.needsApproval == false
   }
 
-  package func needsApproval(_ operation: Operation, _ path: String) throws -> Bool {
+  package func hasFactors(_ operation: Operation, _ path: String) throws -> Bool {
     guard let operation: AccessOperation = AccessOperation(operation) else { return false }
-    return try callersACL()?.grant(for: AccessRequest(operation, path: path))?.needsApproval == true
+    return try callersACL()?.hasFactors(operation, path) == true
   }
 
   /// Nil without a token.

@@ -62,6 +62,9 @@ extension SystemEngine {
     func withID(_ action: String) -> Route<SystemEngine>.OtherPaths {
       { _, call in try call[Fields.leaseID].map { ["leases/\(action)/\($0)", "\(action)/\($0)"] } ?? [] }
     }
+    func withoutID(_ action: String) -> Route<SystemEngine>.OtherPaths {
+      { _, call in try call.withFactors(["leases/" + action, action]) }
+    }
     func withSpellings(_ action: String) -> Route<SystemEngine>.OtherPaths {
       { _, call in try prefixes(call).flatMap { ["leases/\(action)/\($0)", "\(action)/\($0)"] } }
     }
@@ -74,7 +77,7 @@ extension SystemEngine {
         pattern("renew/{url_lease_id...}"), otherNames: other("renew/{url_lease_id...}"), traits: forOneLease,
         outbound: [.update],
         fields: Fields.renewing, summary: "Prolong a lease",
-        help: note,
+        help: note, otherPaths: withoutID("renew"),
         [.update: { try renew($1.capture("url_lease_id"), $1) }]),
       Route(
         pattern("revoke"), otherNames: other("revoke"), traits: forOneLease, outbound: [.update],
@@ -86,7 +89,7 @@ extension SystemEngine {
         outbound: [.update],
         fields: Fields.revoking,
         summary: "Revoke a lease and its secret",
-        help: note, [.update: { try revoke($1.capture("url_lease_id"), $1) }]),
+        help: note, otherPaths: withoutID("revoke"), [.update: { try revoke($1.capture("url_lease_id"), $1) }]),
       Route(
         pattern("revoke-prefix/{prefix...}"), names: .withoutEmptySegments,
         otherNames: other("revoke-prefix/{prefix...}"), traits: [.sudo, .everyNamespace],

@@ -17,9 +17,10 @@ extension SystemEngine {
       [.read: { try keyStatus($1) }]),
     Route(
       "rotate", traits: [.sudo], summary: "Rotate the encryption key. Older data stays readable",
-      [.update: { try rotate($1) }]),
+      otherPaths: { try $1.withFactors(["rotate/keyring"]) }, [.update: { try rotate($1) }]),
     Route(
-      "rotate/keyring", traits: [.sudo], summary: "Rotate the encryption key. Older data stays readable",
+      "rotate/keyring", otherNames: ["rotate"], traits: [.sudo],
+      summary: "Rotate the encryption key. Older data stays readable",
       [.update: { try rotate($1) }]),
     Route(
       "rotate/config",

@@ -17,8 +17,8 @@ private enum Fields {
 
 extension SystemEngine {
   static let rootGenerationRoutes: [Route<SystemEngine>] = [
-    rootGenerationRoute("generate-root"),
-    rootGenerationRoute("generate-root/attempt"),
+    rootGenerationRoute("generate-root", otherNames: ["generate-root/attempt"]),
+    rootGenerationRoute("generate-root/attempt") { try $1.withFactors(["generate-root"]) },
     Route(
       "generate-root/update", traits: [.unauthenticated, .beforeUnseal],
       fields: [Fields.key.description, Fields.nonce.description],
@@ -29,11 +29,13 @@ extension SystemEngine {
       summary: "Decode a root token with its one-time pad", [.update: { try decodeToken($1) }]),
   ]
 
-  private static func rootGenerationRoute(_ pattern: RoutePattern) -> Route<SystemEngine> {
+  private static func rootGenerationRoute(
+    _ pattern: RoutePattern, otherNames: [RoutePattern] = [], otherPaths: Route<SystemEngine>.OtherPaths? = nil
+  ) -> Route<SystemEngine> {
     Route(
-      pattern, traits: [.rootGenerationAttempt, .sudo, .beforeUnseal, .errorsWithoutMessage],
+      pattern, otherNames: otherNames, traits: [.rootGenerationAttempt, .sudo, .beforeUnseal, .errorsWithoutMessage],
       fields: [Fields.password.description, Fields.pgpKey.description],
-      summary: "Start and cancel the generation of a root token, or read its status",
+      summary: "Start and cancel the generation of a root token, or read its status", otherPaths: otherPaths,
       [
         .read: { try rootGeneration($1) }, .update: { try beginRootGeneration($1) },
         .delete: { try cancelRootGeneration($1) },

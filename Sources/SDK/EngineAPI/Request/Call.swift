@@ -10,8 +10,8 @@ package protocol CallOrigin: Sendable {
   /// Whether the caller's policies have the capability for this whole path.
   func grants(_ operation: Operation, _ path: String) throws -> Bool
 
-  /// Whether they have it only with the approval of others.
-  func needsApproval(_ operation: Operation, _ path: String) throws -> Bool
+  /// Whether their rule for this whole path asks for approvals.
+  func hasFactors(_ operation: Operation, _ path: String) throws -> Bool
 
   /// What the caller's policies would hide in a list or scan of this whole path; nil if nothing.
   func nameFilter(_ operation: Operation, _ folder: String) throws -> (any NameFilter)?
@@ -25,7 +25,7 @@ extension CallOrigin {
   /// No policy limits what the server does for itself.
   package func denies(_ operation: Operation, _ path: String) throws -> Bool { false }
   package func grants(_ operation: Operation, _ path: String) throws -> Bool { true }
-  package func needsApproval(_ operation: Operation, _ path: String) throws -> Bool { false }
+  package func hasFactors(_ operation: Operation, _ path: String) throws -> Bool { false }
   package func nameFilter(_ operation: Operation, _ folder: String) throws -> (any NameFilter)? { nil }
 
   package func reauthenticate(mountAccessor: String, name: String, login: () throws -> Reply) throws {
@@ -121,4 +121,10 @@ package final class Call: Sendable {
 
   /// True if the request has the field, with any value.
   package func has<Value>(_ field: Field<Value>) -> Bool { captures[field.name] != nil || fields[field.name] != nil }
+
+  /// Those of the mount's paths for which the caller has factors. As a route's other paths, they bring their approvals
+  /// but no `deny`: policies often allow one form of a request and deny another.
+  package func withFactors(_ paths: [String]) throws -> [String] {
+    try paths.filter { try origin.hasFactors(operation, mountPoint + $0) }
+  }
 }

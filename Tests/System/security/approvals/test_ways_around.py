@@ -1,10 +1,11 @@
 """Fewer policies, open streams and unreadable paths give no more than was approved."""
 
+import itertools
 import urllib.request
 
 import pytest
 
-from .team import rule
+from .team import Team, rule
 from .test_access import obtain, offer
 
 
@@ -37,6 +38,37 @@ def test_a_child_token_cannot_leave_the_factor_of_another_name_behind(team, cont
     cy.ask(method, path.format(ops=team.ops))
     cy.write("auth/token/create", policies=["apart"])
     cy.is_refused("POST", "auth/token/create", {"policies": ["broad"]}, 400, "control_group of the policy guarded")
+
+
+@pytest.mark.parametrize(
+    ("controlled", "path", "is_same_route"),
+    [
+        ("sys/rotate", "sys/rotate/keyring", True),
+        ("sys/rotate/keyring", "sys/rotate", False),
+        ("sys/leases/revoke", "sys/revoke/a/b", False),
+        ("sys/renew", "sys/leases/renew/a/b", False),
+        ("transit/sign/a/sha2-256", "transit/sign/a", False),
+        ("transit/hmac/a/sha2-256", "transit/hmac/a", False),
+        ("pki/sign-verbatim", "pki/issuer/a/sign-verbatim/web", False),
+    ],
+)
+def test_a_factor_holds_other_forms_of_a_request_that_a_denial_may_leave(company, controlled, path, is_same_route):
+    mount = path.partition("/")[0]
+    if f"{mount}/" not in company.root.read("sys/mounts"):
+        company.root.write(f"sys/mounts/{mount}", type=mount)
+    company.guard(rule(f"{mount}/*", "update sudo"), name="all-forms")
+    company.guard(rule(controlled, "update sudo", by="ops"), name="one-form")
+    eve = company.person("eve", "all-forms", "one-form")
+    eve.ask("POST", path)
+    company.guard(rule(controlled, "deny"), name="one-form")
+    assert (eve.answer("POST", path).status == 403) == is_same_route
+
+
+def test_a_factor_holds_both_ways_to_generate_a_root_token(servers):
+    team = Team(servers.start())
+    for controlled, path in itertools.permutations(["sys/generate-root", "sys/generate-root/attempt"]):
+        team.guard(rule("sys/*", "update sudo"), rule(controlled, "update sudo", by="ops"))
+        team.ann.ask("POST", path)
 
 
 def test_a_token_with_the_own_alias_cannot_leave_a_factor_behind(team):

@@ -27,9 +27,18 @@ extension PKIMount {
     let others: [String] = try paths(ofIssuer: issuer ?? "default", "/" + path)
     // Policies often deny all issuers, so that only roles choose them. No issuer can be reached by the name `-`.
     if !name.isEmpty, try call.origin.denies(.update, call.mountPoint + "issuer/-/" + path) {
-      return try others.filter { try call.origin.needsApproval(.update, call.mountPoint + $0) } + [path]
+      return try call.withFactors(others) + [path]
     }
     return others + [path]
+  }
+
+  /// With a role, `sign-verbatim` signs the same names as without one.
+  func pathsOfVerbatimSigning(_ call: Call) throws -> [String] {
+    let paths: [String] = try pathsOfRole(call, "sign-verbatim")
+    let role: String = call.capture("role")
+    if role.isEmpty { return paths }
+    let issuer: String = try call.captures["issuer_ref"] ?? roles[role].get()?.issuer ?? "default"
+    return try paths + call.withFactors(self.paths(ofIssuer: issuer, "/sign-verbatim") + ["sign-verbatim"])
   }
 
   func paths(ofIssuer reference: String, _ rest: String = "") throws -> [String] {

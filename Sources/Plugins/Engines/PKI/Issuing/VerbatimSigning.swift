@@ -26,7 +26,7 @@ extension PKIMount {
           No role checks the names. A role only decides about the lifetime, the issuer and the storage. Allow this path \
           only to those who may get any certificate.
           """,
-        otherPaths: { engine, call in try engine.pathsOfRole(call, "sign-verbatim") },
+        otherPaths: { engine, call in try engine.pathsOfVerbatimSigning(call) },
         [.update: { engine, call in try engine.signVerbatim(call) }])
     }
 

@@ -51,27 +51,32 @@ extension TransitMount {
       Route(
         RoutePattern(stringLiteral: "sign/{name}" + tail), otherNames: tail.isEmpty ? [] : ["sign/{name}"],
         traits: .pureUpdates, fields: signFields,
-        summary: "Sign data", otherPaths: { _, call in try pathsWithAlgorithm(call) },
+        summary: "Sign data",
+        otherPaths: { _, call in try pathsWithAlgorithm(call, in: SignatureFields.hash) },
         [.update: { mount, call in try mount.sign(call) }]),
       Route(
         RoutePattern(stringLiteral: "verify/{name}" + tail), otherNames: tail.isEmpty ? [] : ["verify/{name}"],
         traits: .pureUpdates, fields: verifyFields,
-        summary: "Verify a signature, HMAC or CMAC", otherPaths: { _, call in try pathsWithAlgorithm(call) },
+        summary: "Verify a signature, HMAC or CMAC",
+        otherPaths: { _, call in try pathsWithAlgorithm(call, in: SignatureFields.hash) },
         [.update: { mount, call in try mount.verify(call) }]),
       Route(
         RoutePattern(stringLiteral: "hmac/{name}" + tail), otherNames: tail.isEmpty ? [] : ["hmac/{name}"],
         traits: .pureUpdates, fields: hmacFields,
-        summary: "Create an HMAC", otherPaths: { _, call in try pathsWithAlgorithm(call) },
+        summary: "Create an HMAC",
+        otherPaths: { _, call in try pathsWithAlgorithm(call, in: SignatureFields.algorithm) },
         [.update: { mount, call in try mount.authenticate(call) }]),
     ]
   }
 
   /// The paths that name the hash which the body selects.
-  private static func pathsWithAlgorithm(_ call: Call) throws -> [String] {
+  /// - Parameter field: the one without which the default can apply.
+  private static func pathsWithAlgorithm(_ call: Call, in field: Field<String>) throws -> [String] {
     if call.captures[SignatureFields.urlAlgorithm.name] != nil { return [] }
-    return try [SignatureFields.hash, SignatureFields.algorithm].compactMap { try call[$0] }.map {
-      call.path + "/" + $0
-    }
+    func path(_ hash: String) -> String { call.path + "/" + hash }
+    let named: [String] = try [SignatureFields.hash, SignatureFields.algorithm].compactMap { try call[$0] }.map(path)
+    guard try (call[field] ?? "").isEmpty else { return named }
+    return try named + call.withFactors([path(HashFunction.sha256.rawValue)])
   }
 
   // MARK: Signing

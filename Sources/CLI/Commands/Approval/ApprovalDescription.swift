@@ -27,7 +27,7 @@ struct ApprovalDescription {
     let fields: JSONObject = data["request_data"]?.objectValue ?? [:]
     let more: [(String, String)] = [
       ("Approved by", approvers.joined(separator: ", ")), ("Ended by", denial),
-      ("Policies", Self.list(data["policies"])),
+      ("Policies", Self.list(data["policies"])), ("Also concerns", Self.list(data["other_paths"])),
       ("Data", fields.isEmpty ? "" : JSONText(fields).string), ("Expires", data["expire_time"].cell),
       ("Approval ID", data["approval_id"].cell),
     ]

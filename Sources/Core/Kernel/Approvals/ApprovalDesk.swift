@@ -66,7 +66,10 @@ package struct ApprovalDesk {
     let oversees: Bool = isGranted && store.namespace.overseer(of: tally.request).isWithin(token.namespaceID)
     guard token.isRoot || oversees || tally.concerns(caller) else { throw Failures.denied }
     var data: JSONObject = tally.description(for: caller)
-    data["request_data"] = .object(try store.call(of: held)?.maskedFields ?? [:])
+    let content: HeldCall = try store.call(of: held) ?? HeldCall()
+    data["request_data"] = .object(content.maskedFields)
+    // For a lookup, the paths are the answer that the requester waits for.
+    data["other_paths"] = .strings(token.isRoot || tally.mayApprove(caller) ? content.otherPaths : [])
     return data
   }
 

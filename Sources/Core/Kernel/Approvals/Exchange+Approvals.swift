@@ -28,6 +28,9 @@ extension Exchange {
     if operation == .update, approved.request.operation != operation.rawValue {
       throw EngineError.outdatedApproval("somebody has created the object")
     }
+    guard StringSet(approved.call.otherPaths).isSuperset(of: controlledPaths) else {
+      throw EngineError.outdatedApproval("the objects of the request have changed")
+    }
     // The handler knows the factors of the role.
     if approved.request.access != nil { return }
     if let token: TokenEntry { try state.refuseUnprovenEntity(of: token) }

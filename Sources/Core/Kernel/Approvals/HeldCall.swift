@@ -10,6 +10,8 @@ struct HeldCall: Record {
   /// As the client has spelled it.
   var path: String = ""
   var mountID: String = ""
+  /// The approval is for these objects, whatever the request would select later.
+  var otherPaths: [String] = []
   var fields: JSONObject = [:]
   /// The fields as approvers see them.
   var maskedFields: JSONObject = [:]
@@ -21,6 +23,7 @@ struct HeldCall: Record {
   static let schema: RecordSchema<HeldCall> = RecordSchema("the content of a held request") { call in
     call.state(\.path, "path")
     call.state(\.mountID, "mount_id")
+    call.state(\.otherPaths, "other_paths")
     call.state(\.fields, "fields")
     call.state(\.maskedFields, "masked_fields")
     call.state(\.wrapTTL, "wrap_ttl")
@@ -32,12 +35,14 @@ struct HeldCall: Record {
 
 extension HeldCall {
   init(_ exchange: Exchange, route: MountedEngine.BoundRoute, token: TokenEntry) throws(EngineError) {
-    guard JSONText(exchange.fields).bytes.count <= Self.maximumBytes else {
+    let bytes: Int = exchange.controlledPaths.reduce(JSONText(exchange.fields).bytes.count) { $0 + $1.utf8.count }
+    guard bytes <= Self.maximumBytes else {
       throw EngineError(
         status: 413, messages: ["a request that needs approval can have at most \(Self.maximumBytes >> 10) KiB"])
     }
     self.init(
-      path: exchange.request.path, mountID: exchange.mountSnapshot?.entry.uuid ?? "", fields: exchange.fields,
+      path: exchange.request.path, mountID: exchange.mountSnapshot?.entry.uuid ?? "",
+      otherPaths: exchange.controlledPaths, fields: exchange.fields,
       maskedFields: exchange.fields.masked(except: route.traits.contains(.freeFields) ? [] : route.fields),
       wrapTTL: exchange.request.wrapTTL, wrapsAsJWT: exchange.request.wrapsAsJWT, tokenKey: token.key,
       tokenReference: token.reference)

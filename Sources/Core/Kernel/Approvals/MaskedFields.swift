@@ -7,7 +7,9 @@ extension JSONObject {
   func masked(except declared: [FieldDescription]) -> JSONObject {
     JSONObject(
       members: members.map { member in
-        guard let field: FieldDescription = declared.first(where: { $0.name == member.name }), !field.isSecret else {
+        guard let field: FieldDescription = declared.first(where: { $0.name == member.name }),
+          !field.isSecret || member.value.stringValue.flatMap({ field.holdsNoSecret?($0) }) == true
+        else {
           return Member(name: member.name, value: member.value.masked(except: []))
         }
         if !field.secretKeys.isEmpty {

@@ -57,6 +57,8 @@ final class Exchange {
   private var nameFilter: (any NameFilter)?
   /// The factors whose approvals the request needs. Its handler runs only after `requireApproval`.
   private(set) var control: ControlGroup?
+  /// If it has factors: the other paths of its objects. They tell what `default` or a name in a masked field means.
+  private(set) var controlledPaths: [String] = []
   /// Set while a held request is performed.
   var approved: ApprovedRequest?
   private var approvedACL: CompiledACL?
@@ -336,6 +338,9 @@ final class Exchange {
     let (meaning, lookupError) = meaning(for: acl)
     let decision = acl.decide(operation, path: path, parameters: fields, wrapTTL: request.wrapTTL, meaning: meaning)
     control = decision.missingApprovals(needsSudo: needsSudo)
+    if control != nil {
+      controlledPaths = StringSet(meaning.otherPaths.map(\.path)).subtracting([path, request.path]).sorted()
+    }
     if approved != nil { approvedACL = control.map { acl.after($0, of: operation) } }
     guard control != nil || (decision.isAllowed && (decision.hasSudo || !needsSudo)) else {
       denial = decision.refusal.flatMap { $0 == .needsApproval ? nil : .policies($0) } ?? .missingSudo

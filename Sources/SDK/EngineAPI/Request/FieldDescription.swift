@@ -33,6 +33,8 @@ package struct FieldDescription: Sendable {
   package var isRefused = false
   /// For key/value pairs: the keys whose values are secret.
   package var secretKeys: [String] = []
+  /// For a secret field: recognises the texts without a secret, which approvers may see.
+  package var holdsNoSecret: (@Sendable (String) -> Bool)?
 
   // What the schema of a record adds.
 

@@ -96,6 +96,40 @@ def test_a_rule_for_all_issuers_leaves_the_factor_of_one(team):
         assert team.ann.unwrap(held)["data"]["certificate"]
 
 
+def test_an_approval_is_for_the_issuer_that_approvers_saw(team):
+    team.root.write("sys/mounts/pki", type="pki")
+    for name in ("lab", "prod"):
+        team.root.write("pki/root/generate/internal", common_name=name, issuer_name=name, key_type="ec", ttl="2h")
+    team.root.write("pki/roles/web", allow_any_name=True, key_type="ec", ttl="1h")
+    team.guard(rule("pki/issue/web", by="ops"))
+    held = team.approved("POST", "pki/issue/web", {"common_name": "web"})
+    assert "pki/issuer/lab/issue/web" in team.bob.show(held)["other_paths"]
+    assert team.ann.show(held)["other_paths"] == []
+    team.root.write("pki/config/issuers", default="prod")
+    team.ann.cannot_unwrap(held, "the objects of the request have changed")
+
+
+def test_approvers_see_which_key_a_backup_replaces(team):
+    team.root.write("sys/mounts/transit", type="transit")
+    team.root.write("transit/keys/prod", exportable=True, allow_plaintext_backup=True)
+    team.guard(rule("transit/restore", by="ops"))
+    held = team.ann.ask("POST", "transit/restore", team.root.read("transit/backup/prod") | {"force": True})
+    assert "transit/keys/prod" in team.bob.show(held)["other_paths"]
+
+
+def test_approvers_see_the_address_of_a_database_unless_it_can_have_a_password(team):
+    def shown(url):
+        held = team.ann.ask("POST", "database/config/a", {"connection_url": url})
+        return team.bob.show(held)["request_data"]["connection_url"]
+
+    team.root.write("sys/mounts/database", type="database")
+    team.guard(rule("database/*", by="ops"))
+    for url in ("postgresql://{{username}}:{{password}}@db/a", "{{username}}:{{password}}@tcp(db)/a"):
+        assert shown(url) == url
+    for url in ("postgresql://a:b@db/a", "a:b@tcp(db)/a", "host=db password={{password}} sslpassword=b"):
+        assert shown(url) == "********"
+
+
 def test_an_orphan_cannot_leave_the_factor_of_a_group_behind(team):
     team.guard(rule("kv/*"), rule("auth/token/create-orphan"), name="broad")
     cy = team.person("cy", "broad")

@@ -9,11 +9,18 @@ enum PluginFields {
     fields(.int, ["max_idle_connections", "max_open_connections", "port"]),
     fields(.duration, ["connect_timeout", "max_connection_lifetime", "server_selection_timeout", "socket_timeout"]),
     fields(.string, ["auth_type", "host", "password_authentication", "tls_server_name", "username"]),
-    // Some URLs list several servers with commas, so they are no free text.
-    fields(.string, ["connection_url"], secret: true),
+    [connectionURL],
     fields(.string, ["ca_cert", "tls_ca", "tls_certificate", "username_template", "write_concern"], isFreeText: true),
     fields(.string, ConnectionRecord.secretNames.sorted(), secret: true, isFreeText: true),
   ].flatMap { $0 }
+
+  private static var connectionURL: FieldDescription {
+    // Some URLs list several servers with commas, so they are no free text.
+    var field: FieldDescription = fields(.string, ["connection_url"], secret: true)[0]
+    // All or nothing: the mask of a password could also cover the name of a server.
+    field.holdsNoSecret = { $0.contains("{{password}}") && MaskedURL.text($0) == $0 }
+    return field
+  }
 
   private static let helpTexts: StringMap<String> = [
     "ca_cert": "Redis: the CA certificate of the server, in PEM.",

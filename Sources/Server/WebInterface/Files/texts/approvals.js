@@ -40,6 +40,7 @@ export const approvals = {
   progress: (factor) => `${factor.approvals_given} of ${factor.approvals} from ${factor.group_names.join(' or ')}`,
   approvedBy: 'Approved by',
   auditId: 'ID in the audit log',
+  otherPaths: 'Also concerns',
   fields: 'Fields of the request',
   approve: 'Approve',
   deny: 'Deny',

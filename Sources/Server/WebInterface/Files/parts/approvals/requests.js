@@ -16,6 +16,7 @@ import { duration } from '../time.js';
  * @property {string} request_operation
  * @property {string} request_path
  * @property {Record<string, unknown> | null} [request_data]
+ * @property {string[]} [other_paths]
  * @property {string} reason
  * @property {string} role
  * @property {string[]} policies

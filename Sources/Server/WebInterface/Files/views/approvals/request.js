@@ -49,6 +49,7 @@ export function render({ data: held }) {
       [t.who, requester(held)],
       [t.reason, held.reason],
       [t.policies, held.policies.length > 0 && badges(held.policies)],
+      [t.otherPaths, held.other_paths?.join(', ')],
       [texts.namespace.label, namespace],
       [t.asked, time(held.creation_time)],
       [t.expires, time(held.expire_time)],

@@ -39,7 +39,7 @@ extension LDAPMethod {
   private func userFindings(
     _ username: String, _ login: DirectoryLogin, _ configuration: MethodConfiguration
   ) throws -> [Finding] {
-    guard configuration.account != nil || configuration.searchesAnonymously else {
+    guard login.searchesBeforeBind else {
       return [Finding("binddn", .skipped, expected: "an account that searches", found: "none: users search themselves")]
     }
     let account = Finding("binddn", expected: configuration.account?.name ?? "anonymous") {
@@ -57,13 +57,13 @@ extension LDAPMethod {
       return entry
     }
     if user.result == .failed { return [account, user] }
-    var names: [String] = []
+    var found: DirectoryUser = DirectoryUser(name: username, loginNames: [username], groups: [])
     let groups = Finding("groups", expected: "those below \(configuration.groupBase)") {
       () throws(DirectoryLoginError) in
-      names = try login.groups(of: entry, username)
-      return names.isEmpty ? "none" : names.joined(separator: ", ")
+      found = try login.user(at: entry, typed: username)
+      return found.groups.isEmpty ? "none" : found.groups.joined(separator: ", ")
     }
-    let policies = try mappedPolicies(username: username, groups: names, configuration).policies
+    let policies = try mappedPolicies(of: found, configuration).policies
     return [
       account, user, groups,
       Finding(

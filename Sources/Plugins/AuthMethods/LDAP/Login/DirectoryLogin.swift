@@ -8,6 +8,8 @@ internal import SecretMemory
 struct DirectoryUser: Equatable {
   /// The name as the directory writes it. All spellings that the directory accepts lead to this one.
   var name: String
+  /// The typed name, and the usual ones with which the user could have logged in instead.
+  var loginNames: [String]
   /// The names of the groups as the directory writes them.
   var groups: [String]
 }
@@ -45,9 +47,11 @@ struct DirectoryLogin {
   private static let noPassword = SecretBytes(copying: [])
   private static let principalAttribute = "userPrincipalName"
 
+  var searchesBeforeBind: Bool { configuration.account != nil || configuration.searchesAnonymously }
+
   func authenticate(_ username: String, _ password: SecretBytes) throws(DirectoryLoginError) -> DirectoryUser {
     let entry: String
-    if configuration.account != nil || configuration.searchesAnonymously {
+    if searchesBeforeBind {
       try searchAsAccount()
       entry = try find(userFilter(username))
       try bind(entry, password)
@@ -61,10 +65,16 @@ struct DirectoryLogin {
       entry = configuration.userBase.isEmpty ? name : name + "," + configuration.userBase
       try bind(entry, password)
     }
+    return try user(at: entry, typed: username)
+  }
+
+  /// A policy can restrict others, so users must not get rid of one by the way they type their name.
+  func user(at entry: String, typed username: String) throws(DirectoryLoginError) -> DirectoryUser {
     let name = try search(DirectorySearch(entry, .entry, attribute: attribute(configuration.userAttribute)))
       .first?.texts.first
     guard let name, !name.isEmpty else { throw .nameless }
-    return DirectoryUser(name: name, groups: try groups(of: entry, username))
+    let names: [String] = try otherNames(at: entry, stored: name, typed: username) + [username]
+    return DirectoryUser(name: name, loginNames: names, groups: try groups(of: entry, names))
   }
 
   // MARK: User
@@ -100,6 +110,24 @@ struct DirectoryLogin {
     return entry.name
   }
 
+  /// Users can often edit their own entry, so a name counts only if a login with it would lead there.
+  private func otherNames(at entry: String, stored: String, typed: String) throws(DirectoryLoginError) -> [String] {
+    let plain: String = LDAPMethod.normalized(typed)
+    guard searchesBeforeBind || !configuration.principalDomain.isEmpty else {
+      // The directory has compared the typed name with `userattr` itself.
+      return LDAPMethod.normalized(stored) == plain ? [stored] : []
+    }
+    var names: [String] = []
+    for name in [stored, configuration.isCaseSensitive ? typed : plain].distinctItems where name != typed {
+      do throws(DirectoryLoginError) {
+        if try find(searchesBeforeBind ? userFilter(name) : principalFilter(name)) == entry { names.append(name) }
+      } catch {
+        guard case .refused = error else { throw error }
+      }
+    }
+    return names
+  }
+
   func userFilter(_ username: String) throws(DirectoryLoginError) -> String {
     let template = configuration.userFilter.isEmpty ? LDAPConfiguration.defaultUserFilter : configuration.userFilter
     let hasDomain = !configuration.principalDomain.isEmpty
@@ -121,21 +149,27 @@ struct DirectoryLogin {
 
   // MARK: Groups
 
-  func groups(of entry: String, _ username: String) throws(DirectoryLoginError) -> [String] {
+  private func groups(of entry: String, _ usernames: [String]) throws(DirectoryLoginError) -> [String] {
     if !configuration.usesTokenGroups && configuration.groupBase.isEmpty { return [] }
     if configuration.searchesGroupsAnonymously {
       do throws(LDAPError) { try session.bind("", password: Self.noPassword) } catch { throw .failed(error) }
     }
-    let entries = configuration.usesTokenGroups ? try tokenGroups(of: entry) : try foundGroups(of: entry, username)
+    let entries = configuration.usesTokenGroups ? try tokenGroups(of: entry) : try foundGroups(of: entry, usernames)
     let names = GroupNames(isOld: configuration.usesOldGroupNames)
     return entries.flatMap(names.names).distinctItems
   }
 
-  private func foundGroups(of entry: String, _ username: String) throws(DirectoryLoginError) -> [DirectoryEntry] {
-    let filter = try render(configuration.effectiveGroupFilter, ["UserDN": entry, "Username": username])
-    return try search(
-      DirectorySearch(
-        configuration.groupBase, .subtree, filter: filter, attribute: attribute(configuration.groupAttribute)))
+  private func foundGroups(of entry: String, _ usernames: [String]) throws(DirectoryLoginError) -> [DirectoryEntry] {
+    let filters: [String] = try usernames.map { (name: String) throws(DirectoryLoginError) in
+      try render(configuration.effectiveGroupFilter, ["UserDN": entry, "Username": name])
+    }
+    var entries: [DirectoryEntry] = []
+    for filter in filters.withoutDuplicates() {
+      entries += try search(
+        DirectorySearch(
+          configuration.groupBase, .subtree, filter: filter, attribute: attribute(configuration.groupAttribute)))
+    }
+    return entries
   }
 
   /// Active Directory computes this attribute. It includes groups of groups.

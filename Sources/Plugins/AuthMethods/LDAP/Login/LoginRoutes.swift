@@ -84,8 +84,7 @@ extension LDAPMethod {
     _ username: String, _ password: SecretBytes, _ configuration: MethodConfiguration
   ) throws -> LoginGrant {
     let user = try authenticate(username, password, configuration)
-    let mapped = try mappedPolicies(
-      username: configuration.usesUsernameAsAlias ? user.name : username, groups: user.groups, configuration)
+    let mapped = try mappedPolicies(of: user, configuration)
     var grant = LoginGrant(aliasName: user.name, displayName: username, policies: [])
     configuration.token.fill(&grant)
     grant.policies = TokenParameters.sanitized(grant.policies + mapped.policies)

@@ -73,12 +73,15 @@ extension LDAPMethod {
 
   /// The policies of a user and of all their groups, and these groups: those of the directory and those of `users/`.
   func mappedPolicies(
-    username: String, groups: [String], _ configuration: MethodConfiguration
+    of user: DirectoryUser, _ configuration: MethodConfiguration
   ) throws -> (policies: [String], groups: [String]) {
     func stored(_ name: String) -> String { configuration.isCaseSensitive ? name : name.lowercased() }
-    let user = try mapping(.users, stored(username.trimmingWhitespace())).get() ?? Mapping()
-    let allGroups = groups + user.groups.filter { !groups.contains($0) }
-    var policies = user.policies
+    let names: [String] = configuration.usesUsernameAsAlias ? [user.name] : user.loginNames
+    let own: [Mapping] = try names.map { stored($0.trimmingWhitespace()) }.distinctItems.compactMap {
+      try mapping(.users, $0).get()
+    }
+    let allGroups: [String] = (user.groups + own.flatMap(\.groups)).distinctItems
+    var policies: [String] = own.flatMap(\.policies)
     for name in StringSet(allGroups.map(stored)).sorted() {
       policies += try mapping(.groups, name).get()?.policies ?? []
     }

@@ -106,7 +106,7 @@ package final class CompiledACL: Sendable {
     var joined: [PolicyPath: Permissions] = [:]
     for placed in levels.rules(for: target) {
       guard let pattern: PolicyPath = placed.pattern else { continue }
-      let permissions: Permissions = placed.rule.permissions.from(policy: placed.policy)
+      let permissions: Permissions = placed.permissions
       if var existing = joined[pattern] {
         existing.join(permissions)
         joined[pattern] = existing

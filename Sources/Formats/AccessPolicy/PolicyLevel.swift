@@ -44,6 +44,9 @@ struct PlacedRule: Sendable {
   let pattern: PolicyPath?
   let isWithheld: Bool
 
+  /// With the namespace of their factors and filters.
+  var permissions: Permissions { rule.permissions.from(policy: policy) }
+
   /// The start of all paths that the rule can match, whatever the values of its templates are.
   var literalPrefix: [UInt8] { prefix + rule.path.literalPrefix }
 }

@@ -19,15 +19,16 @@ extension [PolicyLevel] {
     // The work grows with the product of the rules and of their lengths. Beyond this, a rule counts as needed.
     var budget: Int = 200_000_000
     for lost in rules(for: target) where lost.pattern != nil {
-      guard lost.rule.permissions.imposes(restrictions, on: Permissions(.everything)),
+      let imposed: Permissions = lost.permissions
+      guard imposed.imposes(restrictions, on: Permissions(.everything)),
         keptByPattern[lost.pattern]?.contains(where: { $0.policy == lost.policy }) != true
       else { continue }
       let linked: [LinkedRoute] =
-        lost.rule.permissions.control.isEmpty ? [] : try routes(String(decoding: lost.literalPrefix, as: UTF8.self))
+        imposed.control.isEmpty ? [] : try routes(String(decoding: lost.literalPrefix, as: UTF8.self))
       for other in kept {
         budget -= (lost.rule.text.utf8.count + 16 + linked.count) * (other.rule.text.utf8.count + 16)
         if budget < 0 { return lost.policy }
-        guard lost.rule.permissions.imposes(restrictions, on: other.rule.permissions) else { continue }
+        guard imposed.imposes(restrictions, on: other.permissions) else { continue }
         if lost.overrides(other) || lost.controls(other, through: linked) { return lost.policy }
       }
     }
@@ -46,11 +47,19 @@ extension Permissions {
 extension PlacedRule {
   /// Whether this rule has a say about a path that the other one matches.
   fileprivate func overrides(_ other: PlacedRule) -> Bool {
-    if let mine: Precedence = pattern?.precedence {
-      guard let theirs: Precedence = other.pattern?.precedence, theirs <= mine else { return false }
+    guard let pattern: PolicyPath, let otherPattern: PolicyPath = other.pattern else { return false }
+    let (mine, theirs, slash): (PathShape, PathShape, PathShape) = (shape, other.shape, PathShape("/"))
+    // A scan also returns the names below its folder, unless a rule for them hides them.
+    if other.rule.permissions.capabilities.contains(.scan), !otherPattern.parts.isOpen,
+      mine.overlaps(theirs + .anyText)
+    {
+      return true
+    }
+    // Only a rule that spells the names alike makes an exception.
+    if let rank: Precedence = pattern.precedence, pattern.isSpelledLike(otherPattern) {
+      guard let otherRank: Precedence = otherPattern.precedence, otherRank <= rank else { return false }
     }
     // Lists and some routes mean the same with and without a final slash.
-    let (mine, theirs, slash): (PathShape, PathShape, PathShape) = (shape, other.shape, PathShape("/"))
     return mine.overlaps(theirs) || (mine + slash).overlaps(theirs) || mine.overlaps(theirs + slash)
   }
 

@@ -25,6 +25,7 @@ def test_a_child_token_cannot_leave_a_factor_behind(team, controlled):
         ("sys/policies/acl/admin", "sys/policy/*", "DELETE", "sys/policy/admin"),
         ("identity/group/name/ops", "identity/group/id/*", "DELETE", "identity/group/id/{ops}"),
         ("kv/metadata/hr", "kv/metadata/hr/*", "LIST", "kv/metadata/hr/"),
+        ("sys/policies/acl/Adm*", "sys/policies/acl/admin", "DELETE", "sys/policies/acl/admin"),
         ("a/sys/policies/acl/admin", "a/sys/policy/*", "DELETE", "a/sys/policy/admin"),
         ("+/sys/policies/acl/admin", "a/sys/policy/*", "DELETE", "a/sys/policy/admin"),
     ],
@@ -149,6 +150,19 @@ def test_a_child_token_cannot_leave_a_factor_behind_that_a_denial_hides(team):
     team.guard(rule("kv/*"), rule("auth/token/create"), name="broad")
     team.guard(rule("kv/*", "deny"), name="frozen")
     cy = team.person("cy", "guarded", "broad", "frozen")
+    cy.is_refused("POST", "auth/token/create", {"policies": ["broad"]}, 400, "control_group of the policy guarded")
+
+
+def test_the_factor_of_a_tenant_is_no_substitute_for_one_from_above(team):
+    team.guard(rule("a/kv/*", by="ops"), rule("auth/token/create"))
+    team.below("a").group("watched", team.ann, policies=["guarded"])
+    team.ann.is_refused("POST", "auth/token/create", {"policies": ["default"]}, 400, "control_group")
+
+
+def test_a_child_token_cannot_scan_a_controlled_folder_from_above(team):
+    team.guard(rule("kv/metadata/hr/*", by="ops"), rule("auth/token/create"))
+    team.guard(rule("kv/metadata/", "scan"), name="broad")
+    cy = team.person("cy", "guarded", "broad")
     cy.is_refused("POST", "auth/token/create", {"policies": ["broad"]}, 400, "control_group of the policy guarded")
 
 

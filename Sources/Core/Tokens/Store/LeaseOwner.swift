@@ -59,7 +59,7 @@ extension TokenStore {
 
 /// Clients see tokens as leases with the ID `<path that created it>/h<key>`, and the suffix of the namespace.
 extension TokenStore {
-  package static func isTokenLease(_ id: String) -> Bool { leaseParts(id) != nil }
+  package static func isTokenLease(_ id: String) -> Bool { key(inLeaseID: id) != nil }
 
   package func leaseID(of entry: TokenEntry) -> String {
     let folder: Substring = TokenPaths.origin(entry.path, in: .root).dropFirst(TokenPaths.origins.utf8.count)
@@ -68,10 +68,9 @@ extension TokenStore {
 
   /// The live token with this lease ID. Nil if there is none, and for tokens that do not expire, which have no lease.
   package func entry(leaseID: String, now: Timestamp) throws -> TokenEntry? {
-    guard let (path, key) = Self.leaseParts(leaseID), let entry = try live(key, now: now)?.entry,
-      entry.expireTime != nil,
-      TokenPaths.origin(entry.path, in: entry.namespaceID)
-        == TokenPaths.origin(path, in: NamespaceID(suffixOf: leaseID))
+    // Policies have seen this text, so no other spelling may find the token.
+    guard let key: String = Self.key(inLeaseID: leaseID), let entry = try live(key, now: now)?.entry,
+      entry.expireTime != nil, leaseID == self.leaseID(of: entry)
     else { return nil }
     return entry
   }
@@ -83,11 +82,11 @@ extension TokenStore {
     return counts
   }
 
-  private static func leaseParts(_ id: String) -> (path: String, key: String)? {
+  private static func key(inLeaseID id: String) -> String? {
     guard let slash = id.lastIndex(of: "/") else { return nil }
     let name = id[id.index(after: slash)...].utf8.dropLast(NamespaceID(suffixOf: id).suffix.utf8.count)
     guard name.count == 65, name.first == UInt8(ascii: "h"), name.dropFirst().allSatisfy(isHex) else { return nil }
-    return (String(id[..<slash]), String(name.dropFirst()) ?? "")
+    return String(name.dropFirst())
   }
 
   private static func isHex(_ c: UInt8) -> Bool {

@@ -176,6 +176,17 @@ def test_temporary_access_keeps_what_restricts_the_entity(team):
     obtain(team).is_refused("GET", "kv/data/db")
 
 
+def test_the_lease_of_a_token_has_one_spelling(team):
+    token = team.root.holder(team.root.request("POST", "auth/token/create", {"policies": ["default"]}))
+    names = team.root.request("LIST", "sys/leases/lookup/auth/token/create")["data"]["keys"]
+    [name] = set(names) - {"people/"}
+    team.guard(rule("sys/leases/revoke"), rule("sys/leases/revoke/auth/token/*", by="ops"))
+    team.ann.write("sys/leases/revoke", lease_id=f"auth//token/create/{name}")
+    assert token.read("auth/token/lookup-self")
+    team.ann.unwrap(team.approved("POST", "sys/leases/revoke", {"lease_id": f"auth/token/create/{name}"}))
+    assert token.answer("GET", "auth/token/lookup-self").status == 403
+
+
 def test_a_path_that_reads_backwards_is_not_held(team):
     team.ann.is_refused("GET", "kv/data/a%E2%80%AEbc", None, 400, "control characters")
 

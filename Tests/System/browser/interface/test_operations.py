@@ -79,9 +79,11 @@ def test_seals_the_server(site, person):
     person.await_text("This server is sealed")
 
 
-def test_downloads_a_snapshot(site, person):
+def test_downloads_a_snapshot(site, person, tmp_path):
     server = site.servers.start()
     person.address = site.address_of(server)
     person.log_in(server.root, to="/ui/operations/snapshots")
+    person.command("Page.setDownloadBehavior", behavior="allow", downloadPath=str(tmp_path))
     person.press("Download a snapshot")
     person.await_text("Downloaded")
+    person.wait("no file", lambda: any(file.stat().st_size for file in tmp_path.glob("*.snap")))

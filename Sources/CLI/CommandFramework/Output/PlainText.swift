@@ -39,7 +39,9 @@ package enum PlainText {
 
   /// An error of another system on one line. Its control characters could change what a terminal shows.
   package static func oneLine(_ text: String) -> String {
-    let words = text.unicodeScalars.split { $0.value <= 0x20 || (0x7F...0x9F).contains($0.value) }
+    let words = text.unicodeScalars.split {
+      $0.value <= 0x20 || (0x7F...0x9F).contains($0.value) || $0.properties.isBidiControl
+    }
     return words.map { String(Substring($0)) }.joined(separator: " ")
   }
 

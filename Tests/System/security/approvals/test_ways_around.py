@@ -129,6 +129,7 @@ def test_approvers_see_the_address_of_a_database_unless_it_can_have_a_password(t
         assert shown(url) == url
     for url in ("postgresql://a:b@db/a", "a:b@tcp(db)/a", "host=db password={{password}} sslpassword=b"):
         assert shown(url) == "********"
+    assert shown("mongodb://a:{{password}}@db/?tlsCertificateKeyFilePassword=b") == "********"
 
 
 def test_an_orphan_cannot_leave_the_factor_of_a_group_behind(team):

@@ -71,6 +71,11 @@ def test_the_printed_steps_work_in_a_namespace(root, ann, bob, terminal, place):
     assert root.read("team/kv/x") == {"v": str(len(place))}
 
 
+def test_a_field_cannot_turn_the_text_of_the_approver_around(ann, bob, terminal):
+    held = ann.request("POST", "secret/data/x", {"data": {"left\N{RIGHT-TO-LEFT OVERRIDE}right": "a"}})["wrap_info"]
+    assert "left right" in terminal.run("approval", "show", held["accessor"], who=bob).stdout
+
+
 def test_rewrapping_is_no_held_request(terminal):
     token = terminal.run("write", "-field=wrapping_token", "sys/wrapping/wrap", "a=b").stdout
     assert terminal.run("write", "-field=wrapping_token", "sys/wrapping/rewrap", f"token={token}").stdout != token

@@ -46,7 +46,9 @@ enum MaskedURL {
     guard let mark = text.firstIndex(of: "?") else { return String(text) }
     let pairs = text[text.utf8.index(after: mark)...].split(separator: "&", omittingEmptySubsequences: false)
     let masked = pairs.map { pair -> String in
-      guard let equals = pair.firstIndex(of: "="), pair[..<equals].hasSuffix("password") else { return String(pair) }
+      guard let equals = pair.firstIndex(of: "="), pair[..<equals].lowercased().hasSuffix("password") else {
+        return String(pair)
+      }
       let value = pair[equals...].dropFirst()
       return value.isEmpty || value == "{{password}}" ? String(pair) : String(pair[...equals]) + mask
     }

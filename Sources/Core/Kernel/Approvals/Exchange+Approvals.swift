@@ -23,7 +23,7 @@ extension Exchange {
       return
     }
     guard namespace.id == approved.token.namespaceID, mountSnapshot?.entry.uuid == approved.call.mountID,
-      path == approved.request.path
+      path == approved.request.path, let route: MountedEngine.BoundRoute, "\(route.pattern)" == approved.call.route
     else { throw EngineError.outdatedApproval("the mount was replaced") }
     if operation == .update, approved.request.operation != operation.rawValue {
       throw EngineError.outdatedApproval("somebody has created the object")

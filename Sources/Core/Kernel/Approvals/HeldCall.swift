@@ -10,6 +10,8 @@ struct HeldCall: Record {
   /// As the client has spelled it.
   var path: String = ""
   var mountID: String = ""
+  /// The pattern of its route. An upgrade of a KV mount gives the same path another meaning.
+  var route: String = ""
   /// The approval is for these objects, whatever the request would select later.
   var otherPaths: [String] = []
   var fields: JSONObject = [:]
@@ -23,6 +25,7 @@ struct HeldCall: Record {
   static let schema: RecordSchema<HeldCall> = RecordSchema("the content of a held request") { call in
     call.state(\.path, "path")
     call.state(\.mountID, "mount_id")
+    call.state(\.route, "route")
     call.state(\.otherPaths, "other_paths")
     call.state(\.fields, "fields")
     call.state(\.maskedFields, "masked_fields")
@@ -42,7 +45,7 @@ extension HeldCall {
     }
     self.init(
       path: exchange.request.path, mountID: exchange.mountSnapshot?.entry.uuid ?? "",
-      otherPaths: exchange.controlledPaths, fields: exchange.fields,
+      route: "\(route.pattern)", otherPaths: exchange.controlledPaths, fields: exchange.fields,
       maskedFields: exchange.fields.masked(except: route.traits.contains(.freeFields) ? [] : route.fields),
       wrapTTL: exchange.request.wrapTTL, wrapsAsJWT: exchange.request.wrapsAsJWT, tokenKey: token.key,
       tokenReference: token.reference)

@@ -21,7 +21,7 @@ extension [PolicyLevel] {
     for lost in rules(for: target) where lost.pattern != nil {
       let imposed: Permissions = lost.permissions
       guard imposed.imposes(restrictions, on: Permissions(.everything)),
-        keptByPattern[lost.pattern]?.contains(where: { $0.policy == lost.policy }) != true
+        keptByPattern[lost.pattern]?.contains(where: { $0.policy == lost.policy && $0.rule.text == lost.rule.text }) != true
       else { continue }
       let linked: [LinkedRoute] =
         imposed.control.isEmpty ? [] : try routes(String(decoding: lost.literalPrefix, as: UTF8.self))

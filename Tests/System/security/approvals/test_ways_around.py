@@ -167,6 +167,21 @@ def test_a_child_token_cannot_scan_a_controlled_folder_from_above(team):
     cy.is_refused("POST", "auth/token/create", {"policies": ["broad"]}, 400, "control_group of the policy guarded")
 
 
+def test_an_orphan_cannot_leave_a_factor_with_a_template_behind(team):
+    own = rule("kv/data/{{identity.entity.id}}", by="ops")
+    team.guard(own, rule(f"kv/data/{team.ann.entity}"), rule("auth/token/create-orphan"))
+    team.ann.is_refused("POST", "auth/token/create-orphan", None, 400, "control_group of the policy guarded")
+
+
+def test_an_upgrade_of_the_mount_ends_an_approval(team):
+    team.root.write("sys/mounts/old", type="kv")
+    team.root.write("old/db", password="one")
+    team.guard(rule("old/*", by="ops"))
+    held = team.approved("GET", "old/data/db")
+    team.root.write("sys/mounts/old/tune", options={"version": "2"})
+    team.ann.cannot_unwrap(held, "the mount was replaced")
+
+
 def test_temporary_access_keeps_what_restricts_the_entity(team):
     offer(team)
     team.guard(rule("other/*"), name="admin")

@@ -130,7 +130,7 @@ class Connection:
         return Answer(status, headers, body)
 
     def chunks(self):
-        body = b""
+        parts = []
         while True:
             while b"\r\n" not in self.buffer:
                 self.fill()
@@ -138,9 +138,10 @@ class Connection:
             size = int(line.split(b";")[0], 16)
             while len(self.buffer) < size + 2:
                 self.fill()
-            body, self.buffer = body + self.buffer[:size], self.buffer[size + 2:]
+            parts.append(self.buffer[:size])
+            self.buffer = self.buffer[size + 2:]
             if size == 0:
-                return body
+                return b"".join(parts)
 
 
 class Program:

@@ -23,10 +23,13 @@ def affected_by(changed: Sequence[Path]) -> list[str]:
     return [name for name in tests if Path("Package.swift") in changed or package.reachable(name) & touched]
 
 
-def run(summary: Summary, name: str, build: Path, pattern: str = "", minutes: int = 30) -> None:
+def run(
+    summary: Summary, name: str, build: Path, pattern: str = "", minutes: int = 30, all_rounds: bool = False
+) -> None:
     """`pattern` is a regular expression for names such as `KVEngineTests.VersionTests/rollback()`."""
     # The library writes colours into a pipe, too.
-    command = ["env", "NO_COLOR=1", "timeout", f"{minutes}m", "Scripts/toolchain", f"{build}/cofferPackageTests.xctest"]
+    command = ["env", "NO_COLOR=1", *(["COFFER_ALL_ROUNDS=1"] if all_rounds else [])]
+    command += ["timeout", f"{minutes}m", "Scripts/toolchain", f"{build}/cofferPackageTests.xctest"]
     command += ["--testing-library", "swift-testing", "--skip", WITH_API_SERVER]
     command += ["--filter", pattern] if pattern else []
     failures = len(summary.failures)

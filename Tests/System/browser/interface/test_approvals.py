@@ -76,3 +76,13 @@ def test_a_controlled_secret_asks_once_and_opens_when_approved(site, person):
     bob.write("sys/control-group/authorize", accessor=accessor)
     person.press("Try again")
     assert person.value("password") == "s3cret"
+
+
+def test_a_field_cannot_turn_the_text_of_the_approver_around(site, person):
+    ann, bob = contents.add_on_call(site.root)
+    site.root.write("secret/data/db", data={"password": "s3cret"})
+    site.root.write("sys/policies/acl/controlled", policy=CONTROLLED)
+    site.root.write("identity/group/name/on-call", policies=["controlled"])
+    held = ann.request("POST", "secret/data/db", {"data": {"left\N{RIGHT-TO-LEFT OVERRIDE}right": "a"}})["wrap_info"]
+    person.log_in(bob.token, to="/ui/approvals/" + held["accessor"])
+    person.await_text("u202eright")

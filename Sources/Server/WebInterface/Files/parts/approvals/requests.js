@@ -33,8 +33,12 @@ import { duration } from '../time.js';
 
 const BADGES = { pending: 'warning', approved: 'good', denied: 'error', withdrawn: '' };
 
+/** Spells out the characters that change the order in which others appear. @param {string} text */
+export const inOrder = (text) =>
+  text.replace(/\p{Bidi_Control}/gu, (mark) => `\\u${mark.charCodeAt(0).toString(16).padStart(4, '0')}`);
+
 /** People choose the names of their own tokens, so the entity's name is always there. @param {string} entity @param {string} token */
-export const personName = (entity, token) => (token && token !== entity ? `${token} (${entity})` : entity);
+export const personName = (entity, token) => inOrder(token && token !== entity ? `${token} (${entity})` : entity);
 
 /** @param {HeldRequest} held */
 export const requester = ({ request_entity: entity }) => personName(entity.name, entity.display_name);

@@ -8,7 +8,7 @@ import { go, refresh } from '../../lib/router.js';
 import { begin, person } from '../../lib/session.js';
 import { onEnd, signal } from '../../lib/signals.js';
 import { discard, perform, ticketOf } from '../../parts/approvals/held.js';
-import { personName, requester, statusBadge, subject } from '../../parts/approvals/requests.js';
+import { inOrder, personName, requester, statusBadge, subject } from '../../parts/approvals/requests.js';
 import { copyButton } from '../../parts/clipboard.js';
 import { openDialog } from '../../parts/dialog.js';
 import { button, field, form, linkButton } from '../../parts/fields.js';
@@ -49,7 +49,7 @@ export function render({ data: held }) {
       [t.who, requester(held)],
       [t.reason, held.reason],
       [t.policies, held.policies.length > 0 && badges(held.policies)],
-      [t.otherPaths, held.other_paths?.join(', ')],
+      [t.otherPaths, held.other_paths?.map(inOrder).join(', ')],
       [texts.namespace.label, namespace],
       [t.asked, time(held.creation_time)],
       [t.expires, time(held.expire_time)],
@@ -57,7 +57,8 @@ export function render({ data: held }) {
       [t.approvedBy, held.authorizations?.map((one) => personName(one.entity_name, one.display_name)).join(', ')],
       [t.auditId, h('code', null, held.approval_id)],
     ]),
-    Object.keys(fields).length > 0 && section(t.fields, h('pre', { class: 'code-block', tabindex: 0 }, asText(fields))),
+    Object.keys(fields).length > 0 &&
+      section(t.fields, h('pre', { class: 'code-block', tabindex: 0 }, inOrder(asText(fields)))),
     () => (result.value ? drawResult(result.value) : nextStep(held, (answer) => (result.value = answer))),
   );
 }

@@ -5,7 +5,7 @@ import random
 import re
 from dataclasses import dataclass, field
 
-from .model import OPEN, Entity, Group, Request, Rule, Token, World, path_of
+from .model import Entity, Group, Request, Rule, Token, World, path_of
 
 POLICIES = ["p1", "p2", "p3", "p4"]
 FIXED_POLICIES = {
@@ -372,7 +372,7 @@ class History:
             request.operation = "update" if place in self.stored else "create"
         for node in self.random.sample(self.nodes, len(self.nodes) if request.operation in ("read", "list") else 1):
             verdict, answer = self.world.ask(token, request), self.send(node, token, request)
-            if OPEN not in verdict.notes and answer.status not in ((200, 204, 400, 404) if verdict.allowed else (403,)):
+            if answer.status not in ((200, 204, 400, 404) if verdict.allowed else (403,)):
                 self.disagree(node, token, request, verdict, answer)
             word = "allowed" if verdict.allowed else "denied"
             facts = [verdict.reason, request.operation, node, *verdict.notes]

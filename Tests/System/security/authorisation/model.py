@@ -8,8 +8,6 @@ from dataclasses import dataclass, field, replace
 
 # Stand for the wildcards of a rule, because `*` and `+` in the value of a template are ordinary characters.
 STAR, PLUS = "\ue000", "\ue001"
-# The note of a verdict that the docs do not decide. The program may allow or deny.
-OPEN = "left open by the docs"
 # The start of a complete path, or of a policy's name in `World.policies`. The histories have no other namespaces.
 NAMESPACE = r"(?:t\d+/)*"
 
@@ -176,16 +174,13 @@ def best(rules, path, request):
     found = [rule for rule in rules if matches(normal(rule.path, request), path)]
 
     def order(rule):
-        return rank(rule, request), rule.denies, request.operation in rule.capabilities, rule.limits
+        has_capability, has_sudo = (name in rule.capabilities for name in (request.operation, "sudo"))
+        return rank(rule, request), rule.denies, has_capability, rule.limits, has_sudo, rule.path
 
     rule = max(found, key=order, default=None)
     for denial in (other for other in found if other.denies and not rule.denies):
-        alike = {spelled_alike(other.path, denial.path) for other in found if order(other) == order(rule)}
-        if alike == {False}:
+        if not spelled_alike(rule.path, denial.path):
             return replace(denial, notes=denial.notes | {"no exception in another spelling"})
-        if alike == {False, True}:
-            # "One of them decides", and only one of them is an exception.
-            rule = replace(rule, notes=rule.notes | {OPEN})
     if len(found) > 1:
         rule = replace(rule, notes=rule.notes | {"several rules match"})
     return rule
@@ -368,21 +363,21 @@ class World:
             folder = best(rules, request.path, replace(request, path=""))
             if folder and folder.denies and not matches(normal(folder.path, request), path):
                 return Verdict(False, "deny", folder, notes)
-        for name in (path.replace(own, other, 1) for own, other in OLDER_NAMES if request.relative.startswith(own)):
+        def fixed_of_name(rank, route):
+            return max(0, rank[0] - len(request.namespace + route))
+
+        for own, older in (names for names in OLDER_NAMES if request.relative.startswith(names[0])):
+            name = path.replace(own, older, 1)
             other, its_rank = restricting(name)
-            if other and OPEN in other.notes:
-                notes |= {OPEN}
             if not other or not fault(other, request):
                 continue
-            are_patterns = EXACT not in (its_rank, rank(rule, request))
-            if not other.denies and are_patterns and not matches(normal(rule.path, replace(request, path=name)), name):
-                # The criteria compare patterns for the same path. Each of these matches only one of the names.
-                notes |= {OPEN}
-            elif other.denies or its_rank > rank(rule, request):
+            if matches(normal(rule.path, replace(request, path=name)), name):
+                is_more_specific = its_rank > rank(rule, request)
+            else:
+                is_more_specific = fixed_of_name(its_rank, older) > fixed_of_name(rank(rule, request), own)
+            if other.denies or is_more_specific:
                 return Verdict(False, "another name of the route", other, notes)
         for other, _ in map(restricting, self.other_ways(path)):
-            if other and OPEN in other.notes:
-                notes |= {OPEN}
             if other and other.denies:
                 return Verdict(False, "another way to the object", other, notes)
         return Verdict(True, "parameters fit" if rule.limits and request.parameters else "capability", rule, notes)

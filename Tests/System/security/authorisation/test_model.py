@@ -12,7 +12,6 @@ from harness.program import Connection
 from harness.waiting import eventually
 
 from .histories import AREAS, ELSEWHERE, HERE, History, prepare
-from .model import OPEN
 from .tenants import TENANT_AREAS, TenantHistory, prepare_tenants
 
 SEED = int(os.environ.get("COFFER_MODEL_SEED", "1"))
@@ -61,7 +60,6 @@ def compare(nodes, seeds, steps, tenants=False):
     print(*(f"{count:7} {kind}" for kind, count in sorted(verdicts.items())), *disagreements, sep="\n")
     count = len(disagreements)
     assert count == 0, f"The first disagreement:\n{disagreements[0]}"
-    assert verdicts[f"allowed: {OPEN}"] < verdicts["allowed: leader"] / 50
     return verdicts
 
 

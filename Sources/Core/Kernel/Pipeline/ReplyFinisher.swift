@@ -9,6 +9,8 @@ internal import Tokens
 extension Exchange {
   /// Converts an engine's reply to the final response: creates tokens and leases, adds warnings and wraps the response.
   func finish(_ reply: consuming Reply) throws -> Outcome {
+    // With ThreadSanitizer, the compiler crashes on a change of a `consuming` parameter.
+    var reply: Reply = consume reply
     guard let request = reply.lease else { return try finish(reply, hasNewLease: false) }
     let lease = try register(request)
     reply.warnings = lease.warnings + reply.warnings
@@ -58,6 +60,7 @@ extension Exchange {
   }
 
   private func finish(_ reply: consuming Reply, hasNewLease: Bool) throws -> Outcome {
+    var reply: Reply = consume reply
     var issued: IssuedToken?
     var hasNewEntity = false
     var wrapping = (ttl: grantedWrapTTL, asJWT: request.wrapsAsJWT, path: path)

@@ -36,7 +36,9 @@ package struct RandomSource: Sendable {
   }
 
   package func bytes(_ count: Int) -> [UInt8] {
-    [UInt8](unsafeUninitializedCapacity: count) { buffer, filled in
+    // This initialiser would write to the storage that all empty arrays share.
+    if count == 0 { return [] }
+    return [UInt8](unsafeUninitializedCapacity: count) { buffer, filled in
       fill(UnsafeMutableRawBufferPointer(buffer))
       filled = count
     }

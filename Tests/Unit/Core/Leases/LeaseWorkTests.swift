@@ -106,7 +106,7 @@ import Tokens
   let leases = try (0..<100).map { _ in try f.secret(token: token.entry) }
   try f.tokens.revoke(token.entry)
   let deadline = WallClock.monotonicNanoseconds() + 20_000_000_000
-  while !f.system.secrets.isEmpty, WallClock.monotonicNanoseconds() < deadline {}
+  while f.system.state.withLock({ !$0.secrets.isEmpty }), WallClock.monotonicNanoseconds() < deadline {}
   while try !f.store.keys("sys/lease/").isEmpty, WallClock.monotonicNanoseconds() < deadline {}
   #expect(try leases.allSatisfy { try !f.exists($0) })
   f.leases.stop()

@@ -45,6 +45,7 @@ import Testing
   /// Random calls with random arguments must return or throw, and end.
   @Test func randomCallsNeverCrash() {
     let functions = FunctionTable.externalSecretsOperator(random: .seeded(9)).adding(.consulTemplate())
+    let slowdown: Double = getenv("COFFER_SANITIZER") == nil ? 1 : 10
     let slow = ["genPrivateKey", "genCA", "genSelfSignedCert", "genSignedCert", "bcrypt", "htpasswd"]
     let names = functions.names.filter { name in !slow.contains { name.contains($0) } }
     let arguments = [
@@ -129,7 +130,7 @@ import Testing
           ]
           let start = Self.processorSeconds()
           _ = try? render("{{ $_ := \(name) \(arguments.joined(separator: " ")) }}", data, functions, limits: limits)
-          #expect(Self.processorSeconds() - start < 3, "\(name)")
+          #expect(Self.processorSeconds() - start < 3 * slowdown, "\(name)")
         }
       }
     }

@@ -20,9 +20,9 @@ extension [PolicyLevel] {
     var budget: Int = 200_000_000
     for lost in rules(for: target) where lost.pattern != nil {
       let imposed: Permissions = lost.permissions
-      guard imposed.imposes(restrictions, on: Permissions(.everything)),
-        keptByPattern[lost.pattern]?.contains(where: { $0.policy == lost.policy && $0.rule.text == lost.rule.text }) != true
-      else { continue }
+      guard imposed.imposes(restrictions, on: Permissions(.everything)) else { continue }
+      let alike: [PlacedRule] = keptByPattern[lost.pattern] ?? []
+      if alike.contains(where: { $0.policy == lost.policy && $0.rule.text == lost.rule.text }) { continue }
       let linked: [LinkedRoute] =
         imposed.control.isEmpty ? [] : try routes(String(decoding: lost.literalPrefix, as: UTF8.self))
       for other in kept {

@@ -363,6 +363,7 @@ class World:
             folder = best(rules, request.path, replace(request, path=""))
             if folder and folder.denies and not matches(normal(folder.path, request), path):
                 return Verdict(False, "deny", folder, notes)
+
         def fixed_of_name(rank, route):
             return max(0, rank[0] - len(request.namespace + route))
 

@@ -45,7 +45,6 @@ import Testing
   /// Random calls with random arguments must return or throw, and end.
   @Test func randomCallsNeverCrash() {
     let functions = FunctionTable.externalSecretsOperator(random: .seeded(9)).adding(.consulTemplate())
-    let slowdown: Double = getenv("COFFER_SANITIZER") == nil ? 1 : 10
     let slow = ["genPrivateKey", "genCA", "genSelfSignedCert", "genSignedCert", "bcrypt", "htpasswd"]
     let names = functions.names.filter { name in !slow.contains { name.contains($0) } }
     let arguments = [
@@ -105,6 +104,7 @@ import Testing
 
   /// Keeps new functions honest: with long texts in all places, none may work much longer than it has paid for.
   @Test func allFunctionsPayForLongArguments() {
+    let slowdown: Double = getenv("COFFER_SANITIZER") == nil ? 1 : 10
     let slow = ["genPrivateKey", "genCA", "genSelfSignedCert", "genSignedCert", "bcrypt", "htpasswd"]
     let texts = ["a", "/.1%[ -"].map { TemplateValue.string(String(repeating: $0, count: 30_000 / $0.count) + "b") }
     var limits = TemplateLimits()

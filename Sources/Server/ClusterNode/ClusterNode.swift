@@ -129,10 +129,10 @@ package final class ClusterNode: ClusterControl {
     if isStopped.withLock({ $0 }) { return false }
     giveWayIfUnhealthy()
     if !isRemoved, let status = store.clusterStatus, let links = connected {
-      if !status.isLeading { report(withIntroducedMembers(status), links) }
+      let pause: TimeSpan = status.isLeading ? Heartbeats.interval : report(withIntroducedMembers(status), links)
       searchLeader(status, links)
       // A new leader hears from this node at once, and this node soon notices that the leader's process has ended.
-      _ = store.waitForClusterChange(from: status, atMost: Heartbeats.interval)
+      _ = store.waitForClusterChange(from: status, atMost: pause)
     } else {
       _ = wait(.seconds(1))
     }

@@ -18,6 +18,9 @@ struct Heartbeats: Sendable {
   let agreedVersion = Locked(1)
 
   static let interval = TimeSpan.milliseconds(500)
+  /// The interval while a new leader is not ready yet. Clients wait for its first answer.
+  static let shortInterval: TimeSpan = .milliseconds(20)
+  static let answerTimeout: TimeSpan = .seconds(2)
   /// After this time without an answer, the connection to the leader counts as broken.
   static let timeout = TimeSpan.seconds(5)
   static let longestSkew = TimeSpan.seconds(1)
@@ -67,27 +70,32 @@ extension ClusterNode {
   }
 
   /// Reports to the leader. Without one, asks all members, because a removed node hears from nobody.
-  func report(_ status: ClusterStatus, _ links: Links) {
+  /// - Returns: the time until the next report.
+  func report(_ status: ClusterStatus, _ links: Links) -> TimeSpan {
     let others = status.configuration.members.filter { $0.id != links.identity.id }
     let leader = others.first { $0.id == status.leader }
     for member in leader.map({ [$0] }) ?? others {
       var request = PeerNetwork.request("POST", "/heartbeat", to: member, links.identity)
       request.body = heartbeat
       request.limits.connect = .seconds(1)
-      request.limits.total = .seconds(2)
+      request.limits.total = Heartbeats.answerTimeout
       // A slow name server must not keep this node from reporting to a new leader.
       request.isObsolete = { [store] in store.clusterStatus?.leader != status.leader }
       let sent = WallClock.monotonicNanoseconds()
       let response: OutboundResponse
       do throws(HTTPClientError) { response = try http.send(request) } catch {
-        if store.clusterStatus?.leader != status.leader { return }
+        if store.clusterStatus?.leader != status.leader { return .zero }
         reached(member, failure: error.description)
         // Nothing listens there any more, so nobody has to wait for the leader's silence.
         if error.kind == .unreachable { store.lost(member.id) }
         continue
       }
       reached(member, failure: PeerNetwork.refusal(response.status))
-      if response.status == 410 { return leave() }
+      if response.status == 410 {
+        leave()
+        break
+      }
+      if response.status == 421, leader != nil { return Heartbeats.shortInterval }
       guard response.status == 200, let answer = try? JSONParser.parse(response.body) else { continue }
       noteClocks(in: answer, of: member.id)
       let now = WallClock.monotonicNanoseconds()
@@ -100,6 +108,22 @@ extension ClusterNode {
       heartbeats.contact.withLock { $0 = (member.id, now, contact) }
       updateAgreedVersion(told: answer["agreed_protocol"]?.int64Value)
     }
+    return Heartbeats.interval
+  }
+
+  /// Whether another node leads that has answered no recent report.
+  var lacksLeaderContact: Bool {
+    guard let status: ClusterStatus = store.clusterStatus, let leader: NodeID = status.leader, leader != status.id
+    else { return false }
+    return !contact(with: leader).isHealthy
+  }
+
+  private func contact(with leader: NodeID) -> ClusterView.Contact {
+    guard let known = heartbeats.contact.withLock({ $0 }), known.leader == leader else { return ClusterView.Contact() }
+    var contact: ClusterView.Contact = known.contact
+    contact.age = WallClock.elapsed(since: known.received)
+    contact.isHealthy = contact.age < Heartbeats.timeout
+    return contact
   }
 
   func answerHeartbeat(_ body: [UInt8], from member: Consensus.Member) -> HTTPResponse {
@@ -155,16 +179,7 @@ extension ClusterNode {
       }
       return member
     }.sorted { $0.name < $1.name }
-    if let leader = status.leader, leader != status.id {
-      let known = heartbeats.contact.withLock { $0 }
-      var contact = ClusterView.Contact()
-      if let known, known.leader == leader {
-        contact = known.contact
-        contact.age = WallClock.elapsed(since: known.received)
-        contact.isHealthy = contact.age < Heartbeats.timeout
-      }
-      view.leader = contact
-    }
+    if let leader = status.leader, leader != status.id { view.leader = contact(with: leader) }
     return view
   }
 }

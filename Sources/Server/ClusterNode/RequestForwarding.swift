@@ -37,6 +37,12 @@ extension ClusterNode: RequestForwarder {
     return .leaderNotFound
   }
 
+  package func awaitLeaderContact() {
+    guard lacksLeaderContact else { return }
+    let end: Deadline = Deadline(after: Heartbeats.answerTimeout)
+    _ = Blocking.callOut { while lacksLeaderContact, !end.hasPassed, !wait(.milliseconds(2)) {} }
+  }
+
   enum ForwardingOutcome {
     case answer(HTTPResponse)
     /// The leader certainly did not begin to process the request, so another node can.

@@ -6,6 +6,9 @@ internal import Primitives
 package protocol RequestForwarder: Sendable {
   /// Nil if this node has become the leader itself.
   func forward(_ request: HTTPRequest) -> HTTPResponse?
+
+  /// Waits for a short time if a leader is known, but has not yet answered this node's report.
+  func awaitLeaderContact()
 }
 
 /// Serves the clients of a node that may be a standby. A standby answers questions about itself, serves reads, and
@@ -47,7 +50,12 @@ package struct StandbyGateway: HTTPHandler {
     {
       return redirect(request)
     }
-    return gateway.handleOnStandby(request) ?? forwarder.forward(request) ?? gateway.handle(request)
+    guard let response: HTTPResponse = gateway.handleOnStandby(request) ?? forwarder.forward(request) else {
+      return gateway.handle(request)
+    }
+    // After this response, `sys/health` and `sys/leader` must not say that the leader is out of reach.
+    if response.status < 500 { forwarder.awaitLeaderContact() }
+    return response
   }
 
   private static func isRedirected(_ path: String, _ method: String) -> Bool {
@@ -62,7 +70,8 @@ package struct StandbyGateway: HTTPHandler {
   }
 
   private func redirect(_ request: HTTPRequest) -> HTTPResponse {
-    .redirect(request, toLeader: node.composition.cluster?.status.leader?.apiAddress ?? "")
+    forwarder.awaitLeaderContact()
+    return .redirect(request, toLeader: node.composition.cluster?.status.leader?.apiAddress ?? "")
   }
 
   package func failure(_ failure: HTTPFailure, listener: Int) -> HTTPResponse {

@@ -129,6 +129,17 @@ def test_no_write_is_lost_and_no_read_is_stale(cluster, fault, seed, request):
     check_under_load(cluster, fault, f"{seed}/{request.node.callspec.id}")
 
 
+def test_a_node_that_has_served_a_request_knows_the_new_leader(cluster):
+    for _ in range(20):
+        cluster.serving()
+        former = cluster.leader()
+        assert former.call("PUT", "/v1/sys/step-down")[0] == 204
+        for node in (node for node in cluster.nodes if node is not former):
+            eventually(lambda node=node: node.call("GET", "/v1/auth/token/lookup-self")[0] == 200, "it serves", every=0)
+            assert node.call("GET", "/v1/sys/health")[0] in (200, 429)
+            assert node.call("GET", "/v1/sys/leader")[1]["leader_address"]
+
+
 @pytest.mark.bench
 @pytest.mark.parametrize("fault", FAULTS)
 def test_the_longest_time_without_a_write(cluster, fault, seed):

@@ -23,6 +23,7 @@ struct RoleTag: Sendable, Equatable {
   /// The longest value that EC2 allows.
   static let maximumBytes = 255
   private static let version = "v1"
+  private static let nonceBytes: Int = 8
 
   var role: String
   /// Empty for those of the role.
@@ -35,7 +36,18 @@ struct RoleTag: Sendable, Equatable {
 
   init(role: String) { self.role = role }
 
-  func value(nonce: String, secret: SecretBytes) -> String {
+  /// People deny a tag by its value in a path, which cannot contain "//". Base64 has that in about one of 80 values.
+  func value(secret: SecretBytes, random: RandomSource) -> String {
+    var text: String = ""
+    // If the name of a policy has "//", no nonce helps.
+    for _ in 0..<16 {
+      text = value(nonce: Base64.encode(random.bytes(Self.nonceBytes)), secret: secret)
+      if !text.contains("//") { break }
+    }
+    return text
+  }
+
+  private func value(nonce: String, secret: SecretBytes) -> String {
     var text = "\(Self.version):\(nonce):r=\(role):d=\(disallowsReauthentication):m=\(allowsMigration)"
     if !policies.isEmpty { text += ":p=" + policies.joined(separator: ",") }
     if !machine.isEmpty { text += ":i=" + machine }

@@ -233,6 +233,10 @@ private let account = MachineEmulation.account
     #expect(try mount.call(.update, "role/web/tag", ["policies": "a:b"]).status == 400)
   }
 
+  @Test func everyTagFitsIntoAPath() throws {
+    #expect(try (0..<1000).map { _ in try tag() }.filter { $0.contains("//") } == [])
+  }
+
   @Test func deniedTagIsRefused() throws {
     let value = try tag()
     let path = "roletag-denylist/" + Base64.encode(Array(value.utf8))

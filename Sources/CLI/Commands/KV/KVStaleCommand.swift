@@ -17,8 +17,8 @@ struct KVStaleCommand: Command {
         $ coffer kv stale -all secret/
 
     The exit status is 2 if a secret is overdue. It is 1 if none is, but not all could be checked: the
-    token may not list an engine, or an interval is not a time such as 90d. The policy needs list on
-    MOUNT/rotation/*.
+    token may not list an engine or a folder, or an interval is not a time such as 90d. The policy needs
+    list on MOUNT/rotation/*.
     """
   let arity = Arity.between(0, 1)
   let argumentKinds: [ArgumentKind] = [.secret]
@@ -49,6 +49,10 @@ struct KVStaleCommand: Command {
           isComplete = false
           return nil
         }
+      }
+      if list?.data?["has_hidden"]?.boolValue == true {
+        call.warn("Skipped the secrets that the token's policies hide in \(path)")
+        isComplete = false
       }
       for member in list?.data?["unreadable"]?.objectValue?.members ?? [] {
         let text = PlainText.quoted(member.value.plainText)

@@ -85,6 +85,13 @@ import Testing
     }
   }
 
+  @Test func hiddenSecretsAreNotCalledCurrent() {
+    fixture.onPreflight("secret").on(
+      "GET /v1/secret/rotation?list=true", 200, #"{"data":{"keys":[],"secrets":0,"has_hidden":true}}"#)
+    #expect(fixture.run("kv", "stale", "secret/") == 1)
+    #expect(fixture.errors.contains("policies hide in secret/rotation/") && fixture.output.isEmpty)
+  }
+
   @Test func saysWhatItCannotCheck() {
     let mounts = #"{"data":{"secret":{"secret/":{"type":"kv","options":{"version":"2"}}}}}"#
     fixture.on("GET /v1/sys/internal/ui/mounts", 200, mounts)

@@ -56,7 +56,7 @@ struct RotationSchedule {
 extension VersionedSecrets {
   /// Lists the secrets below a folder that are due for a new value, with the number of all secrets there. With
   /// `all=true`, lists every secret with an interval. Intervals that are not a time are in `unreadable`, because nobody
-  /// knows whether these secrets are due.
+  /// knows whether these secrets are due. `has_hidden` says that policies have kept secrets out of the list.
   func listRotations(_ call: Call) throws -> Reply {
     let listsAll = try call[Fields.all] ?? false
     let folder: String = KV.folder(try Self.key(call))
@@ -86,6 +86,7 @@ extension VersionedSecrets {
       "secrets": .int(count),
     ]
     if !unreadable.isEmpty { data["unreadable"] = .object(JSONObject(unreadable)) }
+    if walk.hasHidden { data["has_hidden"] = true }
     return .data(data, warnings: walk.hasHidden ? ["Folders and secrets that your policies deny are left out."] : [])
       .filtered()
   }

@@ -54,7 +54,7 @@ extension Exchange {
     if isLastUse { throw EngineError.invalid("this needs approval, but the token has no use left to wait for it") }
     let content: HeldCall = try HeldCall(self, route: route, token: token)
     try state.format.raise(for: "approvals")
-    let longest: TimeSpan = try (namespace.approvalSettings.get() ?? ApprovalSettings()).maxTTL
+    let longest: TimeSpan = try namespace.longestWait(for: need.factors)
     var held: ApprovalRequest = ApprovalRequest(
       id: request.id, operation: operation.rawValue, path: path,
       requester: try state.signature(of: token, now: request.received),

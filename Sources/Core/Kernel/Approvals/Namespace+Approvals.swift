@@ -31,6 +31,12 @@ extension Namespace {
     }
   }
 
+  /// A tenant can shorten the life of a request with a factor from above, but not prolong it.
+  func longestWait(for factors: [ApprovalRequest.Factor]) throws -> TimeSpan {
+    try lineage.filter { namespace in namespace.id == id || factors.contains { $0.namespace == namespace.id } }
+      .map { try ($0.approvalSettings.get() ?? ApprovalSettings()).maxTTL }.min() ?? .zero
+  }
+
   /// The lowest namespace that has a say about the request. Those below it are not told about it.
   func overseer(of request: ApprovalRequest) -> Namespace {
     lineage.first { namespace in request.factors.contains { $0.namespace == namespace.id } } ?? self

@@ -41,18 +41,33 @@ extension SystemEngine {
   private static func childName(_ call: Call) throws -> NamespaceName { try NamespaceName(call.capture("path")) }
 
   private static func listNamespaces(_ call: Call) throws -> Reply {
-    let (page, top): (ListPage, NamespacePath) = (try ListPage(call), try call.namespace.path)
-    var found: [(key: String, record: NamespaceRecord)] = []
-    var parents: [NamespacePath] = [.root]
-    while let parent: NamespacePath = parents.popLast() {
-      for record in try call.subtree.children(of: parent) {
-        guard let path: NamespacePath = record.path.relative(to: top) else { continue }
-        if (page.after ?? "") < path.description { found.append((path.description, record)) }
-        if call.operation == .scan, try !call.session.denies(.list, "\(path)sys/namespaces/") { parents.append(path) }
-      }
+    let page: ListPage = try ListPage(call)
+    let found: [Listed] = Array(
+      try namespaces(below: .root, call.nameFilter, call).filter { (page.after ?? "") < $0.key }
+        .sorted { $0.key < $1.key }.prefix(page.limit))
+    let info: JSONObject = JSONObject(found.map { ($0.key, $0.record.shown) })
+    return (found.isEmpty ? Reply.none : .keys(found.map(\.key), info: info)).filtered()
+  }
+
+  /// The key is relative to the namespace that is listed.
+  private typealias Listed = (key: String, record: NamespaceRecord)
+
+  /// A scan treats the list of each descendant as a subfolder, whose own rule can hide names.
+  private static func namespaces(
+    below parent: NamespacePath, _ filter: (any NameFilter)?, _ call: Call
+  ) throws -> [Listed] {
+    var found: [Listed] = []
+    let top: NamespacePath = try call.namespace.path
+    for record in try call.subtree.children(of: parent) {
+      found.append((record.name + "/", record))
+      guard call.operation == .scan, let path: NamespacePath = record.path.relative(to: top),
+        try !call.subtree.children(of: path).isEmpty
+      else { continue }
+      let inner: (any NameFilter)? = try call.origin.nameFilter(.scan, "\(path)sys/namespaces/")
+      if let inner, try inner.entering("") == nil { continue }
+      found += try namespaces(below: path, inner, call).map { (record.name + "/" + $0.key, $0.record) }
     }
-    found = Array(found.sorted { $0.key < $1.key }.prefix(page.limit))
-    return found.isEmpty ? .none : .keys(found.map(\.key), info: JSONObject(found.map { ($0.key, $0.record.shown) }))
+    return try found.filter { try filter?.shows($0.key) != false }
   }
 
   private static func writeNamespace(_ call: Call) throws -> Reply {

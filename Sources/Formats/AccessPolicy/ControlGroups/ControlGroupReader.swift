@@ -5,6 +5,7 @@ extension ControlGroup {
   /// Each held request stores them.
   private static let maximumFactors: Int = 16
   private static let maximumGroups: Int = 64
+  private static var wrongCount: HCLError { HCLError(message: "there must be 1 to \(maximumFactors) factors") }
 
   /// Reads the `control_group` of a rule. The result is empty if the rule has none.
   /// - Parameter granted: the capabilities of the rule.
@@ -19,11 +20,11 @@ extension ControlGroup {
       for factor in try block.body.blocks("factor") {
         group.factors.append(try Self.factor(factor, sharing: shared, among: granted))
       }
-      guard !group.isEmpty, factors.count + group.factors.count <= Self.maximumFactors else {
-        throw HCLError(message: "there must be 1 to \(Self.maximumFactors) factors")
-      }
+      guard !group.isEmpty, factors.count + group.factors.count <= Self.maximumFactors else { throw Self.wrongCount }
       join(group)
     }
+    // An empty list has no block.
+    if isEmpty, try rule.value("control_group") != nil { throw Self.wrongCount }
   }
 
   private static func factor(

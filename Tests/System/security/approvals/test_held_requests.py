@@ -85,6 +85,24 @@ def test_overviews_and_events_show_nothing_that_is_controlled(team):
     assert team.ann.answer("LIST", "kv/metadata/").status == 404
 
 
+def test_a_scan_of_namespaces_follows_the_rule_of_each_list(team):
+    for path in ("sys/namespaces/a", "a/sys/namespaces/hidden", "a/sys/namespaces/shown", "sys/namespaces/b"):
+        team.root.write(path)
+    top = rule("sys/namespaces/*", "list scan") + rule("a/shown/*", "list")
+    team.guard(top, rule("a/sys/namespaces/*", "scan", by="ops", controlled="scan"))
+    assert team.ann.request("SCAN", "sys/namespaces")["data"]["keys"] == ["a/", "b/"]
+    team.guard(top, rule("a/sys/namespaces/*", "list", more='list_scan_response_keys_filter_path = "a/{{ .key }}"'))
+    assert team.ann.request("SCAN", "sys/namespaces")["data"]["keys"] == ["a/", "a/shown/", "b/"]
+    assert list(team.ann.request("SCAN", "sys/namespaces?after=a/&limit=1")["data"]["key_info"]) == ["a/shown/"]
+
+
+def test_the_list_of_rotations_says_that_it_leaves_out_controlled_secrets(team):
+    team.guard(rule("kv/rotation/*", "list"))
+    assert "has_hidden" not in team.ann.request("LIST", "kv/rotation/")["data"]
+    team.guard(rule("kv/rotation/*", "list"), rule("kv/metadata/db", by="ops"))
+    assert team.ann.request("LIST", "kv/rotation/")["data"]["has_hidden"] is True
+
+
 def test_a_subscriber_misses_the_events_of_controlled_paths(company):
     company.guard(rule("kv/*"), rule("kv/data/db", by="ops"))
     with contextlib.closing(Lines(company.root.server.port, company.ann.token).subscribe("*")) as events:
@@ -140,6 +158,22 @@ def test_limits_of_size_number_and_time(team):
     held = team.ann.ask("GET", "kv/data/db")
     eventually(lambda: held["accessor"] not in team.bob.inbox(), "the request expires", every=0.3)
     team.bob.cannot("authorize", held, 400, "expired")
+
+
+def test_a_tenant_cannot_prolong_the_requests_of_a_factor_from_above(team):
+    tenant = team.below("a")
+    team.guard(rule("a/kv/*", by="ops"))
+    team.root.write("sys/config/control-group", max_ttl="10m")
+    for max_ttl, seconds in (("8000h", 600), ("1m", 60)):
+        tenant.root.write("sys/config/control-group", max_ttl=max_ttl)
+        assert team.ann.ask("GET", "a/kv/data/db")["ttl"] == seconds
+
+
+def test_an_empty_list_of_control_groups_is_refused(team):
+    policy = rule("kv/*", more="control_group = []")
+    team.root.is_refused("POST", "sys/policies/acl/guarded", {"policy": policy}, 400, "1 to 16 factors")
+    team.guard(json.dumps({"path": {"kv/*": {"capabilities": ["read"], "control_group": None}}}))
+    assert team.ann.read("kv/data/db")["data"] == {"password": "one"}
 
 
 def test_explanations_have_a_third_result(team):

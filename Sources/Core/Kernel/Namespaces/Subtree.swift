@@ -22,6 +22,15 @@ package struct Subtree {
     state.namespaces.index { $0.children(of: top.path.appending(path)) }
   }
 
+  /// For a path that is an argument of a route, and so selects no namespace. Where it finds nothing, the route
+  /// succeeds, and the caller would believe that something in the child is gone.
+  package func refuseIfInChild(_ path: String) throws(EngineError) {
+    guard let first: Substring = path.split(separator: "/").first,
+      let name: NamespaceName = try? NamespaceName(String(first)), child(name) != nil
+    else { return }
+    throw .invalid("\(first)/ is a namespace: name it with -namespace or X-Vault-Namespace, and not in this path")
+  }
+
   /// The children in or below which the token has any right, or its own namespace.
   package func children(usableBy token: TokenEntry) throws -> [NamespaceRecord] {
     let all: [NamespaceRecord] = children().filter { !$0.isTainted }

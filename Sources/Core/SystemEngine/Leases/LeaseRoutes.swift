@@ -152,11 +152,13 @@ extension SystemEngine {
 
   private static func revokePrefix(_ call: Call) throws -> Reply {
     let sync = try call[Fields.sync] ?? true
+    try call.subtree.refuseIfInChild(call.capture("prefix"))
     for prefix in try prefixes(call) { try call.leases.revokePrefix(prefix, sync: sync, now: call.now) }
     return Reply(.none, status: sync ? 204 : 202)
   }
 
   private static func revokeForce(_ call: Call) throws -> Reply {
+    try call.subtree.refuseIfInChild(call.capture("prefix"))
     for prefix in try prefixes(call) { try call.leases.revokeForce(prefix, now: call.now) }
     return .none
   }

@@ -246,7 +246,10 @@ extension SystemEngine {
     if mountClass == .auth && path == "token/" {
       throw EngineError.invalid("token credential backend cannot be disabled")
     }
-    guard let mount = namespace.mounts.mount(mountClass, path) else { return .none }
+    guard let mount = namespace.mounts.mount(mountClass, path) else {
+      try call.subtree.refuseIfInChild(path)
+      return .none
+    }
     try namespace.mounts.remove(mount) {
       let (path, now) = (mount.entry.requestPath, state.clock.now())
       // Without the engine, Coffer cannot revoke its secrets, so it only deletes the leases.

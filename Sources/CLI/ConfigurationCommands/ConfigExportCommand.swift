@@ -37,18 +37,22 @@ struct ConfigExportCommand: Command {
       throw .local("\(folder) already contains a configuration. Choose another folder, or delete its files")
     }
     let client = try call.client()
-    var skipped: [String] = []
+    var skipped: SkippedNamespaces = SkippedNamespaces()
     let objects: [ConfigurationObject] = try call.attempt("Error reading the server's configuration") {
       () throws(APIError) in
       try Self.read(client, namespace: "", isRecursive: call[format] == "hcl", skipped: &skipped, warn: call.warn)
     }
     let files: [SourceFile]
+    var missing: [String] = skipped.list.map { ["the contents of these namespaces: \($0)"] } ?? []
     if call[format] == "tofu" {
       let module = OpenTofuFiles.files(objects)
       files = module.files
       for title in module.omitted { call.warn("Not exported for OpenTofu: \(title)") }
     } else {
-      files = ExportedFiles.files(objects)
+      let home: String = client.addressesTenant() ? NamespaceHeader.prefix(client.configuration.namespace) : ""
+      let export: ExportedFiles = ExportedFiles(objects, home: home)
+      files = export.files
+      missing += export.omitted.map(PlainText.oneLine)
     }
     for mount in ExportedFiles.uncoveredMounts(objects) {
       call.warn("Not exported: the contents of \(mount.title)")
@@ -61,9 +65,7 @@ struct ConfigExportCommand: Command {
       }
     } catch { throw .local("Error writing the configuration: \(error)") }
     let summary: String = "Wrote \(files.count) file\(files.count == 1 ? "" : "s") to \(folder)"
-    guard skipped.isEmpty else {
-      throw .remote("\(summary), without the contents of these locked namespaces: \(skipped.joined(separator: ", "))")
-    }
+    guard missing.isEmpty else { throw .remote("\(summary), but without:" + missing.map { "\n  - \($0)" }.joined()) }
     call.print("Success! \(summary)")
   }
 
@@ -73,9 +75,9 @@ struct ConfigExportCommand: Command {
     "control_group_config": "the settings of control groups",
   ]
 
-  /// - Parameter skipped: gets the paths of locked namespaces, whose contents cannot be read.
   private static func read(
-    _ client: APIClient, namespace: String, isRecursive: Bool, skipped: inout [String], warn: (String) -> Void
+    _ client: APIClient, namespace: String, isRecursive: Bool, skipped: inout SkippedNamespaces,
+    warn: (String) -> Void
   ) throws(APIError) -> [ConfigurationObject] {
     func mayFail(_ kind: ObjectKind) -> Bool { kind.isOnlyInRoot || optionalKinds[kind.name] != nil }
     let reader: ServerReader = ServerReader(client, namespace: namespace, unknownPath: .isAbsent)
@@ -95,10 +97,12 @@ struct ConfigExportCommand: Command {
     for child in children {
       let path: String = namespace + child.name + "/"
       if locked.contains(child.name) {
-        skipped.append(path)
-      } else {
-        objects += try read(client, namespace: path, isRecursive: true, skipped: &skipped, warn: warn)
+        skipped.add(locked: path)
+        continue
       }
+      do throws(APIError) {
+        objects += try read(client, namespace: path, isRecursive: true, skipped: &skipped, warn: warn)
+      } catch { try skipped.add(path, after: error) }
     }
     return objects
   }

@@ -176,7 +176,7 @@ package struct Comparison: Sendable {
     let paths = StringSet(declared.map(\.path)).union(declared.compactMap(\.ownerPath))
     let extra = server.objects.filter { object in
       object.kind.hasName && !paths.contains(object.path) && !object.kind.builtinNames.contains(object.name)
-        && (deletesUndeclared && kinds.contains(object.kind.name) || isDestroyable(object))
+        && object.isAddressable && (deletesUndeclared && kinds.contains(object.kind.name) || isDestroyable(object))
     }
     let mounts = StringSet(extra.map(\.path))
     return ObjectOrder.sorted(extra).reversed().compactMap { object in

@@ -4,25 +4,32 @@ internal import JSONText
 internal import Primitives
 
 /// Writes objects as files from which `DeclaredConfiguration` reads the same objects.
-package enum ExportedFiles {
+package struct ExportedFiles {
   /// One file for each topic, one for each policy, and one for each namespace with all that is below it.
-  package static func files(_ objects: [ConfigurationObject]) -> [SourceFile] {
+  package private(set) var files: [SourceFile] = []
+  /// The objects that files cannot declare, each with the reason. Their blocks are comments.
+  package private(set) var omitted: [String] = []
+  private let home: String
+  /// The objects of each namespace.
+  private var levels: StringMap<[ConfigurationObject]> = [:]
+
+  /// - Parameter home: the complete path of the namespace to which those of the objects are relative.
+  package init(_ objects: [ConfigurationObject], home: String = "") {
+    self.home = home
     var texts: StringMap<[String]> = [:]
-    var files: [SourceFile] = []
-    var levels: StringMap<[ConfigurationObject]> = [:]
-    for object in objects where !isBuiltin(object) { levels[object.namespace, default: []].append(object) }
+    for object in objects where !Self.isBuiltin(object) { levels[object.namespace, default: []].append(object) }
     for object in ObjectOrder.sorted(levels[""] ?? []) {
       if object.kind.name == "namespace" {
         // With a prefix, because files that begin with a dot are not read.
-        texts["namespace-\(object.name)"] = [block(object, levels: levels)]
-      } else if let policy = plainPolicy(object) {
+        texts["namespace-\(object.name)"] = [block(object)]
+      } else if let policy = Self.plainPolicy(object) {
         files.append(policy)
       } else {
-        texts[topic(object.kind), default: []].append(block(object))
+        texts[Self.topic(object.kind), default: []].append(block(object))
       }
     }
     files += texts.map { SourceFile(path: $0.key + ".hcl", text: $0.value.joined(separator: "\n")) }
-    return files.sorted { $0.path < $1.path }
+    files.sort { $0.path < $1.path }
   }
 
   /// The mounts of types for which there are no kinds, so that files have only the mount itself.
@@ -76,65 +83,17 @@ package enum ExportedFiles {
     return SourceFile(path: "policies/\(object.name).hcl", text: text.hasSuffix("\n") ? text : text + "\n")
   }
 
-  /// - Parameter levels: the objects of each namespace.
-  static func block(_ object: ConfigurationObject, levels: StringMap<[ConfigurationObject]> = [:], indent: String = "")
-    -> String
-  {
-    var fields: [(name: String, value: String)] = []
-    for field in object.allFields() {
-      if case .secret(let mark) = field.type {
-        if object.hasSecret(markedBy: mark) { fields.append((field.name, reference(object, field.name))) }
-        continue
-      }
-      guard field.isComputed ? object.fields[field.name] != nil : object.canonical(field) != field.defaultValue else {
-        continue
-      }
-      fields.append((field.name, value(object, field, indent: indent + "  ")))
-    }
-    let width = fields.map { $0.name.count }.max() ?? 0
-    var lines: [String] = fields.map { name, value in
-      "\(indent)  \(name)\(String(repeating: " ", count: width - name.count)) = \(value)\n"
-    }
+  private mutating func block(_ object: ConfigurationObject, indent: String = "") -> String {
+    let own: ExportedBlock = ExportedBlock(object, home: home, indent: indent)
+    var contents: [String] = []
     if object.kind.name == "namespace" {
       for inner in ObjectOrder.sorted(levels[object.namespace + object.name + "/"] ?? []) {
-        lines.append((lines.isEmpty ? "" : "\n") + block(inner, levels: levels, indent: indent + "  "))
+        contents.append(block(inner, indent: indent + "  "))
       }
     }
-    if lines.isEmpty { return "\(indent)\(object.heading) {}\n" }
-    return "\(indent)\(object.heading) {\n\(lines.joined())\(indent)}\n"
-  }
-
-  private static func value(_ object: ConfigurationObject, _ field: Field, indent: String) -> String {
-    let canonical = object.canonical(field)
-    if field.type == .duration, let seconds = canonical.int64Value {
-      return HCLText.quoted(HCLText.duration(seconds: seconds))
-    }
-    // The server hides passwords in URLs.
-    if case .string(let text) = canonical, BlockReader.containsPassword(url: text) {
-      return reference(object, field.name)
-    }
-    return HCLText.value(canonical, indent: indent)
-  }
-
-  /// A reference to an environment variable that is named after the object's field.
-  private static func reference(_ object: ConfigurationObject, _ field: String) -> String {
-    let words = [object.mount, object.name, field].filter { !$0.isEmpty }.joined(separator: "_").uppercased()
-    let name = String(
-      decoding: words.utf8.map { byte -> UInt8 in
-        let isWord = byte.isASCIIDigit || (0x41...0x5A).contains(byte)
-        return isWord ? byte : UInt8(ascii: "_")
-      }, as: UTF8.self)
-    return HCLText.reference(.environment(variablePrefix(object.namespace) + name))
-  }
-
-  /// No two namespaces share a variable: an escaped path never contains `__`, and names without a prefix have no
-  /// lower-case letters.
-  private static func variablePrefix(_ namespace: String) -> String {
-    if namespace.isEmpty { return "" }
-    let escaped: [String] = namespace.utf8.dropLast().map { (byte: UInt8) -> String in
-      if byte.isASCIIDigit || (0x61...0x7A).contains(byte) { return String(UnicodeScalar(byte)) }
-      return (byte < 0x10 ? "_0" : "_") + String(byte, radix: 16, uppercase: true)
-    }
-    return "ns_\(escaped.joined())__"
+    let text: String = own.text(containing: contents)
+    guard let obstacle: String = own.obstacle else { return text }
+    omitted.append("\(object.title), because \(obstacle)")
+    return text.lines.map { "# \($0)\n" }.joined()
   }
 }

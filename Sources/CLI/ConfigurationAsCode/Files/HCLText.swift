@@ -25,6 +25,17 @@ package enum HCLText {
     return quoted + "\""
   }
 
+  /// The name of a field, in quotes unless it is a plain word.
+  static func key(_ name: String) -> String {
+    let isWord: Bool =
+      name.utf8.first?.isASCIILetter == true
+      && name.utf8.allSatisfy { $0.isASCIIAlphanumeric || $0 == UInt8(ascii: "_") }
+    return isWord && name != "true" && name != "false" ? name : quoted(name)
+  }
+
+  /// A text in quotes in which nothing is an expression.
+  static func literal(_ text: String) -> String { quoted(Variables.escaped(text)) }
+
   static func reference(_ reference: SecretReference) -> String { "\"\(reference.text)\"" }
 
   /// A duration without zero parts, such as `1h30m`.
@@ -50,10 +61,10 @@ package enum HCLText {
         let body = lines.map { Variables.escaped($0) }.joined(separator: "\n")
         return "<<EOT\n\(body)\nEOT"
       }
-      return quoted(Variables.escaped(text))
+      return literal(text)
     case .array(let values):
       let items = values.map { item -> String in
-        if case .string(let text) = item { return quoted(Variables.escaped(text)) }
+        if case .string(let text) = item { return literal(text) }
         return self.value(item, indent: indent + "  ")
       }
       let line = "[" + items.joined(separator: ", ") + "]"
@@ -62,9 +73,9 @@ package enum HCLText {
       return "[\n\(body)\(indent)]"
     case .object(let object):
       if object.isEmpty { return "{}" }
-      let width = object.names.map { quoted($0).count }.max() ?? 0
+      let width = object.names.map { literal($0).count }.max() ?? 0
       let members = object.members.map { member -> String in
-        let name = quoted(member.name)
+        let name = literal(member.name)
         let gap = String(repeating: " ", count: width - name.count)
         return "\(indent)  \(name)\(gap) = \(self.value(member.value, indent: indent + "  "))\n"
       }

@@ -36,13 +36,19 @@ package struct ConfigurationObject: Sendable {
   /// The path in the API as the namespace of the command has it.
   package var completePath: String { namespace + path }
 
+  /// False if `path` would lead elsewhere. Groups can have such names, because a request's body can name them.
+  var isAddressable: Bool {
+    !kind.hasName
+      || !name.split(separator: "/", omittingEmptySubsequences: false).contains { ["", ".", ".."].contains($0) }
+  }
+
   package var title: String { namespace.isEmpty ? heading : "\(heading) in \(namespace)" }
 
   /// The object as a file declares it, such as `kubernetes_role "kubernetes" "billing"`.
   var heading: String {
     var title = kind.name
-    if kind.hasMount { title += " " + HCLText.quoted(mount) }
-    if kind.hasName { title += " " + HCLText.quoted(name) }
+    if kind.hasMount { title += " " + HCLText.literal(mount) }
+    if kind.hasName { title += " " + HCLText.literal(name) }
     return title
   }
 
@@ -115,8 +121,11 @@ package struct FilePosition: Sendable, Equatable, CustomStringConvertible {
 /// Why files cannot be used. Contains no values of fields.
 package struct ConfigurationFileError: Error, Sendable, Equatable, CustomStringConvertible {
   package let description: String
+  /// Without the position.
+  let message: String
 
   package init(_ message: String, at position: FilePosition? = nil) {
+    self.message = message
     description = position.map { "\($0): \(message)" } ?? message
   }
 }

@@ -61,6 +61,7 @@ package struct OpenTofuFiles {
   /// Why the provider would fail with an object, or change its meaning.
   private static func obstacle(_ object: ConfigurationObject) -> String? {
     func has(_ name: String) -> Bool { object.canonical(name) != object.kind.field(name)?.defaultValue }
+    guard object.isAddressable else { return "its name cannot be a part of a path" }
     switch object.kind.name {
     case "database_connection": return OpenTofuDatabase.obstacle(object)
     case "jwt_role":

@@ -15,6 +15,12 @@ struct GroupReader {
     let entityNames = try IdentityNames(client).byID("entity")
     var groups: [ConfigurationObject] = []
     for name in names.compactMap(\.stringValue).sorted() {
+      var group: ConfigurationObject = ConfigurationObject(kind, name: name, fields: [:])
+      guard group.isAddressable else {
+        // An export has to say that it lacks this one.
+        groups.append(group)
+        continue
+      }
       guard let data = try client.stored("identity/group/name/\(name)")?.data else { continue }
       var fields = ServerFormat.decoded(data, kind)
       fields["member_groups"] = try members("group", of: data, groupNames)
@@ -25,7 +31,7 @@ struct GroupReader {
       let path = alias?["mount_path"]?.stringValue ?? ""
       fields["alias_auth_method"] = .string(
         path.hasPrefix("auth/") ? String(path.dropFirst(5).dropLast()) : path)
-      var group = ConfigurationObject(kind, name: name, fields: fields)
+      group.fields = fields
       group.id = data["id"]?.stringValue ?? ""
       group.aliasID = alias?["id"]?.stringValue ?? ""
       groups.append(group)

@@ -14,7 +14,12 @@ struct IdentityNames {
   /// - Parameter kind: `group` or `entity`.
   func byID(_ kind: String) throws(APIError) -> StringMap<String> {
     let info = try client.listed("identity/\(kind)/id")?.data?["key_info"]?.objectValue?.members ?? []
-    return StringMap(info.map { ($0.name, $0.value["name"]?.stringValue ?? $0.name) }) { $1 }
+    let names: [(String, String)] = info.map { member in
+      let name: String = member.value["name"]?.stringValue ?? member.name
+      // In files, such a name means somebody else.
+      return (member.name, name.hasPrefix(Self.parent) ? member.name : name)
+    }
+    return StringMap(names) { $1 }
   }
 
   /// The name of a member from a namespace above. Nil if the token finds none.
@@ -36,7 +41,9 @@ struct IdentityNames {
       }
       return try IdentityNames(parent).id(kind, String(rest))
     }
-    guard let id = try client.stored("identity/\(kind)/name/\(name)")?.data?["id"]?.stringValue else {
+    guard !name.split(separator: "/").contains(".."),
+      let id = try client.stored("identity/\(kind)/name/\(name)")?.data?["id"]?.stringValue
+    else {
       throw .malformed("there is no \(kind) named \"\(name)\"")
     }
     return id

@@ -93,14 +93,26 @@ struct NamespaceComparison {
       guard error.status == 403, error.isFromServer else { throw error }
       return []
     }
-    // Groups of other namespaces than the token's give these.
-    var names: [JSONValue] = (token?["external_namespace_policies"]?.objectValue?.members ?? []).flatMap {
-      $0.value.arrayValue ?? []
-    }
+    var names: [JSONValue] = try policiesOfGroups(token?["external_namespace_policies"]?.objectValue ?? [:])
     if declared.namespace.isEmpty {
       names += ["policies", "identity_policies"].flatMap { token?[$0]?.arrayValue ?? [] }
     }
     return StringSet(names.compactMap { $0.stringValue?.lowercased() })
+  }
+
+  /// What the groups of this namespace give a token from above. Tenants can add anybody to their groups, so the
+  /// policies from other namespaces count only if the token may not ask for the ID of this one.
+  private func policiesOfGroups(_ byNamespaceID: JSONObject) throws(APIError) -> [JSONValue] {
+    guard !byNamespaceID.isEmpty, let parent: APIClient = client.inParentNamespace,
+      let name: Substring = client.configuration.namespace.split(separator: "/").last
+    else { return [] }
+    do throws(APIError) {
+      let id: String? = try parent.stored("sys/namespaces/\(name)")?.data?["id"]?.stringValue
+      return id.flatMap { byNamespaceID[$0]?.arrayValue } ?? []
+    } catch {
+      guard error.status == 403, error.isFromServer else { throw error }
+      return byNamespaceID.members.flatMap { $0.value.arrayValue ?? [] }
+    }
   }
 
   /// The objects that were read, that the files do not declare, and that no change deletes.

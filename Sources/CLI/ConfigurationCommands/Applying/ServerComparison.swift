@@ -9,8 +9,9 @@ package struct ServerComparison {
   let declared: DeclaredConfiguration
   let client: APIClient
   let options: Comparison
-  /// Parents first. Locked ones are left out, so that one tenant cannot hold up the changes of all others.
+  /// Parents first.
   let namespaces: [NamespaceComparison]
+  private let skipped: SkippedNamespaces
   /// Of all namespaces, in the order in which they must be made.
   let changes: [Change]
   let secretChanges: [SecretChange]
@@ -21,15 +22,22 @@ package struct ServerComparison {
     var namespaces: [NamespaceComparison] = []
     var existing: StringSet = [""]
     var warnings: StringSet = []
-    var locked: [String] = []
-    for part in declared.tree where !locked.contains(where: { part.namespace.hasPrefix($0) }) {
-      let next: NamespaceComparison = try NamespaceComparison(
-        part, client, options, exists: existing.contains(part.namespace)
-      ) { if warnings.insert($0).inserted { warn($0) } }
+    var skipped: SkippedNamespaces = SkippedNamespaces()
+    for part in declared.tree where !skipped.contains(part.namespace) {
+      let next: NamespaceComparison
+      do throws(APIError) {
+        next = try NamespaceComparison(part, client, options, exists: existing.contains(part.namespace)) {
+          if warnings.insert($0).inserted { warn($0) }
+        }
+      } catch {
+        try skipped.add(part.namespace, after: error)
+        continue
+      }
       existing.formUnion(next.state.objects.filter { $0.kind.name == "namespace" }.map { $0.namespace + $0.name + "/" })
       namespaces.append(next)
-      locked += next.lockedChildren
+      for path in next.lockedChildren { skipped.add(locked: path) }
     }
+    self.skipped = skipped
     (self.declared, self.client, self.options, self.namespaces) = (declared, client, options, namespaces)
     let all: [Change] = namespaces.flatMap(\.changes)
     changes = declared.children.isEmpty ? all : all.filter { !Self.isLate($0) } + all.filter(Self.isLate)
@@ -55,10 +63,7 @@ package struct ServerComparison {
   var undeclared: [ConfigurationObject] { namespaces.flatMap(\.undeclared) }
 
   /// Nil if all declared namespaces were compared.
-  var omission: String? {
-    let locked: [String] = namespaces.flatMap(\.lockedChildren)
-    return locked.isEmpty ? nil : "Skipped the contents of these locked namespaces: \(locked.joined(separator: ", "))"
-  }
+  var omission: String? { skipped.list.map { "Skipped the contents of these namespaces: \($0)" } }
 
   /// Makes all changes, or none if one is refused. Stops at the first failure.
   package func apply(_ environment: CommandEnvironment) throws(CommandFailure) {

@@ -41,7 +41,7 @@ struct WatchRun {
     let run = try ChangeRun(comparison, call.environment, goesOn: true)
     outcome.made = run.made.map(Self.item) + run.madeSecrets.map(Self.item)
     outcome.failures = run.failures
-    if let omission: String = comparison.omission { outcome.failures.append(.init(subject: "locks", text: omission)) }
+    if let text: String = comparison.omission { outcome.failures.append(.init(subject: "namespaces", text: text)) }
     let done = StringSet(outcome.made.map(\.title))
     outcome.pending = wanted.map(\.title).filter { !done.contains($0) || run.stillDifferent.contains($0) }
   }

@@ -122,13 +122,13 @@ def test_export_and_apply_skip_a_locked_namespace(terminal, server):
     terminal.put("main.hcl", f'namespace "top" {{\n{inner}}}\n')
     run("config", "apply")
     run("namespace", "lock", "-namespace=top", "a")
-    assert "locked namespaces: top/a/" in run("config", "export", "all", status=2).stderr
+    assert "namespaces: top/a/ (locked)" in run("config", "export", "all", status=2).stderr
     text = terminal.text("all/namespace-top.hcl")
     assert 'namespace "a" {}' in text and 'mount "of-b"' in text
 
     terminal.put("main.hcl", terminal.text("main.hcl").replace("of-", "new-"))
     for command, status in (("plan", 2), ("drift", 1), ("apply", 2)):
-        assert "locked namespaces: top/a/" in run("config", command, "main.hcl", status=status).stderr
+        assert "namespaces: top/a/ (locked)" in run("config", command, "main.hcl", status=status).stderr
     assert "new-b/" in run("secrets", "list", "-namespace=top/b").stdout
 
 

@@ -19,7 +19,7 @@ import Testing
   }
 
   private func changes(_ objects: [ConfigurationObject]) throws -> [Change] {
-    let declared = try DeclaredConfiguration(ExportedFiles.files(objects))
+    let declared = try DeclaredConfiguration(ExportedFiles(objects).files)
     #expect(declared.objects.count == objects.count)
     return Comparison().changes(declared.objects, state(objects))
   }
@@ -52,7 +52,7 @@ import Testing
     let kind = try #require(ObjectKinds.named(kind))
     let object = object(kind, text)
     let found = try changes([object])
-    #expect(found.isEmpty, "\(found.flatMap(ChangeText.lines)) \(ExportedFiles.block(object))")
+    #expect(found.isEmpty, "\(found.flatMap(ChangeText.lines)) \(ExportedBlock(object).text())")
   }
 
   @Test(arguments: ObjectKinds.all.map(\.name))
@@ -68,7 +68,7 @@ import Testing
       kind, mount: "postgres", name: "main",
       fields: ["username": "coffer", "connection_url": "postgresql://a:*****@db/app"])
     #expect(
-      ExportedFiles.block(masked) == """
+      ExportedBlock(masked).text() == """
         database_connection "postgres" "main" {
           connection_url = "${env.POSTGRES_MAIN_CONNECTION_URL}"
           username       = "coffer"
@@ -79,14 +79,37 @@ import Testing
     #expect(try changes([masked]).isEmpty)
   }
 
+  @Test(arguments: ["a = 1\n}\npolicy \"p\" {\n policy", "${env.TOKEN}", "${var.x}", "a b", "true", "1", "\"", ""])
+  func namesFromTheServerAreOnlyNames(name: String) throws {
+    let connection = try #require(ObjectKinds.named("database_connection"))
+    let mount = try #require(ObjectKinds.named("mount"))
+    let objects = [
+      ConfigurationObject(connection, mount: "db", name: "main", fields: [name: "x"]),
+      ConfigurationObject(mount, name: "${x}", fields: ["type": "kv", "options": [name: "x"]]),
+    ]
+    #expect(try changes(objects).isEmpty)
+  }
+
+  @Test func whatFilesCannotDeclareBecomesAComment() throws {
+    let connection = try #require(ObjectKinds.named("database_connection"))
+    let group = try #require(ObjectKinds.named("group"))
+    let export = ExportedFiles([
+      ConfigurationObject(connection, mount: "db", name: "main", fields: ["version": "two\nlines"]),
+      ConfigurationObject(group, name: "../x", fields: [:]), ConfigurationObject(group, name: "x", fields: [:]),
+    ])
+    #expect(try DeclaredConfiguration(export.files).objects.map(\.title) == ["group \"x\""])
+    #expect(export.omitted.count == 2)
+    #expect(export.omitted.contains(#"group "../x", because "../x" cannot be a name"#))
+  }
+
   @Test func writesPoliciesAsFiles() throws {
     let kind = try #require(ObjectKinds.named("policy"))
     let text = "# for billing\npath \"kv/{{identity.entity.name}}\" { capabilities = [\"read\"] }\n"
-    let files = ExportedFiles.files([
+    let files = ExportedFiles([
       ConfigurationObject(kind, name: "billing", fields: ["policy": .string(text)]),
       ConfigurationObject(kind, name: "team/a", fields: ["policy": .string(text)]),
       ConfigurationObject(kind, name: "root", fields: [:]),
-    ])
+    ]).files
     #expect(files.map(\.path) == ["policies.hcl", "policies/billing.hcl"])
     #expect(files.last?.text == text)
   }

@@ -1,0 +1,23 @@
+internal import Client
+internal import CommandFramework
+internal import Primitives
+
+/// The descendants whose contents a command cannot read. It goes on without them, so that one tenant cannot hold up
+/// all others.
+struct SkippedNamespaces {
+  private var skipped: [(path: String, reason: String)] = []
+
+  /// Nil if there are none.
+  var list: String? { skipped.isEmpty ? nil : skipped.map { "\($0.path) (\($0.reason))" }.joined(separator: ", ") }
+
+  /// Also true below a skipped namespace.
+  func contains(_ path: String) -> Bool { skipped.contains { path.hasPrefix($0.path) } }
+
+  mutating func add(locked path: String) { skipped.append((path, "locked")) }
+
+  /// - Throws: the error, unless the server has refused a request to a descendant.
+  mutating func add(_ path: String, after error: APIError) throws(APIError) {
+    guard !path.isEmpty, error.isFromServer else { throw error }
+    skipped.append((path, PlainText.oneLine(error.summary)))
+  }
+}

@@ -1,0 +1,89 @@
+"""What a tenant stores does not steer the commands of the operator."""
+
+import json
+import uuid
+
+import pytest
+
+from harness.people import person
+
+EVERYTHING = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }'
+CONNECTION = {
+    "plugin_name": "postgresql-database-plugin",
+    "verify_connection": False,
+    "connection_url": "postgresql://user@127.0.0.1:1/db",
+}
+
+
+@pytest.fixture
+def top(root):
+    """A namespace that stands for the operator's, with the tenant `a`."""
+    name = "n" + uuid.uuid4().hex[:8]
+    root.write(f"sys/namespaces/{name}")
+    root.write(f"{name}/sys/namespaces/a")
+    return name
+
+
+def test_the_name_of_a_field_declares_no_objects(root, top, terminal):
+    name = 'a = "x"\n}\n}\nmount "copy" {\n type = "kv"\n description = "${env.VAULT_TOKEN}"\n}\n'
+    name += 'namespace "a" {\n mount "pad" {\n type = "kv"\n description'
+    root.write(f"{top}/a/sys/mounts/db", type="database")
+    root.request("POST", f"{top}/a/db/config/main", CONNECTION | {name: "x"})
+    root.write(f"{top}/a/sys/namespaces/b", custom_metadata={"${x}": "1"})
+    terminal.run("config", "export", "all", VAULT_NAMESPACE=top)
+    assert terminal.run("config", "plan", "all", VAULT_NAMESPACE=top).stdout == "No changes.\n"
+
+
+def test_an_export_of_one_tenant_names_only_its_own_variables(root, top, terminal):
+    root.write(f"{top}/a/sys/mounts/aws", type="database")
+    root.request("POST", f"{top}/a/aws/config/secret", CONNECTION | {"access_key": "http://a:b@c"})
+    terminal.run("config", "export", f"-namespace={top}/a", "own")
+    assert f"${{env.ns_{top}_2Fa__AWS_SECRET_ACCESS_KEY}}" in terminal.text("own/database.hcl")
+
+
+def test_the_name_of_a_group_leads_to_no_other_path(root, top, terminal):
+    root.write(f"{top}/a/sys/namespaces/kept")
+    root.write(f"{top}/a/identity/group", name="../../../sys/namespaces/kept")
+    terminal.put("main.hcl", 'namespace "a" {\n group "staff" {}\n}')
+    assert "0 to delete" in terminal.run("config", "apply", "-prune", VAULT_NAMESPACE=top).stdout
+    assert not root.read(f"{top}/a/sys/namespaces/kept")["tainted"]
+    assert 'group "../../../sys' in terminal.run("config", "export", "all", status=2, VAULT_NAMESPACE=top).stderr
+    assert terminal.run("config", "plan", "all", VAULT_NAMESPACE=top).stdout == "No changes.\n"
+
+
+def test_only_the_groups_of_a_namespace_protect_its_policies(root, top, terminal):
+    root.write("sys/policies/acl/operators", policy=EVERYTHING)
+    operator = person(root, top, "operators")
+    for namespace in (top, f"{top}/a"):
+        root.write(f"{namespace}/sys/policies/acl/old", policy='path "kv/*" { capabilities = ["read"] }')
+    root.write(f"{top}/a/identity/group/name/g", member_entity_ids=[operator.entity], policies=["old"])
+    policy = f'policy "new" {{ policy = {json.dumps(EVERYTHING)} }}\n'
+    terminal.put("main.hcl", f'{policy}namespace "a" {{\n{policy}}}\n')
+    done = terminal.run("config", "apply", "-prune", who=operator, VAULT_NAMESPACE=top)
+    assert '- policy "old"\n' in done.stdout and 'Kept policy "old" in a/' in done.stderr
+
+
+def test_a_tenant_that_denies_the_operator_holds_up_nobody_else(root, top, terminal):
+    root.write("sys/policies/acl/operators", policy=EVERYTHING)
+    operator = person(root, top, "operators")
+    root.write(f"{top}/a/sys/policies/acl/out", policy='path "*" { capabilities = ["deny"] }')
+    root.write(f"{top}/a/identity/group/name/g", member_entity_ids=[operator.entity], policies=["out"])
+    terminal.put("main.hcl", 'mount "own" { type = "kv" }\nnamespace "a" {\n mount "kv" { type = "kv" }\n}\n')
+    for command in (["apply", "main.hcl"], ["export", "all"]):
+        done = terminal.run("config", *command, who=operator, status=2, VAULT_NAMESPACE=top)
+        assert "these namespaces: a/ (status 403" in done.stderr
+    assert 'mount "own"' in terminal.text("all/mounts.hcl")
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "lease revoke -prefix a/auth/userpass/",
+        "lease revoke -prefix -force a/db/",
+        "token revoke -mode=path a/auth/userpass/",
+        "secrets disable a/kv",
+        "auth disable a/userpass",
+    ],
+)
+def test_a_namespace_in_an_argument_is_no_success(top, terminal, command):
+    assert "a/ is a namespace" in terminal.run(*command.split(), status=2, VAULT_NAMESPACE=top).stderr

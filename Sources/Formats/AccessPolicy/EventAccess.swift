@@ -12,7 +12,8 @@ extension CompiledACL {
     if isRoot { return true }
     guard let permissions = rule(for: .read, path: path)?.permissions else { return false }
     let capabilities: CapabilitySet = permissions.uncontrolled
-    let mayList = capabilities.contains(.list)
+    // The event would reveal a name that the filter may hide.
+    let mayList = capabilities.contains(.list) && (isNamed || permissions.keyFilters.isEmpty)
     if isNamed || mayList, capabilities.contains(.read), permissions.refusal(.read, [:], nil, wrapTTL: nil) == nil {
       return true
     }

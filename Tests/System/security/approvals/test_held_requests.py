@@ -111,6 +111,15 @@ def test_a_subscriber_misses_the_events_of_controlled_paths(company):
         assert json.loads(events.line())["data"]["event"]["metadata"]["path"] == "kv/data/open"
 
 
+def test_a_subscriber_learns_no_names_under_a_filter(company):
+    hiding = 'list_scan_response_keys_filter_path = "nothing/{{ .key }}"'
+    company.guard(rule("kv/*"), rule("kv/data/hr/*", "read list", more=hiding))
+    with contextlib.closing(Lines(company.root.server.port, company.ann.token).subscribe("*")) as events:
+        for name in ("hr/merger", "open"):
+            company.root.write(f"kv/data/{name}", data={"a": "b"})
+        assert json.loads(events.line())["data"]["event"]["metadata"]["path"] == "kv/data/open"
+
+
 def test_an_approved_scan_enters_the_folders_with_the_same_factor(team):
     for name in ("a/x", "hr/x"):
         team.root.write(f"kv/data/{name}", data={"a": "b"})

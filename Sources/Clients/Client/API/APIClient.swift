@@ -12,6 +12,8 @@ package struct APIRequest: Sendable {
   package var contentType: String?
   /// Looks around before the request that was meant: never wrapped, never shown in its place.
   package var isPreflight = false
+  /// For a body with random values: what repetitions have in common, so that they ask for one approval.
+  package var intent: [UInt8]?
 
   package init(
     _ method: String, _ path: String, query: [(name: String, value: String)] = [], body: JSONObject? = nil
@@ -147,12 +149,12 @@ package struct APIClient {
       throw .shown(showsInstead.text(outbound, path: path, isList: isList))
     }
     if sink != nil { outbound.limits.total = nil }
-    var response = try attempt(outbound, sink: sink)
+    var response = try attempt(outbound, intent: request.intent, sink: sink)
     if configuration.followsRedirects, [301, 302, 307, 308].contains(response.status),
       let location = response[header: "location"]
     {
       try redirect(&outbound, to: location)
-      response = try attempt(outbound, sink: sink)
+      response = try attempt(outbound, intent: request.intent, sink: sink)
     }
     let warnings = ServerWarnings.texts(in: response)
     if !warnings.isEmpty { warn(warnings) }
@@ -163,7 +165,9 @@ package struct APIClient {
     return (response, outbound.url)
   }
 
-  private func attempt(_ request: OutboundRequest, sink: BodySink?) throws(APIError) -> OutboundResponse {
+  private func attempt(_ request: OutboundRequest, intent: [UInt8]?, sink: BodySink?) throws(APIError)
+    -> OutboundResponse
+  {
     let policy = configuration.retries
     var attempt = 0
     while true {
@@ -173,12 +177,12 @@ package struct APIClient {
       do throws(HTTPClientError) {
         let response: OutboundResponse
         if let sink {
-          response = try http.stream(request) { piece in
+          response = try http.streamUnlessHeld(request) { piece in
             hasBegun = true
             return sink(piece)
           }
         } else if let heldRequests {
-          response = try heldRequests.send(request, with: http)
+          response = try heldRequests.send(request, intent: intent, with: http)
         } else {
           response = try http.send(request)
         }

@@ -17,9 +17,9 @@ package final class HeldRequests: Sendable {
     let texts: [ByteKey]
     let body: [UInt8]?
 
-    init(_ request: OutboundRequest) {
+    init(_ request: OutboundRequest, intent: [UInt8]?) {
       texts = [request.method, request.url, request.header("x-vault-namespace") ?? ""].map(ByteKey.init)
-      body = request.body
+      body = intent ?? request.body
     }
   }
 
@@ -37,16 +37,20 @@ package final class HeldRequests: Sendable {
 
   package init(clock: WallClock) { self.clock = clock }
 
-  package func send(_ request: OutboundRequest, with http: any HTTPClient) throws(HTTPClientError) -> OutboundResponse {
+  /// - Parameter intent: as in `APIRequest`.
+  package func send(
+    _ request: OutboundRequest, intent: [UInt8]? = nil, with http: any HTTPClient
+  ) throws(HTTPClientError) -> OutboundResponse {
     let now: Timestamp = clock.now()
+    var key: Key { Key(request, intent: intent) }
     let held: Entry? = entries.withLock { entries in
       if entries.isEmpty { return nil }
       entries = entries.filter { now < $0.value.end }
-      return entries[Key(request)]
+      return entries[key]
     }
     guard let entry = held else {
       let response: OutboundResponse = try http.send(request)
-      if let pending = PendingApproval(response, to: request) { hold(Key(request), pending, response, at: now) }
+      if let pending = PendingApproval(response, to: request) { hold(key, pending, response, at: now) }
       return response
     }
     guard let token = entry.token, let api = request.url.firstRange(of: "/v1/") else { return entry.response }
@@ -56,7 +60,7 @@ package final class HeldRequests: Sendable {
     unwrap.body = []
     unwrap.headers.removeAll { ["x-vault-token", "content-type"].contains($0.name.lowercased()) }
     unwrap.headers.append(("X-Vault-Token", token.withBytes { String(decoding: $0, as: UTF8.self) }))
-    return outcome(try http.send(unwrap), of: entry, request)
+    return outcome(try http.send(unwrap), of: entry, key, isRead: request.method == "GET")
   }
 
   private func hold(_ key: Key, _ pending: PendingApproval, _ response: OutboundResponse, at now: Timestamp) {
@@ -66,12 +70,11 @@ package final class HeldRequests: Sendable {
     entries.withLock { if $0.count < Self.maxEntries { $0[key] = entry } }
   }
 
-  private func outcome(_ response: OutboundResponse, of entry: Entry, _ request: OutboundRequest) -> OutboundResponse {
-    let key: Key = Key(request)
+  private func outcome(_ response: OutboundResponse, of entry: Entry, _ key: Key, isRead: Bool) -> OutboundResponse {
     let body: ResponseBody = ResponseBody(response.body)
     if body.fitsSuccess(status: response.status) || response.status == 404 && body.provesAbsence {
       // Two resources must not share a lease.
-      let isReusable: Bool = request.method == "GET" && body.secret?.leaseID.isEmpty == true
+      let isReusable: Bool = isRead && body.secret?.leaseID.isEmpty == true
       let result: Entry = Entry(accessor: entry.accessor, end: clock.now() + Self.reuse, token: nil, response: response)
       entries.withLock { $0[key] = isReusable ? result : nil }
       return response

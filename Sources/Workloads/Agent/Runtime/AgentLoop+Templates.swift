@@ -76,7 +76,7 @@ extension AgentLoop {
       if login != self.login, let previousEnd { runner.tokenReplaced(for: query, end: previousEnd, at: now) }
     case .failure(let error):
       if error.needsApproval {
-        subscription.follow(query, at: nil)
+        subscription.needsApproval(query)
         if runner.needs(query), problems.set(.secret(query), error.description) {
           log.warn("a secret needs approval", [("error", error.description)])
         }

@@ -27,6 +27,7 @@ struct ChangeSubscription: Sendable {
 
   private let random: RandomSource
   private var paths: [SecretQuery: String] = [:]
+  private var controlled: Set<SecretQuery> = []
   /// The number of the last stream, and its paths while it is open.
   private var stream = 0
   private var covered: StringSet = []
@@ -36,9 +37,20 @@ struct ChangeSubscription: Sendable {
   init(random: RandomSource) { self.random = random }
 
   /// - Parameter path: at which the secret was read; nil if it needs no events.
-  mutating func follow(_ query: SecretQuery, at path: String?) { paths[query] = path }
+  mutating func follow(_ query: SecretQuery, at path: String?) {
+    paths[query] = controlled.contains(query) ? nil : path
+  }
 
-  mutating func keep(_ isNeeded: (SecretQuery) -> Bool) { paths = paths.filter { isNeeded($0.key) } }
+  /// Also after its approval, the server would refuse the whole stream because of this path.
+  mutating func needsApproval(_ query: SecretQuery) {
+    controlled.insert(query)
+    paths[query] = nil
+  }
+
+  mutating func keep(_ isNeeded: (SecretQuery) -> Bool) {
+    paths = paths.filter { isNeeded($0.key) }
+    controlled = controlled.filter(isNeeded)
+  }
 
   /// The stream would end with the old token.
   mutating func tokenChanged() {

@@ -2,6 +2,7 @@
 
 import json
 import re
+import time
 
 import pytest
 
@@ -9,7 +10,7 @@ from harness.client import Client
 from harness.people import controlled_rule, open_requests, person
 from harness.waiting import eventually
 
-PATHS = ("secret/data/*", "sys/policies/acl/*", "auth/token/create", "team/kv/*")
+PATHS = ("secret/data/*", "sys/policies/acl/*", "auth/token/create", "team/kv/*", "sys/monitor")
 
 
 @pytest.fixture(scope="module")
@@ -17,6 +18,7 @@ def bob(root):
     root.write("sys/namespaces/team")
     root.write("team/sys/mounts/kv", type="kv")
     listing = 'path "sys/policies/acl" { capabilities = ["list"] }'
+    listing += '\npath "secret/data/open" { capabilities = ["read"] }'
     root.write("sys/policies/acl/guarded", policy="".join(map(controlled_rule, PATHS)) + listing)
     client = person(root, "bob")
     root.write("identity/group", name="approvers", member_entity_ids=[client.entity])
@@ -51,6 +53,7 @@ def ann(root, requester):
         "policy write -wrap-ttl=1m new new.hcl",
         "token create -field=token",
         "config apply",
+        "monitor",
     ],
 )
 def test_a_command_prints_the_accessor_and_the_next_step(root, ann, terminal, command):
@@ -135,6 +138,32 @@ def test_the_agent_asks_once_and_writes_the_approved_secret(root, ann, bob, term
     assert terminal.text("file") is None
     bob.write("sys/control-group/authorize", accessor=accessor)
     assert (agent.wait(60), terminal.text("file")) == (0, "first")
+
+
+def test_the_agent_follows_its_other_secrets_after_an_approval(root, ann, bob, terminal):
+    root.write("secret/data/open", data={"v": "0"})
+    terminal.agent(ann, {"file": "secret/x", "open": "secret/open"})
+    (accessor,) = eventually(lambda: open_requests(bob), "the agent asks")
+    bob.write("sys/control-group/authorize", accessor=accessor)
+    eventually(lambda: terminal.text("file"), "the agent has the approved secret")
+    # It collects the paths of a new stream for half a second, and the old stream still brings one event.
+    time.sleep(1)
+    for value in "123":
+        root.write("secret/data/open", data={"v": value})
+        eventually(lambda value=value: terminal.text("open") == value, "the change arrives")
+
+
+def test_a_watch_asks_once_for_generated_values(root, bob, terminal):
+    rules = 'path "*" { capabilities = ["create", "read", "update", "list", "sudo"] }\n'
+    root.write("sys/policies/acl/watch", policy=rules + controlled_rule("secret/data/wiki/*", '"create", "update"'))
+    watcher = person(root, "watcher", "watch")
+    files = 'auth_method "kubernetes" { type = "kubernetes" }\napp_defaults { kv_mount = "secret" }\n'
+    terminal.put("main.hcl", files + 'app "wiki" {\n generate "key" {}\n}\n')
+    terminal.start("config", "apply", "-watch", "-interval=1s", who=watcher)
+    accessor, *_ = eventually(lambda: open_requests(watcher), "the watch asks")
+    bob.write("sys/control-group/authorize", accessor=accessor)
+    eventually(lambda: root.answer("GET", "secret/data/wiki/config").status == 200, "the watch uses the approval")
+    assert open_requests(watcher) == []
 
 
 def test_the_agent_does_not_ask_again_after_a_denial(ann, bob, terminal):

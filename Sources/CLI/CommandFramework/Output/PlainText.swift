@@ -37,6 +37,13 @@ package enum PlainText {
     "[" + texts.map { JSONText(.string($0)).string }.joined(separator: " ") + "]"
   }
 
+  /// One word for a shell, for names in commands that people paste.
+  package static func shellWord(_ text: String) -> String {
+    let isPlain: Bool =
+      !text.isEmpty && text.utf8.allSatisfy { $0.isASCIIAlphanumeric || "_./:@%+=-".utf8.contains($0) }
+    return isPlain ? text : "'" + oneLine(text).replacing("'", with: #"'\''"#) + "'"
+  }
+
   /// An error of another system on one line. Its control characters could change what a terminal shows.
   package static func oneLine(_ text: String) -> String {
     let words = text.unicodeScalars.split {

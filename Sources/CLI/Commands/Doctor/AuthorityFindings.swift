@@ -7,13 +7,15 @@ extension DoctorFinding {
   private static let tidyCheck = "tidy_last_run"
 
   /// - Parameter healthCheck: the output of `pki health-check`; nil if it failed.
-  static func ofAuthority(_ mount: String, healthCheck: JSONObject?) -> [DoctorFinding] {
+  static func ofAuthority(_ mount: String, healthCheck: JSONObject?, advised: AdvisedCommand = AdvisedCommand())
+    -> [DoctorFinding]
+  {
     func checks(with status: HealthFinding.Status) -> [String] {
       (healthCheck?.members ?? []).filter { check in
         (check.value.arrayValue ?? []).contains { $0["status_code"]?.int64Value == status.rawValue }
       }.map(\.name)
     }
-    let advice = "coffer pki health-check \(mount)"
+    let advice = advised.text("pki health-check", mount)
     let (critical, warnings) = (checks(with: .critical), checks(with: .warning))
     var findings: [DoctorFinding] = []
     for (severity, status, text) in [
@@ -36,7 +38,8 @@ extension DoctorFinding {
       findings.append(
         DoctorFinding(
           .info, mount, "expired certificates are not removed regularly",
-          advice: "coffer write \(mount)/config/auto-tidy enabled=true tidy_cert_store=true tidy_revoked_certs=true"))
+          advice: advised.text("write", mount + "/config/auto-tidy")
+            + " enabled=true tidy_cert_store=true tidy_revoked_certs=true"))
     }
     return findings
   }

@@ -14,6 +14,8 @@ struct ServerChecks {
   private static let day: Int64 = 86_400
   private static let checksOfEachCertificate: [String] = ["root_issued_leaves", "leaves_are_renewed", "too_many_certs"]
 
+  private var advised: AdvisedCommand { AdvisedCommand(namespace: client.configuration.namespace) }
+
   func findings() -> [DoctorFinding] {
     var findings = version() + (status["warnings"]?.arrayValue ?? []).compactMap(\.stringValue).map(warning)
     var ownToken: JSONObject?
@@ -175,7 +177,7 @@ struct ServerChecks {
         ? DoctorFinding(.info, "policies", message)
         : DoctorFinding(
           .warning, "policies", message,
-          advice: "the rule denies its path until you change it: coffer policy read \(policy)")
+          advice: "the rule denies its path until you change it: " + advised.text("policy read", policy))
     }
     return findings.isEmpty ? [DoctorFinding(.ok, "policies", "all rules mean what they say")] : findings
   }
@@ -259,9 +261,9 @@ struct ServerChecks {
   }
 
   private func authMethod(_ mount: String) -> DoctorFinding {
-    let result = other.run(["auth", "check"], [mount])
+    let result = other.run(["auth", "check"], AdvisedCommand.argument(mount))
     let name = "auth/\(mount)"
-    let advice = "coffer auth check \(mount)"
+    let advice = advised.text("auth check", mount)
     if result.status == 0 { return DoctorFinding(.ok, name, "logins can work") }
     guard let findings = result.json?["findings"]?.arrayValue else {
       return DoctorFinding(.skipped, name, result.error, advice: advice)
@@ -273,8 +275,8 @@ struct ServerChecks {
 
   private func authority(_ mount: String) -> [DoctorFinding] {
     let flags: [String] = isQuick ? Self.checksOfEachCertificate.map { "-skip=" + $0 } : []
-    let result: OtherDiagnoses.Result = other.run(["pki", "health-check"], flags + [mount])
-    return DoctorFinding.ofAuthority(mount, healthCheck: result.json?.objectValue)
+    let result: OtherDiagnoses.Result = other.run(["pki", "health-check"], flags + AdvisedCommand.argument(mount))
+    return DoctorFinding.ofAuthority(mount, healthCheck: result.json?.objectValue, advised: advised)
   }
 
   private func read(_ path: String, _ query: [(name: String, value: String)] = []) -> JSONObject? {

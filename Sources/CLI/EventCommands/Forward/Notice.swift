@@ -1,4 +1,5 @@
 internal import Client
+internal import CommandFramework
 internal import JSONText
 internal import Primitives
 
@@ -48,11 +49,17 @@ struct Notice: Sendable, Equatable {
     ]
   }
 
+  /// Users choose paths and reasons. Chats read `<URL|text>` and `[text](URL)` as links that hide their target.
+  static func withoutMarkup(_ text: String) -> String {
+    PlainText.oneLine(text).replacing("<", with: "‹").replacing(">", with: "›").replacing("](", with: "] (")
+  }
+
   /// A sentence for people.
   var message: String {
-    func field(_ name: String) -> String { metadata[name] ?? "" }
+    func field(_ name: String) -> String { Self.withoutMarkup(metadata[name] ?? "") }
     if let text = ApprovalMessage(metadata: metadata).text(type) { return text }
-    let path: String = namespace + self.path
+    let path: String = Self.withoutMarkup(namespace + self.path)
+    let command: String = "coffer read " + (path.hasPrefix("-") ? "-- " : "") + PlainText.shellWord(path)
     switch type {
     case Self.gapType:
       let time = field("from").isEmpty ? "before" : "from \(field("from")) to"
@@ -62,8 +69,8 @@ struct Notice: Sendable, Equatable {
       return "The secret \(path)\(owner) has been overdue for rotation since \(field("due"))"
     case "pki/issuer-expiring":
       let name = field("issuer_name").isEmpty ? field("issuer_id") : field("issuer_name")
-      return "The issuer \(name) needs a successor before \(field("expiration")): coffer read \(path)"
-    case "snapshot/failed": return "The snapshot \(field("name")) has failed: coffer read \(path)"
+      return "The issuer \(name) needs a successor before \(field("expiration")): \(command)"
+    case "snapshot/failed": return "The snapshot \(field("name")) has failed: \(command)"
     case "emergency/login": return "The emergency access \(field("name")) was used from \(field("client_address"))"
     default: return "\(type): \(path)"
     }

@@ -33,6 +33,13 @@ struct EventForwardingTests {
 
   @Test func leavesOutTheIDOfALease() throws { #expect(try event("1").metadata == ["a": "b"]) }
 
+  @Test func namesAreNeitherMarkupNorCode() throws {
+    let line = #"{"id":"1","data":{"event_type":"snapshot/failed","event":{"metadata":"#
+    let metadata = #"{"name":"<!channel>","data_path":"$(x)"}}}}"#
+    let notice = try #require(Notice(line: Array((line + metadata).utf8)))
+    #expect(notice.message == "The snapshot ‹!channel› has failed: coffer read '$(x)'")
+  }
+
   @Test func pausesDoubleAndTheOrderStays() throws {
     var outbox = try outbox(["1", "2"])
     let failed = run(&outbox, 0...200) { _ in .failed("busy") }

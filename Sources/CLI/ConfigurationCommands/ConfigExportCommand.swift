@@ -44,12 +44,13 @@ struct ConfigExportCommand: Command {
     }
     let files: [SourceFile]
     var missing: [String] = skipped.list.map { ["the contents of these namespaces: \($0)"] } ?? []
+    let home: String = client.addressesTenant() ? NamespaceHeader.prefix(client.configuration.namespace) : ""
     if call[format] == "tofu" {
-      let module = OpenTofuFiles.files(objects)
+      let module = OpenTofuFiles.files(objects, home: home)
+      if !home.isEmpty { call.warn("The module is for \(home): set the namespace of its provider to that") }
       files = module.files
       for title in module.omitted { call.warn("Not exported for OpenTofu: \(title)") }
     } else {
-      let home: String = client.addressesTenant() ? NamespaceHeader.prefix(client.configuration.namespace) : ""
       let export: ExportedFiles = ExportedFiles(objects, home: home)
       files = export.files
       missing += export.omitted.map(PlainText.oneLine)

@@ -250,12 +250,7 @@ struct BlockReader {
 
   /// Refuses names that would lead to another path.
   private static func checkPath(_ path: String) throws(ConfigurationFileError) {
-    let segments = path.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-    let isValid = segments.allSatisfy { segment in
-      let text = String(Substring(segment))
-      return !text.isEmpty && text != "." && text != ".." && !text.containsByte { $0 < 0x20 || $0 == 0x7F }
-    }
-    if !isValid { throw ConfigurationFileError("\(HCLText.quoted(path)) cannot be a name") }
+    if !ConfigurationObject.isPath(path) { throw ConfigurationFileError("\(HCLText.quoted(path)) cannot be a name") }
   }
 
   /// Adds the position to errors that have none.

@@ -67,7 +67,7 @@ struct ExportedBlock {
 
   /// No two namespaces share a variable: an escaped path never contains `__`, and names without a prefix have no
   /// lower-case letters.
-  private static func prefix(_ namespace: String) -> String {
+  static func prefix(_ namespace: String) -> String {
     if namespace.isEmpty { return "" }
     let escaped: [String] = namespace.utf8.dropLast().map { (byte: UInt8) -> String in
       if byte.isASCIIDigit || (0x61...0x7A).contains(byte) { return String(UnicodeScalar(byte)) }

@@ -77,7 +77,9 @@ package enum HCLText {
       let members = object.members.map { member -> String in
         let name = literal(member.name)
         let gap = String(repeating: " ", count: width - name.count)
-        return "\(indent)  \(name)\(gap) = \(self.value(member.value, indent: indent + "  "))\n"
+        // A heredoc would add a line end, which counts in an object.
+        let exact: String? = member.value.stringValue.flatMap { $0.hasSuffix("\n") ? nil : literal($0) }
+        return "\(indent)  \(name)\(gap) = \(exact ?? self.value(member.value, indent: indent + "  "))\n"
       }
       return "{\n\(members.joined())\(indent)}"
     }

@@ -37,9 +37,11 @@ package struct ConfigurationObject: Sendable {
   package var completePath: String { namespace + path }
 
   /// False if `path` would lead elsewhere. Groups can have such names, because a request's body can name them.
-  var isAddressable: Bool {
-    !kind.hasName
-      || !name.split(separator: "/", omittingEmptySubsequences: false).contains { ["", ".", ".."].contains($0) }
+  var isAddressable: Bool { !kind.hasName || Self.isPath(name) }
+
+  static func isPath(_ text: String) -> Bool {
+    !text.containsByte { $0 < 0x20 || $0 == 0x7F }
+      && !text.split(separator: "/", omittingEmptySubsequences: false).contains { ["", ".", ".."].contains($0) }
   }
 
   package var title: String { namespace.isEmpty ? heading : "\(heading) in \(namespace)" }

@@ -5,6 +5,7 @@ internal import Primitives
 package struct OpenTofuFiles {
   private let objects: StringMap<ConfigurationObject>
   private let dependencies: OpenTofuDependencies
+  private let variablePrefix: String
   private var blocks: [[String]] = []
   private var imports: [[String]] = []
   private var omitted: [String] = []
@@ -14,8 +15,11 @@ package struct OpenTofuFiles {
 
   /// The resources and their imports, and the objects and fields that they cannot contain. An empty server needs no
   /// imports, so they have a file of their own.
-  package static func files(_ objects: [ConfigurationObject]) -> (files: [SourceFile], omitted: [String]) {
-    var module = OpenTofuFiles(objects)
+  /// - Parameter home: as for `ExportedFiles`.
+  package static func files(
+    _ objects: [ConfigurationObject], home: String = ""
+  ) -> (files: [SourceFile], omitted: [String]) {
+    var module = OpenTofuFiles(objects, home: home)
     for part in module.select(ObjectOrder.sorted(objects)) { module.add(part) }
     let files = [("vault.tf", module.blocks), ("imports.tf", module.imports)].map { path, blocks in
       SourceFile(path: path, text: blocks.map { $0.joined(separator: "\n") + "\n" }.joined(separator: "\n"))
@@ -23,7 +27,8 @@ package struct OpenTofuFiles {
     return (files, module.omitted)
   }
 
-  private init(_ objects: [ConfigurationObject]) {
+  private init(_ objects: [ConfigurationObject], home: String) {
+    variablePrefix = ExportedBlock.prefix(home)
     self.objects = StringMap(objects.map { ($0.path, $0) }) { $1 }
     dependencies = OpenTofuDependencies(objects)
   }
@@ -82,7 +87,7 @@ package struct OpenTofuFiles {
     let address = "\(resource.type).\(label)"
     // Resources of different types can have the same label, but all variables share one namespace.
     let hasSecrets = object.kind.fields.contains(where: \.isSecret)
-    var attributes = OpenTofuAttributes(resource, label: hasSecrets ? newLabel("var", label) : label)
+    var attributes = OpenTofuAttributes(resource, label: variablePrefix + (hasSecrets ? newLabel("var", label) : label))
     attributes.addIdentity(of: object)
     switch object.kind.name {
     case "auth_method": attributes.addMethod(object)

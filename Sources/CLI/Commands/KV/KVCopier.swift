@@ -17,7 +17,7 @@ package struct KVCopier {
     call: Invocation, client: APIClient, source: KVPath, destination: KVPath, isNewestOnly: Bool, overwrites: Bool
   ) {
     self.call = call
-    self.client = client
+    self.client = client.withUntrustedPaths
     self.source = source
     self.destination = destination
     self.isNewestOnly = isNewestOnly

@@ -13,7 +13,7 @@ package struct ChangeWriter {
     _ client: APIClient, store: VersionStore?,
     resolve: @escaping (SecretReference) throws(ConfigurationFileError) -> String
   ) {
-    self.client = client
+    self.client = client.withUntrustedPaths
     self.store = store
     self.resolve = resolve
   }

@@ -10,7 +10,7 @@ package struct ServerReader {
 
   /// - Parameter namespace: below that of the client.
   package init(_ client: APIClient, namespace: String = "", unknownPath: APIClient.UnknownPath = .fails) {
-    self.client = client.entering(namespace)
+    self.client = client.entering(namespace).withUntrustedPaths
     self.namespace = namespace
     self.unknownPath = unknownPath
   }

@@ -21,7 +21,7 @@ package struct ServerCopy {
   package init(_ call: Invocation, from address: String, token: String, replaces: Bool) throws(CommandFailure) {
     self.call = call
     self.replaces = replaces
-    target = CopiedServer(call: call, client: try call.client(), name: "the new server")
+    target = CopiedServer(call: call, client: try call.client().withUntrustedPaths, name: "the new server")
     var variables = call.environment.variables
     variables["VAULT_ADDR"] = address
     variables["VAULT_TOKEN"] = token
@@ -30,7 +30,7 @@ package struct ServerCopy {
       throw .local("failed to read environment: \(error)")
     }
     let client = call.environment.client(configuration)
-    source = CopiedServer(call: call, client: client, name: "the old server")
+    source = CopiedServer(call: call, client: client.withUntrustedPaths, name: "the old server")
   }
 
   /// - Throws: `CommandFailure`, also if differences remain.

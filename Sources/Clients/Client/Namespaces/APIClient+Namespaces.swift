@@ -9,6 +9,14 @@ extension APIClient {
 
   package var inRootNamespace: APIClient { moved(to: "") }
 
+  /// For paths with names from a list, which tenants can choose. The server then keeps each path from leading to
+  /// `sys/` or `auth/token/` of another namespace.
+  package var withUntrustedPaths: APIClient {
+    var client: APIClient = self
+    client.configuration.headers.append(("X-Coffer-Untrusted-Path", "true"))
+    return client
+  }
+
   /// Nil in the root.
   package var inParentNamespace: APIClient? {
     let names: [Substring] = NamespaceHeader.prefix(configuration.namespace).split(separator: "/")

@@ -13,6 +13,8 @@ package enum BuiltinMounts {
   /// Paths whose TTLs and switches cannot be tuned.
   package static let untunable = ["audit/", "sys/", "cubbyhole/"]
 
+  static func isOfTenant(_ entry: MountEntry) -> Bool { entry.type.hasPrefix(tenantPrefix) }
+
   static func create(in store: any LogicalStore, extra: [MountEntry], random: RandomSource) throws {
     var batch = WriteBatch()
     for entry in entries(isRoot: true, random: random) + extra { batch.put(entry.storageKey, entry.encoded) }

@@ -173,12 +173,15 @@ final class Exchange {
     guard request.acceptsUnprintablePaths || !path.containsByte(where: { $0 < 0x20 || $0 == 0x7F }) else {
       throw EngineError(status: 400, messages: [])
     }
+    var pathNamesNamespace: Bool = false
     if state.namespaces.isInUse {
       let (target, relative): (Namespace, String) = try addressedNamespace()
       try enter(target)
-      if relative.utf8.count != request.path.utf8.count { request = request.withPath(relative) }
+      pathNamesNamespace = relative.utf8.count != request.path.utf8.count
+      if pathNamesNamespace { request = request.withPath(relative) }
     }
     try findRoute()
+    if pathNamesNamespace { try checkUntrustedPath() }
     // Locks, quotas, policies and the audit log then see a request for the same path in the object's namespace.
     guard state.namespaces.isInUse, let home: Namespace = try namespaceOfObject(), home !== namespace else { return }
     try enter(home)

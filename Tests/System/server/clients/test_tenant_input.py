@@ -1,10 +1,15 @@
 """What a tenant stores does not steer the commands of the operator."""
 
+import contextlib
+import http.client
+import http.server
 import json
+import threading
 import uuid
 
 import pytest
 
+from harness.client import Client
 from harness.people import person
 
 EVERYTHING = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }'
@@ -29,21 +34,24 @@ def test_the_name_of_a_field_declares_no_objects(root, top, terminal):
     name += 'namespace "a" {\n mount "pad" {\n type = "kv"\n description'
     root.write(f"{top}/a/sys/mounts/db", type="database")
     root.request("POST", f"{top}/a/db/config/main", CONNECTION | {name: "x"})
-    root.write(f"{top}/a/sys/namespaces/b", custom_metadata={"${x}": "1"})
+    root.write(f"{top}/a/sys/namespaces/b", custom_metadata={"${x}": "two\nlines"})
     terminal.run("config", "export", "all", VAULT_NAMESPACE=top)
     assert terminal.run("config", "plan", "all", VAULT_NAMESPACE=top).stdout == "No changes.\n"
 
 
 def test_an_export_of_one_tenant_names_only_its_own_variables(root, top, terminal):
     root.write(f"{top}/a/sys/mounts/aws", type="database")
-    root.request("POST", f"{top}/a/aws/config/secret", CONNECTION | {"access_key": "http://a:b@c"})
+    root.request("POST", f"{top}/a/aws/config/secret", CONNECTION | {"access_key": "http://a:b@c", "username": "user"})
     terminal.run("config", "export", f"-namespace={top}/a", "own")
     assert f"${{env.ns_{top}_2Fa__AWS_SECRET_ACCESS_KEY}}" in terminal.text("own/database.hcl")
+    terminal.run("config", "export", f"-namespace={top}/a", "-format=tofu", "module")
+    assert f"= var.ns_{top}_2Fa__aws_secret_password" in terminal.text("module/vault.tf")
 
 
 def test_the_name_of_a_group_leads_to_no_other_path(root, top, terminal):
     root.write(f"{top}/a/sys/namespaces/kept")
     root.write(f"{top}/a/identity/group", name="../../../sys/namespaces/kept")
+    root.write(f"{top}/a/identity/group", name="two\nlines")
     terminal.put("main.hcl", 'namespace "a" {\n group "staff" {}\n}')
     assert "0 to delete" in terminal.run("config", "apply", "-prune", VAULT_NAMESPACE=top).stdout
     assert not root.read(f"{top}/a/sys/namespaces/kept")["tainted"]
@@ -87,3 +95,72 @@ def test_a_tenant_that_denies_the_operator_holds_up_nobody_else(root, top, termi
 )
 def test_a_namespace_in_an_argument_is_no_success(top, terminal, command):
     assert "a/ is a namespace" in terminal.run(*command.split(), status=2, VAULT_NAMESPACE=top).stderr
+
+
+class Swapping(http.server.BaseHTTPRequestHandler):
+    """Passes requests on. Before the first one for `lookup-self`, the tenant replaces its mount with a namespace."""
+
+    def do_GET(self):
+        root, tenant, dropped = self.server.scene
+        if self.path.endswith("old/auth/token/lookup-self") and f"{tenant}/old" not in self.server.swapped:
+            self.server.swapped.add(f"{tenant}/old")
+            root.request("DELETE", f"{tenant}/sys/mounts/old")
+            root.write(f"{tenant}/sys/namespaces/old")
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        headers = {name: value for name, value in self.headers.items() if name.lower() != dropped}
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", root.server.port, timeout=60)) as connection:
+            connection.request(self.command, self.path, body or None, headers)
+            response = connection.getresponse()
+            content = response.read()
+        self.send_response(response.status)
+        self.send_header("Content-Type", "application/json")
+        self.send_header("Content-Length", str(len(content)))
+        self.end_headers()
+        self.wfile.write(content)
+
+    do_PUT = do_POST = do_SCAN = do_LIST = do_GET
+
+    def log_message(self, *_):
+        pass
+
+
+@contextlib.contextmanager
+def swapping(root, tenant, dropped_header=""):
+    """The address of a proxy before the server."""
+    root.write(f"{tenant}/sys/mounts/old", type="kv")
+    root.write(f"{tenant}/old/auth/token/lookup-self", a="b")
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Swapping) as proxy:
+        proxy.scene, proxy.swapped = (root, tenant, dropped_header), set()
+        threading.Thread(target=proxy.serve_forever, daemon=True).start()
+        try:
+            yield f"http://127.0.0.1:{proxy.server_port}"
+        finally:
+            proxy.shutdown()
+    assert proxy.swapped
+
+
+def test_a_copy_gives_a_tenant_no_token(root, top, terminal):
+    root.write(f"{top}/a/sys/mounts/new", type="kv")
+    with swapping(root, f"{top}/a") as address:
+        done = terminal.run("kv", "cp", f"{top}/a/old/", f"{top}/a/new/", status=2, VAULT_ADDR=address)
+    assert "not to an engine" in done.stderr
+    assert root.answer("LIST", f"{top}/a/new/").status == 404
+
+
+@pytest.mark.parametrize("dropped_header", ["", "x-coffer-untrusted-path"], ids=["coffer", "other-server"])
+def test_a_migration_gives_a_tenant_no_token(servers, terminal, dropped_header):
+    old, new = (Client(server, server.root) for server in (servers.start(dev=True), servers.start(dev=True)))
+    old.write("sys/namespaces/a")
+    with swapping(old, "a", dropped_header) as address:
+        variables = {"VAULT_ADDR": new.server.url, "SOURCE_TOKEN": old.token}
+        done = terminal.run("migrate", "vault", address, who=new, status=2, **variables)
+    assert "old/auth/token/lookup-self" in done.stdout + done.stderr
+    assert "a/old/" not in new.read("sys/mounts") and new.answer("LIST", "a/old/").status == 404
+
+
+def test_the_advice_of_doctor_runs_nothing_of_a_tenant(root, top, terminal):
+    for name in ("$(false)", "-help"):
+        root.write(f"{top}/a/sys/auth/{name}", type="jwt")
+    printed = terminal.run("doctor", f"-namespace={top}/a").stdout
+    for argument in ("'$(false)'", "-- -help"):
+        assert f"coffer auth check -namespace={top}/a/ {argument}\n" in printed

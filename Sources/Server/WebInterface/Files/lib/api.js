@@ -25,6 +25,7 @@ import { signal } from './signals.js';
  * @property {AbortSignal} [signal]
  * @property {boolean} [quiet] Background work that the page does not show among its requests.
  * @property {boolean} [showsWarnings] The page itself shows the warnings in the answer.
+ * @property {boolean} [isUntrusted] A tenant may have chosen the path, so it must not lead to a token's own routes.
  * @property {boolean} [isNew] It is sent even if the same request is held already.
  * @property {boolean} [isFile] The answer is a file, and `data` its Blob.
  * @property {number[]} [accept] Statuses that are no errors here, such as 404 for an empty list.
@@ -150,6 +151,7 @@ export async function request(method, path, options = {}) {
   const within = options.namespace ?? namespace;
   // A header takes one character for each byte.
   if (within) headers['X-Vault-Namespace'] = String.fromCharCode(...new TextEncoder().encode(within));
+  if (options.isUntrusted) headers['X-Coffer-Untrusted-Path'] = 'true';
   if (options.wrapTTL) headers['X-Vault-Wrap-TTL'] = options.wrapTTL;
   if (options.body !== undefined) {
     headers['Content-Type'] = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';

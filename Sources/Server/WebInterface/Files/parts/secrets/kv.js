@@ -101,6 +101,7 @@ export async function readSecret(secret, { version, signal } = {}) {
     signal,
     query: { version: version || undefined },
     accept: [403, 404],
+    isUntrusted: true,
   });
   const nothing = { values: null, version: 0, created: '', deleted: '', isDestroyed: false };
   if (answer.status === 403) return { ...nothing, isDenied: true, requestId: answer.requestId };
@@ -126,6 +127,7 @@ export const writeSecret = (secret, values, cas) =>
   write(
     apiPath(secret, 'data'),
     secret.isVersioned ? { data: values, options: cas === undefined ? {} : { cas } } : values,
+    { isUntrusted: true },
   );
 
 /**

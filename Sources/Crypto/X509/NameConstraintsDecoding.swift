@@ -1,0 +1,58 @@
+internal import COpenSSL
+internal import Cryptography
+internal import Primitives
+
+extension NameConstraints {
+  /// Nil if the extension is malformed, or has constraints that this type cannot hold, such as directory names.
+  package init?(of certificate: Certificate) {
+    self.init()
+    for item in certificate.extensions where item.type == CertificateExtension.TypeID.nameConstraints {
+      guard let sequence: Element = Self.single(item.value), let lists: [Element] = Self.elements(sequence.content)
+      else { return nil }
+      for list in lists {
+        guard list.tag <= 1, let names: Names = Self.names(list.content) else { return nil }
+        if list.tag == 0 { permitted = names } else { excluded = names }
+      }
+    }
+  }
+
+  private typealias Element = (tag: Int32, content: [UInt8])
+
+  private static func names(_ der: [UInt8]) -> Names? {
+    guard let subtrees: [Element] = elements(der) else { return nil }
+    var names: Names = Names()
+    for subtree in subtrees {
+      guard let name: Element = single(subtree.content) else { return nil }
+      let text: String = String(decoding: name.content, as: UTF8.self)
+      switch name.tag {
+      case GEN_EMAIL: names.emailAddresses.append(text)
+      case GEN_DNS: names.dnsDomains.append(text)
+      case GEN_URI: names.uriDomains.append(text)
+      case GEN_IPADD where [8, 32].contains(name.content.count): names.ipRanges.append(name.content)
+      default: return nil
+      }
+    }
+    return names
+  }
+
+  private static func single(_ der: [UInt8]) -> Element? { elements(der).flatMap { $0.count == 1 ? $0.first : nil } }
+
+  private static func elements(_ der: [UInt8]) -> [Element]? {
+    der.withUnsafeBufferPointer { bytes in
+      guard let base: UnsafePointer<UInt8> = bytes.baseAddress else { return [] }
+      var (found, at): ([Element], Int) = ([], 0)
+      while at < bytes.count {
+        var content: UnsafePointer<UInt8>? = base + at
+        var (length, tag, kind): (Int, Int32, Int32) = (0, 0, 0)
+        // The bits for an error, which includes a length beyond the end, and for an indefinite length.
+        guard ASN1_get_object(&content, &length, &tag, &kind, bytes.count - at) & 0x81 == 0, let content else {
+          ERR_clear_error()
+          return nil
+        }
+        found.append((tag, Array(UnsafeBufferPointer(start: content, count: length))))
+        at = content - base + length
+      }
+      return found
+    }
+  }
+}

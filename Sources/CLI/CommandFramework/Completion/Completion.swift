@@ -13,10 +13,17 @@ struct Completion {
   func candidates(line: String, shellWord: String? = nil) -> [String] {
     var words = line.split(separator: " ", omittingEmptySubsequences: true).map(String.init)
     let partial = line.hasSuffix(" ") || words.count < 2 ? "" : words.removeLast()
-    let found = candidates(after: Array(words.dropFirst()), partial).filter { $0.hasPrefix(partial) }.sorted()
+    let found: [String] = candidates(after: Array(words.dropFirst()), partial).filter {
+      $0.after(prefix: partial)?.utf8.allSatisfy(Self.isPlain) == true
+    }.sorted()
     guard let shellWord, partial.hasSuffix(shellWord) else { return found }
     let kept = partial.utf8.count - shellWord.utf8.count
     return found.map { String(decoding: $0.utf8.dropFirst(kept), as: UTF8.self) }
+  }
+
+  /// Bash and zsh insert a candidate without quoting it, and other people choose the names of secrets.
+  private static func isPlain(_ byte: UInt8) -> Bool {
+    byte >= 0x80 || byte.isASCIIAlphanumeric || "_./:@%+=,-".utf8.contains(byte)
   }
 
   private func candidates(after typed: [String], _ partial: String) -> [String] {

@@ -73,6 +73,10 @@ struct BrowserLogin {
     guard let data = begun?.data, let url = data["auth_url"]?.stringValue, !url.isEmpty else {
       throw .remote("\(Self.problem): the role does not allow the redirect URI \(redirectURI)")
     }
+    // The provider chooses it, and the desktop opens other schemes with other programs.
+    guard ["https://", "http://"].contains(where: url.lowercased().hasPrefix) else {
+      throw .remote("\(Self.problem): the address of the provider is no web page: \(PlainText.oneLine(url))")
+    }
     if let code = data["user_code"]?.stringValue, let state = data["state"]?.stringValue {
       try show(url, code: code)
       return try poll(state, clientNonce, interval: data["poll_interval"]?.int64Value ?? 5)

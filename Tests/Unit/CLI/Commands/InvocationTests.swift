@@ -284,6 +284,12 @@ import Testing
     "transit/":{"type":"transit"}},"auth":{"people/":{"type":"userpass"}}}}
     """
 
+  @Test func completesNoNameThatTheShellWouldRun() {
+    fixture.on("GET /v1/sys/internal/ui/mounts", 200, mounts)
+      .on("GET /v1/apps?list=true", 200, #"{"data":{"keys":["d$(x)","d;x","d\nx","d x","dü"]}}"#)
+    #expect(candidates("vault kv get apps/d") == ["apps/dü"])
+  }
+
   @Test func completesSecretsAndMounts() {
     fixture.on("GET /v1/sys/internal/ui/mounts", 200, mounts)
     #expect(candidates("vault kv get ") == ["apps/", "secret/"])

@@ -12,6 +12,12 @@ import Testing
     "orphan":false,"mfa_requirement":null,"num_uses":0},"mount_type":"token"}
     """
 
+  @Test func aLoginOpensOnlyWebPages() {
+    fixture.on("PUT /v1/auth/oidc/oidc/auth_url", 200, #"{"data":{"auth_url":"file:///x.desktop"}}"#)
+    #expect(fixture.run("login", "-method=oidc") == 2)
+    #expect(fixture.errors.contains("no web page: file:///x.desktop"))
+  }
+
   @Test func aNewTokenIsShown() {
     fixture.on("POST /v1/auth/token/create", 200, created)
     #expect(fixture.run("token", "create", "-policy=team", "-ttl=1h", "-display-name=ci", "-metadata=app=billing") == 0)

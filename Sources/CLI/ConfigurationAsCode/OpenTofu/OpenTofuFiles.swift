@@ -126,7 +126,11 @@ package struct OpenTofuFiles {
   private mutating func addMembers(of group: ConfigurationObject, to attributes: inout OpenTofuAttributes) {
     // Logins decide who is in an external group.
     if group.canonical("type") == "external" { return }
-    func names(_ field: String) -> [String] { (group.canonical(field)?.arrayValue ?? []).compactMap(\.stringValue) }
+    func all(_ field: String) -> [String] { (group.canonical(field)?.arrayValue ?? []).compactMap(\.stringValue) }
+    func names(_ field: String) -> [String] { all(field).filter { !$0.hasPrefix(IdentityNames.parent) } }
+    for name in all("member_groups") + all("member_entities") where name.hasPrefix(IdentityNames.parent) {
+      omitted.append("the member \(HCLText.quoted(name)) of \(group.title), which is from a namespace above")
+    }
     let groups = names("member_groups").compactMap { known[group.kind.path(mount: "", name: $0)] }
     let entities = names("member_entities").map { entity($0) }
     for (name, members) in [("member_group_ids", groups), ("member_entity_ids", entities)] where !members.isEmpty {

@@ -5,6 +5,14 @@ import Testing
 @testable import ConfigurationAsCode
 
 @Suite struct OpenTofuTests {
+  @Test func namesTheMembersFromAbove() throws {
+    let members: JSONObject = ["member_groups": ["../staff"], "member_entities": ["../ann"]]
+    let group = ConfigurationObject(try #require(ObjectKinds.named("group")), name: "admins", fields: members)
+    let (files, omitted) = OpenTofuFiles.files([group])
+    #expect(omitted.count == 2 && omitted[0].hasPrefix(#"the member "../staff" of group "admins""#))
+    #expect(!files[0].text.contains("../"))
+  }
+
   @Test func writesResourcesWithTheirImports() throws {
     let mount = try #require(ObjectKinds.named("mount"))
     let user = try #require(ObjectKinds.named("userpass_user"))

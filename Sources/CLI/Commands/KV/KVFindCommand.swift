@@ -53,7 +53,7 @@ struct KVFindCommand: Command {
       let isNamed = text.isEmpty || Self.matches(key, text)
       if !call.isSet(value) && isNamed { matches.append(Match(key: path, field: "")) }
       guard call[fields] || call.isSet(value) else { continue }
-      for member in try data(call, client, target, key) {
+      for member in try data(call, tree.client, target, key) {
         if call.isSet(value) {
           if Self.holds(member.value, searchValue) && (isNamed || call[fields] && Self.matches(member.name, text)) {
             matches.append(Match(key: path, field: member.name))

@@ -10,7 +10,7 @@ package struct KVTree {
 
   package init(root: KVPath, client: APIClient) {
     self.root = root
-    self.client = client
+    self.client = client.withUntrustedPaths
   }
 
   /// The sorted keys below a folder, with their paths below the mount. Folders that the token is not allowed to list

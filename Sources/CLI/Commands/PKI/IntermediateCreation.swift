@@ -20,7 +20,7 @@ struct IntermediateCreation {
     self.call = call
     self.parent = parent
     self.mount = mount
-    client = try call.client()
+    client = try call.client().withUntrustedPaths
     try call.showPolicy { policy in
       for issuer in [parent, template].compactMap(\.self) { policy.allow(.read, path: issuer) }
       policy.allow(.read, path: mount + "/config/issuers")

@@ -18,7 +18,7 @@ struct PKIListIntermediatesCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     if call.arguments.isEmpty { throw .local("Not enough arguments (expected the path of an issuer)") }
     let output = try call.output()
-    let client = try call.client()
+    let client = try call.client().withUntrustedPaths
     let issuer = try AuthorityData(call, client, path: call.path(0))
     var paths: [String] = []
     let places =

@@ -29,6 +29,7 @@ struct IdentityNames {
     do throws(APIError) { name = try parent.stored("identity/\(kind)/id/\(id)")?.data?["name"]?.stringValue } catch {
       guard error.status == 403, error.isFromServer else { throw error }
     }
+    if name?.hasPrefix(Self.parent) == true { return nil }
     if name == nil { name = try IdentityNames(parent).nameInAncestor(kind, id: id) }
     return name.map { Self.parent + $0 }
   }
@@ -41,9 +42,7 @@ struct IdentityNames {
       }
       return try IdentityNames(parent).id(kind, String(rest))
     }
-    guard !name.split(separator: "/").contains(".."),
-      let id = try client.stored("identity/\(kind)/name/\(name)")?.data?["id"]?.stringValue
-    else {
+    guard let id = try client.stored("identity/\(kind)/name/\(name)")?.data?["id"]?.stringValue else {
       throw .malformed("there is no \(kind) named \"\(name)\"")
     }
     return id

@@ -45,6 +45,8 @@ package struct APIClient {
   package var announce: (PendingApproval) -> Void = { _ in }
   /// For programs that repeat requests.
   package var heldRequests: HeldRequests?
+  /// See `withUntrustedPaths`.
+  var hasUntrustedPaths: Bool = false
   private let http: any HTTPClient
   let sleep: (TimeSpan) -> Void
   private let random: RandomSource
@@ -142,6 +144,9 @@ package struct APIClient {
     guard configuration.token.unicodeScalars.allSatisfy({ $0.value >= 0x20 && $0.value != 0x7F }) else {
       throw .malformed("configured Vault token contains non-printable characters and cannot be used")
     }
+    if hasUntrustedPaths, request.path.split(separator: "/").contains("..") {
+      throw .malformed("the path has the segment \"..\", which could lead anywhere")
+    }
     var outbound = assemble(request)
     if let showsInstead, !request.isPreflight {
       let isList = request.query.contains { $0.name == "list" && $0.value == "true" }
@@ -236,6 +241,7 @@ package struct APIClient {
       if configuration.overridesPolicy { headers.append(("X-Vault-Policy-Override", "true")) }
     }
     if let type = request.contentType { headers.append(("Content-Type", type)) }
+    if hasUntrustedPaths { headers.append(("X-Coffer-Untrusted-Path", "true")) }
     headers += configuration.headers
     return configuration.request(request.method, target: target, headers: headers, body: request.body)
   }

@@ -9,11 +9,11 @@ extension APIClient {
 
   package var inRootNamespace: APIClient { moved(to: "") }
 
-  /// For paths with names from a list, which tenants can choose. The server then keeps each path from leading to
-  /// `sys/` or `auth/token/` of another namespace.
+  /// For paths with names from a list, which tenants can choose. The client refuses `..` instead of resolving it, and
+  /// the server keeps each path from leading to `sys/` or `auth/token/` of another namespace.
   package var withUntrustedPaths: APIClient {
     var client: APIClient = self
-    client.configuration.headers.append(("X-Coffer-Untrusted-Path", "true"))
+    client.hasUntrustedPaths = true
     return client
   }
 

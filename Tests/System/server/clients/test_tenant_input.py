@@ -18,6 +18,8 @@ CONNECTION = {
     "verify_connection": False,
     "connection_url": "postgresql://user@127.0.0.1:1/db",
 }
+GROUPS = "identity/group/name"
+EACH_SERVER = pytest.mark.parametrize("dropped_header", ["", "x-coffer-untrusted-path"], ids=["coffer", "other-server"])
 
 
 @pytest.fixture
@@ -59,6 +61,13 @@ def test_the_name_of_a_group_leads_to_no_other_path(root, top, terminal):
     assert terminal.run("config", "plan", "all", VAULT_NAMESPACE=top).stdout == "No changes.\n"
 
 
+def test_a_member_named_like_one_from_above_is_exported_by_id(root, top, terminal):
+    entity = root.write(f"{top}/identity/entity", name="../ann")["id"]
+    root.write(f"{top}/a/identity/group/name/g", member_entity_ids=[entity])
+    terminal.run("config", "export", "all", VAULT_NAMESPACE=top)
+    assert entity in terminal.text("all/namespace-a.hcl")
+
+
 def test_only_the_groups_of_a_namespace_protect_its_policies(root, top, terminal):
     root.write("sys/policies/acl/operators", policy=EVERYTHING)
     operator = person(root, top, "operators")
@@ -98,14 +107,15 @@ def test_a_namespace_in_an_argument_is_no_success(top, terminal, command):
 
 
 class Swapping(http.server.BaseHTTPRequestHandler):
-    """Passes requests on. Before the first one for `lookup-self`, the tenant replaces its mount with a namespace."""
+    """Passes requests on. Before the first one for a certain key, the tenant replaces its mount with a namespace."""
 
     def do_GET(self):
-        root, tenant, dropped = self.server.scene
-        if self.path.endswith("old/auth/token/lookup-self") and f"{tenant}/old" not in self.server.swapped:
-            self.server.swapped.add(f"{tenant}/old")
+        root, tenant, key, dropped = self.server.scene
+        if self.path.partition("?")[0].endswith(f"old/{key}") and not self.server.has_swapped:
+            self.server.has_swapped = True
             root.request("DELETE", f"{tenant}/sys/mounts/old")
             root.write(f"{tenant}/sys/namespaces/old")
+            root.write(f"{tenant}/old/identity/group", name="../../../../../secret/data/prod")
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         headers = {name: value for name, value in self.headers.items() if name.lower() != dropped}
         with contextlib.closing(http.client.HTTPConnection("127.0.0.1", root.server.port, timeout=60)) as connection:
@@ -125,18 +135,18 @@ class Swapping(http.server.BaseHTTPRequestHandler):
 
 
 @contextlib.contextmanager
-def swapping(root, tenant, dropped_header=""):
+def swapping(root, tenant, key="auth/token/lookup-self", dropped_header=""):
     """The address of a proxy before the server."""
     root.write(f"{tenant}/sys/mounts/old", type="kv")
-    root.write(f"{tenant}/old/auth/token/lookup-self", a="b")
+    root.write(f"{tenant}/old/{key}" + ("/x" if key == GROUPS else ""), a="b")
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Swapping) as proxy:
-        proxy.scene, proxy.swapped = (root, tenant, dropped_header), set()
+        proxy.scene, proxy.has_swapped = (root, tenant, key, dropped_header), False
         threading.Thread(target=proxy.serve_forever, daemon=True).start()
         try:
             yield f"http://127.0.0.1:{proxy.server_port}"
         finally:
             proxy.shutdown()
-    assert proxy.swapped
+    assert proxy.has_swapped
 
 
 def test_a_copy_gives_a_tenant_no_token(root, top, terminal):
@@ -147,11 +157,24 @@ def test_a_copy_gives_a_tenant_no_token(root, top, terminal):
     assert root.answer("LIST", f"{top}/a/new/").status == 404
 
 
-@pytest.mark.parametrize("dropped_header", ["", "x-coffer-untrusted-path"], ids=["coffer", "other-server"])
+@EACH_SERVER
+def test_a_move_gives_a_tenant_no_secret_of_the_root(server, terminal, dropped_header):
+    root = Client(server, server.root)
+    root.write("secret/data/prod", data={"password": "of the root"})
+    root.write("sys/namespaces/a")
+    for mount in ("new", "secret"):
+        root.write(f"a/sys/mounts/{mount}", type="kv-v2")
+    with swapping(root, "a", GROUPS, dropped_header) as address:
+        terminal.run("kv", "mv", "a/old/", "a/new/", who=root, status=2, VAULT_ADDR=address)
+    assert root.answer("GET", "a/secret/data/prod").status == 404
+    assert root.read("secret/data/prod")["data"] == {"password": "of the root"}
+
+
+@EACH_SERVER
 def test_a_migration_gives_a_tenant_no_token(servers, terminal, dropped_header):
     old, new = (Client(server, server.root) for server in (servers.start(dev=True), servers.start(dev=True)))
     old.write("sys/namespaces/a")
-    with swapping(old, "a", dropped_header) as address:
+    with swapping(old, "a", dropped_header=dropped_header) as address:
         variables = {"VAULT_ADDR": new.server.url, "SOURCE_TOKEN": old.token}
         done = terminal.run("migrate", "vault", address, who=new, status=2, **variables)
     assert "old/auth/token/lookup-self" in done.stdout + done.stderr

@@ -42,7 +42,7 @@ struct PKIHealthCheckCommand: Command {
     }
     let lowest = try lowestStatus(call[indicator])
     let settings = try settings(call)
-    let client = try call.client()
+    let client = try call.client().withUntrustedPaths
     let mount = call.path()
     try call.showPolicy { policy in
       policy.allow(.read, .list, path: mount + "/*")

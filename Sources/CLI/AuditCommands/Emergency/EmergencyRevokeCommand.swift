@@ -184,7 +184,7 @@ struct EmergencyRevokeCommand: Command {
               token.isOwn ? "your own, will be kept" : "will be revoked"
             } else { "expired or revoked" }
           return [
-            reader.displayName, reader.last.rfc3339, String(reader.reads),
+            PlainText.oneLine(reader.displayName), reader.last.rfc3339, String(reader.reads),
             reader.addresses.sorted().joined(separator: ", "), token?.isRoot == true ? "root: " + state : state,
           ]
         }))

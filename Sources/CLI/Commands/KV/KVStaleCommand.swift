@@ -102,7 +102,7 @@ struct KVStaleCommand: Command {
     }
     return (mounts?.data?["secret"]?.objectValue?.members ?? []).filter { mount in
       mount.value["type"]?.stringValue == "kv" && mount.value["options"]?["version"]?.stringValue == "2"
-    }.map { (Invocation.trimmed($0.name), "") }
+    }.map { ($0.name.trimming("/"), "") }
   }
 
   private static func due(_ info: JSONObject) -> Timestamp? {

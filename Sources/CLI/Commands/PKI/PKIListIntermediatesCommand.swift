@@ -40,7 +40,7 @@ struct PKIListIntermediatesCommand: Command {
   private func mounts(_ call: Invocation, _ client: APIClient) throws(CommandFailure) -> [String] {
     let secret = try call.attempt("Unable to list the mounts") { () throws(APIError) in try client.read("sys/mounts") }
     return (secret?.data?.members ?? []).filter { $0.value["type"]?.stringValue == "pki" }.map {
-      Invocation.trimmed($0.name)
+      $0.name.trimming("/")
     }
   }
 

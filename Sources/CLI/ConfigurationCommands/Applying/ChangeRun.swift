@@ -27,7 +27,7 @@ struct ChangeRun {
     var writers: StringMap<ChangeWriter> = [:]
     for part in comparison.namespaces {
       // With the client of the block, so that a reference cannot hand a tenant a secret from above.
-      let resolver: SecretResolver = SecretResolver(environment: environment, client: part.client)
+      let resolver: SecretResolver = SecretResolver(environment: environment, client: part.client.withUntrustedPaths)
       let secrets: StringMap<String> = try resolver.secrets(of: part.changes)
       func resolve(_ reference: SecretReference) throws(ConfigurationFileError) -> String {
         guard let secret = secrets[reference.text] else {

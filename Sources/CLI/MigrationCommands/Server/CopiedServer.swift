@@ -19,11 +19,7 @@ struct CopiedServer {
 
   /// - Parameter namespace: below the client's own; empty, or with a slash at its end.
   func entering(_ namespace: String) -> CopiedServer {
-    if namespace.isEmpty { return self }
-    var inner: APIClient = client
-    let own: String = client.configuration.namespace.trimming("/")
-    inner.configuration.namespace = own.isEmpty || own == "root" ? namespace : own + "/" + namespace
-    return CopiedServer(call: call, client: inner, name: name)
+    namespace.isEmpty ? self : CopiedServer(call: call, client: client.entering(namespace), name: name)
   }
 
   /// Nil if nothing is there.

@@ -69,9 +69,8 @@ package struct ServerCopy {
   }
 
   private func copyNamespace(_ namespace: NamespaceSurvey.Found) throws {
-    // The parent is in the path: if it was refused, a server without any namespace would ignore the header.
-    let path: String = namespace.parent + "sys/namespaces/" + namespace.name
-    try target.write(path, ["custom_metadata": .object(namespace.metadata)])
+    try target.entering(namespace.parent).write(
+      "sys/namespaces/" + namespace.name, ["custom_metadata": .object(namespace.metadata)])
     log.count("namespaces")
     var inner: ServerCopy = self
     (inner.source, inner.target) = (source.entering(namespace.path), target.entering(namespace.path))
@@ -91,7 +90,7 @@ package struct ServerCopy {
     for (path, mount) in mounts {
       call.environment.writeErrorBytes(Array("Copying \(log.namespace)\(path)\n".utf8))
       if mount["type"] == "kv" {
-        let root = KVPath(mount: Invocation.trimmed(path), isVersioned: Self.type(of: mount) == "kv-v2", key: "")
+        let root = KVPath(mount: path.trimming("/"), isVersioned: Self.type(of: mount) == "kv-v2", key: "")
         try SecretCopy(copy: self, root: root).run()
       } else {
         try copySecretsEngine(path, Self.type(of: mount))

@@ -47,6 +47,8 @@ package struct APIClient {
   package var heldRequests: HeldRequests?
   /// See `withUntrustedPaths`.
   var hasUntrustedPaths: Bool = false
+  /// See `entering`.
+  var requiresNamespace: Bool = false
   private let http: any HTTPClient
   let sleep: (TimeSpan) -> Void
   private let random: RandomSource
@@ -242,6 +244,7 @@ package struct APIClient {
     }
     if let type = request.contentType { headers.append(("Content-Type", type)) }
     if hasUntrustedPaths { headers.append(("X-Coffer-Untrusted-Path", "true")) }
+    if requiresNamespace { headers.append(("X-Coffer-Require-Namespace", "true")) }
     headers += configuration.headers
     return configuration.request(request.method, target: target, headers: headers, body: request.body)
   }

@@ -2,9 +2,12 @@ package import JSONText
 internal import Primitives
 
 extension APIClient {
-  /// A client for a namespace below this one's.
+  /// A client for a namespace below this one's. It must exist, also on a server that still ignores the header.
   package func entering(_ path: String) -> APIClient {
-    moved(to: NamespaceHeader.prefix(configuration.namespace) + (path.isEmpty ? "" : path.trimming("/") + "/"))
+    var client: APIClient = moved(
+      to: NamespaceHeader.prefix(configuration.namespace) + (path.isEmpty ? "" : path.trimming("/") + "/"))
+    if !path.isEmpty { client.requiresNamespace = true }
+    return client
   }
 
   package var inRootNamespace: APIClient { moved(to: "") }
@@ -34,7 +37,7 @@ extension APIClient {
     return false
   }
 
-  private func moved(to namespace: String) -> APIClient {
+  package func moved(to namespace: String) -> APIClient {
     var client: APIClient = self
     client.configuration.namespace = namespace
     return client

@@ -16,6 +16,13 @@ extension Exchange {
     }
   }
 
+  /// Before the first namespace exists, a program that works for a tenant must not read or write the root instead.
+  func checkIgnoredHeader() throws {
+    if request.headers.values("x-coffer-require-namespace").isEmpty { return }
+    try node.composition.cluster?.confirmReads()
+    throw NamespaceTree.notFound
+  }
+
   /// While a program copies the keys of a tenant's mount `kv/`, the tenant can replace it with a namespace `kv`. The key
   /// `auth/token/lookup-self` would then hold the program's own token.
   func checkUntrustedPath() throws(EngineError) {

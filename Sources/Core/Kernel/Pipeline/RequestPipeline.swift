@@ -179,6 +179,8 @@ final class Exchange {
       try enter(target)
       pathNamesNamespace = relative.utf8.count != request.path.utf8.count
       if pathNamesNamespace { request = request.withPath(relative) }
+    } else if request.namespaceHeader != .root {
+      try checkIgnoredHeader()
     }
     try findRoute()
     if pathNamesNamespace { try checkUntrustedPath() }

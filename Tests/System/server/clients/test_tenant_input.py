@@ -181,6 +181,35 @@ def test_a_migration_gives_a_tenant_no_token(servers, terminal, dropped_header):
     assert "a/old/" not in new.read("sys/mounts") and new.answer("LIST", "a/old/").status == 404
 
 
+def test_the_first_tenant_gets_no_secret_of_the_root(server, terminal):
+    root = Client(server, server.root)
+    root.write("secret/data/db", data={"password": "of the root"})
+    mount = 'mount "kv" {\n type = "kv"\n description = "${kv.secret/db#password}"\n}'
+    terminal.put("main.hcl", f'namespace "a" {{\n{mount}\n}}\n')
+    assert "namespace not found" in terminal.run("config", "apply", who=root, status=1, VAULT_ADDR=server.url).stderr
+    assert root.answer("LIST", "sys/namespaces").status == 404
+
+
+def test_a_migration_writes_nothing_of_a_refused_tenant_to_the_root(servers, terminal):
+    old, new = (Client(server, server.root) for server in (servers.start(dev=True), servers.start(dev=True)))
+    old.write("sys/namespaces/a")
+    old.write("a/sys/namespaces/b")
+    old.write("a/b/sys/policies/acl/all", policy=EVERYTHING)
+    new.write("sys/mounts/a", type="kv")
+    variables = {"VAULT_ADDR": new.server.url, "SOURCE_TOKEN": old.token}
+    terminal.run("migrate", "vault", old.server.url, who=new, status=2, **variables)
+    assert "all" not in new.request("LIST", "sys/policies/acl")["data"]["keys"]
+    assert new.answer("LIST", "a/").status == 404
+
+
+def test_a_migration_keeps_the_name_of_a_mount(servers, terminal):
+    old, new = (Client(server, server.root) for server in (servers.start(dev=True), servers.start(dev=True)))
+    old.write("sys/mounts/%C2%A0kv", type="kv")
+    old.write("%C2%A0kv/x", a="b")
+    terminal.run("migrate", "vault", old.server.url, who=new, VAULT_ADDR=new.server.url, SOURCE_TOKEN=old.token)
+    assert new.read("%C2%A0kv/x") == {"a": "b"}
+
+
 def test_the_advice_of_doctor_runs_nothing_of_a_tenant(root, top, terminal):
     for name in ("$(false)", "-help"):
         root.write(f"{top}/a/sys/auth/{name}", type="jwt")

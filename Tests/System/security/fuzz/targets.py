@@ -407,8 +407,11 @@ class Targets(contextlib.ExitStack):
         self.issuer.documents[path] = text
         field = {"/keys": {"jwks_url": self.issuer.url + path}}.get(path, {"oidc_discovery_url": self.issuer.url})
         self.send("POST", "/v1/auth/issuer/config", field)
-        self.send("POST", "/v1/auth/issuer/login", {"role": "fuzz", "jwt": self.signed_token}, token=None)
+        login = self.exchange("POST", "/v1/auth/issuer/login", {"role": "fuzz", "jwt": self.signed_token}, token=None)
         self.issuer.documents.clear()
+        # Most logins succeed, and the server has its storage in memory.
+        if login.status == 200:
+            self.send("POST", "/v1/auth/token/revoke", {"token": login.json["auth"]["client_token"]})
 
     def ciphertext(self, hostile):
         """Damaged as texts, or inside; nothing but the text that went in may come out."""

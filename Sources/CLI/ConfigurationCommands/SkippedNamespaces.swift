@@ -15,9 +15,10 @@ struct SkippedNamespaces {
 
   mutating func add(locked path: String) { skipped.append((path, "locked")) }
 
-  /// - Throws: the error, unless the server has refused a request to a descendant.
+  /// - Throws: the error, unless the server has refused or held a request to a descendant.
   mutating func add(_ path: String, after error: APIError) throws(APIError) {
-    guard !path.isEmpty, error.isFromServer else { throw error }
+    let isHeld: Bool = if case .needsApproval = error { true } else { false }
+    guard !path.isEmpty, error.isFromServer || isHeld else { throw error }
     skipped.append((path, PlainText.oneLine(error.summary)))
   }
 }

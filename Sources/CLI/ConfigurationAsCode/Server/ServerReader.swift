@@ -105,7 +105,7 @@ package struct ServerReader {
     for key in keys.compactMap(\.stringValue).sorted() {
       if !key.hasSuffix("/") {
         found.append(key)
-      } else if key != "/" {
+      } else if key != "/", key != "./" {
         found += try names(below: "\(path)/\(key.dropLast())").map { key + $0 }
       }
     }

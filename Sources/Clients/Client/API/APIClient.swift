@@ -73,7 +73,13 @@ package struct APIClient {
   }
 
   package func list(_ path: String) throws(APIError) -> Secret? {
-    try secret(APIRequest("GET", path, query: [("list", "true")]), absentIsNil: true)
+    let list: Secret? = try secret(APIRequest("GET", path, query: [("list", "true")]), absentIsNil: true)
+    guard hasUntrustedPaths, let names: [JSONValue] = list?.data?["keys"]?.arrayValue else { return list }
+    // In a path, these lead to the folder itself, so a walk would never end.
+    if let name: String = ["/", "./", "."].first(where: { names.contains(.string($0)) }) {
+      throw .malformed("it has the name \"\(name)\", which only a percent-encoded path can reach; delete that")
+    }
+    return list
   }
 
   package func put(_ path: String, _ body: JSONObject?) throws(APIError) -> Secret? {

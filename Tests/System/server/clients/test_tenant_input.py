@@ -10,7 +10,7 @@ import uuid
 import pytest
 
 from harness.client import Client
-from harness.people import person
+from harness.people import controlled_rule, person
 
 EVERYTHING = 'path "*" { capabilities = ["create", "read", "update", "delete", "list", "sudo"] }'
 CONNECTION = {
@@ -80,15 +80,17 @@ def test_only_the_groups_of_a_namespace_protect_its_policies(root, top, terminal
     assert '- policy "old"\n' in done.stdout and 'Kept policy "old" in a/' in done.stderr
 
 
-def test_a_tenant_that_denies_the_operator_holds_up_nobody_else(root, top, terminal):
+@pytest.mark.parametrize("rule", ['path "*" { capabilities = ["deny"] }', controlled_rule("*")], ids=["deny", "factor"])
+def test_a_tenant_that_restricts_the_operator_holds_up_nobody_else(root, top, terminal, rule):
     root.write("sys/policies/acl/operators", policy=EVERYTHING)
     operator = person(root, top, "operators")
-    root.write(f"{top}/a/sys/policies/acl/out", policy='path "*" { capabilities = ["deny"] }')
+    root.write(f"{top}/a/sys/policies/acl/out", policy=rule)
     root.write(f"{top}/a/identity/group/name/g", member_entity_ids=[operator.entity], policies=["out"])
     terminal.put("main.hcl", 'mount "own" { type = "kv" }\nnamespace "a" {\n mount "kv" { type = "kv" }\n}\n')
     for command in (["apply", "main.hcl"], ["export", "all"]):
         done = terminal.run("config", *command, who=operator, status=2, VAULT_NAMESPACE=top)
-        assert "these namespaces: a/ (status 403" in done.stderr
+        reason = done.stderr.partition("these namespaces: a/ (")[2]
+        assert ("status 403" if "deny" in rule else "needs approval") in reason
     assert 'mount "own"' in terminal.text("all/mounts.hcl")
 
 
@@ -179,6 +181,13 @@ def test_a_migration_gives_a_tenant_no_token(servers, terminal, dropped_header):
         done = terminal.run("migrate", "vault", address, who=new, status=2, **variables)
     assert "old/auth/token/lookup-self" in done.stdout + done.stderr
     assert "a/old/" not in new.read("sys/mounts") and new.answer("LIST", "a/old/").status == 404
+
+
+@pytest.mark.parametrize("key", ["%2e", "%2e%2Fx", "a%2F%2Fb"])
+def test_a_copy_ends_at_a_name_that_leads_to_its_own_folder(root, top, terminal, key):
+    root.write(f"{top}/sys/mounts/kv", type="kv")
+    root.write(f"{top}/kv/old/{key}", a="b")
+    assert "percent-encoded" in terminal.run("kv", "cp", f"{top}/kv/old/", f"{top}/kv/new/", status=2).stderr
 
 
 def test_the_first_tenant_gets_no_secret_of_the_root(server, terminal):

@@ -38,5 +38,9 @@ struct ApprovalMessage {
 
   private func reason(_ name: String) -> String { field(name).isEmpty ? "" : ": " + PlainText.quoted(field(name)) }
 
-  private func field(_ name: String) -> String { Notice.withoutMarkup(metadata[name] ?? "") }
+  /// Requesters choose paths and reasons. Chats read `<URL|text>` and `[text](URL)` as links that hide their target.
+  private func field(_ name: String) -> String {
+    PlainText.oneLine(metadata[name] ?? "").replacing("<", with: "‹").replacing(">", with: "›").replacing(
+      "](", with: "] (")
+  }
 }

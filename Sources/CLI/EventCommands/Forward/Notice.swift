@@ -49,16 +49,11 @@ struct Notice: Sendable, Equatable {
     ]
   }
 
-  /// Users choose paths and reasons. Chats read `<URL|text>` and `[text](URL)` as links that hide their target.
-  static func withoutMarkup(_ text: String) -> String {
-    PlainText.oneLine(text).replacing("<", with: "‹").replacing(">", with: "›").replacing("](", with: "] (")
-  }
-
   /// A sentence for people.
   var message: String {
-    func field(_ name: String) -> String { Self.withoutMarkup(metadata[name] ?? "") }
+    func field(_ name: String) -> String { metadata[name] ?? "" }
     if let text = ApprovalMessage(metadata: metadata).text(type) { return text }
-    let path: String = Self.withoutMarkup(namespace + self.path)
+    let path: String = namespace + self.path
     let command: String = "coffer read " + (path.hasPrefix("-") ? "-- " : "") + PlainText.shellWord(path)
     switch type {
     case Self.gapType:

@@ -33,11 +33,11 @@ struct EventForwardingTests {
 
   @Test func leavesOutTheIDOfALease() throws { #expect(try event("1").metadata == ["a": "b"]) }
 
-  @Test func namesAreNeitherMarkupNorCode() throws {
+  @Test func aPathInACommandIsNoCode() throws {
     let line = #"{"id":"1","data":{"event_type":"snapshot/failed","event":{"metadata":"#
-    let metadata = #"{"name":"<!channel>","data_path":"$(x)"}}}}"#
+    let metadata = #"{"name":"daily","data_path":"$(x)"}}}}"#
     let notice = try #require(Notice(line: Array((line + metadata).utf8)))
-    #expect(notice.message == "The snapshot ‹!channel› has failed: coffer read '$(x)'")
+    #expect(notice.message == "The snapshot daily has failed: coffer read '$(x)'")
   }
 
   @Test func pausesDoubleAndTheOrderStays() throws {

@@ -56,7 +56,7 @@ package enum YAMLWriter {
   private static func scalar(_ text: String, indent: Int) -> String {
     if isAmbiguous(text) || !text.unicodeScalars.allSatisfy(isPrintable) { return doubleQuoted(text) }
     if text.contains("\n") { return literal(text, indent: indent) ?? doubleQuoted(text) }
-    return isPlain(text) ? text : "'" + text.flatMap { $0 == "'" ? "''" : String($0) } + "'"
+    return isPlain(text) ? text : "'" + text.replacing("'", with: "''") + "'"
   }
 
   /// Writes a literal block. Returns nil if the text would change in this form.

@@ -31,21 +31,21 @@ package enum RequestRendering: Sendable {
       if name == "X-Vault-Token" {
         words += ["-H", "\"\(name): $(\(program) print token)\""]
       } else {
-        let escaped = value.flatMap { "\\\"$`".contains($0) ? "\\\($0)" : String($0) }
-        words += ["-H", "\"\(name): \(String(escaped))\""]
+        words += ["-H", doubleQuoted("\(name): \(value)", alsoEscaping: ["$", "`"])]
       }
     }
-    if let body = request.body {
-      let text = String(decoding: body, as: UTF8.self)
-      words += [
-        "-d", "'" + text.split(separator: "'", omittingEmptySubsequences: false).joined(separator: #"'"'"'"#) + "'",
-      ]
-    }
-    return (words + [request.url]).joined(separator: " ")
+    if let body = request.body { words += ["-d", quoted(String(decoding: body, as: UTF8.self))] }
+    // Vault never quotes the URL, and scripts cut it out of the line.
+    let isPlain: Bool = request.url.utf8.allSatisfy { $0.isASCIIAlphanumeric || "-._~:/?[]@%+,=".utf8.contains($0) }
+    return (words + [isPlain ? request.url : quoted(request.url)]).joined(separator: " ")
   }
 
-  private static func quoted(_ path: String) -> String {
-    "'" + path.split(separator: "'", omittingEmptySubsequences: false).joined(separator: #"'"'"'"#) + "'"
+  private static func quoted(_ text: String) -> String { "'" + text.replacing("'", with: #"'"'"'"#) + "'" }
+
+  private static func doubleQuoted(_ text: String, alsoEscaping others: [String] = []) -> String {
+    let special: [String] = ["\\", "\""] + others
+    let escaped: String = special.reduce(text) { $0.replacing($1, with: "\\" + $1) }
+    return "\"\(escaped)\""
   }
 
   private static func policy(_ method: String, path: String, isList: Bool, needsSudo: Bool) -> String {
@@ -62,7 +62,6 @@ package enum RequestRendering: Sendable {
   /// A rule of a policy.
   package static func rule(path: String, _ capabilities: [String]) -> String {
     let list = capabilities.map { "\"\($0)\"" }.joined(separator: ", ")
-    let shown = path.flatMap { $0 == "\"" || $0 == "\\" ? "\\\($0)" : String($0) }
-    return "path \"\(String(shown))\" {\n  capabilities = [\(list)]\n}"
+    return "path \(doubleQuoted(path)) {\n  capabilities = [\(list)]\n}"
   }
 }

@@ -1,3 +1,4 @@
+internal import CommandFramework
 internal import JSONText
 internal import Primitives
 

@@ -54,7 +54,7 @@ struct Notice: Sendable, Equatable {
     func field(_ name: String) -> String { metadata[name] ?? "" }
     if let text = ApprovalMessage(metadata: metadata).text(type) { return text }
     let path: String = namespace + self.path
-    let command: String = "coffer read " + (path.hasPrefix("-") ? "-- " : "") + PlainText.shellWord(path)
+    let command: String = AdvisedCommand().text("read", path)
     switch type {
     case Self.gapType:
       let time = field("from").isEmpty ? "before" : "from \(field("from")) to"

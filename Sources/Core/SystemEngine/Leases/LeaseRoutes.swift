@@ -132,8 +132,21 @@ extension SystemEngine {
 
   private static func revoke(_ id: String, _ call: Call) throws -> Reply {
     let sync = try call[Fields.sync] ?? true
+    try refuseNamespacePath(before: id, call)
     try call.leases.revoke(id, sync: sync, now: call.now)
     return Reply(.none, status: sync ? 204 : 202)
+  }
+
+  /// Other paths can begin with a namespace, but a lease's ID cannot. The revocation of an unknown ID succeeds, so the
+  /// caller would believe that the secret is gone.
+  private static func refuseNamespacePath(before id: String, _ call: Call) throws {
+    var path: String = ""
+    for name: String in try call.namespace.path.names.reversed() {
+      path = "\(name)/\(path)"
+      guard let rest: Substring = id.after(prefix: path), try call.leases.summary(String(rest), now: call.now) != nil
+      else { continue }
+      throw EngineError.invalid("\(path) is a namespace: give the lease's ID without it")
+    }
   }
 
   /// The path of a token has the user's name as it was typed, so one name can have several prefixes.

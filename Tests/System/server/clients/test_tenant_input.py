@@ -108,6 +108,20 @@ def test_a_namespace_in_an_argument_is_no_success(top, terminal, command):
     assert "a/ is a namespace" in terminal.run(*command.split(), status=2, VAULT_NAMESPACE=top).stderr
 
 
+def test_a_namespace_before_a_lease_is_no_success(root, top, terminal):
+    # This mount has the name of its namespace, so the true ID begins with it, too.
+    root.write(f"{top}/a/sys/mounts/a", type="ssh")
+    root.write(f"{top}/a/a/roles/r", key_type="otp", default_user="ann", cidr_list="127.0.0.0/8")
+    lease = root.request("POST", f"{top}/a/a/creds/r", {"ip": "127.0.0.1"})["lease_id"]
+    for namespace, path in ((top, "a/"), ("", f"{top}/a/")):
+        done = terminal.run("lease", "revoke", path + lease, status=2, VAULT_NAMESPACE=namespace)
+        assert f"{path} is a namespace" in done.stderr
+    terminal.run("lease", "lookup", lease)
+    terminal.run("lease", "revoke", "-sync", lease)
+    assert "invalid lease" in terminal.run("lease", "lookup", lease, status=2).stderr
+    terminal.run("lease", "revoke", lease)
+
+
 class Swapping(http.server.BaseHTTPRequestHandler):
     """Passes requests on. Before the first one for a certain key, the tenant replaces its mount with a namespace."""
 

@@ -26,10 +26,10 @@ extension Exchange {
   /// While a program copies the keys of a tenant's mount `kv/`, the tenant can replace it with a namespace `kv`. The key
   /// `auth/token/lookup-self` would then hold the program's own token.
   func checkUntrustedPath() throws(EngineError) {
-    guard let entry: MountEntry = mountSnapshot?.entry, BuiltinMounts.isOfTenant(entry),
+    guard let found: MountSnapshot = mountSnapshot, BuiltinMounts.isOfTenant(found.entry),
       !request.headers.values("x-coffer-untrusted-path").isEmpty
     else { return }
-    throw .invalid("the path leads to \(entry.requestPath) of the namespace \(namespace.path), and not to an engine")
+    throw .invalid("the path leads to \(found.requestPath) of the namespace \(namespace.path), and not to an engine")
   }
 
   /// - Throws: if the namespace is locked, or does not have the route.

@@ -118,3 +118,15 @@ def test_a_shared_link_names_the_namespace_of_its_sender(site, person):
     wrapped = site.root.request("POST", "team/sys/wrapping/wrap", {"a": "b"}, [("X-Vault-Wrap-TTL", "600")])
     person.go("/ui/open#" + wrapped["wrap_info"]["token"])
     person.await_text("It comes from the namespace team/")
+
+
+def test_a_mount_that_has_become_a_namespace_shows_no_token(site, person):
+    site.root.write("sys/mounts/old", type="kv")
+    site.root.write("old/auth/token/lookup-self", a="b")
+    person.log_in(to="/ui/secrets/old/auth/token/")
+    person.element("lookup-self")
+    person.await_quiet()
+    site.root.request("DELETE", "sys/mounts/old")
+    site.root.write("sys/namespaces/old")
+    person.press("lookup-self")
+    person.await_text("not to an engine")

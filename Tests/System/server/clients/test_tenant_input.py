@@ -233,6 +233,20 @@ def test_a_migration_keeps_the_name_of_a_mount(servers, terminal):
     assert new.read("%C2%A0kv/x") == {"a": "b"}
 
 
+def test_commands_for_all_mounts_keep_their_names(root, top, terminal):
+    root.write(f"{top}/sys/mounts/%C2%A0kv", type="kv-v2")
+    root.write(f"{top}/%C2%A0kv/data/x", data={"a": "b"})
+    root.write(f"{top}/%C2%A0kv/metadata/x", custom_metadata={"rotation_interval": "90d"})
+    stale = terminal.run("kv", "stale", "-all", "-format=json", VAULT_NAMESPACE=top)
+    assert list(json.loads(stale.stdout)) == ["\xa0kv/x"]
+
+    for mount in ("pki", "%C2%A0pki"):
+        root.write(f"{top}/sys/mounts/{mount}", type="pki")
+        issuer = root.write(f"{top}/{mount}/root/generate/internal", common_name="ca", key_type="ec")["issuer_id"]
+    listed = terminal.run("pki", "list-intermediates", "-format=json", "pki/issuer/default", VAULT_NAMESPACE=top)
+    assert json.loads(listed.stdout)[f"\xa0pki/issuer/{issuer}"] is False
+
+
 def test_the_advice_of_doctor_runs_nothing_of_a_tenant(root, top, terminal):
     for name in ("$(false)", "-help"):
         root.write(f"{top}/a/sys/auth/{name}", type="jwt")

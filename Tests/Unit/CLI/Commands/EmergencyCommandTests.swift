@@ -1,3 +1,4 @@
+import Primitives
 import Testing
 
 @Suite struct EmergencyCommandTests {
@@ -81,6 +82,15 @@ import Testing
     #expect(fixture.run("emergency", "revoke", "-dry-run", "secret/app") == 0, "\(fixture.errors)")
     #expect(fixture.output.contains("in versions 1, 2, 3, since 2023-11-01T00:00:00Z"))
     #expect(fixture.body(4) == #"{"hashes":["h3","h2","h1"]}"#)
+  }
+
+  @Test func theNameOfAReaderCannotHideOtherLines() {
+    reporting()
+    let entry = read("h1", "2023-11-02T00:00:00Z").replacing("eve", with: #"eve\u001b[2J\nann"#)
+    fixture.files["/log/audit.log"] = Array(entry.utf8)
+    #expect(fixture.run("emergency", "revoke", "-dry-run", "secret/app") == 0, "\(fixture.errors)")
+    #expect(fixture.output.contains("eve [2J ann"))
+    #expect(!fixture.output.utf8.contains(0x1B))
   }
 
   @Test func namesVersionsThatItCannotCompare() {

@@ -76,6 +76,11 @@ CURLcode coffer_curl_set_receiver(CURL *easy, CURLoption option, curl_write_call
   return lib.curl_easy_setopt(easy, option, receiver);
 }
 
+CURLcode coffer_curl_set_before_sending(CURL *easy, curl_prereq_callback callback, void *context) {
+  CURLcode code = lib.curl_easy_setopt(easy, CURLOPT_PREREQDATA, context);
+  return code != CURLE_OK ? code : lib.curl_easy_setopt(easy, CURLOPT_PREREQFUNCTION, callback);
+}
+
 CURLcode coffer_curl_set_socket_opener(CURL *easy, curl_opensocket_callback opener, void *context) {
   CURLcode code = lib.curl_easy_setopt(easy, CURLOPT_OPENSOCKETDATA, context);
   return code != CURLE_OK ? code : lib.curl_easy_setopt(easy, CURLOPT_OPENSOCKETFUNCTION, opener);

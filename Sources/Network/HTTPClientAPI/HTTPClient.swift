@@ -33,9 +33,14 @@ package struct HTTPClientError: Error, Sendable, Equatable, CustomStringConverti
   package let kind: Kind
   /// Never contains bodies, headers or credentials of the URL.
   package let description: String
+  /// False if the server has certainly done nothing. The kind does not tell: time can run out while connecting, and a
+  /// server can get a request, end, and be unreachable for the repetition.
+  package var mayHaveArrived: Bool
 
-  package init(_ kind: Kind, _ description: String) {
+  /// - Parameter mayHaveArrived: by default, what is usual for the kind.
+  package init(_ kind: Kind, _ description: String, mayHaveArrived: Bool? = nil) {
     self.kind = kind
     self.description = description
+    self.mayHaveArrived = mayHaveArrived ?? ![.invalidRequest, .unreachable, .tls].contains(kind)
   }
 }

@@ -16,6 +16,9 @@ package struct OutboundRequest: Sendable {
   package var unixSocket: String?
   /// No later request uses the same connection.
   package var closesConnection = false
+  /// False if the request must not take effect twice. Otherwise it is sent again on a new connection if a kept one ends
+  /// without a response, because servers close idle connections at any time.
+  package var isIdempotent: Bool = true
   /// Called about twice a second while the request waits, on the client's thread, so it must not wait itself. If it
   /// returns true, the request ends as `interrupted`.
   package var isObsolete: (@Sendable () -> Bool)?
@@ -30,6 +33,9 @@ package struct OutboundRequest: Sendable {
     self.headers = headers
     self.body = body
   }
+
+  /// In Coffer's API, all other methods can act twice, even PUT.
+  package var isRead: Bool { ["GET", "HEAD", "LIST", "SCAN"].contains(method) }
 }
 
 /// Which servers to trust, and the client's own certificate.

@@ -50,7 +50,7 @@ package struct Retries: Sendable {
 
     package init?(_ error: HTTPClientError) {
       guard [.unreachable, .timeout, .interrupted].contains(error.kind) else { return nil }
-      self = error.kind == .unreachable ? .notBegun : .unknown
+      self = error.mayHaveArrived ? .unknown : .notBegun
     }
   }
 
@@ -80,10 +80,10 @@ package struct Retries: Sendable {
 
   /// The same for a request that is sent again as it is.
   package func send(
-    _ request: OutboundRequest, with http: any HTTPClient, isIdempotent: Bool = true,
+    _ request: OutboundRequest, with http: any HTTPClient,
     failure: (OutboundResponse) -> Failure? = { Failure(status: $0.status) }
   ) throws(HTTPClientError) -> OutboundResponse {
-    do { return try send(isIdempotent: isIdempotent, failure: failure) { try http.send(request) } } catch {
+    do { return try send(isIdempotent: request.isIdempotent, failure: failure) { try http.send(request) } } catch {
       throw error as? HTTPClientError ?? HTTPClientError(.interrupted, "\(error)")
     }
   }

@@ -29,12 +29,7 @@ package struct AccountError: AccountFailure, Equatable {
   }
 
   package init(_ error: HTTPClientError, _ message: String) {
-    let effect: Effect =
-      switch error.kind {
-      case .invalidRequest, .unreachable, .tls: .none
-      case .timeout, .tooLarge, .interrupted: .unknown
-      }
-    self.init(message, effect: effect, isUnavailable: true)
+    self.init(message, effect: error.mayHaveArrived ? .unknown : .none, isUnavailable: true)
   }
 
   /// The error response to a request.

@@ -15,7 +15,9 @@ package struct RetryingClient: HTTPClient {
   }
 
   package func send(_ request: OutboundRequest) throws(HTTPClientError) -> OutboundResponse {
-    try Retries.brief.send(request, with: http, isIdempotent: isIdempotent(request), failure: Self.failure)
+    var marked: OutboundRequest = request
+    marked.isIdempotent = isIdempotent(request)
+    return try Retries.brief.send(marked, with: http, failure: Self.failure)
   }
 
   package func stream(

@@ -82,7 +82,7 @@ extension ClusterNode {
       outbound.limits.total = .hours(1)
       return nil
     } catch let refused as Refused {
-      guard refused.response?[header: ForwardedRequest.refusal] != nil else { return .notBegun }
+      guard refused.response?[header: ForwardedRequest.refusal] != nil else { return .repeatable }
     } catch {
       return .answer(.error((error as? SpoolError)?.isFull == true ? 507 : 500, "\(error)"))
     }
@@ -91,7 +91,7 @@ extension ClusterNode {
       return .answer(.redirect(request, toLeader: status.leader?.apiAddress ?? ""))
     }
     var body: [UInt8] = []
-    guard (try? file.read { body += $0 }) != nil else { return .notBegun }
+    guard (try? file.read { body += $0 }) != nil else { return .repeatable }
     outbound.body = body
     return nil
   }

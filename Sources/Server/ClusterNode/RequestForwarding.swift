@@ -24,7 +24,7 @@ extension ClusterNode: RequestForwarder {
         case .answer(let response): return response
         case .unknown:
           return .error(503, "the connection to the leader broke: the request may have been processed or not")
-        case .notBegun: break
+        case .repeatable: break
         }
       }
       guard !end.hasPassed else { break }
@@ -45,8 +45,8 @@ extension ClusterNode: RequestForwarder {
 
   enum ForwardingOutcome {
     case answer(HTTPResponse)
-    /// The leader certainly did not begin to process the request, so another node can.
-    case notBegun
+    /// The leader certainly did not begin to process the request, or it is a read. So another node can.
+    case repeatable
     case unknown
   }
 
@@ -54,6 +54,7 @@ extension ClusterNode: RequestForwarder {
     let query = request.query.isEmpty ? "" : "?" + request.query
     var outbound = PeerNetwork.request(request.method, request.path + query, to: leader, links.identity)
     ForwardedRequest.write(request, to: &outbound)
+    outbound.isIdempotent = outbound.isRead
     outbound.limits.connect = .seconds(1)
     outbound.limits.total = Self.answerTimeout
     outbound.limits.responseBytes = 256 << 20
@@ -62,12 +63,10 @@ extension ClusterNode: RequestForwarder {
     do throws(HTTPClientError) {
       let response = try http.send(outbound)
       return response[header: ForwardedRequest.refusal] == nil
-        ? .answer(ForwardedRequest.response(response)) : .notBegun
+        ? .answer(ForwardedRequest.response(response)) : .repeatable
     } catch {
-      switch error.kind {
-      case .unreachable, .invalidRequest, .tls: return .notBegun
-      case .timeout, .tooLarge, .interrupted: return .unknown
-      }
+      let isLeaderGone: Bool = error.kind == .unreachable || error.kind == .tls
+      return !error.mayHaveArrived || (outbound.isIdempotent && isLeaderGone) ? .repeatable : .unknown
     }
   }
 

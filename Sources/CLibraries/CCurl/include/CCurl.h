@@ -19,6 +19,8 @@ CURLcode coffer_curl_set_pointer(CURL *easy, CURLoption option, void *value);
 CURLcode coffer_curl_set_blob(CURL *easy, CURLoption option, const void *bytes, size_t count);
 CURLcode coffer_curl_set_receiver(CURL *easy, CURLoption option, curl_write_callback receiver);
 CURLcode coffer_curl_set_socket_opener(CURL *easy, curl_opensocket_callback opener, void *context);
+// The callback runs each time that a connection is ready for the request, before any of its bytes are sent.
+CURLcode coffer_curl_set_before_sending(CURL *easy, curl_prereq_callback callback, void *context);
 // Can be longer than its type, so Swift must not copy it.
 const void *coffer_curl_socket_address(const struct curl_sockaddr *target);
 // Has the system close connections on which sent bytes were not confirmed for so long (tcp(7), TCP_USER_TIMEOUT).

@@ -27,10 +27,9 @@ package struct AWSService: Sendable {
   }
 
   /// Signs and sends the request, again if it fails for a reason that passes. Returns the response whatever its status.
-  /// - Parameter isIdempotent: false if the request must not take effect twice.
-  package func send(_ request: OutboundRequest, isIdempotent: Bool = true) throws(AWSError) -> OutboundResponse {
+  package func send(_ request: OutboundRequest) throws(AWSError) -> OutboundResponse {
     do {
-      return try retries.send(isIdempotent: isIdempotent, failure: Self.passingFailure) {
+      return try retries.send(isIdempotent: request.isIdempotent, failure: Self.passingFailure) {
         try http.send(try sign(request))
       }
     } catch { throw failure(error) }

@@ -77,6 +77,8 @@ package struct ClientConfiguration: Sendable {
     request.tls = tls
     request.proxy = proxy
     request.closesConnection = closesConnections
+    // Whoever allows retries accepts that a write may act twice.
+    request.isIdempotent = request.isRead || retries.limit > 0
     request.limits.connect = timeout
     request.limits.total = timeout
     request.limits.idle = longestSilence

@@ -124,11 +124,7 @@ extension KubernetesError {
   /// The URL's query can be long; method and path tell which request it was.
   init(_ error: HTTPClientError, _ call: APICall) {
     let reason =
-      switch error.kind {
-      case .tooLarge: Self.tooLargeResponse
-      case .invalidRequest, .unreachable, .tls: Self.notSent
-      case .timeout, .interrupted: ""
-      }
+      if error.kind == .tooLarge { Self.tooLargeResponse } else if error.mayHaveArrived { "" } else { Self.notSent }
     self.init(
       status: 0, reason: reason,
       "\(call.method) \(call.path): no response from the Kubernetes API server: \(error)")

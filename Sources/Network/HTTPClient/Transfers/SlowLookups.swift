@@ -70,7 +70,7 @@ final class SlowLookups: Sendable {
   }
 
   private static func timeout(_ host: String) -> HTTPClientError {
-    HTTPClientError(.timeout, "dial tcp: lookup \(host): i/o timeout")
+    HTTPClientError(.timeout, "dial tcp: lookup \(host): i/o timeout", mayHaveArrived: false)
   }
 
   private static func lookUp(_ host: String) -> Result<[String], HTTPClientError> {

@@ -37,6 +37,8 @@ final class Transfer: @unchecked Sendable {
   /// At the last look.
   private var sentBytes = 0
   private(set) var isTooLarge = false
+  private var hasBegunSending: Bool = false
+  private(set) var hasRefusedRepetition: Bool = false
   private let shared: Locked<Shared>
 
   init(_ request: OutboundRequest, to url: TargetURL, _ handle: EasyHandle, isStream: Bool) {
@@ -76,9 +78,7 @@ final class Transfer: @unchecked Sendable {
 
   /// After a timeout: whether the lookup of the host took more than half of the time for connecting.
   var wasDelayedByLookup: Bool {
-    guard coffer_curl_size(handle.pointer, CURLINFO_PRETRANSFER_TIME_T) == 0, !deadlines.isConnected else {
-      return false
-    }
+    if hasBegunSending { return false }
     let microseconds = coffer_curl_size(handle.pointer, CURLINFO_NAMELOOKUP_TIME_T)
     return microseconds == 0 || microseconds > request.limits.connect.nanoseconds / 2000
   }
@@ -86,6 +86,13 @@ final class Transfer: @unchecked Sendable {
   // MARK: The loop's thread
 
   var hasResponse: Bool { shared.withLock { $0.response.hasStarted } }
+
+  /// Returns false if the request must not be sent. libcurl would repeat any request, whatever its method is.
+  func beginSending() -> Bool {
+    hasRefusedRepetition = hasBegunSending && !request.isIdempotent
+    hasBegunSending = true
+    return !hasRefusedRepetition
+  }
 
   func receive(line: UnsafeRawBufferPointer) {
     deadlines.isConnected = true
@@ -119,6 +126,7 @@ final class Transfer: @unchecked Sendable {
     let latch = shared.withLock { shared in
       shared.hasEnded = true
       shared.failure = failure
+      shared.failure?.mayHaveArrived = hasBegunSending
       return shared.takeWaiting()
     }
     latch?.open()

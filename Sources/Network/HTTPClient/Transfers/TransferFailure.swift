@@ -11,6 +11,7 @@ enum TransferFailure {
     case CURLE_OK: return nil
     case _ where transfer.handle.opener?.hasRefusedAll == true:
       return HTTPClientError(.invalidRequest, "dial tcp \(transfer.url.authority): \(OutboundAccess.addressRefusal)")
+    case _ where transfer.hasRefusedRepetition: return HTTPClientError(.interrupted, "EOF")
     case _ where transfer.isTooLarge:
       return HTTPClientError(.tooLarge, "response is larger than \(transfer.request.limits.responseBytes) bytes")
     case CURLE_OPERATION_TIMEDOUT: return timeout(transfer.hasResponse ? .total : .connect, transfer)

@@ -168,6 +168,12 @@ final class TransferLoop: @unchecked Sendable {
       case .tooLarge: return Int(CURL_WRITEFUNC_ERROR)
       }
     }
+    _ = coffer_curl_set_before_sending(
+      easy,
+      { context, _, _, _, _ in
+        guard let context, Transfer.at(context).beginSending() else { return CURL_PREREQFUNC_ABORT }
+        return CURL_PREREQFUNC_OK
+      }, context)
     transfers[easy] = transfer
     nextDeadline = min(nextDeadline, nextCheck(of: transfer, WallClock.monotonicNanoseconds()))
     if coffer_curl_multi_add(multi, easy) != CURLM_OK {

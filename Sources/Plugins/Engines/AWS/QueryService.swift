@@ -68,9 +68,10 @@ struct QueryService: Sendable {
     request.limits.connect = .seconds(5)
     request.limits.total = .seconds(15)
     request.limits.responseBytes = 1 << 20
-    let response: OutboundResponse
     // A second user would be refused, and nobody would know of a second access key.
-    do throws(AWSError) { response = try service.send(request, isIdempotent: !action.hasPrefix("Create")) } catch {
+    request.isIdempotent = !action.hasPrefix("Create")
+    let response: OutboundResponse
+    do throws(AWSError) { response = try service.send(request) } catch {
       throw AccountError(
         error.description, effect: error.kind == .unavailable ? .unknown : .none, isUnavailable: true)
     }

@@ -14,7 +14,8 @@ import Testing
     var request = OutboundRequest("GET", "https://127.0.0.1:\(silent.port)/")
     request.limits.connect = .milliseconds(50)
     let connecting = failure { () throws(HTTPClientError) in try client.send(request) }
-    #expect(connecting == HTTPClientError(.timeout, "dial tcp 127.0.0.1:\(silent.port): i/o timeout"))
+    #expect(
+      connecting == HTTPClientError(.timeout, "dial tcp 127.0.0.1:\(silent.port): i/o timeout", mayHaveArrived: false))
     request.url = "http://127.0.0.1:\(silent.port)/"
     request.limits.total = .milliseconds(50)
     let waiting = failure { () throws(HTTPClientError) in try client.send(request) }

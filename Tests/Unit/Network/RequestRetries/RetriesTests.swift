@@ -52,9 +52,16 @@ private struct SilentClient: HTTPClient {
     #expect(pauses.withLock { $0.count } == repetitions)
   }
 
+  @Test func aServerThatIsGoneMayHaveDoneIt() {
+    #expect(Retries.Failure(HTTPClientError(.unreachable, "", mayHaveArrived: true)) == .unknown)
+    #expect(Retries.Failure(HTTPClientError(.timeout, "", mayHaveArrived: false)) == .notBegun)
+  }
+
   @Test(arguments: [(true, 4), (false, 0)]) func aWholeRequestFollowsTheSameRule(isIdempotent: Bool, repetitions: Int) {
     #expect(throws: HTTPClientError(.interrupted, "")) {
-      try retries.send(OutboundRequest("POST", "https://a"), with: SilentClient(), isIdempotent: isIdempotent)
+      var request = OutboundRequest("POST", "https://a")
+      request.isIdempotent = isIdempotent
+      return try retries.send(request, with: SilentClient())
     }
     #expect(pauses.withLock { $0.count } == repetitions)
   }

@@ -20,7 +20,9 @@ package final class CMACKey: @unchecked Sendable {
     guard let context = EVP_MAC_CTX_new(algorithm) else { throw .library }
     var name = Array("AES-\(key.count * 8)-CBC".utf8CString)
     let done = name.withUnsafeMutableBufferPointer { name in
-      let parameters = [OSSL_PARAM_construct_utf8_string("cipher", name.baseAddress, 0), OSSL_PARAM_construct_end()]
+      let parameters = [
+        OSSL_PARAM_construct_utf8_string(parameterName("cipher"), name.baseAddress, 0), OSSL_PARAM_construct_end(),
+      ]
       return key.withBytes { EVP_MAC_init(context, $0.bindMemory(to: UInt8.self).baseAddress, $0.count, parameters) }
     }
     guard done == 1 else {

@@ -86,7 +86,9 @@ private final class PreparedContext: @unchecked Sendable {
     EVP_MAC_free(algorithm)
     var name = Array(hash.libraryName.utf8CString)
     let done = name.withUnsafeMutableBufferPointer { name in
-      let parameters = [OSSL_PARAM_construct_utf8_string("digest", name.baseAddress, 0), OSSL_PARAM_construct_end()]
+      let parameters = [
+        OSSL_PARAM_construct_utf8_string(parameterName("digest"), name.baseAddress, 0), OSSL_PARAM_construct_end(),
+      ]
       return key.withBytes { key in
         // An empty key is valid. A null pointer would make OpenSSL reuse the previous key.
         withUnsafeBytes(of: UInt8(0)) { placeholder in

@@ -128,12 +128,12 @@ extension AsymmetricKey {
     let parameters = withExtendedLifetime(numbers) {
       (point ?? []).withUnsafeBytes { bytes in
         (group ?? "").withCString { name -> UnsafeMutablePointer<OSSL_PARAM>? in
-          var pushed = numbers.allSatisfy { OSSL_PARAM_BLD_push_BN(builder, Self.address($0.0), $0.1.pointer) == 1 }
+          var pushed = numbers.allSatisfy { OSSL_PARAM_BLD_push_BN(builder, parameterName($0.0), $0.1.pointer) == 1 }
           if group != nil {
-            pushed = pushed && OSSL_PARAM_BLD_push_utf8_string(builder, Self.address("group"), name, 0) == 1
+            pushed = pushed && OSSL_PARAM_BLD_push_utf8_string(builder, parameterName("group"), name, 0) == 1
           }
           if point != nil {
-            let key = Self.address("pub")
+            let key = parameterName("pub")
             pushed = pushed && OSSL_PARAM_BLD_push_octet_string(builder, key, bytes.baseAddress, bytes.count) == 1
           }
           return pushed ? OSSL_PARAM_BLD_to_param(builder) : nil
@@ -156,10 +156,6 @@ extension AsymmetricKey {
     guard EVP_PKEY_public_check(check) == 1, !hasPrivatePart || EVP_PKEY_pairwise_check(check) == 1 else {
       throw .malformedKey
     }
-  }
-
-  private static func address(_ name: StaticString) -> UnsafePointer<CChar> {
-    UnsafeRawPointer(name.utf8Start).assumingMemoryBound(to: CChar.self)
   }
 
   private func decimal(_ name: String) throws(CryptographyError) -> String { try number(name).decimal() }

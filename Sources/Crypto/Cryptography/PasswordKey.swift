@@ -46,11 +46,11 @@ package enum PasswordKey {
             let parameters = [
               // OpenSSL only reads the password, but its parameter is not const.
               OSSL_PARAM_construct_octet_string(
-                name("pass"), UnsafeMutableRawPointer(mutating: password.baseAddress), password.count),
-              OSSL_PARAM_construct_octet_string(name("salt"), salt.baseAddress, salt.count),
-              OSSL_PARAM_construct_uint32(name("iter"), first),
-              OSSL_PARAM_construct_uint32(name("memcost"), first + 1),
-              OSSL_PARAM_construct_uint32(name("lanes"), first + 2), OSSL_PARAM_construct_end(),
+                parameterName("pass"), UnsafeMutableRawPointer(mutating: password.baseAddress), password.count),
+              OSSL_PARAM_construct_octet_string(parameterName("salt"), salt.baseAddress, salt.count),
+              OSSL_PARAM_construct_uint32(parameterName("iter"), first),
+              OSSL_PARAM_construct_uint32(parameterName("memcost"), first + 1),
+              OSSL_PARAM_construct_uint32(parameterName("lanes"), first + 2), OSSL_PARAM_construct_end(),
             ]
             return EVP_KDF_derive(context, out.bindMemory(to: UInt8.self).baseAddress, out.count, parameters) == 1
           }
@@ -62,10 +62,5 @@ package enum PasswordKey {
       throw .library
     }
     return key
-  }
-
-  /// The parameters keep this pointer, so it must not be one to a temporary copy.
-  private static func name(_ text: StaticString) -> UnsafePointer<CChar> {
-    UnsafeRawPointer(text.utf8Start).assumingMemoryBound(to: CChar.self)
   }
 }

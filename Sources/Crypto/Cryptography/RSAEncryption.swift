@@ -97,12 +97,9 @@ extension AsymmetricKey {
   /// disables that. Older versions always return an error and ignore the parameter.
   private static func disableImplicitRejection(_ context: OpaquePointer) {
     var off: UInt32 = 0
-    var name = Array("implicit-rejection".utf8CString)
-    name.withUnsafeMutableBufferPointer { name in
-      withUnsafeMutablePointer(to: &off) { off in
-        let parameters = [OSSL_PARAM_construct_uint(name.baseAddress, off), OSSL_PARAM_construct_end()]
-        _ = EVP_PKEY_CTX_set_params(context, parameters)
-      }
+    withUnsafeMutablePointer(to: &off) { off in
+      let parameter: OSSL_PARAM = OSSL_PARAM_construct_uint(parameterName("implicit-rejection"), off)
+      _ = EVP_PKEY_CTX_set_params(context, [parameter, OSSL_PARAM_construct_end()])
     }
     ERR_clear_error()
   }

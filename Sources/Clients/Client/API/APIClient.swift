@@ -158,8 +158,7 @@ package struct APIClient {
     var outbound = assemble(request)
     if let showsInstead, !request.isPreflight {
       let isList = request.query.contains { $0.name == "list" && $0.value == "true" }
-      let path = String(RequestTarget.path(request.path).dropFirst(4))
-      throw .shown(showsInstead.text(outbound, path: path, isList: isList))
+      throw .shown(showsInstead.text(outbound, path: RequestTarget.cleaned(request.path), isList: isList))
     }
     if sink != nil { outbound.limits.total = nil }
     var response = try attempt(outbound, intent: request.intent, sink: sink)

@@ -4,11 +4,16 @@ internal import Primitives
 package enum RequestTarget {
   /// The path below `/v1`, with doubled slashes and dot segments gone, as the clients of this API send it.
   package static func path(_ path: String, base: String = "") -> String {
+    base + "/v1/" + escape(cleaned(path), leaving: "-_.~$&+,/:;=@")
+  }
+
+  /// That path as policies see it.
+  static func cleaned(_ path: String) -> String {
     var segments: [Substring] = []
     for segment in path.split(separator: "/") where segment != "." {
       if segment == ".." { _ = segments.popLast() } else { segments.append(segment) }
     }
-    return base + "/v1/" + escape(segments.joined(separator: "/"), leaving: "-_.~$&+,/:;=@")
+    return segments.joined(separator: "/")
   }
 
   /// `a=b&c=d`, in the order given.

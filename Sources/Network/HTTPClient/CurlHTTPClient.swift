@@ -3,7 +3,7 @@ package import Primitives
 
 /// Sends the program's requests to other systems with libcurl, which is loaded for the first one.
 ///
-/// A request whose connection was kept from an earlier one, and turns out to be closed, is sent once more.
+/// An idempotent request whose connection was kept from an earlier one, and turns out to be closed, is sent once more.
 ///
 /// The time for a slow lookup does not count against the limits of a request, unless these are one overall timeout,
 /// which leaves no less time for connecting than for the whole request.

@@ -1,13 +1,15 @@
 """Without retries, a write is sent once, also if its connection ends before the response."""
 
+import contextlib
 import http.server
 import json
+import socket
+import ssl
 import threading
-
-import pytest
 
 from harness.ports import free_port
 from harness.program import Connection
+from harness.server_certificate import ServerCertificate
 from harness.waiting import eventually
 
 
@@ -29,26 +31,67 @@ class HangingUp(http.server.BaseHTTPRequestHandler):
         self.close_connection = True
 
 
-@pytest.fixture
-def upstream():
-    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), HangingUp) as server:
-        server.writes, server.url = [], f"http://127.0.0.1:{server.server_port}"
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        yield server
-        server.shutdown()
+class ClosingWhenIdle(HangingUp):
+    """Ends TLS in good order between two requests, when the test says so."""
+
+    def do_GET(self):
+        super().do_GET()
+        self.server.is_idle.wait(60)
+        self.connection.setblocking(False)
+        with contextlib.suppress(ssl.SSLWantReadError):
+            self.connection.unwrap()
+        self.connection.shutdown(socket.SHUT_RDWR)
+        self.close_connection = True
+        self.server.has_closed.set()
+
+    def do_PUT(self):
+        super().do_PUT()
+        self.send_response(204)
+        self.end_headers()
 
 
-def test_a_command(terminal, upstream):
+def start_upstream(terminal, handler, tls=None):
+    server = terminal.closing.enter_context(http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler))
+    server.writes, server.url = [], f"{'https' if tls else 'http'}://127.0.0.1:{server.server_port}"
+    if tls:
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(tls.certificate, tls.key)
+        server.socket = context.wrap_socket(server.socket, server_side=True)
+    threading.Thread(target=server.serve_forever, daemon=True).start()
+    terminal.closing.callback(server.shutdown)
+    return server
+
+
+def start_proxy(terminal, upstream, **variables):
+    """It has passed on one read, and keeps that connection."""
+    port = free_port()
+    terminal.put("proxy.hcl", f'cache {{}}\nlistener "tcp" {{\naddress = "127.0.0.1:{port}"\ntls_disable = true\n}}\n')
+    terminal.start("proxy", "-config=proxy.hcl", VAULT_ADDR=upstream.url, **variables)
+    proxy = Connection(port, timeout=60)
+    terminal.closing.callback(proxy.close)
+    eventually(lambda: proxy.request("GET", "/v1/kv/a").status == 200, "the proxy serves", tolerate=OSError)
+    return proxy
+
+
+def test_a_command_does_not_repeat(terminal):
+    upstream = start_upstream(terminal, HangingUp)
     terminal.run("kv", "put", "kv/a", "b=c", status=2, VAULT_ADDR=upstream.url, VAULT_MAX_RETRIES="0")
     assert upstream.writes == ["/v1/kv/a"]
 
 
-def test_the_proxy(terminal, upstream):
-    port = free_port()
-    terminal.put("proxy.hcl", f'cache {{}}\nlistener "tcp" {{\naddress = "127.0.0.1:{port}"\ntls_disable = true\n}}\n')
-    terminal.start("proxy", "-config=proxy.hcl", VAULT_ADDR=upstream.url)
-    proxy = Connection(port)
-    terminal.closing.callback(proxy.close)
-    eventually(lambda: proxy.request("GET", "/v1/kv/a").status == 200, "the proxy serves", tolerate=OSError)
-    assert proxy.request("PUT", "/v1/kv/a", {"b": "c"}).status == 502
+def test_the_proxy_does_not_repeat(terminal):
+    upstream = start_upstream(terminal, HangingUp)
+    assert start_proxy(terminal, upstream).request("PUT", "/v1/kv/a", {"b": "c"}).status == 502
+    assert upstream.writes == ["/v1/kv/a"]
+
+
+def test_a_connection_that_ended_while_idle_costs_no_attempt(terminal):
+    """The server's last TLS record is unread, which must not count as a sign of life."""
+    tls = ServerCertificate(terminal.folder, ["127.0.0.1"])
+    upstream = start_upstream(terminal, ClosingWhenIdle, tls)
+    upstream.is_idle, upstream.has_closed = threading.Event(), threading.Event()
+    proxy = start_proxy(terminal, upstream, VAULT_CACERT=tls.authority)
+    upstream.is_idle.set()
+    assert upstream.has_closed.wait(60)
+    assert proxy.request("PUT", "/v1/kv/a", {"b": "c"}).status == 204
     assert upstream.writes == ["/v1/kv/a"]

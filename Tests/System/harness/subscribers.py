@@ -3,7 +3,6 @@
 import base64
 import hashlib
 import os
-import socket
 import struct
 
 from harness.program import Connection, Silence
@@ -48,10 +47,8 @@ class WebSocket(Connection):
 class Lines(Connection):
     """A client that reads a line for each event."""
 
-    def subscribe(self, path, buffer=None, namespace=""):
+    def subscribe(self, path, namespace=""):
         self.open()
-        if buffer:
-            self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, buffer)
         self.socket.sendall(f"GET /v1/{namespace}sys/events/subscribe/{path} HTTP/1.0\r\nX-Vault-Token: {self.token}\r\n\r\n".encode())
         while b"\r\n\r\n" not in self.buffer:
             self.fill()

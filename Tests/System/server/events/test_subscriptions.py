@@ -2,7 +2,6 @@
 
 import contextlib
 import json
-import socket
 import struct
 import time
 
@@ -25,9 +24,9 @@ at_once = pytest.mark.parametrize("limit", [20, pytest.param(5, marks=pytest.mar
 def subscribe(server):
     with contextlib.ExitStack() as clients:
 
-        def subscribe(kind, path, token=server.root, **options):
+        def subscribe(kind, path, token=server.root):
             client = clients.enter_context(contextlib.closing(kind(server.port, token, timeout=60)))
-            return client.subscribe(path, **options)
+            return client.subscribe(path)
 
         yield subscribe
 
@@ -80,7 +79,8 @@ def test_a_websocket_answers_a_ping_and_the_end(subscribe):
 
 def test_the_stream_of_a_client_that_does_not_read_ends(server, subscribe):
     """Otherwise it would fill the server's memory."""
-    slow = subscribe(Lines, "kv-v2/*", buffer=4096)
+    # Its buffer keeps the usual size. One that shrinks drops segments, and TCP then pauses for up to two minutes.
+    slow = subscribe(Lines, "kv-v2/*")
     count, body = 6000, '{"data":{}}'
     request = (
         f"PUT /v1/secret/data/{'x' * 400} HTTP/1.1\r\nHost: h\r\nX-Vault-Token: {server.root}\r\n"
@@ -92,9 +92,6 @@ def test_the_stream_of_a_client_that_does_not_read_ends(server, subscribe):
             writer.socket.sendall(request * 100)
             for _ in range(100):
                 writer.answer()
-    # Through the small buffer, each few kilobytes would wait for a timer of TCP.
-    slow.socket.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1 << 20)
-    slow.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_WINDOW_CLAMP, 1 << 20)
     # A fast server tells the reason. A slow one takes the client for dead before that.
     assert len(read_lines(slow)) < count
 

@@ -28,6 +28,11 @@ OTHER_SERVERS = {
     "start-directory": ("slapd",),
     "exec slapd": ("slapd",),
 }
+# The resources that own other objects, by the command that installs their definitions.
+OWNER_KINDS = {
+    "$ESO_OPERATOR": "ExternalSecret ClusterExternalSecret ClusterPushSecret",
+    "$VSO_OPERATOR": "VaultStaticSecret VaultDynamicSecret VaultPKISecret",
+}
 
 _specification = importlib.util.spec_from_file_location("conform", TRANSCRIPTS / "conform.py")
 conform = importlib.util.module_from_spec(_specification)
@@ -66,7 +71,9 @@ def _parse_with_recorded_settings(path):
 
 class Transcript(conform.Transcript):
     def __init__(self, path, binary):
-        self.has_control_plane = CONTROL_PLANE in path.read_text()
+        text = path.read_text()
+        self.has_control_plane = CONTROL_PLANE in text
+        self.owner_kinds = " ".join(kinds for command, kinds in OWNER_KINDS.items() if command in text)
         # The recorded output needs the OpenSSL of conda-forge. Debian 12's prints names and errors differently.
         openssl = find("openssl", first=cache() / "programs/servers/bin")
         super().__init__(path, binary)
@@ -93,6 +100,7 @@ class Transcript(conform.Transcript):
                 "PATH": f"{own_commands}:{BIN}:{other_commands}",
                 "REAL_KUBECTL": find("kubectl"),
                 "CONTROL_PLANE_START": str(BIN / "control-plane"),
+                "OWNER_KINDS": self.owner_kinds,
                 "VSO_OPERATOR": str(BIN / "vso-operator"),
                 "ESO_OPERATOR": str(BIN / "eso-operator"),
             }

@@ -35,7 +35,9 @@ class Debian:
             settings += [f"HOME=/home/{user}", "PATH=/usr/bin"]
         return [
             *("unshare", "--mount", "--pid", "--fork", "--kill-child", "sh", "-c", ENTER, "sh", self.root),
-            *("setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups", "env", "-i", *settings),
+            # A change of the user would clear the signal that --kill-child has asked for.
+            *("setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups", "--pdeathsig=keep"),
+            *("env", "-i", *settings),
             *("bash", "-euo", "pipefail", "-c", f'[ ! -d "$HOME" ] || cd\n{script}'),
         ]
 

@@ -37,7 +37,6 @@ final class Transfer: @unchecked Sendable {
   /// At the last look.
   private var sentBytes = 0
   private(set) var isTooLarge = false
-  private var hasBegunSending: Bool = false
   private(set) var hasRefusedRepetition: Bool = false
   private let shared: Locked<Shared>
 
@@ -78,7 +77,7 @@ final class Transfer: @unchecked Sendable {
 
   /// After a timeout: whether the lookup of the host took more than half of the time for connecting.
   var wasDelayedByLookup: Bool {
-    if hasBegunSending { return false }
+    if deadlines.isConnected { return false }
     let microseconds = coffer_curl_size(handle.pointer, CURLINFO_NAMELOOKUP_TIME_T)
     return microseconds == 0 || microseconds > request.limits.connect.nanoseconds / 2000
   }
@@ -89,13 +88,12 @@ final class Transfer: @unchecked Sendable {
 
   /// Returns false if the request must not be sent. libcurl would repeat any request, whatever its method is.
   func beginSending() -> Bool {
-    hasRefusedRepetition = hasBegunSending && !request.isIdempotent
-    hasBegunSending = true
+    hasRefusedRepetition = deadlines.isConnected && !request.isIdempotent
+    deadlines.isConnected = true
     return !hasRefusedRepetition
   }
 
   func receive(line: UnsafeRawBufferPointer) {
-    deadlines.isConnected = true
     deadlines.hasMoved(WallClock.monotonicNanoseconds())
     shared.withLock { $0.response.take(line: line) }
   }
@@ -113,9 +111,8 @@ final class Transfer: @unchecked Sendable {
     return intake
   }
 
-  /// Asks libcurl for what it does not report: the end of connecting, and sent bytes.
+  /// Asks libcurl for the sent bytes, which it does not report.
   func lookAtProgress(_ now: UInt64) {
-    if coffer_curl_size(handle.pointer, CURLINFO_PRETRANSFER_TIME_T) > 0 { deadlines.isConnected = true }
     let sent = coffer_curl_size(handle.pointer, CURLINFO_SIZE_UPLOAD_T)
     if sent != sentBytes { deadlines.hasMoved(now) }
     sentBytes = sent
@@ -126,7 +123,7 @@ final class Transfer: @unchecked Sendable {
     let latch = shared.withLock { shared in
       shared.hasEnded = true
       shared.failure = failure
-      shared.failure?.mayHaveArrived = hasBegunSending
+      shared.failure?.mayHaveArrived = deadlines.isConnected
       return shared.takeWaiting()
     }
     latch?.open()

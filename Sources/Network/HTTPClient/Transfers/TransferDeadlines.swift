@@ -13,6 +13,7 @@ struct TransferDeadlines {
   private var lastByte: UInt64
   /// While the caller does not read, the server need not send.
   var isPaused = false
+  /// From then on, the server may have the request.
   var isConnected = false
 
   /// Nothing is due before `now`.

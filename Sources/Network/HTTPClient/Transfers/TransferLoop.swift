@@ -168,7 +168,8 @@ final class TransferLoop: @unchecked Sendable {
       case .tooLarge: return Int(CURL_WRITEFUNC_ERROR)
       }
     }
-    _ = coffer_curl_set_before_sending(
+    // Without this callback, a request that has arrived would count as never sent.
+    let code: CURLcode = coffer_curl_set_before_sending(
       easy,
       { context, _, _, _, _ in
         guard let context, Transfer.at(context).beginSending() else { return CURL_PREREQFUNC_ABORT }
@@ -176,7 +177,7 @@ final class TransferLoop: @unchecked Sendable {
       }, context)
     transfers[easy] = transfer
     nextDeadline = min(nextDeadline, nextCheck(of: transfer, WallClock.monotonicNanoseconds()))
-    if coffer_curl_multi_add(multi, easy) != CURLM_OK {
+    if code != CURLE_OK || coffer_curl_multi_add(multi, easy) != CURLM_OK {
       remove(transfer, HTTPClientError(.unreachable, "the request cannot be started"))
     }
   }

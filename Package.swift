@@ -100,7 +100,7 @@ let clients = Folder(
     Module("AutoAuth"),
     Module("AWSClient", at: "AWS/Client", imports: ["AWSSignature", "HTTPClientAPI", "RequestRetries", "XMLText"]),
     Module("AWSSignature", at: "AWS/Signature", imports: ["Cryptography", "HTTPClientAPI"]),
-    Module("Client", imports: ["HTTPClientAPI"]),
+    Module("Client", imports: ["HCL", "HTTPClientAPI"]),
     Module("CloudCredentials", imports: ["Cryptography", "HTTPClientAPI", "JOSE", "RequestRetries"]),
     Module("KubernetesClient", imports: ["HTTPClientAPI", "MemoryFiles", "YAML"]),
     Module("LDAPClient", imports: ["CLDAP", "Cryptography", "MemoryFiles", "SocketStream"]),

@@ -1,3 +1,4 @@
+internal import HCL
 internal import Primitives
 
 /// Finds fields that would have no effect, or lead to roles with which nobody could log in.

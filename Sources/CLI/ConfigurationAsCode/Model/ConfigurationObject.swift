@@ -1,3 +1,4 @@
+internal import HCL
 package import JSONText
 internal import Primitives
 

@@ -1,4 +1,5 @@
 package import Client
+internal import HCL
 internal import JSONText
 internal import Primitives
 

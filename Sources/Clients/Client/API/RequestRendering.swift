@@ -1,3 +1,4 @@
+internal import HCL
 internal import HTTPClientAPI
 internal import Primitives
 
@@ -31,7 +32,7 @@ package enum RequestRendering: Sendable {
       if name == "X-Vault-Token" {
         words += ["-H", "\"\(name): $(\(program) print token)\""]
       } else {
-        words += ["-H", doubleQuoted("\(name): \(value)", alsoEscaping: ["$", "`"])]
+        words += ["-H", doubleQuoted("\(name): \(value)")]
       }
     }
     if let body = request.body { words += ["-d", quoted(String(decoding: body, as: UTF8.self))] }
@@ -42,8 +43,8 @@ package enum RequestRendering: Sendable {
 
   private static func quoted(_ text: String) -> String { "'" + text.replacing("'", with: #"'"'"'"#) + "'" }
 
-  private static func doubleQuoted(_ text: String, alsoEscaping others: [String] = []) -> String {
-    let special: [String] = ["\\", "\""] + others
+  private static func doubleQuoted(_ text: String) -> String {
+    let special: [String] = ["\\", "\"", "$", "`"]
     let escaped: String = special.reduce(text) { $0.replacing($1, with: "\\" + $1) }
     return "\"\(escaped)\""
   }
@@ -62,6 +63,6 @@ package enum RequestRendering: Sendable {
   /// A rule of a policy.
   package static func rule(path: String, _ capabilities: [String]) -> String {
     let list = capabilities.map { "\"\($0)\"" }.joined(separator: ", ")
-    return "path \(doubleQuoted(path)) {\n  capabilities = [\(list)]\n}"
+    return "path \(HCLText.quoted(path)) {\n  capabilities = [\(list)]\n}"
   }
 }

@@ -27,8 +27,8 @@ def test_a_shell_gives_curl_the_whole_header(terminal):
     assert f"Note: {value}" in arguments_of(printed)
 
 
-def test_a_printed_rule_grants_its_path(root, terminal):
-    path = f'kv/a"{MARK}b\\{MARK}c'
+@pytest.mark.parametrize("path", [f'kv/a"{MARK}b\\{MARK}c', "kv/a${b", 'kv/${"a"}'])
+def test_a_printed_rule_grants_its_path(root, terminal, path):
     root.write("sys/policies/acl/printed", policy=terminal.run("read", "-output-policy", path).stdout)
     holder = root.login("auth/token/create", policies=["printed"])
     assert holder.write("sys/capabilities-self", paths=[path])["capabilities"] == ["read"]

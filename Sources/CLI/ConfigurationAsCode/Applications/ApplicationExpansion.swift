@@ -1,3 +1,4 @@
+internal import Client
 internal import HCL
 internal import JSONText
 internal import Primitives
@@ -108,12 +109,7 @@ struct ApplicationExpansion {
   }
 
   private static func policy(_ rules: [(String, [String])], _ comment: String) -> String {
-    var text = "# \(comment)\n"
-    for (path, capabilities) in rules {
-      let list = capabilities.map { "\"\($0)\"" }.joined(separator: ", ")
-      text += "path \(HCLText.quoted(path)) {\n  capabilities = [\(list)]\n}\n"
-    }
-    return text
+    "# \(comment)\n" + rules.map { RequestRendering.rule(path: $0, $1) + "\n" }.joined()
   }
 
   // MARK: Roles

@@ -45,6 +45,21 @@ import Testing
     #expect(head.hasPrefix("CONNECT a.invalid:443 HTTP/1.1\r\n") && !head.contains("secret"))
   }
 
+  @Test func aTunnelWithoutAHandshakeHasCarriedNoRequest() throws {
+    let proxy = try SocketServer { peer in
+      guard peer.head() != nil else { return }
+      peer.send("HTTP/1.1 200 OK\r\n\r\n")
+      while peer.head() != nil {}
+    }
+    defer { proxy.stop() }
+    let client = CurlHTTPClient(variables: ["HTTPS_PROXY": "http://127.0.0.1:\(proxy.port)"])
+    var request = OutboundRequest("POST", "https://a.invalid/")
+    request.limits.connect = .milliseconds(500)
+    let error = failure { () throws(HTTPClientError) in try client.send(request) }
+    #expect(error?.kind == .timeout)
+    #expect(error?.mayHaveArrived == false)
+  }
+
   @Test func proxiesWithTLS() throws {
     let identity = Identity()
     let proxy = try LiveServer(tls: identity.server) { .text($0.headers["host"] ?? "") }

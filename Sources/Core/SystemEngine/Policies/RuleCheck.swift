@@ -15,6 +15,8 @@ struct RuleCheck {
     case unchecked
   }
 
+  private struct OutOfTime: Error {}
+
   /// Every token may ask, so the work is small.
   private static let timeLimit: TimeSpan = .seconds(2)
   private static let maxRules: Int = 1000
@@ -59,10 +61,14 @@ struct RuleCheck {
     var below: StringMap<RuleCheck> = [:]
     var found: [JSONValue] = []
     for (index, rule) in rules.enumerated() {
-      if index == Self.maxRules || deadline.hasPassed {
+      if index == Self.maxRules {
         return found + [finding(.unchecked, rule, "and the later rules were not checked: there are too many.")]
       }
-      if let finding: JSONValue = try check(rule, below: &below) { found.append(finding) }
+      do {
+        if let finding: JSONValue = try check(rule, below: &below) { found.append(finding) }
+      } catch is OutOfTime {
+        return found + [finding(.unchecked, rule, "and the later rules were not checked: it took too long.")]
+      }
     }
     return found
   }
@@ -70,19 +76,20 @@ struct RuleCheck {
   /// Checks the rule in the namespace that its path leads to.
   /// - Parameter below: the checks of the descendants so far, by their prefix.
   private func check(_ rule: RuleOutline, below: inout StringMap<RuleCheck>) throws -> JSONValue? {
+    if deadline.hasPassed { throw OutOfTime() }
     let destination: Call.Destination = try call.destination(of: rule.path)
     let way: String = destination.prefix
     guard !way.isEmpty, !rule.isMalformed, let relative: RuleOutline = rule.relative(to: way) else {
-      return check(rule)
+      return try check(rule)
     }
     if below[way] == nil {
       let there: [RuleOutline] = rules.prefix(Self.maxRules).compactMap { $0.relative(to: way) }
       below[way] = try RuleCheck(there, prefix: way, until: deadline, destination.call)
     }
-    return below[way]?.check(relative)
+    return try below[way]?.check(relative)
   }
 
-  private func check(_ rule: RuleOutline) -> JSONValue? {
+  private func check(_ rule: RuleOutline) throws(OutOfTime) -> JSONValue? {
     guard rule.path.utf8.count <= Self.maxPathBytes else {
       return finding(.unchecked, rule, "was not checked: it is too long.")
     }
@@ -93,9 +100,7 @@ struct RuleCheck {
     let reached: [Mount] =
       home.map { [$0] }
       ?? mounts.filter { (shape + PathShape("/")).overlaps(PathShape($0.entry.requestPath) + .anyText) }
-    guard let offered: Set<Operation> = operations(at: shape, in: reached) else {
-      return finding(.unchecked, rule, "was not checked: it concerns too many mounts.")
-    }
+    let offered: Set<Operation> = try operations(at: shape, in: reached)
     let unused: [Operation] = unusedOperations(of: rule, offered: offered, in: home)
     if !offered.isEmpty, unused.isEmpty { return nil }
     guard home != nil || seesAllMounts(for: rule) else {
@@ -125,11 +130,10 @@ struct RuleCheck {
       && (listed.contains(.auth) || !rule.shape.overlaps(PathShape("auth/") + .anyText))
   }
 
-  /// Nil if the time is over.
-  private func operations(at shape: PathShape, in mounts: [Mount]) -> Set<Operation>? {
+  private func operations(at shape: PathShape, in mounts: [Mount]) throws(OutOfTime) -> Set<Operation> {
     var found: Set<Operation> = []
     for mount in mounts {
-      if deadline.hasPassed { return nil }
+      if deadline.hasPassed { throw OutOfTime() }
       for route in namespace.routes(of: mount) {
         let operations: Set<Operation> = mount.operations(of: route)
         if !found.isSuperset(of: operations), mount.shapes(of: route.pattern).contains(where: shape.overlaps) {

@@ -306,6 +306,15 @@ def test_finds_rules_that_cannot_match(root):
     assert result.returncode == 2 and '"secret/data/team/*"' in result.stdout
 
 
+def test_a_check_that_runs_out_of_time_says_once_where_it_ended(root):
+    # Each rule is compared with all routes of all mounts, so the time ends in the middle of a rule.
+    for number in range(30):
+        root.write(f"sys/mounts/pki{number}", type="pki")
+    text = rule("+/issue/" + "a" * 400, "update") * 1001
+    [end] = root.write("sys/policies/check", policy=text, check_paths=True)["findings"]
+    assert end["kind"] == "unchecked" and "and the later rules were not checked" in end["text"]
+
+
 def test_an_explanation_mentions_the_missing_data(root):
     client = root.login("auth/token/create", policies=[policy(root, "team", rule("secret/team/*", "read"))])
     client.is_refused("GET", "secret/data/team/db")

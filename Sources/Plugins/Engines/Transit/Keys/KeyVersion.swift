@@ -80,6 +80,9 @@ struct KeyVersion: Sendable, Equatable {
   var certificates: [[UInt8]] = []
 
   static let hmacKeyBytes = 32
+
+  /// A version from a backup can lack it. Anybody could compute an HMAC with the empty key.
+  var hasHMACKey: Bool { hmacKey.count > 0 }
 }
 
 extension RandomSource {

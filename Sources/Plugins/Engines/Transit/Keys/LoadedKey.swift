@@ -66,6 +66,7 @@ final class LoadedKey: Sendable {
     if type == .hmac, case .secret(let key) = version.material {
       mac = HMACKey(key, hash: hash)
     } else {
+      guard version.hasHMACKey else { throw OperationError("no HMAC key exists for that key version") }
       mac = HMACKey(version.hmacKey, hash: hash)
     }
     initialized.withLock { $0.macs[name] = mac }

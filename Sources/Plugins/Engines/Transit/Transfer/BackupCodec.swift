@@ -50,7 +50,7 @@ enum BackupCodec {
   private static func text(_ secret: SecretBytes) -> JSONValue { .string(secret.withBytes { Base64.encode($0) }) }
 
   private static func entry(_ version: KeyVersion, _ type: KeyType) throws -> JSONObject {
-    var entry: JSONObject = ["key": .null, "hmac_key": text(version.hmacKey)]
+    var entry: JSONObject = ["key": .null, "hmac_key": version.hasHMACKey ? text(version.hmacKey) : .null]
     entry["time"] = .string(version.created.rfc3339)
     switch version.material {
     case .secret(let key):
@@ -116,28 +116,28 @@ enum BackupCodec {
       throw Malformed(reason: "backup contains a key of an unsupported type")
     }
     var record = KeyRecord(type: type)
-    func flag(_ name: String) -> Bool { policy[name]?.boolValue ?? false }
-    func int(_ name: String) -> Int64 { policy[name]?.int64Value ?? 0 }
-    record.isDerived = flag("derived")
-    record.isConvergent = flag("convergent_encryption")
-    record.derivation = int("kdf") == 0 && record.isDerived ? .counterMode : .hkdf
-    record.convergence = int("convergent_version")
-    record.isExportable = flag("exportable")
-    record.allowsPlaintextBackup = flag("allow_plaintext_backup")
-    record.allowsDeletion = flag("deletion_allowed")
-    record.isImported = flag("Imported")
-    record.allowsRotationWhenImported = flag("AllowImportedKeyRotation")
-    record.rotationPeriod = TimeSpan(nanoseconds: max(0, int("auto_rotate_period")))
-    record.latest = int("latest_version")
-    record.minDecryption = max(1, int("min_decryption_version"))
-    record.minEncryption = int("min_encryption_version")
-    record.minAvailable = int("min_available_version")
+    func flag(_ name: String) throws -> Bool { try member(name, of: .object(policy), \.boolValue) ?? false }
+    func int(_ name: String) throws -> Int64 { try member(name, of: .object(policy), \.int64Value) ?? 0 }
+    record.isDerived = try flag("derived")
+    record.isConvergent = try flag("convergent_encryption")
+    record.derivation = try int("kdf") == 0 && record.isDerived ? .counterMode : .hkdf
+    record.convergence = try int("convergent_version")
+    record.isExportable = try flag("exportable")
+    record.allowsPlaintextBackup = try flag("allow_plaintext_backup")
+    record.allowsDeletion = try flag("deletion_allowed")
+    record.isImported = try flag("Imported")
+    record.allowsRotationWhenImported = try flag("AllowImportedKeyRotation")
+    record.rotationPeriod = try TimeSpan(nanoseconds: max(0, int("auto_rotate_period")))
+    record.latest = try int("latest_version")
+    record.minDecryption = try max(1, int("min_decryption_version"))
+    record.minEncryption = try int("min_encryption_version")
+    record.minAvailable = try int("min_available_version")
     record.backup = readBackupEvent(policy["backup_info"])
     try readVersions(document, policy, &record)
     // The archive must contain every version that was not trimmed.
     let lowest = max(1, record.minAvailable)
     let isComplete =
-      (lowest...maxVersions).contains(record.latest) && record.versions.count == record.latest - lowest + 1
+      lowest <= record.latest && record.latest <= maxVersions && record.versions.count == record.latest - lowest + 1
     let isValid =
       isComplete && record.minDecryption <= record.latest
       && (0...record.latest).contains(record.minEncryption) && (0...record.minDecryption).contains(record.minAvailable)
@@ -150,7 +150,7 @@ enum BackupCodec {
 
   private static func readVersions(_ document: JSONValue, _ policy: JSONObject, _ record: inout KeyRecord) throws {
     let archive = document["archived_keys"]?["keys"]?.arrayValue ?? []
-    let first = policy["archive_min_version"]?.int64Value ?? 0
+    let first = try member("archive_min_version", of: .object(policy), \.int64Value) ?? 0
     for (index, entry) in archive.enumerated() {
       let (number, overflow) = first.addingReportingOverflow(Int64(index))
       guard !overflow, number >= 1, number >= record.minAvailable, number <= record.latest else { continue }
@@ -170,6 +170,20 @@ enum BackupCodec {
     return KeyRecord.BackupEvent(time: time, version: value?["version"]?.int64Value ?? 0)
   }
 
+  /// Nil if the member is missing or null. A default for an unreadable one could lift a restriction or lose a key.
+  private static func member<Value>(_ name: String, of object: JSONValue, _ read: (JSONValue) -> Value?) throws
+    -> Value?
+  {
+    guard let json = object[name], !json.isNull else { return nil }
+    guard let value = read(json) else { throw Malformed(reason: "backup contains an invalid value for \"\(name)\"") }
+    return value
+  }
+
+  /// An empty text stands for a missing key, too.
+  private static func keyBytes(_ name: String, of entry: JSONValue) throws -> [UInt8]? {
+    entry[name]?.stringValue == "" ? nil : try member(name, of: entry) { bytes($0) }
+  }
+
   private static func bytes(_ value: JSONValue?) -> [UInt8]? {
     guard let text = value?.stringValue, !text.isEmpty else { return nil }
     return try? Base64.decode(text)
@@ -180,8 +194,8 @@ enum BackupCodec {
   private static func readEntry(_ entry: JSONValue, _ record: KeyRecord) throws -> KeyVersion {
     var created = Timestamp(seconds: entry["creation_time"]?.int64Value ?? 0)
     if let text = entry["time"]?.stringValue, let time = Timestamp(rfc3339: text) { created = time }
-    let key = bytes(entry["key"])
-    let hmacKey = bytes(entry["hmac_key"])
+    let key = try keyBytes("key", of: entry)
+    let hmacKey = try keyBytes("hmac_key", of: entry)
     let material: KeyMaterial
     switch record.type.family {
     case .cipher(_, let count), .cmac(let count):
@@ -195,15 +209,15 @@ enum BackupCodec {
       guard let x = entry["ec_x"]?.numberValue?.text, let y = entry["ec_y"]?.numberValue?.text else {
         throw unreadableVersion
       }
-      let numbers = AsymmetricKey.ECDSANumbers(x: x, y: y, secret: entry["ec_d"]?.numberValue?.text)
+      let numbers = AsymmetricKey.ECDSANumbers(x: x, y: y, secret: try member("ec_d", of: entry, \.numberValue)?.text)
       material = try read { () throws(CryptographyError) in try AsymmetricKey(curve, ecdsa: numbers) }
     case .pair(.rsa): material = try readRSA(entry)
     case .pair(.mlDSA), .pair(.mlKEM): material = try readPKCS8(entry, key, record.type)
     }
     var version = KeyVersion(
       created: created, hmacKey: SecretBytes(copying: hmacKey ?? []), material: material,
-      convergence: entry["convergent_version"]?.int64Value ?? 0)
-    for certificate in entry["certificate_chain"]?.arrayValue ?? [] {
+      convergence: try member("convergent_version", of: entry, \.int64Value) ?? 0)
+    for certificate in try member("certificate_chain", of: entry, \.arrayValue) ?? [] {
       guard let der = bytes(certificate) else { throw unreadableVersion }
       version.certificates.append(der)
     }

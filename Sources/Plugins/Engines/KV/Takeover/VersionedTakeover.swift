@@ -27,7 +27,11 @@ extension KV {
       let metadata = try KeyMetadata(vault: record)
       for (number, state) in zip(metadata.numbers, metadata.versions) where !state.destroyed {
         let hash = Hex.encode(HashFunction.sha256.digest(of: Array((salt + path + "|" + String(number)).utf8)))
-        guard let value = try folder.value("versions/" + hash.prefix(3) + "/" + hash.dropFirst(3)) else { continue }
+        guard let value = try folder.value("versions/" + hash.prefix(3) + "/" + hash.dropFirst(3)) else {
+          // An interrupted deletion leaves such versions, so they must not stop the conversion.
+          converted.note("version \(number) of the secret \(path) has no value in the source")
+          continue
+        }
         let json = try ProtobufMessage(value).bytes(1) ?? []
         try converted.put(
           VersionedSecrets.versionKey(path, number), VersionRecord.encode(created: state.created, json: json))
@@ -62,7 +66,13 @@ extension KeyMetadata {
     for entry in try record.messages(2) {
       if let state = try entry.message(2) { found[entry.int(1)] = try VersionState(vault: state) }
     }
-    guard let lowest = found.keys.min(), lowest >= 1, lowest <= current, current - lowest < 1 << 24 else { return }
+    if found.isEmpty && current == 0 { return }
+    guard let lowest = found.keys.min(), let highest = found.keys.max(), lowest >= 1, highest <= current,
+      current - lowest < 1 << 24
+    else {
+      throw VaultDataError.damaged(
+        "the secret \(record.text(1)) is damaged: its versions do not fit its current version \(current)")
+    }
     // A version that is missing between others has no value, so it is the same as a destroyed one.
     versions = (lowest...current).map { found[$0] ?? VersionState(created: created, destroyed: true) }
   }

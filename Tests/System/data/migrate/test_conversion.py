@@ -1,5 +1,6 @@
 """`coffer migrate vault` converts the data of a Vault, and its clients notice nothing."""
 
+import hmac
 import json
 import re
 import subprocess
@@ -7,7 +8,7 @@ import subprocess
 from harness.client import Client
 from harness.ports import free_port
 
-from .recorded import HERE, SNAPSHOT, facts, volume
+from .recorded import HERE, KEYS, SNAPSHOT, facts, volume
 from .server import Server, migrate, seal_stanza
 from .vault_formats import read_snapshot, write_file_storage
 
@@ -35,6 +36,18 @@ def test_clients_notice_nothing_after_the_folder_of_a_raft_node(binary, folder):
 def test_clients_notice_nothing_after_file_storage(binary, folder):
     write_file_storage(folder / "files", read_snapshot(SNAPSHOT).items())
     convert_and_ask(binary, folder, folder / "files")
+
+
+def test_an_audit_device_without_a_salt_gets_one(binary, folder):
+    entries = read_snapshot(SNAPSHOT)
+    (salt,) = (name for name in entries if re.fullmatch(r"audit/.*/salt", name))
+    del entries[salt]
+    write_file_storage(folder / "files", entries.items())
+    assert migrate(binary, folder / "data", folder / "files", KEYS).returncode == 0
+    with Server(binary, folder, folder / "data", free_port()) as server:
+        server.unseal(KEYS)
+        answer = server.require("POST", "sys/audit-hash/file", {"input": "guess"}, facts("facts")["root"])
+    assert answer["data"]["hash"] != "hmac-sha256:" + hmac.digest(b"", b"guess", "sha256").hex()
 
 
 class TestTransitSeal:

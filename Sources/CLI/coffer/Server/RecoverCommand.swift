@@ -114,10 +114,10 @@ struct RecoverCommand: Command {
     guard salvaging || StoppedNode.hasIdentity(folder) else {
       throw .local("\(folder) belongs to no cluster: restore a snapshot, or use -salvage")
     }
-    do throws(StoppedNode.Failure) {
+    do {
       guard salvaging else { return try rejoin(folder, output) }
       for line in try StoppedNode.salvage(folder) { output.line(line) }
-      _ = try StoppedNode(folder: folder)
+      _ = try FolderInspection.check(folder)
     } catch { throw .local("Error changing the data folder: \(error)") }
   }
 

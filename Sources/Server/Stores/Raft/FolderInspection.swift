@@ -16,13 +16,15 @@ package enum FolderInspection {
       // A start completes the replacement of state and log.
       if access(folder + "/state/next.mdb", F_OK) == 0 { return nil }
       let state = try StateFile.reading(in: folder + "/state") { file throws(StoreError) in try file.check()?.header }
-      let position = (state ?? nil)?.position ?? .start
+      let extent: StateExtent = (state ?? nil)?.extent ?? .start
+      let position: LogPosition = extent.position
       let files = UnchangedFiles()
       guard (try? files.names(in: folder + "/log"))?.contains(where: { $0.hasSuffix(".log") }) == true else {
+        try SegmentLog.check(folder + "/log", endingAt: nil, completes: extent)
         return position.index > 0 ? "the state database is intact" : nil
       }
       let log = try SegmentLog(
-        SegmentLog.Settings(folder: folder + "/log"), files: files, random: .system, state: position)
+        SegmentLog.Settings(folder: folder + "/log"), files: files, random: .system, state: extent)
       let isMember = try StateInspection.value(ClusterRecord.key, in: folder) != nil
       try RaftStore.checkFilesMatch(log, try ElectionFile(folder: folder, files: files), position, isMember: isMember)
       return "the state database, the log and the term are intact"

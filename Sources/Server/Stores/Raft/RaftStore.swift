@@ -115,13 +115,14 @@ package final class RaftStore: PhysicalStore {
     limits.batchBytes = max(limits.batchBytes, settings.maxEntrySize)
     self.limits = limits
     do throws(StoreError) {
-      let position = try disk.position()
+      let extent: StateExtent = try disk.extent()
+      let position: LogPosition = extent.position
       let segments = try SegmentLog(
         SegmentLog.Settings(
           folder: settings.folder + "/log", segmentBytes: segmentBytes, observeSync: settings.observeSync,
           volume: volume),
         files: files, random: random,
-        state: position)
+        state: extent)
       if segments.tornBytes > 0 {
         report(
           "warn",

@@ -3,13 +3,14 @@
 import os
 import re
 import shutil
-import subprocess
 from pathlib import Path
 
 import pytest
 
 from harness.client import Client
 from harness.waiting import eventually
+
+from .folder import copy_of, database, diagnose, log, operator, refusal
 
 NAMES = [f"key{number:04}" for number in range(60)]
 # The node of the state's header with its checksum. With a size of 24 bytes, it is that of an older version.
@@ -22,10 +23,6 @@ def fill(server):
     for name in NAMES:
         client.write(f"kv/{name}", value=name)
     return client
-
-
-def database(server):
-    return Path(server.store, "state/data.mdb")
 
 
 def wait_for_state(server):
@@ -54,29 +51,8 @@ def forget_checksum(server):
     overwrite(server, HEADER, 0, lambda _: 24)
 
 
-def log(server):
-    return Path(server.log_path).read_text()
-
-
 def open_files(server):
     return [os.path.realpath(link) for link in Path(f"/proc/{server.process.pid}/fd").iterdir()]
-
-
-def refusal(server):
-    """What a server says that does not start."""
-    before = len(log(server)) if os.path.exists(server.log_path) else 0
-    server.start(wait=False)
-    assert server.process.wait(60) == 1, server.log_tail()
-    return log(server)[before:]
-
-
-def operator(server, *words):
-    done = subprocess.run([server.binary, "operator", *words], capture_output=True, text=True, check=False)
-    return done.returncode, done.stdout + done.stderr
-
-
-def diagnose(server):
-    return operator(server, "diagnose", "-skip=listener", f"-config={server.folder}/server.hcl")
 
 
 @pytest.fixture(scope="module")
@@ -98,11 +74,7 @@ def original(module_servers):
 @pytest.fixture
 def single(original, servers):
     """A stopped single node with secrets and a snapshot."""
-    server = servers.prepare()
-    shutil.copytree(original.store, server.store, dirs_exist_ok=True, ignore=shutil.ignore_patterns("*.sock"))
-    shutil.copy(Path(original.folder, "seal.key"), server.folder)
-    server.root = original.root
-    return server
+    return copy_of(original, servers)
 
 
 @pytest.mark.parametrize(

@@ -37,7 +37,7 @@ extension SavedLog {
   init(
     _ log: SegmentLog, _ disk: any StateStorage, _ election: ElectionRecord, olderTerms: UInt64 = 100_000
   ) throws(StoreError) {
-    let position = try disk.position()
+    let position = try disk.extent().position
     let record = try ClusterRecord.read(disk)
     self.init(election: election, snapshot: nil)
     guard let record else { return }

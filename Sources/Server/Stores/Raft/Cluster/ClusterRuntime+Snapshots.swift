@@ -50,7 +50,7 @@ extension ClusterRuntime {
         return try LMDBState(folder: folder + "/state", checkTime: .zero)
       }
       log.segments = try SegmentLog(
-        log.segments.settings, files: LocalFileSystem(), random: random, state: snapshot.position)
+        log.segments.settings, files: LocalFileSystem(), random: random, state: StateExtent(snapshot.position))
       try log.segments.markAsCluster()
       try start()
     } catch { fail("the state of another node could not be put in place: \(error.text)") }

@@ -16,7 +16,11 @@ package struct DataFolderState: Sendable {
   package init(folder: String) throws(StoreError) {
     let log = folder + "/log"
     let files = (try? LocalFileSystem().names(in: log)) ?? []
-    guard !files.isEmpty else { throw .unavailable("\(folder) contains no data") }
+    guard !files.isEmpty else {
+      // A damaged state database can be salvaged without a log.
+      _ = try FolderInspection.check(folder)
+      throw .unavailable("\(folder) contains no data")
+    }
     lastChange = files.map { Self.modified(log + "/" + $0) }.max() ?? Timestamp(seconds: 0)
     let store = try RaftStore.open(RaftStoreSettings(folder: folder, nodeID: "")) { _, _ in }
     defer { store.close() }

@@ -74,8 +74,8 @@ final class SegmentLog {
     return first.version < segment.version && frames.first?.segment == first.number
   }
 
-  /// Opens the log and makes its content durable. `state` is the last entry in the state database.
-  init(_ settings: Settings, files: any FileSystem, random: RandomSource, state: LogPosition) throws(StoreError) {
+  /// Opens the log and makes its content durable. It must continue `state`, that of the state database.
+  init(_ settings: Settings, files: any FileSystem, random: RandomSource, state: StateExtent) throws(StoreError) {
     self.settings = settings
     self.random = random
     do throws(FileError) {
@@ -84,23 +84,36 @@ final class SegmentLog {
     } catch { throw error.storeError }
     let numbers = try segmentNumbers()
     guard !numbers.isEmpty else {
-      try create(after: state)
+      try Self.check(settings.folder, endingAt: nil, completes: state)
+      try create(after: state.position)
       return
     }
     for (index, number) in numbers.enumerated() {
       try scan(number, isLast: index == numbers.count - 1, state: state)
     }
     try makeDurable()
-    if let first = frames.first?.firstIndex, first > state.index + 1 {
+    let stored: UInt64 = state.position.index
+    if let first = frames.first?.firstIndex, first > stored + 1 {
       throw .damaged(
-        "the log in \(settings.folder) begins with entry \(first), but the state database ends with entry \(state.index)."
+        "the log in \(settings.folder) begins with entry \(first), but the state database ends with entry \(stored)."
       )
     }
-    if last.index < state.index {
+    try Self.check(settings.folder, endingAt: last.index, completes: state)
+    if last.index < stored {
       throw .damaged(
-        "the log in \(settings.folder) ends with entry \(last.index), but the state database contains entry \(state.index), so the log has lost"
+        "the log in \(settings.folder) ends with entry \(last.index), but the state database contains entry \(stored), so the log has lost"
           + " its end. The state database itself is intact. \(remedy(losingAllAfter: state))")
     }
+  }
+
+  /// Refuses a log that lacks entries of an interrupted step, because reads would see parts of commits.
+  /// - Parameter last: nil if the log has no files.
+  static func check(_ folder: String, endingAt last: UInt64?, completes state: StateExtent) throws(StoreError) {
+    guard let partial: UInt64 = state.partialIndex, partial > last ?? 0 else { return }
+    let end: String = last.map { "ends with entry \($0)" } ?? "is missing"
+    throw .damaged(
+      "the data folder is damaged: the log in \(folder) \(end), and the state database has only parts of the entries"
+        + " after \(state.position.index), up to \(partial).")
   }
 
   // MARK: Writing
@@ -428,7 +441,7 @@ final class SegmentLog {
     last = state
   }
 
-  private func scan(_ number: UInt64, isLast: Bool, state: LogPosition) throws(StoreError) {
+  private func scan(_ number: UInt64, isLast: Bool, state: StateExtent) throws(StoreError) {
     let path = path(number)
     let file: any StoredFile
     let bytes: [UInt8]
@@ -504,14 +517,18 @@ final class SegmentLog {
     } catch { throw error.storeError }
   }
 
-  private func damage(_ path: String, _ offset: Int, _ what: String, _ state: LogPosition) -> StoreError {
+  private func damage(_ path: String, _ offset: Int, _ what: String, _ state: StateExtent) -> StoreError {
     .damaged(
       "the log segment \(path) is damaged at byte \(offset): \(what), in or after entry \(last.index + 1)."
         + " \(remedy(losingAllAfter: state))")
   }
 
-  private func remedy(losingAllAfter state: LogPosition) -> String {
-    "As a last resort on a single node, move the folder \(settings.folder) away: the state database contains all entries up to"
-      + " \(state.index), and later ones would be lost."
+  private func remedy(losingAllAfter state: StateExtent) -> String {
+    let action: String = "As a last resort on a single node, move the folder \(settings.folder) away"
+    if let partial: UInt64 = state.partialIndex {
+      return "\(action), and then salvage: the state database needs the log up to entry \(partial)."
+    }
+    return
+      "\(action): the state database contains all entries up to \(state.position.index), and later ones would be lost."
   }
 }

@@ -5,8 +5,8 @@ internal import Primitives
 internal import StorageAPI
 internal import Synchronization
 
-/// The state database, an LMDB table. Each step is one transaction. LMDB syncs it before it becomes visible, so after a
-/// crash, the database contains the last complete step.
+/// The state database, an LMDB table. LMDB syncs each transaction before it becomes visible. A large step takes several
+/// transactions, and `extent` tells if a crash has come between them.
 final class LMDBState: StateStorage, @unchecked Sendable {
   // Unchecked because LMDB's handles are pointers. Any thread may use the environment, and only one thread uses a
   // transaction.
@@ -131,10 +131,10 @@ final class LMDBState: StateStorage, @unchecked Sendable {
     madvise(UnsafeMutableRawPointer(mutating: bytes.baseAddress), bytes.count, Int32(MADV_DONTNEED))
   }
 
-  func position() throws(StoreError) -> LogPosition {
+  func extent() throws(StoreError) -> StateExtent {
     let reading = try waitToBegin()
     defer { reading.end() }
-    return try readHeader(reading.keys).position
+    return try readHeader(reading.keys).extent
   }
 
   func beginReading() throws(StoreError) -> (any StateReading)? { try begin() }
@@ -252,6 +252,7 @@ final class LMDBState: StateStorage, @unchecked Sendable {
   private func tryApply(_ changes: Changes, upTo position: LogPosition, partSize: Int) throws(StoreError) -> Bool {
     if map.withLock({ $0.isInvalid }) { throw Self.invalidMap }
     var part = try Part(of: self)
+    part.header.extent.beginStep(to: position.index)
     do throws(StoreError) {
       try changes.deletedPrefixes.forEach { prefix, _ throws(StoreError) in
         try part.keys.deleteAll(beginningWith: prefix)
@@ -263,7 +264,7 @@ final class LMDBState: StateStorage, @unchecked Sendable {
         }
         try part.apply(key, value)
       }
-      part.header.position = position
+      part.header.extent.completeStep(at: position)
       try part.commit()
     } catch {
       part.abort()

@@ -40,6 +40,11 @@ package enum StateSalvage {
       changed = try file.damagedRecord(contents.checksum, insteadOf: stored)
       damage.append(changed.map { "the key \(SlicedKeys.name(of: $0)) is lost." } ?? "keys are lost or have changed.")
     }
+    if let partial: CommitIndex = header.extent.partialIndex {
+      damage.append(
+        "the entries after \(header.extent.position.index), up to \(partial), were written in part."
+          + " Those that the log has lost stay incomplete.")
+    }
     var (changes, kept) = (Changes(), 0)
     // The beginning of the keys in each layer of `SlicedKeys`. A link comes before its layer.
     var prefixes: [[UInt8]: [UInt8]] = [[0]: []]
@@ -66,7 +71,7 @@ package enum StateSalvage {
       }
     }
     try incoming.add(changes)
-    _ = try incoming.finish(at: header.position)
+    _ = try incoming.finish(at: header.extent.position)
     return (damage, kept)
   }
 }

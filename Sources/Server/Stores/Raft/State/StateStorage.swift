@@ -5,15 +5,14 @@ internal import StorageAPI
 /// The values on disk up to one log entry. After an interrupted step, it may also contain some later changes, which are
 /// then written again.
 protocol StateStorage: AnyObject, Sendable {
-  /// The last complete entry in the state.
-  func position() throws(StoreError) -> LogPosition
+  func extent() throws(StoreError) -> StateExtent
   /// The current state, unchanged until `end`. It never waits, and `advance` does not block it.
   /// - Returns: nil if the state cannot be read at the moment.
   func beginReading() throws(StoreError) -> (any StateReading)?
   /// Waits until `beginReading` can succeed.
   func waitUntilReadable()
   /// Returns when the changes and the position are durable. Before that, and after an error, the state may contain some
-  /// of the changes, but not the position. The log contains all of them.
+  /// of the changes, which `extent` then tells. The log contains all of them.
   func advance(by changes: Changes, to position: LogPosition) throws(StoreError)
   /// An empty state that can replace this one.
   func successor() throws(StoreError) -> any SuccessorState

@@ -158,7 +158,7 @@ private final class Sample {
     let database = try LMDBState(folder: sample.state)
     defer { database.close() }
     #expect(try Sample.contents(of: database) == sample.values.filter { $0.key != Array("key1200".utf8) })
-    #expect(try database.position() == LogPosition(index: 2, term: 1))
+    #expect(try database.extent().position == LogPosition(index: 2, term: 1))
   }
 
   @Test func holesLeaveValuesAndReadersIntact() throws {

@@ -237,7 +237,7 @@ final class SimulatedFile: StoredFile {
 final class SimulatedState: StateStorage, Sendable {
   struct Contents {
     var values = KeyTable<StoredValue>()
-    var position = LogPosition.start
+    var extent = StateExtent.start
 
     mutating func change(_ key: [UInt8], _ value: StoredValue?) {
       if let value { values.set(key, value) } else { values.remove(key) }
@@ -249,7 +249,7 @@ final class SimulatedState: StateStorage, Sendable {
 
   init(disk: SimulatedDisk) { self.disk = disk }
 
-  func position() throws(StoreError) -> LogPosition { contents.withLock { $0.position } }
+  func extent() throws(StoreError) -> StateExtent { contents.withLock { $0.extent } }
 
   func beginReading() throws(StoreError) -> (any StateReading)? {
     Reading(values: contents.withLock { $0.values })
@@ -260,6 +260,7 @@ final class SimulatedState: StateStorage, Sendable {
   func advance(by changes: Changes, to position: LogPosition) throws(StoreError) {
     try write(changes, position) { contents in
       if self.disk.random.below(2) == 0 { return }
+      contents.extent.beginStep(to: position.index)
       changes.deletedPrefixes.forEach { prefix, _ in contents.values.removeAll(beginningWith: prefix) }
       changes.entries.forEach { key, value in
         if self.disk.random.below(2) == 0 { contents.change(key, value) }
@@ -287,7 +288,7 @@ final class SimulatedState: StateStorage, Sendable {
         if isLast && disk.random.below(2) == 0 { return }
         changes.deletedPrefixes.forEach { prefix, _ in contents.values.removeAll(beginningWith: prefix) }
         changes.entries.forEach { key, value in contents.change(key, value) }
-        contents.position = position
+        contents.extent.completeStep(at: position)
       }
       try disk.state.withLock { state throws(FileError) in try disk.end(state) }
     } catch { throw error.storeError }

@@ -23,7 +23,7 @@ private final class BlockedState: StateStorage {
     _ = isHeld.wait { $0 ? nil : () }
   }
 
-  func position() throws(StoreError) -> LogPosition { try inner.position() }
+  func extent() throws(StoreError) -> StateExtent { try inner.extent() }
   func advance(by changes: Changes, to position: LogPosition) throws(StoreError) {
     try inner.advance(by: changes, to: position)
   }

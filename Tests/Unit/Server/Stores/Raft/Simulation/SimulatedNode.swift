@@ -91,16 +91,17 @@ final class SimulatedNode {
   /// Makes this node the only member of a new cluster.
   func begin(_ configuration: ClusterConfiguration) {
     stored.contents.withLock { contents in
-      contents.position = LogPosition(index: 2, term: 1)
+      contents.extent = StateExtent(LogPosition(index: 2, term: 1))
       contents.values.set(Array(ClusterRecord.key.utf8), StoredValue(bytes: configuration.encoded, index: 2))
     }
   }
 
   func start(at now: Milliseconds) throws {
     if isReplacing { try removeLog() }
-    let position = try stored.position()
+    let extent = try stored.extent()
+    let position = extent.position
     let log = try SegmentLog(
-      SegmentLog.Settings(folder: "/data/log", segmentBytes: 2048), files: disk, random: random, state: position)
+      SegmentLog.Settings(folder: "/data/log", segmentBytes: 2048), files: disk, random: random, state: extent)
     let election = try ElectionFile(folder: "/data", files: disk)
     var saved = try SavedLog(log, stored, election.record)
     // A stopped disk must end the start, and not look like a missing file.

@@ -281,7 +281,7 @@ final class Simulation {
         else { return process.machine.replica.snapshotFailed() }
         var contents = SimulatedState.Contents()
         let (view, _) = try machine.state.view()
-        contents.position = machine.state.committed
+        contents.extent = StateExtent(machine.state.committed)
         var keys = OrderedKeys(view)
         var next = try keys.first(from: [])
         while let key = next {
@@ -292,7 +292,7 @@ final class Simulation {
           let configuration = ClusterConfiguration(encoded: record.bytes)
         else { return process.machine.replica.snapshotFailed() }
         let snapshot = SnapshotPoint(
-          position: contents.position, configuration: configuration, configurationIndex: record.index)
+          position: contents.extent.position, configuration: configuration, configurationIndex: record.index)
         process.received = (snapshot, contents)
         process.machine.replica.snapshotReceived(snapshot)
       }

@@ -49,12 +49,12 @@ package final class Connection: @unchecked Sendable {
     statements.withBytes { copy.copyMemory(from: $0) }
     copy[statements.count] = 0
     let sent = copy.withMemoryRebound(to: CChar.self) { PQsendQuery(handle, $0.baseAddress) }
-    return try results(sent: sent == 1, Deadline(timeout))
+    return try results(sent: sent == 1, Deadline(after: timeout))
   }
 
   @discardableResult
   package func execute(_ statements: String, timeout: TimeSpan) throws(PostgreSQLError) -> Rows {
-    try results(sent: PQsendQuery(handle, statements) == 1, Deadline(timeout))
+    try results(sent: PQsendQuery(handle, statements) == 1, Deadline(after: timeout))
   }
 
   /// Runs one statement with text values for `$1`, `$2` and so on.
@@ -64,7 +64,7 @@ package final class Connection: @unchecked Sendable {
     defer { for copy in copies { free(copy) } }
     let values: [UnsafePointer<CChar>?] = copies.map { UnsafePointer($0) }
     let sent = PQsendQueryParams(handle, statement, Int32(values.count), nil, values, nil, nil, 0)
-    return try results(sent: sent == 1, Deadline(timeout))
+    return try results(sent: sent == 1, Deadline(after: timeout))
   }
 
   /// The SCRAM verifier of a password (`SCRAM-SHA-256$…`). With it, the server never receives the password itself.
@@ -89,7 +89,7 @@ package final class Connection: @unchecked Sendable {
   // MARK: Waiting
 
   private func wait(_ events: Int32, _ deadline: Deadline) throws(PostgreSQLError) {
-    if deadline.wait(for: events, on: handle) { return }
+    if deadline.wait(for: events, on: PQsocket(handle)) { return }
     isUsable = false
     throw .timeout
   }

@@ -40,13 +40,13 @@ enum ConnectionAttempt {
     guard PQstatus(handle) != CONNECTION_BAD else { throw PostgreSQLError(.connection, of: handle) }
     var pollingStatus = PGRES_POLLING_WRITING
     var server = ServerAddress(of: handle)
-    var deadline = Deadline(timeout)
+    var deadline = Deadline(after: timeout)
     while true {
       let isInTime: Bool
       switch pollingStatus {
       case PGRES_POLLING_OK: return nil
-      case PGRES_POLLING_READING: isInTime = deadline.wait(for: POLLIN, on: handle)
-      case PGRES_POLLING_WRITING: isInTime = deadline.wait(for: POLLOUT, on: handle)
+      case PGRES_POLLING_READING: isInTime = deadline.wait(for: POLLIN, on: PQsocket(handle))
+      case PGRES_POLLING_WRITING: isInTime = deadline.wait(for: POLLOUT, on: PQsocket(handle))
       default: throw PostgreSQLError(.connection, of: handle)
       }
       if !isInTime { return server }
@@ -54,7 +54,7 @@ enum ConnectionAttempt {
       let next = ServerAddress(of: handle)
       if next != server {
         server = next
-        deadline = Deadline(timeout)
+        deadline = Deadline(after: timeout)
       }
     }
   }

@@ -36,10 +36,11 @@ struct AuditRecord {
   /// enabled, so that a device never uses the state of an earlier one.
   let memoryID: String
 
-  init(entry: AuditTableEntry, salt: SecretBytes, memoryID: String) {
+  /// - Parameter salt: an empty one is replaced, because readers of the log could check guesses against its hashes.
+  init(entry: AuditTableEntry, salt: SecretBytes? = nil, random: RandomSource) {
     self.entry = entry
-    self.salt = salt
-    self.memoryID = memoryID
+    self.salt = if let salt, salt.count > 0 { salt } else { SecretBytes(count: 32, fill: random.fill) }
+    memoryID = Hex.encode(random.bytes(16))
   }
 
   init?(_ bytes: [UInt8]) {

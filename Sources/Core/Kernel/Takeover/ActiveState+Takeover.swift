@@ -12,11 +12,9 @@ extension ActiveState {
   package var takeoverStores: (tokens: TokenStore, leases: LeaseStore) { (tokens, leases) }
 
   /// Stores an audit device without opening it.
-  /// - Parameter salt: the key of its hashes, so that old and new entries can be compared. An empty one is
-  ///   replaced, because readers of the log could check guesses against its hashes.
+  /// - Parameter salt: the key of its hashes, so that old and new entries can be compared.
   package func takeOver(auditDevice entry: AuditTableEntry, salt: SecretBytes) throws {
-    let salt: SecretBytes = salt.count > 0 ? salt : SecretBytes(count: 32, fill: random.fill)
-    let record = AuditRecord(entry: entry, salt: salt, memoryID: Hex.encode(random.bytes(16)))
+    let record: AuditRecord = AuditRecord(entry: entry, salt: salt, random: random)
     var batch = WriteBatch()
     batch.put(entry.storageKey, record.json.bytes)
     _ = try barrier.commit(batch)

@@ -24,7 +24,7 @@ def convert(binary, folder, barrier):
     return migrate(binary, folder / "data", folder / "source", KEYS)
 
 
-@pytest.mark.parametrize("current", [0, 1, 2**32, 2**63])
+@pytest.mark.parametrize("current", [0, 1, 1000, 2**32, 2**63])
 def test_versions_that_do_not_fit_the_current_one_are_refused(binary, folder, barrier, current):
     records = ((name, barrier.value(name)) for name in entries_of(barrier, "metadata"))
     name, record = next(each for each in records if fields(each[1]).get(CURRENT_VERSION, 0) > 1)

@@ -67,9 +67,7 @@ extension KeyMetadata {
       if let state = try entry.message(2) { found[entry.int(1)] = try VersionState(vault: state) }
     }
     if found.isEmpty && current == 0 { return }
-    guard let lowest = found.keys.min(), let highest = found.keys.max(), lowest >= 1, highest <= current,
-      current - lowest < 1 << 24
-    else {
+    guard let lowest = found.keys.min(), lowest >= 1, found.keys.max() == current, current - lowest < 1 << 24 else {
       throw VaultDataError.damaged(
         "the secret \(record.text(1)) is damaged: its versions do not fit its current version \(current)")
     }

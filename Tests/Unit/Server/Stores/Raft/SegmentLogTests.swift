@@ -13,7 +13,8 @@ import Testing
     _ disk: SimulatedDisk, segmentBytes: Int = 1024, state: LogPosition = .start
   ) throws(StoreError) -> SegmentLog {
     try SegmentLog(
-      SegmentLog.Settings(folder: "/log", segmentBytes: segmentBytes), files: disk, random: .seeded(7), state: StateExtent(state))
+      SegmentLog.Settings(folder: "/log", segmentBytes: segmentBytes), files: disk, random: .seeded(7),
+      state: StateExtent(state))
   }
 
   private func entry(_ index: UInt64, term: UInt64 = 1, bytes: Int = 20) -> LogEntry {

@@ -101,7 +101,8 @@ extension Simulation {
   private func hasUnnoticedLoss(_ node: SimulatedNode) -> Bool {
     if let (last, term) = node.unnoticedLoss, let process = node.process,
       // The empty log after a received state does not know its term.
-      !process.log.last.isOlder(than: last) || !node.stored.contents.withLock({ $0.extent.position }).isOlder(than: last),
+      !process.log.last.isOlder(than: last)
+        || !node.stored.contents.withLock({ $0.extent.position }).isOlder(than: last),
       process.election.record.term >= term, process.election.record.vote != 0
     {
       node.unnoticedLoss = nil

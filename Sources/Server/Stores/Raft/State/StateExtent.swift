@@ -1,4 +1,5 @@
 internal import Consensus
+internal import Primitives
 internal import StorageAPI
 
 /// Which entries of the log the state database contains.

@@ -5,8 +5,6 @@ The tests share one server, so the later ones work with a log that has a long hi
 
 import contextlib
 import copy
-import os
-import shutil
 import statistics
 import time
 from pathlib import Path
@@ -17,6 +15,7 @@ from harness.client import Client
 from harness.program import Silence
 from harness.waiting import eventually
 
+from ..disks.folder import copy_of
 from . import damage
 from .load import Load, check
 
@@ -55,7 +54,7 @@ def test_acknowledged_writes_and_tokens_survive_kills(load, rounds):
 
 
 @pytest.fixture
-def killed_copy(load, servers, tmp_path):
+def killed_copy(load, servers):
     """A server that is not started, with a copy of the data that a kill under load has left."""
     server = load.server
     load.write_and_kill(0.15)
@@ -64,11 +63,7 @@ def killed_copy(load, servers, tmp_path):
         server.start()
         load.check()
         load.write_and_kill(0.15)
-    folder = tmp_path / "copy"
-    shutil.copytree(server.store, folder / "raft", ignore=shutil.ignore_patterns("*.sock"))
-    shutil.copy(os.path.join(server.folder, "seal.key"), folder)
-    other = servers.prepare(folder=str(folder))
-    other.root = server.root
+    other = copy_of(server, servers)
     yield other
     other.kill()
     server.start()

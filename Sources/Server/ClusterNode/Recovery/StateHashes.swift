@@ -18,6 +18,14 @@ struct StateHashes {
     let others = members.voters.filter { $0 != asker }.compactMap { hashes[$0] }
     return others.first { hash in others.count { $0 == hash } > members.voters.count / 2 }
   }
+
+  /// Whether a majority could have another hash than `own`, together with the voters that gave none.
+  func couldOutvote(_ own: String, in members: ClusterConfiguration) -> Bool {
+    let given: [String] = members.voters.compactMap { hashes[$0] }
+    let silent: Int = members.voters.count - given.count
+    let rivals: [Int] = given.filter { $0 != own }.map { hash in given.count { $0 == hash } }
+    return (rivals.max() ?? 0) + silent > members.voters.count / 2
+  }
 }
 
 extension StateHashes {

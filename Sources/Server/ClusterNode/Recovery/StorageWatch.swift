@@ -22,10 +22,14 @@ extension ClusterNode {
     }?.detach()
     BackgroundThread { [weak self] in
       // A comparison reads all data on all nodes, so large states are compared less often: a gigabyte every four hours.
-      var pause = TimeSpan(nanoseconds: 3_000_000_000 + Int64(self?.store.stateBytes ?? 0) * 1000)
-      while let self, !wait(pause) {
-        let long = max(.minutes(5), TimeSpan(nanoseconds: Int64(store.stateBytes) * 13_400))
-        pause = compareStates() ? long : min(long, TimeSpan(nanoseconds: 2 * pause.nanoseconds))
+      // The start counts as a comparison without a result.
+      var undecided: Int = 1
+      while let self {
+        let bytes: Int64 = Int64(store.stateBytes)
+        let long: TimeSpan = max(.minutes(5), TimeSpan(nanoseconds: bytes * 13_400))
+        let retries: Backoff = Backoff(shortest: TimeSpan(nanoseconds: 3_000_000_000 + bytes * 1000), longest: long)
+        if wait(undecided == 0 ? long : retries.pause(afterFailures: undecided)) { return }
+        undecided = compareStates() ? 0 : undecided + 1
       }
     }?.detach()
   }
@@ -60,11 +64,12 @@ extension ClusterNode {
       let found = StateHashes(of: status.configuration, as: identity, store: store, http: http)
       guard let own = found.hashes[identity.id], found.hashes.count > 1 else { return false }
       let different = status.configuration.members.filter { found.hashes[$0.id].map { $0 != own } == true }
-      if different.isEmpty { return true }
-      log.warn(
-        "the data of other nodes differs from this node's", [("nodes", different.map(\.name).joined(separator: ", "))])
+      if !different.isEmpty {
+        let names: String = different.map(\.name).joined(separator: ", ")
+        log.warn("the data of other nodes differs from this node's", [("nodes", names)])
+      }
       guard let agreed = found.agreed(in: status.configuration, without: identity.id), agreed != own else {
-        return true
+        return !found.couldOutvote(own, in: status.configuration)
       }
     }
     store.noteDifference()

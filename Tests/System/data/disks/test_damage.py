@@ -151,13 +151,16 @@ def test_a_member_is_repaired_once_and_only_by_a_healthy_majority(three_nodes):
     flip_key(node)
     assert "too few other nodes are healthy" in refusal(node)
     assert Path(node.store, "raft/node.pem").read_bytes() == identity
-    third.start()
 
     # Only the comparison with the others can find this.
     database(node).write_bytes(intact)
     flip_value(node)
     forget_checksum(node)
     node.start()
+    # Two nodes cannot tell which one is right, so they ask again soon.
+    eventually(lambda: "the data of other nodes differs" in log(node), "the two nodes compare their data")
+    assert "stops serving" not in log(node)
+    third.start()
     eventually(lambda: re.search("stops serving.*differs", log(node)), "the node finds the difference")
     eventually(lambda: log(node).count("joined the cluster") == 2, node.log_tail)
     wait_for_state(node)

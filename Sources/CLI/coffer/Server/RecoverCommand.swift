@@ -14,7 +14,7 @@ struct RecoverCommand: Command {
   private static let rejoin = Flag<Bool>(
     "rejoin", "Move the data aside, so that the node gets the data of its cluster again.")
   private static let salvage = Flag<Bool>(
-    "salvage", "Keep what is readable in the damaged state database of a single node. The rest is lost.")
+    "salvage", "Keep what is readable in the damaged state database or log of a single node. The rest is lost.")
   private static let newest = Flag<String>(
     "newest", "Newest position that this command has shown for the other nodes. Refuses to let an older node continue.")
 
@@ -117,7 +117,7 @@ struct RecoverCommand: Command {
     do {
       guard salvaging else { return try rejoin(folder, output) }
       for line in try StoppedNode.salvage(folder) { output.line(line) }
-      _ = try FolderInspection.check(folder)
+      _ = try StoppedNode(folder: folder)
     } catch { throw .local("Error changing the data folder: \(error)") }
   }
 

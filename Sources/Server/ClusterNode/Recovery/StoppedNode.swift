@@ -78,14 +78,14 @@ package struct StoppedNode: Sendable {
     }
   }
 
-  /// Replaces a damaged state database by its readable values.
+  /// Replaces a damaged state database and log by their readable parts.
   /// - Returns: the lines of a report.
   package static func salvage(_ folder: String) throws(Failure) -> [String] {
     let aside = newAside(in: folder)
     try makeFolder(aside, in: folder)
     do {
       let (damage, kept) = try StateSalvage.run(folder: folder, aside: aside)
-      return damage + ["Kept \(kept) values. The damaged database is in \(aside) now."]
+      return damage + ["Kept \(kept) values. The old files are in \(aside) now."]
     } catch {
       rmdir(aside)
       throw Failure("\(folder): \(error)")

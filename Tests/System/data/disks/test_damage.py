@@ -103,6 +103,13 @@ def test_salvage_keeps_the_other_secrets(single):
     assert Client(single, single.root).request("LIST", "kv/")["data"]["keys"] == NAMES[:40] + NAMES[41:]
 
 
+def test_salvage_changes_nothing_if_the_term_is_damaged(single):
+    os.truncate(f"{single.store}/term", 0)
+    status, text = operator(single, "recover", "-salvage", single.store)
+    assert status == 1 and "may delete it" in text, text
+    assert not list(Path(single.store).glob("old-*"))
+
+
 def test_a_running_node_finds_damage_and_stops_serving(single):
     single.start()
     client = Client(single, single.root)

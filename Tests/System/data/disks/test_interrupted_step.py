@@ -60,6 +60,28 @@ def lose_log(server):
     shutil.rmtree(Path(server.store, "log"))
 
 
+def lose_all_but_three_frames(server):
+    path, _, frames = last_segment(server.store)
+    os.truncate(path, frames[3][0])
+
+
+def lose_header(server):
+    os.truncate(last_segment(server.store)[0], 0)
+
+
+def break_frame(server, place):
+    path, _, frames = last_segment(server.store)
+    overwrite(path, frames[place][0] + 24, b"damaged!")
+
+
+def salvaged(server):
+    status, text = operator(server, "recover", "-salvage", server.store)
+    assert status == 0 and "stay incomplete" in text, text
+    assert operator(server, "recover", server.store)[0] == 0
+    server.start()
+    return Client(server, server.root)
+
+
 def value(client, name):
     return client.read(f"kv/data/{name}")["data"]["value"]
 
@@ -69,12 +91,13 @@ def test_the_log_completes_the_step(interrupted):
     interrupted.start()
     interrupted.stop()
     lose_log(interrupted)
+    assert "has data in its state database" in operator(interrupted, "recover", interrupted.store)[1]
     interrupted.start()
     client = Client(interrupted, interrupted.root)
     assert [value(client, name) for name in NAMES] == NAMES
 
 
-@pytest.mark.parametrize("loss", [lose_last_frame, lose_log])
+@pytest.mark.parametrize("loss", [lose_last_frame, lose_all_but_three_frames, lose_log])
 def test_without_the_entries_it_is_refused_until_it_is_salvaged(interrupted, loss):
     server = interrupted
     loss(server)
@@ -82,14 +105,23 @@ def test_without_the_entries_it_is_refused_until_it_is_salvaged(interrupted, los
         status, text = attempt(server)
         assert status == 1 and "only parts of the entries" in text and "-salvage" in text, text
         assert "intact" not in text
-    status, text = operator(server, "recover", "-salvage", server.store)
-    assert status == 0 and "stay incomplete" in text, text
-    server.start()
-    assert value(Client(server, server.root), "before") == "before"
+    assert value(salvaged(server), "before") == "before"
 
 
-def test_nobody_is_told_that_the_state_is_enough(interrupted):
-    path, _, frames = last_segment(interrupted.store)
-    overwrite(path, frames[-2][0] + 24, b"damaged!")
+def test_a_log_without_a_header_is_set_aside(interrupted):
+    lose_header(interrupted)
+    assert value(salvaged(interrupted), "before") == "before"
+    assert list(Path(interrupted.store).glob("old-*/log/*.log"))
+
+
+@pytest.mark.parametrize(("place", "kept"), [(2, NAMES), (-2, NAMES[:-2])], ids=["in the state", "in the step"])
+def test_a_broken_frame_costs_only_later_writes_that_the_state_lacks(interrupted, place, kept):
+    break_frame(interrupted, place)
     text = refusal(interrupted)
     assert "broken frame" in text and "the state database needs the log" in text, text
+    client = salvaged(interrupted)
+    assert [value(client, name) for name in kept] == kept
+    client.write("kv/data/after", data={"value": "after"})
+    interrupted.kill()
+    interrupted.start()
+    assert value(Client(interrupted, interrupted.root), "after") == "after"

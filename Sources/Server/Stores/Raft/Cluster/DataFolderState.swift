@@ -18,8 +18,8 @@ package struct DataFolderState: Sendable {
     let files = (try? LocalFileSystem().names(in: log)) ?? []
     guard !files.isEmpty else {
       // A damaged state database can be salvaged without a log.
-      _ = try FolderInspection.check(folder)
-      throw .unavailable("\(folder) contains no data")
+      let hasState: Bool = try FolderInspection.check(folder) != nil
+      throw .unavailable(folder + (hasState ? " has data in its state database, but no log" : " contains no data"))
     }
     lastChange = files.map { Self.modified(log + "/" + $0) }.max() ?? Timestamp(seconds: 0)
     let store = try RaftStore.open(RaftStoreSettings(folder: folder, nodeID: "")) { _, _ in }

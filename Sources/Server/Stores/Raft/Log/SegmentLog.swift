@@ -102,7 +102,7 @@ final class SegmentLog {
     if last.index < stored {
       throw .damaged(
         "the log in \(settings.folder) ends with entry \(last.index), but the state database contains entry \(stored), so the log has lost"
-          + " its end. The state database itself is intact. \(remedy(losingAllAfter: state))")
+          + " its end. The state database itself is intact.")
     }
   }
 
@@ -518,17 +518,11 @@ final class SegmentLog {
   }
 
   private func damage(_ path: String, _ offset: Int, _ what: String, _ state: StateExtent) -> StoreError {
-    .damaged(
-      "the log segment \(path) is damaged at byte \(offset): \(what), in or after entry \(last.index + 1)."
-        + " \(remedy(losingAllAfter: state))")
-  }
-
-  private func remedy(losingAllAfter state: StateExtent) -> String {
-    let action: String = "As a last resort on a single node, move the folder \(settings.folder) away"
-    if let partial: UInt64 = state.partialIndex {
-      return "\(action), and then salvage: the state database needs the log up to entry \(partial)."
-    }
-    return
-      "\(action): the state database contains all entries up to \(state.position.index), and later ones would be lost."
+    let stored: String =
+      state.partialIndex.map { "needs the log up to entry \($0)" }
+      ?? "contains all entries up to \(state.position.index)"
+    return .damaged(
+      "the log segment \(path) is damaged at byte \(offset): \(what), in or after entry \(last.index + 1);"
+        + " the state database \(stored).")
   }
 }

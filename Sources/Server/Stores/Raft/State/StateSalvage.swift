@@ -5,32 +5,39 @@ package import StorageAPI
 
 /// Builds a new state database from the readable records of a damaged one, for a single node without a snapshot.
 package enum StateSalvage {
-  /// The damaged file stays in the folder `aside`.
+  /// A damaged log is replaced, too. The old files stay in the folder `aside`.
   /// - Returns: the damage, and the number of values that were kept.
   package static func run(folder: String, aside: String) throws(StoreError) -> (damage: [String], kept: Int) {
     let lock = try FolderLock(folder: folder)
     defer { withExtendedLifetime(lock) {} }
+    // A damaged term has another remedy.
+    _ = try ElectionFile(folder: folder, files: UnchangedFiles())
     let incoming = try IncomingState(folder: folder)
     defer { incoming.discard() }
     let result = try StateFile.reading(in: folder + "/state") { file throws(StoreError) in
       try copy(file, to: incoming)
     }
-    guard let result else { throw .unavailable("the state database is empty") }
+    guard var result else { throw .unavailable("the state database is empty") }
     incoming.close()
     let (path, new) = (folder + "/state/data.mdb", folder + "/incoming/data.mdb")
     // Operators often run the command as root, and the server as another user.
     var owner = stat()
     if stat(path, &owner) == 0 { _ = chown(new, owner.st_uid, owner.st_gid) }
+    // The log comes first, because the new state does not tell of an interrupted step.
+    if let log: LogSalvage = try LogSalvage(folder: folder, after: result.position) {
+      try log.replaceLog(aside: aside, owner: owner)
+      result.damage.append("the log was damaged. Entries after \(log.lastIndex) are lost, if there were any.")
+    }
     guard link(path, aside + "/data.mdb") == 0, rename(new, path) == 0 else {
       throw FileError(operation: "replacing \(path)", code: errno).storeError
     }
     DamageMark.clear(in: folder)
-    return result
+    return (result.damage, result.kept)
   }
 
   private static func copy(
     _ file: StateFile, to incoming: IncomingState
-  ) throws(StoreError) -> (damage: [String], kept: Int) {
+  ) throws(StoreError) -> (damage: [String], kept: Int, position: LogPosition) {
     var damage: [String] = []
     file.skipDamage = { if damage.count < 100, !damage.contains($0.text) { damage.append($0.text) } }
     let contents = try file.sum()
@@ -72,6 +79,6 @@ package enum StateSalvage {
     }
     try incoming.add(changes)
     _ = try incoming.finish(at: header.extent.position)
-    return (damage, kept)
+    return (damage, kept, header.extent.position)
   }
 }

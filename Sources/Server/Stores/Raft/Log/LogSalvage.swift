@@ -1,0 +1,74 @@
+internal import Consensus
+internal import Glibc
+internal import Primitives
+internal import StorageAPI
+
+/// The entries of a single node's log that follow its state database without a gap. Damage to earlier ones loses nothing.
+struct LogSalvage {
+  private let folder: String
+  private let state: LogPosition
+  private let files: LocalFileSystem = LocalFileSystem()
+  private var entries: [LogEntry] = []
+  private var hasClusterFormat: Bool = false
+
+  private static let entriesPerFrame: Int = 64
+
+  var lastIndex: UInt64 { entries.last?.index ?? state.index }
+
+  /// Nil if the log is intact, and continues the state.
+  /// - Parameter folder: the data folder.
+  init?(folder: String, after state: LogPosition) throws(StoreError) {
+    self.folder = folder
+    self.state = state
+    let log: String = folder + "/log"
+    let segments: [String]
+    do throws(FileError) {
+      segments = try files.names(in: folder).contains("log") ? files.names(in: log).filter { $0.hasSuffix(".log") } : []
+    } catch { throw error.storeError }
+    if !segments.isEmpty {
+      do throws(StoreError) {
+        _ = try SegmentLog(.init(folder: log), files: UnchangedFiles(), random: .system, state: StateExtent(state))
+        return nil
+      } catch { guard case .damaged = error else { throw error } }
+    }
+    do throws(FileError) {
+      for name in segments.sorted() {
+        let file: any StoredFile = try files.open(log + "/" + name, creating: false)
+        try file.read(at: 0, count: file.size()).withUnsafeBytes { collect($0) }
+      }
+    } catch { throw error.storeError }
+  }
+
+  private mutating func collect(_ segment: UnsafeRawBufferPointer) {
+    guard let header: SegmentHeader = SegmentHeader(segment) else { return }
+    if header.version == SegmentHeader.clusterVersion { hasClusterFormat = true }
+    let stored: UInt64 = state.index
+    var offset: Int = SegmentHeader.size
+    while offset < segment.count {
+      let frame: LogFrame.ParsedFrame? = LogFrame.frame(at: offset, in: segment, salt: header.salt)
+      offset += frame?.size ?? 8
+      guard let frame, frame.firstIndex - 1 <= lastIndex, let found: [LogEntry] = frame.entries() else { continue }
+      while let last: LogEntry = entries.last, last.index >= frame.firstIndex { entries.removeLast() }
+      entries += found.filter { $0.index > stored }
+    }
+  }
+
+  /// Puts a log with these entries in the place of the damaged one, which moves to the folder `aside`.
+  func replaceLog(aside: String, owner: stat) throws(StoreError) {
+    let new: String = aside + "/new-log"
+    // Small segments also fit on small volumes.
+    let settings: SegmentLog.Settings = .init(folder: new, segmentBytes: 64 << 10)
+    let log: SegmentLog = try SegmentLog(settings, files: files, random: .system, state: StateExtent(state))
+    if hasClusterFormat { try log.markAsCluster() }
+    for start in stride(from: 0, to: entries.count, by: Self.entriesPerFrame) {
+      try log.append(Array(entries[start...].prefix(Self.entriesPerFrame)))
+    }
+    do throws(FileError) {
+      for name in try files.names(in: new) + ["."] { _ = chown(new + "/" + name, owner.st_uid, owner.st_gid) }
+      if try files.names(in: folder).contains("log") { try files.rename(folder + "/log", to: aside + "/log") }
+      try files.rename(new, to: folder + "/log")
+      try files.syncFolder(aside)
+      try files.syncFolder(folder)
+    } catch { throw error.storeError }
+  }
+}

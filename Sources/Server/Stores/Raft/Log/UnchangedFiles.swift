@@ -1,0 +1,23 @@
+internal import Primitives
+
+/// Reads the files of this machine, and ignores the repairs that opening a log makes.
+struct UnchangedFiles: FileSystem {
+  private final class File: StoredFile {
+    let file: any StoredFile
+
+    init(_ file: any StoredFile) { self.file = file }
+    func size() throws(FileError) -> Int { try file.size() }
+    func read(at offset: Int, count: Int) throws(FileError) -> [UInt8] { try file.read(at: offset, count: count) }
+    func write(_ bytes: [UInt8], at offset: Int) {}
+    func sync() {}
+  }
+
+  func names(in folder: String) throws(FileError) -> [String] { try LocalFileSystem().names(in: folder) }
+  func open(_ path: String, creating: Bool) throws(FileError) -> any StoredFile {
+    File(try LocalFileSystem().open(path, creating: false))
+  }
+  func makeFolder(_ path: String) {}
+  func rename(_ path: String, to new: String) {}
+  func remove(_ path: String) {}
+  func syncFolder(_ path: String) {}
+}

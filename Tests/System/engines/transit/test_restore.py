@@ -56,6 +56,13 @@ def test_settings_of_the_wrong_type_are_refused(client):
     assert client.read("transit/keys/copy")["derived"] is False
 
 
+def test_numbers_without_a_meaning_are_refused(client):
+    for name, value in {"kdf": 7, "convergent_version": 9, "min_decryption_version": -3}.items():
+        client.is_refused("POST", "transit/restore/copy", changed_backup(client, policy={name: value}), 400, name)
+    body = changed_backup(client, version={"convergent_version": 9})
+    client.is_refused("POST", "transit/restore/copy", body, 400, "convergent_version")
+
+
 def test_unreadable_parts_of_a_version_are_refused(client):
     for key, name in [
         ("aes256-gcm96", "hmac_key"),

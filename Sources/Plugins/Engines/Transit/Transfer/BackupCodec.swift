@@ -102,6 +102,7 @@ enum BackupCodec {
 
   /// A record in the store cannot hold more versions, whatever their type.
   private static let maxVersions: Int64 = 1 << 20
+  private static let convergenceVersions: ClosedRange<Int64> = -1...3
 
   /// Returns the name in the backup and the key.
   static func decode(_ bytes: [UInt8]) throws -> (name: String, record: KeyRecord) {
@@ -117,17 +118,19 @@ enum BackupCodec {
     }
     var record = KeyRecord(type: type)
     func flag(_ name: String) throws -> Bool { try member(name, of: .object(policy), \.boolValue) ?? false }
-    func int(_ name: String) throws -> Int64 { try member(name, of: .object(policy), \.int64Value) ?? 0 }
+    func int(_ name: String, in range: ClosedRange<Int64> = 0...Int64.max) throws -> Int64 {
+      try integer(name, of: .object(policy), in: range)
+    }
     record.isDerived = try flag("derived")
     record.isConvergent = try flag("convergent_encryption")
-    record.derivation = try int("kdf") == 0 && record.isDerived ? .counterMode : .hkdf
-    record.convergence = try int("convergent_version")
+    record.derivation = try int("kdf", in: 0...1) == 0 && record.isDerived ? .counterMode : .hkdf
+    record.convergence = try int("convergent_version", in: convergenceVersions)
     record.isExportable = try flag("exportable")
     record.allowsPlaintextBackup = try flag("allow_plaintext_backup")
     record.allowsDeletion = try flag("deletion_allowed")
     record.isImported = try flag("Imported")
     record.allowsRotationWhenImported = try flag("AllowImportedKeyRotation")
-    record.rotationPeriod = try TimeSpan(nanoseconds: max(0, int("auto_rotate_period")))
+    record.rotationPeriod = try TimeSpan(nanoseconds: int("auto_rotate_period"))
     record.latest = try int("latest_version")
     record.minDecryption = try max(1, int("min_decryption_version"))
     record.minEncryption = try int("min_encryption_version")
@@ -179,6 +182,10 @@ enum BackupCodec {
     return value
   }
 
+  private static func integer(_ name: String, of object: JSONValue, in range: ClosedRange<Int64>) throws -> Int64 {
+    try member(name, of: object) { $0.int64Value.flatMap { range.contains($0) ? $0 : nil } } ?? 0
+  }
+
   /// An empty text stands for a missing key, too.
   private static func keyBytes(_ name: String, of entry: JSONValue) throws -> [UInt8]? {
     entry[name]?.stringValue == "" ? nil : try member(name, of: entry) { bytes($0) }
@@ -216,7 +223,7 @@ enum BackupCodec {
     }
     var version = KeyVersion(
       created: created, hmacKey: SecretBytes(copying: hmacKey ?? []), material: material,
-      convergence: try member("convergent_version", of: entry, \.int64Value) ?? 0)
+      convergence: try integer("convergent_version", of: entry, in: convergenceVersions))
     for certificate in try member("certificate_chain", of: entry, \.arrayValue) ?? [] {
       guard let der = bytes(certificate) else { throw unreadableVersion }
       version.certificates.append(der)

@@ -40,3 +40,19 @@ def test_a_version_without_a_value_is_reported(binary, folder, barrier):
     result = convert(binary, folder, barrier)
     assert result.returncode == 0
     assert result.stdout.count("has no value in the source") == 1
+    assert "belong to no version" not in result.stdout
+
+
+def test_values_without_a_secret_are_reported(binary, folder, barrier):
+    for name in entries_of(barrier, "metadata"):
+        del barrier.entries[name]
+    result = convert(binary, folder, barrier)
+    assert result.returncode == 0
+    assert f"belong to no version of a secret were left out: {len(entries_of(barrier, 'versions'))}" in result.stdout
+
+
+def test_values_without_their_salt_are_refused(binary, folder, barrier):
+    del barrier.entries[entries_of(barrier, "versions")[0].partition("/versions/")[0] + "/salt"]
+    result = convert(binary, folder, barrier)
+    assert result.returncode == 1 and "salt is missing" in result.stderr
+    assert not (folder / "data").exists()

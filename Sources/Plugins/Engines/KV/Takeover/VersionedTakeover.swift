@@ -21,6 +21,11 @@ extension KV {
         VersionedSecrets.configurationKey, try MountConfiguration(vault: ProtobufMessage(settings)).encoded)
     }
     let salt = try folder.text("salt") ?? ""
+    var unclaimed: Int = 0
+    try folder.folder("versions/").forEach { _, _ in unclaimed += 1 }
+    if salt.isEmpty && unclaimed > 0 {
+      throw VaultDataError.damaged("\(folder.path)salt is missing, so the values of its secrets cannot be found")
+    }
     try folder.folder("metadata/").forEach { _, value in
       let record = try ProtobufMessage(value)
       let path = record.text(1)
@@ -36,10 +41,12 @@ extension KV {
         try converted.put(
           VersionedSecrets.versionKey(path, number), VersionRecord.encode(created: state.created, json: json))
         converted.count("versions of secrets")
+        unclaimed -= 1
       }
       try converted.put(VersionedSecrets.metadataKey(path), metadata.encoded)
       converted.count("secrets")
     }
+    if unclaimed > 0 { converted.note("values that belong to no version of a secret were left out: \(unclaimed)") }
   }
 }
 
@@ -71,7 +78,7 @@ extension KeyMetadata {
       throw VaultDataError.damaged(
         "the secret \(record.text(1)) is damaged: its versions do not fit its current version \(current)")
     }
-    // A version that is missing between others has no value, so it is the same as a destroyed one.
+    // A version that is missing between others cannot be read, so it is the same as a destroyed one.
     versions = (lowest...current).map { found[$0] ?? VersionState(created: created, destroyed: true) }
   }
 }

@@ -3,7 +3,7 @@ internal import Glibc
 internal import Primitives
 internal import StorageAPI
 
-/// The entries of a single node's log that follow its state database without a gap. Damage to earlier ones loses nothing.
+/// The entries of a single node's log that follow its state database without a gap. Earlier ones are not needed.
 struct LogSalvage {
   private let folder: String
   private let state: LogPosition

@@ -193,7 +193,7 @@ let plugins = Folder(
     .engine("RabbitMQ", imports: ["ManagedAccounts", "NameTemplates"], tests: ["EngineFixture"]),
     .engine("SSH", imports: ["SSHKeys", "VaultRecords"], tests: ["EngineFixture"]),
     .engine("TOTP", imports: ["OneTimePasswords", "QRCode"], tests: ["EngineFixture"]),
-    .engine("Transit", tests: ["EngineFixture"]),
+    .engine("Transit", imports: ["VaultRecords"], tests: ["EngineFixture"]),
     .seal("AWSKMS", imports: ["AWSClient", "HTTPClientAPI", "SealEnvelope"], tests: ["EngineFixture"]),
     .seal("AzureKeyVault", imports: ["SealEnvelope"], tests: ["EngineFixture"]),
     Module(
@@ -291,7 +291,7 @@ let server = Folder(
         "AccessPolicy", "AppRoleMethod", "AWSEngine", "AWSMethod", "Cryptography", "DatabaseEngine", "EngineAPI",
         "GCPMethod", "Identity", "IdentityEngine", "JWTMethod", "Kernel", "KubernetesEngine", "KVEngine", "LDAPEngine",
         "Leases", "LoginMFA", "OneTimePasswords", "PKIEngine", "SSHEngine", "StorageAPI", "TokenMethod", "Tokens",
-        "UserLockout", "VaultData", "VaultRecords",
+        "TransitEngine", "UserLockout", "VaultData", "VaultRecords",
       ],
       tests: ["CheckoutFixture", "CubbyholeEngine", "EngineFixture", "ShamirSeal", "SystemEngine"]),
     Module(

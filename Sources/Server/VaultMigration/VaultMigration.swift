@@ -80,7 +80,7 @@ package struct VaultMigration: Sendable {
       try inEachNamespace {
         try LeaseConverter(source: $0, state: state, writer: writer, unconverted: unconverted).convert(into: report)
       }
-      try QuotaConverter(vault: vault, quotas: state.quotas).convert(into: report)
+      try QuotaConverter(vault: vault, namespaces: namespaces, quotas: state.quotas).convert(into: report)
     }
     return report
   }

@@ -48,11 +48,13 @@ extension KeyRing {
     // Vault looks for due keys once a minute. Until then it signs with them, and those tokens must stay valid for the
     // whole `verification_ttl`.
     let rotation = max(record["next_rotation"]?.vaultTime ?? now, now + .seconds(60))
+    // A change of the algorithm leaves the earlier keys without an end.
+    let lastUse: Timestamp = try now + NamedKey(vault: record).rules.verificationTTL
     self.init(
       signing: signing, next: next,
       retired: ring.compactMap { entry in
-        guard let id = entry["key_id"]?.stringValue, let end = entry["expire_at"]?.vaultTime else { return nil }
-        return keys.retired(id, until: end)
+        guard let id = entry["key_id"]?.stringValue, id != signing.id, id != next.id else { return nil }
+        return keys.retired(id, until: entry["expire_at"]?.vaultTime ?? lastUse)
       }, nextRotation: rotation)
   }
 }

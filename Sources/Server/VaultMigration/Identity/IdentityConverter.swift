@@ -16,6 +16,15 @@ struct IdentityConverter {
     return ids
   }
 
+  /// Visits the TOTP methods for which entities are enrolled, with the settings of the time of the enrolment.
+  func forEachEnrolment(_ body: (_ entityID: String, _ methodID: String, ProtobufMessage) throws -> Void) throws {
+    try eachItem("packer/buckets/") { entity in
+      for item in try entity.messages(10) {
+        if let settings = try item.message(2)?.message(2) { try body(entity.text(2), item.text(1), settings) }
+      }
+    }
+  }
+
   /// A group of a Vault knows the groups that it belongs to, and ours know their members.
   func groups() throws -> [(group: Group, parents: [String])] {
     var groups: [(group: Group, parents: [String])] = []

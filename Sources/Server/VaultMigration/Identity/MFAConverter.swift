@@ -10,6 +10,7 @@ internal import VaultRecords
 /// Converts second factors: methods, the logins that need them, and the keys in people's apps.
 struct MFAConverter {
   let vault: OpenedVault
+  let identities: IdentityConverter
   let methods: MFAStore
   let enrolments: EnrolmentStore
 
@@ -50,18 +51,31 @@ struct MFAConverter {
       try methods.put(enforcement)
       report.count("enforcements of second factors")
     }
-    try vault.forEach(below: "sys/mfa/totpkeys/") { name, value in
-      let ids = name.split(separator: "/")
-      guard ids.count == 2, let method = methods.method(id: String(ids[0])), case .totp(let settings) = method.settings,
-        let key = try VaultJSON.parse(value, name)["key"]?.stringValue, let secret = try? Base32.decode(key)
+    // Vault keeps the key of a destroyed second factor, so only the entities tell which ones are valid.
+    try identities.forEachEnrolment { entityID, methodID, settings in
+      guard methods.method(id: methodID)?.kind == .totp else { return }
+      let name: String = methodID + "/" + entityID
+      guard let key = try vault.json("sys/mfa/totpkeys/" + name)?["key"]?.stringValue,
+        let secret = try? Base32.decode(key)
       else { return report.note("a person has to enrol again for a second factor: \(name)") }
-      // The app has the parameters of the time of its enrolment. Vault does not keep them elsewhere either.
       let enrolment = Enrolment(
-        key: OneTimePasswordKey(secret: SecretBytes(copying: secret), parameters: settings.parameters))
-      if try enrolments.add(enrolment, entityID: String(ids[1]), methodID: method.id) {
+        key: OneTimePasswordKey(secret: SecretBytes(copying: secret), parameters: .init(vault: settings)))
+      if try enrolments.add(enrolment, entityID: entityID, methodID: methodID) {
         report.count("second factors of people")
       }
     }
+  }
+}
+
+extension OneTimePasswordParameters {
+  /// Methods and enrolments have the same fields for these.
+  fileprivate init(vault stored: ProtobufMessage?) {
+    let algorithms: [Algorithm] = [.sha1, .sha256, .sha512]
+    let algorithm: Int = Int(clamping: stored?.int(3) ?? 0)
+    self.init(
+      algorithm: algorithms.indices.contains(algorithm) ? algorithms[algorithm] : .sha1,
+      digits: stored?.int(4) == 8 ? .eight : .six, period: .seconds(max(1, stored?.int(2) ?? 30)),
+      skew: stored?.int(5) == 0 ? Skew.none : .one)
   }
 }
 
@@ -73,12 +87,7 @@ extension MFAMethod {
       let stored = try message.message(6)
       var settings = TOTPSettings()
       settings.issuer = stored?.text(1) ?? ""
-      let algorithms: [OneTimePasswordParameters.Algorithm] = [.sha1, .sha256, .sha512]
-      let algorithm = Int(clamping: stored?.int(3) ?? 0)
-      settings.parameters = OneTimePasswordParameters(
-        algorithm: algorithms.indices.contains(algorithm) ? algorithms[algorithm] : .sha1,
-        digits: stored?.int(4) == 8 ? .eight : .six, period: .seconds(max(1, stored?.int(2) ?? 30)),
-        skew: stored?.int(5) == 0 ? OneTimePasswordParameters.Skew.none : .one)
+      settings.parameters = OneTimePasswordParameters(vault: stored)
       settings.keySize = stored?.int(6) ?? settings.keySize
       settings.qrSize = stored?.int(7) ?? settings.qrSize
       settings.maxAttempts = stored?.int(8) ?? settings.maxAttempts

@@ -14,8 +14,18 @@ struct EngineCalls {
 
   /// - Throws: the engine's error, with the path.
   func write(_ path: String, _ fields: JSONObject) throws {
-    guard let reason = try refusal(path, fields) else { return }
-    throw MigrationError("\(context.namespacePath)\(context.path())\(path) cannot be converted: \(reason)")
+    if let reason = try refusal(path, fields) { throw failure(path, reason) }
+  }
+
+  /// Gives a write to `handler` instead of its route.
+  func pass(_ path: String, _ fields: JSONObject, to handler: @escaping (Call) throws -> Void) throws {
+    if let reason = try refusal(path, fields, handler: handler) { throw failure(path, reason) }
+  }
+
+  private func failure(_ path: String, _ reason: String) -> MigrationError {
+    MigrationError(
+      "\(context.namespacePath)\(context.path())\(path) cannot be converted: \(reason). Change it on the old server first"
+    )
   }
 
   /// Writes and counts a record. If the engine refuses it, the report says so, and the conversion goes on.
@@ -25,7 +35,8 @@ struct EngineCalls {
   }
 
   /// Calls the route. Nil if the engine has accepted the fields.
-  private func refusal(_ path: String, _ fields: JSONObject) throws -> String? {
+  private func refusal(_ path: String, _ fields: JSONObject, handler: ((Call) throws -> Void)? = nil) throws -> String?
+  {
     guard let match = try? engine.match(path, isList: false) else { return "this program has no such path" }
     let (route, captures) = (match.route, match.captures)
     func call(_ operation: Operation) -> Call {
@@ -36,7 +47,8 @@ struct EngineCalls {
     }
     do {
       let exists = try route.exists?(call(.update)) ?? true
-      _ = try route.run(call(exists ? .update : .create))
+      let write: Call = call(exists ? .update : .create)
+      if let handler { try handler(write) } else { _ = try route.run(write) }
       // A write warns of unknown fields, too.
       for field in fields.members where !route.fieldNames.contains(field.name) && !APIFields.isEmpty(field.value) {
         note("the setting \(field.name) of \(path) was left out: this program does not know it")

@@ -1,5 +1,7 @@
 internal import JSONText
+internal import PKIEngine
 internal import Primitives
+internal import TransitEngine
 internal import VaultData
 internal import VaultRecords
 
@@ -10,10 +12,14 @@ enum EngineSettings {
     try folder.folder("policy/").forEachObject { name, policy in
       let archive = try folder.json("archive/" + name) ?? ["keys": []]
       let backup: JSONObject = ["policy": .object(policy), "archived_keys": .object(archive)]
+      if name == "import/wrapping-key" {
+        return try Transit.takeOverWrappingKey(JSONText(backup).bytes, into: converted)
+      }
       try calls.write("restore/" + name, ["backup": .string(Base64.encode(JSONText(backup).bytes))])
       converted.count("transit keys")
     }
     if let record = try folder.json("config/keys") { try calls.write("config/keys", record) }
+    if let record = try folder.json("config/cache") { try calls.write("cache-config", record) }
   }
 
   static func totp(_ folder: VaultFolder, _ calls: EngineCalls, _ converted: ConvertedData) throws {
@@ -66,8 +72,8 @@ enum EngineSettings {
       try calls.write("roles/" + name, role.fields)
       converted.count("SSH roles")
     }
-    if let record = try folder.json("config/zeroaddress") {
-      try calls.write("config/zeroaddress", ["roles": record["roles"] ?? []])
+    if let roles = try folder.json("config/zeroaddress")?["roles"], !APIFields.isEmpty(roles) {
+      try calls.write("config/zeroaddress", ["roles": roles])
     }
   }
 
@@ -83,6 +89,7 @@ enum EngineSettings {
         except: StringSet(renamed.map(\.0)).union([
           "lease_max", "lease", "max_ttl", "ttl", "ttl_duration", "max_ttl_duration", "allowed_base_domain",
           "allow_base_domain", "not_before_duration", "not_after", "not_after_bound", "not_before_bound",
+          "no_store_metadata",
         ]))
       for (stored, api) in renamed { role.copy(stored, as: api) }
       role.copyDuration("ttl_duration", as: "ttl")
@@ -108,7 +115,15 @@ enum EngineSettings {
       acme.copy("eab_policy_name", as: "eab_policy")
       acme.copy("challenge_permitted_ip_ranges", "challenge_excluded_ip_ranges")
       acme.copyDurations("max_ttl")
-      try calls.write("config/acme", acme.fields)
+      try calls.pass("config/acme", acme.fields) { try PKI.takeOverACMESettings($0, into: converted) }
+    }
+    if let record = try folder.json("config/auto-tidy") {
+      var tidy: APIFields = APIFields(record)
+      // All numbers are durations, and 0 stands for the default.
+      for member in record.members where member.value != 0 {
+        if member.value.int64Value == nil { tidy.copy(member.name) } else { tidy.copyDurations(member.name) }
+      }
+      try calls.offer("config/auto-tidy", tidy.fields, as: "configurations", converted)
     }
   }
 }

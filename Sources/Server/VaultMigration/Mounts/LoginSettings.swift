@@ -99,7 +99,11 @@ enum LoginSettings {
       try calls.write("certs/" + name, role.fields)
       converted.count("roles for client certificates")
     }
-    if let record = try folder.json("config") { try calls.write("config", record) }
+    if var record = try folder.json("config") {
+      // Vault stores 0 for the default, which the API does not take.
+      if record["ocsp_cache_size"] == 0 { record["ocsp_cache_size"] = nil }
+      try calls.write("config", record)
+    }
     try folder.folder("crls/").forEach { _, _ in
       converted.note("upload the revocation lists of \(calls.context.path()) again (crls/NAME)")
     }

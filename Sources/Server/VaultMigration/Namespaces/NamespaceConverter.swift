@@ -27,7 +27,7 @@ struct NamespaceConverter {
     let identities: IdentityConverter = IdentityConverter(source)
     try identities.convert(to: target.identity, foreignMembers: links.memberGroups, into: report)
     try MFAConverter(
-      vault: source.vault, methods: target.secondFactors.configuration,
+      vault: source.vault, identities: identities, methods: target.secondFactors.configuration,
       enrolments: EnrolmentStore(store: PrefixedStore(state.barrier, prefix: source.id.storagePrefix))
     ).convert(into: report)
     try IdentityEngine.takeOverTokens(

@@ -8,6 +8,7 @@ internal import VaultRecords
 /// Converts quotas for the rate of requests.
 struct QuotaConverter {
   let vault: OpenedVault
+  let namespaces: [VaultNamespace]
   let quotas: Quotas
 
   func convert(into report: MigrationReport) throws {
@@ -29,6 +30,11 @@ struct QuotaConverter {
       rule.blockInterval = record["block_interval"]?.vaultSpan ?? .zero
       rule.isInheritable = record["inheritable"] == true
       rule.grouping = RateLimit.Grouping(rawValue: text("group_by")) ?? .address
+      // When a mount moves, Vault changes its quotas only in memory.
+      let mounts: [VaultMount] = namespaces.first { $0.path == namespace }?.mounts ?? []
+      if !rule.mount.isEmpty, !mounts.contains(where: { $0.entry.requestPath == rule.mount }) {
+        report.note("the rate limit \(name) has no effect: there is no mount \(namespace)\(rule.mount)")
+      }
       try quotas.set(rule)
       report.count("rate limits")
     }

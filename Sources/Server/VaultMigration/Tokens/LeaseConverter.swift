@@ -66,7 +66,7 @@ struct LeaseConverter {
         note: { report.note($0) })
       let data = try SSH.takeOverPassword(
         password, answer: record["data"]?.objectValue ?? [:], path: record["path"]?.stringValue ?? "", expires: expires,
-        into: converted)
+        in: VaultFolder(source.vault, path: mount.folder), into: converted)
       return (SSH.passwordLeaseKind, data)
     default: break
     }

@@ -11,6 +11,11 @@ extension Authorities {
   /// - Parameter storeKey: stores a private key in DER.
   init(vault folder: VaultFolder, storeKey: (_ id: String, _ der: [UInt8]) throws -> Void) throws {
     self.init()
+    // Later versions keep the old entry, and note that they have made an issuer of it.
+    if try folder.value("config/ca_bundle") != nil, try folder.value("config/legacyMigrationBundleLog") == nil {
+      throw VaultDataError.unsupported(
+        "a pki mount has its authority in an old format: upgrade to Vault 1.11 or later first")
+    }
     try folder.folder("config/key/").forEachObject { id, record in
       let text = SecretBytes(copying: (record["private_key"]?.stringValue ?? "").utf8)
       let key: AsymmetricKey

@@ -1,5 +1,5 @@
 internal import ACME
-internal import EngineAPI
+package import EngineAPI
 package import JSONText
 internal import Primitives
 package import VaultRecords
@@ -13,7 +13,6 @@ extension PKI {
       converted.count("private keys of issuers")
     }
     authorities.changed = Timestamp(seconds: 0)
-    if authorities.issuers.isEmpty && authorities.keys.isEmpty && authorities.addresses.isEmpty { return }
     try converted.put(PKIMount.authoritiesKey, authorities.encoded)
     converted.count("issuers", authorities.issuers.count)
 
@@ -38,6 +37,11 @@ extension PKI {
     }
     try continueListNumbers(folder, authorities, into: converted)
     try takeOverExternalAccounts(folder, into: converted)
+  }
+
+  /// Stores a write to `config/acme`. Its roles and issuers may have been deleted since, so only their use checks them.
+  package static func takeOverACMESettings(_ call: Call, into converted: ConvertedData) throws {
+    try converted.put(PKIMount.acmeSettingsKey, try ACMESettings(from: call).encoded)
   }
 
   /// Clients ignore a revocation list with a lower number than that of the last one.

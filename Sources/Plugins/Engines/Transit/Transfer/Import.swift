@@ -9,8 +9,8 @@ extension TransitMount {
 
   // MARK: The wrapping key
 
-  private static let wrappingKeyName = "wrapping-key"
-  private static let wrappingKeyBits = 4096
+  static let wrappingKeyName = "wrapping-key"
+  static let wrappingKeyBits = 4096
 
   /// The mount's wrapping key. It is created on first use and never changes.
   private func wrappingKey() throws -> AsymmetricKey {

@@ -12,8 +12,10 @@ extension PKIMount {
     }
   ]
 
+  static let acmeSettingsKey: String = "config/acme"
+
   private var storedACMESettings: StoredRecord<ACMESettings> {
-    StoredRecord(storage, "config/acme", cache: cachedACMESettings)
+    StoredRecord(storage, Self.acmeSettingsKey, cache: cachedACMESettings)
   }
 
   func acmeSettings() throws -> ACMESettings { try storedACMESettings.get() ?? ACMESettings() }

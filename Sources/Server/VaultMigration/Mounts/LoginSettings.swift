@@ -117,8 +117,8 @@ enum LoginSettings {
       try calls.write("config", config.fields)
       converted.count("configurations")
     }
-    for (folderName, path) in [("map/teams/", "map/teams/"), ("map/users/", "map/users/")] {
-      try folder.folder(folderName).forEachObject { name, record in
+    for path in ["map/teams/", "map/users/"] {
+      try folder.folder("struct/" + path).forEachObject { name, record in
         try calls.write(path + name, ["value": record["value"] ?? ""])
         converted.count("GitHub teams and users")
       }

@@ -15,6 +15,8 @@ from .server import Vault
 LONG = "175200h"
 TOTP = "identity/mfa/method/totp"
 READS = [
+    "auth/github/map/teams/ops",
+    "auth/github/map/users/bob",
     "transit/wrapping_key",
     "transit/cache-config",
     "pki/config/acme",
@@ -77,6 +79,18 @@ def deleted_authority(root):
     return {"bundle": made["certificate"] + "\n" + made["private_key"], "revoked": serial}
 
 
+def revoked_issuer(root):
+    for mount in ("signer", "chain"):
+        root.write(f"sys/mounts/{mount}", type="pki", config={"max_lease_ttl": LONG})
+    parent = root.write("signer/root/generate/exported", common_name="Parent", key_type="ec", ttl=LONG)
+    root.write("chain/issuers/import/bundle", pem_bundle=parent["certificate"] + "\n" + parent["private_key"])
+    request = root.write("chain/intermediate/generate/internal", common_name="Child", key_type="ec")["csr"]
+    child = root.write("signer/root/sign-intermediate", csr=request, ttl="175000h")
+    (issuer,) = root.write("chain/intermediate/set-signed", certificate=child["certificate"])["imported_issuers"]
+    root.write(f"chain/issuer/{issuer}/revoke")
+    return child["serial_number"]
+
+
 def identity_keys(root):
     root.write("identity/oidc/key/main", allowed_client_ids="*", rotation_period=LONG)
     root.write("identity/oidc/role/app", key="main")
@@ -87,6 +101,9 @@ def identity_keys(root):
 def settings(root):
     root.write("sys/mounts/transit", type="transit")
     root.write("transit/cache-config", size=50)
+    root.write("sys/auth/github", type="github")
+    for path in ("teams/ops", "users/bob"):
+        root.write(f"auth/github/map/{path}", value="deny-production")
     root.write("sys/auth/cert", type="cert")
     root.write("auth/cert/config", disable_binding=True)
     root.write("sys/mounts/before", type="kv")
@@ -104,7 +121,7 @@ def main():
         server.unseal(facts["keys"])
         root = Root(server, facts["root"])
         settings(root)
-        for fill in (second_factors, ssh_passwords, deleted_authority, identity_keys):
+        for fill in (second_factors, ssh_passwords, deleted_authority, revoked_issuer, identity_keys):
             facts[fill.__name__] = fill(root)
         facts["reads"] = {path: root.send("GET", path) for path in READS}
         server.save_snapshot(HERE / "leftovers.snap", facts["root"])

@@ -62,11 +62,19 @@ def test_ssh_passwords_work_once(root, password, status):
     assert root.server.send("POST", "ssh/verify", {"otp": KNOWN["ssh_passwords"][password]})[0] == status
 
 
+def assert_only_revoked(root, mount, serial):
+    revoked = x509.load_pem_x509_crl(root.send("GET", f"{mount}/cert/crl")["certificate"].encode())
+    assert [entry.serial_number for entry in revoked] == [int(serial.replace(":", ""), 16)]
+
+
 def test_an_authority_that_comes_back_has_its_revocations(root):
     known = KNOWN["deleted_authority"]
     root.write("pki/issuers/import/bundle", pem_bundle=known["bundle"])
-    revoked = x509.load_pem_x509_crl(root.send("GET", "pki/cert/crl")["certificate"].encode())
-    assert [entry.serial_number for entry in revoked] == [int(known["revoked"].replace(":", ""), 16)]
+    assert_only_revoked(root, "pki", known["revoked"])
+
+
+def test_a_revoked_issuer_stays_on_the_list_of_its_parent(root):
+    assert_only_revoked(root, "chain", KNOWN["revoked_issuer"])
 
 
 def test_keys_of_an_earlier_algorithm_stay_published(root):

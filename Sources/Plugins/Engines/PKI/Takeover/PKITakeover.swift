@@ -35,6 +35,7 @@ extension PKI {
       }
       converted.count("revoked certificates")
     }
+    try listRevokedIssuers(folder, authorities, into: converted)
     try continueListNumbers(folder, authorities, into: converted)
     try takeOverExternalAccounts(folder, into: converted)
   }
@@ -42,6 +43,24 @@ extension PKI {
   /// Stores a write to `config/acme`. Its roles and issuers may have been deleted since, so only their use checks them.
   package static func takeOverACMESettings(_ call: Call, into converted: ConvertedData) throws {
     try converted.put(PKIMount.acmeSettingsKey, try ACMESettings(from: call).encoded)
+  }
+
+  /// Vault has no record of the revocation of an issuer whose certificate was signed elsewhere, but lists it.
+  private static func listRevokedIssuers(
+    _ folder: VaultFolder, _ authorities: Authorities, into converted: ConvertedData
+  ) throws {
+    for issuer in authorities.issuers {
+      let certificate: Certificate = issuer.certificate
+      guard let time: Timestamp = issuer.revoked, !certificate.isSelfIssued,
+        try folder.value("revoked/" + certificate.serialNumber.hyphenHex) == nil,
+        let parent: Issuer = authorities.issuers.first(where: {
+          $0.certificate.subject.der == certificate.issuer.der && certificate.hasSignature(of: $0.certificate)
+        })
+      else { continue }
+      for (key, value) in PKIMount.revocationRecords(of: certificate, issuer: parent, at: time) {
+        try converted.put(key, value)
+      }
+    }
   }
 
   /// Clients ignore a revocation list with a lower number than that of the last one.

@@ -23,11 +23,14 @@ package struct SelfRepair: Sendable {
   private var aside: String { folder + "/damaged" }
   private var hasRunBefore: Bool { File.exists(aside) }
 
+  static func notedMembers(in folder: String) -> ClusterConfiguration? {
+    (try? File.read(folder + "/raft/" + membersFile, upTo: 256 << 10)).flatMap { ClusterConfiguration(encoded: $0) }
+  }
+
   /// Nil if the node has no other members to ask.
   private var membership: (members: ClusterConfiguration, identity: NodeIdentity)? {
     let own = folder + "/raft"
-    guard let bytes: [UInt8] = try? File.read(own + "/" + Self.membersFile, upTo: 256 << 10),
-      let members = ClusterConfiguration(encoded: bytes),
+    guard let members: ClusterConfiguration = Self.notedMembers(in: folder),
       members.members.count > 1, !RemovalMarker.exists(in: own), StoppedNode.hasIdentity(folder),
       let identity = try? NodeIdentity(folder: own, random: .system)
     else { return nil }

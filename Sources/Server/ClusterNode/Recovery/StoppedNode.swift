@@ -81,6 +81,10 @@ package struct StoppedNode: Sendable {
   /// Replaces a damaged state database and log by their readable parts.
   /// - Returns: the lines of a report.
   package static func salvage(_ folder: String) throws(Failure) -> [String] {
+    // If the damage has hit the list of members, the node would serve alone, beside its cluster.
+    if let noted: ClusterConfiguration = SelfRepair.notedMembers(in: folder), noted.members.count > 1 {
+      throw Failure("\(folder): \(StateSalvage.memberRefusal)")
+    }
     let aside = newAside(in: folder)
     try makeFolder(aside, in: folder)
     do {

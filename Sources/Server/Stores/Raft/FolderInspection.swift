@@ -23,8 +23,7 @@ package enum FolderInspection {
         try SegmentLog.check(folder + "/log", endingAt: nil, completes: extent)
         return position.index > 0 ? "the state database is intact" : nil
       }
-      let log = try SegmentLog(
-        SegmentLog.Settings(folder: folder + "/log"), files: files, random: .system, state: extent)
+      let log = try SegmentLog(inspecting: folder + "/log", state: extent)
       let isMember = try StateInspection.value(ClusterRecord.key, in: folder) != nil
       try RaftStore.checkFilesMatch(log, try ElectionFile(folder: folder, files: files), position, isMember: isMember)
       return "the state database, the log and the term are intact"

@@ -6,7 +6,7 @@ package import StorageAPI
 /// Replaces all data, with a few megabytes of it in memory at a time.
 extension RaftStore {
   /// On a single node, the state database is replaced in one step, which is durable or has no effect. The log only gets
-  /// an entry that marks the position.
+  /// an entry that marks the position, and then begins anew.
   package func replaceAll(_ replacement: any StoreContents) throws(StoreError) -> CommitIndex {
     let contents = AdmittedContents(contents: replacement, limits: limits)
     if belongsToCluster.withLock({ $0 }) { return try replaceInCluster(contents) }
@@ -18,6 +18,10 @@ extension RaftStore {
         try state.replace(with: contents, at: position) { () throws(StoreError) in
           try saveTerm()
           try log.segments.append([LogEntry(index: position.index, term: term, kind: .barrier, payload: [])])
+        }
+        // If the state database is lost, a replay of these entries would undo the restore.
+        do throws(StoreError) { try log.segments.removeAll() } catch {
+          report("warn", "cannot remove the log from before the restore: \(error)")
         }
         return .success(position.index)
       } catch { return .failure(error) }

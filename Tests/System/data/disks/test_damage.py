@@ -110,6 +110,16 @@ def test_salvage_changes_nothing_if_the_term_is_damaged(single):
     assert not list(Path(single.store).glob("old-*"))
 
 
+def test_the_loss_of_the_state_does_not_undo_a_restore(single):
+    single.start()
+    client = Client(single, single.root)
+    snapshot = client.answer("GET", "sys/storage/raft/snapshot").body
+    assert client.answer("POST", "sys/storage/raft/snapshot", snapshot).status == 204
+    single.stop()
+    database(single).unlink()
+    assert "but the state database ends with entry 0" in refusal(single)
+
+
 def test_a_running_node_finds_damage_and_stops_serving(single):
     single.start()
     client = Client(single, single.root)
@@ -140,8 +150,7 @@ def test_a_snapshot_is_refused_for_damage_from_before_the_checksum(single):
     Client(single, single.root).is_refused("GET", "sys/storage/raft/snapshot", status=500, error="key0040")
 
 
-def test_a_member_is_repaired_once_and_only_by_a_healthy_majority(three_nodes):
-    leader, node, third = three_nodes
+def fill_cluster(leader, node, third):
     fill(leader)
     for server in (node, third):
         wait_for_state(server)
@@ -150,6 +159,37 @@ def test_a_member_is_repaired_once_and_only_by_a_healthy_majority(three_nodes):
             "members",
             tolerate=OSError,
         )
+
+
+def test_only_the_last_member_of_a_cluster_can_be_salvaged(three_nodes):
+    fill_cluster(*three_nodes)
+    _, node, last = three_nodes
+    for server in three_nodes:
+        server.kill()
+    # A name in the stored list of members.
+    overwrite(node, b"three@", 0, lambda byte: byte ^ 1)
+    status, text = operator(node, "recover", "-salvage", node.store)
+    assert status == 1 and "use -rejoin" in text, text
+
+    shutil.rmtree(Path(last.store, "log"))
+    last.start(wait=False)
+    eventually(lambda: list(Path(last.store).glob("log/*.log")), "the server begins a new log")
+    last.stop()
+    assert operator(last, "recover", "-alone", last.store)[0] == 0
+    last.start()
+    eventually(lambda: Path(last.store, "raft/members").read_bytes()[1] == 1, "the node notes one member")
+    last.stop()
+    os.remove(f"{last.store}/term")
+    status, text = operator(last, "recover", "-salvage", last.store)
+    assert status == 0, text
+    last.start()
+    eventually(lambda: Client(last, last.root).answer("PUT", "kv/new", {"value": "1"}).status == 204, "it leads")
+    assert Client(last, last.root).read("kv/key0040") == {"value": "key0040"}
+
+
+def test_a_member_is_repaired_once_and_only_by_a_healthy_majority(three_nodes):
+    leader, node, third = three_nodes
+    fill_cluster(*three_nodes)
     identity = Path(node.store, "raft/node.pem").read_bytes()
 
     node.stop()

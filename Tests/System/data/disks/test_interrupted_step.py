@@ -1,6 +1,7 @@
 """A kill can leave parts of commits in the state database. They are served only if the log has the other parts."""
 
 import os
+import re
 import shutil
 import struct
 from pathlib import Path
@@ -112,6 +113,19 @@ def test_a_log_without_a_header_is_set_aside(interrupted):
     lose_header(interrupted)
     assert value(salvaged(interrupted), "before") == "before"
     assert list(Path(interrupted.store).glob("old-*/log/*.log"))
+
+
+def test_a_damaged_header_costs_nothing_if_its_salt_is_intact(interrupted):
+    overwrite(last_segment(interrupted.store)[0], 0, b"damaged!")
+    client = salvaged(interrupted)
+    assert [value(client, name) for name in NAMES] == NAMES
+
+
+def test_the_report_names_the_lost_entries(interrupted):
+    break_frame(interrupted, -2)
+    text = operator(interrupted, "recover", "-salvage", interrupted.store)[1]
+    first, last = re.search(r"Entries (\d+) to (\d+) are lost", text).groups()
+    assert int(last) == int(first) + 1
 
 
 @pytest.mark.parametrize(("place", "kept"), [(2, NAMES), (-2, NAMES[:-2])], ids=["in the state", "in the step"])

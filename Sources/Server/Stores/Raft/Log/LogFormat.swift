@@ -37,12 +37,18 @@ struct SegmentHeader: Equatable {
   }
 
   init?(_ bytes: UnsafeRawBufferPointer) {
+    self.init(unchecked: bytes)
+    guard (1...Self.clusterVersion).contains(version), encoded.elementsEqual(bytes.prefix(Self.size)) else {
+      return nil
+    }
+  }
+
+  init?(unchecked bytes: UnsafeRawBufferPointer) {
     guard bytes.count >= Self.size, let version = bytes.field(UInt32.self, at: 8),
-      (1...Self.clusterVersion).contains(version), let number = bytes.field(UInt64.self, at: 16),
+      let number = bytes.field(UInt64.self, at: 16),
       let salt = bytes.field(UInt64.self, at: 24)
     else { return nil }
     self.init(number: number, salt: salt, version: version)
-    guard encoded.elementsEqual(bytes.prefix(Self.size)) else { return nil }
   }
 }
 

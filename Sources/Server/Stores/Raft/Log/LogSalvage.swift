@@ -9,11 +9,20 @@ struct LogSalvage {
   private let state: LogPosition
   private let files: LocalFileSystem = LocalFileSystem()
   private var entries: [LogEntry] = []
+  /// The last entry that a readable frame tells of.
+  private var lastSeen: UInt64 = 0
   private var hasClusterFormat: Bool = false
 
   private static let entriesPerFrame: Int = 64
 
-  var lastIndex: UInt64 { entries.last?.index ?? state.index }
+  private var lastIndex: UInt64 { entries.last?.index ?? state.index }
+
+  var summary: String {
+    let loss: String =
+      lastSeen > lastIndex
+      ? "Entries \(lastIndex + 1) to \(lastSeen) are lost." : "Entries after \(lastIndex) are lost, if there were any."
+    return "the log was damaged. Kept \(entries.count) entries that follow the state database. \(loss)"
+  }
 
   /// Nil if the log is intact, and continues the state.
   /// - Parameter folder: the data folder.
@@ -27,7 +36,7 @@ struct LogSalvage {
     } catch { throw error.storeError }
     if !segments.isEmpty {
       do throws(StoreError) {
-        _ = try SegmentLog(.init(folder: log), files: UnchangedFiles(), random: .system, state: StateExtent(state))
+        _ = try SegmentLog(inspecting: log, state: StateExtent(state))
         return nil
       } catch { guard case .damaged = error else { throw error } }
     }
@@ -40,14 +49,17 @@ struct LogSalvage {
   }
 
   private mutating func collect(_ segment: UnsafeRawBufferPointer) {
-    guard let header: SegmentHeader = SegmentHeader(segment) else { return }
+    // The checksums of the frames tell if the salt is intact.
+    guard let header: SegmentHeader = SegmentHeader(unchecked: segment) else { return }
     if header.version == SegmentHeader.clusterVersion { hasClusterFormat = true }
     let stored: UInt64 = state.index
     var offset: Int = SegmentHeader.size
     while offset < segment.count {
       let frame: LogFrame.ParsedFrame? = LogFrame.frame(at: offset, in: segment, salt: header.salt)
       offset += frame?.size ?? 8
-      guard let frame, frame.firstIndex - 1 <= lastIndex, let found: [LogEntry] = frame.entries() else { continue }
+      guard let frame else { continue }
+      lastSeen = frame.firstIndex - 1 + UInt64(frame.count)
+      guard frame.firstIndex - 1 <= lastIndex, let found: [LogEntry] = frame.entries() else { continue }
       while let last: LogEntry = entries.last, last.index >= frame.firstIndex { entries.removeLast() }
       entries += found.filter { $0.index > stored }
     }

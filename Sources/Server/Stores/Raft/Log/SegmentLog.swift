@@ -370,6 +370,14 @@ final class SegmentLog {
     return removed
   }
 
+  /// Deletes all entries. From then on, the log opens only with a state database that contains them.
+  func removeAll() throws(StoreError) {
+    try recover()
+    try roll(for: 0)
+    try write([], from: last.index + 1)
+    try remove(before: last.index + 1)
+  }
+
   private func path(_ number: UInt64) -> String {
     let digits = String(number)
     return settings.folder + "/" + String(repeating: "0", count: max(0, 12 - digits.utf8.count)) + digits + ".log"
@@ -449,7 +457,7 @@ final class SegmentLog {
       file = try files.open(path, creating: false)
       bytes = try file.read(at: 0, count: try file.size())
     } catch { throw error.storeError }
-    guard let header = bytes.withUnsafeBytes(SegmentHeader.init), header.number == number else {
+    guard let header = bytes.withUnsafeBytes(SegmentHeader.init(_:)), header.number == number else {
       throw .damaged("the header of the log segment \(path) is damaged.")
     }
     version = max(version, header.version)

@@ -1,4 +1,5 @@
 internal import Primitives
+internal import StorageAPI
 
 /// Reads the files of this machine, and ignores the repairs that opening a log makes.
 struct UnchangedFiles: FileSystem {
@@ -20,4 +21,11 @@ struct UnchangedFiles: FileSystem {
   func rename(_ path: String, to new: String) {}
   func remove(_ path: String) {}
   func syncFolder(_ path: String) {}
+}
+
+extension SegmentLog {
+  /// Opens the log in a folder without changing a file.
+  convenience init(inspecting folder: String, state: StateExtent) throws(StoreError) {
+    try self.init(Settings(folder: folder), files: UnchangedFiles(), random: .system, state: state)
+  }
 }

@@ -5,13 +5,15 @@ package import StorageAPI
 
 /// Builds a new state database from the readable records of a damaged one, for a single node without a snapshot.
 package enum StateSalvage {
+  package static let memberRefusal: String = "the other nodes of its cluster have the data: use -rejoin"
+
   /// A damaged log is replaced, too. The old files stay in the folder `aside`.
   /// - Returns: the damage, and the number of values that were kept.
   package static func run(folder: String, aside: String) throws(StoreError) -> (damage: [String], kept: Int) {
     let lock = try FolderLock(folder: folder)
     defer { withExtendedLifetime(lock) {} }
     // A damaged term has another remedy.
-    _ = try ElectionFile(folder: folder, files: UnchangedFiles())
+    let election: ElectionFile = try ElectionFile(folder: folder, files: LocalFileSystem())
     let incoming = try IncomingState(folder: folder)
     defer { incoming.discard() }
     let result = try StateFile.reading(in: folder + "/state") { file throws(StoreError) in
@@ -26,7 +28,13 @@ package enum StateSalvage {
     // The log comes first, because the new state does not tell of an interrupted step.
     if let log: LogSalvage = try LogSalvage(folder: folder, after: result.position) {
       try log.replaceLog(aside: aside, owner: owner)
-      result.damage.append("the log was damaged. Entries after \(log.lastIndex) are lost, if there were any.")
+      result.damage.append(log.summary)
+    }
+    // The last member of a cluster needs a term to start. It cannot have voted for another node.
+    if !election.exists {
+      let log: SegmentLog = try SegmentLog(inspecting: folder + "/log", state: StateExtent(result.position))
+      try election.save(ElectionRecord(term: max(log.last.term, result.position.term)))
+      _ = chown(election.path, owner.st_uid, owner.st_gid)
     }
     guard link(path, aside + "/data.mdb") == 0, rename(new, path) == 0 else {
       throw FileError(operation: "replacing \(path)", code: errno).storeError
@@ -68,7 +76,7 @@ package enum StateSalvage {
       if key.elementsEqual(ClusterRecord.key.utf8),
         ClusterConfiguration(encoded: Array(value.dropFirst(8)))?.members.count != 1
       {
-        throw .unavailable("the other nodes of its cluster have the data: use -rejoin")
+        throw .unavailable(memberRefusal)
       }
       changes.copy(key, StoredValue(bytes: Array(value.dropFirst(8)), index: number))
       kept += 1

@@ -95,14 +95,14 @@ final class SegmentLog {
     let stored: UInt64 = state.position.index
     if let first = frames.first?.firstIndex, first > stored + 1 {
       throw .damaged(
-        "the log in \(settings.folder) begins with entry \(first), but the state database ends with entry \(stored)."
-      )
+        "the data folder is damaged: the log in \(settings.folder) begins with entry \(first), but the state database"
+          + " ends with entry \(stored).")
     }
     try Self.check(settings.folder, endingAt: last.index, completes: state)
     if last.index < stored {
       throw .damaged(
-        "the log in \(settings.folder) ends with entry \(last.index), but the state database contains entry \(stored), so the log has lost"
-          + " its end. The state database itself is intact.")
+        "the log in \(settings.folder) is damaged: it ends with entry \(last.index), but the state database contains"
+          + " entry \(stored), so the log has lost its end. The state database itself is intact.")
     }
   }
 

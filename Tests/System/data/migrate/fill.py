@@ -335,7 +335,7 @@ def other_systems():
         "auth/aws/role/machine": {"auth_type": "ec2", "bound_ami_id": ["ami-1"], "bound_vpc_id": ["vpc-1"], "token_policies": ["billing"]},
         "auth/gcp/role/account": {"type": "iam", "bound_service_accounts": ["web@shop.iam.gserviceaccount.com"], "max_jwt_exp": 600, "token_policies": ["ci"]},
         "auth/gcp/role/machine": {"type": "gce", "bound_projects": ["shop"], "bound_zones": ["europe-west3-a"], "token_policies": ["billing"]},
-        **{path: body for path, body in SETTINGS.items() if not any(part in path for part in ["static-role", "library", "openldap"])},
+        **{path: body for path, body in SETTINGS.items() if not any(part in path for part in ["static-role", "library", "openldap", "aws-machine"])},
     }
     put("rabbitmq/config/connection", {"connection_uri": f"http://{unused}", "username": "admin", "password": "admin-pw", "verify_connection": False})
     for path, body in settings.items():

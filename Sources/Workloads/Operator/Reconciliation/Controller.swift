@@ -198,6 +198,11 @@ package struct Controller: Sendable {
     for key in waiting.removeValue(forKey: address) ?? [] { queue.resume(key, now: now, random: random) }
   }
 
+  /// These attempts are likely to fail, so they add no delay to the one after the server's return.
+  package mutating func retryDuringOutage(_ address: String, now: Timestamp) {
+    for key in waiting[address] ?? [] { queue.add(key, at: now) }
+  }
+
   /// The logins that objects need.
   package var usedLogins: StringSet { StringSet(followers.keys).union(subscriptions.logins) }
 

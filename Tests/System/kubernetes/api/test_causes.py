@@ -289,6 +289,26 @@ def test_a_login_at_the_root_follows_the_secrets_of_a_namespace(binary, api_serv
     assert status.stdout.count("team/secret/data/shop/web") == 3, status
 
 
+def test_a_resource_says_that_a_server_which_was_down_is_now_sealed(api_server, servers, warnings):
+    def cause():
+        return api_server.kubectl("-n", "shop", "get", "vaultstaticsecret", "late", "-o=jsonpath={.status..message}")
+
+    late = servers.prepare()
+    api_server.kubectl("-n", "shop", "create", "secret", "generic", "secret-id", "--from-literal=id=any")
+    login = {"method": "appRole", "mount": "approle", "appRole": {"roleId": "any", "secretRef": "secret-id"}}
+    _, secret = static_secret("late", {}, {})
+    objects = [
+        resource("VaultConnection", "late", address=late.url),
+        resource("VaultAuth", "late", vaultConnectionRef="late", **login),
+        secret,
+    ]
+    api_server.kubectl("create", "-f", "-", input="".join(map(json.dumps, objects)))
+    eventually(lambda: late.url in cause(), cause, every=0.5)
+    late.start(wait=False)
+    # After a minute, resources try again in any case.
+    eventually(lambda: "Code: 503" in cause(), cause, within=50, every=1)
+
+
 @pytest.mark.long
 def test_a_resource_waits_for_one_approval(api_server, server, warnings):
     root = Client(server, server.root)

@@ -95,8 +95,8 @@ final class LoginSession: Sendable {
     maintain(limit)
   }
 
-  /// The server responds again. A login that it did not answer need not wait any longer.
-  func serverReturned() {
+  /// If the last login found the server unavailable, the next request logs in at once, instead of repeating that error.
+  func endOutageBackoff() {
     let now = clock.now()
     state.withLock { state in
       guard case .unavailable? = state.lastError, !state.lifecycle.isLoggedIn(at: now) else { return }

@@ -7,14 +7,19 @@ internal import SecretMemory
 
 /// The logins of the operator. Resources with equal settings share one.
 final class SessionPool: Sendable {
+  enum Health: Sendable, Equatable {
+    case available
+    case unavailable(isRetryDue: Bool)
+  }
+
   private struct State: Sendable {
     var sessions: StringMap<LoginSession> = [:]
     /// Logins with leases, whose tokens the next leader needs.
     var stored: StringMap<String> = [:]
     /// The last connection to each address, to see when a server is back.
     var connections: StringMap<ServerConnection> = [:]
-    /// Since when an address has not responded.
-    var awaitedSince: StringMap<Timestamp> = [:]
+    /// By address.
+    var outages: StringMap<Outage> = [:]
     var lastUse: StringMap<Timestamp> = [:]
     /// The last token of each login that `maintain` saw.
     var seenTokens: StringMap<String> = [:]
@@ -165,31 +170,35 @@ final class SessionPool: Sendable {
     if let thread = BackgroundThread(body) { thread.detach() } else { body() }
   }
 
-  /// Whether the objects that wait for this address should try again. Any tenant can have chosen the connection that is
-  /// used for asking, so they also try once a minute.
-  func isAvailable(_ address: String) -> Bool {
-    let (responds, now) = (responds(address), clock.now())
-    return state.withLock { state in
-      let since = state.awaitedSince[address] ?? now
-      let isDue = responds || now - since >= .minutes(1)
-      state.awaitedSince[address] = isDue ? nil : since
-      return isDue
+  /// Checks a server that objects wait for.
+  func checkHealth(_ address: String) -> Health {
+    let failure: ServerError? = healthFailure(address)
+    let now: Timestamp = clock.now()
+    let health: Health = state.withLock { state in
+      guard let failure else {
+        state.outages[address] = nil
+        return .available
+      }
+      return .unavailable(
+        isRetryDue: state.outages[address, default: Outage(since: now)].checkFailed(status: failure.status, at: now))
     }
+    if health == .unavailable(isRetryDue: false) { return health }
+    let sessions: [LoginSession] = state.withLock { Array($0.sessions.values) }
+    for session in sessions where session.settings.connection.address == address { session.endOutageBackoff() }
+    return health
   }
 
-  private func responds(_ address: String) -> Bool {
-    guard let connection = state.withLock({ $0.connections[address] }) else { return true }
+  private func healthFailure(_ address: String) -> ServerError? {
+    guard let connection = state.withLock({ $0.connections[address] }) else { return nil }
     var call = ServerClient.Call(connection: connection, method: "GET", path: "sys/health", isForStatus: true)
     call.query = [("standbyok", "true"), ("perfstandbyok", "true")]
     call.connection.timeout = .seconds(3)
     do throws(ServerError) { _ = try client.send(call) } catch {
       // Other errors say that something responds. What it refuses, the resources tell.
-      if case .unavailable = error { return false }
-      if error.status == 501 { return false }
+      if case .unavailable = error { return error }
+      if error.status == 501 { return error }
     }
-    let sessions = state.withLock { Array($0.sessions.values) }
-    for session in sessions where session.settings.connection.address == address { session.serverReturned() }
-    return true
+    return nil
   }
 
   func probe(_ connection: ServerConnection, _ limit: WorkLimit? = nil) throws(ServerError) {

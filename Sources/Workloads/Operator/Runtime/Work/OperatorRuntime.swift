@@ -240,11 +240,16 @@ package final class OperatorRuntime: Sendable {
 
   private func checkServer(_ address: String) {
     let check: @Sendable () -> Void = { [state, sessions, clock, log, random] in
-      guard sessions.isAvailable(address) else { return }
+      let health: SessionPool.Health = sessions.checkHealth(address)
       let now = clock.now()
-      log.info("\(address) is available again")
-      let seed = random.below(.max)
-      state.update { $0.controller.serverIsAvailable(address, now: now, random: seed) }
+      switch health {
+      case .available:
+        log.info("\(address) is available again")
+        let seed = random.below(.max)
+        state.update { $0.controller.serverIsAvailable(address, now: now, random: seed) }
+      case .unavailable(let isRetryDue):
+        if isRetryDue { state.update { $0.controller.retryDuringOutage(address, now: now) } }
+      }
     }
     if let thread = BackgroundThread(check) { thread.detach() }
   }

@@ -157,6 +157,21 @@ import Testing
     #expect(controller.awaitedServers.isEmpty)
   }
 
+  @Test func retriesDuringAnOutageDoNotDelayTheRecovery() throws {
+    var controller = controller()
+    controller.observe(WatchScope(Self.widget), .replaced([object(Self.widget, "a", version: 1)]), now: Self.start)
+    var now = Self.start
+    for _ in 0..<10 {
+      now = now + .minutes(1)
+      controller.retryDuringOutage("https://a", now: now)
+      let work = try begin(&controller, now)
+      run(&controller, work, Outcome(.whenAvailable(address: "https://a")), now: now)
+    }
+    controller.serverIsAvailable("https://a", now: now, random: 500)
+    let next = controller.nextAttempt()
+    #expect(next == now)
+  }
+
   /// Each request can create an account, although its response comes too late.
   @Test func requestsThatFailOnAHealthyServerAreRetriedWithGrowingDelays() throws {
     var controller = controller()

@@ -163,9 +163,9 @@ import Testing
     let now = Locked(Timestamp(seconds: 1_800_000_000))
     let pool = pool(http, clock: WallClock { now.withLock { $0 } })
     #expect(throws: ServerError.self) { try pool.logIn(login) }
-    #expect(!pool.isAvailable("https://vault"))
+    #expect(pool.checkHealth("https://vault") == .unavailable(isRetryDue: false))
     now.withLock { $0 = $0 + .minutes(1) }
-    #expect(pool.isAvailable("https://vault"))
+    #expect(pool.checkHealth("https://vault") == .unavailable(isRetryDue: true))
   }
 
   @Test func aServerThatIsBackGetsTheLoginAtOnce() throws {
@@ -178,7 +178,7 @@ import Testing
     ])
     let pool = pool(http)
     for _ in 0..<2 { #expect(throws: ServerError.self) { try pool.logIn(login) } }
-    #expect(pool.isAvailable("https://vault"))
+    #expect(pool.checkHealth("https://vault") == .available)
     _ = try pool.logIn(login)
     #expect(http.unexpected.isEmpty)
   }

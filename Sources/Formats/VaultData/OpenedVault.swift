@@ -69,6 +69,12 @@ package struct OpenedVault: VaultEntries {
     }
   }
 
+  package func count(below folder: String) throws -> Int {
+    var count: Int = 0
+    try source.forEach(below: top + folder) { _, _ in count += 1 }
+    return count
+  }
+
   private func open(_ record: [UInt8], _ path: String) throws(VaultDataError) -> [UInt8] {
     if record.isEmpty { return [] }
     // The file storage loses a slash at the end of a path, but the value is bound to it.

@@ -7,6 +7,7 @@ package protocol VaultEntries: Sendable {
   func text(_ path: String) throws -> String?
   func json(_ path: String) throws -> JSONValue?
   func forEach(below folder: String, _ body: (_ name: String, _ value: [UInt8]) throws -> Void) throws
+  func count(below folder: String) throws -> Int
 }
 
 /// The data of one mount of a Vault.
@@ -25,6 +26,9 @@ package struct VaultFolder: Sendable {
   package func text(_ name: String) throws -> String? { try vault.text(path + name) }
   package func jsonValue(_ name: String) throws -> JSONValue? { try vault.json(path + name) }
   package func json(_ name: String) throws -> JSONObject? { try jsonValue(name)?.objectValue }
+
+  /// The number of entries. It decrypts none of them.
+  package func count() throws -> Int { try vault.count(below: path) }
 
   /// Visits all entries of the folder, with the rest of their path.
   package func forEach(_ body: (_ name: String, _ value: [UInt8]) throws -> Void) throws {

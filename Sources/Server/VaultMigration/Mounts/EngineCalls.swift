@@ -12,18 +12,11 @@ struct EngineCalls {
   let context: MountContext
   let note: (_ text: String) -> Void
 
+  /// - Parameter handler: gets the call instead of the route.
   /// - Throws: the engine's error, with the path.
-  func write(_ path: String, _ fields: JSONObject) throws {
-    if let reason = try refusal(path, fields) { throw failure(path, reason) }
-  }
-
-  /// Gives a write to `handler` instead of its route.
-  func pass(_ path: String, _ fields: JSONObject, to handler: @escaping (Call) throws -> Void) throws {
-    if let reason = try refusal(path, fields, handler: handler) { throw failure(path, reason) }
-  }
-
-  private func failure(_ path: String, _ reason: String) -> MigrationError {
-    MigrationError(
+  func write(_ path: String, _ fields: JSONObject, handler: ((Call) throws -> Void)? = nil) throws {
+    guard let reason = try refusal(path, fields, handler: handler) else { return }
+    throw MigrationError(
       "\(context.namespacePath)\(context.path())\(path) cannot be converted: \(reason). Change it on the old server first"
     )
   }

@@ -115,7 +115,7 @@ enum EngineSettings {
       acme.copy("eab_policy_name", as: "eab_policy")
       acme.copy("challenge_permitted_ip_ranges", "challenge_excluded_ip_ranges")
       acme.copyDurations("max_ttl")
-      try calls.pass("config/acme", acme.fields) { try PKI.takeOverACMESettings($0, into: converted) }
+      try calls.write("config/acme", acme.fields) { try PKI.takeOverACMESettings($0, into: converted) }
     }
     if let record = try folder.json("config/auto-tidy") {
       var tidy: APIFields = APIFields(record)

@@ -92,10 +92,8 @@ struct VaultNamespace: Sendable {
     try vault.forEach(below: "sys/policy/") { name, value in
       if try VaultJSON.parse(value, name)["Type"]?.int64Value == 2 { names.append(path.description + name) }
     }
-    for registry in agentRegistries {
-      var isUsed: Bool = false
-      try vault.forEach(below: registry.folder) { _, _ in isUsed = true }
-      if isUsed { names.append(registry.path) }
+    for registry in agentRegistries where try vault.count(below: registry.folder) > 0 {
+      names.append(registry.path)
     }
     // Vault keeps only the serial numbers of these lists, and a list here must have the issuer's name.
     for mount in mounts where mount.entry.mountClass == .auth && mount.entry.type == "cert" {

@@ -51,6 +51,17 @@ struct Authorities: Sendable {
     return issuers.first { $0.id == reference } ?? issuers.first { $0.name == reference }
   }
 
+  /// The issuer in this mount that signed the certificate.
+  /// - Parameter verifies: false for certificates that the mount itself has stored.
+  func issuer(of certificate: Certificate, verifies: Bool) -> Issuer? {
+    let sameName = issuers.filter { $0.certificate.subject.der == certificate.issuer.der }
+    let sameKey = sameName.first {
+      !certificate.authorityKeyID.isEmpty && $0.certificate.subjectKeyID == certificate.authorityKeyID
+    }
+    if !verifies, let sameKey { return sameKey }
+    return sameName.first { certificate.hasSignature(of: $0.certificate) }
+  }
+
   /// - Parameter reference: an ID, a name, or `default`.
   func key(_ reference: String) throws(EngineError) -> AuthorityKey {
     if reference == "default", defaultKey.isEmpty { throw .invalid("no default key currently configured") }

@@ -24,7 +24,7 @@ extension PKIMount {
     }
     let certificate = revoked.certificate
     // Nobody can revoke a root by a list that the root itself signs.
-    if !certificate.isSelfIssued, let parent = try issuer(of: certificate, verifies: true) {
+    if !certificate.isSelfIssued, let parent = try authorities().issuer(of: certificate, verifies: true) {
       _ = try revoke(certificate, issuer: parent, now: call.now)
     }
     return .data(try authorities().members(of: revoked))

@@ -77,23 +77,12 @@ extension PKIMount {
     ]
   }
 
-  /// The issuer in this mount that signed the certificate.
-  /// - Parameter verifies: false for certificates that the mount itself has stored.
-  func issuer(of certificate: Certificate, verifies: Bool) throws -> Issuer? {
-    let sameName = try authorities().issuers.filter { $0.certificate.subject.der == certificate.issuer.der }
-    let sameKey = sameName.first {
-      !certificate.authorityKeyID.isEmpty && $0.certificate.subjectKeyID == certificate.authorityKeyID
-    }
-    if !verifies, let sameKey { return sameKey }
-    return sameName.first { certificate.hasSignature(of: $0.certificate) }
-  }
-
   /// Revokes the certificate of a lease.
   func revokeLeased(_ serial: String) throws {
     guard let serial = SerialNumber(hex: serial), let certificate = try storedCertificate(serial),
       certificate.notAfter > context.clock.now()
     else { return }
     _ = try revoke(
-      certificate, issuer: try issuer(of: certificate, verifies: false), now: context.clock.now())
+      certificate, issuer: try authorities().issuer(of: certificate, verifies: false), now: context.clock.now())
   }
 }

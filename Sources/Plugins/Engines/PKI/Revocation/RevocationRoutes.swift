@@ -86,7 +86,7 @@ extension PKIMount {
       guard let number = SerialNumber(hex: serial), let certificate = try certificate(number) else {
         throw EngineError.invalid("certificate with serial \(serial) not found.")
       }
-      return (certificate, try issuer(of: certificate, verifies: false), true)
+      return (certificate, try authorities().issuer(of: certificate, verifies: false), true)
     }
     guard pem.utf8.count >= Self.shortestPEM else {
       throw EngineError.invalid(
@@ -103,7 +103,7 @@ extension PKIMount {
   func presented(
     _ certificate: Certificate
   ) throws -> (certificate: Certificate, issuer: Issuer?, isStored: Bool) {
-    guard let issuer = try issuer(of: certificate, verifies: true) else {
+    guard let issuer = try authorities().issuer(of: certificate, verifies: true) else {
       throw EngineError.invalid(
         "unable to verify signature on presented cert from any present issuer in this mount; certificates from previous "
           + "CAs will need to have their issuing CA and key re-imported if revocation is necessary")

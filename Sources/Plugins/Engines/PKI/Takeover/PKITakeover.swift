@@ -53,9 +53,7 @@ extension PKI {
       let certificate: Certificate = issuer.certificate
       guard let time: Timestamp = issuer.revoked, !certificate.isSelfIssued,
         try folder.value("revoked/" + certificate.serialNumber.hyphenHex) == nil,
-        let parent: Issuer = authorities.issuers.first(where: {
-          $0.certificate.subject.der == certificate.issuer.der && certificate.hasSignature(of: $0.certificate)
-        })
+        let parent: Issuer = authorities.issuer(of: certificate, verifies: true)
       else { continue }
       for (key, value) in PKIMount.revocationRecords(of: certificate, issuer: parent, at: time) {
         try converted.put(key, value)
@@ -92,8 +90,7 @@ extension PKI {
       try converted.put(ACMEKeys.external + id, JSONText(external).bytes)
       converted.count("external ACME accounts")
     }
-    var hasAccounts = false
-    try folder.folder("acme/accounts/").forEach { _, _ in hasAccounts = true }
+    let hasAccounts: Bool = try folder.folder("acme/accounts/").count() > 0
     if hasAccounts { converted.note("ACME clients create a new account when they next renew their certificate") }
   }
 

@@ -6,7 +6,7 @@ import urllib.parse
 
 import pytest
 from cryptography import x509
-from cryptography.hazmat.primitives.hashes import SHA1
+from cryptography.hazmat.primitives.hashes import SHA1, SHA256
 from cryptography.hazmat.primitives.twofactor.totp import TOTP
 
 from harness.ports import free_port
@@ -42,12 +42,16 @@ def test_a_configuration_with_unset_fields_is_kept(root):
     assert root.send("GET", "auth/cert/config")["disable_binding"] is True
 
 
-@pytest.mark.parametrize(("user", "status"), [("kept", 200), ("destroyed", 403)])
-def test_second_factors_work_as_enrolled_unless_destroyed(root, user, status):
+@pytest.mark.parametrize(
+    ("user", "digits", "algorithm", "status"),
+    [("kept", 6, SHA1, 200), ("destroyed", 6, SHA1, 403), ("destroyed", 8, SHA256, 403)],
+)
+def test_second_factors_work_as_enrolled_unless_destroyed(root, user, digits, algorithm, status):
+    """The method was changed to eight digits and SHA-256 after both had enrolled."""
     known = KNOWN["second_factors"]
     (secret,) = urllib.parse.parse_qs(urllib.parse.urlparse(known[user]).query)["secret"]
     request = root.write(f"auth/userpass/login/{user}", password="password")["mfa_requirement"]["mfa_request_id"]
-    code = TOTP(base64.b32decode(secret), 6, SHA1(), 30).generate(time.time()).decode()
+    code = TOTP(base64.b32decode(secret), digits, algorithm(), 30).generate(time.time()).decode()
     body = {"mfa_request_id": request, "mfa_payload": {known["method"]: [code]}}
     assert root.server.send("POST", "sys/mfa/validate", body)[0] == status
 

@@ -6,7 +6,10 @@ from harness.paths import ROOT
 
 [VERSION] = re.findall(r'number = ".*\+coffer\.(.*)"', (ROOT / "Sources/Program/Version.swift").read_text())
 # The tag of an image, the name of a package or archive, and the fields of a chart.
-MENTION = re.compile(r"(?:\bcoffer[:_.-](?:static[_-])?|\btag: |^version: |^appVersion: )(0\.\d+\.\d+)", re.MULTILINE)
+MENTION = re.compile(
+    r"(?:\bcoffer[:_.-](?:static[_-])?|\btag(?:: |=)|--version |[@/]v|^version: |^appVersion: )(0\.\d+\.\d+)",
+    re.MULTILINE,
+)
 
 
 def test_the_changelog_begins_with_this_version():

@@ -76,7 +76,8 @@ def route(page: Page, pages: Pages, path: str, item: Object, seen: dict[str, str
     if path in ONLY_WARN_OF_LIST:
         methods.remove("LIST")
     facts = [f"{code(methods)}: {pages.described(f'route {path}', item['description'])}"]
-    if item.get("x-vault-unauthenticated"):
+    # These check the token themselves.
+    if item.get("x-vault-unauthenticated") and not path.endswith(("ui/search", "ui/secret-summaries")):
         facts.append("Needs no `X-Vault-Token`.")
     if item.get("x-vault-sudo"):
         facts.append("Needs the capability `sudo`.")

@@ -27,7 +27,7 @@ struct ConfigApplyCommand: Command {
   let arity = Arity.atLeast(0)
   let argumentKinds: [ArgumentKind] = [.file]
   let sharedFlags: SharedFlags = [.client, .format]
-  var flags: [any AnyFlag] { ChangeFlags.all + RoleLogin.flags + WatchFlags.all }
+  var flags: [any AnyFlag] { ChangeFlags.all + RoleLogin.flags + WatchFlags.all + [Ownership.flag] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
@@ -39,6 +39,7 @@ struct ConfigApplyCommand: Command {
       let comparison = try ServerComparison(declared, client, options, for: call)
       comparison.printPlan(output)
       try comparison.apply(call.environment)
+      if call.isSet(Ownership.flag) { Ownership(call).announce(declared, client, warn: call.warn) }
       if output.isTable, !comparison.isEmpty { output.line("Success! Made all changes.") }
     }
   }

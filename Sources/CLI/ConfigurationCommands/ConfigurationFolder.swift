@@ -18,8 +18,10 @@ package enum ConfigurationFolder {
   ) throws(CommandFailure) -> DeclaredConfiguration {
     let declared = try read(call, call.arguments)
     try warnAboutOtherOwners(declared, call)
-    try call.showPolicy(
-      ConfigurationRights(declared: declared, comparison: comparison, makesChanges: makesChanges).require)
+    try call.showPolicy { policy in
+      ConfigurationRights(declared: declared, comparison: comparison, makesChanges: makesChanges).require(&policy)
+      if makesChanges, call.isSet(Ownership.flag) { policy.allow(.update, path: Ownership(call).path) }
+    }
     return declared
   }
 

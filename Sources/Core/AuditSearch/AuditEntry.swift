@@ -27,6 +27,8 @@ package struct AuditEntry {
   package var requestID: String { request("id") }
   package var entityID: String { auth("entity_id") }
   package var displayName: String { auth("display_name") }
+  /// The name of the token stands in for a caller without an entity.
+  package var person: String { json["auth"]?["person"]?.stringValue ?? displayName }
 
   /// The approval that the request concerns, and the one that its token comes from.
   var approvalIDs: [String] { [request("approval_id"), auth("approval_id")] }

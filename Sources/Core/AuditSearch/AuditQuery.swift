@@ -45,7 +45,8 @@ package struct AuditQuery {
     if !includesPath(path(of: entry)) { return false }
     if !words.isEmpty {
       let texts: [String] =
-        [entry.path, entry.operation, entry.displayName, entry.remoteAddress, entry.requestID] + entry.approvalIDs
+        [entry.path, entry.operation, entry.displayName, entry.person, entry.remoteAddress, entry.requestID]
+        + entry.approvalIDs
       if !words.allSatisfy({ word in texts.contains { $0.lowercased().contains(word) } }) { return false }
     }
     if skipsHashRequests, entry.path.hasPrefix("sys/audit-hash/") { return false }

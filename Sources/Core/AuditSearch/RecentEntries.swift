@@ -29,7 +29,7 @@ package struct RecentEntries {
       "operation": .string(entry.operation), "path": .string(path), "namespace": .string(entry.namespace),
       "display_name": .string(entry.displayName), "entity_id": .string(entry.entityID),
       "remote_address": .string(entry.remoteAddress), "denied": .bool(entry.isDenied),
-      "failed": .bool(!entry.error.isEmpty),
+      "person": .string(entry.person), "failed": .bool(!entry.error.isEmpty),
     ]
   }
 }

@@ -67,6 +67,8 @@ package struct AuditRequest: Sendable {
   package var approvalID: String = ""
   /// The request's fields. All strings and numbers in them are hashed.
   package var data: JSONObject = [:]
+  /// Fields that are not hashed, instead of those of the mount.
+  package var clearKeys: [String]?
   /// Returns the values of a header by its lower-case name. Only called for headers that operators have configured.
   package var headers: @Sendable (String) -> [String] = { _ in [] }
   package var policyOverride = false
@@ -135,6 +137,8 @@ package struct AuditAuth: Sendable {
   package var policyResults: PolicyResults?
   package var metadata: StringMap<String> = [:]
   package var entityID = ""
+  /// The readable name of the entity.
+  package var person: String = ""
   /// True if the login created the entity.
   package var entityCreated = false
   /// `service`, `batch`, or `default` before there is a token.

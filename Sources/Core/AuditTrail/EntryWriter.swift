@@ -86,6 +86,7 @@ struct EntryWriter: ~Copyable {
     }
     flag("no_default_policy", auth.noDefaultPolicy)
     number("num_uses", auth.numUses)
+    string("person", auth.person)
     strings("policies", auth.policies)
     if let results = auth.policyResults { policyResults(results) }
     number("remaining_uses", auth.remainingUses)
@@ -114,7 +115,7 @@ struct EntryWriter: ~Copyable {
     accessor("client_token_accessor", request.clientTokenAccessor)
     let rules = RedactedJSON.Rules(
       hash: device.options.isRaw ? nil : device.hash, hashesNumbers: true,
-      clearKeys: request.mount?.clearRequestKeys ?? [])
+      clearKeys: request.clearKeys ?? request.mount?.clearRequestKeys ?? [])
     var isRecorded = !request.omitsData
     if isRecorded, let data { isRecorded = self.data(data, rules) }
     // The fields of a read are in its query.

@@ -8,6 +8,8 @@ struct IdentityIndex: Sendable {
   private var entityByAlias: [AliasKey: String] = [:]
   private var entityByAliasID: StringMap<String> = [:]
   private var entityByMergedID: StringMap<String> = [:]
+  /// How many entities have each readable name, in lower case.
+  private var namesakes: StringMap<Int> = [:]
   private var groupByName: StringMap<String> = [:]
   private var groupByAlias: [AliasKey: String] = [:]
   private var groupByAliasID: StringMap<String> = [:]
@@ -22,6 +24,10 @@ struct IdentityIndex: Sendable {
   func entity(aliasID: String) -> Entity? { entityByAliasID[aliasID].flatMap { entities[$0] } }
   /// The entity of a token that contains this id: the entity itself, or the one into which it was merged.
   func entity(ofTokens id: String) -> Entity? { entities[id] ?? entityByMergedID[id].flatMap { entities[$0] } }
+  func personName(of entity: Entity) -> String {
+    entity.personName(hasNamesake: namesakes[entity.readableName.lowercased()] ?? 0 > 1)
+  }
+
   func group(name: String) -> Group? { groupByName[name.lowercased()].flatMap { groups[$0] } }
   func group(alias key: AliasKey) -> Group? { groupByAlias[key].flatMap { groups[$0] } }
   func group(aliasID: String) -> Group? { groupByAliasID[aliasID].flatMap { groups[$0] } }
@@ -67,6 +73,7 @@ struct IdentityIndex: Sendable {
     removeEntity(entity.id)
     entities[entity.id] = entity
     entityByName[entity.name.lowercased()] = entity.id
+    namesakes[entity.readableName.lowercased(), default: 0] += 1
     for alias in entity.aliases {
       entityByAlias[alias.key] = entity.id
       entityByAliasID[alias.id] = entity.id
@@ -77,6 +84,8 @@ struct IdentityIndex: Sendable {
   mutating func removeEntity(_ id: String) {
     guard let old = entities.removeValue(forKey: id) else { return }
     entityByName[old.name.lowercased()] = nil
+    let readable: String = old.readableName.lowercased()
+    namesakes[readable] = namesakes[readable].flatMap { $0 > 1 ? $0 - 1 : nil }
     for alias in old.aliases {
       entityByAlias[alias.key] = nil
       entityByAliasID[alias.id] = nil

@@ -124,6 +124,18 @@ package final class IdentityStore: Sendable {
     let found = all.values.compactMap { entity in time(entity).map { (entity: entity, time: $0) } }
     return found.max { $0.time < $1.time }?.entity
   }
+  /// What tables, approvals and audit entries call the entity of a token. Empty without an entity.
+  package func personName(of entityID: String) -> String {
+    index.withLock { index in index.entity(ofTokens: entityID).map(index.personName) ?? "" }
+  }
+
+  /// `groups(of:)` as it would be after this group was stored.
+  package func groups(after change: Group) -> (_ entityID: String) -> [Group] {
+    var changed: IdentityIndex = index.withLock { $0 }
+    changed.put(change)
+    return changed.groups(of:)
+  }
+
   package func group(id: String) -> Group? { index.withLock { $0.groups[id] } }
   package func group(name: String) -> Group? { index.withLock { $0.group(name: name) } }
   package func group(aliasID: String) -> Group? { index.withLock { $0.group(aliasID: aliasID) } }

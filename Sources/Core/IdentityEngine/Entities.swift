@@ -20,7 +20,8 @@ extension IdentityEngine {
       "entity", fields: Fields.entity, summary: "Creates or changes an entity",
       otherPaths: { try IdentityPaths.entity($1) },
       [.update: { try write($1) }]),
-    Route("entity/id/", summary: "The ids of all entities", [.list: { try listByID($1) }]),
+    Route(
+      "entity/id/", fields: [detailed.description], summary: "The ids of all entities", [.list: { try listByID($1) }]),
     Route(
       "entity/id/{id}", fields: Fields.entity, summary: "An entity by its id",
       otherPaths: { try IdentityPaths.entity($1) },
@@ -126,7 +127,10 @@ extension IdentityEngine {
 
   // MARK: Lists
 
+  private static let detailed: Field<Bool> = .bool("detailed", "Adds `person`, the name to show, and `disabled`.")
+
   private static func listByID(_ call: Call) throws -> Reply {
+    let isDetailed: Bool = try call[detailed] == true
     let responses = try call.responses
     let entities = responses.store.entities
     return .keys(
@@ -135,6 +139,10 @@ extension IdentityEngine {
         entities.map { entity in
           var info: JSONObject = ["name": .string(entity.name)]
           if !entity.aliases.isEmpty { info["aliases"] = .array(entity.aliases.map { .object(responses.brief($0)) }) }
+          if isDetailed {
+            info["person"] = .string(responses.store.personName(of: entity.id))
+            info["disabled"] = .bool(entity.isDisabled)
+          }
           return (entity.id, .object(info))
         }))
   }

@@ -78,7 +78,7 @@ enum EntityTidy {
   }
 
   private static func isUntouched(_ entity: Entity) -> Bool {
-    entity.name.after(prefix: "entity_").flatMap { Hex.decode(String($0)) }?.count == 4 && entity.policies.isEmpty
+    entity.hasGeneratedName && entity.policies.isEmpty
       && !entity.isDisabled
       && entity.metadata?.isEmpty != false && entity.mergedIDs == nil && entity.aliases.count == 1
       && entity.aliases[0].customMetadata?.isEmpty != false

@@ -48,6 +48,8 @@ package struct SystemEngine: Engine {
     emergencyAccessRoutes,
     diagnosticRoutes,
     problemRoutes,
+    acceptanceRoutes,
+    ownerRoutes.map(\.inEveryNamespace),
     wrappingRoutes,
     shareRoutes,
     controlGroupRoutes,

@@ -10,14 +10,14 @@ private enum Fields {
   static let accessors = Field.commaStrings("accessors", "For a write: the tokens that lose their entity.")
 }
 
-/// Finds and repairs the orphans to which earlier releases gave the entity of their maker.
+/// Finds and repairs the orphans to which earlier releases gave the entity of their creator.
 extension TokenEndpoints {
   private static let tokensPerPage = 5000
   private static let maxAccessors = 100
 
   static let inheritedEntitiesRoute = Route<TokenEndpoints>(
     "inherited-entities", traits: .sudo, fields: [Fields.after.description, Fields.accessors.description],
-    summary: "Find the orphans that have the entity of their maker, and remove it from them",
+    summary: "Find the orphans that have the entity of their creator, and remove it from them",
     help: "A read looks at \(tokensPerPage) tokens; repeat it until `next` is empty. A token with a `doubt` needs a "
       + "person's decision. A write also changes the descendants of the tokens.",
     [
@@ -53,7 +53,7 @@ extension TokenEndpoints {
         continue
       }
       guard try call.tokens.mayHaveMakersEntity(entry), try !isFromAlias(entry, state) else {
-        throw EngineError.invalid("accessor \(index + 1) is not that of an orphan with the entity of its maker")
+        throw EngineError.invalid("accessor \(index + 1) is not that of an orphan with the entity of its creator")
       }
       entries.append(entry)
     }

@@ -18,9 +18,13 @@ package struct Discovery: Sendable, Equatable {
       return .failure(DocumentProblem(reason: "the response is not the discovery document of an OpenID provider"))
     }
     guard named == issuer else {
-      let shown = String(decoding: named.utf8.prefix(200), as: UTF8.self)
+      // Administrators read this, and must not be able to fetch other content with it.
+      guard named.utf8.count <= 200, ParsedURL(named).isHTTP, !named.containsByte(where: { $0 <= 0x20 || $0 > 0x7E })
+      else {
+        return .failure(DocumentProblem(reason: "its issuer is not a URL"))
+      }
       let hint = named.withoutTrailingSlash == issuer.withoutTrailingSlash ? " (the last slash counts)" : ""
-      return .failure(DocumentProblem(reason: "its issuer is \"\(shown)\", not \"\(issuer)\"\(hint)"))
+      return .failure(DocumentProblem(reason: "its issuer is \"\(named)\", not \"\(issuer)\"\(hint)"))
     }
     guard let keySetURL = document["jwks_uri"]?.stringValue, !keySetURL.isEmpty else {
       return .failure(DocumentProblem(reason: "it has no jwks_uri"))

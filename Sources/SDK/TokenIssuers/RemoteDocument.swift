@@ -131,7 +131,6 @@ package final class RemoteDocument<Value: Sendable>: Sendable {
   }
 
   private func unavailable(_ reason: String) -> EngineError {
-    let text: String = "cannot fetch \(location.url): \(reason)"
-    return .invalid(ParsedURL(location.url).userInfo.map { text.replacing($0 + "@", with: "") } ?? text)
+    .invalid(ParsedURL(location.url).removingUserInfo(from: "cannot fetch \(location.url): \(reason)"))
   }
 }

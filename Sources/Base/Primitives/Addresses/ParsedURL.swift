@@ -36,6 +36,11 @@ package struct ParsedURL: Sendable {
     return String(authority[..<at])
   }
 
+  /// A message about this URL, without its user and password.
+  package func removingUserInfo(from text: String) -> String {
+    userInfo.map { text.replacing($0 + "@", with: "") } ?? text
+  }
+
   /// The authority without user information.
   package var hostAndPort: String {
     String(authority?.split(separator: "@", omittingEmptySubsequences: false).last ?? "")

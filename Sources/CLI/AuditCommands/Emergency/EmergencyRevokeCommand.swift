@@ -40,7 +40,10 @@ struct EmergencyRevokeCommand: Command {
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let given: APIClient = try call.client()
-    let (target, client) = try KVPath(call, given, mount: call[mount], argument: call.argument(0)).inOwnNamespace(given)
+    let named = try KVPath(call, given, mount: call[mount], argument: call.argument(0))
+    let (target, client) = try call.attempt("Error finding the namespace of the secret") { () throws(APIError) in
+      try named.inOwnNamespace(given)
+    }
     guard target.isVersioned else { throw .remote("KV engine mount must be version 2 for this command") }
     // The server would find the secret, but its readers would not be found in the logs.
     guard

@@ -57,7 +57,7 @@ struct SecretReaders {
     var reader =
       readers[key]
       ?? Reader(
-        hashedAccessor: accessor, displayName: entry.displayName,
+        hashedAccessor: accessor, displayName: entry.person,
         isBatchToken: entry.json["auth"]?["token_type"]?.stringValue == "batch" || accessor.isEmpty, last: time)
     reader.reads += 1
     reader.last = max(reader.last, time)

@@ -28,7 +28,7 @@ struct AuditQueryCommand: Command {
 
         $ coffer audit query -device=file -value=- /var/log/coffer/audit.log < suspected-leak.txt
 
-    The exit status is 0 if an entry matches, 1 for wrong usage or an skipped file, and 2 if no
+    The exit status is 0 if an entry matches, 1 for wrong usage or a skipped file, and 2 if no
     entry matches or the server returns an error.
     """
   let arity = Arity.atLeast(1)

@@ -17,7 +17,7 @@ struct EntryPrinter {
         row(header)
         row(header.map { String(repeating: "-", count: $0.count) })
       }
-      let who = entry.displayName.isEmpty ? entry.entityID : entry.displayName
+      let who = entry.person.isEmpty ? entry.entityID : entry.person
       let path = entry.error.isEmpty ? entry.path : "\(entry.path)  (\(entry.error.trimmingWhitespace()))"
       row([entry.json["time"]?.stringValue ?? "", entry.type, entry.operation, entry.remoteAddress, who, path])
     }

@@ -25,13 +25,20 @@ struct ApprovalDescription {
   var details: [(String, String)] {
     let approvers: [String] = (data["authorizations"]?.arrayValue ?? []).map(person)
     let fields: JSONObject = data["request_data"]?.objectValue ?? [:]
-    let more: [(String, String)] = [
-      ("Approved by", approvers.joined(separator: ", ")), ("Ended by", denial),
-      ("Policies", Self.list(data["policies"])), ("Also concerns", Self.list(data["other_paths"])),
-      ("Data", fields.isEmpty ? "" : JSONText(fields).string), ("Expires", data["expire_time"].cell),
-      ("Approval ID", data["approval_id"].cell),
-    ]
+    let more: [(String, String)] =
+      [
+        ("Approved by", approvers.joined(separator: ", ")), ("Ended by", denial),
+        ("Policies", Self.list(data["policies"])), ("Also concerns", Self.list(data["other_paths"])),
+        ("Data", fields.isEmpty ? "" : JSONText(fields).string), ("Expires", data["expire_time"].cell),
+        ("Approval ID", data["approval_id"].cell),
+      ] + rules
     return (Array(zip(Self.columns.dropFirst(), row)) + more.map { ($0, PlainText.oneLine($1)) }).filter { !$1.isEmpty }
+  }
+
+  private var rules: [(String, String)] {
+    (data["policy_rules"]?.objectValue?.members ?? []).flatMap { $0.value.arrayValue ?? [] }.map {
+      ("Rule", "\($0["path"].cell): \(Self.list($0["capabilities"]))")
+    }
   }
 
   /// Who has ended the request, and why.
@@ -55,6 +62,7 @@ struct ApprovalDescription {
 
   /// Whoever creates a token chooses its display name, so the entity is named, too.
   private func person(_ value: JSONValue?) -> String {
+    if let name = value?["person"]?.stringValue, !name.isEmpty { return name }
     let entity: String = (value?["name"] ?? value?["entity_name"]).cell
     let shown: String = value?["display_name"]?.stringValue ?? ""
     return shown.isEmpty || shown == entity ? entity : "\(shown) (\(entity))"

@@ -29,6 +29,8 @@ extension DoctorFinding {
       let results: [JSONValue] = names.flatMap { healthCheck?[$0]?.arrayValue ?? [] }
       finding.details = results.filter { $0["status_code"]?.int64Value == status.rawValue }
         .map { "\($0["message"]?.stringValue ?? "") (\($0["endpoint"]?.stringValue ?? ""))" }
+      finding.policy = results.compactMap { $0["endpoint"]?.stringValue?.after(prefix: "/sys/policies/acl/") }.first
+        .map(String.init)
       findings.append(finding)
     }
     if healthCheck == nil || !checks(with: .insufficientPermissions).isEmpty {

@@ -21,6 +21,10 @@ package struct DoctorCommand: Command {
         $ coffer doctor
         $ coffer doctor -config=/etc/coffer/coffer.hcl
 
+    To accept a warning for a time, name the ID at the end of its line:
+
+        $ coffer write sys/problems/accept id=ID ttl=30d reason="A third node comes in March"
+
     The exit status is 2 if a check fails. A token that may not read everything leaves out checks.
     """
   package let sharedFlags: SharedFlags = [.client, .format]
@@ -63,8 +67,15 @@ package struct DoctorCommand: Command {
       let shown = findings.filter { call[all] || $0.severity != .ok }
       for finding in shown {
         let id: String = finding.id.flatMap { $0 == finding.check ? nil : " [\($0)]" } ?? ""
-        output.line("[\(finding.severity.text)] \(finding.check): \(finding.message)\(id)")
-        if !finding.advice.isEmpty { output.line("    → \(finding.advice)") }
+        output.line(
+          "[\(finding.acceptance == nil ? finding.severity.text : "accepted")] \(finding.check): \(finding.message)\(id)"
+        )
+        if let note = finding.acceptance {
+          output.line(
+            "    " + PlainText.oneLine("by \(note["by"].cell) until \(note["until"].cell): \(note["reason"].cell)"))
+        } else if !finding.advice.isEmpty {
+          output.line("    → \(finding.advice)")
+        }
       }
       let passed = findings.filter { $0.severity == .ok }.count
       output.line(problems.isEmpty ? "No problem found (\(passed) checks)." : "\nBegin with the first one.")

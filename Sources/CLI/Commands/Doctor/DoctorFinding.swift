@@ -1,5 +1,6 @@
 internal import Client
 internal import CommandFramework
+internal import Cryptography
 internal import JSONText
 internal import Primitives
 internal import ServerProblems
@@ -28,15 +29,20 @@ struct DoctorFinding {
     }
   }
 
-  let severity: Severity
+  private(set) var severity: Severity
   let check: String
   let message: String
   /// A command or another step. Empty if there is nothing to do.
   let advice: String
   /// What the command in the advice would print. Only JSON has it.
   var details: [String] = []
-  /// These three are set for a problem of the server's list.
+  /// For the problems of the server's list, and for its other warnings.
   var id: String?
+  /// Who has accepted the warning, why, and until when.
+  private(set) var acceptance: JSONValue?
+  /// The policy that has to change.
+  var policy: String?
+  /// These two are set for a problem of the server's list.
   var kind: String?
   var since: String?
   /// The API path of the engine or auth method that it concerns.
@@ -67,6 +73,22 @@ struct DoctorFinding {
     return finding
   }
 
+  mutating func accept(with acceptance: JSONValue?) {
+    guard severity == .warning, let acceptance else { return }
+    (severity, self.acceptance) = (.info, acceptance)
+  }
+
+  /// Gives an ID to a warning that is not in the server's list. It is a fingerprint, so that an acceptance does not cover
+  /// what the warning says later, such as a second policy.
+  func identified(acceptances: [JSONValue]) -> DoctorFinding {
+    guard severity == .warning, id == nil else { return self }
+    let content = JSONText(JSONValue.strings([check, message] + details))
+    var finding: DoctorFinding = self
+    finding.id = "warning:" + Hex.encode(Array(HashFunction.sha256.digest(of: content.bytes).prefix(6)))
+    finding.accept(with: acceptances.first { $0["id"]?.stringValue == finding.id })
+    return finding
+  }
+
   func about(mount: String) -> DoctorFinding {
     var finding: DoctorFinding = self
     finding.mount = mount
@@ -79,6 +101,8 @@ struct DoctorFinding {
       "advice": .string(advice),
     ]
     json["id"] = id.map { .string($0) }
+    json["accepted"] = acceptance
+    json["policy"] = policy.map { .string($0) }
     json["since"] = since.map { .string($0) }
     json["mount"] = mount.map { .string($0) }
     if !details.isEmpty { json["details"] = .strings(details) }

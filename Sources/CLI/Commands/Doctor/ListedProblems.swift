@@ -30,6 +30,7 @@ enum ListedProblems {
         problem["kind"].cell, id: problem["id"].cell, isFailure: problem["severity"] == "failure",
         problem["cause"].cell + (isOfNode ? " (on \(problem["node"].cell))" : ""), remedy: problem["remedy"].cell)
       finding.since = problem["since"]?.stringValue
+      finding.accept(with: problem["accepted"])
       return finding
     }
     return problems

@@ -43,8 +43,10 @@ struct ServerChecks {
       return findings + warnings + [server] + leases() + mounts() + policies() + namespaces
     }
     if status["type"] == "static" { findings += RecoveryChecks(client: client).sealKey() }
+    var acceptances: [JSONValue] = []
     let listed: [DoctorFinding] = check("problems", ListedProblems.path) { list in
-      ListedProblems.findings(in: list)
+      acceptances = list["accepted"]?.arrayValue ?? []
+      return ListedProblems.findings(in: list)
         + (list["problems"] == [] ? [DoctorFinding(.ok, "problems", "the server lists none")] : [])
     }
     let isUnread: Bool = listed.contains { $0.check == "problems" && $0.severity != .ok }
@@ -53,6 +55,8 @@ struct ServerChecks {
       finding.severity != .ok || !isUnread && !listed.contains { $0.check == finding.check }
     }
     return [findings, listed, isUnread ? warnings + leases() : [], setUp, mounts(), rights(), namespaces].flatMap { $0 }
+      // The server cannot know which version is installed here, so it could not accept that warning.
+      .map { isUnread || $0.check == "version" ? $0 : $0.identified(acceptances: acceptances) }
   }
 
   /// Nil if the error is only about the token. Without a leader or a working audit device, every request fails.
@@ -172,9 +176,9 @@ struct ServerChecks {
     if found.tokens.isEmpty {
       return [
         found.isComplete
-          ? DoctorFinding(.ok, "tokens", "no orphan has the entity of its maker")
+          ? DoctorFinding(.ok, "tokens", "no orphan has the entity of its creator")
           : DoctorFinding(
-            .skipped, "tokens", "there are too many to look for orphans with the entity of their maker in all",
+            .skipped, "tokens", "there are too many to look for orphans with the entity of their creator in all",
             advice: advice)
       ]
     }
@@ -184,7 +188,7 @@ struct ServerChecks {
     return [
       DoctorFinding(
         found.certain.isEmpty ? .info : .warning, "tokens",
-        "orphans with the entity of their maker, and so with its policies (\(count)): "
+        "orphans with the entity of their creator, and so with its policies (\(count)): "
           + accessors.joined(separator: ", "),
         advice: advice)
     ]

@@ -31,7 +31,7 @@ package struct CopiedSecret {
       let key: Substring = address.after(prefix: mount.path)
     else { throw .malformed("\(address) is not in a KV engine of version 2") }
     let path: KVPath = KVPath(mount: mount.path.trimming("/"), isVersioned: true, key: String(key))
-    guard path.inOwnNamespace(client).path.mount == path.mount else {
+    guard try path.inOwnNamespace(client).path.mount == path.mount else {
       throw .malformed("\(address) is in another namespace")
     }
     return path

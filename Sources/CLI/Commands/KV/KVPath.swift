@@ -49,12 +49,17 @@ package struct KVPath {
   }
 
   /// Moves the namespaces at the start of the path to the client.
-  package func inOwnNamespace(_ client: APIClient) -> (path: KVPath, client: APIClient) {
+  package func inOwnNamespace(_ client: APIClient) throws(APIError) -> (path: KVPath, client: APIClient) {
     let segments: [Substring] = mount.split(separator: "/")
     for start in segments.indices.dropFirst().reversed() {
       let inner: APIClient = client.entering(segments[..<start].joined(separator: "/"))
       let path: KVPath = KVPath(mount: segments[start...].joined(separator: "/"), isVersioned: isVersioned, key: key)
-      if (try? inner.withUntrustedPaths.mount(of: path.address))?.path == path.mount + "/" { return (path, inner) }
+      do throws(APIError) {
+        if try inner.withUntrustedPaths.mount(of: path.address)?.path == path.mount + "/" { return (path, inner) }
+      } catch {
+        // Only a refusal says that these segments name no namespace. After an outage, that is unknown.
+        guard error.isFromServer, [400, 403, 404].contains(error.status) else { throw error }
+      }
     }
     return (self, client)
   }

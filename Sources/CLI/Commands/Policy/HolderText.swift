@@ -36,7 +36,7 @@ enum HolderText {
   static func holders(_ answer: JSONObject) -> [String] {
     [
       answer["exists"] == false ? "No policy with this name exists." : nil,
-      table(["Kind", "Holder", "From", "Bound to"], answer["holders"]) {
+      table(["Kind", "Holder", "From", "Bound to"], oneRowForEachPerson(answer["holders"])) {
         [text($0["kind"]), name($0), sources($0), bounds($0)]
       } ?? "No holder was found.",
     ].compactMap { $0 }
@@ -54,13 +54,29 @@ enum HolderText {
     [
       answer["open_to"] == "everybody" ? "Everybody can use this path, also without a token." : nil,
       answer["open_to"] == "any_token" ? "Every token can use this path, whatever its policies are." : nil,
-      table(["Kind", "Holder", "Can", "Depends on", "Policies", "Bound to"], answer["holders"]) { row in
+      table(
+        ["Kind", "Holder", "Can", "Depends on", "Policies", "Bound to", "From"], oneRowForEachPerson(answer["holders"])
+      ) { row in
         let actions: [String] = texts(row["allowed"]) + texts(row["possible"]).map { $0 + "?" }
         let isAll: Bool = actions.count > 1 && row["allowed"] == answer["actions"]
         let lists: [[String]] = [isAll ? ["everything"] : actions, texts(row["conditions"]), texts(row["policies"])]
-        return [text(row["kind"]), name(row)] + lists.map { $0.joined(separator: ", ") } + [bounds(row)]
+        return [text(row["kind"]), name(row)] + lists.map { $0.joined(separator: ", ") } + [bounds(row), sources(row)]
       } ?? "No holder was found.",
     ].compactMap { $0 }
+  }
+
+  /// Without the users and tokens that the row of their entity stands for.
+  private static func oneRowForEachPerson(_ holders: JSONValue?) -> JSONValue {
+    let rows: [JSONValue] = holders?.arrayValue ?? []
+    let people: [JSONValue] = rows.filter { $0["kind"] == "entity" && $0["hidden"] != true }
+    let ids = StringSet(people.map { text($0["id"]) })
+    let sources: [JSONValue] = people.filter { $0["namespace"] == nil }.flatMap { $0["sources"]?.arrayValue ?? [] }
+    let paths = StringSet(sources.compactMap { $0["path"]?.stringValue })
+    return .array(
+      rows.filter { row in
+        if row["kind"] == "token" { return !ids.contains(text(row["details"]?["entity_id"])) }
+        return row["kind"] != "user" || row["namespace"] != nil || !paths.contains(text(row["path"]))
+      })
   }
 
   /// Nil without rows.
@@ -73,12 +89,12 @@ enum HolderText {
 
   private static func name(_ holder: JSONValue) -> String {
     if holder["hidden"] == true { return "(hidden by your policies)" }
-    if holder["kind"] == "token" { return "\(text(holder["name"])) (\(text(holder["id"])))" }
-    let logins: String = texts(holder["details"]?["login_names"]).joined(separator: ", ")
-    return text(holder[text(holder["id"]).isEmpty ? "path" : "name"]) + (logins.isEmpty ? "" : " (\(logins))")
+    let place: String = holder["namespace"]?.stringValue.map { " in " + ($0.isEmpty ? "root" : $0) } ?? ""
+    if holder["kind"] == "token" { return "\(text(holder["name"])) (\(text(holder["id"])))" + place }
+    return text(holder["person"] ?? holder[text(holder["id"]).isEmpty ? "path" : "name"]) + place
   }
 
-  /// Tokens have rows of their own, so they are named together.
+  /// There can be many tokens, so they are named together.
   private static func sources(_ row: JSONValue) -> String {
     let named: [String] = (row["sources"]?.arrayValue ?? []).map {
       $0["kind"] == "token" ? "live tokens" : text($0["kind"]) + " " + name($0)

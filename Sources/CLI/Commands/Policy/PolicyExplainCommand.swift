@@ -105,7 +105,9 @@ struct PolicyExplainCommand: Command {
     }
     guard let data = secret?.data else { throw .remote("The server remembers no denied request with this ID") }
     if !output.isTable { return output.structured(.object(data)) }
-    let names = ["time", "display_name", "accessor", "entity_id", "remote_address", "operation", "path", "reason"]
+    let names = [
+      "time", "person", "display_name", "accessor", "entity_id", "remote_address", "operation", "path", "reason",
+    ]
     output.line(Table.keyValue(names.map { ($0, data[$0]?.stringValue ?? "") }))
     if data["policies_changed"] == true {
       output.line("\nPolicies have changed since then. The following explanation uses the current policies.")

@@ -23,13 +23,17 @@ struct PolicyEffectiveCommand: Command {
     let entity: String = call.argument(0).trimmingWhitespace()
     let answer: JSONObject? = try call.attempt("Error reading the policies of \(entity)") { () throws(APIError) in
       if let data: JSONObject = try client.read("sys/policies/effective/\(entity)")?.data { return data }
-      guard let id: String = try client.read("identity/entity/name/\(entity)")?.data?["id"]?.stringValue else {
-        return nil
-      }
+      guard let id = try Self.entityID(named: entity, client) else { return nil }
       return try client.read("sys/policies/effective/\(id)")?.data
     }
     guard let answer else { throw .remote("No entity with the ID or name: \(entity)") }
     try HolderText.print(answer, as: HolderText.effective, to: output)
+  }
+
+  private static func entityID(named name: String, _ client: APIClient) throws(APIError) -> String? {
+    if let id = try client.read("identity/entity/name/\(name)")?.data?["id"]?.stringValue { return id }
+    let list: Secret? = try client.read("identity/entity/id", query: [("list", "true"), ("detailed", "true")])
+    return list?.data?["key_info"]?.objectValue?.members.first { $0.value["person"]?.stringValue == name }?.name
   }
 }
 

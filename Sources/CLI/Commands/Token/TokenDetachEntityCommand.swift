@@ -3,7 +3,7 @@ internal import CommandFramework
 internal import JSONText
 internal import Primitives
 
-/// The orphans that have the entity of their maker, as the server lists them.
+/// The orphans that have the entity of their creator, as the server lists them.
 struct InheritedEntities {
   static let path = "auth/token/inherited-entities"
 
@@ -30,11 +30,11 @@ struct InheritedEntities {
 
 struct TokenDetachEntityCommand: Command {
   let words = ["token", "detach-entity"]
-  let synopsis = "Remove the entity of their maker from orphan tokens"
+  let synopsis = "Remove the entity of their creator from orphan tokens"
   let usage = "[ACCESSOR...]"
   let details = """
-    Earlier releases gave an orphan token the entity of its maker, and so all policies of this
-    entity. This command lists such tokens and removes the entity from them and their descendants.
+    An orphan token with the entity of its creator has all policies of this entity (see "Upgrading" in
+    the manual). This command lists such tokens and removes the entity from them and their descendants.
     They keep their own policies. This cannot be undone. Tokens of logins, and those that were
     created with an entity alias, stay as they are.
 
@@ -82,7 +82,7 @@ struct TokenDetachEntityCommand: Command {
       changed &+= answer?.data?["changed"]?.int64Value ?? 0
     }
     guard output.isTable else { return output.structured(["tokens": .array(tokens), "changed": .int(changed)]) }
-    if tokens.isEmpty, call.arguments.isEmpty { return output.line("No orphan has the entity of its maker.") }
+    if tokens.isEmpty, call.arguments.isEmpty { return output.line("No orphan has the entity of its creator.") }
     output.line(call[dryRun] ? "Nothing was changed." : "Tokens that lost their entity, with descendants: \(changed)")
   }
 }

@@ -60,8 +60,7 @@ struct ConfigurationWatch {
     copies = CopyWatch(self.login, clock: call.environment.clock)
     state = WatchState(interval: call[WatchFlags.interval])
     contact = WatchContact(
-      self.login, name: ([call[WatchFlags.configMap]] + call.arguments).joined(separator: "-"), interval: state.interval
-    )
+      self.login, name: Ownership(call).name, interval: state.interval)
 
     let variables = call.environment.variables
     let (pod, podID) = (variables["POD_NAME"] ?? "", variables["POD_UID"] ?? "")
@@ -137,7 +136,10 @@ struct ConfigurationWatch {
 
   private mutating func look() {
     reportCopies()
-    defer { rotations.attend(call, login, reporter) }
+    defer {
+      reporter.record(isInSync: isReady.withLock { $0 } && failure.isEmpty && copyFailures.isEmpty)
+      rotations.attend(call, login, reporter)
+    }
     let files: Result<[SourceFile], CommandFailure>
     do throws(CommandFailure) {
       files = .success(try source.read(known: state.files, call.environment, subject: &reporter.subject))

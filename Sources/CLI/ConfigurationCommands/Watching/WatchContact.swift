@@ -19,9 +19,7 @@ struct WatchContact {
   init(_ login: RoleLogin, name: String, interval: TimeSpan) {
     self.login = login
     self.interval = interval
-    let words: [Substring] = name.split { !$0.isASCII || !($0.isLetter || $0.isNumber) }
-    path =
-      "sys/config/watchers/" + (words.isEmpty ? "files" : words.joined(separator: "-").suffix(64).drop { $0 == "-" })
+    path = "sys/config/watchers/" + name
   }
 
   /// - Returns: the server's revision. Nil if it does not tell, so that everything has to be compared.

@@ -55,6 +55,9 @@ struct WatchReporter {
     }
   }
 
+  /// Copies can fail between two runs.
+  func record(isInSync: Bool) { gauge("in_sync").set(isInSync ? 1 : 0) }
+
   func recordRest(now: Timestamp) {
     counter("runs").increment()
     gauge("last_success_time").set(Double(now.seconds))

@@ -21,6 +21,7 @@ struct WatchRun {
         do throws(APIError) {
           comparison = try ServerComparison(declared, client, ChangeFlags.comparison(call), warn: warn)
         } catch { throw .remote("\(ServerComparison.readingFailed): \(error)") }
+        Ownership(call).announce(declared, client, warn: warn)
         step = "references"
         try apply(comparison, &outcome)
       }

@@ -14,9 +14,9 @@ struct ApprovalMessage {
       let step: String = field("status") == "approved" ? "No approval is needed." : "Approve or deny: \(field("link"))"
       return "\(requester) asks \(subject)\(reason("reason")). \(step)"
     case Self.typePrefix + "approved":
-      return "\(request) was approved" + (field("approvers").isEmpty ? "" : " by \(field("approvers"))")
+      return "\(request) was approved" + (field("approvers").isEmpty ? "" : " by \(deciders(or: "approvers"))")
     case Self.typePrefix + "denied":
-      let end: String = field("status") == "withdrawn" ? "withdrawn" : "denied by \(field("denied_by"))"
+      let end: String = field("status") == "withdrawn" ? "withdrawn" : "denied by \(deciders(or: "denied_by"))"
       return "\(request) was \(end)\(reason("denial_reason"))"
     default: return nil
     }
@@ -24,8 +24,11 @@ struct ApprovalMessage {
 
   /// Whoever creates a token chooses its display name, so only the entity tells who asks.
   private var requester: String {
-    field("requester") + (field("requester_name").isEmpty ? "" : " (entity \(field("requester_name")))")
+    if !field("requester_person").isEmpty { return field("requester_person") }
+    return field("requester") + (field("requester_name").isEmpty ? "" : " (entity \(field("requester_name")))")
   }
+
+  private func deciders(or tokens: String) -> String { field(field("decided_by").isEmpty ? tokens : "decided_by") }
 
   private var request: String { "The request of \(requester) \(subject)" }
 

@@ -26,7 +26,7 @@ struct MigrateKubernetesCommand: Command {
 
     Copies of a Secret in several namespaces become one secret, if managedFields shows that a program
     copied them, or if you confirm it with -same or -copy-job. An existing secret with other values is
-    only changed with -force. You can repeat the command after an interruption.
+    only changed with -force-values. You can repeat the command after an interruption.
 
     The exit status is 2 if a secret was not written, because there is one with other values.
     """

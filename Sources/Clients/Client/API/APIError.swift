@@ -12,6 +12,8 @@ package struct ResponseError: Error, Sendable, Equatable, CustomStringConvertibl
   package let errors: [String]
   package let isRaw: Bool
   let body: ResponseBody
+  /// The server's explanation, unless the errors contain it.
+  private var reason: String?
 
   package init(_ response: OutboundResponse, method: String, url: String, namespace: String) {
     self.method = method
@@ -21,12 +23,17 @@ package struct ResponseError: Error, Sendable, Equatable, CustomStringConvertibl
     body = ResponseBody(response.body)
     if case .errors(let texts) = body {
       (errors, isRaw) = (texts, false)
+      reason = (try? JSONParser.parse(response.body))?["reason"]?.stringValue.flatMap { reason in
+        texts.contains { $0.contains(reason) } ? nil : reason
+      }
     } else if let secret = body.secret, secret.warnings?.isEmpty == false || secret.data?.isEmpty == false {
       (errors, isRaw) = ([], false)
     } else {
       (errors, isRaw) = ([String(decoding: response.body.prefix(64 << 10), as: UTF8.self)], true)
     }
   }
+
+  fileprivate var explainedErrors: [String] { errors + (reason.map { [$0] } ?? []) }
 
   /// What the server says in place of errors, such as which path would have been the right one.
   package var envelope: Secret? { isRaw ? nil : body.secret }
@@ -36,6 +43,7 @@ package struct ResponseError: Error, Sendable, Equatable, CustomStringConvertibl
     if !namespace.isEmpty { text += "Namespace: \(namespace)\n" }
     text += "URL: \(method) \(url)\nCode: \(status). \(isRaw ? "Raw Message" : "Errors"):\n\n"
     return text + (isRaw ? errors : errors.map { "* \($0)" }).joined(separator: "\n")
+      + (reason.map { "\n\nReason: " + $0 } ?? "")
   }
 }
 
@@ -65,7 +73,7 @@ package enum APIError: Error, Sendable, CustomStringConvertible {
   /// In one line, and without the page of a proxy.
   package var summary: String {
     guard case .refused(let response) = self else { return description }
-    return "status \(response.status)" + (response.isRaw ? "" : ": " + response.errors.joined(separator: "; "))
+    return "status \(response.status)" + (response.isRaw ? "" : ": " + response.explainedErrors.joined(separator: "; "))
   }
 
   /// Whether this is a refusal in the form of the API. The error page of a proxy says nothing about a path.

@@ -1,4 +1,5 @@
 internal import IdentityTemplates
+package import JSONText
 internal import Primitives
 
 /// A rule, for comparisons with mounts and routes.
@@ -48,4 +49,9 @@ package struct RuleOutline: Sendable {
 
 extension Policy {
   package var outlines: [RuleOutline] { rules.map { RuleOutline(rule: $0) } }
+
+  /// The path and the capabilities of each rule.
+  package var ruleSummary: JSONValue {
+    .array(outlines.map { ["path": .string($0.path), "capabilities": .strings($0.capabilities)] })
+  }
 }

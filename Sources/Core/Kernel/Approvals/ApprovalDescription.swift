@@ -16,7 +16,7 @@ extension ApprovalTally {
     ]
     data["request_entity"] = [
       "id": .string(requester.entityID), "name": .string(requester.name),
-      "display_name": .string(request.requester.displayName),
+      "display_name": .string(request.requester.displayName), "person": .string(requester.person),
     ]
     let access: ApprovalRequest.Access = request.access ?? ApprovalRequest.Access()
     data["role"] = .string(access.role)
@@ -45,7 +45,7 @@ extension ApprovalTally {
       "accessor": request.accessor, "approval_id": request.id, "kind": kind, "status": status.rawValue,
       "requester": request.requester.displayName, "requester_id": requester.entityID,
       "request_namespace": namespace.description, "request_operation": request.operation, "request_path": request.path,
-      "expire_time": request.expires.rfc3339, "requester_name": requester.name,
+      "expire_time": request.expires.rfc3339, "requester_name": requester.name, "requester_person": requester.person,
     ]
     metadata["approver_groups"] = StringSet(request.factors.flatMap(\.groupNames)).sorted().joined(separator: ",")
     if let access: ApprovalRequest.Access = request.access {
@@ -55,6 +55,7 @@ extension ApprovalTally {
       metadata["access_ttl"] = access.ttl.goDescription
     }
     if status == .approved { metadata["approvers"] = approvers.map(\.signature.displayName).joined(separator: ",") }
+    if status != .pending { metadata["decided_by"] = denier?.person ?? approvers.map(\.person).joined(separator: ", ") }
     metadata["denied_by"] = request.denial?.displayName
     metadata["denial_reason"] = request.denial?.reason
     return ChangeEvent("control-group/" + change, path: "control-group/requests", metadata: metadata)
@@ -65,7 +66,7 @@ extension Signer {
   fileprivate var json: JSONObject {
     [
       "entity_id": .string(entityID), "entity_name": .string(name), "display_name": .string(signature.displayName),
-      "time": signature.time.shown,
+      "person": .string(person), "time": signature.time.shown,
     ]
   }
 }

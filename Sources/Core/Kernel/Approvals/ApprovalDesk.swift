@@ -8,8 +8,6 @@ internal import Tokens
 /// What one caller can see of the held requests of a namespace, and do with them. Groups decide that, so the routes
 /// need no rule, which stored `default` policies would lack.
 package struct ApprovalDesk {
-  private static let maximumReasonBytes: Int = 1024
-
   let call: Call
   let token: TokenEntry
   let store: ApprovalStore
@@ -75,6 +73,11 @@ package struct ApprovalDesk {
     data["request_data"] = .object(content.maskedFields)
     // For a lookup, the paths are the answer that the requester waits for.
     data["other_paths"] = .strings(token.isRoot || tally.mayApprove(caller) ? content.otherPaths : [])
+    // Approvers must know what they grant, also without the right to read policies.
+    if let access = tally.request.access, token.isRoot || tally.mayApprove(caller) {
+      data["policy_rules"] = .object(
+        JSONObject(try access.policies.map { ($0, try store.namespace.policies.policy($0)?.ruleSummary ?? .null) }))
+    }
     return data
   }
 
@@ -86,7 +89,7 @@ package struct ApprovalDesk {
 
   package func deny(_ accessor: String, reason: String) throws {
     var signature: ApprovalRequest.Signature = caller.signature
-    signature.reason = try Self.checked(reason: reason)
+    signature.reason = try StatedReason.checked(reason)
     _ = try store.change(held(accessor)) { tally in
       try tally.deny(by: store.namespace.signer(signature))
       return true
@@ -98,22 +101,6 @@ package struct ApprovalDesk {
     return held
   }
 
-  /// Terminals and chats show it, where a second line could pass for a statement of the server.
-  static func checked(reason: String) throws(EngineError) -> String {
-    guard reason.utf8.count <= maximumReasonBytes, isPlainLine(reason) else {
-      throw EngineError.invalid("the reason must be one line of at most \(maximumReasonBytes) bytes").concerning(
-        "reason")
-    }
-    return reason.trimmingWhitespace()
-  }
-
-  /// False if a character can break the line, or change the order in which the others appear.
-  static func isPlainLine(_ text: String) -> Bool {
-    !text.unicodeScalars.contains {
-      $0.properties.isBidiControl
-        || [.control, .lineSeparator, .paragraphSeparator].contains($0.properties.generalCategory)
-    }
-  }
 }
 
 extension ActiveState {

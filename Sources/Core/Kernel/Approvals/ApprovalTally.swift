@@ -6,6 +6,7 @@ struct Signer {
   let signature: ApprovalRequest.Signature
   var entityID: String
   var name: String = ""
+  var person: String = ""
   /// Empty if the entity is deleted or disabled, or has no alias left.
   var groupIDs: [NamespaceID: StringSet] = [:]
 

@@ -48,7 +48,7 @@ extension Exchange {
     guard route.traits.isDisjoint(with: [.rawBody, .wrappingToken]) else {
       throw EngineError.invalid("this needs approval, but requests with a file or a wrapping token cannot be held")
     }
-    guard ApprovalDesk.isPlainLine(path) else {
+    guard StatedReason.isPlainLine(path) else {
       throw EngineError.invalid("this needs approval, but approvers cannot read a path with control characters")
     }
     if isLastUse { throw EngineError.invalid("this needs approval, but the token has no use left to wait for it") }

@@ -48,6 +48,7 @@ extension Namespace {
       let entity: Entity = home.identity.entity(ofTokens: signature.entityID)
     else { return signer }
     (signer.entityID, signer.name) = (entity.id, entity.name)
+    signer.person = home.identity.personName(of: entity.id)
     if entity.isDisabled || entity.aliases.isEmpty { return signer }
     for membership in memberships(ofEntity: entity.id, from: home.id) {
       signer.groupIDs[membership.namespace.id] = StringSet(membership.groups.map(\.id))

@@ -26,7 +26,7 @@ extension ApprovalDesk {
     guard token.type == .service, token.grantedUses == 0, token.purpose == nil else {
       throw EngineError.invalid("this token cannot have children, so it cannot request access")
     }
-    let reason: String = try Self.checked(reason: reason)
+    let reason: String = try StatedReason.checked(reason)
     if reason.isEmpty { throw EngineError.invalid("missing reason").concerning("reason") }
     let session: Session = try call.session
     let longest: TimeSpan = min(role.longestTTL, session.node.settings.maxLeaseTTL)

@@ -46,6 +46,9 @@ struct RequestRecord {
       request.clientID = token.principal.clientID
     }
     request.data = exchange.fields
+    if refusal == nil, exchange.route?.traits.contains(.auditedInClear) == true {
+      request.clearKeys = exchange.route?.fields.map(\.name)
+    }
     request.headers = { inbound.headers.values($0) }
     request.wrapTTL = inbound.wrapTTL
     request.remoteAddress = inbound.remoteAddress
@@ -81,6 +84,7 @@ struct RequestRecord {
         of: issued.entry, text: issued.text,
         identityPolicies: try state.identityPolicies(of: issued.entry))
       auth.namespacePath = state.namespaces.path(of: issued.entry.namespaceID)?.description ?? ""
+      auth.person = exchange.namespace.personName(of: issued.entry)
       auth.entityCreated = outcome.hasNewEntity
       if exchange.cachedToken == nil { login = AuditCaller(auth) }
       auth.numUses = issued.entry.grantedUses
@@ -138,6 +142,7 @@ struct RequestRecord {
       var auth = Self.auditAuth(of: token.entry, text: text, identityPolicies: decision.identity)
       auth.namespacePath = home?.description ?? ""
       for policy in decision.below { auth.namespacePolicies[policy.namespace, default: []].append(policy.name) }
+      auth.person = namespace.personName(of: token.entry)
       auth.remainingUses = token.entry.numberOfUses
       auth.tokenTTL = token.entry.ttl
       auth.tokenIssueTime = token.entry.issueTime
@@ -238,5 +243,11 @@ extension AuditResponse.WrapInfo {
     self.init(
       token: text("token"), accessor: text("accessor"), ttl: .seconds(object["ttl"]?.int64Value ?? 0),
       creationTime: created, creationPath: text("creation_path"), wrappedAccessor: text("wrapped_accessor"))
+  }
+}
+
+extension Namespace {
+  fileprivate func personName(of token: TokenEntry) -> String {
+    token.entityID.isEmpty ? "" : enclosing(token.namespaceID)?.identity.personName(of: token.entityID) ?? ""
   }
 }

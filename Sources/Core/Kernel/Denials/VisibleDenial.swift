@@ -1,5 +1,6 @@
 package import AccessPolicy
 package import EngineAPI
+internal import Identity
 internal import Primitives
 
 /// A denial in the namespace of a question, or below it. It tells about the namespace of its request and that of its
@@ -9,6 +10,8 @@ package struct VisibleDenial {
   /// The question in the namespace of the denied request.
   package let call: Call
   package let tokenNamespace: Namespace
+
+  package var person: String { tokenNamespace.identity.personName(of: denial.entityID) }
 
   fileprivate init?(_ denial: Denial, _ question: Call) throws {
     guard try question.active.state.namespaces.isWithin(denial.namespaceID, question.namespace.id),

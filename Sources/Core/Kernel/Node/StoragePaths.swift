@@ -51,10 +51,12 @@ enum StoragePaths {
   static let passwordPolicies = "sys/password-policy/"
   static let lockedUsers = "core/locked-users/"
   static let autopilot = "core/raft/autopilot"
-  /// These three are in this folder, because standbys of all releases ignore its changes.
+  /// The next five are in this folder, because standbys of all releases ignore its changes.
   static let trustedTime = "core/raft/time"
   static let problems: String = "core/raft/problems"
   static let watchers: String = "core/raft/watchers/"
+  static let acceptedWarnings: String = "core/raft/accepted/"
+  static let configurationOwners: String = "core/raft/owners/"
   static let snapshotSchedules = "core/snapshots/schedules/"
   static let snapshotStatus = "core/snapshots/status/"
   static let quotas = "core/quotas/rate-limit/"

@@ -50,7 +50,7 @@ package enum Failures {
 
   static func response(to error: any Error, log: Logger) -> WireResponse {
     let error = engineError(error, log: log)
-    var response = WireResponse.errors(error.status, error.messages, data: error.data)
+    var response = WireResponse.errors(error.status, error.messages, data: error.data, reason: error.reason)
     if let body = error.body {
       response.contentType = body.contentType
       response.body = .bytes(body.bytes)

@@ -15,7 +15,7 @@ package struct Membership: Sendable {
 /// deletion or merge up there takes effect at once, and writes nothing to the descendants.
 extension Namespace {
   /// This namespace and those above it, from the bottom up.
-  var lineage: some Sequence<Namespace> { sequence(first: self, next: \.parent) }
+  package var lineage: some Sequence<Namespace> { sequence(first: self, next: \.parent) }
 
   /// The namespaces from `top` down to this one. Empty unless `top` contains it.
   func chain(from top: NamespaceID) -> [Namespace] {

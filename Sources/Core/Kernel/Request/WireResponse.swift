@@ -30,11 +30,17 @@ package struct WireResponse: Sendable {
   }
 
   /// `{"errors": […]}` in one line, with a member `data` for the few routes that have one.
-  package static func errors(_ status: Int, _ messages: [String], data: JSONText? = nil) -> WireResponse {
+  package static func errors(_ status: Int, _ messages: [String], data: JSONText? = nil, reason: String? = nil)
+    -> WireResponse
+  {
     var writer = JSONWriter()
     writer.beginObject()
     writer.name("errors")
     writer.strings(messages)
+    if let reason {
+      writer.name("reason")
+      writer.string(reason)
+    }
     if let data {
       writer.name("data")
       writer.text(data)

@@ -13,7 +13,8 @@ extension SystemEngine {
   static let diagnosticRoutes: [Route<SystemEngine>] = [
     Route(
       "doctor", outbound: [.read], fields: [Fields.quick.description],
-      summary: "Run the checks of `coffer doctor` with the caller's rights", [.read: { try doctor($1) }]),
+      summary: "Run the checks of `coffer doctor` with the caller's rights",
+      [.read: { .data(try doctor($1, isQuick: $1[Fields.quick] ?? false)) }]),
     Route(
       "kubernetes/status", traits: .sudo, outbound: [.read],
       summary: "The state of the Kubernetes resources and pods that get secrets",
@@ -30,7 +31,7 @@ extension SystemEngine {
     return diagnostics
   }
 
-  private static func doctor(_ call: Call) throws -> Reply {
+  static func doctor(_ call: Call, isQuick: Bool) throws -> JSONObject {
     let session: Session = try call.session
     guard session.token?.numberOfUses == 0 else {
       throw EngineError.invalid("the checks would use up a token with a limited number of uses")
@@ -39,7 +40,7 @@ extension SystemEngine {
     if session.inbound.token.isEmpty {
       throw EngineError.invalid("run `coffer doctor` instead of holding this request")
     }
-    return .data(try diagnostics(call).doctor(for: session, isQuick: try call[Fields.quick] ?? false))
+    return try diagnostics(call).doctor(for: session, isQuick: isQuick)
   }
 
   private static func workloads(_ call: Call) throws -> Reply {

@@ -34,15 +34,21 @@ extension SystemEngine {
     let all: [ServerProblem] = node.problemList.problems()
     let sorted: [ServerProblem] =
       all.filter { $0.kind.severity == .failure } + all.filter { $0.kind.severity != .failure }
+    let accepted: AcceptedWarnings = try call.active.state.acceptedWarnings.get() ?? AcceptedWarnings()
     let problems: [JSONValue] = sorted.map { problem in
       let fields: [(name: String, value: String)] =
         problem.descriptionWithoutCause(node: node.problemList.name(of: problem)) + [("cause", problem.cause)]
-      return .object(JSONObject(fields.map { ($0.name, .string($0.value)) }))
+      var row = JSONObject(fields.map { ($0.name, .string($0.value)) })
+      row["accepted"] = accepted.acceptance(of: problem, at: call.now)?.json
+      return .object(row)
     }
     let advice: [JSONValue] = try node.advice().map {
       ["text": .string($0.text), "severity": $0.isWarning ? "warning" : "info"]
     }
-    return .data(["problems": .array(problems), "advice": .array(advice)])
+    return .data([
+      "problems": .array(problems), "advice": .array(advice),
+      "accepted": .array(accepted.current(at: call.now).map(\.json)),
+    ])
   }
 
   private static func notify(_ call: Call) throws -> Reply {
@@ -62,6 +68,7 @@ extension SystemEngine {
 
   private static func forget(_ call: Call) throws -> Reply {
     try call.active.state.watchers.remove(call.capture("name"))
+    try call.namespace.configurationOwners[call.capture("name")].delete()
     return .none
   }
 }

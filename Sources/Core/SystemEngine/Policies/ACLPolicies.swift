@@ -95,6 +95,7 @@ extension SystemEngine {
       return .data(["valid": false, "error": .string(error.description), "warnings": []])
     }
     var data: JSONObject = ["valid": true, "error": "", "warnings": .strings(policy.warnings)]
+    data["rules"] = policy.ruleSummary
     if try call[Fields.checkPaths] == true { data["findings"] = .array(try RuleCheck(policy, call).findings()) }
     return .data(data)
   }

@@ -177,7 +177,7 @@ extension SystemEngine {
       let denial: Denial = found.denial
       let fields: JSONObject = [
         "time": .string(denial.time.rfc3339), "operation": .string(denial.operation.rawValue),
-        "path": .string(denial.path), "display_name": .string(denial.displayName),
+        "person": .string(found.person), "path": .string(denial.path), "display_name": .string(denial.displayName),
         "remote_address": .string(denial.remoteAddress), "reason": .string(denial.cause.description),
       ]
       return (denial.id, .object(try withNamespaces(fields, of: found)))
@@ -203,7 +203,7 @@ extension SystemEngine {
       "request_id": .string(denial.id), "time": .string(denial.time.rfc3339),
       "operation": .string(denial.operation.rawValue), "path": .string(denial.path),
       "remote_address": .string(denial.remoteAddress), "display_name": .string(denial.displayName),
-      "accessor": .string(denial.accessor), "entity_id": .string(denial.entityID),
+      "accessor": .string(denial.accessor), "entity_id": .string(denial.entityID), "person": .string(found.person),
       "policies": .strings(denial.policies), "reason": .string(denial.cause.description),
     ]
     data = try withNamespaces(data, of: found)

@@ -14,6 +14,8 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
   /// The declared name of the one field that is wrong, for forms.
   package private(set) var field: String?
 
+  /// The cause, where clients match `messages` word for word. It never has the body of another server's response.
+  package private(set) var reason: String?
   /// Replaces the usual JSON object with the errors, for protocols that have an error format of their own.
   package var body: Body?
 
@@ -47,7 +49,7 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
     self.code = code
   }
 
-  /// `field` only points at what the messages say, so it does not make errors differ.
+  /// `field` and `reason` only explain the messages, so they do not make errors differ.
   package static func == (left: EngineError, right: EngineError) -> Bool {
     guard left.status == right.status, left.messages == right.messages, left.data == right.data else { return false }
     return left.code == right.code && left.retryAfterSeconds == right.retryAfterSeconds && left.body == right.body
@@ -57,6 +59,12 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
   package func concerning(_ name: String) -> EngineError {
     var error: EngineError = self
     error.field = field ?? name
+    return error
+  }
+
+  package func because(_ reason: String) -> EngineError {
+    var error: EngineError = self
+    error.reason = reason
     return error
   }
 

@@ -83,6 +83,8 @@ package struct RouteTraits: OptionSet, Sendable {
   package static let keepsConfiguration: RouteTraits = RouteTraits(rawValue: 1 << 40)
   /// Needs no share of the workers, like the routes that work while sealed.
   package static let alwaysAdmitted: RouteTraits = RouteTraits(rawValue: 1 << 41)
+  /// Audit devices do not hash the declared fields, because they record a decision and hold no secret.
+  package static let auditedInClear: RouteTraits = RouteTraits(rawValue: 1 << 42)
   /// Reads and lists change nothing, in Coffer or elsewhere. So the request and its response can be recorded together.
   package static let pureReads: RouteTraits = [.nonBlocking, RouteTraits(rawValue: 1 << 15)]
   /// Updates change nothing either; they only compute a response.

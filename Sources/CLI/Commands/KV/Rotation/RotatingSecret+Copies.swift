@@ -24,7 +24,10 @@ extension RotatingSecret {
     if settings.ignoresCopies { return nil }
     if let failure: String = settings.updateCopies().first { return "The new value is published. " + failure }
     if copies.isEmpty { return nil }
-    let client: APIClient = settings.target.inOwnNamespace(settings.client).client
+    let client: APIClient
+    do throws(APIError) { client = try settings.target.inOwnNamespace(settings.client).client } catch {
+      return "The new value is published, but its copies cannot be checked: \(error.summary)"
+    }
     let lagging: [FieldCopy] = CopiedSecret.lagging(copies, client, sleep: settings.call.environment.sleep) {
       $1.fields?[$0.target.field]?.sortedByName == replaced[$0.source.field]?.sortedByName
     }

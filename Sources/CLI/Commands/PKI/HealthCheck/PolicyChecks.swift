@@ -22,6 +22,8 @@ extension HealthCheck {
     for (name, text) in policies {
       guard let policy = try? Policy(name: name, text: text) else { continue }
       let rules = CompiledACL([policy], subject: nil)
+      // Like root, an administrator's policy can grant itself anything.
+      if rules.capabilities("sys/policies/acl/" + name).contains("update") { continue }
       guard rules.hasAnyAccess(under: mount.mount + "/"),
         let path = paths.first(where: { rules.capabilities($0).contains { $0 == "update" } })
       else { continue }

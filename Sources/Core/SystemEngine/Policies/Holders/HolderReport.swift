@@ -23,6 +23,7 @@ final class HolderReport {
   /// The caller's policies, if they deny anything.
   private let denials: CompiledACL?
   private let namespace: NamespacePath
+  private let identity: IdentityStore
   var gaps: [String]
   private var omitsAbove: Bool = false
 
@@ -33,6 +34,7 @@ final class HolderReport {
       $0.isRoot ? nil : try call.active.state.acl(for: $0, in: call.namespace)
     }
     denials = acl?.hasDenials == true ? acl : nil
+    identity = try call.namespace.identity
     gaps = directory.gaps
   }
 
@@ -131,10 +133,12 @@ final class HolderReport {
   /// A hidden holder keeps its row, so that the answer does not understate access.
   private func description(of holder: PolicyHolder) -> JSONObject {
     if hides(holder) { return ["kind": .string(holder.kind.rawValue), "hidden": true] }
-    return [
+    var fields: JSONObject = [
       "kind": .string(holder.kind.rawValue), "name": .string(holder.name), "id": .string(holder.id),
       "path": .string(holder.path), "mount": .string(holder.mount?.entry.path ?? ""),
       "mount_type": .string(holder.mount?.entry.type ?? ""), "details": .object(holder.details),
     ]
+    if holder.kind == .entity { fields["person"] = .string(identity.personName(of: holder.id)) }
+    return fields
   }
 }

@@ -28,6 +28,7 @@ extension SystemEngine {
     Route(
       "policies/who-can", traits: .sudo, fields: [Fields.path.description],
       summary: "List who can read or change a path", [.read: { try whoCan($1) }]),
+    AccessPreview.route,
   ]
 
   private static func effectivePolicies(_ call: Call) throws -> Reply {
@@ -58,7 +59,7 @@ extension SystemEngine {
     }
     var data: JSONObject = [
       "id": .string(entity.id), "name": .string(entity.name), "disabled": .bool(entity.isDisabled),
-      "policies": try policies(of: certain),
+      "person": .string(namespace.identity.personName(of: entity.id)), "policies": try policies(of: certain),
       "possible_policies": try policies(
         of: combinations.compactMap(\.doubtful), except: StringSet(certain.flatMap(\.policies))),
       "inherited_group_ids": .strings(namespace.identity.inheritedGroupIDs(of: entity.id)), "tokens": .array(tokens),

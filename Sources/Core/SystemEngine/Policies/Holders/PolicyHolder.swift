@@ -82,17 +82,6 @@ final class PolicyHolder {
   }
 }
 
-extension Alias {
-  /// Tells people more than the generated name of an entity. The alias of an AppRole is its role ID, a credential.
-  fileprivate var loginName: String? {
-    if mountAccessor.hasPrefix("auth_approle_") { return metadata?["role_name"] }
-    guard mountAccessor.hasPrefix("auth_kubernetes_"), let namespace: String = metadata?["service_account_namespace"],
-      let account: String = metadata?["service_account_name"]
-    else { return name }
-    return namespace + "/" + account
-  }
-}
-
 /// The holders whose policies one token has together.
 struct PolicyCombination {
   var sources: [PolicyHolder]

@@ -57,20 +57,21 @@ final class ActiveConfiguration: Sendable {
   }
 
   /// Fetches everything once, before the configuration is stored.
-  /// - Parameter log: gets the reason of a failure. Clients match the short error, which does not contain it.
+  /// - Parameter log: gets the reason of a failure.
   func check(now: Timestamp, log: (String) -> Void) throws {
     for set in keySets {
       do { _ = try set.current(now: now) } catch {
         log("\(error)")
         let url: String = set.location.url
-        throw EngineError.invalid(
-          "error checking jwks URL " + (ParsedURL(url).userInfo.map { url.replacing($0 + "@", with: "") } ?? url))
+        throw EngineError.invalid("error checking jwks URL " + ParsedURL(url).removingUserInfo(from: url))
+          .because("\(error)").concerning(settings.keySet.url.isEmpty ? "jwks_pairs" : "jwks_url")
       }
     }
     if let provider {
       do { _ = try provider.discovery(now: now) } catch {
         log("\(error)")
-        throw EngineError.invalid("error checking oidc discovery URL")
+        throw EngineError.invalid("error checking oidc discovery URL").because("\(error)").concerning(
+          "oidc_discovery_url")
       }
     }
   }

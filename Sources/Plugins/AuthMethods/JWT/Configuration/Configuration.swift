@@ -49,7 +49,8 @@ struct Configuration: Record {
     for text in publicKeys { _ = try PublicKeyText.keys(in: text) }
     guard keySetLocations.allSatisfy(\.hasValidAuthorities) else { throw .invalid("error checking jwks_ca_pem") }
     guard provider.url.isEmpty || provider.hasValidAuthorities else {
-      throw .invalid("error checking oidc discovery URL")
+      throw EngineError.invalid("error checking oidc discovery URL")
+        .because("oidc_discovery_ca_pem has no valid certificate").concerning("oidc_discovery_ca_pem")
     }
   }
 

@@ -24,8 +24,10 @@ extension JWTMethod {
       _ = try endpoint.exchange(code: context.random.base62(32), login)
       return .accepted
     } catch let error as TokenEndpoint.Failure {
-      if error.refusesClient { return .refused("\(error)") }
-      return error.code.isEmpty ? .unknown("\(error)") : .accepted
+      // The description comes from the body of the response.
+      let reason: String = "the provider responded with status \(error.status)"
+      if error.refusesClient { return .refused("the provider reported \(error.code)") }
+      return error.code.isEmpty ? .unknown(error.status == 0 ? "\(error)" : reason) : .accepted
     } catch { return .unknown("\(error)") }
   }
 

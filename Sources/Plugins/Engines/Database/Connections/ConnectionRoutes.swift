@@ -75,7 +75,9 @@ extension DatabaseMount {
       if call.fields["username_template"] != nil { try database.checkUsernameTemplate() }
       if record.isVerified {
         do throws(DatabaseError) { try database.verify() } catch {
-          throw error.prefixed((type(record)?.verificationError ?? "error verifying connection") + ": ")
+          let step: String = type(record)?.verificationError ?? "error verifying connection"
+          throw EngineError.invalid("error creating database object: \(step): \(error.message)")
+            .because(error.message).concerning(error.field ?? "connection_url")
         }
       }
     } catch let error as DatabaseError {

@@ -12,6 +12,8 @@ struct DatabaseError: AccountFailure, Equatable {
   var isOutcomeUnknown = false
   /// The database rejected the operation. Nothing has changed, and a retry will fail too.
   var isRefusal = false
+  /// The setting of the connection that is wrong, if the database tells.
+  var field: String?
 
   init(_ message: String, isUnavailable: Bool = false, isOutcomeUnknown: Bool = false, isRefusal: Bool = false) {
     self.message = message

@@ -40,7 +40,20 @@ struct PostgreSQLPlugin: DatabasePlugin {
       }) { (connection) throws(PostgreSQLError) in
         _ = try connection.execute("ROLLBACK", timeout: Self.statementTimeout)
       }
-    } catch { throw DatabaseError(error.description, isUnavailable: Self.isUnavailable(error)) }
+    } catch {
+      var failure = DatabaseError(error.description, isUnavailable: Self.isUnavailable(error))
+      if error.kind == .connection { failure.field = refusedSetting() }
+      throw failure
+    }
+  }
+
+  /// libpq reports either the message of a failed login or its code, so the code takes a second attempt.
+  private func refusedSetting() -> String? {
+    switch LoginAttempt(details.settings, timeout: details.settings.connectTimeout) {
+    case .wrongPassword: "password"
+    case .notAdmitted: "username"
+    case .accepted, .passwordNotUsed, .failed: nil
+    }
   }
 
   func username(for subject: UsernameSubject, template: String?) throws(DatabaseError) -> String {

@@ -1,0 +1,46 @@
+internal import Client
+internal import CommandFramework
+internal import ConfigurationAsCode
+internal import JSONText
+internal import Primitives
+
+/// Tells the server which objects the files declare, so that its web interface can warn before a change by hand.
+struct Ownership {
+  static let flag: Flag<String> = Flag(
+    "owner",
+    "Name of these files. The web interface then warns before changes that the next run would undo. -watch always has one."
+  )
+
+  /// Also that of a watch.
+  let name: String
+  private let prunes: Bool
+
+  var path: String { "sys/config/owners/" + name }
+
+  init(_ call: Invocation) {
+    let given: String = call.given(Self.flag) ?? ([call[WatchFlags.configMap]] + call.arguments).joined(separator: "-")
+    let words: [Substring] = given.split { !$0.isASCII || !($0.isLetter || $0.isNumber) }
+    name = words.isEmpty ? "files" : String(words.joined(separator: "-").suffix(64).drop { $0 == "-" })
+    prunes = call[ChangeFlags.prune]
+  }
+
+  /// A failure must not keep the files from being applied.
+  func announce(_ declared: DeclaredConfiguration, _ client: APIClient, warn: (String) -> Void) {
+    var (objects, applications): (JSONObject, JSONObject) = ([:], [:])
+    var pruned: StringSet = []
+    for object in declared.tree.flatMap(\.objects) {
+      let key: String = object.completePath.lowercased()
+      objects[key] = .string(object.position?.description ?? "")
+      if !object.app.isEmpty { applications[key] = .string(object.app) }
+      if prunes, object.kind.hasName, !object.kind.holdsData {
+        pruned.insert((object.namespace + object.kind.path(mount: object.mount, name: "")).lowercased())
+      }
+    }
+    let body: JSONObject = [
+      "objects": .object(objects), "applications": .object(applications), "pruned": .strings(pruned.sorted()),
+    ]
+    do throws(APIError) { try client.accepted(APIRequest("POST", path, body: body)) } catch {
+      warn("Cannot write \(path), so the web interface does not warn before changes by hand: \(error.summary)")
+    }
+  }
+}

@@ -1,0 +1,26 @@
+package import EngineAPI
+internal import Primitives
+
+/// A person's reason for a decision. Terminals and chats show it, where a second line could pass for a statement of the
+/// server.
+package enum StatedReason {
+  private static let maximumBytes: Int = 1024
+
+  package static func checked(_ reason: String) throws(EngineError) -> String {
+    let unprintable: Unicode.Scalar? = reason.unicodeScalars.first(where: disturbsLine)
+    if reason.utf8.count <= maximumBytes, unprintable == nil { return reason.trimmingWhitespace() }
+    let code: String? = unprintable.map { String(("000" + String($0.value, radix: 16, uppercase: true)).suffix(4)) }
+    throw EngineError.invalid("the reason must be one line of at most \(maximumBytes) bytes").concerning("reason")
+      .because(
+        code.map { "the reason contains the invisible character U+\($0): remove it" }
+          ?? "the reason has \(reason.utf8.count) bytes, and the limit is \(maximumBytes)")
+  }
+
+  static func isPlainLine(_ text: String) -> Bool { !text.unicodeScalars.contains(where: disturbsLine) }
+
+  /// Whether it can break the line, or change the order in which the other characters appear.
+  private static func disturbsLine(_ scalar: Unicode.Scalar) -> Bool {
+    scalar.properties.isBidiControl
+      || [.control, .lineSeparator, .paragraphSeparator].contains(scalar.properties.generalCategory)
+  }
+}

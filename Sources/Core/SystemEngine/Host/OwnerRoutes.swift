@@ -1,0 +1,75 @@
+internal import EngineAPI
+internal import Identity
+internal import JSONText
+internal import Kernel
+internal import Primitives
+
+private enum Fields {
+  static let path: Field<String> = .string(
+    "path", "The API path of an object that the caller may change.", required: true)
+}
+
+/// Tells people that a change by hand would be undone by `config apply`.
+extension SystemEngine {
+  private static let mostOwners: Int = 20
+
+  static let ownerRoutes: [Route<SystemEngine>] = [
+    Route(
+      "config/owners/", summary: "List the sets of files that `config apply` has announced",
+      [.list: { .keys(try $1.namespace.configurationOwners.names()) }]),
+    Route(
+      "config/owners/{name}", traits: [.keepsConfiguration, .replacesObject],
+      fields: [.name("The name of the set of files.")] + ConfigurationOwner.fields,
+      summary: "The objects that a set of files declares",
+      [
+        .read: { try owner($1).get().map { .data($0.responseFields) } ?? .none }, .update: { try writeOwner($1) },
+        .delete: { try deleteOwner($1) },
+      ]),
+    Route(
+      "internal/ui/owner", traits: .noPolicy, fields: [Fields.path.description],
+      summary: "The set of files that would undo a change at a path", [.read: { .data(try claim($1)) }]),
+  ]
+
+  private static func owner(_ call: Call) throws -> StoredRecord<ConfigurationOwner> {
+    try call.namespace.configurationOwners[call.capture("name")]
+  }
+
+  private static func writeOwner(_ call: Call) throws -> Reply {
+    if try !owner(call).exists(), try call.namespace.configurationOwners.names().count >= mostOwners {
+      throw EngineError.invalid("there are already \(mostOwners) owners: delete one")
+    }
+    var record = ConfigurationOwner()
+    try record.update(from: call, isNew: true)
+    if try owner(call).get()?.encoded != record.encoded { try owner(call).put(record) }
+    return .none
+  }
+
+  private static func deleteOwner(_ call: Call) throws -> Reply {
+    try owner(call).delete()
+    return .none
+  }
+
+  private static func claim(_ call: Call) throws -> JSONObject {
+    let (session, namespace): (Session, Namespace) = try (call.session, call.namespace)
+    let asked: String = try call.required(Fields.path)
+    // A new group has no path yet at which the caller could have rights.
+    let ways: [String] = [asked] + (asked.hasPrefix("identity/group/name/") ? ["identity/group"] : [])
+    guard
+      try ways.contains(where: { way in
+        try [Operation.read, .update, .delete].contains { try session.wouldAllow($0, path: way) }
+      })
+    else { return ["owner": .null] }
+    // Files know groups by their names.
+    let group: Group? = asked.after(prefix: "identity/group/id/").flatMap { namespace.identity.group(id: String($0)) }
+    let path: String = group.map { "identity/group/name/" + $0.name } ?? asked
+    let claims: [JSONObject] = try namespace.lineage.flatMap { home in
+      try home.configurationOwners.names().compactMap { name in
+        let way: String = namespace.path.relative(to: home.path)?.description ?? ""
+        var claim: JSONObject? = try home.configurationOwners[name].get()?.claim(to: way + path)
+        claim?["owner"] = .string(name)
+        return claim
+      }
+    }
+    return claims.first { $0["declared"] == true } ?? claims.first ?? ["owner": .null]
+  }
+}

@@ -72,10 +72,11 @@ format: ## lay out the code as lint wants it
 	@Scripts/test-programs lint
 	@exec Scripts/test format
 
-bench: build ## throughput beside nginx, latency and memory of a server as users start it
+bench: build ## throughput beside nginx, latency and memory of a server. VAULT=BINARY: also beside Vault
 	@Scripts/test-programs tests bench
 	@Benchmarks/run && Benchmarks/Credentials/run && Benchmarks/Migrate/run
 	@Benchmarks/Operator/run && Benchmarks/Operator/run --namespaces 1000
+	@$(if $(VAULT),Benchmarks/Vault/run .build/release/coffer "$(VAULT)" --chart docs/pictures/beside-vault.svg)
 	@$(if $(AGAINST),Benchmarks/run --only cluster --against "$(abspath $(AGAINST))")
 	@static=$$PWD/$$(Scripts/Release/static-program) && Benchmarks/Static/run "$$static" .build/release/coffer && \
 		Benchmarks/run --against "$$static"

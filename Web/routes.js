@@ -59,8 +59,8 @@ export const ROUTES = /** @type {import('./app.js').Route[]} */ ([
   ['inventory/certificates', () => import('./views/inventories/certificates.js')],
   ['inventory/shares', () => import('./views/inventories/shares.js')],
   ['inventory/audit', () => import('./views/inventories/audit.js')],
-  ['access/leases', () => import('./views/inventories/leases.js')],
-  ['operations/overdue', () => import('./views/inventories/overdue.js')],
+  ['inventory/leases', () => import('./views/inventories/leases.js')],
+  ['inventory/old-secrets', () => import('./views/inventories/overdue.js')],
 
   // Operations
   ['home', () => import('./views/operations/home.js')],

@@ -9,6 +9,12 @@ export const texts = {
   back: 'Back',
   undo: 'Undo',
   breadcrumb: 'Breadcrumb',
+  /** @param {number} count @param {string} unit */
+  amount: (count, unit) => `${count} ${unit}${count === 1 ? '' : 's'}`,
+  /** @param {string} amount @param {boolean} isAhead */
+  relative: (amount, isAhead) => (isAhead ? `in ${amount}` : `${amount} ago`),
+  /** @param {number} count */
+  waitingCount: (count) => `${count} waiting`,
   now: 'just now',
   /** @param {string} name */
   copy: (name) => `Copy ${name}`,
@@ -101,9 +107,9 @@ export const texts = {
     'access/explain': 'Explain',
     'access/refusals': 'Refusals',
     'inventory/certificates': 'Certificates',
-    'access/leases': 'Leases',
+    'inventory/leases': 'Leases',
     'inventory/shares': 'Share links',
-    'operations/overdue': 'Old secrets',
+    'inventory/old-secrets': 'Old secrets',
     'inventory/kubernetes': 'Kubernetes',
     'inventory/audit': 'Audit log',
     'tools/compare': 'Compare',
@@ -165,6 +171,11 @@ export const texts = {
   },
 
   picker: {
+    none: 'None',
+    /** @param {number} count */
+    more: (count) => `Filter to find ${count} more`,
+    /** @param {string} label */
+    filter: (label) => `Filter: ${label}`,
     /** @param {string} name */
     remove: (name) => `Remove ${name}`,
     /** @param {string[]} names */
@@ -199,7 +210,7 @@ export const texts = {
       'access/people': 'groups entity entities aliases identity',
       'access/mfa': 'totp 2fa second factor',
       'access/refusals': 'permission denied 403',
-      'operations/overdue': 'overdue rotation',
+      'inventory/old-secrets': 'overdue rotation',
       'tools/compare': 'diff environments',
       'tools/transit': 'encrypt decrypt sign',
       'operations/health': 'cluster nodes raft doctor',

@@ -37,7 +37,15 @@ export function start() {
   update();
 }
 
+/** Bookmarks still have these addresses. */
+const MOVED = new Map([
+  [`${BASE}access/leases`, `${BASE}inventory/leases`],
+  [`${BASE}operations/overdue`, `${BASE}inventory/old-secrets`],
+]);
+
 function update() {
+  const moved = MOVED.get(location.pathname);
+  if (moved) history.replaceState({ index }, '', moved + location.search);
   // A fragment that somebody types into an open page.
   if (location.hash) {
     hash = location.hash.slice(1);

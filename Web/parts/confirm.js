@@ -8,34 +8,38 @@ import { button, field, form } from './fields.js';
 
 /**
  * Asks before something that cannot be undone.
- * @param {{ title: string, text: Child, action: string, name?: string, isDangerous?: boolean }} options with a `name`,
+ * @param {{ title: string, text: Child, action: string, name?: string, isDangerous?: boolean, isWide?: boolean }} options with a `name`,
  *   the person has to type it
  * @returns {Promise<boolean>}
  */
-export async function confirm({ title, text, action, name, isDangerous = true }) {
+export async function confirm({ title, text, action, name, isDangerous = true, isWide = false }) {
   const kind = isDangerous ? 'primary danger' : 'primary';
   const typed = signal('');
   return (
-    (await openDialog(title, (close) => [
-      h('div', null, text),
-      form(
-        {
-          label: action,
-          kind,
-          more: button(texts.cancel, () => close(false)),
-          submit: () => {
-            if (name && typed.peek() !== name) throw new Error(texts.typeName(name));
-            close(true);
-          },
-        },
-        name &&
-          field(texts.typeName(name), {
-            autofocus: true,
-            oninput: (/** @type {any} */ event) => {
-              typed.value = event.target.value;
+    (await openDialog(
+      title,
+      (close) => [
+        h('div', null, text),
+        form(
+          {
+            label: action,
+            kind,
+            more: button(texts.cancel, () => close(false)),
+            submit: () => {
+              if (name && typed.peek() !== name) throw new Error(texts.typeName(name));
+              close(true);
             },
-          }),
-      ),
-    ])) ?? false
+          },
+          name &&
+            field(texts.typeName(name), {
+              autofocus: true,
+              oninput: (/** @type {any} */ event) => {
+                typed.value = event.target.value;
+              },
+            }),
+        ),
+      ],
+      { kind: isWide ? 'wide' : '' },
+    )) ?? false
   );
 }

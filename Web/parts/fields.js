@@ -120,7 +120,7 @@ export function field(label, { control, hint, error, ...attributes } = {}) {
 export const select = (options, attributes) =>
   h('select', attributes, ...options.map(([value, label]) => h('option', { value }, label)));
 
-/** A box to tick. @param {string} label @param {Record<string, any>} [attributes] */
+/** A box to tick. @param {Child} label @param {Record<string, any>} [attributes] */
 export const check = (label, attributes) =>
   h('label', { class: 'check' }, h('input', { type: 'checkbox', ...attributes }), label);
 
@@ -216,6 +216,9 @@ export function refusal(error) {
 export const errorTitle = (error, title = texts.errors.title) =>
   error instanceof HeldError ? texts.held.title : title;
 
+/** Not the name of a field. @param {string} text */
+export const capitalised = (text) => text.replace(/^[a-z](?![a-z]*_)/, (first) => first.toUpperCase());
+
 /** Errors for people. @param {unknown} error */
 export function errorText(error) {
   if (error instanceof HeldError) return texts.held.text;
@@ -224,6 +227,7 @@ export function errorText(error) {
   if (!error.status) return /^(GET|LIST)$/.test(error.call.method) ? texts.errors.offline : texts.errors.unconfirmed;
   if (error.isSealed) return texts.errors.sealed;
   if (error.isInvalidToken) return texts.errors.invalidToken;
+  if (error.body?.reason) return capitalised(error.body.reason);
   const details = error.messages
     .map((message) =>
       message

@@ -62,3 +62,6 @@ export const facts = (rows) =>
 /** Short texts side by side, such as the names of policies. @param {Child[]} items */
 export const badges = (items) =>
   items.length ? h('span', { class: 'row badges' }, ...items.map((item) => h('span', { class: 'badge' }, item))) : '–';
+
+/** @param {Child[]} items */
+export const bullets = (items) => h('ul', { class: 'bullets' }, ...items.map((item) => h('li', null, item)));

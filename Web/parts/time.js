@@ -1,39 +1,38 @@
-// Times, in the person's time zone.
+// Times, in the person's time zone. Moments and lengths use the same units and words.
 
 import { h } from '../lib/dom.js';
 import { texts } from '../texts.js';
 
-/** @type {[seconds: number, unit: Intl.RelativeTimeFormatUnit][]} */
+/** Months have no fixed length. @type {[seconds: number, unit: string][]} */
 const UNITS = [
   [31_536_000, 'year'],
-  [2_592_000, 'month'],
   [86_400, 'day'],
   [3600, 'hour'],
   [60, 'minute'],
   [1, 'second'],
 ];
-/** Made when it is needed, because the first format of a page takes milliseconds. @type {Intl.RelativeTimeFormat} */
-let relative;
 
-/**
- * @param {number} milliseconds from now
- */
+/** @param {number} milliseconds from now */
 export function ago(milliseconds) {
-  const seconds = milliseconds / 1000;
-  // Rounding says too little about fewer than two of a unit: 1 h 29 min is not "1 hour".
-  const fits = (/** @type {number} */ count) => count >= 1.95 || Math.abs(count - 1) <= 0.025;
-  const [size, unit] = UNITS.find(([length]) => fits(Math.abs(seconds) / length)) ?? [1, 'second'];
-  if (Math.abs(seconds) < 10) return texts.now;
-  relative ??= new Intl.RelativeTimeFormat(texts.language, { style: 'long' });
-  return relative.format(Math.sign(seconds) * Math.round(Math.abs(seconds) / size), unit);
+  const seconds = Math.abs(milliseconds) / 1000;
+  if (seconds < 10) return texts.now;
+  // Rounding says too little about fewer than two hours or days: 89 minutes are not "1 hour".
+  const fits = (/** @type {number} */ size) =>
+    seconds / size >= (size > 60 ? 1.95 : 1) || Math.abs(seconds / size - 1) <= 0.025;
+  const [size, unit] = UNITS.find(([length]) => fits(length)) ?? [1, 'second'];
+  return texts.relative(texts.amount(Math.round(seconds / size), unit), milliseconds > 0);
 }
+
+/** @param {string | number | Date} moment */
+export const exactTime = (moment) =>
+  new Date(moment).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
 
 /** "2 hours ago", with the exact time on hover and focus. @param {string | number | Date} moment */
 export function time(moment) {
   const date = new Date(moment);
   if (Number.isNaN(date.getTime())) return h('span', null, '–');
   const tell = (/** @type {any} */ { target }) => {
-    target.title = date.toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
+    target.title = exactTime(date);
   };
   return h(
     'time',
@@ -42,20 +41,9 @@ export function time(moment) {
   );
 }
 
-/** A length of time in the largest two units: "1 h 30 min". @param {number} seconds */
+/** A length of time in the largest two units: "1 hour 30 minutes". @param {number} seconds */
 export function duration(seconds) {
-  /** @type {[number, string][]} */
-  const sizes = [
-    [86_400, 'd'],
-    [3600, 'h'],
-    [60, 'min'],
-    [1, 's'],
-  ];
-  const index = Math.max(
-    0,
-    sizes.findIndex(([size]) => seconds >= size),
-  );
-  const [size, unit] = sizes[index];
-  const rest = sizes[index + 1] ? Math.floor((seconds % size) / sizes[index + 1][0]) : 0;
-  return `${Math.floor(seconds / size)} ${unit}${rest ? ` ${rest} ${sizes[index + 1][1]}` : ''}`;
+  const [[size, unit] = [1, 'second'], next] = UNITS.filter(([length]) => seconds >= length);
+  const rest = next ? Math.floor((seconds % size) / next[0]) : 0;
+  return texts.amount(Math.floor(seconds / size), unit) + (rest ? ` ${texts.amount(rest, next[1])}` : '');
 }

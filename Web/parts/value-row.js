@@ -8,6 +8,9 @@ import { copyButton } from './clipboard.js';
 import { button } from './fields.js';
 import { maskedValue } from './value.js';
 
+/** Nothing but certificates: a bundle with a key stays masked. */
+const CERTIFICATES = /^(-----BEGIN CERTIFICATE-----[A-Za-z0-9+/=\s]+-----END CERTIFICATE-----\s*)+$/;
+
 /**
  * A name, its masked value, and buttons to copy and to show it.
  * @param {string} name
@@ -19,6 +22,9 @@ export function valueRow(name, content) {
   value.addEventListener('change', () => {
     isShown.value = value.isShown;
   });
+  const isPublic = typeof content === 'string' && CERTIFICATES.test(content);
+  value.classList.toggle('public', isPublic);
+  value.show(isPublic);
   const element = h(
     'div',
     { class: 'value-row reading' },
@@ -36,5 +42,5 @@ export function valueRow(name, content) {
         }),
     ),
   );
-  return { name, value, element };
+  return { name, value, element, isPublic };
 }

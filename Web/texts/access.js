@@ -72,10 +72,30 @@ export const access = {
     action: 'Add',
   },
 
+  consequences: {
+    title: 'Who gains and who loses',
+    save: 'Save the change',
+    gains: 'Gains',
+    loses: 'Loses',
+    same: 'Keeps the same capabilities, counting all other policies.',
+    nobody: 'Nobody here gains or loses anything.',
+    above: 'Members from the namespaces above gain and lose, too, but are not listed.',
+    yourself: 'You lose access yourself.',
+    denied: 'no access',
+    fullWithSudo: 'Full access, also to protected paths',
+    everywhere: 'Everything',
+    /** @param {string} path */
+    unknown: (path) => `You may not see who gains or loses. That needs update and sudo on ${path}.`,
+  },
+
   review: {
+    give: 'Give access',
+    remove: 'Remove access',
+    actions: 'Actions',
+    readAndWrite: 'Read and write',
     /** In the order of lists. */
     kinds: {
-      entity: 'Entity',
+      entity: 'Person or program',
       group: 'Group',
       user: 'User',
       role: 'Role',
@@ -97,13 +117,11 @@ export const access = {
     }),
     /** @param {string} mount */
     in: (mount) => ` in ${mount}`,
-    /** @param {string[]} names */
-    logsInAs: (names) => `, logs in as ${names.join(', ')}`,
     nested: ', through a subgroup',
     hidden: 'hidden by your policies',
     disabled: 'disabled',
     disabledHint: 'These policies apply again when the entity is enabled.',
-    holder: 'Holder',
+    holder: 'Who',
     from: 'From',
     direct: 'Assigned directly',
     /** @param {number} count */
@@ -115,7 +133,7 @@ export const access = {
     noMatch: 'Nothing fits the filter.',
     nobody: 'No entity, group, role, user or live token was found.',
     can: 'Can',
-    everything: 'everything',
+    everything: 'Full access',
     /** @param {string} action */
     perhaps: (action) => `perhaps ${action}`,
     conditions: {

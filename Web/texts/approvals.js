@@ -38,6 +38,10 @@ export const approvals = {
   needed: (count, groups) => (count ? `${count} from ${groups.join(' or ')}` : 'None needed'),
   /** @param {{ approvals: number, approvals_given: number, group_names: string[] }} factor */
   progress: (factor) => `${factor.approvals_given} of ${factor.approvals} from ${factor.group_names.join(' or ')}`,
+  /** @param {string} name */
+  byToken: (name) => `a token named ${name}`,
+  allows: 'What this allows',
+  absentPolicy: 'This policy does not exist. Whatever is stored under its name later will apply.',
   approvedBy: 'Approved by',
   auditId: 'ID in the audit log',
   otherPaths: 'Also concerns',

@@ -18,6 +18,15 @@ export const guides = {
   more: 'More options',
   usage: 'Use it',
   done: 'Done',
+  /** @param {string[]} names */
+  omitted: (names) => `This was left out, because no test has passed: ${names.join('; ')}.`,
+  finish: 'Do it without a test',
+  probe: {
+    description: 'A guide tries a connection here. You can disable it.',
+    forbidden: 'The connection is checked only at the end, because you may not create a mount to try it.',
+    /** @param {string} mount */
+    leftOver: (mount) => `The mount ${mount}/ was for a trial, and could not be removed. Disable it.`,
+  },
   oneLine: 'This field takes one line, so nothing was pasted.',
   leave: {
     title: 'Leave this guide',
@@ -40,6 +49,7 @@ export const guides = {
     path: 'Use letters, digits, dots, hyphens and underscores, with slashes only between names.',
     identifier: 'Use up to 63 letters, digits and underscores, with hyphens between them.',
     domain: 'Use lower-case letters and digits, with dots or hyphens between them.',
+    account: 'Use lower-case letters and digits, with dots or hyphens between them. Or use * for all.',
     host: 'Type a host name or an IP address, and perhaps a port: db.example.com:5432.',
     url: 'Type a URL that begins with https:// or http://, without a query.',
     certificate: 'Paste PEM text, from -----BEGIN CERTIFICATE----- to -----END CERTIFICATE-----.',
@@ -58,7 +68,7 @@ export const guides = {
 
   review: {
     title: 'Review',
-    about: 'Nothing that existed before is overwritten. If a step fails, you can continue from there.',
+    about: 'Nothing is overwritten. If a step or the test fails, the guide removes what it has created.',
     complete: 'There is nothing left to create.',
     create: 'Create',
     states: {
@@ -68,9 +78,15 @@ export const guides = {
       present: 'Exists',
       different: 'Differs',
       forbidden: 'Not allowed',
+      failed: 'Failed',
     },
-    /** @param {string} names */
-    leftOver: (names) => `This stays from your earlier answers, so remove it if it was a mistake: ${names}`,
+    afterTest: 'After the test',
+    removed: 'Everything that the guide had created is removed again.',
+    /** @param {string[]} names @param {string} reason */
+    leftOver: (names, reason) =>
+      `Not everything was removed. ${reason} ${names.length ? `This stays: ${names.join('; ')}.` : ''}`,
+    /** @param {string} name */
+    inUse: (name) => `Somebody has changed or used ${name}.`,
     keep: 'Use what differs as it is',
     undecided: 'Something exists with other settings. Go back and choose another name, or agree to use it as it is.',
     forbidden: 'Your policies do not allow all of this. Ask an administrator for the rights above.',
@@ -96,6 +112,8 @@ export const guides = {
     title: 'Test',
     run: 'Run the test',
     skip: 'Skip the test',
+    anyway: 'Create it anyway',
+    done: 'is done',
     forbidden: 'Everything is created, but you may not test it.',
     results: { ok: 'Passed', failed: 'Failed', skipped: 'Not tested' },
     verdicts: {
@@ -141,8 +159,11 @@ export const guides = {
     second: 'Cluster',
     fields: {
       namespace: { label: 'Namespace', example: 'production', hint: 'Where its pods run.' },
-      account: { label: 'ServiceAccount', hint: 'Leave it empty if it has the name of the application.' },
-      address: { label: 'Address of Coffer', hint: 'As pods reach it. They cannot use localhost or a forwarded port.' },
+      account: {
+        label: 'ServiceAccount',
+        hint: 'Empty means the name of the application. * admits the whole namespace.',
+      },
+      address: { label: 'Address of Coffer', example: 'https://coffer.coffer.svc:8200', hint: 'As pods reach it.' },
       policies: { label: 'Further policies', hint: 'For example, those for a database or for certificates.' },
       mount: { label: 'Path of the auth method', hint: 'Each cluster needs its own.' },
       where: { label: 'Coffer runs', choices: { inside: 'In this cluster', outside: 'Outside of this cluster' } },
@@ -169,7 +190,9 @@ export const guides = {
     token: { name: 'Token command', about: 'The test logs in as a pod does. This prints a token for it:' },
     /** @param {string} account @param {string} namespace @param {string[]} names */
     detail: (account, namespace, names) =>
-      `Gives ${policies(names)} to the ServiceAccount ${account} in ${namespace}, for 1 hour and at most 24.`,
+      `Gives ${policies(names)} to ${account === '*' ? 'every ServiceAccount' : `the ServiceAccount ${account}`} ` +
+      `in ${namespace}, for 1 hour and at most 24.`,
+    loopback: 'In a pod, this address is the pod itself. Use the name of Coffer’s Service, or of its machine.',
     noToken: 'paste a token of the ServiceAccount to try a login',
     access: 'Secret',
     /** @param {string} path */
@@ -246,7 +269,7 @@ export const guides = {
     sameGroup: 'This is the group of administrators. Name another one, or none.',
     /** @param {string} mount */
     noClient: (mount) => `${mount}/ is configured for logins without a browser, so ${OTHER_PATH}.`,
-    connectionDetail: 'Coffer must reach this discovery URL and trust its certificate.',
+    offer: 'Entry on the login page for',
     /** @param {string[]} names */
     roleDetail: (names) => `A login lasts 8 hours and at most 24${names.length ? `, with ${policies(names)}` : ''}.`,
     admission: 'Login for',
@@ -266,9 +289,7 @@ export const guides = {
     missingClaim: (claim) =>
       `If the claim “${claim}” is missing, change the answers and add “groups” to “Scopes”, or have the provider ` +
       'put the claim into its ID tokens.',
-    names:
-      'People appear under their ID at the provider (the claim “sub”), because nobody else can take that. After ' +
-      'their first login, you can rename them under “People and groups”.',
+    names: 'After their first login, people appear under “People and groups”, with their username or email address.',
     mapping: 'Groups',
     /** @param {string[]} names */
     granted: (names) => `this person gets ${policies(names)}`,
@@ -301,19 +322,19 @@ export const guides = {
       user: { label: 'Coffer’s user', hint: 'It creates the others. Each connection needs its own.' },
       password: { label: 'Password', hint: 'Generated for you. If the user exists, type its password.' },
       rotation: {
-        label: 'After connecting',
+        label: 'After a successful test',
         hint: 'A rotation locks out everything else that logs in as this user.',
         choices: { rotate: 'Rotate the password', keep: 'Keep the password' },
       },
     },
     manager: {
       name: 'SQL for the user',
-      about: 'Before you continue, run this as a superuser. The copy button includes the password.',
+      about: 'Unless the user exists, run this as a superuser now. The copy button includes the password.',
     },
     /** @param {string} database */
     group: (database) => ({
       name: 'SQL for the privileges',
-      about: `Run this once as a superuser in the database ${database}. Tables that you add later need the same grant.`,
+      about: `Run this once as a superuser in ${database}, before the test. Later tables need the same grant.`,
     }),
     /** @param {string} name @param {string} url */
     connected: (name, url) =>
@@ -325,7 +346,7 @@ export const guides = {
     connectionDetail: (host, user, hasTLS) =>
       `Coffer logs in at ${host} as ${user}.` +
       (hasTLS ? ' Your choice under “TLS” needs a server with SSL turned on.' : ''),
-    rotation: 'Password for',
+    rotation: 'New password for',
     rotationDetail: 'Replaces the present one. Afterwards, only Coffer knows it.',
     allowed: 'Allowed roles of',
     /** @param {string} role */
@@ -358,6 +379,7 @@ export const guides = {
       },
       address: {
         label: 'Address of Coffer',
+        example: 'https://coffer.example.com:8200',
         hint: 'It is written into certificates, and clients ask there for revocations. Choose one that lasts.',
       },
       rootMount: { label: 'Path of the root’s secrets engine' },

@@ -11,7 +11,14 @@ export const home = {
   /** @param {string} type @param {number} version */
   engine: (type, version) => (type === 'kv' ? `KV version ${version}` : 'Encryption keys'),
   none: 'There is no place for secrets yet',
-  noneHint: 'No secrets engine is enabled, or your policies allow none.',
+  noneHint: 'The guide “Store a first secret” creates one.',
+  noAccessHint: 'Ask an administrator for access.',
+  appoint: 'Appoint an administrator',
+  waiting: 'Waiting for your approval',
+  waitingUnknown: 'The server has not said whether requests wait for your approval.',
+  review: 'Review',
+  /** @param {string} name @param {string} subject */
+  asks: (name, subject) => `${name} requests ${subject}`,
 
   overview: 'Overview',
   unknown: 'unknown',

@@ -1,18 +1,20 @@
 // The texts of people, groups, second factors, the OIDC provider and tokens.
 
 /** @param {number} count */
-const entities = (count) => (count === 1 ? '1 entity' : `${count} entities`);
+const entities = (count) => (count === 1 ? '1 person' : `${count} people`);
 
 export const identity = {
   people: {
     title: 'People and groups',
-    about: 'An entity is one person or program, with an alias for each auth method. Groups share policies.',
-    entities: 'Entities',
+    about: 'Everybody who can log in, programs included. Groups give their policies to all members.',
+    entities: 'People',
+    neverLoggedIn: 'never logged in',
+    more: 'More actions',
     groups: 'Groups',
     name: 'Name',
     entityName: 'Entity name',
     policies: 'Policies',
-    ownPolicies: 'Policies set on the entity',
+    ownPolicies: 'Policies assigned directly',
     metadata: 'Metadata',
     created: 'Created',
     updated: 'Changed',
@@ -29,26 +31,18 @@ export const identity = {
     filter: 'Filter names and aliases',
     forbidden: 'Your policies do not allow this list.',
     noEntities: 'Nobody has logged in yet',
-    noEntitiesHint: 'Coffer creates an entity at the first login. Users and passwords are under “Auth methods”.',
+    noEntitiesHint: 'Add a colleague with a password. People with single sign-on appear at their first login.',
     noGroups: 'There are no groups',
     noGroupsHint: 'A group gives its policies to all members. An external group gets them from single sign-on or LDAP.',
-    noMembers: 'No entity is a direct member',
+    noMembers: 'Nobody is a direct member',
     noMembersHint: 'Edit the group to add some.',
     joinAtLogin: 'People join at their next login.',
     newEntity: 'New entity',
-    aboutEntity: 'This prepares policies, groups and MFA for somebody. Users and passwords are under “Auth methods”.',
+    aboutEntity: 'An entity without a login. It prepares policies, groups and MFA for somebody from LDAP or SSO.',
     newGroup: { internal: 'New group', external: 'New external group' },
     aboutGroup: {
       internal: 'An internal group: you choose its members.',
       external: 'An external group: its alias names a group in single sign-on or LDAP, whose members join at login.',
-    },
-    entityFields: {
-      name: { help: 'Logins find the entity by its aliases, not by this name.' },
-      policies: { help: 'They are added to those of the login and of the groups.' },
-    },
-    groupFields: {
-      name: { help: 'The name in Coffer.' },
-      policies: { help: 'All members get them, also those of subgroups.' },
     },
     entityExists: 'There is an entity with this name. Open it to change it.',
     groupExists: 'There is a group with this name. Open it to change it.',
@@ -59,7 +53,7 @@ export const identity = {
     /** @param {string} name */
     saved: (name) => `Saved ${name}`,
     disabled: 'Disabled',
-    disabledHint: 'Nobody can use the tokens of this entity, or log in with its aliases.',
+    disabledHint: 'This person cannot log in, and their tokens are refused.',
     disable: 'Disable',
     enable: 'Enable',
     /** @param {string} name */
@@ -78,7 +72,7 @@ export const identity = {
   },
 
   aliases: {
-    title: 'Aliases',
+    title: 'Logins',
     method: 'Auth method',
     name: 'Alias name',
     add: 'Add alias',
@@ -177,18 +171,11 @@ export const identity = {
   enforcements: {
     title: 'Login enforcements',
     add: 'New enforcement',
-    about: 'A login needs the second factor if any of the auth methods, groups, entities or types matches.',
+    about: 'A login needs the second factor if any of the ticked choices applies to it.',
     filter: 'Filter enforcements',
     none: 'No login needs a second factor yet.',
     subjects: 'Applies to',
     lockedOut: 'Locked out',
-    help: {
-      methods: 'One of them is enough.',
-      mounts: 'All logins with these.',
-      groups: 'Their members, with any auth method.',
-      entities: 'These people, with any auth method.',
-      types: 'All auth methods of these types, also future ones.',
-    },
     /** @param {string} name */
     ofMount: (name) => `auth method: ${name}`,
     /** @param {string} name */
@@ -196,8 +183,8 @@ export const identity = {
     /** @param {string} name */
     ofGroup: (name) => `group: ${name}`,
     /** @param {number} count */
-    count: (count) => (count ? entities(count) : 'No entity'),
-    needsSubject: 'Choose at least one auth method, group, entity or type.',
+    count: (count) => (count ? entities(count) : 'Nobody'),
+    needsSubject: 'Choose at least one auth method, group or person.',
     /** @param {number} count */
     lockTitle: (count) => (count ? `This locks out ${entities(count)}` : 'New people have to be enrolled first'),
     mayLockTitle: 'This may lock people out',
@@ -206,7 +193,7 @@ export const identity = {
     andMore: (count) => `And ${count} more.`,
     yourself: 'You are one of them. Enrol yourself first.',
     cannotTell: 'You may not read all entities, groups and enrolments. Whoever is not enrolled cannot log in.',
-    newcomers: 'People who join later or have never logged in are refused, too, until an administrator enrols them.',
+    newcomers: 'People who join later are refused, too, until an administrator enrols them.',
     enforce: 'Enforce',
     enforceAnyway: 'Enforce anyway',
     deleteHint: 'These logins then need no second factor, unless another enforcement applies.',

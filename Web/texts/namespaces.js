@@ -18,6 +18,7 @@ export const namespaces = {
   /** @param {string} name */
   actionsFor: (name) => `Actions for ${name}`,
   open: 'Open',
+  appoint: 'Appoint an administrator',
   edit: 'Edit',
   lock: 'Lock',
   /** @param {string} name */

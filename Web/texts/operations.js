@@ -23,6 +23,20 @@ export const operations = {
     now: 'now',
   },
 
+  acceptance: {
+    accept: 'Accept',
+    title: 'Accept this warning',
+    about: 'It stays in the list, marked, and counts again when the time is over.',
+    reason: 'Reason',
+    reasonHint: 'Other administrators and the audit log see it.',
+    time: 'For',
+    badge: 'accepted',
+    /** @param {string} name @param {string} reason */
+    by: (name, reason) => `By ${name}: “${reason}”. It returns `,
+    reopen: 'Reopen',
+    done: 'Accepted the warning',
+  },
+
   attention: {
     title: 'Needs attention',
     checking: 'The server is checking itself…',
@@ -36,6 +50,13 @@ export const operations = {
     /** @param {number} count */
     more: (count) => `${count} more`,
     began: 'Began',
+    allAccepted: 'Nothing needs attention now.',
+    /** @param {number} count */
+    accepted: (count) => `Accepted warnings: ${count}`,
+    further: 'Further checks',
+    furtherFine: 'The checks of each certificate and token have found nothing more.',
+    /** @param {number} count */
+    onHome: (count) => (count === 1 ? 'Home lists 1 problem.' : `Home lists ${count} problems.`),
     /** @param {string} name */
     unlock: (name) => `Unlock ${name}`,
     /** @param {string} name */
@@ -130,14 +151,14 @@ export const operations = {
     }),
     node: 'Node',
     remedies: /** @type {Record<string, string>} */ ({
-      'access/leases': 'Review leases',
+      'inventory/leases': 'Review leases',
       'access/logins': 'Set up a login',
       'access/policies': 'Review policies',
       'access/tokens': 'Review tokens',
       'inventory/certificates': 'Review certificates',
       'operations/audit': 'Manage audit devices',
       'operations/health': 'Review nodes',
-      'operations/overdue': 'Review secrets',
+      'inventory/old-secrets': 'Review secrets',
       'operations/seals': 'Review seals',
       'operations/snapshots': 'Manage snapshots',
     }),
@@ -146,6 +167,8 @@ export const operations = {
       `The certificate authority ${mount} has ${isCritical ? 'critical problems' : 'warnings'}`,
     /** @param {string} mount */
     open: (mount) => `Open ${mount}`,
+    /** @param {string} name */
+    policy: (name) => `the policy ${name}`,
     withoutCause: 'The server reports a problem',
     noRecoveryKeys: 'There are no recovery keys',
     noRecoveryKeysText:
@@ -251,11 +274,6 @@ export const operations = {
       'google-gcs': 'Google Cloud Storage',
       'azure-blob': 'Azure Blob Storage',
     }),
-    folder: 'Folder',
-    retain: 'Snapshots to keep',
-    retainHelp: 'Older ones are deleted.',
-    cronHelp: 'In UTC, such as “0 3 * * *”. Empty the interval to use it.',
-    cron: 'Cron schedule',
     last: 'Last snapshot',
     next: 'Next',
     never: 'none yet',

@@ -23,8 +23,10 @@
   FILE("parts/api-path.js") \
   FILE("parts/approvals/held.js") \
   FILE("parts/approvals/requests.js") \
+  FILE("parts/approvals/waiting.js") \
   FILE("parts/batches.js") \
   FILE("parts/changes.js") \
+  FILE("parts/choices.js") \
   FILE("parts/ciphertext.js") \
   FILE("parts/clipboard.js") \
   FILE("parts/code-editor.js") \
@@ -52,6 +54,7 @@
   FILE("parts/forms/controls.js") \
   FILE("parts/forms/declarations.js") \
   FILE("parts/forms/deletion.js") \
+  FILE("parts/forms/designs.js") \
   FILE("parts/forms/durations.js") \
   FILE("parts/forms/engine-kinds.js") \
   FILE("parts/forms/form-dialog.js") \
@@ -83,9 +86,11 @@
   FILE("parts/guides/manifests.js") \
   FILE("parts/guides/plan.js") \
   FILE("parts/guides/postgresql.js") \
+  FILE("parts/guides/probe.js") \
   FILE("parts/guides/questions.js") \
   FILE("parts/guides/review.js") \
   FILE("parts/guides/rules.js") \
+  FILE("parts/guides/run.js") \
   FILE("parts/guides/secret.js") \
   FILE("parts/guides/snippet.js") \
   FILE("parts/guides/sql.js") \
@@ -128,6 +133,7 @@
   FILE("parts/mounts/offer.js") \
   FILE("parts/name-picker.js") \
   FILE("parts/namespaces/picker.js") \
+  FILE("parts/operations/acceptance.js") \
   FILE("parts/operations/attention.js") \
   FILE("parts/operations/chart.js") \
   FILE("parts/operations/cluster.js") \
@@ -143,9 +149,26 @@
   FILE("parts/operations/schedule-table.js") \
   FILE("parts/operations/schedules.js") \
   FILE("parts/operations/workloads.js") \
+  FILE("parts/ownership/blocks.js") \
+  FILE("parts/ownership/owners.js") \
   FILE("parts/page.js") \
   FILE("parts/pager.js") \
+  FILE("parts/people/actions.js") \
+  FILE("parts/people/add-colleague.js") \
+  FILE("parts/people/appoint.js") \
+  FILE("parts/people/buttons.js") \
+  FILE("parts/people/edits.js") \
+  FILE("parts/people/give-access.js") \
+  FILE("parts/people/groups.js") \
+  FILE("parts/people/known-secrets.js") \
+  FILE("parts/people/offboard.js") \
+  FILE("parts/people/remove-access.js") \
+  FILE("parts/people/secret-policy.js") \
+  FILE("parts/people/sources.js") \
+  FILE("parts/people/task-dialog.js") \
+  FILE("parts/people/withdrawal.js") \
   FILE("parts/policies/add-rule.js") \
+  FILE("parts/policies/consequences.js") \
   FILE("parts/policies/entity-access.js") \
   FILE("parts/policies/explanation.js") \
   FILE("parts/policies/hcl-colours.js") \
@@ -157,6 +180,7 @@
   FILE("parts/policies/review.js") \
   FILE("parts/policies/rule-dialog.js") \
   FILE("parts/policies/rule-text.js") \
+  FILE("parts/policies/rules.js") \
   FILE("parts/secrets/browse.js") \
   FILE("parts/secrets/bulk-actions.js") \
   FILE("parts/secrets/bulk-run.js") \
@@ -211,6 +235,7 @@
   FILE("texts/access.js") \
   FILE("texts/approvals.js") \
   FILE("texts/credentials.js") \
+  FILE("texts/designs.js") \
   FILE("texts/forms.js") \
   FILE("texts/guides.js") \
   FILE("texts/home.js") \
@@ -218,6 +243,8 @@
   FILE("texts/inventories.js") \
   FILE("texts/namespaces.js") \
   FILE("texts/operations.js") \
+  FILE("texts/ownership.js") \
+  FILE("texts/people.js") \
   FILE("texts/secret-tools.js") \
   FILE("texts/secrets.js") \
   FILE("texts/setup.js") \

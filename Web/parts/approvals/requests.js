@@ -4,7 +4,7 @@ import { h } from '../../lib/dom.js';
 import { approvals as t } from '../../texts/approvals.js';
 import { duration } from '../time.js';
 
-/** @typedef {{ entity_name: string, display_name: string, time: string }} Decision */
+/** @typedef {{ person: string, display_name: string }} Decision */
 /** @typedef {{ name: string, group_names: string[], approvals: number, approvals_given: number }} Factor */
 /**
  * @typedef {object} HeldRequest
@@ -12,7 +12,8 @@ import { duration } from '../time.js';
  * @property {string} approval_id
  * @property {'request' | 'access'} kind
  * @property {'pending' | 'approved' | 'denied' | 'withdrawn'} status
- * @property {{ name: string, display_name: string }} request_entity
+ * @property {Decision} request_entity
+ * @property {Record<string, import('../policies/rules.js').Rule[] | null>} [policy_rules] only for approvers
  * @property {string} request_operation
  * @property {string} request_path
  * @property {Record<string, unknown> | null} [request_data]
@@ -37,11 +38,11 @@ const BADGES = { pending: 'warning', approved: 'good', denied: 'error', withdraw
 export const inOrder = (text) =>
   text.replace(/\p{Bidi_Control}/gu, (mark) => `\\u${mark.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-/** People choose the names of their own tokens, so the entity's name is always there. @param {string} entity @param {string} token */
-export const personName = (entity, token) => inOrder(token && token !== entity ? `${token} (${entity})` : entity);
+/** People choose the names of their own tokens, so such a name is marked. @param {Decision} signer */
+export const personName = ({ person, display_name: token }) => inOrder(person || t.byToken(token));
 
 /** @param {HeldRequest} held */
-export const requester = ({ request_entity: entity }) => personName(entity.name, entity.display_name);
+export const requester = (held) => personName(held.request_entity);
 
 /** @param {HeldRequest} held */
 export const subject = (held) =>

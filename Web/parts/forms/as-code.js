@@ -89,7 +89,7 @@ export function asCommand(subject, changes) {
 }
 
 /** @param {any} value @param {string} [indent] @returns {string} */
-function hcl(value, indent = '  ') {
+export function hcl(value, indent = '  ') {
   if (Array.isArray(value)) return `[${value.map((item) => hcl(item, indent)).join(', ')}]`;
   // `$${` is no variable. The parser reads text after `${` without escapes, so the brace is escaped, too.
   if (typeOf(value) !== 'object') return JSON.stringify(value).replaceAll('${', () => '$$\\u007b');
@@ -103,6 +103,13 @@ const inNamespace = (block) =>
     .split('/')
     .slice(0, -1)
     .reduceRight((inner, name) => `namespace ${hcl(name)} {\n${inner.replace(/^/gm, '  ')}\n}`, block);
+
+/** @param {string[]} head the type and the labels @param {string[][]} lines names, and their values in HCL */
+export function blockOf([type, ...labels], lines) {
+  const width = Math.max(...lines.map(([key]) => key.length));
+  const head = [type, ...labels.filter(Boolean).map((label) => hcl(label))].join(' ');
+  return inNamespace(`${head} {\n${lines.map(([key, text]) => `  ${key.padEnd(width)} = ${text}\n`).join('')}}`);
+}
 
 /** @param {Subject} subject with the object's name @param {Values} changes @returns {Code} */
 export function asBlock(subject, changes) {
@@ -118,11 +125,9 @@ export function asBlock(subject, changes) {
     ...members.map(([key, value]) => [key, hcl(value)]),
     ...secrets.map((field) => [field.name, `"\${env.${variableOf(field)}}"`]),
   ];
-  const width = Math.max(...lines.map(([key]) => key.length));
   const owner = ['system', 'identity', 'token'].includes(mount.type) ? '' : mount.path.replace(/^auth\/|\/$/g, '');
-  const head = [kind.block, ...[owner, name].filter(Boolean).map((label) => hcl(label))].join(' ');
   return {
-    text: inNamespace(`${head} {\n${lines.map(([key, text]) => `  ${key.padEnd(width)} = ${text}\n`).join('')}}`),
+    text: blockOf([kind.block ?? '', owner, name], lines),
     variables: secrets.map(variableOf),
     leftOut: leftOut.map((field) => field.name),
   };

@@ -41,6 +41,7 @@ export const AUTH_KINDS = {
     role('userpass_user', 'password', {
       path: 'users/{name}',
       text: 'user',
+      design: 'user',
       notInBlock: 'password_hash',
       fields: {
         password: { isRemovable: false, requiredWithout: 'password_hash' },
@@ -68,6 +69,7 @@ export const AUTH_KINDS = {
     config('kubernetes_config', 'kubernetes_host kubernetes_ca_cert token_reviewer_jwt'),
     role('kubernetes_role', 'bound_service_account_names bound_service_account_namespaces audience', {
       columns: 'bound_service_account_names bound_service_account_namespaces token_policies',
+      design: 'kubernetesRole',
       resent: 'bound_service_account_namespace_selector',
     }),
     CHECK,

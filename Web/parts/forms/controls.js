@@ -3,7 +3,9 @@
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { isEqual } from '../../lib/json.js';
+import { effect, signal } from '../../lib/signals.js';
 import { forms as t } from '../../texts/forms.js';
+import { checkboxes } from '../choices.js';
 import { button, check, field as labelled, select } from '../fields.js';
 import { namePicker, namesAt } from '../name-picker.js';
 import { labelOf } from './labels.js';
@@ -34,16 +36,30 @@ export function controlFor(field, setting) {
   const hint = [
     field.help.split('`').map((part, index) => (index % 2 ? h('code', null, part) : part)),
     field.type === 'map' && ` ${t.mapHint}`,
-    field.name !== NAME_FIELD && [' ', h('code', { class: 'api-name' }, field.name)],
+    field.name !== NAME_FIELD && !field.isDesigned && [' ', h('code', { class: 'api-name' }, field.name)],
   ];
   const control = drawerOf(field, setting)(field, { ...setting, label: field.label ?? labelOf(field.name), hint });
   control.element.dataset.field = field.name;
-  if (field.isRequired && setting.stored !== 'kept') inputOf(control).setAttribute('aria-required', 'true');
+  if (field.shortcuts) inputOf(control).after(shortcuts(field.shortcuts, control));
+  if (field.isRequired && setting.stored !== 'kept' && !(field.isDesigned && field.among))
+    inputOf(control).setAttribute('aria-required', 'true');
   return control;
 }
 
 /** @param {Control} control */
-export const inputOf = ({ element }) => /** @type {HTMLElement} */ (element.querySelector('input, select, textarea'));
+export const inputOf = ({ element }) =>
+  /** @type {HTMLElement} */ (element.querySelector('input, select, textarea') ?? element);
+
+/** @param {string[]} values @param {Control} control */
+function shortcuts(values, control) {
+  const take = (/** @type {string} */ value) =>
+    Object.assign(inputOf(control), { value }).dispatchEvent(new Event('input', { bubbles: true }));
+  return h(
+    'div',
+    { class: 'row' },
+    values.map((value) => button(value, () => take(value))),
+  );
+}
 
 /** @param {Field} field @param {Setting} setting @returns {(field: Field, parts: Parts) => Control} */
 function drawerOf({ type, choices, among, isSecret }, { initial }) {
@@ -86,11 +102,21 @@ function choice(field, { label, hint, error, initial }) {
 
 /** @param {Field} field @param {Parts} parts @returns {Control} */
 function names(field, { label, hint, error, initial, mount }) {
-  const choices = field.among ?? suggestionsFor(field, mount);
-  const { element, values } = namePicker(label, { chosen: initial, choices, hint, error });
-  element.querySelector('input')?.setAttribute('placeholder', t.listHint);
-  const first = values();
-  return { element, value: () => (isEqual(values(), first) ? initial : values()) };
+  const isAny = signal(Boolean(field.anyLabel) && isEqual(initial, ['*']));
+  const options = { chosen: isAny.peek() ? [] : initial, hint, error };
+  const { element, values } =
+    field.isDesigned && field.among
+      ? checkboxes(label, field.among, options)
+      : namePicker(label, { ...options, choices: field.among ?? suggestionsFor(field, mount) });
+  const input = element.querySelector('input[list]');
+  input?.setAttribute('placeholder', field.example ?? t.listHint);
+  if (field.anyLabel) {
+    input?.after(check(field.anyLabel, { checked: isAny.peek(), oninput: () => (isAny.value = !isAny.peek()) }));
+    effect(() => void element.classList.toggle('any', isAny.value));
+  }
+  const current = () => (isAny.peek() ? ['*'] : values());
+  const first = current();
+  return { element, value: () => (isEqual(current(), first) ? initial : current()) };
 }
 
 /** @param {Field} field @param {Parts} parts @returns {Control} */
@@ -144,7 +170,7 @@ function text(field, { label, hint, error, initial, mount }) {
   const isLong = field.isLong || field.type === 'map' || field.type === 'json' || value.includes('\n');
   const placeholder =
     (typeof field.default === 'number' && textOf(field, field.default)) ||
-    (t.examples[field.name] ?? t.examples[field.type]);
+    (field.example ?? t.examples[field.name] ?? t.examples[field.type]);
   const control = isLong
     ? h('textarea', { ...PLAIN, value, placeholder, class: 'long' })
     : h('input', { ...PLAIN, value, placeholder, type: 'text' });

@@ -3,6 +3,7 @@
 import { remove } from '../../lib/api.js';
 import { forms as t } from '../../texts/forms.js';
 import { confirm } from '../confirm.js';
+import { confirmOwned } from '../ownership/owners.js';
 import { toast, warn } from '../toast.js';
 import { pathOf } from './subject.js';
 
@@ -16,6 +17,7 @@ export async function deleteObject(location, name) {
   const text = isDangerous ? t.deleteKey : location.mount.path.startsWith('auth/') ? t.deleteLogin : t.deleteHint;
   if (!(await confirm({ title: t.deleteTitle(name), text, action: t.delete, name: isDangerous ? name : '' })))
     return false;
+  if (!(await confirmOwned([{ path: pathOf(location), body: null }]))) return false;
   (await remove(pathOf(location))).warnings.forEach(warn);
   toast(t.deleted(name));
   return true;

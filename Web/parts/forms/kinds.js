@@ -12,6 +12,7 @@ import { SERVER_KINDS } from './server-kinds.js';
  * @typedef {object} Kind
  * @property {string} path
  * @property {string} [text] Its key in `kindTexts`. Without one, the mount's page does not offer it.
+ * @property {import('./designs.js').DesignName} [design] Its wording and choices, if it is a common form.
  * @property {string} [usual] The fields that come first.
  * @property {string} [required] Beyond those that the server declares.
  * @property {string} [fixed] The same for fields that only a new object takes.

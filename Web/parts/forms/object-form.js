@@ -7,16 +7,18 @@ import { effect, signal } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { forms as t } from '../../texts/forms.js';
 import { confirm } from '../confirm.js';
-import { button, errorText, form } from '../fields.js';
+import { attempt, button, errorText, form } from '../fields.js';
+import { confirmOwned } from '../ownership/owners.js';
 import { message } from '../states.js';
 import { codeView } from './code-view.js';
+import { withDesign } from './designs.js';
 import { inputsFor } from './inputs.js';
 import { NAME, words } from './kinds.js';
 import { labelOf } from './labels.js';
 import { loaded } from './loaded.js';
 import { membersView } from './members.js';
 import { pathFor, requireAbsent, saveChanges } from './saving.js';
-import { subjectAt } from './subject.js';
+import { pathOf, subjectAt } from './subject.js';
 import { Conflict } from './update.js';
 import { bodyOf, FieldError, isEmpty, NAME_FIELD } from './values.js';
 
@@ -27,6 +29,7 @@ import { bodyOf, FieldError, isEmpty, NAME_FIELD } from './values.js';
  * @typedef {object} FormOptions
  * @property {string} path Of an object or an action. An object that does not exist is created.
  * @property {boolean} [isNew] Nothing is read, and a `{name}` in the path becomes a field.
+ * @property {import('./designs.js').DesignName} [design] Instead of that of its kind.
  * @property {string[]} [usual] The fields that come first.
  * @property {string[]} [required]
  * @property {import('./values.js').Values} [preset] Values that are filled in. `name` is that for `{name}`.
@@ -60,7 +63,8 @@ export const savedText = (answer, name) => (answer === UNCHANGED ? t.unchanged :
 export function objectForm(options) {
   let { preset } = options;
   return loaded(
-    async () => adapted(await subjectAt(options.path, options.isNew ?? false), options),
+    async () =>
+      adapted(await withDesign(await subjectAt(options.path, options.isNew ?? false), options.design), options),
     (subject, reload) => {
       const { state, kind, data } = subject;
       const startAgain = () => {
@@ -124,6 +128,8 @@ function editor(subject, options, reload) {
   }
   if (options.isGuarded) guardChanges(inputs.changes);
   const hasConflict = signal(false);
+  /** @type {string[]} */
+  let withdrawn = [];
 
   /** @returns {Promise<[Answer, string] | null>} */
   const send = async () => {
@@ -131,10 +137,17 @@ function editor(subject, options, reload) {
     inputs.requireValid(changes);
     inputs.requireKnown(changes);
     if (options.check && !isEmpty(changes) && !(await options.check(changes))) return null;
-    if (state !== 'new') return [isEmpty(changes) ? UNCHANGED : await saveChanges(subject, changes), subject.path];
+    if (state !== 'new' && isEmpty(changes)) return [UNCHANGED, subject.path];
+    const mayChange = (/** @type {string} */ path) => !kind.block || confirmOwned([{ path, body: changes }]);
+    if (state !== 'new') {
+      if (!(await mayChange(pathOf(subject)))) return null;
+      withdrawn = withdrawnPolicies(subject, changes);
+      return [await saveChanges(subject, changes), subject.path];
+    }
     const path = lacksName ? await pathFor(subject, changes[NAME_FIELD].replace(/^\/+|\/+$/g, '')) : subject.path;
     // Some configurations exist from the start, with their defaults.
     if (!options.isNew || route.pattern.endsWith('}')) await requireAbsent(subject, path);
+    if (!(await mayChange(path))) return null;
     return [await write(path, bodyOf(fields, changes), { showsWarnings: options.showsWarnings }), path];
   };
   const submit = async () => {
@@ -146,6 +159,8 @@ function editor(subject, options, reload) {
     if (!result) return;
     if (!options.isNew && (state === 'stored' || route.isReadable || kind.read)) await reload();
     await options.saved(...result);
+    if (withdrawn.length)
+      void attempt(async () => (await import('../people/withdrawal.js')).showWhatRemains(subject, withdrawn));
   };
   const resets = fields.filter(({ isResent }) => isResent).map(({ name }) => labelOf(name));
   // A dialog opens before its form is there.
@@ -170,6 +185,13 @@ function editor(subject, options, reload) {
     inputs.element,
     codeView(subject, inputs.changes),
   );
+}
+
+/** @param {Subject} subject @param {import('./values.js').Values} changes @returns {string[]} */
+function withdrawnPolicies({ path, data }, changes) {
+  const key = 'token_policies' in changes ? 'token_policies' : 'policies';
+  if (!/^(auth|identity\/entity)\//.test(path) || !Array.isArray(changes[key])) return [];
+  return [data[key] ?? []].flat().filter((name) => !changes[key].includes(name));
 }
 
 /** @param {unknown} error @returns {FieldError | null} */

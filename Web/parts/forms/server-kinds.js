@@ -187,6 +187,7 @@ export const SERVER_KINDS = {
     {
       path: 'storage/raft/snapshot-auto/config/{name}',
       block: 'snapshot_schedule',
+      design: 'snapshots',
       isSudo: true,
       usual: 'interval retain storage_type path_prefix',
       fields: { retain: { default: 1 }, file_prefix: { default: 'coffer-snapshot' } },

@@ -16,6 +16,10 @@ import { forServer, secondsOf } from './durations.js';
  * @property {string[]} [choices]
  * @property {import('../name-picker.js').Choice[]} [among] The IDs that it takes, with the names that people pick.
  * @property {boolean} [takesOthers] It also takes IDs that are not among those.
+ * @property {boolean} [isDesigned] It hides its name in the API, and shows all of `among` as boxes.
+ * @property {string} [example]
+ * @property {string[]} [shortcuts] Usual values, which a click fills in.
+ * @property {string} [anyLabel] Of a box that stands for the list `*`.
  * @property {string} [namesAt] Where the names are listed that it refers to. `{mount}` stands for the mount's path.
  * @property {string} [readAs] Its member in a read, if that has another name.
  * @property {string[]} [sentAt] Its place in a request, if that is inside an object.

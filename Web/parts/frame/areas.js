@@ -62,9 +62,9 @@ export const AREAS = [
     key: 'i',
     pages: [
       { path: 'inventory/certificates', engine: ({ type }) => type === 'pki', need: ['certs/detailed/', 'list'] },
-      { path: 'access/leases' },
+      { path: 'inventory/leases' },
       { path: 'inventory/shares', need: ['sys/wrapping/wrap', 'update'] },
-      { path: 'operations/overdue', engine: isVersioned, need: ['rotation/', 'list'] },
+      { path: 'inventory/old-secrets', engine: isVersioned, need: ['rotation/', 'list'] },
       { path: 'inventory/kubernetes', need: ['sys/kubernetes/status', 'sudo'] },
       { path: 'inventory/audit', need: ['sys/audit-entries', 'sudo'] },
     ],

@@ -8,6 +8,7 @@ import { go, place } from '../../lib/router.js';
 import { cluster, end, person } from '../../lib/session.js';
 import { computed, effect, signal, untracked } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
+import { followWaiting, waiting } from '../approvals/waiting.js';
 import { AREAS, allowedAreas, isAt } from './areas.js';
 import '../approvals/held.js';
 import { attempt, button, check } from '../fields.js';
@@ -36,6 +37,7 @@ export function frame(outlet) {
   for (const { id, key } of AREAS) keys.onKeys(`g ${key}`, () => go(href(`${id}/`)));
   keys.onKeys('/', find);
   keys.onKeys('?', () => attempt(showKeys));
+  followWaiting();
   outlet.classList.add('main');
   return h(
     'div',
@@ -119,8 +121,19 @@ function areaEntry({ id, icon: image, pages, isOnePage }) {
       { href: href(pages[0].path), 'aria-current': () => isOnePage && current.value && 'page' },
       icon(image),
       texts.areas[id],
+      id === 'approvals' && waitingBadge,
     ),
     () => isOpen.value && h('ul', null, pages.map(entry)),
+  );
+}
+
+function waitingBadge() {
+  const count = waiting.value?.length ?? 0;
+  return (
+    count > 0 && [
+      h('span', { class: 'hidden-text' }, ': '),
+      h('span', { class: 'badge warning push' }, texts.waitingCount(count)),
+    ]
   );
 }
 

@@ -1,12 +1,13 @@
 // The guide to a certificate authority: a root that signs only an intermediate, which issues all certificates.
 
-import { list, request, write } from '../../lib/api.js';
+import { list, remove, request, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href, namespace } from '../../lib/paths.js';
 import { guides } from '../../texts/guides.js';
 import { HOUR, mount, mountAt, policy, record, stored } from './items.js';
 import { existing } from './plan.js';
 import { more, pair } from './questions.js';
+import { sharedAddress } from './rules.js';
 import { snippet } from './snippet.js';
 import { finding } from './trial.js';
 
@@ -39,6 +40,7 @@ function urls(path, address) {
       detail: base,
       path: `${path}/config/cluster`,
       fields: { path: base, aia_path: base },
+      isPermanent: true,
       isSet,
     }),
     record({
@@ -72,19 +74,40 @@ const automaticTidy = (path) =>
  * @param {Omit<Item, 'reads' | 'inspect'>} item
  * @returns {Item}
  */
-const firstIssuer = (path, item) => ({
-  ...item,
-  page: `setup/engines/${path}/`,
-  reads: [],
-  async inspect(written) {
-    if (!(await hasIssuer(path))) return { state: 'missing' };
-    return existing(written.get(path)?.sent === item.name ? [] : [t.otherIssuer(path)]);
-  },
-  async create(written) {
-    await item.create(written);
-    written.set(path, { sent: item.name, stored: null });
-  },
-});
+function firstIssuer(path, item) {
+  /** @type {string[]} */
+  let own = [];
+  return {
+    ...item,
+    page: `setup/engines/${path}/`,
+    reads: [[`${path}/keys/`, 'list']],
+    async inspect(written) {
+      if (!(await hasIssuer(path))) return { state: 'missing' };
+      return existing(written.get(path)?.sent === item.name || own.length ? [] : [t.otherIssuer(path)]);
+    },
+    async create(written) {
+      const before = await issuersAndKeys(path);
+      try {
+        await item.create(written);
+      } finally {
+        own = (await issuersAndKeys(path)).filter((one) => !before.includes(one));
+      }
+      written.set(path, { sent: item.name, stored: null });
+    },
+    async undo(written) {
+      await item.undo?.(written);
+      for (const one of own) await remove(one);
+      own = [];
+    },
+  };
+}
+
+/** Issuers first, because a key cannot be deleted before its issuer. @param {string} path */
+async function issuersAndKeys(path) {
+  const pathsOf = async (/** @type {string} */ kind) =>
+    (await list(`${path}/${kind}s`, { quiet: true })).map((id) => `${path}/${kind}/${id}`);
+  return [...(await pathsOf('issuer')), ...(await pathsOf('key'))];
+}
 
 /** @param {Answers} answers */
 function root({ rootMount, organisation }) {
@@ -140,6 +163,11 @@ function intermediate({ mount: path, rootMount, organisation }) {
       });
       await nameIssuers(path, imported.data);
     },
+    /** An issuer stays if somebody has a valid certificate of it. */
+    async undo() {
+      const [issued, revoked] = await Promise.all([list(`${path}/certs`), list(`${path}/certs/revoked`)]);
+      if (issued.length > revoked.length) throw new Error(guides.review.inUse(subject.common_name));
+    },
   });
 }
 
@@ -172,7 +200,7 @@ async function* run(answers) {
 /** @type {import('./wizard.js').Guide} */
 export const ca = {
   id: 'ca',
-  defaults: () => ({ mount: 'pki', rootMount: 'pki-root', role: 'web', address: location.origin }),
+  defaults: () => ({ mount: 'pki', rootMount: 'pki-root', role: 'web', address: sharedAddress() }),
   questions: (ask) => [
     pair(ask.text('domain', { rule: 'domain' }), ask.text('role', { rule: 'name' })),
     more(ask.text('mount', { rule: 'path' })),

@@ -1,9 +1,9 @@
 // The items that let a group of an OpenID provider log in, and give it policies.
 
-import { write } from '../../lib/api.js';
+import { remove, write } from '../../lib/api.js';
 import { isEqual } from '../../lib/json.js';
 import { guides } from '../../texts/guides.js';
-import { differences, mountAt, stored } from './items.js';
+import { differences, mountAt, noting, stored } from './items.js';
 import { existing } from './plan.js';
 
 /** @typedef {import('./plan.js').Item} Item */
@@ -32,6 +32,7 @@ export function externalGroup(mount, alias, policies) {
       throw new Error(t.nameTaken(name));
     return group;
   };
+  let [hasOwnGroup, hasOwnAlias] = [false, false];
   return {
     kind: t.group,
     name,
@@ -48,10 +49,23 @@ export function externalGroup(mount, alias, policies) {
       if (mapped) return existing(differences({ policies }, mapped));
       return { state: (await unfinished()) ? 'extend' : 'missing' };
     },
+    change: async () => ({
+      path: `identity/group/name/${name}`,
+      body: { name, type: 'external', policies, alias: { name: alias, mount_path: mount } },
+    }),
     async create() {
+      const add = () =>
+        noting(write('identity/group', { name, type: 'external', policies }), () => (hasOwnGroup = true));
       /** @type {Group} */
-      const group = (await unfinished()) ?? (await write('identity/group', { name, type: 'external', policies })).data;
-      await write('identity/group-alias', { name: alias, mount_accessor: await accessor(), canonical_id: group.id });
+      const group = (await unfinished()) ?? (await add()).data;
+      const body = { name: alias, mount_accessor: await accessor(), canonical_id: group.id };
+      await noting(write('identity/group-alias', body), () => (hasOwnAlias = true));
+    },
+    async undo() {
+      const group = await lookUp({ name });
+      if (group && differences({ policies }, group).length) throw new Error(guides.review.inUse(name));
+      if (group && hasOwnGroup) await remove(`identity/group/id/${group.id}`);
+      else if (group?.alias?.id && hasOwnAlias) await remove(`identity/group-alias/id/${group.alias.id}`);
     },
   };
 }
@@ -63,24 +77,38 @@ export function externalGroup(mount, alias, policies) {
  * @param {string[]} values
  * @returns {Item}
  */
-export const admission = (path, claim, values) => ({
-  kind: t.admission,
-  name: values.join(', '),
-  detail: t.admissionDetail(claim),
-  reads: [[path, 'read']],
-  writes: [[path, 'update', 'create']],
-  async inspect(written) {
-    const role = await stored(path);
-    if (!role) return { state: 'missing' };
-    const bound = [role.bound_claims?.[claim] ?? []].flat();
-    if (values.every((value) => bound.includes(value))) return { state: 'present' };
-    if (isEqual(written.get(path)?.stored ?? null, role)) return { state: 'correct' };
-    return bound.length ? { state: 'extend' } : existing([t.unbound(claim)]);
-  },
-  async create() {
-    // A write without the two types would reset them.
-    const { role_type, bound_claims_type, bound_claims } = await stored(path);
-    const all = [...new Set([bound_claims[claim], values].flat())];
-    await write(path, { role_type, bound_claims_type, bound_claims: { ...bound_claims, [claim]: all } });
-  },
-});
+export function admission(path, claim, values) {
+  /** @type {string[]} */
+  let added = [];
+  /** A write without the two types would reset them. @param {(bound: string[]) => string[]} edit */
+  const edited = async (edit) => {
+    const { role_type, bound_claims_type, bound_claims } = (await stored(path)) ?? {};
+    return {
+      role_type,
+      bound_claims_type,
+      bound_claims: { ...bound_claims, [claim]: edit([bound_claims?.[claim] ?? []].flat()) },
+    };
+  };
+  const extend = (/** @type {string[]} */ bound) => [
+    ...bound,
+    ...(added = values.filter((one) => !bound.includes(one))),
+  ];
+  return {
+    kind: t.admission,
+    name: values.join(', '),
+    detail: t.admissionDetail(claim),
+    reads: [[path, 'read']],
+    writes: [[path, 'update', 'create']],
+    async inspect(written) {
+      const role = await stored(path);
+      if (!role) return { state: 'missing' };
+      const bound = [role.bound_claims?.[claim] ?? []].flat();
+      if (values.every((value) => bound.includes(value))) return { state: 'present' };
+      if (isEqual(written.get(path)?.stored ?? null, role)) return { state: 'correct' };
+      return bound.length ? { state: 'extend' } : existing([t.unbound(claim)]);
+    },
+    change: async () => ({ path, body: (await stored(path)) && (await edited(extend)) }),
+    create: async () => write(path, await edited(extend)),
+    undo: async () => write(path, await edited((bound) => bound.filter((one) => !added.includes(one)))),
+  };
+}

@@ -5,7 +5,7 @@ import { guides } from '../../texts/guides.js';
 import { HOUR, applicationSecrets, mount, record, stored } from './items.js';
 import { AUDIENCE, PRINT_CONNECTION, REVIEWER, reviewBinding, serviceAccount, syncedSecret } from './manifests.js';
 import { more, pair } from './questions.js';
-import { itemsOf } from './rules.js';
+import { isLoopback, itemsOf, sharedAddress } from './rules.js';
 import { snippet } from './snippet.js';
 import { finding, trialLogin } from './trial.js';
 
@@ -17,8 +17,8 @@ const OWN_CLUSTER = 'https://kubernetes.default.svc';
 
 /** @param {Answers} answers */
 const configOf = (answers) => `auth/${answers.mount}/config`;
-/** @param {Answers} answers */
-const accountOf = ({ account, application }) => account || application;
+/** The one that the test and the manifests use. @param {Answers} answers */
+const accountOf = ({ account, application }) => (account && account !== '*' ? account : application);
 
 /** @param {Questions} ask */
 const inside = (ask) => [
@@ -38,6 +38,24 @@ const outside = (ask) => [
   ask.text('reviewer', { isSecret: true }),
 ];
 
+/** @param {Answers} answers */
+function configuration(answers) {
+  const isOutside = answers.where === 'outside';
+  const host = isOutside ? answers.host : OWN_CLUSTER;
+  return record({
+    kind: guides.kinds.connection,
+    name: host,
+    path: configOf(answers),
+    isPermanent: true,
+    fields: {
+      kubernetes_host: host,
+      kubernetes_ca_cert: isOutside ? answers.authority : '',
+      disable_local_ca_jwt: isOutside,
+    },
+    uncompared: isOutside ? { token_reviewer_jwt: answers.reviewer.trim() } : {},
+  });
+}
+
 /** @type {import('./wizard.js').Connection} */
 const connection = {
   title: t.second,
@@ -48,22 +66,18 @@ const connection = {
     return found && guides.connected(answers.mount, found.kubernetes_host);
   },
   questions: (ask) => [ask.choice('where'), () => (ask.answer('where').value === 'inside' ? inside : outside)(ask)],
-  items(answers) {
-    const isOutside = answers.where === 'outside';
-    const host = isOutside ? answers.host : OWN_CLUSTER;
-    return [
-      record({
-        kind: guides.kinds.connection,
-        name: host,
-        path: configOf(answers),
-        fields: {
-          kubernetes_host: host,
-          kubernetes_ca_cert: isOutside ? answers.authority : '',
-          disable_local_ca_jwt: isOutside,
-        },
-        uncompared: isOutside ? { token_reviewer_jwt: answers.reviewer.trim() } : {},
-      }),
-    ];
+  items: (answers) => [configuration(answers)],
+  probe: {
+    table: 'auth',
+    type: 'kubernetes',
+    configuration,
+    questions: {
+      'API server': 'host',
+      kubernetes_host: 'host',
+      kubernetes_ca_cert: 'authority',
+      reviewer: 'reviewer',
+      token_reviewer_jwt: 'reviewer',
+    },
   },
 };
 
@@ -74,10 +88,10 @@ function role(answers) {
   return record({
     kind: guides.kinds.role,
     name: application,
-    detail: t.detail(accountOf(answers), namespace, policies),
+    detail: t.detail(answers.account || application, namespace, policies),
     path: `auth/${answers.mount}/role/${application}`,
     fields: {
-      bound_service_account_names: [accountOf(answers)],
+      bound_service_account_names: [answers.account || application],
       bound_service_account_namespaces: [namespace],
       audience: AUDIENCE,
       token_policies: policies,
@@ -111,14 +125,14 @@ export const kubernetes = {
     mount: 'kubernetes',
     kv: 'secret',
     secret: 'config',
-    address: location.origin,
+    address: sharedAddress(),
     ownNamespace: 'coffer',
     ownAccount: 'coffer',
   }),
   questions: (ask) => [
     pair(ask.text('application', { rule: 'name' }), ask.text('namespace', { rule: 'label' })),
-    ask.text('account', { rule: 'domain', isOptional: true }),
-    ask.text('address', { rule: 'url' }),
+    ask.text('account', { rule: 'account', isOptional: true }),
+    ask.text('address', { rule: 'url', objection: () => isLoopback(ask.answers.address) && t.loopback }),
     more(
       ask.policies('policies'),
       ask.text('mount', { rule: 'path' }),

@@ -1,9 +1,8 @@
-// Compares what a guide needs with what the server has, and creates the rest.
+// Compares what a guide needs with what the server has.
 
-import { isEqual } from '../../lib/json.js';
-import { forgetRights, rights } from '../../lib/rights.js';
+import { ApiError } from '../../lib/api.js';
+import { rights } from '../../lib/rights.js';
 import { guides } from '../../texts/guides.js';
-import { forgetMounts } from '../mounts/mounts.js';
 
 /** @typedef {import('../../lib/rights.js').Needs[string]} Need */
 /** @typedef {import('../../lib/json.js').Json} Json */
@@ -12,16 +11,19 @@ import { forgetMounts } from '../mounts/mounts.js';
  * @property {string} kind
  * @property {string} name
  * @property {string} [detail]
- * @property {boolean} [isShared] It belongs to the connection, which a plan leaves out once it exists.
+ * @property {boolean} [isLast] It cannot be taken back, so it waits until the test has passed.
  * @property {string} [page] where people can change it
  * @property {Need[]} reads
  * @property {Need[]} writes
  * @property {(written: Written) => Promise<Status>} inspect fails if something unusable is in its place
  * @property {(written: Written) => Promise<unknown>} create
+ * @property {(written: Written) => Promise<unknown>} [undo] Takes back what `create` has done, also a part of it. It
+ *   fails if somebody else has changed or used that.
+ * @property {() => Promise<import('../ownership/owners.js').Write>} [change] what `create` writes, if files can own it
  */
 /**
  * @typedef {object} Status
- * @property {'missing' | 'extend' | 'correct' | 'present' | 'different' | 'forbidden'} state
+ * @property {'missing' | 'extend' | 'correct' | 'present' | 'different' | 'forbidden' | 'failed'} state
  * @property {string[]} [notes]
  */
 /** @typedef {Status & { item: Item }} Entry */
@@ -62,24 +64,5 @@ async function statusOf(item, written) {
   return unwritable.length ? { state: 'forbidden', notes: unwritable } : status;
 }
 
-/**
- * Looks at each item again just before its turn, and stops at one that is not as the person has seen it.
- * @param {Entry[]} reviewed
- * @param {Written} written
- * @param {Item[]} created receives what this call writes
- */
-export async function apply(reviewed, written, created) {
-  try {
-    for (const { item, state, notes = [] } of reviewed) {
-      const now = await item.inspect(written);
-      if (now.state === 'present') continue;
-      if (now.state !== state || !isEqual(now.notes ?? [], notes)) throw new Error(guides.review.changed(item.name));
-      if (!isPending(now)) continue;
-      await item.create(written);
-      created.push(item);
-    }
-  } finally {
-    forgetMounts();
-    forgetRights();
-  }
-}
+/** False if the server has refused the request, so that what is there now is somebody else's. @param {unknown} error */
+export const mayHaveWorked = (error) => error instanceof ApiError && (error.status === 0 || error.status >= 500);

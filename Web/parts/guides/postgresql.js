@@ -1,11 +1,11 @@
 // The guide to dynamic credentials for PostgreSQL.
 
-import { namespaceVariable, quoted, read, write } from '../../lib/api.js';
+import { namespaceVariable, quoted, read, remove, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href } from '../../lib/paths.js';
 import { guides } from '../../texts/guides.js';
 import { CHARACTERS, randomPassword } from '../secrets/password.js';
-import { HOUR, differences, mount, policy, record, stored } from './items.js';
+import { HOUR, differences, mount, noting, policy, record, stored } from './items.js';
 import { existing } from './plan.js';
 import { more, pair } from './questions.js';
 import { snippet } from './snippet.js';
@@ -33,6 +33,14 @@ function connectionItems(answers) {
   const { host, database, tls, user, password } = answers;
   const [path, rotate] = [configOf(answers), `${answers.mount}/rotate-root/${nameOf(answers)}`];
   const details = { connection_url: `${SCHEME_AND_USER}${host}/${database}?sslmode=${tls}`, username: user };
+  const body = {
+    ...details,
+    plugin_name: PLUGIN,
+    password,
+    password_authentication: 'scram-sha-256',
+    allowed_roles: [answers.application],
+    tls_ca: (tls === 'verify-full' && answers.authority) || undefined,
+  };
   /** The server does not tell whether a password was rotated, and that of somebody else's connection must stay. */
   let hasFirstPassword = false;
   /** @type {Item} */
@@ -47,16 +55,20 @@ function connectionItems(answers) {
       const found = await stored(path);
       return found ? existing(differences(details, found.connection_details)) : { state: 'missing' };
     },
+    change: async () => ({ path, body }),
     async create() {
-      await write(path, {
-        ...details,
-        plugin_name: PLUGIN,
-        password,
-        password_authentication: 'scram-sha-256',
-        allowed_roles: [answers.application],
-        tls_ca: (tls === 'verify-full' && answers.authority) || undefined,
-      });
-      hasFirstPassword = true;
+      await noting(write(path, body), () => (hasFirstPassword = true));
+    },
+    async undo() {
+      const found = hasFirstPassword && (await stored(path));
+      if (!found) return;
+      const changes = [
+        differences(details, found.connection_details),
+        differences({ allowed_roles: [answers.application] }, found),
+      ];
+      if (changes.flat().length) throw new Error(guides.review.inUse(nameOf(answers)));
+      await remove(path);
+      hasFirstPassword = false;
     },
   };
   /** @type {Item} */
@@ -64,6 +76,7 @@ function connectionItems(answers) {
     kind: t.rotation,
     name: user,
     detail: t.rotationDetail,
+    isLast: true,
     reads: config.reads,
     writes: [[rotate, 'update']],
     inspect: async () => ({ state: hasFirstPassword || !(await stored(path)) ? 'missing' : 'present' }),
@@ -83,6 +96,7 @@ function allowedRole(answers) {
     const found = await stored(path);
     return found ? (found.allowed_roles ?? []) : undefined;
   };
+  const extended = async () => ({ allowed_roles: [...((await allowed()) ?? []), answers.application] });
   return {
     kind: t.allowed,
     name: nameOf(answers),
@@ -94,9 +108,14 @@ function allowedRole(answers) {
       if (!roles) return { state: 'missing' };
       return { state: roles.includes(answers.application) || roles.includes('*') ? 'present' : 'extend' };
     },
-    create: async () => write(path, { allowed_roles: [...((await allowed()) ?? []), answers.application] }),
+    change: async () => ({ path, body: (await allowed()) ? await extended() : null }),
+    create: async () => write(path, await extended()),
+    undo: async () => write(path, { allowed_roles: (await allowed())?.filter((name) => name !== answers.application) }),
   };
 }
+
+/** @param {Answers} answers */
+const privileges = (answers) => snippet(t.group(answers.database), createGroup(answers), { file: 'privileges.sql' });
 
 /** @type {import('./wizard.js').Connection} */
 const connection = {
@@ -118,12 +137,21 @@ const connection = {
     ask.choice('rotation'),
     () => {
       const user = ask.answer('user').value;
-      return snippet(t.manager, createManager(user, ask.answer('password').value), {
-        shown: createManager(user, '••••••••••••'),
-      });
+      return [
+        snippet(t.manager, createManager(user, ask.answer('password').value), {
+          shown: createManager(user, '••••••••••••'),
+        }),
+        privileges({ ...ask.answers, user }),
+      ];
     },
   ],
   items: connectionItems,
+  probe: {
+    table: 'secret',
+    type: 'database',
+    configuration: (answers) => connectionItems(answers)[0],
+    questions: { connection_url: 'host', username: 'user', password: 'password' },
+  },
 };
 
 /** @type {import('./wizard.js').Guide} */
@@ -158,7 +186,7 @@ export const postgresql = {
   ],
   async preparation(answers) {
     const user = (await stored(configOf(answers))).connection_details.username ?? answers.user;
-    return snippet(t.group(answers.database), createGroup({ ...answers, user }), { file: 'privileges.sql' });
+    return privileges({ ...answers, user });
   },
   test: {
     needs: (answers) => [

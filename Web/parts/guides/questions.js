@@ -6,11 +6,19 @@ import { effect, onEnd, signal, untracked } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { guides } from '../../texts/guides.js';
 import { field, select } from '../fields.js';
+import { FieldError } from '../forms/values.js';
 import { namePicker, policyNames } from '../name-picker.js';
 import { RULES, itemsOf } from './rules.js';
 
 /** @typedef {Record<string, string>} Answers */
 /** @typedef {{ label: string, hint?: string, example?: string, choices?: Record<string, string> }} Wording */
+
+/** @param {HTMLElement} control */
+function reveal(control) {
+  control.closest('details')?.setAttribute('open', '');
+  control.focus();
+  control.scrollIntoView({ block: 'center' });
+}
 
 export class Questions {
   /** @type {Map<string, import('../../lib/signals.js').Signal<string>>} */
@@ -19,6 +27,8 @@ export class Questions {
   #secrets = new Set();
   /** Each field on the page, and what shows and returns its error. @type {Map<HTMLElement, () => string>} */
   #checks = new Map();
+  /** What shows an error at each field on the page. @type {Map<string, (text: string) => void>} */
+  #errors = new Map();
   /** @type {Record<string, Wording>} */
   #wording;
   /** @type {string} */
@@ -55,13 +65,19 @@ export class Questions {
   accept() {
     const [wrong] = [...this.#checks].filter(([, check]) => check()).map(([control]) => control);
     if (wrong) {
-      wrong.closest('details')?.setAttribute('open', '');
-      wrong.focus();
+      reveal(wrong);
       return false;
     }
     const answers = Object.fromEntries(Object.entries(this.answers).filter(([name]) => !this.#secrets.has(name)));
     sessionStorage.setItem(this.#storageKey, JSON.stringify({ who: identify(person.peek()), answers }));
     return true;
+  }
+
+  /** Shows an error at its field, or throws it again if that is not on the page. @param {unknown} error */
+  blame(error) {
+    const show = error instanceof FieldError && this.#errors.get(error.field);
+    if (!show) throw error;
+    show(error.message);
   }
 
   forget() {
@@ -107,7 +123,14 @@ export class Questions {
       return value && rule && !RULES[rule].test(value) ? guides.rules[rule] : objection?.() || '';
     };
     this.#checks.set(control, () => (error.value = problem()));
-    onEnd(() => this.#checks.delete(control));
+    this.#errors.set(name, (text) => {
+      error.value = text;
+      reveal(control);
+    });
+    onEnd(() => {
+      this.#checks.delete(control);
+      this.#errors.delete(name);
+    });
     return field(label, { control, hint, error: () => error.value });
   }
 

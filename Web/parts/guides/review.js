@@ -5,37 +5,47 @@ import { href } from '../../lib/paths.js';
 import { signal } from '../../lib/signals.js';
 import { guides } from '../../texts/guides.js';
 import { check, form } from '../fields.js';
+import { requireConsent } from '../ownership/owners.js';
 import { message } from '../states.js';
-import { apply, inspect, isPending } from './plan.js';
+import { inspect, isPending } from './plan.js';
 
 /** @typedef {import('./plan.js').Entry} Entry */
 
 const t = guides.review;
 
 /** @type {Partial<Record<Entry['state'], string>>} */
-const COLOURS = { present: 'good', different: 'warning', forbidden: 'error' };
+const COLOURS = { present: 'good', different: 'warning', forbidden: 'error', failed: 'error' };
 
 /**
  * @param {Entry[]} first
- * @param {{ written: import('./plan.js').Written, created: import('./plan.js').Item[], back: Node,
- *   next: () => unknown }} options
+ * @param {{ run: import('./run.js').Run, back: Node, next: () => unknown }} options
  */
-export function review(first, { written, created, back, next }) {
+export function review(first, { run, back, next }) {
+  const removal = signal('');
   const entries = signal(first);
   const has = (/** @type {Entry['state']} */ wanted) => entries.value.some(({ state }) => state === wanted);
-  const list = h('ul', { class: 'checklist' }, () => entries.value.map(row));
+  const list = h('ul', { class: 'checklist' }, () =>
+    entries.value.map((entry) =>
+      row(entry.item === run.failed && entry.state !== 'different' ? { ...entry, state: 'failed' } : entry),
+    ),
+  );
   if (has('forbidden')) return [list, message('error', t.forbidden), h('div', null, back)];
   const submit = async (/** @type {Record<string, string>} */ { keep }) => {
     if (has('forbidden')) throw new Error(t.forbidden);
     // A policy of the same name may allow much more than the person expects.
     if (has('different') && !keep) throw new Error(t.undecided);
+    run.reviewed = entries.peek();
+    await requireConsent(
+      await Promise.all(run.reviewed.filter(isPending).flatMap(({ item }) => item.change?.() ?? [])),
+    );
     try {
-      await apply(entries.peek(), written, created);
+      await run.create();
     } catch (error) {
+      removal.value = (await run.undo()).text;
       entries.value = await inspect(
         first.map(({ item }) => item),
-        written,
-      ).catch(() => entries.peek());
+        run.written,
+      ).catch(() => [...entries.peek()]);
       throw error;
     }
     await next();
@@ -45,28 +55,13 @@ export function review(first, { written, created, back, next }) {
     { label: hasWork ? t.create : guides.next, submit, more: back },
     h('p', { class: 'muted' }, hasWork ? t.about : t.complete),
     list,
-    leftOver(created, first),
+    () => removal.value && message('info', removal.value),
     () => has('different') && check(t.keep, { name: 'keep' }),
   );
 }
 
-/**
- * What earlier answers have created may grant access, such as a mistaken group of administrators.
- * @param {import('./plan.js').Item[]} created
- * @param {Entry[]} planned
- */
-function leftOver(created, planned) {
-  const names = created
-    .filter(
-      ({ kind, name, page, isShared }) =>
-        !isShared && !planned.some(({ item }) => item.kind === kind && item.name === name && item.page === page),
-    )
-    .map(({ kind, name }) => `${kind} ${name}`);
-  return names.length > 0 && message('warning', t.leftOver([...new Set(names)].join('; ')));
-}
-
 /** @param {Entry} entry */
-const row = ({ item: { kind, name, detail, page }, state, notes = [] }) =>
+const row = ({ item: { kind, name, detail, page, isLast }, state, notes = [] }) =>
   h(
     'li',
     null,
@@ -78,5 +73,9 @@ const row = ({ item: { kind, name, detail, page }, state, notes = [] }) =>
       detail && h('div', { class: 'muted' }, state === 'different' ? t.planned(detail) : detail),
       notes.map((note) => h('div', { class: 'caution' }, note)),
     ),
-    h('span', { class: `badge ${COLOURS[state] ?? ''}` }, t.states[state]),
+    h(
+      'span',
+      { class: `badge ${COLOURS[state] ?? ''}` },
+      isLast && isPending({ state }) ? t.afterTest : t.states[state],
+    ),
   );

@@ -8,6 +8,7 @@ export const RULES = {
   path: /^\w[\w.-]*(\/\w[\w.-]*)*$/,
   identifier: /^\w([\w-]{0,61}\w)?$/,
   domain: /^[a-z0-9]([a-z0-9-]*[a-z0-9])?(\.[a-z0-9]([a-z0-9-]*[a-z0-9])?)*$/,
+  account: /^(\*|[a-z0-9]([a-z0-9.-]*[a-z0-9])?)$/,
   host: /^([\w.-]+|\[[\da-f:]+\])(:\d{1,5})?$/i,
   url: /^https?:\/\/([\w.-]+|\[[\da-fA-F:]+\])(:\d{1,5})?(\/[\w.~%/:@-]*)?$/,
   certificate: /^-----BEGIN CERTIFICATE-----[^]+-----END CERTIFICATE-----$/,
@@ -19,3 +20,10 @@ export const itemsOf = (answer) =>
     .split(',')
     .map((item) => item.trim())
     .filter(Boolean);
+
+/** Other machines cannot reach such an address. @param {string} url */
+export const isLoopback = (url) =>
+  URL.canParse(url) && /^((.+\.)?localhost\.?|127\.[\d.]+|0\.0\.0\.0|\[::1?\])$/.test(new URL(url).hostname);
+
+/** The browser's address of Coffer, unless it is a forwarded port. */
+export const sharedAddress = () => (isLoopback(location.origin) ? '' : location.origin);

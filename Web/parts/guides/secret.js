@@ -1,10 +1,10 @@
 // The guide to a first secret.
 
-import { namespaceVariable, read, write } from '../../lib/api.js';
+import { namespaceVariable, read, remove, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { href, namespace } from '../../lib/paths.js';
 import { guides } from '../../texts/guides.js';
-import { applicationSecrets, stored } from './items.js';
+import { applicationSecrets, noting, stored } from './items.js';
 import { existing } from './plan.js';
 import { more, pair } from './questions.js';
 import { snippet } from './snippet.js';
@@ -24,6 +24,8 @@ const pathOf = ({ kv, application, secret }) => `${kv}/data/${application}/${sec
 /** @param {Answers} answers @returns {import('./plan.js').Item} */
 function firstVersion(answers) {
   const [path, { key, value }] = [pathOf(answers), answers];
+  const metadata = `${answers.kv}/metadata/${answers.application}/${answers.secret}`;
+  let isOwn = false;
   return {
     kind: t.first,
     name: nameOf(answers),
@@ -35,7 +37,18 @@ function firstVersion(answers) {
       const found = await stored(path);
       return found ? existing(found.data?.[key] === value ? [] : [t.otherValue]) : { state: 'missing' };
     },
-    create: () => write(path, { data: { [key]: value }, options: { cas: 0 } }),
+    async create() {
+      // Metadata can exist before the first version, and would go with it.
+      const isNew = (await read(metadata, { accept: [403, 404], quiet: true })).status === 404;
+      await noting(write(path, { data: { [key]: value }, options: { cas: 0 } }), () => (isOwn = isNew));
+    },
+    async undo() {
+      const found = isOwn && (await stored(path));
+      if (!found) return;
+      if (found.metadata.version !== 1 || found.data?.[key] !== value)
+        throw new Error(guides.review.inUse(nameOf(answers)));
+      await remove(metadata);
+    },
   };
 }
 

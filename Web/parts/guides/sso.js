@@ -6,7 +6,7 @@ import { href } from '../../lib/paths.js';
 import { guides } from '../../texts/guides.js';
 import { authorise, redirectURI } from '../session/oidc.js';
 import { admission, externalGroup } from './group-mapping.js';
-import { HOUR, mount, policy, record, stored } from './items.js';
+import { ADMINISTRATOR, HOUR, administratorPolicy, mount, mountAt, record, stored } from './items.js';
 import { more, pair } from './questions.js';
 import { itemsOf } from './rules.js';
 import { snippet } from './snippet.js';
@@ -16,9 +16,6 @@ import { finding, trialLogin } from './trial.js';
 /** @typedef {import('./questions.js').Questions} Questions */
 
 const t = guides.sso;
-/** The same name and rule as in the Helm chart's preset. */
-const ADMINISTRATOR = 'coffer-admin';
-const EVERYTHING = ['create', 'read', 'update', 'patch', 'delete', 'list', 'scan', 'sudo'];
 
 /** @param {Answers} answers */
 const configOf = (answers) => `auth/${answers.mount}/config`;
@@ -37,10 +34,39 @@ function groupQuestions(ask) {
   return pair(ask.text('administrators', { isOptional: true }), ask.text('users', { isOptional: true, objection }));
 }
 
+/** @param {Answers} answers */
+const configuration = (answers) =>
+  record({
+    kind: guides.kinds.connection,
+    name: answers.issuer,
+    path: configOf(answers),
+    isPermanent: true,
+    fields: {
+      oidc_discovery_url: answers.issuer,
+      oidc_discovery_ca_pem: answers.authority,
+      oidc_client_id: answers.client,
+      default_role: answers.role,
+    },
+    uncompared: { oidc_client_secret: answers.clientSecret.trim() },
+  });
+
+/** @param {string} path @returns {import('./plan.js').Item} */
+const onLoginPage = (path) => ({
+  kind: t.offer,
+  name: `${path}/`,
+  isLast: true,
+  reads: [],
+  writes: [[`sys/auth/${path}/tune`, 'update']],
+  inspect: async () => ({
+    state: (await mountAt('auth', path))?.config?.listing_visibility === 'unauth' ? 'present' : 'missing',
+  }),
+  create: () => write(`sys/auth/${path}/tune`, { listing_visibility: 'unauth' }),
+});
+
 /** @type {import('./wizard.js').Connection} */
 const connection = {
   title: t.second,
-  mount: (answers) => mount('auth', answers.mount, { type: 'oidc', config: { listing_visibility: 'unauth' } }),
+  mount: (answers) => mount('auth', answers.mount, { type: 'oidc' }),
   needs: (answers) => [[configOf(answers), 'read']],
   async find(answers, written) {
     const found = written.has(configOf(answers)) ? null : await stored(configOf(answers));
@@ -53,21 +79,20 @@ const connection = {
     pair(ask.text('client'), ask.text('clientSecret', { isSecret: true })),
     more(ask.text('authority', { rule: 'certificate', isOptional: true })),
   ],
-  items: (answers) => [
-    record({
-      kind: guides.kinds.connection,
-      name: answers.issuer,
-      detail: t.connectionDetail,
-      path: configOf(answers),
-      fields: {
-        oidc_discovery_url: answers.issuer,
-        oidc_discovery_ca_pem: answers.authority,
-        oidc_client_id: answers.client,
-        default_role: answers.role,
-      },
-      uncompared: { oidc_client_secret: answers.clientSecret.trim() },
-    }),
-  ],
+  items: (answers) => [configuration(answers), onLoginPage(answers.mount)],
+  probe: {
+    table: 'auth',
+    type: 'oidc',
+    // The check would miss the default role.
+    configuration: (answers) => configuration({ ...answers, role: '' }),
+    questions: {
+      oidc_discovery_url: 'issuer',
+      issuer: 'issuer',
+      keys: 'issuer',
+      oidc_discovery_ca_pem: 'authority',
+      client: 'clientSecret',
+    },
+  },
 };
 
 /** @param {Answers} answers */
@@ -95,12 +120,13 @@ function items(answers) {
         // Only a new login notices that somebody has left a group.
         token_max_ttl: 24 * HOUR,
       },
-      uncompared: { bound_claims: { [claim]: admitted } },
+      uncompared: {
+        bound_claims: { [claim]: admitted },
+        claim_mappings: { preferred_username: 'username', email: 'email' },
+      },
     }),
     admission(path, claim, admitted),
-    ...(administrators
-      ? [policy(ADMINISTRATOR, ['*'], EVERYTHING), externalGroup(answers.mount, administrators, [ADMINISTRATOR])]
-      : []),
+    ...(administrators ? [administratorPolicy(), externalGroup(answers.mount, administrators, [ADMINISTRATOR])] : []),
     ...(users ? [externalGroup(answers.mount, users, policies)] : []),
   ];
 }

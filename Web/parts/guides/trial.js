@@ -4,7 +4,7 @@ import { write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { signal } from '../../lib/signals.js';
 import { guides } from '../../texts/guides.js';
-import { button, form } from '../fields.js';
+import { button, errorText, form } from '../fields.js';
 import { message } from '../states.js';
 
 /** @typedef {import('../../lib/dom.js').Child} Child */
@@ -40,23 +40,44 @@ export async function* trialLogin({ client_token: token, policies, mfa_requireme
   yield finding(t.cleanUp, t.revoked);
 }
 
-/** @param {Child} introduction @param {{ run: () => Findings, back: Node, next: () => unknown }} options */
-export function trial(introduction, { run, back, next }) {
+/**
+ * A failure removes what the guide has created, and the next attempt creates it again.
+ * @param {Child} introduction
+ * @param {{ test: () => Findings, run: import('./run.js').Run, back: Node, next: () => unknown }} options
+ */
+export function trial(introduction, { test, run, back, next }) {
+  const removal = signal('');
   const findings = signal(/** @type {Finding[]} */ ([]));
   const verdict = signal(/** @type {'good' | 'warning' | 'error' | null} */ (null));
-  const status = h('div', { role: 'status' }, () => verdict.value && message(verdict.value, t.verdicts[verdict.value]));
+  const status = h(
+    'div',
+    { role: 'status' },
+    () => verdict.value && message(verdict.value, t.verdicts[verdict.value], ' ', removal.value),
+  );
   const submit = async () => {
     verdict.value = null;
     findings.value = [];
-    for await (const one of run()) findings.value = [...findings.peek(), one];
-    const results = findings.peek().map(({ result }) => result);
-    verdict.value = results.includes('failed') ? 'error' : results.includes('skipped') ? 'warning' : 'good';
+    removal.value = '';
+    const note = (/** @type {Finding} */ one) => (findings.value = [...findings.peek(), one]);
+    const has = (/** @type {Finding['result']} */ wanted) => findings.peek().some(({ result }) => result === wanted);
+    try {
+      await run.create();
+      for await (const one of test()) note(one);
+      if (!has('failed')) {
+        run.keep();
+        for (const { kind, name } of await run.create(true)) note(finding(`${kind} ${name}`, t.done));
+      }
+    } catch (error) {
+      note(finding(run.failed ? `${run.failed.kind} ${run.failed.name}` : t.title, errorText(error), 'failed'));
+    }
+    if (has('failed')) removal.value = (await run.undo()).text;
+    verdict.value = has('failed') ? 'error' : has('skipped') ? 'warning' : 'good';
     status.scrollIntoView({ block: 'center' });
   };
   const forward = () =>
     verdict.value && verdict.value !== 'error'
       ? button(guides.next, next, { kind: 'primary' })
-      : button(t.skip, next, { kind: 'quiet' });
+      : button(verdict.value ? t.anyway : t.skip, () => run.create().then(next), { kind: 'quiet' });
   return form(
     { label: t.run, kind: '', submit, more: [forward, back] },
     introduction,

@@ -9,9 +9,12 @@ import { guides as t } from '../../texts/guides.js';
 import { confirm } from '../confirm.js';
 import { button, form, linkButton } from '../fields.js';
 import { message } from '../states.js';
-import { inspect, lacking } from './plan.js';
+import { toast, warn } from '../toast.js';
+import { inspect, isPending, lacking } from './plan.js';
+import { tryConnection } from './probe.js';
 import { Questions } from './questions.js';
 import { review } from './review.js';
+import { Run } from './run.js';
 import { trial } from './trial.js';
 
 /** @typedef {import('../../lib/dom.js').Child} Child */
@@ -26,6 +29,7 @@ import { trial } from './trial.js';
  * @property {(answers: Answers, written: import('./plan.js').Written) => Promise<string | null>} find describes it
  * @property {(ask: Questions) => Child} questions
  * @property {(answers: Answers) => Item[]} items
+ * @property {import('./probe.js').Probe} [probe]
  */
 /**
  * @typedef {object} Guide
@@ -45,10 +49,8 @@ import { trial } from './trial.js';
 export function wizard(guide) {
   const { connection, test } = guide;
   const ask = new Questions(guide.id, guide.defaults());
-  /** @type {import('./plan.js').Written} */
-  const written = new Map();
-  /** @type {Item[]} */
-  const created = [];
+  const run = new Run();
+  const { written } = run;
   /** @type {string | null} */
   let connected = null;
 
@@ -61,12 +63,21 @@ export function wizard(guide) {
   const next = () => open(shown.peek().index + 1);
   /** @returns {Node} */
   const back = () => button(texts.back, () => open(shown.peek().index - 1), { kind: 'quiet' });
-  /** @param {Child} fields @param {Child} [more] @returns {Child} */
-  const asking = (fields, more) => form({ label: t.next, more, submit: () => ask.accept() && next() }, fields);
+  /** @param {Child} fields @param {Child} [more] @param {import('./probe.js').Probe} [probe] @returns {Child} */
+  const asking = (fields, more, probe) => {
+    const proceed = async () => {
+      if (probe) await tryConnection(probe, ask.answers);
+      await next();
+    };
+    return form(
+      { label: t.next, more, submit: () => ask.accept() && proceed().catch((error) => ask.blame(error)) },
+      fields,
+    );
+  };
   const drawFirst = () => asking(guide.questions(ask));
 
   /** @param {Connection} shared @returns {Step} */
-  const connectionStep = ({ title, mount, needs, find, questions }) => ({
+  const connectionStep = ({ title, mount, needs, find, questions, probe }) => ({
     title,
     isUnsaved: true,
     async open() {
@@ -75,31 +86,42 @@ export function wizard(guide) {
       if (missing) throw new Error(missing);
       const { state } = await mount(answers).inspect(written);
       connected = state === 'missing' ? null : await find(answers, written);
-      return () => asking(connected ? message('info', connected) : questions(ask), back());
+      return () => (connected ? asking(message('info', connected), back()) : asking(questions(ask), back(), probe));
     },
   });
   const openReview = async () => {
     const { answers } = ask;
     const shared = connection && !connected ? [connection.mount(answers), ...connection.items(answers)] : [];
-    const items = [...shared.map((item) => ({ ...item, isShared: true })), ...guide.items(answers)];
+    const items = [...shared, ...guide.items(answers)].sort(
+      (one, other) => Number(!other.isLast) - Number(!one.isLast),
+    );
     const entries = await inspect(items, written);
-    return () => review(entries, { written, created, back: back(), next });
+    return () => review(entries, { run, back: back(), next });
   };
   const openTest = async () => {
     const missing = await lacking(test.needs(ask.answers));
     const preparation = await guide.preparation?.(ask.answers);
-    const change = () => button(t.change, () => open(0), { kind: 'quiet' });
+    // A mistaken answer may have granted access.
+    const startAgain = async () => {
+      const { text, isComplete } = await run.undo();
+      if (text) (isComplete ? toast : warn)(text);
+      await open(0);
+    };
+    const change = () => button(t.change, startAgain, { kind: 'quiet' });
     if (missing.length)
       return () => asking([preparation, message('warning', [t.trial.forbidden, ...missing].join(' '))], change());
     return () =>
-      trial([preparation, test.introduction(ask)], { run: () => test.run(ask.answers), back: change(), next });
+      trial([preparation, test.introduction(ask)], { test: () => test.run(ask.answers), run, back: change(), next });
   };
   const openUsage = async () => {
     const usage = await guide.usage(ask.answers);
     ask.forget();
-    // From now on, clients may depend on what this run has written.
-    written.clear();
+    run.keep();
+    const last = run.reviewed.map(({ item }) => item).filter(({ isLast }) => isLast);
+    const omitted = (await inspect(last, written)).filter(isPending).map(({ item }) => `${item.kind} ${item.name}`);
+    const finish = () => run.create(true).then(() => open(shown.peek().index));
     return () => [
+      omitted.length > 0 && message('warning', t.omitted(omitted), ' ', button(t.finish, finish, { kind: 'link' })),
       usage,
       h('div', { class: 'row' }, linkButton(t.done, href('setup/guides'), { kind: 'primary' }), back()),
     ];

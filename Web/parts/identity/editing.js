@@ -9,8 +9,10 @@ import { confirm } from '../confirm.js';
 import { formDialog } from '../forms/form-dialog.js';
 import { savedText } from '../forms/object-form.js';
 import { FieldError } from '../forms/values.js';
+import { confirmOwned } from '../ownership/owners.js';
+import { confirmConsequences } from '../policies/consequences.js';
 import { toast } from '../toast.js';
-import { pickedFrom } from './directory.js';
+import { pickedFrom, possibleMembers } from './directory.js';
 import { listWithInfo, nameOf } from './identity.js';
 
 /** @typedef {import('./directory.js').Directory} Directory */
@@ -31,9 +33,10 @@ export async function edit(name, options, about) {
   if (result) await changed(savedText(result.answer, name));
 }
 
-/** @param {{ path: string, name: string, text: string, next?: string }} object */
+/** @param {{ path: string, name: string, text: import('../../lib/dom.js').Child, next?: string }} object */
 export async function discard({ path, name, text, next }) {
   if (!(await confirm({ title: t.deleteTitle(name), text, action: t.delete }))) return;
+  if (!(await confirmOwned([{ path, body: null }]))) return;
   await remove(path);
   await changed(t.deleted(name), next, { replace: true });
 }
@@ -50,11 +53,12 @@ export const unusedName = (path, field, message) => async (changes) => {
   return true;
 };
 
+/** @type {Partial<FormOptions>} */
 const ENTITY = {
   usual: ['name', 'policies', 'metadata'],
   required: ['name'],
   omit: ['id', 'disabled'],
-  fields: t.entityFields,
+  design: 'entity',
 };
 
 export async function newEntity() {
@@ -76,21 +80,32 @@ export async function newEntity() {
 /** @param {import('./identity.js').Entity} entity */
 export const editEntity = (entity) => edit(nameOf(entity), { ...ENTITY, path: `identity/entity/id/${entity.id}` });
 
-/** @param {{ id?: string, type: string }} group @param {Directory} directory */
-const groupForm = ({ id, type }, { entities, groups }) => ({
+/** @param {{ id?: string, type: string }} group @param {Directory} directory @returns {Partial<FormOptions>} */
+const groupForm = ({ id, type }, directory) => ({
+  design: 'group',
   usual: ['name', 'policies', 'member_entity_ids', 'member_group_ids'],
   required: ['name'],
   omit: ['id', 'type', ...(type === 'external' ? ['member_entity_ids', 'member_group_ids'] : [])],
   fields: {
-    ...t.groupFields,
-    member_entity_ids: pickedFrom(entities),
-    member_group_ids: pickedFrom(groups?.filter((group) => group.id !== id)),
+    member_entity_ids: pickedFrom(possibleMembers(directory)),
+    member_group_ids: pickedFrom(directory.groups?.filter((group) => group.id !== id)),
   },
 });
 
+/** @param {string} id empty for a new group @param {Record<string, any>} changes */
+async function confirmGroup(id, changes) {
+  const { policies, member_entity_ids, member_group_ids } = changes;
+  const concernsAccess = member_entity_ids || member_group_ids || (id && policies);
+  if (concernsAccess && !(await confirmConsequences({ group_id: id, policies, member_entity_ids, member_group_ids })))
+    return false;
+  return confirmOwned([{ path: `identity/group/${id ? `id/${id}` : `name/${changes.name}`}`, body: changes }]);
+}
+
 /** @param {'internal' | 'external'} type @param {Directory} directory */
 export async function newGroup(type, directory) {
-  const check = unusedName('identity/group/id', 'name', t.groupExists);
+  const isUnused = unusedName('identity/group/id', 'name', t.groupExists);
+  /** @type {FormOptions['check']} */
+  const check = async (changes) => (await isUnused(changes)) && confirmGroup('', changes);
   const options = { ...groupForm({ type }, directory), path: 'identity/group', isNew: true, label: t.create };
   const result = await formDialog(t.newGroup[type], { ...options, preset: { type }, check }, t.aboutGroup[type]);
   if (result) await changed(t.saved(result.answer.data.name), `access/people/group/${result.answer.data.id}`);
@@ -98,4 +113,8 @@ export async function newGroup(type, directory) {
 
 /** @param {import('./identity.js').WholeGroup} group @param {Directory} directory */
 export const editGroup = (group, directory) =>
-  edit(group.name, { ...groupForm(group, directory), path: `identity/group/id/${group.id}` });
+  edit(group.name, {
+    ...groupForm(group, directory),
+    path: `identity/group/id/${group.id}`,
+    check: (changes) => confirmGroup(group.id, changes),
+  });

@@ -14,7 +14,7 @@ import { FieldError } from '../forms/values.js';
 import { badges } from '../page.js';
 import { filteredTable } from '../policies/holders.js';
 import { message } from '../states.js';
-import { listIfAllowed, pickedFrom, resolved } from './directory.js';
+import { everybody, loadDirectory, pickedFrom, resolved } from './directory.js';
 import { changed, discard, edit } from './editing.js';
 import { loadEnrolments } from './enrolment.js';
 import { listWithInfo, nameOf } from './identity.js';
@@ -60,7 +60,7 @@ async function confirmLockout(rule) {
     [rule.auth_method_accessors, rule.auth_method_types, rule.identity_group_ids].flat().length > 0;
   if (!coversNewcomers && rule.identity_entity_ids.length === 0)
     throw new FieldError('auth_method_accessors', t.needsSubject);
-  const victims = await victimsOf(rule, await listIfAllowed('identity/entity/id'), await loadEnrolments());
+  const victims = await victimsOf(rule, everybody(await loadDirectory()), await loadEnrolments());
   const isHarmless = victims?.length === 0;
   if (isHarmless && !coversNewcomers) return true;
   const names = (victims ?? []).map(nameOf);
@@ -71,7 +71,7 @@ async function confirmLockout(rule) {
     text: h(
       'div',
       { class: 'stack' },
-      victims?.some(({ id }) => id === person.peek()?.entity) && message('error', t.yourself),
+      victims?.some(({ id }) => id && id === person.peek()?.entity) && message('error', t.yourself),
       !victims && h('p', null, t.cannotTell),
       names.length > 0 && [h('p', null, t.lockHint), badges(names.slice(0, MOST_NAMED))],
       names.length > MOST_NAMED && h('p', null, t.andMore(names.length - MOST_NAMED)),
@@ -85,14 +85,15 @@ function formWith({ methods, mounts, groups, entities }) {
   const logins = mounts?.filter(({ type }) => type !== 'token');
   const types = logins && [...new Set(logins.map(({ type }) => type))].map((type) => ({ id: type, name: type }));
   return {
-    usual: Object.keys(EMPTY),
+    design: /** @type {const} */ ('mfaEnforcement'),
+    usual: Object.keys(EMPTY).filter((name) => name !== 'auth_method_types'),
     required: ['mfa_method_ids'],
     fields: {
-      mfa_method_ids: pickedFrom(methods, t.help.methods),
-      auth_method_accessors: pickedFrom(logins, t.help.mounts),
-      identity_group_ids: pickedFrom(groups, t.help.groups),
-      identity_entity_ids: pickedFrom(entities, t.help.entities),
-      auth_method_types: pickedFrom(types, t.help.types),
+      mfa_method_ids: pickedFrom(methods),
+      auth_method_accessors: pickedFrom(logins),
+      identity_group_ids: pickedFrom(groups),
+      identity_entity_ids: pickedFrom(entities),
+      auth_method_types: pickedFrom(types),
     },
   };
 }
@@ -143,7 +144,7 @@ export function enforcementTable(rows, names, enrolments) {
   ];
   const count = (/** @type {Rule} */ rule, /** @type {Enrolments} */ known) =>
     loaded(
-      () => victimsOf(rule, names.entities, known),
+      () => victimsOf(rule, everybody(names), known),
       (victims) =>
         victims
           ? h(

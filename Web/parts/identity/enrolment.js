@@ -3,6 +3,7 @@
 import { write } from '../../lib/api.js';
 import { h, listen } from '../../lib/dom.js';
 import { readIfAllowed } from '../../lib/rights.js';
+import { refresh } from '../../lib/router.js';
 import { identity } from '../../texts/identity.js';
 import { confirm } from '../confirm.js';
 import { openDialog } from '../dialog.js';
@@ -10,7 +11,7 @@ import { button } from '../fields.js';
 import { message } from '../states.js';
 import { toast } from '../toast.js';
 import { valueRow } from '../value-row.js';
-import { listIfAllowed } from './directory.js';
+import { listIfAllowed, withEntity } from './directory.js';
 import { nameOf } from './identity.js';
 
 /** @typedef {{ id: string, name: string, type: string, issuer?: string }} Method */
@@ -98,6 +99,10 @@ export function enrolmentState(entity, method, enrolments, can) {
     await write(`${TOTP}/admin-destroy`, { method_id: method.id, entity_id: entity.id });
     toast(t.wasReset(name));
   };
+  const begin = async () => {
+    await enrol(method.id, await withEntity(entity));
+    if (!entity.id) refresh();
+  };
   const action = (/** @type {string} */ label, /** @type {() => Promise<void>} */ change) =>
     button(label, () => change().finally(async () => (enrolments.value = await loadEnrolments())), {
       kind: 'link',
@@ -107,7 +112,7 @@ export function enrolmentState(entity, method, enrolments, can) {
     const isEnrolled = enrolments.value?.[method.id]?.has(entity.id);
     return [
       enrolmentBadge(isEnrolled),
-      can.enrol && isEnrolled !== true && action(t.enrol, () => enrol(method.id, entity)),
+      can.enrol && isEnrolled !== true && action(t.enrol, begin),
       can.reset && isEnrolled !== false && action(t.reset, reset),
     ];
   });

@@ -4,7 +4,10 @@ import { request } from '../../lib/api.js';
 import { texts } from '../../texts.js';
 
 /** @typedef {{ id: string, name: string, mount_accessor: string, mount_path: string, mount_type: string }} Alias */
-/** @typedef {{ id: string, name: string, aliases?: Alias[] }} Entity As a list has it. */
+/**
+ * @typedef {{ id: string, name: string, person?: string, disabled?: boolean, isAbove?: boolean, aliases?: Alias[] }}
+ *   Entity As a list has it.
+ */
 /** @typedef {{ id: string, name: string, num_member_entities: number, alias?: Alias }} Group As a list has it. */
 /**
  * @typedef {{ id: string, name: string, policies: string[] | null, metadata: Record<string, string> | null,
@@ -20,10 +23,11 @@ import { texts } from '../../texts.js';
  */
 
 /**
- * A name that Coffer made up says nothing, so the name at the login stands for it.
- * @param {{ name: string, aliases?: Alias[] | null }} entity
+ * Only lists have the server's name for the person. Without it, the name at the login stands for a generated one.
+ * @param {{ name: string, person?: string, aliases?: Alias[] | null }} entity
  */
-export const nameOf = ({ name, aliases }) => (/^entity_[0-9a-f]{8}$/.test(name) && aliases?.[0]?.name) || name;
+export const nameOf = ({ name, person, aliases }) =>
+  person || (/^entity_[0-9a-f]{8}$/.test(name) && aliases?.[0]?.name) || name;
 
 /** The auth method of an alias; its accessor if it is disabled. @param {Alias} alias */
 export const methodOf = ({ mount_path: path, mount_accessor: accessor }) =>
@@ -50,7 +54,7 @@ export function choicesOf(items) {
   return items.map((item) => {
     const name = nameOf(item);
     // Somebody can choose a name that looks like the label of another person.
-    const isClear = counts.get(name) === 1 && !/[0-9a-f]{8}\)$/.test(name);
+    const isClear = counts.get(name) === 1 && !/[ (][0-9a-f]{8}\)$/.test(name);
     return [
       item.id,
       isClear ? name : `${name} (${[...(item.aliases ?? []).map(methodOf), item.id.slice(0, 8)].join(' ')})`,
@@ -63,10 +67,12 @@ export function choicesOf(items) {
  * @template {Entity} T
  * @param {string} path
  * @param {AbortSignal} [signal]
+ * @param {string} [namespace] instead of the page's
  * @returns {Promise<T[]>}
  */
-export async function listWithInfo(path, signal) {
-  const { data } = await request('LIST', path, { signal, accept: [404] });
+export async function listWithInfo(path, signal, namespace) {
+  const query = { detailed: path === 'identity/entity/id' ? 'true' : undefined };
+  const { data } = await request('LIST', path, { signal, query, namespace, accept: [404] });
   return sortedByName((data?.keys ?? []).map((/** @type {string} */ id) => ({ id, name: id, ...data.key_info?.[id] })));
 }
 

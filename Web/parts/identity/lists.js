@@ -42,6 +42,10 @@ export const sectionWith = (title, actions, ...children) =>
     children,
   );
 
+/** @param {Entity} entity */
+const stateOf = ({ id, disabled }) =>
+  disabled ? h('span', { class: 'badge warning' }, t.disabled) : !id && h('span', { class: 'badge' }, t.neverLoggedIn);
+
 /** @param {Entity[]} rows @param {Child} none @param {import('../table.js').Column<Entity>[]} [more] */
 export const entityTable = (rows, none, more = []) =>
   rows.length === 0
@@ -49,11 +53,18 @@ export const entityTable = (rows, none, more = []) =>
     : filteredTable(
         rows,
         [
-          { label: t.name, sort: nameOf, content: (entity) => withTile(icon('person'), entityLink(entity)) },
+          {
+            label: t.name,
+            sort: nameOf,
+            content: (entity) => withTile(icon('person'), entityLink(entity), ' ', stateOf(entity)),
+          },
           { label: identity.aliases.title, content: ({ aliases = [] }) => badges(aliases.map(aliasText)) },
           ...more,
         ],
-        { label: t.filter, textsOf: ({ id, name, aliases = [] }) => [id, name, ...aliases.map(aliasText)] },
+        {
+          label: t.filter,
+          textsOf: ({ id, name, person, aliases = [] }) => [id, name, person, ...aliases.map(aliasText)],
+        },
       );
 
 /** @param {string[] | null} ids @param {import('./directory.js').Directory} directory */

@@ -28,5 +28,7 @@ export async function lockedOut(rule, entities, enrolments, readGroup) {
   const enrolled = new Set(rule.mfa_method_ids.flatMap((id) => [...(enrolments[id] ?? [])]));
   const isCovered = (/** @type {import('./identity.js').Alias} */ alias) =>
     rule.auth_method_accessors.includes(alias.mount_accessor) || rule.auth_method_types.includes(alias.mount_type);
-  return entities.filter(({ id, aliases }) => !enrolled.has(id) && (named.has(id) || aliases?.some(isCovered)));
+  return entities.filter(
+    ({ id, aliases, disabled }) => !disabled && !enrolled.has(id) && (named.has(id) || aliases?.some(isCovered)),
+  );
 }

@@ -17,8 +17,8 @@ import { copyable } from './lists.js';
 /**
  * @typedef {{ accessor: string, display_name: string, policies: string[], identity_policies?: string[], creation_time:
  *   number, expire_time: string | null, path: string, num_uses: number, entity_id: string, renewable?: boolean, orphan:
- *   boolean, period?: number, explicit_max_ttl: number, bound_cidrs?: string[], meta: Record<string, string> | null }}
- *   Token
+ *   boolean, period?: number, explicit_max_ttl: number, bound_cidrs?: string[], meta: Record<string, string> | null,
+ *   person?: string }} Token
  */
 
 const t = identity.tokens;
@@ -110,7 +110,11 @@ export const showToken = (token) =>
         [t.uses, token.num_uses || t.unlimited],
         [t.addresses, token.bound_cidrs && badges(token.bound_cidrs)],
         [identity.people.metadata, token.meta && badges(metadataOf(token))],
-        [t.entity, token.entity_id && h('a', { href: href(`access/people/${token.entity_id}`) }, token.entity_id)],
+        [
+          t.entity,
+          token.entity_id &&
+            h('a', { href: href(`access/people/${token.entity_id}`) }, token.person ?? token.entity_id),
+        ],
         [t.accessor, copyable(token.accessor, t.accessor)],
       ]),
       h(

@@ -11,10 +11,11 @@ import { button, check, linkButton, select } from '../fields.js';
 import { filterBox } from '../filter.js';
 import { empty, failure, message } from '../states.js';
 import { table } from '../table.js';
+import { exactTime } from '../time.js';
 import { stateBadge, textColumn } from './inventory-table.js';
 
 /**
- * @typedef {Record<'time' | 'request_id' | 'operation' | 'path' | 'display_name' | 'entity_id' | 'remote_address',
+ * @typedef {Record<'time' | 'request_id' | 'operation' | 'path' | 'person' | 'entity_id' | 'remote_address',
  *   string> & { denied: boolean, failed: boolean }} Entry
  */
 /**
@@ -35,6 +36,7 @@ const ROUTINE = [
   'auth/token/renew-self',
   'sys/internal/specs/openapi',
   'sys/policies/check',
+  'sys/control-group/requests',
   'sys/ha-status',
   'sys/key-status',
   'sys/kubernetes/status',
@@ -167,14 +169,11 @@ const joined = (newer, older) => ({
   skipped_lines: newer.skipped_lines + older.skipped_lines,
 });
 
-/** @param {string} moment */
-const exact = (moment) => new Date(moment).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
-
 /** @param {Found} found @param {number} shownCount */
 const coverage = ({ entries, device, node, since, next, filtered, skipped_lines: skipped }, shownCount) =>
   [
     t.source(device, node),
-    since && t.since(exact(since)),
+    since && t.since(exactTime(since)),
     !next && t.rotated,
     t.otherNodes,
     filtered && t.filtered,
@@ -203,12 +202,12 @@ const columns = (can) => [
   {
     label: t.time,
     sort: ({ time }) => Date.parse(time),
-    content: ({ time }) => h('time', { datetime: time }, exact(time)),
+    content: ({ time }) => h('time', { datetime: time }, exactTime(time)),
   },
   {
     label: t.who,
-    sort: (entry) => entry.display_name,
-    content: ({ display_name: name, entity_id: id }) =>
+    sort: (entry) => entry.person,
+    content: ({ person: name, entity_id: id }) =>
       id && can.people ? h('a', { href: href(`access/people/${id}`) }, name || id) : name || '–',
   },
   textColumn(t.operation, (entry) => entry.operation),

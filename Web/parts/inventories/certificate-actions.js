@@ -11,6 +11,7 @@ import { openDialog } from '../dialog.js';
 import { download } from '../download.js';
 import { button } from '../fields.js';
 import { badges, facts } from '../page.js';
+import { exactTime } from '../time.js';
 import { stateBadge } from './inventory-table.js';
 
 const t = inventories.certificates;
@@ -38,7 +39,7 @@ export async function showCertificate(one) {
   const { data } = await read(
     one.mount + (one.issuer_id ? `issuer/${one.issuer_id}/json` : `cert/${one.serial_number}`),
   );
-  const exact = (/** @type {string | null} */ moment) => moment && new Date(moment).toLocaleString();
+  const exact = (/** @type {string | null} */ moment) => moment && exactTime(moment);
   void openDialog(one.name, (close) => [
     facts([
       [inventories.state, stateBadge(one.state)],

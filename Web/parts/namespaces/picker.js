@@ -1,6 +1,7 @@
 // Names the present namespace in the top bar, and leads to others. A server without namespaces shows nothing.
 
 import { read } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
 import { href, namespace } from '../../lib/paths.js';
 import { person } from '../../lib/session.js';
 import { signal } from '../../lib/signals.js';
@@ -42,5 +43,8 @@ export function namespacePicker() {
   // The first view needs the connections more.
   if (!namespace) setTimeout(() => usableChildren().catch(() => {}), 200);
   const label = namespace || t.root;
-  return () => isShown.value && menu({ name: t.current(label), label, icon: 'cube', kind: 'namespace', items });
+  // The root token's account menu reads "root", too.
+  const shown = () => [h('span', { class: 'only-wide muted' }, `${t.label}: `), label];
+  return () =>
+    isShown.value && menu({ name: t.current(label), label: shown(), icon: 'cube', kind: 'namespace', items });
 }

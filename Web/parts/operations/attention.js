@@ -3,6 +3,7 @@
 import { read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
+import { href } from '../../lib/paths.js';
 import { readIfAllowed, rights } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
 import { operations } from '../../texts/operations.js';
@@ -11,6 +12,7 @@ import { button, errorText, linkButton } from '../fields.js';
 import { message } from '../states.js';
 import { time } from '../time.js';
 import { toast } from '../toast.js';
+import { acceptanceButton, acceptanceNote } from './acceptance.js';
 import { loaded } from './loaded.js';
 import { problemsOf } from './problems.js';
 
@@ -40,12 +42,12 @@ async function askDoctor(quick, signal) {
 }
 
 /** @param {import('./cluster.js').Cluster} cluster @param {boolean} isQuick @param {AbortSignal} signal */
-async function examine(cluster, isQuick, signal) {
+export async function examine(cluster, isQuick, signal) {
   const [{ findings, gaps }, seals, users, can] = await Promise.all([
     askDoctor(isQuick, signal),
     read('sys/seal-backend-status', { signal }),
     readIfAllowed('sys/locked-users', signal),
-    rights({ unlock: ['sys/locked-users/accessor/unlock/name', 'update'] }),
+    rights({ unlock: ['sys/locked-users/accessor/unlock/name', 'update'], accept: ['sys/problems/accept', 'sudo'] }),
   ]);
   /** @type {{ name: string, healthy: boolean, disabled: boolean }[]} */
   const backends = seals.body.backends ?? [];
@@ -56,47 +58,73 @@ async function examine(cluster, isQuick, signal) {
     failingSeals: backends.filter(({ healthy, disabled }) => !healthy && !disabled).map(({ name }) => name),
     locked: namespaces.flatMap((namespace) => namespace.mount_accessors),
   });
-  return { problems, gaps, canUnlock: can.unlock };
+  return { problems, gaps, can };
 }
 
-/**
- * @param {import('./cluster.js').Cluster} cluster
- * @param {{ isQuick: boolean }} options without the checks that read each certificate or token
- */
-export const attention = (cluster, { isQuick }) =>
+/** @typedef {Awaited<ReturnType<typeof examine>>} Examination */
+/** @typedef {import('./problems.js').Problem} Problem */
+
+/** @param {Examination} examination @param {string} fine for a list without problems */
+export function attention({ problems, gaps, can }, fine) {
+  const [open, accepted] = [problems.filter((one) => !one.accepted), problems.filter((one) => one.accepted)];
+  const list = (/** @type {Problem[]} */ some) =>
+    h(
+      'ul',
+      { class: 'card findings' },
+      some.map((one) => drawProblem(one, can)),
+    );
+  const fold = (/** @type {string} */ title, /** @type {import('../../lib/dom.js').Child} */ content) =>
+    h('details', { class: 'fold' }, h('summary', null, title), content);
+  return [
+    open.every(({ kind }) => kind === 'info') &&
+      (gaps.length ? message('info', t.partly) : message('good', accepted.length ? t.allAccepted : fine)),
+    open.length > 0 && list(open),
+    accepted.length > 0 && fold(t.accepted(accepted.length), list(accepted)),
+    gaps.length > 0 &&
+      fold(
+        t.gaps,
+        gaps.map((gap) => h('p', { class: 'muted' }, gap)),
+      ),
+  ];
+}
+
+/** What only the slow checks find. Home has the rest. @param {import('./cluster.js').Cluster} cluster */
+export const furtherChecks = (cluster) =>
   loaded(
-    (signal) => examine(cluster, isQuick, signal),
-    ({ problems, gaps, canUnlock }) => [
-      problems.length
-        ? h('ul', { class: 'card findings' }, ...problems.map((problem) => drawProblem(problem, canUnlock)))
-        : gaps.length
-          ? message('info', t.partly)
-          : message('good', isQuick ? t.quickFine : t.fine),
-      gaps.length > 0 &&
-        h(
-          'details',
-          { class: 'fold' },
-          h('summary', null, t.gaps),
-          ...gaps.map((gap) => h('p', { class: 'muted' }, gap)),
-        ),
-    ],
+    (signal) => Promise.all([examine(cluster, true, signal), examine(cluster, false, signal)]),
+    ([quick, full]) => {
+      const key = (/** @type {Problem} */ { id, title, lines }) => id ?? JSON.stringify([title, lines]);
+      const problems = full.problems.filter((problem) => !quick.problems.map(key).includes(key(problem)));
+      const count = quick.problems.filter(({ kind }) => kind !== 'info').length;
+      return [
+        count > 0 && message('warning', h('a', { href: href('home') }, t.onHome(count))),
+        attention({ ...full, problems }, quick.problems.length ? t.furtherFine : t.fine),
+      ];
+    },
     message('info', t.checking),
   );
 
 /** @param {string} line */
 const drawLine = (line) => h('div', { class: 'muted' }, line);
 
-/** @param {import('./problems.js').Problem} problem @param {boolean} canUnlock */
-const drawProblem = ({ kind, title, id, lines, since, command: next, remedy, locked }, canUnlock) =>
-  h(
+/** Only a failure is bold and has a full button. @param {Problem} problem @param {Examination['can']} can */
+function drawProblem(problem, can) {
+  const { kind, title, id, lines, since, command: next, remedy, locked, accepted } = problem;
+  return h(
     'li',
     { 'data-kind': kind },
     icon(kind === 'info' ? 'info' : 'warning'),
     h(
       'div',
       null,
-      h('div', null, kind === 'error' && [h('span', { class: 'badge error' }, t.urgent), ' '], h('b', null, title)),
-      id && h('div', { class: 'muted' }, h('code', null, id)),
+      h(
+        'div',
+        null,
+        kind === 'error' ? [h('span', { class: 'badge error' }, t.urgent), ' ', h('b', null, title)] : title,
+      ),
+      accepted && acceptanceNote(accepted),
+      // Notifications name these IDs. A fingerprint tells people nothing.
+      id && !id.startsWith('warning:') && h('div', { class: 'muted' }, h('code', null, id)),
       since && h('div', { class: 'muted' }, t.began, ' ', time(since)),
       lines.slice(0, OPEN_LINES).map(drawLine),
       lines.length > OPEN_LINES &&
@@ -107,10 +135,14 @@ const drawProblem = ({ kind, title, id, lines, since, command: next, remedy, loc
           lines.slice(OPEN_LINES).map(drawLine),
         ),
       next && command(next, t.command),
-      canUnlock && locked && h('div', { class: 'row' }, locked.map(unlockButtons)),
+      can.unlock && locked && h('div', { class: 'row' }, locked.map(unlockButtons)),
     ),
-    remedy && remedy.href !== location.pathname && linkButton(remedy.label, remedy.href),
+    remedy &&
+      remedy.href !== location.pathname &&
+      linkButton(remedy.label, remedy.href, { kind: kind === 'error' ? '' : 'link' }),
+    can.accept && acceptanceButton(problem),
   );
+}
 
 /** @param {LockedUsers} mount */
 const unlockButtons = ({ mount_accessor: accessor, alias_identifiers: names }) =>

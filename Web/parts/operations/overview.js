@@ -9,8 +9,9 @@ import { operations } from '../../texts/operations.js';
 import { allowedAreas } from '../frame/areas.js';
 import { mounts, plainType } from '../mounts/mounts.js';
 import { section } from '../page.js';
+import { message } from '../states.js';
 import { ago } from '../time.js';
-import { attention } from './attention.js';
+import { attention, examine } from './attention.js';
 import { readCluster } from './cluster.js';
 import { readStatus } from './kubernetes.js';
 import { loaded } from './loaded.js';
@@ -139,14 +140,23 @@ export async function overview(signal) {
     [t.nodes, 'pulse', 'operations/health', async () => ofNodes(cluster)],
     [t.snapshot, 'database', 'operations/snapshots', (signal) => ofSnapshots(cluster, signal)],
     [t.certificates, 'certificate', 'inventory/certificates', ofCertificates],
-    [t.secrets, 'clock', 'operations/overdue', ofSecrets],
+    [t.secrets, 'clock', 'inventory/old-secrets', ofSecrets],
     [t.kubernetes, 'cube', 'inventory/kubernetes', (signal) => ofKubernetes(usesKubernetes, signal)],
   ];
   const isOperator = can.doctor || pages.includes('operations/health');
   const cards = all.filter(([, , path]) => pages.includes(path));
+  /** A card would repeat a problem that leads to the same page. @param {import('./attention.js').Examination} [found] */
+  const drawBoth = (found) => {
+    const others = cards.filter(([, , path]) => !found?.problems.some(({ remedy }) => remedy?.href === href(path)));
+    return [
+      found && section(operations.attention.title, attention(found, operations.attention.quickFine)),
+      others.length > 0 && section(t.overview, h('div', { class: 'cards overviews' }, others.map(drawCard))),
+    ];
+  };
   return () => [
-    isOperator && section(operations.attention.title, attention(cluster, { isQuick: true })),
-    cards.length > 0 && section(t.overview, h('div', { class: 'cards overviews' }, cards.map(drawCard))),
+    isOperator
+      ? loaded((signal) => examine(cluster, true, signal), drawBoth, message('info', operations.attention.checking))
+      : drawBoth(),
     isFresh && pages.includes('setup/guides') && drawGuides(),
   ];
 }

@@ -2,13 +2,15 @@
 
 import { href } from '../../lib/paths.js';
 import { operations } from '../../texts/operations.js';
+import { capitalised } from '../fields.js';
 import { pageAt } from './cluster.js';
 
 const t = operations.problems;
 
 /**
  * @typedef {{ check: string, result: string, message: string, advice: string, mount?: string, details?: string[],
- *   id?: string, since?: string }} Finding of `sys/doctor`
+ *   id?: string, since?: string, policy?: string, accepted?: Acceptance }} Finding of `sys/doctor`
+ * @typedef {{ by: string, reason: string, until: string }} Acceptance
  * @typedef {{ mount_accessor: string, alias_identifiers: string[] }} LockedUsers
  */
 /**
@@ -16,6 +18,7 @@ const t = operations.problems;
  * @property {'error' | 'warning' | 'info'} kind
  * @property {string} title
  * @property {string} [id] in the server's list
+ * @property {Acceptance} [accepted]
  * @property {string[]} lines
  * @property {string | null} [since]
  * @property {string} [command] only where no page helps
@@ -29,7 +32,7 @@ const KINDS = { failure: 'error', warning: 'warning', info: 'info' };
 /** @type {Record<string, string>} */
 const PAGES_OF_CHECKS = {
   audit: 'operations/audit',
-  leases: 'access/leases',
+  leases: 'inventory/leases',
   policies: 'access/policies',
   snapshots: 'operations/snapshots',
   token: 'access/logins',
@@ -38,12 +41,9 @@ const PAGES_OF_CHECKS = {
 
 /** @type {Record<string, string>} */
 const PAGES_OF_COMMANDS = {
-  'coffer kv stale': 'operations/overdue',
+  'coffer kv stale': 'inventory/old-secrets',
   'coffer read MOUNT/issuers/expiring': 'inventory/certificates',
 };
-
-/** @param {string} text */
-const capitalised = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
 /** @param {string} path */
 const remedyAt = (path) => ({ label: t.remedies[path], href: href(path) });
@@ -63,14 +63,18 @@ function ofWarning(warning) {
 }
 
 /** @param {Finding} finding @returns {Problem} */
-function ofFinding({ check, result, message, advice, mount, details = [] }) {
+function ofFinding({ check, result, message, advice, mount, policy, details = [] }) {
   const kind = KINDS[result];
   if (mount) {
     const path = mount.startsWith('auth/') ? `access/logins/${mount.slice('auth/'.length)}` : `setup/engines/${mount}`;
     const title = details.length ? t.authority(check, kind === 'error') : `${check}: ${message}`;
-    return { kind, title, lines: [...new Set(details)], remedy: { label: t.open(check), href: href(path) } };
+    const remedy = {
+      label: t.open(policy ? t.policy(policy) : check),
+      href: href(policy ? `access/policies/${policy}` : path),
+    };
+    return { kind, title, lines: [...new Set(details)], remedy };
   }
-  if (check === 'status') return ofWarning(message);
+  if (check === 'status') return { ...ofWarning(message), kind };
   const path = PAGES_OF_CHECKS[check];
   const isReplacedByPage = path && check !== 'tokens' && /^(coffer |docs\/)/.test(advice);
   const isLiteral = /^(coffer |journalctl |systemctl |ch(mod|own) |\S*[/_=.])/.test(advice);
@@ -98,11 +102,24 @@ function ofNode({ name, state, since, address }) {
  */
 export function problemsOf({ seal, nodes }, { findings, failingSeals = [], locked = [] }) {
   const found = nodes.flatMap(ofNode);
-  const namesNodes = found.length > 0;
+  const ill = nodes.filter((node) => ofNode(node).length > 0);
+  // The rows for nodes and seals say the same, with a better remedy.
+  const covered = [
+    ...ill.flatMap(({ name, state }) => [
+      `node_unhealthy:${name}`,
+      state === 'unreachable' ? 'peer_unreachable' : state,
+    ]),
+    ...(failingSeals.length ? ['seal_failing'] : []),
+  ];
   for (const finding of findings ?? []) {
-    // That finding has all unhealthy nodes in one line, without their states.
-    const isKnown = namesNodes && finding.check === 'cluster' && finding.result === 'failure' && !finding.mount && !finding.id;
-    if (KINDS[finding.result] && !isKnown) found.push({ ...ofFinding(finding), id: finding.id, since: finding.since });
+    const { id, since, accepted, check, result, mount } = finding;
+    const isKnown = id ? covered.includes(id) : ill.length > 0 && check === 'cluster' && result === 'failure' && !mount;
+    if (!KINDS[result] || isKnown) continue;
+    const problem = { ...ofFinding(finding), id, since, accepted };
+    // Several nodes can have the same problem.
+    const same = id && found.find((one) => one.id === id && one.kind === problem.kind);
+    if (same) same.lines.push(problem.title);
+    else found.push(problem);
   }
   if (!findings) {
     found.push(...(seal.warnings ?? []).map(ofWarning));
@@ -110,7 +127,7 @@ export function problemsOf({ seal, nodes }, { findings, failingSeals = [], locke
   }
   for (const name of failingSeals)
     found.push({ kind: 'error', title: t.seal(name), lines: [t.sealText], remedy: remedyAt('operations/seals') });
-  if (seal.storage_type === 'inmem') found.push({ kind: 'warning', title: t.devServer, lines: [t.devServerText] });
+  if (seal.storage_type === 'inmem') found.push({ kind: 'info', title: t.devServer, lines: [t.devServerText] });
   const lockedCount = locked.flatMap((mount) => mount.alias_identifiers).length;
   if (lockedCount) found.push({ kind: 'info', title: t.locked(lockedCount), lines: [t.lockedText], locked });
   return Object.values(KINDS).flatMap((kind) => found.filter((problem) => problem.kind === kind));

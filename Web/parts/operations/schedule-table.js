@@ -5,10 +5,13 @@ import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { refresh } from '../../lib/router.js';
 import { signal, untracked } from '../../lib/signals.js';
+import { designs } from '../../texts/designs.js';
 import { operations } from '../../texts/operations.js';
+import { radios } from '../choices.js';
 import { confirm } from '../confirm.js';
 import { openDialog } from '../dialog.js';
-import { button, field, select } from '../fields.js';
+import { button } from '../fields.js';
+import { confirmOwned } from '../ownership/owners.js';
 import { empty } from '../states.js';
 import { table } from '../table.js';
 import { duration, time } from '../time.js';
@@ -35,46 +38,50 @@ const STORAGE_FIELDS = {
   'azure-blob': ['azure_container_name', 'path_prefix', 'azure_account_name', 'azure_account_key'],
 };
 
+/** Their names begin with that of their cloud. @param {string} type */
+const ofOtherStorages = (type) =>
+  Object.keys(designs.snapshots).filter(
+    (name) => /^(aws|google|azure)_/.test(name) && !type.startsWith(name.split('_')[0]),
+  );
+
 /** @param {Schedule} [schedule] none for a new one */
 export async function editSchedule(schedule) {
   const { objectForm } = await import('../forms/object-form.js');
   const storage = signal(schedule?.settings?.storage_type ?? 'local');
-  void openDialog(schedule ? t.edit(schedule.name) : t.add, (close) => {
-    const formFor = (/** @type {string} */ type) =>
-      objectForm({
-        path: SCHEDULES + (schedule?.name ?? '{name}'),
-        isNew: !schedule,
-        usual: ['interval', 'schedule', 'retain', ...(STORAGE_FIELDS[type] ?? [])],
-        required: STORAGE_FIELDS[type]?.slice(0, 1),
-        preset: schedule ? {} : { storage_type: type, interval: '6h', retain: 28 },
-        fields: {
-          path_prefix: { label: t.folder },
-          retain: { label: t.retain, help: t.retainHelp },
-          schedule: { label: t.cron, help: t.cronHelp },
+  void openDialog(
+    schedule ? t.edit(schedule.name) : t.add,
+    (close) => {
+      const formFor = (/** @type {string} */ type) =>
+        objectForm({
+          path: SCHEDULES + (schedule?.name ?? '{name}'),
+          isNew: !schedule,
+          usual: ['interval', 'retain', ...(STORAGE_FIELDS[type] ?? [])],
+          required: STORAGE_FIELDS[type]?.slice(0, 1),
+          preset: schedule ? {} : { storage_type: type, interval: '6h', retain: 28 },
+          omit: ['storage_type', ...ofOtherStorages(type)],
+          cancel: () => close(),
+          saved: () => {
+            close();
+            refresh();
+            toast(t.saved);
+          },
+        });
+      return [
+        !schedule && radios(t.storage, Object.entries(t.storages), storage),
+        () => {
+          const type = storage.value;
+          return untracked(() => formFor(type));
         },
-        omit: ['storage_type'],
-        cancel: () => close(),
-        saved: () => {
-          close();
-          refresh();
-          toast(t.saved);
-        },
-      });
-    const choice = select(Object.entries(t.storages));
-    choice.addEventListener('change', () => (storage.value = choice.value));
-    return [
-      !schedule && field(t.storage, { control: choice }),
-      () => {
-        const type = storage.value;
-        return untracked(() => formFor(type));
-      },
-    ];
-  });
+      ];
+    },
+    { kind: 'wide' },
+  );
 }
 
 /** @param {Schedule} schedule */
 async function deleteSchedule({ name }) {
   if (!(await confirm({ title: t.remove(name), text: t.removeText, action: t.removeAction }))) return;
+  if (!(await confirmOwned([{ path: SCHEDULES + name, body: null }]))) return;
   await remove(SCHEDULES + name);
   refresh();
   toast(t.removed);

@@ -8,7 +8,8 @@ import { texts } from '../../texts.js';
 import { access } from '../../texts/access.js';
 import { openDialog } from '../dialog.js';
 import { button, field, form, select } from '../fields.js';
-import { readPolicy, replacePolicy, writePolicy } from './policy-editor.js';
+import { requireConsent } from '../ownership/owners.js';
+import { readPolicy, replacePolicy } from './policy-editor.js';
 import { concerned, holdersPath } from './policy-holders.js';
 import { review } from './review.js';
 import { isJSON, withRule } from './rule-text.js';
@@ -52,7 +53,8 @@ export async function addRule(rule, known, after) {
             if (before === null) throw new Error(texts.changedMeanwhile(name));
             if (isJSON(before)) throw new Error(t.isJSON);
             const extended = withRule(before, rule);
-            await writePolicy(name, extended);
+            await requireConsent([{ path: `sys/policies/acl/${name}`, body: { policy: extended } }]);
+            await replacePolicy(name, before, extended);
             close();
             await after?.();
             toast(access.policies.saved(name), async () => {

@@ -17,13 +17,14 @@ import { table } from '../table.js';
  * @property {Kind} kind
  * @property {boolean} [hidden]
  * @property {string} [name]
+ * @property {string} [person] what people call an entity
  * @property {string} [id]
  * @property {string} [path]
  * @property {string} [namespace] if it is above the page's
  * @property {string} [mount]
  * @property {string} [mount_type]
  * @property {{ type?: string, disabled?: boolean, issue_time?: string, expire_time?: string | null,
- *   login_names?: string[] }} [details] Roles have their bounds here.
+ *   entity_id?: string, created_by?: string, requester_groups?: string[] }} [details] Roles have their bounds here.
  */
 /** @typedef {{ sources: Holder[], more_sources: number, direct?: boolean, namespace?: string }} Sourced */
 
@@ -68,7 +69,7 @@ export const qualifiedBadges = (policies) =>
   );
 
 /** @param {Holder} holder */
-function nameOf({ kind, hidden, name = '', id, path = '', mount, namespace = present }) {
+function nameOf({ kind, hidden, name: own = '', person: name = own, id, path = '', mount, namespace = present }) {
   if (hidden) return h('i', null, t.hidden);
   if (namespace !== present) return foreignName(name, namespace);
   if (kind === 'entity') return linkIfReadable(name, path, `access/people/${id}`);
@@ -80,9 +81,22 @@ function nameOf({ kind, hidden, name = '', id, path = '', mount, namespace = pre
 const kindOf = ({ kind, details }) => (details?.type === 'external' ? t.externalGroup : t.kinds[kind]);
 
 /** @param {Holder} holder */
-function placeOf({ kind, mount, details }) {
-  if (details?.login_names?.length) return t.logsInAs(details.login_names);
-  return mount && kind !== 'auth_method' && kind !== 'token_role' ? t.in(mount) : '';
+const placeOf = ({ kind, mount }) => (mount && kind !== 'auth_method' && kind !== 'token_role' ? t.in(mount) : '');
+
+/** For sentences: "ann", or "Role shop in kubernetes/". @param {Holder} holder */
+export const holderName = (holder) => holder.person ?? `${kindOf(holder)} ${holder.name ?? t.hidden}${placeOf(holder)}`;
+
+/** Without the users and tokens that the row of their entity stands for. @template {Holder & Partial<Sourced>} T @param {T[]} rows */
+export function oneRowForEachPerson(rows) {
+  const people = rows.filter(({ kind, hidden }) => kind === 'entity' && !hidden);
+  const ids = new Set(people.map(({ id }) => id));
+  const key = (/** @type {Holder} */ { namespace, path }) => JSON.stringify([namespace, path]);
+  const users = new Set(
+    people.flatMap(({ namespace, sources = [] }) => sources.map((one) => key({ ...one, namespace }))),
+  );
+  return rows.filter((row) =>
+    row.kind === 'token' ? !ids.has(row.details?.entity_id) : row.kind !== 'user' || row.hidden || !users.has(key(row)),
+  );
 }
 
 /** Who can log in with a role, such as its ServiceAccounts and namespaces. @param {Holder} holder */
@@ -97,7 +111,7 @@ const boundsOf = ({ details = {} }) =>
 /** @param {Holder} holder @param {{ isLinked?: boolean }} [options] */
 export function holderCell(holder, { isLinked = true } = {}) {
   const { kind, id, mount_type: type = '', details } = holder;
-  const about = kind === 'token' && id ? id : kindOf(holder) + placeOf(holder);
+  const about = kind === 'token' && id ? id : !holder.person && kindOf(holder) + placeOf(holder);
   return h(
     'div',
     { class: 'holder' },
@@ -108,7 +122,7 @@ export function holderCell(holder, { isLinked = true } = {}) {
       h(
         'div',
         null,
-        isLinked ? nameOf(holder) : (holder.name ?? t.hidden),
+        isLinked ? nameOf(holder) : (holder.person ?? holder.name ?? t.hidden),
         details?.disabled && [' ', h('span', { class: 'badge warning' }, t.disabled)],
       ),
       ...[about, ...boundsOf(holder)].map((line) => h('div', { class: 'small muted' }, line)),
@@ -126,11 +140,15 @@ export function sourceList({ sources, more_sources: more, direct, namespace }, i
   const tokens = sources.length - named.length;
   const lines = [
     direct && t.direct,
-    ...named.map((source) => [
-      `${kindOf(source)} `,
-      nameOf({ namespace, ...source }),
-      h('span', { class: 'muted' }, placeOf(source), inherited.includes(source.id ?? '') && t.nested),
-    ]),
+    ...named.map((source) =>
+      source.kind === 'entity'
+        ? t.direct
+        : [
+            `${kindOf(source)} `,
+            nameOf({ namespace, ...source }),
+            h('span', { class: 'muted' }, placeOf(source), inherited.includes(source.id ?? '') && t.nested),
+          ],
+    ),
     // Tokens come last, so everything after the first one is a token, too.
     tokens > 0 ? t.tokens(tokens + more) : more > 0 && t.more(more),
   ];
@@ -163,27 +181,30 @@ export const inOrder = (holders) =>
   [...holders].sort(
     (one, other) =>
       KINDS.indexOf(one.kind) - KINDS.indexOf(other.kind) ||
-      (one.name ?? '').localeCompare(other.name ?? '', texts.language),
+      (one.person ?? one.name ?? '').localeCompare(other.person ?? other.name ?? '', texts.language),
   );
 
 /**
  * The holders, and the tokens folded below them.
  * @template {Holder & Sourced & { policies?: string[], allowed?: string[] }} T
- * @param {T[]} holders
+ * @param {T[]} all
  * @param {import('../table.js').Column<T>[]} columns those between the name and the sources
+ * @param {import('../table.js').Column<T>[]} [last]
  */
-export function holderTables(holders, columns) {
+export function holderTables(all, columns, last = []) {
+  const holders = oneRowForEachPerson(all);
   const textsOf = (/** @type {T} */ row) =>
-    [row.name, row.id, placeOf(row), kindOf(row), boundsOf(row), row.policies, row.allowed]
+    [row.person, row.name, row.id, placeOf(row), kindOf(row), boundsOf(row), row.policies, row.allowed]
       .flat()
       .concat(row.sources.map(({ name }) => name));
   const draw = (/** @type {T[]} */ rows, /** @type {string} */ label) =>
     filteredTable(
       inOrder(rows),
       [
-        { label: t.holder, content: holderCell, sort: ({ name }) => name ?? '' },
+        { label: t.holder, content: holderCell, sort: ({ person, name }) => person ?? name ?? '' },
         ...columns,
         { label: t.from, content: sourceList },
+        ...last,
       ],
       { label, textsOf },
     );

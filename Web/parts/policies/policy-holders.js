@@ -2,7 +2,8 @@
 
 import { h } from '../../lib/dom.js';
 import { access } from '../../texts/access.js';
-import { holderCell, holderTables, inOrder } from './holders.js';
+import { removalColumn } from '../people/buttons.js';
+import { holderCell, holderTables, inOrder, oneRowForEachPerson } from './holders.js';
 import { review } from './review.js';
 
 /** @typedef {import('./holders.js').Holder & import('./holders.js').Sourced} Row */
@@ -17,8 +18,8 @@ export const holdersPath = (policy) => `sys/policies/holders/${policy}`;
 
 /** @param {string} policy */
 export const policyHolders = (policy) =>
-  review({ path: holdersPath(policy), forbidden: t.holdersForbidden }, (/** @type {Holders} */ { holders }) =>
-    holderTables(holders, []),
+  review({ path: holdersPath(policy), forbidden: t.holdersForbidden }, (/** @type {Holders} */ { holders }, reload) =>
+    holderTables(holders, [], [removalColumn({ policies: [policy] }, reload)]),
   );
 
 /**
@@ -26,7 +27,8 @@ export const policyHolders = (policy) =>
  * @param {Holders} answer
  * @param {string} title what happens to them
  */
-export function concerned({ holders }, title) {
+export function concerned(answer, title) {
+  const holders = oneRowForEachPerson(answer.holders);
   if (!holders.length) return h('p', { class: 'muted' }, t.nobody);
   const named = inOrder(holders.filter(({ kind }) => kind !== 'token'));
   // A group or role says more than some of its members.

@@ -6,6 +6,7 @@ import { may } from '../../lib/rights.js';
 import { signal, untracked } from '../../lib/signals.js';
 import { texts } from '../../texts.js';
 import { access } from '../../texts/access.js';
+import { bullets } from '../page.js';
 import { failure, message } from '../states.js';
 
 /** @typedef {import('../../lib/dom.js').Child} Child */
@@ -27,7 +28,7 @@ export async function readReview(path, query) {
  * Loads an answer and draws it. An answer that is missing or incomplete never looks like "nobody".
  * @template {Review} T
  * @param {{ path: string, query?: Record<string, string>, forbidden: string }} question
- * @param {(answer: T) => Child} draw
+ * @param {(answer: T, reload: () => Promise<void>) => Child} draw
  */
 export function review({ path, query, forbidden }, draw) {
   const content = signal(/** @type {() => Child} */ (() => h('p', { class: 'muted', role: 'status' }, texts.loading)));
@@ -35,7 +36,9 @@ export function review({ path, query, forbidden }, draw) {
     try {
       const answer = /** @type {T | null} */ (await readReview(path, query));
       content.value = () =>
-        answer ? [gapsOf(answer), draw(answer), caveatsOf(answer)] : message('info', forbidden, ' ', t.needs(path));
+        answer
+          ? [gapsOf(answer), draw(answer, load), caveatsOf(answer)]
+          : message('info', forbidden, ' ', t.needs(path));
     } catch (error) {
       content.value = () => failure(error, load);
     }
@@ -44,11 +47,9 @@ export function review({ path, query, forbidden }, draw) {
   return h('div', { class: 'stack review' }, () => untracked(content.value));
 }
 
-/** @param {string[]} items */
-const bullets = (items) => h('ul', { class: 'bullets' }, ...items.map((item) => h('li', null, item)));
-
 /** @param {Review} answer */
 export const gapsOf = ({ gaps }) => gaps.length > 0 && message('warning', h('b', null, t.incomplete), bullets(gaps));
 
 /** @param {Review} answer */
-const caveatsOf = ({ caveats }) => h('details', { class: 'muted' }, h('summary', null, t.caveats), bullets(caveats));
+export const caveatsOf = ({ caveats }) =>
+  h('details', { class: 'muted' }, h('summary', null, t.caveats), bullets(caveats));

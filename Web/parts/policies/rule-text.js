@@ -91,7 +91,7 @@ export const withSuggestion = (policy, { line, path, suggested_path: suggested }
     .join('\n');
 
 /** What each level of access to a folder of KV version 2 needs, by the segment after the mount. */
-const FOLDER_LEVELS = /** @type {Record<string, Record<string, string[]>>} */ ({
+export const FOLDER_LEVELS = /** @type {Record<string, Record<string, string[]>>} */ ({
   read: { data: ['read'], metadata: ['read', 'list'] },
   write: {
     data: ['read', 'create', 'update', 'patch', 'delete'],

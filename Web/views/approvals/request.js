@@ -13,6 +13,7 @@ import { copyButton } from '../../parts/clipboard.js';
 import { openDialog } from '../../parts/dialog.js';
 import { button, field, form, linkButton } from '../../parts/fields.js';
 import { badges, facts, page, section } from '../../parts/page.js';
+import { policyRules } from '../../parts/policies/rules.js';
 import { empty, message } from '../../parts/states.js';
 import { time } from '../../parts/time.js';
 import { valueRow } from '../../parts/value-row.js';
@@ -54,9 +55,10 @@ export function render({ data: held }) {
       [t.asked, time(held.creation_time)],
       [t.expires, time(held.expire_time)],
       [t.approvers, held.factors.length > 0 && held.factors.map((factor) => h('div', null, t.progress(factor)))],
-      [t.approvedBy, held.authorizations?.map((one) => personName(one.entity_name, one.display_name)).join(', ')],
+      [t.approvedBy, held.authorizations?.map(personName).join(', ')],
       [t.auditId, h('code', null, held.approval_id)],
     ]),
+    held.policy_rules && section(t.allows, policyRules(Object.entries(held.policy_rules), t.absentPolicy)),
     Object.keys(fields).length > 0 &&
       section(t.fields, h('pre', { class: 'code-block', tabindex: 0 }, inOrder(asText(fields)))),
     () => (result.value ? drawResult(result.value) : nextStep(held, (answer) => (result.value = answer))),
@@ -79,11 +81,7 @@ function followChanges(held) {
 /** @param {HeldRequest} held @param {(answer: Answer) => void} performed */
 function nextStep(held, performed) {
   const { accessor, denial, status } = held;
-  if (denial)
-    return message(
-      'info',
-      t.ended(t.states[status], personName(denial.entity_name, denial.display_name), denial.reason),
-    );
+  if (denial) return message('info', t.ended(t.states[status], personName(denial), denial.reason));
   const approve = async () => {
     await write('sys/control-group/authorize', { accessor });
     refresh();

@@ -59,7 +59,7 @@ export function render({ data, can }) {
     {
       title: t.title,
       about: t.about,
-      actions: [data.length > 0 && linkButton(t.ownLeases, href('access/leases', { own: '' }))],
+      actions: [data.length > 0 && linkButton(t.ownLeases, href('inventory/leases', { own: '' }))],
     },
     data.length > 5 && filterBox(filter, t.filter),
     table({

@@ -2,7 +2,6 @@
 
 import { read, write } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { icon } from '../../lib/icons.js';
 import { refresh } from '../../lib/router.js';
 import { person } from '../../lib/session.js';
 import { signal } from '../../lib/signals.js';
@@ -15,13 +14,17 @@ import { mergeInto } from '../../parts/identity/entity-merge.js';
 import { nameOf } from '../../parts/identity/identity.js';
 import { detailsOf, groupBadges } from '../../parts/identity/lists.js';
 import { auditEntries } from '../../parts/inventories/audit-entries.js';
+import { menu } from '../../parts/menu.js';
 import { facts, page, section } from '../../parts/page.js';
+import { actionsFor } from '../../parts/people/actions.js';
+import { knownSecrets } from '../../parts/people/known-secrets.js';
 import { entityAccess } from '../../parts/policies/entity-access.js';
 import { policyBadges } from '../../parts/policies/holders.js';
 import { message } from '../../parts/states.js';
 import { tabs } from '../../parts/tabs.js';
 import { toast } from '../../parts/toast.js';
 import { identity } from '../../texts/identity.js';
+import { people } from '../../texts/people.js';
 
 /** @typedef {Awaited<ReturnType<typeof load>>} Data */
 
@@ -37,6 +40,7 @@ export const needs = ({ params: { id } }) => ({
   merge: ['identity/entity/merge', 'update'],
   addAlias: ['identity/entity-alias', 'update'],
   audit: ['sys/audit-entries', 'sudo'],
+  review: [`sys/policies/effective/${id}`, 'sudo'],
   ...ENROLMENT_NEEDS,
 });
 
@@ -48,7 +52,10 @@ export async function load({ params: { id } }, signal) {
     mfaMethods(signal),
     loadEnrolments(signal),
   ]);
-  const entity = /** @type {import('../../parts/identity/identity.js').WholeEntity} */ (data);
+  const entity = /** @type {import('../../parts/identity/identity.js').WholeEntity} */ ({
+    ...data,
+    person: directory.entities?.find((one) => one.id === id)?.person,
+  });
   return { entity, directory, methods: methods.filter(({ type }) => type === 'totp'), enrolments };
 }
 
@@ -89,6 +96,7 @@ export function render({ data, can }) {
       ? tabs(nameOf(entity), [
           { id: 'overview', label: t.overview, content: overview },
           { id: 'activity', label: t.activity, content: () => auditEntries({ entityId: id }) },
+          { id: 'secrets', label: people.secrets.tab, content: () => knownSecrets(id) },
         ])
       : overview(),
   );
@@ -105,12 +113,18 @@ function actions({ entity, directory }, can) {
     toast((entity.disabled ? t.wasEnabled : t.wasDisabled)(name), () => setDisabled(entity.disabled));
   };
   const remove = () => discard({ path, name, text: t.deleteEntityHint, next: 'access/people' });
-  return [
-    can.edit && button(t.edit, () => editEntity(entity), { kind: 'primary', icon: icon('edit') }),
-    can.edit && isOther && button(entity.disabled ? t.enable : t.disable, toggle),
+  const rare = [
+    can.edit && { label: t.edit, action: () => editEntity(entity) },
+    can.edit && isOther && { label: entity.disabled ? t.enable : t.disable, action: toggle },
     can.merge &&
-      (directory.entities?.length ?? 0) > 1 &&
-      button(identity.merge.action, () => mergeInto(entity, directory)),
-    can.remove && isOther && button(null, remove, { icon: icon('trash'), name: t.deleteTitle(name) }),
+      (directory.entities?.length ?? 0) > 1 && {
+        label: identity.merge.action,
+        action: () => mergeInto(entity, directory),
+      },
+    can.remove && isOther && { label: t.deleteTitle(name), kind: 'danger', action: remove },
+  ];
+  return [
+    can.edit && actionsFor(entity, can).map(({ label, action, kind }) => button(label, action, { kind })),
+    rare.some(Boolean) && menu({ name: t.more, items: () => rare }),
   ];
 }

@@ -1,13 +1,15 @@
 // One group with its members.
 
 import { read } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { button } from '../../parts/fields.js';
 import { aliasSection } from '../../parts/identity/aliases.js';
-import { loadDirectory, resolved } from '../../parts/identity/directory.js';
+import { loadDirectory, possibleMembers, resolved } from '../../parts/identity/directory.js';
 import { discard, editGroup } from '../../parts/identity/editing.js';
 import { detailsOf, entityTable, groupBadges } from '../../parts/identity/lists.js';
 import { page, section } from '../../parts/page.js';
+import { consequences, previewOf } from '../../parts/policies/consequences.js';
 import { policyBadges } from '../../parts/policies/holders.js';
 import { empty } from '../../parts/states.js';
 import { identity } from '../../texts/identity.js';
@@ -33,8 +35,11 @@ export async function load({ params: { id } }, signal) {
 /** @param {{ data: Awaited<ReturnType<typeof load>>, can: Record<string, boolean> }} shown */
 export function render({ data: { group, directory }, can }) {
   const { id, name, type, alias } = group;
-  const remove = () =>
-    discard({ path: `identity/group/id/${id}`, name, text: t.deleteGroupHint, next: 'access/people' });
+  const remove = async () => {
+    const preview = await previewOf({ group_id: id, member_entity_ids: [], member_group_ids: [] });
+    const text = h('div', { class: 'stack' }, h('p', null, t.deleteGroupHint), consequences(preview));
+    await discard({ path: `identity/group/id/${id}`, name, text, next: 'access/people' });
+  };
   const hint = type === 'external' ? t.joinAtLogin : can.edit && t.noMembersHint;
   return page(
     {
@@ -56,7 +61,7 @@ export function render({ data: { group, directory }, can }) {
     section(
       t.directMembers,
       entityTable(
-        resolved(group.member_entity_ids, directory.entities),
+        resolved(group.member_entity_ids, possibleMembers(directory)),
         empty({ icon: 'person', title: t.noMembers, text: hint }),
       ),
     ),

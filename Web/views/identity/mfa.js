@@ -5,7 +5,7 @@ import { icon } from '../../lib/icons.js';
 import { signal } from '../../lib/signals.js';
 import { button } from '../../parts/fields.js';
 import { formDialog } from '../../parts/forms/form-dialog.js';
-import { listIfAllowed, loadDirectory } from '../../parts/identity/directory.js';
+import { everybody, listIfAllowed, loadDirectory } from '../../parts/identity/directory.js';
 import { changed, discard, edit, unusedName } from '../../parts/identity/editing.js';
 import { ENFORCEMENTS, enforcementTable, newEnforcement } from '../../parts/identity/enforcements.js';
 import { ENROLMENT_NEEDS, enrolmentState, loadEnrolments, mfaMethods } from '../../parts/identity/enrolment.js';
@@ -29,7 +29,7 @@ const t = identity.mfa;
 export const title = () => t.title;
 
 const METHODS = 'identity/mfa/method';
-const FORM = { usual: ['method_name', 'issuer'], omit: ['method_id'] };
+const FORM = { design: /** @type {const} */ ('mfaMethod'), usual: ['method_name', 'issuer'], omit: ['method_id'] };
 
 /** @returns {import('../../lib/rights.js').Needs} */
 export const needs = () => ({
@@ -89,7 +89,7 @@ export function render({ data, can }) {
       t.enrolments,
       selfServiceMenu(names, can),
       names.entities
-        ? entityTable(names.entities, h('p', { class: 'muted' }, identity.people.noEntitiesHint), columns)
+        ? entityTable(everybody(names) ?? [], h('p', { class: 'muted' }, identity.people.noEntitiesHint), columns)
         : forbidden(),
     ),
   );

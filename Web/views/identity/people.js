@@ -1,18 +1,23 @@
 // Entities and groups.
 
 import { icon } from '../../lib/icons.js';
+import { refresh } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { button } from '../../parts/fields.js';
-import { groupLink, loadDirectory } from '../../parts/identity/directory.js';
+import { everybody, groupLink, loadDirectory } from '../../parts/identity/directory.js';
 import { newEntity, newGroup } from '../../parts/identity/editing.js';
-import { aliasText } from '../../parts/identity/identity.js';
+import { aliasText, nameOf } from '../../parts/identity/identity.js';
 import { entityTable, withTile } from '../../parts/identity/lists.js';
 import { SELF_SERVICE_NEEDS, selfServiceMenu } from '../../parts/identity/self-service.js';
+import { menu } from '../../parts/menu.js';
 import { badges, page } from '../../parts/page.js';
+import { PEOPLE_NEEDS, actionsFor } from '../../parts/people/actions.js';
+import { addColleague } from '../../parts/people/add-colleague.js';
 import { filteredTable } from '../../parts/policies/holders.js';
 import { empty, message } from '../../parts/states.js';
 import { tabs } from '../../parts/tabs.js';
 import { identity } from '../../texts/identity.js';
+import { people } from '../../texts/people.js';
 
 export const path = 'access/people';
 
@@ -26,6 +31,7 @@ const selected = signal('entities');
 export const needs = () => ({
   addEntity: ['identity/entity', 'update'],
   addGroup: ['identity/group', 'update'],
+  ...PEOPLE_NEEDS,
   ...SELF_SERVICE_NEEDS,
 });
 
@@ -34,16 +40,29 @@ export const load = (_place, signal) => loadDirectory(signal);
 
 /** @param {{ data: import('../../parts/identity/directory.js').Directory, can: Record<string, boolean> }} shown */
 export function render({ data: directory, can }) {
-  const { entities, groups } = directory;
+  const [entities, { groups }] = [everybody(directory), directory];
   const primary = () => ({ kind: 'primary', icon: icon('plus') });
   const actions = () =>
     selected.value === 'entities'
-      ? [selfServiceMenu(directory, can), entities && can.addEntity && button(t.newEntity, newEntity, primary())]
+      ? [
+          selfServiceMenu(directory, can),
+          entities &&
+            can.addEntity && [
+              button(t.newEntity, newEntity),
+              button(people.add.title, () => addColleague().then(refresh), primary()),
+            ],
+        ]
       : groups &&
         can.addGroup && [
           button(t.newGroup.external, () => newGroup('external', directory)),
           button(t.newGroup.internal, () => newGroup('internal', directory), primary()),
         ];
+  /** @type {import('../../parts/table.js').Column<import('../../parts/identity/identity.js').Entity>} */
+  const menuColumn = {
+    label: t.actions,
+    isActions: true,
+    content: (one) => menu({ name: people.actionsFor(nameOf(one)), kind: 'quiet', items: () => actionsFor(one, can) }),
+  };
   const nobody = empty({ icon: 'person', title: t.noEntities, text: t.noEntitiesHint });
   const forbidden = message('info', t.forbidden);
   return page(
@@ -51,7 +70,11 @@ export function render({ data: directory, can }) {
     tabs(
       t.title,
       [
-        { id: 'entities', label: t.entities, content: () => (entities ? entityTable(entities, nobody) : forbidden) },
+        {
+          id: 'entities',
+          label: t.entities,
+          content: () => (entities ? entityTable(entities, nobody, can.change ? [menuColumn] : []) : forbidden),
+        },
         { id: 'groups', label: t.groups, content: () => (groups ? groupTable(groups) : forbidden) },
       ],
       { selected },

@@ -13,6 +13,8 @@ import { button } from '../../parts/fields.js';
 import { filterBox, fits } from '../../parts/filter.js';
 import { objectList } from '../../parts/forms/object-list.js';
 import { accessorToExplain } from '../../parts/handed-over.js';
+import { listIfAllowed } from '../../parts/identity/directory.js';
+import { nameOf } from '../../parts/identity/identity.js';
 import { actionIfAllowed } from '../../parts/identity/row-actions.js';
 import {
   createToken,
@@ -32,7 +34,10 @@ import { toast } from '../../parts/toast.js';
 import { identity } from '../../texts/identity.js';
 
 /** @typedef {import('../../parts/identity/token-dialogs.js').Token} Token */
-/** @typedef {{ tokens: Token[], hidden: number, next: string, pages: number }} Found `hidden` may not be looked up. */
+/**
+ * @typedef {{ tokens: Token[], hidden: number, next: string, pages: number, people?: Map<string, string> }} Found
+ *   `hidden` may not be looked up.
+ */
 
 export const path = 'access/tokens';
 
@@ -57,11 +62,14 @@ export const needs = () => ({
 async function extended(before, count, signal) {
   const query = { detailed: 'true', page: before.next || undefined };
   const { data } = await request('LIST', 'auth/token/accessors', { query, signal });
+  const people =
+    before.people ?? new Map((await listIfAllowed('identity/entity/id', signal))?.map((one) => [one.id, nameOf(one)]));
   /** @type {Token[]} */
-  const added = Object.values(data.key_info);
+  const added = Object.values(data.key_info).map((token) => ({ ...token, person: people.get(token.entity_id) }));
   const found = {
     tokens: [...before.tokens, ...added].sort((one, other) => other.creation_time - one.creation_time),
     hidden: before.hidden + data.keys.length - added.length,
+    people,
     next: data.next,
     pages: before.pages + 1,
   };
@@ -98,6 +106,7 @@ export function render({ data, can }) {
 
 /** @param {Token} token */
 const wordsOf = (token) => [
+  token.person,
   token.display_name,
   token.accessor,
   token.path,
@@ -118,7 +127,9 @@ function tokenList(found, can) {
     h(
       'span',
       { class: 'row' },
-      button(token.display_name || t.unnamed, () => void showToken(token), { kind: 'link' }),
+      button(token.person || token.display_name || t.unnamed, () => void showToken(token), { kind: 'link' }),
+      // Only a token that somebody has created has a name of its own.
+      token.person && token.path.startsWith('auth/token/') && h('span', { class: 'muted' }, token.display_name),
       isMine(token) && h('span', { class: 'badge good' }, t.yours),
     );
   return h(
@@ -136,7 +147,7 @@ function tokenList(found, can) {
       rows: () => found.value.tokens.filter((token) => fits(filter.value, wordsOf(token))),
       empty: empty({ icon: 'key', title: t.noMatch }),
       columns: [
-        { label: identity.people.name, sort: (token) => token.display_name, content: name },
+        { label: identity.people.name, sort: (token) => token.person ?? token.display_name, content: name },
         { label: t.policies, content: (token) => badges(policiesOf(token)) },
         { label: t.path, sort: (token) => token.path, content: (token) => h('code', { class: 'muted' }, token.path) },
         {
@@ -153,7 +164,7 @@ function tokenList(found, can) {
 
 /** @param {Token} token @param {Record<string, boolean>} can @param {() => Promise<unknown>} reload */
 function tokenMenu(token, can, reload) {
-  const name = token.display_name || t.unnamed;
+  const name = token.person || token.display_name || t.unnamed;
   const revoke = async () => {
     if (!(await confirm({ title: t.revokeTitle, text: t.revokeHint(name), action: t.revoke }))) return;
     await write('auth/token/revoke-accessor', { accessor: token.accessor });

@@ -20,7 +20,7 @@ import { inventories } from '../../texts/inventories.js';
 /** @typedef {import('../../lib/paths.js').Place} Place */
 /** @typedef {import('../../parts/inventories/leases.js').Lease} Lease */
 
-export const path = 'access/leases';
+export const path = 'inventory/leases';
 
 const t = inventories.leases;
 export const title = () => t.title;

@@ -9,7 +9,7 @@ import { page } from '../../parts/page.js';
 import { empty, message } from '../../parts/states.js';
 import { inventories } from '../../texts/inventories.js';
 
-export const path = 'operations/overdue';
+export const path = 'inventory/old-secrets';
 
 const t = inventories.overdue;
 export const title = () => t.title;

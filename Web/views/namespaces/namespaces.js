@@ -92,7 +92,12 @@ function stateOf({ id, locked, tainted, deletion_error: problem }) {
 async function actionsFor({ name, locked }) {
   const own = `sys/namespaces/${name}`;
   const lockPath = `sys/namespaces/api-lock/${locked ? 'unlock' : 'lock'}/${name}`;
-  const can = await rights({ edit: [own, 'update'], remove: [own, 'delete'], lock: [lockPath, 'update'] });
+  const can = await rights({
+    edit: [own, 'update'],
+    remove: [own, 'delete'],
+    lock: [lockPath, 'update'],
+    appoint: [`${name}/identity/group`, 'update'],
+  });
   const edit = async () => (await formDialog(name, { path: own })) && refresh();
   const discard = async () => {
     if (!(await confirm({ title: t.deleteTitle(name), text: t.deleteHint, action: t.delete, name }))) return;
@@ -101,6 +106,7 @@ async function actionsFor({ name, locked }) {
   };
   return [
     { label: t.open, href: href('home', {}, `${namespace}${name}/`) },
+    can.appoint && !locked && { label: t.appoint, href: href('home', { appoint: '' }, `${namespace}${name}/`) },
     can.edit && { label: t.edit, action: edit },
     can.lock && { label: locked ? t.unlock : t.lock, action: () => (locked ? unlock : lock)(name, lockPath) },
     can.remove && { label: t.delete, kind: 'danger', action: discard },

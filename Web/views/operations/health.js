@@ -1,11 +1,11 @@
-// Problems first, then the nodes, then charts of the last hour.
+// The nodes, then the slow checks, then charts of the last hour.
 
 import { h } from '../../lib/dom.js';
 import { icon } from '../../lib/icons.js';
 import { readIfAllowed } from '../../lib/rights.js';
 import { refresh } from '../../lib/router.js';
 import { button } from '../../parts/fields.js';
-import { attention } from '../../parts/operations/attention.js';
+import { furtherChecks } from '../../parts/operations/attention.js';
 import { chart } from '../../parts/operations/chart.js';
 import { readCluster } from '../../parts/operations/cluster.js';
 import { nodeSection } from '../../parts/operations/nodes.js';
@@ -35,8 +35,8 @@ export function render({ data: [cluster, history], can }) {
   const charts = Object.keys(t.charts).filter((name) => history?.[name]?.some((value) => value !== null));
   return page(
     { title: t.title, actions: [button(null, refresh, { icon: icon('reload'), name: t.reload })] },
-    section(operations.attention.title, attention(cluster, { isQuick: false })),
     cluster.nodes.length > 0 && nodeSection(cluster, can),
+    section(operations.attention.further, furtherChecks(cluster)),
     history &&
       section(
         t.lastHour,

@@ -2,12 +2,16 @@
 
 import { h } from '../../lib/dom.js';
 import { mountIcon } from '../../lib/icons.js';
-import { href } from '../../lib/paths.js';
+import { href, namespace } from '../../lib/paths.js';
+import { go } from '../../lib/router.js';
+import { requester, subject } from '../../parts/approvals/requests.js';
+import { waiting } from '../../parts/approvals/waiting.js';
+import { attempt, button, linkButton } from '../../parts/fields.js';
 import { CREDENTIAL_ENGINES } from '../../parts/frame/areas.js';
 import { mounts } from '../../parts/mounts/mounts.js';
 import { loaded } from '../../parts/operations/loaded.js';
 import { page, section } from '../../parts/page.js';
-import { empty } from '../../parts/states.js';
+import { empty, message } from '../../parts/states.js';
 import { home as t } from '../../texts/home.js';
 
 /** @typedef {import('../../parts/mounts/mounts.js').Mount} Mount */
@@ -18,13 +22,38 @@ export const title = () => t.title;
 
 const MOST_SHORTCUTS = 9;
 
-export const render = () =>
-  page(
-    { title: t.title },
+/** @returns {import('../../lib/rights.js').Needs} */
+export const needs = () => ({ mount: ['sys/mounts/secret', 'update'], appoint: ['identity/group', 'update'] });
+
+const appoint = async () => (await import('../../parts/people/appoint.js')).appoint();
+
+/** @param {{ place: import('../../lib/paths.js').Place, can: Record<string, boolean> }} shown */
+export function render({ place, can }) {
+  const canAppoint = namespace !== '' && can.appoint;
+  if (canAppoint && place.query.has('appoint')) void attempt(() => go(href('home'), { replace: true }).then(appoint));
+  return page(
+    { title: t.title, actions: [canAppoint && button(t.appoint, appoint)] },
+    drawWaiting,
     loaded(loadOverview, (draw) => draw()),
-    loaded(() => mounts(), drawEngines),
+    loaded(
+      () => mounts(),
+      (engines) => drawEngines(engines, can.mount),
+    ),
     loaded(loadCredentials, (all) => shortcuts(t.credentials, all, 'credentials/')),
   );
+}
+
+function drawWaiting() {
+  if (!waiting.value) return message('warning', t.waitingUnknown);
+  const row = (/** @type {import('../../parts/approvals/requests.js').HeldRequest} */ held) =>
+    h(
+      'li',
+      null,
+      h('div', null, h('b', null, t.asks(requester(held), subject(held))), h('div', { class: 'muted' }, held.reason)),
+      linkButton(t.review, href(`approvals/${held.accessor}`)),
+    );
+  return waiting.value.length > 0 && section(t.waiting, h('ul', { class: 'card findings' }, waiting.value.map(row)));
+}
 
 /** @param {AbortSignal} signal */
 const loadOverview = async (signal) => (await import('../../parts/operations/overview.js')).overview(signal);
@@ -32,8 +61,8 @@ const loadOverview = async (signal) => (await import('../../parts/operations/ove
 /** @param {Mount} mount */
 const hasCredentials = ({ type }) => CREDENTIAL_ENGINES.includes(type);
 
-/** @param {Mount[]} engines */
-function drawEngines(engines) {
+/** @param {Mount[]} engines @param {boolean} canMount */
+function drawEngines(engines, canMount) {
   const all = engines
     .filter(({ type }) => type === 'kv' || type === 'transit')
     .map(({ path: mount, type, version, description }) => ({
@@ -42,7 +71,8 @@ function drawEngines(engines) {
       about: description || t.engine(type, version),
       address: href(type === 'kv' ? `secrets/${mount}` : 'tools/transit'),
     }));
-  if (!all.length && !engines.some(hasCredentials)) return empty({ icon: 'key', title: t.none, text: t.noneHint });
+  if (!all.length && !engines.some(hasCredentials))
+    return empty({ icon: 'key', title: t.none, text: canMount ? t.noneHint : t.noAccessHint });
   return shortcuts(t.engines, all, 'secrets/');
 }
 

@@ -5,6 +5,7 @@ import { href } from '../../lib/paths.js';
 import { go, guardWith } from '../../lib/router.js';
 import { signal } from '../../lib/signals.js';
 import { field } from '../../parts/fields.js';
+import { requireConsent } from '../../parts/ownership/owners.js';
 import { page } from '../../parts/page.js';
 import { policyEditor, writePolicy } from '../../parts/policies/policy-editor.js';
 import { policyChanges, policyList } from '../../parts/policies/policy-list.js';
@@ -25,6 +26,7 @@ export function render() {
     if (!stored) throw new Error(t.noName);
     // Somebody may create policies without the right to read them. Any other failure proves nothing.
     if ((await read(`sys/policies/acl/${stored}`, { accept: [403, 404] })).data) throw new Error(t.exists);
+    await requireConsent([{ path: `sys/policies/acl/${stored}`, body: { policy: text } }]);
     await writePolicy(stored, text);
     guardWith(null);
     policyChanges.value += 1;

@@ -11,11 +11,12 @@ import { copyButton } from '../../parts/clipboard.js';
 import { codeEditor } from '../../parts/code-editor.js';
 import { confirm } from '../../parts/confirm.js';
 import { button, linkButton } from '../../parts/fields.js';
+import { confirmOwned, requireConsent } from '../../parts/ownership/owners.js';
 import { page, section } from '../../parts/page.js';
+import { concernsNobody, confirmConsequences, consequences, previewOf } from '../../parts/policies/consequences.js';
 import { policyEditor, readPolicy, replacePolicy, writePolicy } from '../../parts/policies/policy-editor.js';
-import { concerned, holdersPath, policyHolders } from '../../parts/policies/policy-holders.js';
+import { holdersPath, policyHolders } from '../../parts/policies/policy-holders.js';
 import { policyChanges, policyList } from '../../parts/policies/policy-list.js';
-import { gapsOf, readReview } from '../../parts/policies/review.js';
 import { empty, message } from '../../parts/states.js';
 import { tabs } from '../../parts/tabs.js';
 import { toast } from '../../parts/toast.js';
@@ -61,6 +62,8 @@ export function render({ place: { rest: name }, data: text, can }) {
       button(null, () => discard(name, text, can.edit), { icon: icon('trash'), name: t.delete }),
   ];
   const save = async (/** @type {string} */ next) => {
+    if (!(await confirmConsequences({ name, policy: next }))) return;
+    await requireConsent([{ path: `sys/policies/acl/${name}`, body: { policy: next } }]);
     const newest = await readPolicy(name);
     const isContested = newest !== text && newest !== next;
     const theirs = h(
@@ -102,19 +105,16 @@ export function render({ place: { rest: name }, data: text, can }) {
 
 /** Asks unless it is known that nobody holds the policy. @param {string} name @param {boolean} canUndo */
 async function confirmDeletion(name, canUndo) {
-  /** @type {import('../../parts/policies/policy-holders.js').Holders | null} */
-  const answer = await readReview(holdersPath(name));
-  if (canUndo && answer && !answer.holders.length && !answer.gaps.length) return true;
-  const holders = answer
-    ? [gapsOf(answer), concerned(answer, t.holders)]
-    : h('p', null, access.review.holdersForbidden);
-  const text = h('div', { class: 'stack' }, h('p', null, t.deleteHint), holders);
+  const preview = await previewOf({ name });
+  if (canUndo && concernsNobody(preview)) return true;
+  const text = h('div', { class: 'stack' }, h('p', null, t.deleteHint), consequences(preview));
   return confirm({ title: t.deleteTitle(name), text, action: t.delete });
 }
 
 /** @param {string} name @param {string} text @param {boolean} canUndo */
 async function discard(name, text, canUndo) {
   if (!(await confirmDeletion(name, canUndo))) return;
+  if (!(await confirmOwned([{ path: `sys/policies/acl/${name}`, body: null }]))) return;
   // The page may be old, and an undo must bring back what was really deleted.
   const deleted = (await readPolicy(name)) ?? text;
   await remove(`sys/policies/acl/${name}`);

@@ -29,7 +29,7 @@ export const render = ({ data, can }) =>
       : message('error', data.reason),
     facts([
       [t.time, time(data.time)],
-      [t.who, data.display_name || t.unknown],
+      [t.who, data.person || data.display_name || t.unknown],
       [t.from, data.remote_address],
       [t.policies, !data.explanation && badges(data.policies)],
       [t.accessor, data.accessor],

@@ -12,7 +12,7 @@ import { time } from '../../parts/time.js';
 import { access } from '../../texts/access.js';
 
 /**
- * @typedef {{ id: string, time: string, operation: string, path: string, display_name: string, remote_address: string,
+ * @typedef {{ id: string, time: string, operation: string, path: string, person: string, display_name: string, remote_address: string,
  *   reason: string }} Refusal
  */
 
@@ -35,8 +35,8 @@ export function render({ data }) {
     data.length > 0 && filterBox(filter, t.filter),
     table({
       rows: () =>
-        data.filter(({ display_name: who, path, reason, operation }) =>
-          fits(filter.value, [who, path, reason, operation]),
+        data.filter(({ person, display_name: who, path, reason, operation }) =>
+          fits(filter.value, [person, who, path, reason, operation]),
         ),
       empty: data.length
         ? empty({ icon: 'search', title: t.noMatch })
@@ -48,7 +48,11 @@ export function render({ data }) {
           content: ({ id, path }) => h('a', { href: href(`access/refusals/${id}`) }, path),
         },
         { label: t.operation, sort: ({ operation }) => operation, content: ({ operation }) => operation },
-        { label: t.who, sort: (row) => row.display_name, content: (row) => row.display_name || t.unknown },
+        {
+          label: t.who,
+          sort: (row) => row.person || row.display_name,
+          content: (row) => row.person || row.display_name || t.unknown,
+        },
         { label: t.reason, sort: ({ reason }) => reason, content: ({ reason }) => reason },
         { label: t.time, sort: ({ time }) => time, content: (row) => time(row.time) },
       ],

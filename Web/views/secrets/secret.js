@@ -262,7 +262,7 @@ function fieldList(fields) {
     const row = valueRow(name, fields[name]);
     rows.add(row);
     onEnd(() => rows.delete(row));
-    effect(() => row.value.show(areShown.value));
+    effect(() => row.value.show(areShown.value || row.isPublic));
     return row.element;
   };
   onKeys('v', () => (areShown.value = !areShown.peek()));

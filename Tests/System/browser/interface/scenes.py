@@ -4,6 +4,7 @@ A scene is a name, an address and steps. The address can be a function of the si
 press, or a function of the site and the person.
 """
 
+import itertools
 import os
 
 from harness.client import Client
@@ -12,6 +13,8 @@ from . import contents, kubernetes_cluster
 from .site import UNSEAL_KEYS
 
 SECRET = "/ui/secrets/secret/billing/production/database"
+# Each width visits a scene again.
+NAMES = (f"guest{number}" for number in itertools.count(1))
 
 
 def shared(site):
@@ -56,11 +59,43 @@ def refusal(site):
 
 
 def entity(site):
-    return "/ui/access/people/" + site.root.request("LIST", "identity/entity/id")["data"]["keys"][0]
+    return "/ui/access/people/" + site.root.read("identity/group/name/platform")["member_entity_ids"][0]
 
 
 def group(site):
     return "/ui/access/people/group/" + site.root.read("identity/group/name/platform")["id"]
+
+
+def newcomer(_, person):
+    person.fill("Username", next(NAMES))
+    person.confirm("Add")
+    person.await_text("is added")
+
+
+def leaver(site):
+    audited(site)
+    name = next(NAMES)
+    site.root.write(f"auth/userpass/users/{name}", password="pa55", token_policies="staff")
+    guest = site.root.login(f"auth/userpass/login/{name}", password="pa55")
+    guest.read("secret/data/billing/production/database")
+    return "/ui/access/people/" + guest.read("auth/token/lookup-self")["entity_id"]
+
+
+def owned(site):
+    site.root.write("sys/config/owners/platform", objects={"identity/group/name/platform": "people.hcl:12"})
+    return entity(site)
+
+
+def kubernetes_role(site):
+    if "kubernetes/" not in site.root.read("sys/auth"):
+        site.root.write("sys/auth/kubernetes", type="kubernetes")
+    site.root.write("auth/kubernetes/role/shop", bound_service_account_names="*", bound_service_account_namespaces="shop")
+    return "/ui/access/logins/kubernetes/role/shop"
+
+
+def as_approver(site, person):
+    person.log_in(site.root.login("auth/staff/login/bob", password="pa55").token)
+    person.element("Review")
 
 
 def held(site):
@@ -276,9 +311,18 @@ WITH_DATA = [
     ("access-people", "/ui/access/people", []),
     ("access-groups", "/ui/access/people", ["Groups"]),
     ("access-entity", entity, []),
+    ("people-add", "/ui/access/people", ["Add a colleague", "platform"]),
+    ("people-added", "/ui/access/people", ["Add a colleague", newcomer]),
+    ("people-give", entity, ["Give access", typing("Secret or folder", "secret/billing/", "What this allows")]),
+    ("people-remove", entity, ["Remove access"]),
+    ("people-offboarded", leaver, ["Offboard", lambda _, person: person.confirm("Offboard")]),
+    ("people-consequences", group, ["Edit", "billing", "lea", "Save"]),
+    ("people-owned", owned, ["Remove access", lambda _, person: person.confirm("Remove access")]),
+    ("access-kubernetes-role", kubernetes_role, []),
     ("access-group", group, []),
     ("access-group-edit", group, ["Edit"]),
     ("access-mfa", second_factors, []),
+    ("access-mfa-enforcement", second_factors, ["New enforcement"]),
     ("access-mfa-key", second_factors, ["Enrol: contractor, phone"]),
     ("access-oidc", oidc_clients, []),
     ("access-oidc-client", oidc_clients, ["wiki"]),
@@ -289,13 +333,15 @@ WITH_DATA = [
     ("inventory-authority", "/ui/inventory/certificates", ["Example CA"]),
     ("inventory-shares", tracked, []),
     ("inventory-audit", audited, []),
-    ("access-leases", "/ui/access/leases", []),
-    ("access-leases-folder", "/ui/access/leases?in=auth/userpass/login/lea/", []),
+    ("access-leases", "/ui/inventory/leases", []),
+    ("access-leases-folder", "/ui/inventory/leases?in=auth/userpass/login/lea/", []),
     ("guides", "/ui/setup/guides", []),
     ("guides-sso", "/ui/setup/guides/sso", ["More options", "Continue"]),
     ("guides-postgresql", "/ui/setup/guides/postgresql",
      [typing("Application", "shop", "Schema"), typing("Database", "sales", "Schema"), "Continue"]),
     ("guides-review", "/ui/setup/guides/ca", [typing("Domain", "acme.test", "Domain"), "Continue", "Continue"]),
+    ("guides-failed", "/ui/setup/guides/ca", [typing("Domain", "acme.test", "Domain"), typing("Name of the role", "new", "Domain"),
+                                              "Continue", "Continue", "Create", failing("pki/issue/*", "Run the test")]),
     ("tools-transit", transit, []),
     ("tools-transit-key", lambda site: transit(site) + "/transit/releases", ["Data key", "Generate"]),
     ("tools-console", "/ui/tools/console", [typing("Path", "sys/policies/acl/default", "{name}"), "Send", "Show Response"]),
@@ -307,16 +353,20 @@ WITH_DATA = [
     ("credentials-aws-role", "/ui/credentials/aws/audit", []),
     ("credentials-absent", "/ui/credentials/pki/nothing", []),
     ("home", "/ui/home", [lambda site, person: person.await_text("Expiring certificates")]),
+    ("home-accept", "/ui/home", ["Accept"]),
     ("operations-kubernetes", "/ui/inventory/kubernetes", [kubernetes_cluster.visit]),
     ("operations-health", "/ui/operations/health", []),
-    ("operations-overdue", "/ui/operations/overdue", []),
+    ("operations-overdue", "/ui/inventory/old-secrets", []),
     ("operations-seals", "/ui/operations/seals", []),
     ("operations-snapshots", "/ui/operations/snapshots", []),
     ("operations-restore", "/ui/operations/snapshots", [with_schedule, "Restore a snapshot"]),
+    ("operations-schedule", "/ui/operations/snapshots", [with_schedule, "New schedule", "S3"]),
     ("operations-audit", "/ui/operations/audit", []),
     ("approval", held, []),
+    ("home-approver", held, [as_approver]),
     ("approvals", "/ui/approvals", []),
     ("namespaces", teams, ["Namespace: root"]),
+    ("people-appoint", teams, ["Actions for payments", "Appoint an administrator", lambda _, person: person.element("Appoint")]),
 ]
 
 WITH_DATABASE = [
@@ -330,6 +380,6 @@ WITHOUT_DATA = [
     ("empty-refusals", "/ui/access/refusals", []),
     ("empty-people", "/ui/access/people", []),
     ("empty-groups", "/ui/access/people", ["Groups"]),
-    ("empty-leases", "/ui/access/leases", []),
-    ("empty-overdue", "/ui/operations/overdue", []),
+    ("empty-leases", "/ui/inventory/leases", []),
+    ("empty-overdue", "/ui/inventory/old-secrets", []),
 ]

@@ -23,4 +23,4 @@ def run_pasted(client, command, **variables):
 
 
 def apply_block(client, block, **variables):
-    run_pasted(client, f"cd\ncat > form.hcl <<'END'\n{block}\nEND\ncoffer config apply form.hcl", **variables)
+    run_pasted(client, f"cd\ncat > form.hcl <<'FILE'\n{block}\nFILE\ncoffer config apply form.hcl", **variables)

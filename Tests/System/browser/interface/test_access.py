@@ -234,7 +234,7 @@ def test_revokes_leases(site, person):
 
     builds, others = users("build", 3), users("builder", 1)
     first = builds[0]["lease_id"].rpartition("/")[2]
-    person.log_in(to="/ui/access/leases")
+    person.log_in(to="/ui/inventory/leases")
     person.press("aws/creds/build")
     with person.cut_off("sys/leases/revoke"):
         person.press("Revoke " + first)

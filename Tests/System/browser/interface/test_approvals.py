@@ -29,17 +29,19 @@ def test_approves_and_denies_on_a_phone(site, person):
     )
     person.show_as(360)
     person.log_in(bob.token, to="/ui/approvals/" + first["accessor"])
-    for text in ("db-admin for 1 h", "staff-ann", "incident 42", "0 of 1 from leads"):
+    for text in ("db-admin for 1 hour", "Who\nann", "secret/data/db: read", "incident 42", "0 of 1 from leads"):
         person.await_text(text)
     person.press("Approve")
     person.await_text("You have approved this request")
     assert "db-admin" in ann.request("POST", "sys/wrapping/unwrap", {"token": first["token"]})["auth"]["policies"]
-    person.follow("/ui/approvals")
-    person.press("db-admin for 1 h")
+    person.follow("/ui/home")
+    person.await_text("ann requests db-admin for 1 hour\ncurious")
+    assert "Approvals: 1 waiting" in person.run("return document.querySelector('nav').textContent")
+    person.press("Review")
     person.press("Deny")
     person.fill("Reason", "no incident")
     person.confirm("Deny")
-    person.await_text("Denied by staff-bob")
+    person.await_text("Denied by bob")
     ann.is_refused("POST", "sys/wrapping/unwrap", {"token": second["token"]}, 400, "no incident")
 
 

@@ -13,6 +13,8 @@ from harness.webdriver import ELEMENT
 
 from .terminal import run_pasted
 
+POD_ADDRESS = "http://coffer.coffer.svc:8200"
+
 
 def begin(person, guide):
     person.await_quiet()
@@ -51,6 +53,10 @@ def initialise(site, person):
     return root
 
 
+def warnings(root):
+    return [each["message"] for each in root.read("sys/doctor")["findings"] if each["result"] in ("warning", "failure")]
+
+
 def store_secret(person):
     begin(person, "secret")
     answer(person, {"Application": "shop", "Field": "api_key", "Value": " s3cret"})
@@ -58,10 +64,14 @@ def store_secret(person):
     pass_test(person)
 
 
-def prepare_cluster(person, cluster, namespace):
-    """Returns the answers about the connection."""
+def name_workload(person, namespace, more=()):
     begin(person, "kubernetes")
-    answer(person, {"Application": "shop", "Namespace": namespace})
+    person.press("More options")
+    answer(person, {"Application": "shop", "Namespace": namespace, "Address of Coffer": POD_ADDRESS, **dict(more)})
+
+
+def prepare_cluster(person, cluster):
+    """Returns the answers about the connection."""
     person.choose("Coffer runs", "Outside of this cluster")
     cluster.kubectl("apply", "-f", "-", input=person.value("Reviewer manifest"))
     eventually(lambda: cluster.may("coffer-reviewer", "coffer", "create", "tokenreviews"), "the reviewer has rights")
@@ -102,7 +112,7 @@ def connect_postgresql(person, database):
 def review_authority(person):
     begin(person, "ca")
     answer(person, {"Domain": "acme.test"})
-    answer(person, {"Organisation": "Acme"})
+    answer(person, {"Organisation": "Acme", "Address of Coffer": person.address})
 
 
 def configure_provider(site, person, groups):
@@ -113,12 +123,11 @@ def configure_provider(site, person, groups):
     client = provider.configuration
     answer(
         person,
-        {
-            "Issuer URL": client["oidc_discovery_url"],
-            "Client ID": client["oidc_client_id"],
-            "Client secret": client["oidc_client_secret"],
-        },
+        {"Issuer URL": client["oidc_discovery_url"], "Client ID": client["oidc_client_id"], "Client secret": "wrong"},
     )
+    person.await_text("The provider reported invalid_client")
+    person.await_focus("Client secret")
+    answer(person, {"Client secret": client["oidc_client_secret"]})
     person.press("Create")
 
 
@@ -135,13 +144,15 @@ def try_sign_on(person):
 @pytest.mark.timeout(600)
 def test_sets_up_a_new_server_without_the_command_line(site, person, api_server, postgresql, tmp_path):
     root = initialise(site, person)
+    before = warnings(root)
     store_secret(person)
     configure_provider(site, person, {"Group of administrators": "staff"})
     try_sign_on(person)
     assert "this person gets the policy coffer-admin" in person.text
 
     # The trial's token is revoked, so this works only if the session is still the administrator's.
-    answer(person, prepare_cluster(person, api_server, "production"))
+    name_workload(person, "production")
+    answer(person, prepare_cluster(person, api_server))
     person.press("Create")
     jwt = try_pod(person, api_server)
     assert len(root.request("LIST", "auth/token/accessors")["data"]["keys"]) == 1, "a trial has left its token"
@@ -173,6 +184,7 @@ def test_sets_up_a_new_server_without_the_command_line(site, person, api_server,
     person.press("Create")
     pass_test(person)
     assert "(AIA)" not in person.text
+    assert warnings(root) == before
     assert all(root.read(f"{mount}/config/auto-tidy")["enabled"] for mount in ("pki", "pki-root"))
     assert root.read("pki/issuer/issuing-1")["key_id"] and not root.read("pki/issuer/root-1")["key_id"]
     (tmp_path / "root").write_text(person.value("CA certificate"))
@@ -225,14 +237,14 @@ def test_never_overwrites_what_exists(site, person):
 
 
 @pytest.mark.long
-def test_resumes_an_authority_after_a_failure_and_a_reload(site, person):
+def test_creates_an_authority_after_a_failure_and_a_reload(site, person):
     person.log_in(to="/ui/setup/guides")
     review_authority(person)
     with person.cut_off("pki/intermediate/set-signed"):
         person.press("Create")
         person.await_text("The server does not answer")
     person.open(person.url)
-    for name in ("Continue", "Continue", "Use what differs as it is", "Create"):
+    for name in ("Continue", "Continue", "Create"):
         person.press(name)
     pass_test(person)
     for keys in ("pki/keys", "pki-root/keys"):
@@ -252,7 +264,7 @@ def test_adds_a_group_and_keeps_the_rest_of_the_role(site, person):
     person.press("Change the answers")
     answer(person, {"Group of administrators": "owners"})
     person.press("Continue")
-    person.await_text("if it was a mistake: External group mistake (oidc)")
+    assert site.root.answer("LIST", "identity/group/id").status == 404
     person.press("Create")
     person.element("Run the test")
     site.root.write("auth/oidc/role/people", bound_claims_type="glob", max_age="1h", clock_skew_leeway=5)
@@ -292,15 +304,8 @@ def test_commands_and_manifests_deliver_the_secret(site, person, api_server, bin
     assert run_pasted(application, person.value("Command").replace("./shop", "printenv API_KEY")) == " s3cret\n"
     assert '" s3cret"' in run_pasted(application, person.value("HTTP request"))
 
-    connection = prepare_cluster(person, api_server, "2030")
-    answer(person, {**connection, "Token of the reviewer": "wrong"})
-    person.press("Create")
-    person.press("Run the test")
-    person.await_text("The test failed")
-    person.press("Change the answers")
-    person.press("Continue")
-    answer(person, connection)
-    person.await_text("Will be corrected")
+    name_workload(person, "2030")
+    answer(person, prepare_cluster(person, api_server))
     person.press("Create")
     try_pod(person, api_server)
 
@@ -310,7 +315,7 @@ def test_commands_and_manifests_deliver_the_secret(site, person, api_server, bin
     command = [binary, "kubernetes", "operator", "-install-crds", "-serve=vso", f"-address={site.address}"]
     operator = site.servers.enter_context(subprocess.Popen(command, env=api_server.environment))
     site.servers.callback(operator.kill)
-    manifests = person.value("Secret manifests")
+    manifests = person.value("Secret manifests").replace(POD_ADDRESS, site.address)
     eventually(
         lambda: api_server.attempt("kubectl", "apply", "-f", "-", input=manifests).returncode == 0,
         "the cluster accepts the manifests",
@@ -318,8 +323,6 @@ def test_commands_and_manifests_deliver_the_secret(site, person, api_server, bin
     get = ["get", "secret", "shop", "-n", "2030", "--ignore-not-found", "-o", "jsonpath={.data.api_key}"]
     eventually(lambda: base64.b64decode(api_server.kubectl(*get)) == b" s3cret", "the Secret arrives")
 
-    begin(person, "kubernetes")
-    person.press("More options")
-    answer(person, {"Application": "shop", "Namespace": "2030", "Path of the auth method": "inside"})
+    name_workload(person, "2030", {"Path of the auth method": "inside"})
     api_server.kubectl("create", "-f", "-", input=person.value("Binding manifest"))
     eventually(lambda: api_server.may("coffer", "coffer", "create", "tokenreviews"), "Coffer's account has rights")

@@ -17,16 +17,31 @@ def test_leads_an_administrator_to_each_remedy_without_a_refusal(site, person):
     person.await_text("a.hcl:1: unknown block\nfiles_not_applied:git")
     person.await_text("1\nsecret/old")
     person.element("Open pki")
+    assert not person.has("Accept: The certificate authority pki has critical problems")
     assert person.text.index("critical problems") < person.text.index("No audit device is enabled")
     person.press("Manage audit devices")
     person.await_path("/ui/operations/audit")
-    for page, text in {"health": "critical problems", "seals": "Encryption key"}.items():
+    for page, text in {"health": "Home lists", "seals": "Encryption key"}.items():
         person.follow(f"/ui/operations/{page}")
         person.await_text(text)
     assert root.answer("LIST", "sys/policies/explain").status == 404
     with person.cut_off("sys/doctor*"):
         person.follow("/ui/home")
         person.await_text("Some checks were left out")
+
+
+def test_can_be_emptied_by_accepting_warnings(person):
+    person.log_in()
+    while person.has("Accept"):
+        person.press("Accept")
+        person.fill("Reason", "only a lab")
+        person.press("7 days")
+        person.confirm("Accept")
+    person.await_text("Nothing needs attention now")
+    person.press("Accepted warnings")
+    person.await_text("“only a lab”. It returns in 7 days")
+    person.press("Reopen")
+    person.element("Accept")
 
 
 def test_shows_developers_their_engines_and_credentials(site, person):

@@ -89,14 +89,14 @@ def test_shows_leases_as_far_as_policies_allow(site, person):
     ann = site.root.login("auth/token/create", policies=["ann"], display_name="ann")
     login = ann.request("GET", "database/creds/reporting")
     name = login["lease_id"].rpartition("/")[2]
-    person.log_in(ann.token, to="/ui/access/leases")
+    person.log_in(ann.token, to="/ui/inventory/leases")
     person.await_text(name)
     assert "sys/leases/detailed" in person.text
     person.press("My leases")
     person.await_text("do not let you end this early")
     assert login["data"]["username"] in person.text
     allow('"update"', "sys/leases/revoke/database/creds/reporting/*")
-    person.go("/ui/access/leases")
+    person.go("/ui/inventory/leases")
     person.press("Revoke " + name)
     person.confirm("Revoke")
     person.await_text("Revoked the lease")

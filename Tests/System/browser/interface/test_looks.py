@@ -15,7 +15,7 @@ from . import contents, scenes, tools
 from .site import Site
 
 # Widths and their colour schemes. 320 pixels is what remains of 1280 at a zoom of 400 %.
-EVERY_VARIANT = {1280: ["light", "dark"], 400: ["light", "dark"], 320: ["light"]}
+EVERY_VARIANT = {1360: ["light", "dark"], 400: ["light", "dark"], 320: ["light"]}
 NARROWEST = {320: ["light"]}
 
 # Elements that reach beyond the page, and those that float over it and are too narrow for their content.

@@ -38,7 +38,7 @@ test("Vault's addresses lead to the pages that do the same", () => {
     'access/oidc/configuration': 'access/logins/oidc/',
     'access/oidc/clients': 'access/oidc',
     [`access/identity/groups/${ID}/members`]: `access/people/group/${ID}`,
-    'access/leases/list/': 'access/leases',
+    'access/leases/list/': 'inventory/leases',
     'storage/raft': 'operations/health',
   };
   for (const [bookmark, page] of Object.entries(pages))

@@ -73,7 +73,7 @@ test('warnings are known by their commands, and appear once', () => {
   for (const findings of [undefined, warnings.map((message) => ({ check: 'status', result: 'warning', message }))]) {
     assert.deepEqual(
       problemsOf({ seal: { warnings }, nodes: [] }, { findings }).map(({ remedy, command }) => remedy?.href ?? command),
-      ['/ui/inventory/certificates', '/ui/operations/overdue', 'coffer migrate finish'],
+      ['/ui/inventory/certificates', '/ui/inventory/old-secrets', 'coffer migrate finish'],
     );
   }
 });

@@ -1,0 +1,133 @@
+"""Each guide with a wrong input at each step. Whatever fails, the server is afterwards as it was."""
+
+import pytest
+
+from harness.issuer import Issuer
+
+from .test_guides import POD_ADDRESS, answer, paste, pass_test, prepare_cluster
+
+REMOVED = "Everything that the guide had created is removed again"
+ERROR_AT_FOCUS = "return document.activeElement.closest('.field')?.querySelector('.problem')?.innerText ?? ''"
+
+
+@pytest.fixture
+def is_unchanged(site):
+    def state():
+        lists = ("sys/policies/acl", "identity/group/id", "secret/metadata")
+        return [sorted(site.root.read(path)) for path in ("sys/mounts", "sys/auth")] + [
+            site.root.answer("LIST", path).json.get("data") for path in lists
+        ]
+
+    before = state()
+    return lambda: state() == before
+
+
+def is_refused_at(person, label, reason):
+    person.await_focus(label)
+    person.wait(f"{label} does not say {reason!r}", lambda: reason in person.run(ERROR_AT_FOCUS))
+
+
+def fail(person, path, button):
+    with person.cut_off(path):
+        person.press(button)
+        person.await_text("Failed")
+        person.await_text(REMOVED)
+
+
+def test_first_secret(site, person, is_unchanged):
+    person.log_in(to="/ui/setup/guides/secret")
+    person.press("More options")
+    answer(person, {"Application": "shop", "Field": "a b", "Value": "x", "Path of the KV engine": "kv"})
+    is_refused_at(person, "Field", "Use up to 63")
+    answer(person, {"Field": "key"})
+    person.press("Create")
+    fail(person, "auth/token/create-orphan", "Run the test")
+    assert is_unchanged()
+
+    for name in ("Change the answers", "Continue", "Create"):
+        person.press(name)
+    person.element("Run the test")
+    site.root.write("kv/data/theirs", data={"a": "1"})
+    person.press("Change the answers")
+    person.await_text("Somebody has changed or used kv/")
+    assert site.root.request("LIST", "kv/metadata")["data"]["keys"] == ["theirs"]
+
+
+def test_single_sign_on(site, person, is_unchanged, tmp_path):
+    issuer = Issuer(tmp_path)
+    site.servers.callback(issuer.close)
+    person.log_in(to="/ui/setup/guides/sso")
+    person.press("Continue")
+    is_refused_at(person, "Group of users", "Name the group")
+    answer(person, {"Group of administrators": "owners"})
+    answer(person, {"Issuer URL": issuer.url + "/", "Client ID": "coffer", "Client secret": "s3cret"})
+    is_refused_at(person, "Issuer URL", "the last slash counts")
+    assert is_unchanged()
+    answer(person, {"Issuer URL": issuer.url})
+    fail(person, "identity/group-alias", "Create")
+    assert is_unchanged()
+    person.press("Create")
+    person.element("Run the test")
+    assert site.root.read("sys/auth")["oidc/"]["config"].get("listing_visibility") != "unauth"
+    fail(person, "auth/oidc/oidc/auth_url", "Run the test")
+    assert is_unchanged()
+
+
+def test_kubernetes(site, person, is_unchanged, api_server):
+    person.log_in(to="/ui/setup/guides/kubernetes")
+    answer(person, {"Application": "shop", "Namespace": "a", "ServiceAccount": "*", "Address of Coffer": site.address})
+    is_refused_at(person, "Address of Coffer", "the pod itself")
+    answer(person, {"Address of Coffer": POD_ADDRESS})
+    connection = prepare_cluster(person, api_server)
+    answer(person, {**connection, "URL of the API server": site.server.url.replace("http:", "https:")})
+    is_refused_at(person, "URL of the API server", "API server")
+    answer(person, {**connection, "Token of the reviewer": "wrong"})
+    is_refused_at(person, "Token of the reviewer", "does not accept")
+    assert is_unchanged()
+    answer(person, connection)
+    person.press("Create")
+    paste(person, {"Token of the ServiceAccount": "wrong"})
+    assert site.root.read("auth/kubernetes/role/shop")["bound_service_account_names"] == ["*"]
+    person.press("Run the test")
+    person.await_text(REMOVED)
+    assert is_unchanged()
+
+
+def test_postgresql(site, person, is_unchanged, postgresql):
+    person.log_in(to="/ui/setup/guides/postgresql")
+    answer(person, {"Application": "shop", "Database": "a;b"})
+    is_refused_at(person, "Database", "Use up to 63")
+    answer(person, {"Database": "postgres"})
+    answer(person, {"Host and port": f"127.0.0.1:{postgresql.port}", "Password": "first"})
+    is_refused_at(person, "Host and port", "SSL")
+    person.choose("TLS", "No encryption")
+    person.press("Continue")
+    is_refused_at(person, "Password", "password authentication failed")
+    assert "error creating" not in person.text and is_unchanged()
+    postgresql.query(person.value("SQL for the user"))
+    privileges = person.value("SQL for the privileges")
+    for name in ("Continue", "Create", "Run the test"):
+        person.press(name)
+    person.await_text('role "shop_reader" does not exist')
+    person.await_text(REMOVED)
+    assert is_unchanged() and postgresql.query("SELECT 1", "coffer", "first") == ["1"]
+    postgresql.query(privileges)
+    pass_test(person)
+    with pytest.raises(RuntimeError, match="password authentication failed"):
+        postgresql.query("SELECT 1", "coffer", "first")
+
+
+def test_certificate_authority(site, person, is_unchanged):
+    person.log_in(to="/ui/setup/guides/ca")
+    answer(person, {"Domain": "*.acme.test"})
+    is_refused_at(person, "Domain", "Use lower-case")
+    answer(person, {"Domain": "acme.test"})
+    answer(person, {"Organisation": "Acme", "Address of Coffer": "coffer"})
+    is_refused_at(person, "Address of Coffer", "Type a URL")
+    answer(person, {"Address of Coffer": site.address})
+    fail(person, "pki/intermediate/set-signed", "Create")
+    assert is_unchanged()
+    person.press("Create")
+    fail(person, "pki/issue/web", "Run the test")
+    assert is_unchanged()
+    pass_test(person)

@@ -1,0 +1,190 @@
+"""Adding colleagues, and giving and removing their access. Real requests of the person prove each result."""
+
+import pytest
+
+from harness.client import Client
+
+from . import contents
+from .terminal import apply_block, run_pasted
+from .test_keyboard import ENTER, reach
+
+SECRET = "secret/data/db"
+READER = 'path "secret/data/db" { capabilities = ["read"] }'
+FILES = """policy "db-admin" { policy = "path \\"secret/data/db\\" { capabilities = [\\"read\\"] }" }
+group "readers" { policies = ["db-admin"] }"""
+
+
+@pytest.fixture
+def root(site):
+    site.root.write(SECRET, data={"password": "s3cret"})
+    return site.root
+
+
+def entity_of(client):
+    return client.read("auth/token/lookup-self")["entity_id"]
+
+
+def log_in(root, name="ann"):
+    return root.login(f"auth/staff/login/{name}", password="pa55")
+
+
+def approved(ann, bob):
+    held = ann.request("POST", "sys/access/request/db-admin", {"reason": "incident"})["wrap_info"]
+    bob.write("sys/control-group/authorize", accessor=held["accessor"])
+    return held["token"]
+
+
+def test_adds_a_colleague_gives_access_and_offboards(site, root, person):
+    contents.add_audit_log(site)
+    root.write("secret/data/team/unread", data={"a": "1"})
+    person.log_in(to="/ui/access/people")
+    person.element("Add a colleague")
+    reach(person, "Add a colleague", most=5)
+    person.keys(ENTER)
+    person.await_focus("Username")
+    person.keys("Ann Lee" + ENTER)
+    person.await_text("Use up to 64 letters")
+    person.fill("Username", "Ann" + ENTER)
+    person.await_text("a login with the password works")
+    password = person.value("Password")
+    ann = root.login("auth/userpass/login/ann", password=password)
+    second = root.login("auth/userpass/login/ann", password=password)
+    person.confirm("Close")
+    person.press("Add a colleague")
+    person.fill("Username", "ann" + ENTER)
+    person.await_text("ann exists already")
+    person.confirm("Cancel")
+
+    person.press("ann")
+    person.press("Give access")
+    person.fill("Secret or folder", "secret/d*" + ENTER)
+    person.await_text("without wildcards")
+    person.fill("Secret or folder", "secret/team" + ENTER)
+    person.await_text("add a slash")
+    person.confirm("Cancel")
+    person.fill("Secret or folder", "secret/db" + ENTER)
+    person.await_text("Checked: ann can now read secret/db")
+    assert ann.read(SECRET)["data"] == {"password": "s3cret"}
+    ann.is_refused("GET", "secret/data/team/unread")
+    person.confirm("Close")
+
+    person.press("Offboard")
+    person.confirm("Offboard")
+    person.await_text("Checked: ann cannot log in")
+    person.element("secret/db")
+    assert "unread" not in person.text
+    for client in (ann, second):
+        client.is_refused("GET", "auth/token/lookup-self")
+    assert root.answer("POST", "auth/userpass/login/ann", {"password": password}).status == 400
+
+
+def test_removes_every_source_and_says_what_is_left(root, person):
+    _, bob = contents.add_on_call(root)
+    root.write("auth/staff/users/ann", token_policies="db-admin,other")
+    ann = log_in(root)
+    inner = root.write("identity/group", name="inner", member_entity_ids=[entity_of(ann), entity_of(bob)])["id"]
+    root.write("identity/group", name="outer", policies=["db-admin"], member_group_ids=[inner])
+    root.write(f"identity/entity/id/{entity_of(ann)}", policies=["db-admin"])
+    temporary, unused = ann.login("sys/wrapping/unwrap", token=approved(ann, bob)), approved(ann, bob)
+    person.log_in(to="/ui/secrets/secret/db")
+    person.act("click", "Access", "[role=tab]")
+    person.element("Remove access: ann")
+    names = person.run("return [...document.querySelectorAll('.holder')].map(cell => cell.innerText.trim())")
+    assert [name for name in names if "ann" in name] == ["ann"] and "entity_" not in person.text
+    person.press("Remove access: ann")
+    for source in ("assigned directly", "user in staff/", "in inner", "in on-call", "Temporary access", "1 live token"):
+        person.await_text(source)
+    with person.cut_off("auth/token/revoke-accessor"):
+        person.confirm("Remove access")
+        person.await_text("ann still has access")
+    assert "Checked" not in person.text
+    person.confirm("Close")
+    person.press("Remove access: ann")
+    person.confirm("Remove access")
+    person.await_text("Checked: ann no longer has access")
+    for client in (ann, temporary, log_in(root)):
+        client.is_refused("GET", SECRET)
+    assert Client(root.server, unused).answer("POST", "sys/wrapping/unwrap").status >= 400
+    assert bob.read(SECRET) and root.read("auth/staff/users/ann")["token_policies"] == ["other"]
+
+
+def test_saving_a_user_does_not_pass_for_the_end_of_access(root, person):
+    contents.add_on_call(root)
+    root.write("auth/staff/users/bob", token_policies="db-admin")
+    bob = log_in(root, "bob")
+    person.log_in(to="/ui/access/logins/staff/users/bob")
+    person.press("db-admin")
+    assert "token_policies" not in person.text
+    person.press("Save")
+    person.await_text("saved, but bob still has the policy db-admin")
+    person.confirm("Remove access")
+    person.await_text("Checked: bob no longer has")
+    bob.is_refused("GET", SECRET)
+
+
+def test_access_that_another_policy_denies_is_no_success(root, person):
+    contents.add_on_call(root)
+    root.write("sys/policies/acl/never", policy=READER.replace("read", "deny"))
+    root.write("auth/staff/users/cleo", password="pa55", token_policies="never")
+    person.log_in(to="/ui/secrets/secret/db")
+    person.act("click", "Access", "[role=tab]")
+    person.press("Give access")
+    person.choose("Person", "cleo")
+    person.confirm("Give access")
+    person.await_text("cleo still lacks the access")
+
+
+def test_appoints_administrators_from_above_and_new_ones(root, person):
+    ann, _ = contents.add_on_call(root)
+    root.write("sys/namespaces/team")
+    person.log_in(to="/ui/setup/namespaces")
+    person.press("Actions for team")
+    person.press("Appoint an administrator")
+    person.choose("Person", "ann (root)")
+    person.confirm("Appoint")
+    person.await_text("Checked: ann (root) administers team/")
+    ann.write("team/sys/mounts/kv", type="kv")
+    ann.is_refused("GET", SECRET)
+    person.confirm("Close")
+    person.press("Appoint an administrator")
+    person.choose("Person", "A new colleague…")
+    person.confirm("Appoint")
+    person.fill("Username", "dan" + ENTER)
+    dan = root.login("team/auth/userpass/login/dan", password=person.value("Password"))
+    person.confirm("Close")
+    person.await_text("Checked: dan administers team/")
+    assert "kv/" in dan.read("team/sys/mounts")
+
+
+def test_shows_who_gains_and_loses_and_the_lines_for_git(root, person):
+    ann, _ = contents.add_on_call(root)
+    run_pasted(root, f"cd; cat > a.hcl <<'END'\n{FILES}\nEND\ncoffer config apply -owner=git a.hcl")
+    person.log_in(to=f"/ui/access/people/{entity_of(ann)}")
+    for name in ("Give access", "Groups and policies", "readers"):
+        person.press(name)
+    person.await_text("secret/data/db: read")
+    person.confirm("Give access")
+    person.await_text("a.hcl:2 of the files “git”")
+    lines = person.value("the lines for Git")
+    person.confirm("Cancel")
+    person.await_text("Nothing was changed")
+    ann.is_refused("GET", SECRET)
+    apply_block(root, lines)
+    assert ann.read(SECRET)
+    person.confirm("Cancel")
+
+    person.follow("/ui/access/people/group/" + root.read("identity/group/name/readers")["id"])
+    for name in ("Edit", "ann", "bob", "Save"):
+        person.press(name)
+    person.await_text("ann\nLoses\nsecret/data/db: read")
+    person.await_text("bob\nGains\nsecret/data/db: read")
+    person.confirm("Cancel")
+    person.confirm("Cancel")
+
+    person.follow("/ui/access/policies/db-admin")
+    person.fill("Text of db-admin", READER.replace("read", "update"))
+    person.press("Save")
+    person.await_text("Gains\nsecret/data/db: update\nLoses\nsecret/data/db: read")
+    person.confirm("Save the change")
+    apply_block(root, person.value("the lines for Git"))
+    ann.is_refused("GET", SECRET)

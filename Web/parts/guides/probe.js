@@ -1,0 +1,44 @@
+// Tries a connection in a mount of its own, so that a wrong answer leaves nothing behind.
+
+import { ApiError, remove, write } from '../../lib/api.js';
+import { guides as t } from '../../texts/guides.js';
+import { capitalised, errorText } from '../fields.js';
+import { FieldError } from '../forms/values.js';
+import { warn } from '../toast.js';
+import { noting } from './items.js';
+import { lacking } from './plan.js';
+
+/** @typedef {import('./questions.js').Answers} Answers */
+/**
+ * @typedef {object} Probe
+ * @property {'secret' | 'auth'} table
+ * @property {string} type of the mount
+ * @property {(answers: Answers) => import('./plan.js').Item} configuration
+ * @property {Record<string, string>} questions by the field or the finding that the server objects to
+ */
+
+/** @param {Probe} probe @param {Answers} answers @throws {FieldError} */
+export async function tryConnection({ table, type, configuration, questions }, answers) {
+  const mount = `${answers.mount}-trial-${crypto.getRandomValues(new Uint32Array(1))[0]}`;
+  const [api, item] = [`sys/${table === 'auth' ? 'auth' : 'mounts'}/${mount}`, configuration({ ...answers, mount })];
+  const check = table === 'auth' && `auth/${mount}/config/check`;
+  /** @type {import('./plan.js').Need[]} */
+  const needs = [[api, 'update'], [api, 'delete'], ...item.reads, ...item.writes];
+  if (check) needs.push([api, 'sudo'], [check, 'update']);
+  if ((await lacking(needs)).length) return warn(t.probe.forbidden);
+  let isMounted = false;
+  try {
+    await noting(write(api, { type, description: t.probe.description }), () => (isMounted = true));
+    await item.create(new Map());
+    /** @type {import('./trial.js').Finding[]} */
+    const findings = check ? (await write(check)).data.findings : [];
+    const failed = findings.find(({ result }) => result === 'failed');
+    if (failed) throw new FieldError(questions[failed.name], capitalised(failed.found));
+  } catch (error) {
+    throw error instanceof ApiError && error.status === 400
+      ? new FieldError(questions[error.field], errorText(error))
+      : error;
+  } finally {
+    if (isMounted) await remove(api).catch(() => warn(t.probe.leftOver(mount)));
+  }
+}

@@ -1,0 +1,130 @@
+// Creates a user with a password, and the entity that carries the name and the groups.
+
+import { read, remove, write } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { href } from '../../lib/paths.js';
+import { signal } from '../../lib/signals.js';
+import { people } from '../../texts/people.js';
+import { checkboxes, radios } from '../choices.js';
+import { errorText, field } from '../fields.js';
+import { mount, mountAt } from '../guides/items.js';
+import { loadDirectory, personAt } from '../identity/directory.js';
+import { choicesOf, nameOf } from '../identity/identity.js';
+import { copyable } from '../identity/lists.js';
+import { facts } from '../page.js';
+import { CHARACTERS, randomPassword } from '../secrets/password.js';
+import { message } from '../states.js';
+import { valueRow } from '../value-row.js';
+import { applyEdit, membersOf, requireLasting } from './edits.js';
+import { allowedBy } from './give-access.js';
+import { joinableGroups } from './groups.js';
+import { taskDialog } from './task-dialog.js';
+
+/** @typedef {{ name: string, method: string, password: string, groupIds: string[] }} Colleague */
+
+const t = people.add;
+const NAME = /^\w([\w.-]{0,62}\w)?$/;
+const HOUR = 3600;
+
+/** @param {Colleague} colleague */
+const userOf = ({ method, name, password }) => ({
+  path: `auth/${method}/users/${name}`,
+  body: { password, token_ttl: 8 * HOUR, token_max_ttl: 24 * HOUR },
+});
+
+/** @param {string} [next] what the result advises @returns {Promise<import('../identity/identity.js').Entity | undefined>} */
+export async function addColleague(next = t.next) {
+  const directory = await loadDirectory();
+  const methods = (directory.mounts ?? []).filter(({ type }) => type === 'userpass').map(({ name }) => name);
+  /** @type {import('../identity/identity.js').Entity | undefined} */
+  let added;
+  await taskDialog(t.title, () => {
+    const [method, problem] = [signal(methods[0] ?? 'userpass'), signal('')];
+    const input = h('input', {
+      type: 'text',
+      autocomplete: 'off',
+      autocapitalize: 'none',
+      oninput: () => (problem.value = ''),
+    });
+    const groups = checkboxes(t.groups, choicesOf(joinableGroups(directory)));
+    return {
+      label: t.action,
+      fields: [
+        h('p', { class: 'muted' }, t.about, methods.length === 0 && ` ${t.enables}`),
+        field(t.name, { control: input, hint: t.nameHint, error: () => problem.value }),
+        methods.length > 1 &&
+          radios(
+            t.method,
+            methods.map((name) => [name, name]),
+            method,
+          ),
+        joinableGroups(directory).length > 0 && [groups.element, () => allowedBy(groups.values(), [])],
+      ],
+      async perform() {
+        const name = input.value.trim().toLowerCase();
+        const password = randomPassword(20, [CHARACTERS.lower, CHARACTERS.upper, CHARACTERS.digits]);
+        const colleague = { name, password, method: method.peek(), groupIds: groups.values() };
+        problem.value = NAME.test(name) ? await objectionTo(colleague) : t.invalidName;
+        if (problem.peek()) return input.focus();
+        const edits = colleague.groupIds.map((id) => ({ ...membersOf(id), add: [{ name }] }));
+        const isUndone = await requireLasting(edits, [userOf(colleague)]);
+        added = { id: await create(colleague), name };
+        const obstacle = await tryLogin(colleague).catch((error) => t.cannotLogIn(errorText(error)));
+        return () => [
+          obstacle ? message('warning', obstacle) : message('good', t.done(name)),
+          isUndone && message('warning', people.undone),
+          h('p', null, t.handOver),
+          facts([
+            [t.page, copyable(location.origin + href('login'), t.page)],
+            [t.method, methods.length > 1 && colleague.method],
+            [t.name, name],
+          ]),
+          valueRow(t.password, password).element,
+          h('p', { class: 'muted' }, next),
+        ];
+      },
+    };
+  });
+  return added;
+}
+
+/** The server would replace a password, or hand a former user's groups to the new one. @param {Colleague} colleague */
+async function objectionTo(colleague) {
+  const [directory, { path }] = [await loadDirectory(), userOf(colleague)];
+  if (!directory.entities) throw new Error(people.noDirectory);
+  const other =
+    personAt(directory, path) ?? directory.entities.find((one) => nameOf(one).toLowerCase() === colleague.name);
+  if (other?.disabled) return t.offboarded(colleague.name);
+  return other || (await read(path, { accept: [404] })).data ? t.taken(colleague.name) : '';
+}
+
+/** The user comes last, so that nobody can log in to a half of it. @param {Colleague} colleague @returns {Promise<string>} */
+async function create(colleague) {
+  const [{ name, method, groupIds }, user] = [colleague, userOf(colleague)];
+  const login = mount('auth', method, { type: 'userpass', config: { listing_visibility: 'unauth' } });
+  if ((await login.inspect(new Map())).state === 'missing') await login.create(new Map());
+  const id = (await write('identity/entity', { name })).data?.id;
+  if (!id) throw new Error(t.taken(name));
+  try {
+    await write('identity/entity-alias', {
+      name,
+      canonical_id: id,
+      mount_accessor: (await mountAt('auth', method))?.accessor,
+    });
+    for (const group of groupIds) await applyEdit({ ...membersOf(group), add: [id] });
+    await write(user.path, user.body);
+  } catch (error) {
+    // The alias and the memberships go with it.
+    await remove(`identity/entity/id/${id}`).catch(() => Promise.reject(new Error(t.leftOver(errorText(error), name))));
+    throw error;
+  }
+  return id;
+}
+
+/** @param {Colleague} colleague @returns {Promise<string>} what keeps the person from logging in */
+async function tryLogin({ name, method, password }) {
+  const { auth } = await write(`auth/${method}/login/${name}`, { password }, { token: '', showsWarnings: true });
+  if (auth.mfa_requirement) return t.needsEnrolment(name);
+  await write('auth/token/revoke-self', {}, { token: auth.client_token });
+  return '';
+}

@@ -1,0 +1,85 @@
+// Locks a person out for good, and lists the secrets to rotate.
+
+import { read, remove, write } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { people } from '../../texts/people.js';
+import { everybody, loadDirectory, userPath, withEntity } from '../identity/directory.js';
+import { aliasText, methodOf, nameOf } from '../identity/identity.js';
+import { bullets } from '../page.js';
+import { message } from '../states.js';
+import { requireLasting } from './edits.js';
+import { knownSecrets } from './known-secrets.js';
+import { sourceList } from './remove-access.js';
+import { endAll, sourcesOf } from './sources.js';
+import { taskDialog } from './task-dialog.js';
+
+/** @typedef {import('../identity/identity.js').Alias} Alias */
+
+const t = people.offboard;
+
+/**
+ * What is still to do. The entity stays, disabled: without it, the next single sign-on would create a new one.
+ * @param {string} id
+ */
+async function planFor(id) {
+  const path = `identity/entity/id/${id}`;
+  /** @type {import('../identity/identity.js').WholeEntity} */
+  const { disabled, aliases } = (await read(path)).data;
+  const { sources, gaps } = await sourcesOf(id, {});
+  /** @type {Alias[]} */
+  const users = [];
+  for (const alias of aliases.filter(({ mount_type: type }) => type === 'userpass'))
+    if ((await read(userPath(alias), { accept: [403, 404] })).status !== 404) users.push(alias);
+  const deleted = users.map(userPath);
+  /** @type {import('./sources.js').Source[]} */
+  const steps = [
+    ...(disabled ? [] : [{ ...t.disable, end: () => write(path, { disabled: true }) }]),
+    ...sources.filter(({ end, edit }) => end && !deleted.includes(edit?.path ?? '')),
+    ...users.map((alias) => ({ ...t.deleteUser(methodOf(alias)), end: () => remove(userPath(alias)) })),
+  ];
+  return { steps, gaps, deleted, aliases };
+}
+
+/** Somebody who has used two auth methods has two entities. @param {string} id @param {Alias[]} own */
+async function namesakes(id, own) {
+  const names = own.map(({ name }) => name.toLowerCase());
+  return (everybody(await loadDirectory()) ?? [])
+    .filter((other) => other.id !== id && !other.disabled)
+    .flatMap(({ aliases = [] }) => aliases.filter(({ name }) => names.includes(name.toLowerCase())));
+}
+
+/** @param {import('../identity/identity.js').Entity} someone */
+export async function offboard(someone) {
+  const [{ id }, name] = [await withEntity(someone), nameOf(someone)];
+  const { steps, deleted, aliases } = await planFor(id);
+  const others = await namesakes(id, aliases);
+  const external = aliases.filter(({ mount_type: type }) => type !== 'userpass').map(methodOf);
+  const reminders = () => [
+    others.length > 0 && message('warning', t.namesakes(others.map(aliasText))),
+    external.length > 0 && message('info', t.external(external)),
+  ];
+  return taskDialog(t.title(name), () => ({
+    label: t.action,
+    kind: 'primary danger',
+    fields: [h('p', null, steps.length ? t.about(name) : t.nothingLeft), sourceList(steps), reminders()],
+    async perform() {
+      const deletions = deleted.map((path) => ({ path, body: null }));
+      const isUndone = await requireLasting(
+        steps.flatMap(({ edit }) => edit ?? []),
+        deletions,
+      );
+      // The person may have logged in since the dialog opened.
+      const failures = await endAll((await planFor(id)).steps);
+      const left = await planFor(id);
+      return () => [
+        left.steps.length + left.gaps.length
+          ? message('error', h('b', null, t.unfinished), sourceList(left.steps), bullets([...failures, ...left.gaps]))
+          : message('good', t.done(name)),
+        isUndone && message('warning', t.undone(name)),
+        reminders(),
+        h('h3', null, people.secrets.title),
+        knownSecrets(id),
+      ];
+    },
+  }));
+}

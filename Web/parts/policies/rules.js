@@ -1,0 +1,45 @@
+// What policies allow, in words.
+
+import { write } from '../../lib/api.js';
+import { h } from '../../lib/dom.js';
+import { readIfAllowed } from '../../lib/rights.js';
+import { access } from '../../texts/access.js';
+import { bullets } from '../page.js';
+
+/** @typedef {{ path: string, capabilities: string[] }} Rule */
+
+const t = access.consequences;
+const FULL = ['create', 'read', 'update', 'delete', 'list'];
+
+/** @param {string[]} capabilities */
+function inWords(capabilities) {
+  if (capabilities.includes('deny') || capabilities.length === 0) return t.denied;
+  if (!FULL.every((one) => capabilities.includes(one))) return capabilities.join(', ');
+  return capabilities.includes('sudo') ? t.fullWithSudo : access.review.everything;
+}
+
+/** @param {Rule[]} rules */
+export const ruleList = (rules) =>
+  bullets(
+    rules.map(({ path, capabilities }) => [
+      path === '*' ? t.everywhere : h('code', null, path),
+      `: ${inWords(capabilities)}`,
+    ]),
+  );
+
+/** @param {string} policy its text @returns {Promise<Rule[]>} */
+export const rulesIn = async (policy) =>
+  (await write('sys/policies/check', { policy }, { quiet: true })).data.rules ?? [];
+
+/** @param {string} name @returns {Promise<Rule[] | null>} null if it is absent, or the person may not read it */
+export async function rulesOf(name) {
+  /** @type {{ policy: string } | null} */
+  const found = await readIfAllowed(`sys/policies/acl/${name}`);
+  return found && rulesIn(found.policy);
+}
+
+/** @param {[policy: string, rules: Rule[] | null][]} policies @param {string} unknown for one without rules */
+export const policyRules = (policies, unknown) =>
+  policies.map(([name, rules]) =>
+    h('div', null, h('b', null, name), rules ? ruleList(rules) : h('div', { class: 'caution' }, unknown)),
+  );

@@ -1,0 +1,213 @@
+// The texts of the tasks about people: adding them, and giving and removing access.
+
+/** @param {string[]} names */
+const policies = (names) => `the ${names.length === 1 ? 'policy' : 'policies'} ${names.join(', ')}`;
+const ALL_OF_IT = 'Everything else that it allows ends, too.';
+
+export const people = {
+  /** @param {string} name */
+  actionsFor: (name) => `Actions for ${name}`,
+  noDirectory: 'This needs the right to list entities, auth methods and their users.',
+  undone: 'Configuration as code will undo this at its next run, unless you change the files.',
+
+  add: {
+    title: 'Add a colleague',
+    action: 'Add',
+    about: 'They get a password. People with single sign-on or LDAP need none, and appear at their first login.',
+    enables: 'This also turns on logins with passwords.',
+    name: 'Username',
+    nameHint: 'In lower case, such as ann or ann.lee.',
+    invalidName: 'Use up to 64 letters from a to z and digits, with dots or hyphens between them.',
+    method: 'Auth method',
+    groups: 'Groups',
+    page: 'Login page',
+    password: 'Password',
+    handOver: 'Pass these on now. The password is not shown again.',
+    next: 'Next, choose “Give access” in their row. “Self-service” lets people change their passwords.',
+    /** @param {string} name */
+    taken: (name) => `${name} exists already. Choose another name, or give that person access.`,
+    /** @param {string} name */
+    offboarded: (name) => `${name} is disabled. Choose another name, or delete that person first.`,
+    /** @param {string} name */
+    done: (name) => `${name} is added, and a login with the password works.`,
+    /** @param {string} name */
+    needsEnrolment: (name) => `${name} is added, but needs a second factor to log in. Enrol them under “MFA”.`,
+    /** @param {string} reason */
+    cannotLogIn: (reason) => `The colleague is added, but a trial login failed: ${reason}`,
+    /** @param {string} reason @param {string} name */
+    leftOver: (reason, name) => `${reason} The unfinished entry for ${name} remains. Delete it before you try again.`,
+  },
+
+  give: {
+    action: 'Give access',
+    /** @param {string} name */
+    title: (name) => `Give ${name} access`,
+    person: 'Person',
+    choose: 'Choose a person',
+    what: 'Access to',
+    ways: { secrets: 'A secret or folder', existing: 'Groups and policies' },
+    path: 'Secret or folder',
+    pathHint: 'A folder ends with a slash, such as secret/billing/.',
+    level: 'They may',
+    levels: /** @type {Record<string, string>} */ ({ read: 'Read', write: 'Read and write' }),
+    groups: 'Groups',
+    policies: 'Policies',
+    allows: 'What this allows',
+    noPolicies: 'These groups have no policies.',
+    unreadable: 'It does not exist, or you may not read it.',
+    nothingChosen: 'Tick at least one group or policy.',
+    /** @param {string[]} paths */
+    noEngine: (paths) =>
+      paths.length
+        ? `Begin with ${paths.join(' or ')}`
+        : 'There is no place for secrets yet. Follow “Store a first secret”.',
+    noWildcards: 'Name one secret or folder, without wildcards, quotes, braces or empty names.',
+    /** @param {string} path @param {boolean} isFolder */
+    absent: (path, isFolder) => ({
+      title: isFolder ? `There is nothing in ${path}` : `There is no secret ${path}`,
+      text: isFolder ? 'Check the spelling.' : 'Check the spelling. If you mean a folder, add a slash at the end.',
+      action: 'Give access anyway',
+      isDangerous: false,
+    }),
+    /** @param {string} name @param {string} level @param {string} path */
+    works: (name, level, path) => `Checked: ${name} can now ${level.toLowerCase()} ${path}`,
+    /** @param {string} name */
+    assigned: (name) => `${name} has these groups and policies now, without a new login.`,
+    /** @param {string} name */
+    through: (name) => `The access comes from the policy ${name}.`,
+    unchecked: 'It is saved, but you cannot see whether it has an effect.',
+    /** @param {string} name */
+    ineffective: (name) =>
+      `It is saved, but ${name} still lacks the access. They are disabled, or another policy restricts it.`,
+  },
+
+  sources: {
+    /** @param {string} name */
+    direct: (name) => ({ text: `The policy ${name}, assigned directly`, note: ALL_OF_IT }),
+    /** @param {string} name @param {string} mount */
+    user: (name, mount) => ({ text: `The policy ${name}, of their user in ${mount}`, note: ALL_OF_IT }),
+    /** @param {string} name @param {string[]} names of policies @param {string[]} roles */
+    group: (name, names, roles) => ({
+      text: `Membership in ${name}`,
+      note:
+        (names.length ? `It gives ${policies(names)}.` : 'It gives no policy.') +
+        (roles.length ? ` Members can request temporary access: ${roles.join(', ')}.` : ''),
+    }),
+    /** @param {string} name */
+    external: (name) => ({
+      text: `Membership in the external group ${name}`,
+      note: 'Remove them from it at the provider. Coffer learns that at their next login, so revoke their tokens, too.',
+    }),
+    /** @param {string} name @param {string} holder */
+    shared: (name, holder) => ({
+      text: `The policy ${name}, from ${holder}`,
+      note: 'Others may depend on it. Change it under “Auth methods”, or offboard the person.',
+    }),
+    /** @param {string} name @param {string} holder */
+    possible: (name, holder) => ({
+      text: `Perhaps the policy ${name}, from ${holder}`,
+      note: 'Only if the provider admits them there, which Coffer cannot know.',
+    }),
+    /** @param {string} name */
+    below: (name) => ({
+      text: `The policy ${name}`,
+      note: 'Edit its group in that namespace, or offboard the person.',
+    }),
+    /** @param {number} count @param {boolean} isOwn */
+    tokens: (count, isOwn) => ({
+      text: count === 1 ? '1 live token' : `${count} live tokens`,
+      note: `A token keeps the policies of its login. Revoking it ends its leases, and logs ${isOwn ? 'you' : 'them'} out.`,
+    }),
+    /** @param {number} count */
+    temporary: (count) => ({
+      text: `Temporary access${count > 1 ? ` (${count})` : ''}`,
+      note: 'Its leases end with it.',
+    }),
+    unknown: { text: 'A source that cannot be named here', note: 'The page “Explain” shows which rule decides.' },
+  },
+
+  remove: {
+    action: 'Remove access',
+    /** @param {string} name */
+    title: (name) => `Remove access of ${name}`,
+    /** @param {{ path?: string, policies?: string[] }} scope */
+    what: ({ path, policies: names }) => (path ? `access to ${path}` : names ? policies(names) : 'access'),
+    /** @param {string} name @param {string} what */
+    about: (name, what) => `${name} has ${what} in these ways. The ticked ones will end.`,
+    /** @param {string} name @param {string} what */
+    savedBut: (name, what) => `Your change is saved, but ${name} still has ${what}. The ticked sources will end.`,
+    /** @param {string[]} names */
+    mayRemain: (names) => `Access has not ended: tokens that were issued keep ${policies(names)}. See its “Holders”.`,
+    elsewhere: 'These cannot be ended here:',
+    nothingChosen: 'Tick what should end.',
+    /** @param {string} name @param {string} what */
+    remains: (name, what) => `${name} still has ${what}:`,
+    unknown: 'No access was found, but the check is incomplete:',
+    /** @param {string} name @param {string} what */
+    ended: (name, what) => `Checked: ${name} no longer has ${what}.`,
+    /** @param {string} name */
+    canLogIn: (name) => `${name} can still log in, with the default policy. “Offboard” ends that.`,
+    limits: 'Batch tokens, if you use them, last until they expire. Rotate the secrets that the person knows.',
+  },
+
+  offboard: {
+    action: 'Offboard',
+    /** @param {string} name */
+    title: (name) => `Offboard ${name}`,
+    /** @param {string} name */
+    about: (name) => `All of this ends for ${name}. Afterwards, you see which secrets to rotate.`,
+    nothingLeft: 'Nothing is left to end. Continue to see which secrets to rotate.',
+    disable: { text: 'Logging in', note: 'The person stays in the list, disabled. All their tokens stop working.' },
+    /** @param {string} method */
+    deleteUser: (method) => ({ text: `Their user in ${method}`, note: 'It is deleted with its password.' }),
+    /** @param {string[]} methods */
+    external: (methods) => `Also close their account at the provider of ${methods.join(' and ')}.`,
+    /** @param {string[]} logins */
+    namesakes: (logins) =>
+      `Another entry logs in as ${logins.join(', ')}. If that is the same person, offboard it, too.`,
+    unfinished: 'The offboarding is not finished. This remains:',
+    /** @param {string} name */
+    done: (name) => `Checked: ${name} cannot log in, and has no live token.`,
+    /** @param {string} name */
+    undone: (name) =>
+      `${name} stays disabled, but configuration as code restores the rest unless you change the files.`,
+  },
+
+  secrets: {
+    tab: 'Known secrets',
+    title: 'Secrets to rotate',
+    secret: 'Secret',
+    last: 'Last read or written',
+    step: 'If they leave',
+    rotate: 'Rotate it',
+    revoke: 'Check what was issued there',
+    none: 'This part of the audit log shows no secret that they have read or written.',
+    list: 'the list',
+    copy: 'Copy the list',
+    command: 'the command',
+    /** @param {string} node @param {string} since @param {boolean} isFiltered */
+    coverage: (node, since, isFiltered) =>
+      `This covers the ${isFiltered ? 'filtered ' : ''}audit log of ${node} since ${since}. ` +
+      'Search older files and those of other nodes with:',
+    noLog: 'Unknown, because no audit device writes to a file. Rotate all that they could read, or search other logs:',
+    forbidden: 'Unknown, because you may not search the audit log. Ask an operator of the server to run:',
+  },
+
+  appoint: {
+    title: 'Appoint an administrator',
+    action: 'Appoint',
+    newColleague: 'A new colleague…',
+    /** @param {string} path */
+    about: (path) => `An administrator may do everything in ${path} and below it, and gains nothing elsewhere.`,
+    /** @param {string} group @param {string} policy */
+    how: (group, policy) => `They join the group ${group}, which has the policy ${policy}.`,
+    next: 'They become an administrator when you close this.',
+    fromAbove: 'They log in as usual, and then choose this namespace in the top bar.',
+    /** @param {string} name @param {string} path */
+    done: (name, path) => `Checked: ${name} administers ${path}`,
+    /** @param {string} name */
+    otherPolicy: (name) => `The policy ${name} exists with other rules. Assign a policy with “Give access” instead.`,
+    /** @param {string} name */
+    otherGroup: (name) => `The group ${name} exists for another purpose. Rename it first.`,
+  },
+};

@@ -1,4 +1,4 @@
-"""What docs/concepts/policy-language.md says about its examples."""
+"""What docs/concepts/policy-language.md and its rules page say about their examples."""
 
 import re
 
@@ -7,6 +7,7 @@ import pytest
 from .settings import PAGES, Development
 
 PAGE = PAGES["policy-language"].read_text()
+RULES = PAGES["policy-rules"].read_text()
 
 
 @pytest.fixture(scope="module")
@@ -58,3 +59,25 @@ def test_a_secret_id_is_delivered_only_wrapped_and_within_the_limit(server):
         return client.request("POST", "/v1/auth/approle/role/shop/secret-id", {}, headers=headers).status
 
     assert [status(), status("6m"), status("5m")] == [403, 403, 200]
+
+
+def test_the_pattern_wins_that_the_reference_names(server):
+    rows = re.findall(r"\| `(kv/\S+)` \| `(kv/\S+)` \|$", RULES, re.M)
+    assert rows
+    for winner, loser in rows:
+        path = "kv/shop/eu/db" if winner.count("/") == 3 else "kv/shop/db"
+        weak = f'path "{loser}" {{ capabilities = ["update"] }}\n'
+        for policy, expected in ((weak, "update"), (f'{weak}path "{winner}" {{ capabilities = ["read"] }}', "read")):
+            assert server.run("token", "capabilities", client_with(server, policy), path).strip() == expected, policy
+
+
+def test_parameters_are_compared_as_the_reference_shows(server):
+    server.run("auth", "enable", "-path=teams", "approle")
+    policy = example("team-roles").replace("auth/approle/", "auth/teams/")
+    client = server.program.connection(token=client_with(server, policy))
+    rows = re.findall(r"^\| `(.*?)` \| (allowed|denied) \|", RULES, re.M)
+    assert rows
+    for parameters, result in rows:
+        body = dict(pair.split("=") for pair in parameters.split())
+        status = client.request("POST", "/v1/auth/teams/role/team-a", body).status
+        assert status in ((200, 204) if result == "allowed" else (403,)), parameters

@@ -1,4 +1,4 @@
-"""The names in lists and scans a second time, from "Hide names in lists" in docs/concepts/policy-language.md."""
+"""The names in lists and scans a second time, from "List filters" in docs/reference/rules/policy-rules.md."""
 
 from dataclasses import dataclass
 

@@ -1,10 +1,14 @@
 """Version.swift has the version. Files that must repeat it, because people read or apply them as they are, agree."""
 
 import re
+from datetime import date
 
 from harness.paths import ROOT
 
-[VERSION] = re.findall(r'number = ".*\+coffer\.(.*)"', (ROOT / "Sources/Program/Version.swift").read_text())
+SOURCE = (ROOT / "Sources/Program/Version.swift").read_text()
+[VERSION] = re.findall(r'number = ".*\+coffer\.(.*)"', SOURCE)
+[DATE] = re.findall(r'buildDate = "(.*)T', SOURCE)
+RELEASES = re.findall(r"^## (?!Unreleased$)(.*)", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE)
 # The tag of an image, the name of a package or archive, and the fields of a chart.
 MENTION = re.compile(
     r"(?:\bcoffer[:_.-](?:static[_-])?|\btag(?:: |=)|--version |[@/]v|^version: |^appVersion: )(0\.\d+\.\d+)",
@@ -13,7 +17,12 @@ MENTION = re.compile(
 
 
 def test_the_changelog_begins_with_this_version():
-    assert re.findall(r"^## (?!Unreleased$)(.*)", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE)[0] == VERSION
+    assert RELEASES[0] == f"{VERSION}, {DATE}"
+
+
+def test_each_release_has_a_date_and_the_newest_comes_first():
+    dates = [date.fromisoformat(release.partition(", ")[2]) for release in RELEASES]
+    assert dates == sorted(dates, reverse=True)
 
 
 def test_chart_manifests_and_docs_name_this_version():

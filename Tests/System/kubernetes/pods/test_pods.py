@@ -124,7 +124,7 @@ def test_a_server_in_a_pod_reviews_the_tokens_of_other_pods(start_server):
 
 
 def test_the_cron_job_of_the_docs_replaces_one_field(start_server):
-    """It is the one of docs/secrets/kv.md, and has the rights that the page names."""
+    """It is the one of docs/secrets/rotation.md, and has the rights that the page names."""
     coffer = start_server("rotation")
     coffer.add_role("rotate-shop", coffer.name, "token_policies=rotate-shop")
     coffer.write_policy(

@@ -305,6 +305,10 @@ while [ "$(reloads)" = "$before" ]; do sleep 0.02; done
         subprocess.run(f"gzip -c {log} > {log}.1.gz", shell=True, check=True)
 
 
+class AuditRules(Audit):
+    previous_pages = ["audit"]
+
+
 class Events(Development):
     """The page gives a subscriber two seconds to connect. On a busy machine, the write after that may have to wait longer."""
 
@@ -695,6 +699,10 @@ class DeclaredApplication(Database):
             aud="https://vault.example.com", repository="acme/billing", ref="refs/heads/main", ref_protected="true")
 
 
+class Applications(DeclaredApplication):
+    previous_pages = ["configuration-as-code"]
+
+
 class ClientCertificates(Setting):
     """A server with a second listener, which uses TLS."""
 
@@ -787,7 +795,9 @@ esac
 SETTINGS = {
     "acme": Development,
     "agent": Development,
+    "applications": Applications,
     "audit": Audit,
+    "audit-rules": AuditRules,
     "auto-unseal": AutoUnseal,
     "aws": AWSAccount,
     "cert": ClientCertificates,
@@ -798,6 +808,7 @@ SETTINGS = {
     "copies": Development,
     "database": Database,
     "engines": Development,
+    "event-rules": Events,
     "events": Events,
     "github": Forge,
     "identity": Development,
@@ -819,7 +830,9 @@ SETTINGS = {
     "mysql": MySQLUsers,
     "oidc-provider": Development,
     "one-machine": Package,
-    "operations": Installed,
+    "backup": Installed,
+    "damage": Installed,
+    "monitoring": Installed,
     "runbooks": Runbooks, "emergencies": Audit,
     "policies": Policies,
     "policy-language": Development,
@@ -837,5 +850,6 @@ SETTINGS = {
     "tokens": Development,
     "totp": Development,
     "transit": Transit,
+    "upgrading": Runbooks,
     "web-interface": Development,
 }

@@ -814,6 +814,7 @@ SETTINGS = {
     "identity": Development,
     "import": Development,
     "installation": Installation,
+    "interface-rules": Development,
     "jwt": SignedTokens,
     "kubernetes": Kubernetes, "injector": Development,
     "keys": Installed,

@@ -53,10 +53,10 @@ export const operations = {
     allAccepted: 'Nothing needs attention now.',
     /** @param {number} count */
     accepted: (count) => `Accepted warnings: ${count}`,
-    further: 'Further checks',
+    further: 'Checks',
     furtherFine: 'The checks of each certificate and token have found nothing more.',
     /** @param {number} count */
-    onHome: (count) => (count === 1 ? 'Home lists 1 problem.' : `Home lists ${count} problems.`),
+    onHome: (count) => (count === 1 ? 'Home lists 1 warning.' : `Home lists ${count} warnings.`),
     /** @param {string} name */
     unlock: (name) => `Unlock ${name}`,
     /** @param {string} name */

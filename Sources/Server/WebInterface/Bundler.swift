@@ -21,12 +21,29 @@ struct Bundler {
   static func bundle(_ files: StringMap<[UInt8]>) throws -> StringMap<[UInt8]> {
     var bundler: Bundler = Bundler()
     for (name, bytes) in files where name.hasSuffix(".js") {
-      bundler.modules[name] = try ScriptModule(name: name, source: String(decoding: bytes, as: UTF8.self))
+      bundler.modules[name] = try ScriptModule(name: name, source: withoutCommentLines(bytes))
     }
     try bundler.writeModules()
     var result: StringMap<[UInt8]> = files.merging(bundler.output.mapValues { Array($0.utf8) }) { $1 }
     result["style.css"] = try files["style.css"].map { try inlineImports(ofStyleSheet: $0, from: files) }
     return result
+  }
+
+  /// Browsers need neither explanations nor types. Comments beside code stay, because only a parser can tell them from a
+  /// string.
+  static func withoutCommentLines(_ source: [UInt8]) -> String {
+    var isInComment: Bool = false
+    let kept: [ArraySlice<UInt8>] = source.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).filter
+    {
+      let line: ArraySlice<UInt8> = $0.drop { $0 == UInt8(ascii: " ") }
+      guard isInComment || line.starts(with: "/**".utf8) else { return !line.starts(with: "//".utf8) }
+      let end: Int? = line.indices.dropLast().first {
+        line[$0] == UInt8(ascii: "*") && line[$0 + 1] == UInt8(ascii: "/")
+      }
+      isInComment = end == nil
+      return end.map { $0 + 2 < line.endIndex } ?? false
+    }
+    return String(decoding: Array(kept.joined(separator: [UInt8(ascii: "\n")])), as: UTF8.self)
   }
 
   private static func inlineImports(ofStyleSheet sheet: [UInt8], from files: StringMap<[UInt8]>) throws -> [UInt8] {

@@ -88,14 +88,16 @@ export function attention({ problems, gaps, can }, fine) {
   ];
 }
 
-/** What only the slow checks find. Home has the rest. @param {import('./cluster.js').Cluster} cluster */
+/** Failures, and what only the slow checks find. Home has the rest. @param {import('./cluster.js').Cluster} cluster */
 export const furtherChecks = (cluster) =>
   loaded(
     (signal) => Promise.all([examine(cluster, true, signal), examine(cluster, false, signal)]),
     ([quick, full]) => {
       const key = (/** @type {Problem} */ { id, title, lines }) => id ?? JSON.stringify([title, lines]);
-      const problems = full.problems.filter((problem) => !quick.problems.map(key).includes(key(problem)));
-      const count = quick.problems.filter(({ kind }) => kind !== 'info').length;
+      const problems = full.problems.filter(
+        (problem) => problem.kind === 'error' || !quick.problems.map(key).includes(key(problem)),
+      );
+      const count = quick.problems.filter(({ kind }) => kind === 'warning').length;
       return [
         count > 0 && message('warning', h('a', { href: href('home') }, t.onHome(count))),
         attention({ ...full, problems }, quick.problems.length ? t.furtherFine : t.fine),

@@ -402,6 +402,10 @@ let declaredFields: StringMap<String> = [
   "sys/config/control-group": """
     duration max_ttl=86400s
     """,
+  "sys/config/owners/{name}": """
+    list pruned
+    map applications objects
+    """,
   "sys/quotas/config": """
     flag enable_rate_limit_audit_logging enable_rate_limit_response_headers
     list absolute_rate_limit_exempt_paths

@@ -27,8 +27,11 @@ struct OCSPSettings: Record {
     ocsp.field(
       \.queriesAllServers, "ocsp_query_all_servers",
       "Ask all responders. Each of them must report that the certificate is good.")
-    ocsp.field(\.maxAge, "ocsp_this_update_max_age", "Refuse responses that are older than this. 0 means no limit.")
-      .essential()
+    ocsp.field(
+      \.maxAge, "ocsp_this_update_max_age",
+      "Refuse responses that are older than this. 0 means until their expiry, or a day without one."
+    )
+    .essential()
     ocsp.field(
       \.maxRetries, "ocsp_max_retries", "How often to ask a responder again that does not answer, up to 10 times."
     )

@@ -197,8 +197,8 @@ def test_issues_and_revokes_a_certificate(site, person):
     person.follow("/ui/home")
     person.await_text("Have you saved the private key?")
     person.confirm("Cancel")
-    person.press("Show certificate")
     person.await_text("BEGIN CERTIFICATE")
+    assert "PRIVATE KEY" not in person.text
     person.press("Revoke")
     person.confirm("Revoke")
     person.await_text("The certificate is revoked")

@@ -23,14 +23,14 @@ def entity_of(client):
 def submit(person, opener, fields, action="Create"):
     person.press(opener)
     for label, text in fields.items():
-        person.fill(label, text)
+        person.press(label) if text is True else person.fill(label, text)
     person.confirm(action)
 
 
 def test_creates_merges_and_deletes_an_entity(site, person, ann):
     site.root.write(f"identity/entity/id/{entity_of(ann)}", name="old", policies=["lost"])
     person.log_in(to="/ui/access/people")
-    submit(person, "New entity", {"Name": "OLD", "Policies": "staff"})
+    submit(person, "New entity", {"Name": "OLD", "staff": True})
     person.await_text("There is an entity with this name")
     person.fill("Name", "Ann Lee")
     person.confirm("Create")
@@ -42,6 +42,7 @@ def test_creates_merges_and_deletes_an_entity(site, person, ann):
     person.fill("Name", "alee")
     person.confirm("Save")
     person.await_text("Added the alias")
+    person.press("More actions")
     person.press("Merge")
     person.choose("Duplicate", "old")
     person.choose("Alias to keep for userpass", "ann")
@@ -50,15 +51,17 @@ def test_creates_merges_and_deletes_an_entity(site, person, ann):
     person.await_text("Merged old into Ann Lee")
     merged = site.root.read("identity/entity/name/Ann%20Lee")
     assert ([alias["name"] for alias in merged["aliases"]], merged["policies"]) == (["ann"], ["staff"])
+    person.press("More actions")
     submit(person, "Delete Ann Lee", {}, "Delete")
-    person.await_text("Nobody has logged in yet")
+    person.await_text("never logged in")
 
 
 def test_warns_before_an_enforcement_locks_people_out(site, person, ann):
+    site.root.write("auth/userpass/users/new", password="pa55")
     person.log_in(to="/ui/access/mfa")
-    submit(person, "New TOTP method", {"Method name": "phone", "Issuer": "Acme"})
-    submit(person, "New enforcement", {"Name": "staff", "Auth methods": "userpass"})
-    person.await_text("This locks out 1 entity")
+    submit(person, "New TOTP method", {"Name": "phone", "Name in the app": "Acme"})
+    submit(person, "New enforcement", {"Name": "staff", "userpass": True})
+    person.await_text("This locks out 2 people")
     person.confirm("Cancel")
     person.await_quiet()
     assert site.root.answer("GET", "identity/mfa/login-enforcement/staff").status == 404
@@ -67,7 +70,8 @@ def test_warns_before_an_enforcement_locks_people_out(site, person, ann):
     person.press("Enrol: ann, phone")
     url = person.value("URL")
     person.confirm("The key is saved")
-    person.await_text("No entity")
+    submit(person, "Enrol: new, phone", {}, "The key is saved")
+    person.await_text("Nobody")
     assert site.root.login(LOGIN, password="correct-horse").token == ""
     answer = site.root.request("POST", LOGIN, {"password": "correct-horse"}, [("X-Vault-MFA", f"phone:{code_of(url)}")])
     assert answer["auth"]["client_token"]

@@ -6,9 +6,9 @@ from . import contents
 
 
 def test_shows_problems_nodes_and_charts(site, person):
-    """Problems come first, and leave when they are solved."""
+    """Warnings are counted, and leave when they are solved."""
     person.log_in(to="/ui/operations/")
-    person.await_text("No audit device is enabled")
+    person.await_text("Home lists 2 warnings")
     person.await_text("Only node")
     person.wait(
         "no samples",
@@ -19,7 +19,7 @@ def test_shows_problems_nodes_and_charts(site, person):
     path = os.path.join(site.server.folder, "audit.log")
     site.root.write("sys/audit/file", type="file", options={"file_path": path})
     person.press("Load again")
-    person.await_gone("No audit device is enabled")
+    person.await_text("Home lists 1 warning")
     person.press("Audit devices")
     person.await_text(path)
     person.fill("Value", "find me")
@@ -34,7 +34,7 @@ def test_unlocks_people(site, person):
         site.root.is_refused(
             "POST", "auth/userpass/login/mona", {"password": "wrong"}, status=400 if attempt < 5 else 403, error=""
         )
-    person.log_in(to="/ui/operations/health")
+    person.log_in()
     person.press("Unlock mona")
     person.await_text("Unlocked mona")
     assert site.root.login("auth/userpass/login/mona", password="pa55")
@@ -49,7 +49,7 @@ def test_lists_overdue_secrets(site, person):
     person.wait(
         "the secret is not overdue", lambda: b"production/stripe" in site.root.answer("LIST", "secret/rotation").body
     )
-    person.log_in(token, to="/ui/inventory/old-secrets")
+    person.log_in(token, to="/ui/operations/overdue")
     person.await_text("has the interval “soon”")
     person.element("secret/billing/production/stripe")
     person.press("Overdue")

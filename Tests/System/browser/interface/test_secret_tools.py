@@ -214,6 +214,6 @@ def test_shows_who_can_read_a_secret_and_who_did(site, person, tmp_path):
     ann.read("secret/data/billing/production/database")
     person.log_in(to=DATABASE)
     person.press("Activity")
-    person.await_text("userpass-ann")
+    person.element("ann")
     person.press("Access")
     person.element("staff")

@@ -227,7 +227,9 @@ def test_a_blocked_audit_device_is_named_and_recovers(lab):
         shutil.rmtree(volume)
         Path(volume).touch()
         server.start(wait=False)
+        # A node that is still sealed has status 503, too.
         server.await_health(time.monotonic(), SECONDS, {health})
+        server.soon_shows("status -format=json", '"sealed": false')
 
     lose(volumes["first"], 200)
     server.serves_secret()

@@ -376,6 +376,7 @@ KINDS = [
     ),
     plain("sys/config/auditing/request-headers/NAME", {"hmac": False}, {"hmac": True}),
     plain("sys/config/ui/headers/NAME", {"values": ["a"]}, {"values": ["b"]}),
+    plain("sys/config/owners/NAME", {"pruned": "a/"}, {"pruned": "b/"}),
     plain("sys/access/roles/NAME", {"policies": "a", "requester_groups": "a", "approvals": 0}, {"ttl": "2h"}),
     plain("sys/emergency-access/NAME", {"policies": "everything", "ttl": "1h"}, {"ttl": "2h"}),
     plain("sys/quotas/rate-limit/NAME", {"rate": 1000, "path": "totp/"}, {"rate": 2000}, exclusive=True),

@@ -242,7 +242,9 @@ def test_says_what_depends_on_a_login_or_a_request(root):
     printed = coffer(root.server, "who-can", SECRET).stdout
     assert "read?" in printed and 'service_account_namespaces=["a","b"]' in printed
     assert "auth/kubernetes/role/other" in coffer(root.server, "holders", "own").stdout
-    assert "entity wrapped (two lines)" in coffer(root.server, "effective", "wrapped").stdout
+    assert "entity wrapped" in coffer(root.server, "effective", "wrapped").stdout
+    root.write(f"identity/entity/id/{id}", name="entity_0123abcd")
+    assert "entity two lines (entity_0123abcd)" in coffer(root.server, "effective", id).stdout
     assert coffer(root.server, "effective", "nobody@example.com").returncode == 2
 
 

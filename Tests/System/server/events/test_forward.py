@@ -260,8 +260,8 @@ def test_a_chat_learns_who_asks_for_what_in_a_namespace(dev, forward, receiver):
     assert receiver.event()["type"] == GAP
     accessor = ann.request("POST", "team/sys/access/request/db", {"reason": "<!all> 42"})["wrap_info"]["accessor"]
     assert receiver.event()["message"] == (
-        'userpass-ann (entity ann) asks for the access db in team/ for 1h: "\u2039!all\u203a 42". '
+        'ann asks for the access db in team/ for 1h: "\u2039!all\u203a 42". '
         f"Approve or deny: https://coffer.example.com/ui/approvals/{accessor}?namespace=team"
     )
     bob.write("team/sys/control-group/deny", accessor=accessor, reason="solved")
-    assert receiver.event()["message"].endswith('was denied by userpass-bob: "solved"')
+    assert receiver.event()["message"].endswith('was denied by bob: "solved"')

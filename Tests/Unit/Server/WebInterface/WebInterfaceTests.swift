@@ -52,6 +52,11 @@ struct WebInterfaceTests {
     #expect(header("Content-Encoding", get("/ui/-/\(interface.build)/app.js", gzip: true)) == nil)
   }
 
+  @Test func leavesOutLinesThatAreOnlyComments() {
+    let code = "/** @type {A} */ (a).go('http://b/**/'); /** c */\n"
+    #expect(Bundler.withoutCommentLines(Array("// a\n  /** b */\n/**\n * c\n */\n\(code)".utf8)) == code)
+  }
+
   @Test func embedsEveryFile() throws {
     let root = Checkout.path("Web/")
     var found: StringSet = []

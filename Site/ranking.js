@@ -4,9 +4,19 @@
 (function () {
   const WEIGHTS = [
     [/^docs\/reference\/(api|commands|resources)\b/, 0.75],
-    [/^docs\/reference\/compatibility/, 0.4],
+    [/^(docs\/reference\/compatibility|docs\/operate\/upgrading.html#from-|CHANGELOG)/, 0.4],
     [/^(docs\/internals|Tests|CONTRIBUTING)/, 0.4],
   ];
+  // What people type, and the manual's words for it.
+  const SYNONYMS = new Map([
+    ["ui", "interface"],
+    ["validate", "check inspect"],
+    ["verify", "check"],
+    ["reload", "load"],
+    ["subpath", "prefix"],
+    ["2fa", "mfa"],
+    ["k8s", "kubernetes"],
+  ]);
   const search = elasticlunr.Index.prototype.search;
 
   function weighted(result, share) {
@@ -15,14 +25,14 @@
   }
 
   elasticlunr.Index.prototype.search = function (query, options) {
+    const words = elasticlunr.tokenizer(query).map((word) => `${word} ${SYNONYMS.get(word) ?? ""}`);
     // Otherwise one common word in a heading outweighs a section that has all words.
-    const sectionsByWord = elasticlunr
-      .tokenizer(query)
+    const sectionsByWord = words
       .map((word) => new Set(search.call(this, word, options).map((result) => result.ref)))
       .filter((sections) => sections.size > 0);
     const share = (result) => sectionsByWord.filter((each) => each.has(result.ref)).length / sectionsByWord.length;
     return search
-      .call(this, query, options)
+      .call(this, words.join(" "), options)
       .map((result) => weighted(result, share(result)))
       .sort((a, b) => b.score - a.score);
   };

@@ -12,7 +12,10 @@ Object = dict[str, Any]
 INTRODUCTION: str = """\
 All paths begin with `/v1/`. Send the token in the header `X-Vault-Token`, and fields as a JSON object. `GET` and `LIST`
 take their fields in the query. `PUT` is the same as `POST`, and `GET` with `?list=true` the same as `LIST`. A duration
-is a number of seconds, or a text such as `90s` or `24h`.
+is a number of seconds, or a string such as `90s` or `24h`.
+
+A failure has its messages in `errors`. Where these hide the cause, as for a provider that cannot be reached during its
+configuration, the response also has `reason`.
 
 The pages show each engine at its default path. A running server describes its own mounts with `coffer path-help PATH`,
 and as an OpenAPI document at `sys/internal/specs/openapi`."""

@@ -28,6 +28,13 @@ SEARCHES = {
     "name is not a listed principal": "secrets/ssh",
     "renew intermediate CA": "secrets/pki",
     "ldap restrict login to group": "auth/ldap",
+    "VaultStaticSecret no status no events": "workloads/troubleshooting",
+    "SecretSyncedError": "workloads/troubleshooting",
+    "injected token file permission denied": "workloads/injector",
+    "service mesh": "workloads/injector",
+    "reverse proxy base path": "operate/errors",
+    "snapshot size growing": "operate/runbooks",
+    "validate snapshot before restore": "operate/backup",
 }
 
 

@@ -45,7 +45,7 @@ def upload(tmp_path):
     for name, text in {
         "Scripts/Release/upload-release": (ROOT / "Scripts/Release/upload-release").read_text(),
         "Sources/Program/Version.swift": 'static let number = "1.21.0+coffer.1.2.3"',
-        "CHANGELOG.md": "## 1.2.30\n\nLater.\n\n## 1.2.3, today\n\n### New\n\nAll.\n\n## 1.2.2\n\nOld.\n",
+        "CHANGELOG.md": "## 1.2.30\n\nLater.\n\n## 1.2.3, today\n\n### New\n\n[All](a.md).\n\n## 1.2.2\n\nOld.\n",
     }.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
@@ -63,7 +63,7 @@ def upload(tmp_path):
 def test_a_release_becomes_public_when_it_has_its_files(upload):
     done, requests = upload("v1.2.3", b"package")
     assert done.stdout == "the page\n", done.stderr
-    fields = {"tag_name": "v1.2.3", "name": "Coffer 1.2.3", "body": "### New\n\nAll.", "prerelease": False}
+    fields = {"tag_name": "v1.2.3", "name": "Coffer 1.2.3", "body": "### New\n\nAll (`a.md`).", "prerelease": False}
     assert requests == [
         ("POST", "/repos/team/coffer/releases", fields | {"draft": True}),
         ("POST", "/uploads?name=a%2Bb.deb", b"package"),

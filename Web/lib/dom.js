@@ -153,8 +153,11 @@ export function rememberFocus(parent) {
   return () => {
     if (focused.isConnected || !before.includes(focused)) return;
     const after = controlsIn(parent);
+    // Rows can move, and get their links later. The button at the old position would act on another row.
+    const sameName = after.filter((element) => focused.ariaLabel && element.ariaLabel === focused.ariaLabel);
     const wanted =
       after.find((element) => element.autofocus && !before.includes(element)) ??
+      (sameName.length === 1 ? sameName[0] : undefined) ??
       after[Math.min(before.indexOf(focused), after.length - 1)] ??
       /** @type {HTMLElement | null} */ (parent.closest('dialog, [tabindex]'));
     wanted?.focus({ preventScroll: true });

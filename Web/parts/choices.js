@@ -16,7 +16,7 @@ const MOST_SHOWN = 60;
 
 /** @param {string} legend @param {...Child} children */
 const group = (legend, ...children) =>
-  h('fieldset', { class: 'field choices' }, h('legend', { class: 'label' }, legend), children);
+  h('fieldset', { class: 'field choice-group' }, h('legend', { class: 'label' }, legend), children);
 
 /**
  * A chosen value that is not among the choices gets a box, too, so that saving does not lose it.

@@ -198,13 +198,9 @@ const OPERATIONS = { GET: 'read', LIST: 'list', DELETE: 'delete', PATCH: 'patch'
 export function refusal(error) {
   if (error instanceof HeldError) return h('a', { href: href(`approvals/${error.accessor}`) }, texts.held.open);
   if (!(error instanceof ApiError) || !error.requestId || !person.peek() || isExpired.peek()) return null;
-  const element = h('div', { class: 'small muted' }, texts.errors.request(error.requestId));
-  const { path, method } = error.call;
-  const why = h(
-    'a',
-    { href: href('access/explain', { path, operation: OPERATIONS[method] ?? 'update' }) },
-    texts.errors.why,
-  );
+  const [{ path }, operation] = [error.call, OPERATIONS[error.call.method] ?? 'update'];
+  const element = h('div', { class: 'small muted' }, `${texts.errors.request(error.requestId)} · ${operation} ${path}`);
+  const why = h('a', { href: href('access/explain', { path, operation }) }, texts.errors.why);
   import('../lib/rights.js')
     .then(({ rights }) => rights({ explain: ['sys/policies/explain-self', 'update'] }))
     .then(({ explain }) => explain && element.append(' · ', why))

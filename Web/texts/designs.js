@@ -1,5 +1,7 @@
 // The labels, hints and usual values of the common forms, by the names of their fields.
 
+const KNOWN_PEOPLE = 'People appear here after their first login, or after “Add a colleague”.';
+
 const LOGIN = {
   token_policies: { label: 'Policies', help: 'A change applies from the next login.' },
   token_ttl: {
@@ -56,7 +58,7 @@ export const designs = {
   group: {
     name: { help: '' },
     policies: { help: 'All members get them, also those of subgroups.' },
-    member_entity_ids: { help: '' },
+    member_entity_ids: { help: KNOWN_PEOPLE },
     member_group_ids: { help: 'Their members are members here, too.' },
     metadata: { help: '' },
   },
@@ -72,7 +74,7 @@ export const designs = {
     mfa_method_ids: { label: 'Ask for a code of', help: 'One of them is enough.' },
     auth_method_accessors: { label: 'At every login with', help: '' },
     identity_group_ids: { label: 'From the members of', help: '' },
-    identity_entity_ids: { label: 'From these people', help: '' },
+    identity_entity_ids: { label: 'From these people', help: KNOWN_PEOPLE },
     auth_method_types: { label: 'At every login of the type', help: 'This covers future auth methods, too.' },
   },
   snapshots: {

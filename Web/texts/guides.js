@@ -8,6 +8,7 @@ const policies = (names) => `the ${names.length === 1 ? 'policy' : 'policies'} $
 export const guides = {
   title: 'Guides',
   about: 'Answer a few questions, review what will be created, and test it. Repeat a guide for each application.',
+  colleague: { title: 'Add a colleague', about: 'A login with a password, and access to secrets.' },
   none: {
     title: 'Your policies allow no guide',
     text: 'Guides create engines, auth methods and roles. Ask an administrator.',

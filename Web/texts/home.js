@@ -12,6 +12,7 @@ export const home = {
   engine: (type, version) => (type === 'kv' ? `KV version ${version}` : 'Encryption keys'),
   none: 'There is no place for secrets yet',
   noneHint: 'The guide “Store a first secret” creates one.',
+  noAccess: 'You cannot see any shared secrets',
   noAccessHint: 'Ask an administrator for access.',
   appoint: 'Appoint an administrator',
   waiting: 'Waiting for your approval',

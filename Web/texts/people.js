@@ -2,7 +2,7 @@
 
 /** @param {string[]} names */
 const policies = (names) => `the ${names.length === 1 ? 'policy' : 'policies'} ${names.join(', ')}`;
-const ALL_OF_IT = 'Everything else that it allows ends, too.';
+const ALL_OF_IT = 'Removing this also ends all other access that it gives.';
 
 export const people = {
   /** @param {string} name */
@@ -23,7 +23,7 @@ export const people = {
     page: 'Login page',
     password: 'Password',
     handOver: 'Pass these on now. The password is not shown again.',
-    next: 'Next, choose “Give access” in their row. “Self-service” lets people change their passwords.',
+    next: 'Next, choose “Give access” in the menu “…” of their row. “Self-service” lets people change their passwords.',
     /** @param {string} name */
     taken: (name) => `${name} exists already. Choose another name, or give that person access.`,
     /** @param {string} name */
@@ -65,7 +65,7 @@ export const people = {
     /** @param {string} path @param {boolean} isFolder */
     absent: (path, isFolder) => ({
       title: isFolder ? `There is nothing in ${path}` : `There is no secret ${path}`,
-      text: isFolder ? 'Check the spelling.' : 'Check the spelling. If you mean a folder, add a slash at the end.',
+      text: `Check the spelling, and leave out the API’s data/.${isFolder ? '' : ' If you mean a folder, add a slash at the end.'}`,
       action: 'Give access anyway',
       isDangerous: false,
     }),
@@ -75,6 +75,8 @@ export const people = {
     assigned: (name) => `${name} has these groups and policies now, without a new login.`,
     /** @param {string} name */
     through: (name) => `The access comes from the policy ${name}.`,
+    /** @param {string} name @param {string[]} paths */
+    except: (name, paths) => `It is saved, but more specific rules still restrict ${name} at ${paths.join(', ')}`,
     unchecked: 'It is saved, but you cannot see whether it has an effect.',
     /** @param {string} name */
     ineffective: (name) =>
@@ -113,10 +115,10 @@ export const people = {
       text: `The policy ${name}`,
       note: 'Edit its group in that namespace, or offboard the person.',
     }),
-    /** @param {number} count @param {boolean} isOwn */
-    tokens: (count, isOwn) => ({
+    /** @param {number} count */
+    tokens: (count) => ({
       text: count === 1 ? '1 live token' : `${count} live tokens`,
-      note: `A token keeps the policies of its login. Revoking it ends its leases, and logs ${isOwn ? 'you' : 'them'} out.`,
+      note: 'A token keeps the policies of its login. Revoking it ends its leases, and logs them out.',
     }),
     /** @param {number} count */
     temporary: (count) => ({
@@ -147,7 +149,12 @@ export const people = {
     ended: (name, what) => `Checked: ${name} no longer has ${what}.`,
     /** @param {string} name */
     canLogIn: (name) => `${name} can still log in, with the default policy. “Offboard” ends that.`,
-    limits: 'Batch tokens, if you use them, last until they expire. Rotate the secrets that the person knows.',
+    yourself: 'Ask another administrator to remove your own access. You have it in these ways:',
+    /** @param {string} name */
+    orphans: (name) =>
+      `This access of ${name} has ended. But they may have created orphan tokens, which name no person and still work. `,
+    reviewTokens: 'Review the tokens',
+    limits: 'Batch tokens and orphan tokens last until they expire. Rotate the secrets that the person knows.',
   },
 
   offboard: {
@@ -200,7 +207,8 @@ export const people = {
     /** @param {string} path */
     about: (path) => `An administrator may do everything in ${path} and below it, and gains nothing elsewhere.`,
     /** @param {string} group @param {string} policy */
-    how: (group, policy) => `They join the group ${group}, which has the policy ${policy}.`,
+    how: (group, policy) =>
+      `They join the group ${group}, which has the policy ${policy}. You name a new colleague in the next step.`,
     next: 'They become an administrator when you close this.',
     fromAbove: 'They log in as usual, and then choose this namespace in the top bar.',
     /** @param {string} name @param {string} path */

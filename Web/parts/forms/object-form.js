@@ -163,12 +163,13 @@ function editor(subject, options, reload) {
       void attempt(async () => (await import('../people/withdrawal.js')).showWhatRemains(subject, withdrawn));
   };
   const resets = fields.filter(({ isResent }) => isResent).map(({ name }) => labelOf(name));
-  // A dialog opens before its form is there.
-  queueMicrotask(() =>
+  // A dialog opens before its form is there. Radio buttons that choose the form keep the focus for the arrow keys.
+  queueMicrotask(() => {
+    if (document.activeElement?.matches('dialog [type=radio]')) return;
     /** @type {HTMLElement | null} */ (
       inputs.element.querySelector('dialog :is(input, select, textarea):enabled')
-    )?.focus(),
-  );
+    )?.focus();
+  });
   return form(
     {
       submit,

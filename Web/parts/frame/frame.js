@@ -131,8 +131,8 @@ function waitingBadge() {
   const count = waiting.value?.length ?? 0;
   return (
     count > 0 && [
-      h('span', { class: 'hidden-text' }, ': '),
-      h('span', { class: 'badge warning push' }, texts.waitingCount(count)),
+      h('span', { class: 'hidden-text' }, `: ${texts.waitingCount(count)}`),
+      h('span', { class: 'badge warning push', 'aria-hidden': 'true' }, String(count)),
     ]
   );
 }

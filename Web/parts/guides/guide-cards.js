@@ -10,10 +10,11 @@ import { loaded } from '../forms/loaded.js';
 /** @typedef {import('../../lib/dom.js').Child} Child */
 /** @typedef {'secret' | 'kubernetes' | 'sso' | 'postgresql' | 'ca'} GuideId */
 
-/** The path stands for all that a guide writes. @type {[id: GuideId, type: string, path: string][]} */
+/** The path stands for all that a guide writes. @type {[id: GuideId | 'colleague', type: string, path: string][]} */
 const CARDS = [
   ['secret', 'kv', 'sys/mounts/secret'],
   ['kubernetes', 'kubernetes', 'auth/kubernetes/role/new'],
+  ['colleague', 'userpass', 'identity/entity'],
   ['sso', 'oidc', 'auth/oidc/role/people'],
   ['postgresql', 'database', 'database/roles/new'],
   ['ca', 'pki', 'pki/roles/web'],
@@ -33,7 +34,7 @@ function card([id, type]) {
   const { title, about } = guides[id];
   return h(
     'a',
-    { class: 'card tiled', href: href(`setup/guides/${id}`) },
+    { class: 'card tiled', href: href(id === 'colleague' ? 'access/people' : `setup/guides/${id}`) },
     h('span', { class: 'tile' }, mountIcon(type)),
     h('b', null, title, h('span', { class: 'hidden-text' }, ': ')),
     h('span', { class: 'muted' }, about),

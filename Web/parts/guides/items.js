@@ -103,10 +103,14 @@ function comparable(value) {
   return typeof value === 'string' ? value.trim() : (value ?? '');
 }
 
+/** @param {Json | undefined} policy */
+const withoutLayout = (policy) => String(policy).replace(/("[^"]*")|\s+/g, '$1');
+
 /** A sentence for each field that has another value. @param {Fields} wanted @param {Fields} found */
 export const differences = (wanted, found) =>
   Object.keys(wanted)
     .filter((name) => !isEqual(comparable(wanted[name]), comparable(found[name])))
+    .filter((name) => name !== 'policy' || withoutLayout(wanted[name]) !== withoutLayout(found[name]))
     .map((name) => t.differs(name, asText(comparable(found[name]), 0)));
 
 /**

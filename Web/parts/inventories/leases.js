@@ -13,6 +13,7 @@ import { gather, pagesOf } from './listing.js';
  * @property {string} [expire_time]
  * @property {boolean} [renewable]
  * @property {string} [holder] the display name of its token
+ * @property {string} [person]
  * @property {string} [entity_id]
  * @property {string} [username] in the other system
  * @property {string} [error] of the last attempt to revoke it

@@ -35,6 +35,7 @@ const accept = ({ id, title }) =>
   openDialog(t.title, (close) => {
     const ttl = signal(String(30 * DAY));
     const submit = async (/** @type {Record<string, string>} */ { reason }) => {
+      if (!reason.trim()) throw new Error(texts.errors.missing(t.reason));
       await write('sys/problems/accept', { id, reason, ttl: ttl.peek() });
       close();
       refresh();

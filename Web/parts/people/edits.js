@@ -1,6 +1,7 @@
 // Adds names to lists of users, entities and groups, or removes them. Everything else in these objects stays.
 
 import { read, write } from '../../lib/api.js';
+import { isExpired } from '../../lib/session.js';
 import { requireConsent } from '../ownership/owners.js';
 
 /** @typedef {{ path: string, field: string, add?: any[], remove?: string[] }} Edit */
@@ -34,5 +35,8 @@ export async function requireLasting(edits, others = []) {
     ...same[0],
     remove: same.flatMap(({ remove = [] }) => remove),
   }));
-  return requireConsent([...others, ...(await Promise.all(joined.map(writeFor)))]);
+  // An edit that is refused here fails at its own turn, and does not stop the others.
+  const ifAllowed = (/** @type {Edit} */ edit) =>
+    writeFor(edit).catch((error) => (error.status === 403 && !isExpired.peek() ? [] : Promise.reject(error)));
+  return requireConsent([...others, ...(await Promise.all(joined.map(ifAllowed))).flat()]);
 }

@@ -2,7 +2,6 @@
 
 import { read } from '../../lib/api.js';
 import { h } from '../../lib/dom.js';
-import { may } from '../../lib/rights.js';
 import { signal } from '../../lib/signals.js';
 import { people } from '../../texts/people.js';
 import { checkboxes, radios } from '../choices.js';
@@ -16,10 +15,10 @@ import { mounts } from '../mounts/mounts.js';
 import { replacePolicy } from '../policies/policy-editor.js';
 import { policyRules, ruleList, rulesOf } from '../policies/rules.js';
 import { message } from '../states.js';
+import { canUse, exceptionsIn } from './abilities.js';
 import { applyEdit, membersOf, policiesOf, requireLasting } from './edits.js';
 import { joinableGroups, lineagesOf, policiesIn } from './groups.js';
-import { isAbsent, policyFor, rulesAt, sampleOf, targetOf, typedForm } from './secret-policy.js';
-import { whoCan } from './sources.js';
+import { isAbsent, pathIn, policyFor, rulesAt, targetOf, typedForm } from './secret-policy.js';
 import { taskDialog } from './task-dialog.js';
 
 /** @typedef {import('../identity/identity.js').Entity} Entity */
@@ -106,24 +105,21 @@ function toSecrets(suggested, engines) {
       const { id } = await withEntity(someone);
       if (isNew) await replacePolicy(name, null, policy);
       await applyEdit({ ...policiesOf(id), add: [name] });
-      const works = await canUse(id, sampleOf(target), level.peek() === 'read' ? ['read'] : ['read', 'update']);
-      return () => [
-        works
-          ? message('good', t.works(nameOf(someone), t.levels[level.peek()], shown))
-          : message('warning', works === null ? t.unchecked : t.ineffective(nameOf(someone))),
-        isUndone && message('warning', people.undone),
-        h('p', { class: 'muted' }, t.through(name)),
-      ];
+      const result = await verdict(id, nameOf(someone), target, level.peek());
+      return () => [isUndone && message('warning', people.undone), result, h('p', { class: 'muted' }, t.through(name))];
     },
   };
 }
 
-/** @param {string} id @param {string} path @param {string[]} actions @returns {Promise<boolean | null>} null if unknown */
-async function canUse(id, path, actions) {
-  if (!(await may('sys/policies/who-can', true, 'read'))) return null;
-  const { holders, gaps } = await whoCan(path);
-  const row = holders.find((holder) => holder.id === id);
-  return !row && gaps.length ? null : actions.every((action) => row?.allowed.includes(action));
+/** @param {string} id @param {string} name @param {import('./secret-policy.js').Target} target @param {string} level */
+async function verdict(id, name, target, level) {
+  const [path, actions] = [pathIn(target, 'data'), level === 'read' ? ['read'] : ['read', 'update']];
+  const works = await canUse(id, target.isFolder ? `${path}any-secret` : path, actions);
+  if (works === false) return message('warning', t.ineffective(name));
+  const exceptions = works && (target.isFolder ? await exceptionsIn(id, path, actions) : []);
+  if (!exceptions) return message('warning', t.unchecked);
+  if (exceptions.length) return message('warning', t.except(name, exceptions));
+  return message('good', t.works(name, t.levels[level], target.mount.path + target.key));
 }
 
 /**

@@ -7,9 +7,10 @@ import { everybody, loadDirectory, userPath, withEntity } from '../identity/dire
 import { aliasText, methodOf, nameOf } from '../identity/identity.js';
 import { bullets } from '../page.js';
 import { message } from '../states.js';
+import { mayHaveOrphans } from './abilities.js';
 import { requireLasting } from './edits.js';
 import { knownSecrets } from './known-secrets.js';
-import { sourceList } from './remove-access.js';
+import { orphanWarning, sourceList } from './remove-access.js';
 import { endAll, sourcesOf } from './sources.js';
 import { taskDialog } from './task-dialog.js';
 
@@ -52,7 +53,7 @@ async function namesakes(id, own) {
 export async function offboard(someone) {
   const [{ id }, name] = [await withEntity(someone), nameOf(someone)];
   const { steps, deleted, aliases } = await planFor(id);
-  const others = await namesakes(id, aliases);
+  const [others, hasOrphans] = await Promise.all([namesakes(id, aliases), mayHaveOrphans(id)]);
   const external = aliases.filter(({ mount_type: type }) => type !== 'userpass').map(methodOf);
   const reminders = () => [
     others.length > 0 && message('warning', t.namesakes(others.map(aliasText))),
@@ -61,7 +62,12 @@ export async function offboard(someone) {
   return taskDialog(t.title(name), () => ({
     label: t.action,
     kind: 'primary danger',
-    fields: [h('p', null, steps.length ? t.about(name) : t.nothingLeft), sourceList(steps), reminders()],
+    // The text has the focus, so that a second Enter destroys nothing.
+    fields: [
+      h('p', { class: 'outcome', tabindex: -1, autofocus: true }, steps.length ? t.about(name) : t.nothingLeft),
+      sourceList(steps),
+      reminders(),
+    ],
     async perform() {
       const deletions = deleted.map((path) => ({ path, body: null }));
       const isUndone = await requireLasting(
@@ -74,7 +80,9 @@ export async function offboard(someone) {
       return () => [
         left.steps.length + left.gaps.length
           ? message('error', h('b', null, t.unfinished), sourceList(left.steps), bullets([...failures, ...left.gaps]))
-          : message('good', t.done(name)),
+          : hasOrphans
+            ? orphanWarning(name)
+            : message('good', t.done(name)),
         isUndone && message('warning', t.undone(name)),
         reminders(),
         h('h3', null, people.secrets.title),

@@ -1,12 +1,15 @@
 // Lists every source of a person's access, ends the chosen ones, and asks the server what is left.
 
 import { h } from '../../lib/dom.js';
+import { href } from '../../lib/paths.js';
+import { person } from '../../lib/session.js';
 import { people } from '../../texts/people.js';
 import { check } from '../fields.js';
 import { withEntity } from '../identity/directory.js';
 import { nameOf } from '../identity/identity.js';
 import { bullets } from '../page.js';
 import { message } from '../states.js';
+import { mayHaveOrphans } from './abilities.js';
 import { requireLasting } from './edits.js';
 import { endAll, sourcesOf } from './sources.js';
 import { resultDialog, taskDialog } from './task-dialog.js';
@@ -27,9 +30,12 @@ export const sourceText = ({ text, note }) =>
  */
 export async function removeAccess(someone, scope = {}, introduction = t.about(nameOf(someone), t.what(scope))) {
   const [{ id }, name] = [await withEntity(someone), nameOf(someone)];
-  const found = await sourcesOf(id, scope);
+  const [found, hasOrphans] = await Promise.all([sourcesOf(id, scope), mayHaveOrphans(id)]);
+  // The removal would stop halfway, unchecked, and could leave nobody who can undo it.
+  if (id === person.peek()?.entity)
+    return resultDialog(t.title(name), () => [message('warning', t.yourself), sourceList(found.sources)]);
   const endable = found.sources.filter(({ end }) => end);
-  if (endable.length === 0) return resultDialog(t.title(name), () => verdict(name, scope, found));
+  if (endable.length === 0) return resultDialog(t.title(name), () => verdict(name, scope, found, hasOrphans));
   const others = found.sources.filter(({ end }) => !end);
   const chosen = new Set(endable);
   const box = (/** @type {Source} */ source) =>
@@ -50,8 +56,8 @@ export async function removeAccess(someone, scope = {}, introduction = t.about(n
       const left = await sourcesOf(id, scope);
       return () => [
         failures.length > 0 && message('error', bullets(failures)),
-        verdict(name, scope, left),
         isUndone && message('warning', people.undone),
+        verdict(name, scope, left, hasOrphans),
       ];
     },
   }));
@@ -60,12 +66,16 @@ export async function removeAccess(someone, scope = {}, introduction = t.about(n
 /** @param {Source[]} sources */
 export const sourceList = (sources) => h('div', { class: 'explained' }, bullets(sources.map(sourceText)));
 
-/** @param {string} name @param {Scope} scope @param {Awaited<ReturnType<typeof sourcesOf>>} found */
-function verdict(name, scope, { sources, gaps }) {
+/** @param {string} name */
+export const orphanWarning = (name) =>
+  message('warning', t.orphans(name), h('a', { href: href('access/tokens') }, t.reviewTokens));
+
+/** @param {string} name @param {Scope} scope @param {Awaited<ReturnType<typeof sourcesOf>>} found @param {boolean} hasOrphans */
+function verdict(name, scope, { sources, gaps }, hasOrphans) {
   if (sources.length) return message('warning', h('b', null, t.remains(name, t.what(scope))), sourceList(sources));
   if (gaps.length) return message('warning', h('b', null, t.unknown), bullets(gaps));
   return [
-    message('good', t.ended(name, t.what(scope))),
+    hasOrphans ? orphanWarning(name) : message('good', t.ended(name, t.what(scope))),
     h('p', { class: 'muted' }, !scope.path && !scope.policies && `${t.canLogIn(name)} `, t.limits),
   ];
 }

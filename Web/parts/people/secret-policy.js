@@ -34,10 +34,7 @@ export function typedForm(path, engines) {
 }
 
 /** @param {Target} target @param {string} area */
-const pathIn = ({ mount, key }, area) => `${mount.path}${isVersioned(mount) ? `${area}/` : ''}${key}`;
-
-/** A path of the API at which the access can be checked. @param {Target} target */
-export const sampleOf = (target) => pathIn(target, 'data') + (target.isFolder ? 'any-secret' : '');
+export const pathIn = ({ mount, key }, area) => `${mount.path}${isVersioned(mount) ? `${area}/` : ''}${key}`;
 
 /** Catches a typing error or a forgotten slash, without reading a value. @param {Target} target */
 export async function isAbsent(target) {

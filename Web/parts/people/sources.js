@@ -2,7 +2,7 @@
 
 import { list, read, write } from '../../lib/api.js';
 import { may } from '../../lib/rights.js';
-import { isExpired, person } from '../../lib/session.js';
+import { isExpired } from '../../lib/session.js';
 import { people } from '../../texts/people.js';
 import { inBatches } from '../batches.js';
 import { errorText } from '../fields.js';
@@ -137,13 +137,12 @@ function ofTokens(id, effective, counts) {
       );
     const found = concerned(effective);
     if (found.length === 0) return [];
-    const isOwn = found.some((token) => token.id === person.peek()?.accessor);
     const end = async () => {
       // A child is gone with its parent. The check afterwards finds a token that has stayed.
       for (const token of concerned(await effectiveOf(id)))
         await write('auth/token/revoke-accessor', { accessor: token.id }, { accept: [400], showsWarnings: true });
     };
-    return { ...(isTemporary ? t.temporary(found.length) : t.tokens(found.length, isOwn)), end };
+    return { ...(isTemporary ? t.temporary(found.length) : t.tokens(found.length)), end };
   });
 }
 

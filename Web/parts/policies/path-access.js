@@ -45,18 +45,8 @@ export const pathAccess = (path, followsCopies = true) =>
 const policiesOf = ({ policies, policies_below: below = [], namespace = present }) =>
   qualifiedBadges([...policies.map((name) => ({ name, namespace })), ...below]);
 
-/** What is part of "Read and write" for a secret. */
-const WRITING = [
-  'read',
-  'create',
-  'update',
-  'patch',
-  'delete',
-  'delete_versions',
-  'undelete',
-  'update_metadata',
-  'patch_metadata',
-];
+/** What "Read and write" stands for. Deleting keeps its own badges. */
+const WRITING = ['read', 'create', 'update', 'patch', 'update_metadata', 'patch_metadata'];
 
 /** @param {string[]} allowed @param {string[]} all that the path has */
 function summarised(allowed, all) {
@@ -64,7 +54,9 @@ function summarised(allowed, all) {
   const covers = (/** @type {string[]} */ actions) =>
     actions.every((one) => allowed.includes(one.replace('patch', 'update')));
   if (all.length > 1 && covers(all)) return [t.everything];
-  return covers(WRITING) ? [t.readAndWrite, ...allowed.filter((one) => !WRITING.includes(one))] : allowed;
+  return covers(['read', 'create', 'update'])
+    ? [t.readAndWrite, ...allowed.filter((one) => !WRITING.includes(one))]
+    : allowed;
 }
 
 /** @param {Row} row @param {string[]} all */

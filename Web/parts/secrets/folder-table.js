@@ -146,7 +146,7 @@ function summaryColumns(summaries, prepare) {
       ({ created_time = '' }) => Date.parse(created_time) || 0,
       ({ created_time = '' }) => time(created_time),
     ),
-    column(t.author, ({ created_by = '' }) => created_by),
+    column(t.author, ({ authors, version, created_by = '' }) => authors?.[version] ?? created_by),
     column(t.owner, ({ owner = '' }) => owner),
   ];
 }

@@ -2,14 +2,30 @@
 
 import { write } from '../../lib/api.js';
 import { onEnd, signal } from '../../lib/signals.js';
+import { readMetadata } from './kv.js';
 
 /**
  * @typedef {{ version: number, created_time?: string, created_by?: string, deletion_time?: string, destroyed?: boolean,
- *   owner?: string }} Summary
+ *   owner?: string, authors?: Record<number, string> }} Summary
  */
 
 /** The most names that the server takes in one request. */
 const AT_ONCE = 1000;
+
+/** @param {string} folder with its mount @param {string[]} names @returns {Promise<Record<string, Summary>>} */
+const readSummaries = async (folder, names) =>
+  (await write('sys/internal/ui/secret-summaries', { path: folder, names }, { quiet: true })).data.key_info;
+
+/** The metadata names the token of each version, not the person. @param {import('./kv.js').Secret} secret */
+export async function metadataWithAuthors(secret) {
+  const { name, full } = secret;
+  const [metadata, summaries] = await Promise.all([
+    readMetadata(secret),
+    readSummaries(full.slice(0, -name.length), [name]).catch(() => null),
+  ]);
+  for (const one of metadata.versions) one.by = summaries?.[name]?.authors?.[one.version] ?? one.by;
+  return metadata;
+}
 
 export class Summaries {
   /** Null if the person may not read the metadata. @type {Map<string, Summary | null>} */
@@ -50,13 +66,9 @@ export class Summaries {
     try {
       while (this.#wanted.size) {
         const names = [...this.#wanted].slice(0, AT_ONCE);
-        const { data } = await write(
-          'sys/internal/ui/secret-summaries',
-          { path: this.#folder, names },
-          { quiet: true },
-        );
+        const found = await readSummaries(this.#folder, names);
         for (const name of names) {
-          this.known.set(name, Object.hasOwn(data.key_info, name) ? data.key_info[name] : null);
+          this.known.set(name, Object.hasOwn(found, name) ? found[name] : null);
           this.#wanted.delete(name);
         }
         this.count.value = this.known.size;

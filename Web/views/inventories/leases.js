@@ -101,7 +101,7 @@ export function render({ place, data: { listing, scope, seesOthers, revocable },
       listing,
       rows,
       filter: t.filter,
-      words: (lease) => [lease.id, lease.holder, lease.entity_id, lease.username],
+      words: (lease) => [lease.id, lease.holder, lease.person, lease.entity_id, lease.username],
       none: empty({
         icon: 'history',
         title: t.none,
@@ -120,9 +120,11 @@ export function render({ place, data: { listing, scope, seesOthers, revocable },
         },
         {
           label: t.holder,
-          sort: ({ holder }) => holder ?? '',
-          content: ({ holder, entity_id: id }) =>
-            id && can.people ? h('a', { href: href(`access/people/${id}`) }, holder || id) : holder || '–',
+          sort: ({ person, holder }) => person || holder || '',
+          content: ({ person, holder, entity_id: id }) =>
+            id && can.people
+              ? h('a', { href: href(`access/people/${id}`) }, person || holder || id)
+              : person || holder || '–',
         },
         textColumn(t.user, (lease) => lease.username),
         timeColumn(t.issued, (lease) => lease.issue_time),

@@ -72,7 +72,7 @@ function drawEngines(engines, canMount) {
       address: href(type === 'kv' ? `secrets/${mount}` : 'tools/transit'),
     }));
   if (!all.length && !engines.some(hasCredentials))
-    return empty({ icon: 'key', title: t.none, text: canMount ? t.noneHint : t.noAccessHint });
+    return empty({ icon: 'key', title: canMount ? t.none : t.noAccess, text: canMount ? t.noneHint : t.noAccessHint });
   return shortcuts(t.engines, all, 'secrets/');
 }
 

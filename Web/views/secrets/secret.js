@@ -13,18 +13,11 @@ import { copyNotes } from '../../parts/secrets/copy-notes.js';
 import { copy } from '../../parts/clipboard.js';
 import { attempt, button, linkButton } from '../../parts/fields.js';
 import { filterBox, fits } from '../../parts/filter.js';
-import {
-  apiPath,
-  ENDPOINTS,
-  isKeyValue,
-  readMetadata,
-  readSecret,
-  secretAt,
-  secretNeeds,
-} from '../../parts/secrets/kv.js';
+import { apiPath, ENDPOINTS, isKeyValue, readSecret, secretAt, secretNeeds } from '../../parts/secrets/kv.js';
 import { menu } from '../../parts/menu.js';
 import { pagedRows } from '../../parts/pager.js';
 import { pathTitle } from '../../parts/secrets/path-title.js';
+import { metadataWithAuthors } from '../../parts/secrets/summaries.js';
 import { empty, failure, message } from '../../parts/states.js';
 import { tabs } from '../../parts/tabs.js';
 import { time } from '../../parts/time.js';
@@ -93,7 +86,7 @@ export function render({ place, data: { secret, content, newest }, can }) {
   const edit = href(`secrets/${secret.full}`, { edit: '', version });
   if (canWrite) onKeys('e', () => go(edit));
   const metadata = signal(/** @type {import('../../parts/secrets/kv.js').Metadata | null} */ (null));
-  const loadMetadata = async () => (metadata.value = metadata.peek() ?? (await readMetadata(secret)));
+  const loadMetadata = async () => (metadata.value = metadata.peek() ?? (await metadataWithAuthors(secret)));
   const hasMetadata = can.metadata && !content.isAbsent;
   // The tabs that need it try again, and show the error.
   if (hasMetadata) loadMetadata().catch(() => {});

@@ -105,7 +105,7 @@ package struct KVPath {
     else { return nil }
     let others = mounts.filter { $0.value["type"] == "kv" }.map(\.name)
     let cure = "If none is mounted at \(first)/, enable one: coffer secrets enable -path=\(first) kv-v2"
-    if others.isEmpty { return "This token sees no KV engine. \(cure)" }
+    if others.isEmpty { return "This token sees no KV engine, perhaps because of its policies. \(cure)" }
     // Scripts that work with other engines get exactly the server's message.
     guard call.environment.isErrorTerminal else { return nil }
     return "This token sees KV engines only at \(others.joined(separator: ", ")). \(cure)"

@@ -4,7 +4,7 @@ internal import EngineAPI
 internal import Identity
 internal import JSONText
 internal import Primitives
-internal import Tokens
+package import Tokens
 
 /// Writes the two audit entries of one request.
 struct RequestRecord {
@@ -247,7 +247,7 @@ extension AuditResponse.WrapInfo {
 }
 
 extension Namespace {
-  fileprivate func personName(of token: TokenEntry) -> String {
+  package func personName(of token: TokenEntry) -> String {
     token.entityID.isEmpty ? "" : enclosing(token.namespaceID)?.identity.personName(of: token.entityID) ?? ""
   }
 }

@@ -8,7 +8,9 @@ package import Tokens
 extension NamespaceLeases {
   /// - Parameter viewer: the namespace of the caller. A tenant does not learn about holders from above.
   /// - Parameter filter: the folders and leases that the caller must not see.
-  package func listAll(_ call: Call, viewer: NamespaceID, filter: (any NameFilter)?) throws -> Reply {
+  package func listAll(_ call: Call, viewer: NamespaceID, filter: (any NameFilter)?, personName: (TokenEntry) -> String)
+    throws -> Reply
+  {
     let page: KeyPage = try KeyPage(
       call, below: LeasePaths.leases(in: namespace), in: view, filters: filter.map { [$0] } ?? [])
     return try page.reply { id in
@@ -16,6 +18,7 @@ extension NamespaceLeases {
       let holder: TokenEntry? = try leases.tokens.entry(ownerID: lease.owner)
       let isVisible: Bool = viewer.isRoot || holder?.namespaceID == viewer || holder?.namespaceID == namespace
       var details: JSONObject = Self.details(lease, holder: isVisible ? holder : nil, now: call.now)
+      details["person"] = .string(isVisible ? holder.map(personName) ?? "" : "")
       // Only for operators: the error can describe the other system.
       details["error"] = .string(lease.revocation?.failure ?? "")
       return (id, details)

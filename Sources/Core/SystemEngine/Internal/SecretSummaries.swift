@@ -1,5 +1,7 @@
 internal import EngineAPI
+internal import Identity
 internal import JSONText
+internal import Kernel
 internal import Primitives
 
 private enum Fields {
@@ -39,20 +41,26 @@ extension SystemEngine {
       let filter: (any NameFilter)? = try call.origin.nameFilter(.list, folder.apiPath("metadata/"))
       for name in StringSet(names).sorted() where try filter?.shows(name) != false {
         if let metadata: JSONObject = try reader.metadata(of: name, in: folder) {
-          summaries.append((name, secretSummary(metadata)))
+          summaries.append((name, secretSummary(metadata, people: try call.namespace.identity)))
         }
       }
     }
     return .data(["key_info": .object(JSONObject(summaries))])
   }
 
-  private static func secretSummary(_ metadata: JSONObject) -> JSONValue {
+  private static func secretSummary(_ metadata: JSONObject, people: IdentityStore) -> JSONValue {
     let number: Int64 = metadata["current_version"]?.int64Value ?? 0
     let version: JSONValue? = metadata["versions"]?[String(number)]
     var summary: JSONObject = ["version": .int(number)]
     for name in ["created_time", "deletion_time", "destroyed"] { summary[name] = version?[name] }
     summary["created_by"] = version?["created_by"]?["actor"]
     summary["owner"] = metadata["custom_metadata"]?["owner"]
+    var authors: JSONObject = [:]
+    for version in metadata["versions"]?.objectValue?.members ?? [] {
+      let name: String = people.personName(of: version.value["created_by"]?["entity_id"]?.stringValue ?? "")
+      if !name.isEmpty { authors[version.name] = .string(name) }
+    }
+    summary["authors"] = .object(authors)
     return .object(summary)
   }
 }

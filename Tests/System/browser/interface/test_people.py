@@ -188,3 +188,47 @@ def test_shows_who_gains_and_loses_and_the_lines_for_git(root, person):
     person.confirm("Save the change")
     apply_block(root, person.value("the lines for Git"))
     ann.is_refused("GET", SECRET)
+
+
+def test_exceptions_in_a_folder_and_orphan_tokens_are_no_success(root, person):
+    contents.add_on_call(root)
+    creates = 'path "auth/token/create" { capabilities = ["update", "sudo"] }'
+    root.write("sys/policies/acl/odd", policy=READER.replace("read", "deny") + "\n" + creates)
+    root.write("auth/staff/users/ann", token_policies="odd")
+    person.log_in(to="/ui/access/people")
+    person.press("Actions for ann")
+    person.press("Give access")
+    person.fill("Secret or folder", "secret/" + ENTER)
+    person.await_text("still restrict ann at secret/data/db")
+    root.write("identity/entity", name="aaron")
+    person.confirm("Close")
+    person.await_text("aaron")
+    person.await_focus("Actions for ann")
+    person.keys(ENTER)
+    person.press("Remove access")
+    person.confirm("Remove access")
+    person.await_text("may have created orphan tokens")
+    assert "Checked" not in person.text
+
+
+def test_a_limited_administrator_ends_what_they_may_but_not_their_own_access(root, person):
+    ann, bob = contents.add_on_call(root)
+    rule = 'path "%s" { capabilities = ["read", "list", "update", "sudo"] }\n'
+    paths = ("identity/*", "sys/policies/*", "sys/auth", "secret/*")
+    root.write("sys/policies/acl/limited", policy="".join(rule % path for path in paths))
+    root.write(f"identity/entity/id/{entity_of(bob)}", policies=["limited"])
+    root.write(f"identity/entity/id/{entity_of(ann)}", policies=["db-admin"])
+    root.write("auth/staff/users/ann", token_policies="other")
+    bob.write(SECRET, data={"password": "new"})
+    person.log_in(token=bob.token, to="/ui/secrets/secret/db")
+    person.await_text("by bob")
+    person.follow("/ui/access/people")
+    person.press("Actions for ann")
+    person.press("Remove access")
+    person.confirm("Remove access")
+    person.await_text("of their user in staff/: Your policies do not allow this")
+    ann.is_refused("GET", SECRET)
+    person.confirm("Close")
+    person.press("Actions for bob")
+    person.press("Remove access")
+    person.await_text("Ask another administrator")

@@ -8,6 +8,7 @@ import pytest
 from browser.interface.terminal import run_pasted
 from harness.client import Client
 from harness.http_mock import MockHandler, MockServer
+from server.test_inventories import add_pki, rows
 
 pytestmark = pytest.mark.independent
 PATHS = ["secret/data/*", "secret/data/a", "secret/data/b/*", "secret/+/c"]
@@ -120,3 +121,10 @@ def test_a_reason_follows_the_error_and_lacks_the_body(root, status, reason):
         printed = run_pasted(root, f"! coffer write auth/oidc/config oidc_discovery_url={other.url} 2>&1")
     assert "* error checking oidc discovery URL\n\nReason: cannot fetch" in printed
     assert reason in printed and "private" not in printed
+
+
+def test_a_lease_names_the_person(root):
+    add_pki(root)
+    root.write("sys/policies/acl/team", policy='path "*" { capabilities = ["update"] }')
+    user(root, "staff", "ann", ["team"]).write("pki/issue/web", common_name="a")
+    assert [lease["person"] for lease in rows(root, "sys/leases/detailed").values()] == ["ann"]

@@ -94,7 +94,7 @@ def test_a_waiting_requester_learns_of_a_denial(root, ann, bob, terminal):
     terminal.run("approval", "deny", "-reason=not today", accessor, who=bob)
     output, errors = waiting.communicate(timeout=60)
     assert (waiting.returncode, output) == (2, "")
-    assert "denied by userpass-bob (bob): not today" in errors
+    assert "denied by bob: not today" in errors
 
 
 def test_files_declare_a_role_without_approvers(root, ann, terminal):

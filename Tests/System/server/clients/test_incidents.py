@@ -70,7 +70,7 @@ def test_an_emergency_names_real_readers_and_equal_values(own, tmp_path):
     ann.write("sys/wrapping/unwrap", token=held[0]["token"])
     command = [own.server.binary, "emergency", "revoke", "-dry-run", "secret/x"]
     report = subprocess.check_output(command, env={"VAULT_ADDR": own.server.url, "VAULT_TOKEN": own.token}, text=True)
-    assert [line.split()[:3:2] for line in report.splitlines() if "userpass" in line] == [["userpass-ann", "1"]]
+    assert [line.split()[:3:2] for line in report.splitlines() if line.startswith(("ann ", "dee "))] == [["ann", "1"]]
     assert "secret/same#key" in report and "a/secret/x#url" in report and "secret/other" not in report
 
     policy = READ.format("*")

@@ -8,7 +8,8 @@ def chart(rates: dict[str, tuple[float, float]]) -> str:
     scale = LONGEST / max(map(max, rates.values()))
     height = TOP + ROW * len(rates)
     lines = [
-        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {height}" font-family="sans-serif" font-size="13">',
+        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {height}"'
+        ' font-family="sans-serif" font-size="13">',
         # It stays readable on a dark page.
         '<rect width="100%" height="100%" rx="6" fill="#fff"/>',
         f'<text x="{LABELS}" y="26" font-weight="bold">Requests per second</text>',

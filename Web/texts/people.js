@@ -76,7 +76,7 @@ export const people = {
     /** @param {string} name */
     through: (name) => `The access comes from the policy ${name}.`,
     /** @param {string} name @param {string[]} paths */
-    except: (name, paths) => `It is saved, but more specific rules still restrict ${name} at ${paths.join(', ')}`,
+    except: (name, paths) => `It is saved, but other rules still restrict ${name} at ${paths.join(', ')}`,
     unchecked: 'It is saved, but you cannot see whether it has an effect.',
     /** @param {string} name */
     ineffective: (name) =>

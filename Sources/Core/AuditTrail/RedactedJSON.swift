@@ -162,7 +162,8 @@ struct RedactedJSON: ~Copyable {
     text.withUTF8 { appendHash($0, growth: 5, to: &out) }
   }
 
-  /// A hash has 39 times the size of a digit with its comma. `docs/reference/rules/audit-rules.md` describes the shorter forms.
+  /// A hash has 39 times the size of a digit with its comma.
+  /// `docs/reference/rules/audit-rules.md` has shorter forms.
   /// - Parameter growth: how many times the input the hashes may have. Numbers leave room for strings.
   private mutating func appendHash(_ value: UnsafeBufferPointer<UInt8>, growth: Int, to out: inout ByteBuffer) {
     guard let hash: SaltedHash = rules.hash else { return }

@@ -22,17 +22,21 @@ async function rulesHeld(id) {
 }
 
 /**
- * The paths in a folder at which a more specific rule withholds one of the actions. Null if unknown.
+ * The paths at which a rule withholds one of the actions. Null if unknown. `canUse` misses those inside a folder, and
+ * is content with one older token that lacks the rule.
  * @param {string} id
- * @param {string} folder of the API
+ * @param {string} target of the API, a secret or a folder
  * @param {string[]} actions
  */
-export async function exceptionsIn(id, folder, actions) {
-  const rules = await rulesHeld(id);
+export async function exceptionsIn(id, target, actions) {
+  const rules = (await rulesHeld(id))?.filter(({ path }) =>
+    target.endsWith('/') ? path.startsWith(target) : path === target,
+  );
   if (!rules) return null;
-  const paths = [...new Set(rules.map(({ path }) => path))].filter((path) => path.startsWith(folder));
-  const results = await inBatches(paths, (path) => canUse(id, path.replace(/\*$|(?<=\/)\+(?=\/|$)/g, 'any'), actions));
-  return paths.filter((_, index) => !results[index]);
+  return [...Map.groupBy(rules, ({ path }) => path)].flatMap(([path, same]) => {
+    const held = same.flatMap(({ capabilities }) => capabilities);
+    return held.includes('deny') || !actions.every((action) => held.includes(action)) ? [path] : [];
+  });
 }
 
 /** Such tokens do not name their creator, so no check finds them. True if unknown. @param {string} id */

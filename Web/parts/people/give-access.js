@@ -116,7 +116,7 @@ async function verdict(id, name, target, level) {
   const [path, actions] = [pathIn(target, 'data'), level === 'read' ? ['read'] : ['read', 'update']];
   const works = await canUse(id, target.isFolder ? `${path}any-secret` : path, actions);
   if (works === false) return message('warning', t.ineffective(name));
-  const exceptions = works && (target.isFolder ? await exceptionsIn(id, path, actions) : []);
+  const exceptions = works && (await exceptionsIn(id, path, actions));
   if (!exceptions) return message('warning', t.unchecked);
   if (exceptions.length) return message('warning', t.except(name, exceptions));
   return message('good', t.works(name, t.levels[level], target.mount.path + target.key));

@@ -21,7 +21,7 @@ package struct DoctorCommand: Command {
         $ coffer doctor
         $ coffer doctor -config=/etc/coffer/coffer.hcl
 
-    To accept a warning for a time, name the ID at the end of its line:
+    To accept a warning for a time, name the ID below it:
 
         $ coffer write sys/problems/accept id=ID ttl=30d reason="A third node comes in March"
 
@@ -66,7 +66,8 @@ package struct DoctorCommand: Command {
     if output.isTable {
       let shown = findings.filter { call[all] || $0.severity != .ok }
       for finding in shown {
-        let id: String = finding.id.flatMap { $0 == finding.check ? nil : " [\($0)]" } ?? ""
+        // Only the IDs of problems say something to the reader. The others are hashes.
+        let id: String = finding.id.flatMap { $0 == finding.check || $0.hasPrefix("warning:") ? nil : " [\($0)]" } ?? ""
         output.line(
           "[\(finding.acceptance == nil ? finding.severity.text : "accepted")] \(finding.check): \(finding.message)\(id)"
         )
@@ -76,6 +77,7 @@ package struct DoctorCommand: Command {
         } else if !finding.advice.isEmpty {
           output.line("    → \(finding.advice)")
         }
+        if finding.severity == .warning, finding.acceptance == nil, let id = finding.id { output.line("    ID: \(id)") }
       }
       let passed = findings.filter { $0.severity == .ok }.count
       output.line(problems.isEmpty ? "No problem found (\(passed) checks)." : "\nBegin with the first one.")

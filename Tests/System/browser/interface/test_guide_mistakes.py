@@ -4,7 +4,7 @@ import pytest
 
 from harness.issuer import Issuer
 
-from .test_guides import POD_ADDRESS, answer, paste, pass_test, prepare_cluster
+from .test_guides import POD_ADDRESS, answer, pass_test, paste, prepare_cluster
 
 REMOVED = "Everything that the guide had created is removed again"
 ERROR_AT_FOCUS = "return document.activeElement.closest('.field')?.querySelector('.problem')?.innerText ?? ''"

@@ -2,10 +2,12 @@
 
 import json
 import time
+import urllib.request
 
 import pytest
 
 from harness.people import controlled_rule
+from harness.ports import free_port
 from harness.waiting import eventually
 
 from .test_declared import prepare
@@ -93,12 +95,18 @@ def test_the_watch(owner, limit):
     def has_problem():
         return "source is deleted" in str(owner.read("sys/problems"))
 
-    with owner.start("config apply -watch") as watch:
+    def is_in_sync():
+        with urllib.request.urlopen(f"http://{address}/metrics", timeout=30) as response:
+            return b"\nvault_config_in_sync 1" in response.read()
+
+    address = f"127.0.0.1:{free_port()}"
+    with owner.start(f"config apply -watch -metrics-address={address}") as watch:
         arrives("sk-first")
         owner.write("secret/data/a/config", data={"KEY": "edited", "other": "stays"})
         arrives("sk-first")
         owner.run(f"kv delete {SOURCE}")
         eventually(has_problem, "the server knows of the failure")
+        eventually(lambda: not is_in_sync(), "the metric shows the failure")
         assert copies(owner) == {"sk-first"}
         start = time.monotonic()
         change(owner, "sk-second")
@@ -106,6 +114,7 @@ def test_the_watch(owner, limit):
         print(f"copied in {time.monotonic() - start:.2f} s")
         assert limit is None or time.monotonic() - start < limit
         eventually(lambda: not has_problem(), "the problem is over")
+        eventually(is_in_sync, "the metric shows the recovery")
         assert watch.stop() == 0
     assert owner.value("a/config")["other"] == "stays" and owner.version("b/config") == 2
     assert "CopyFailed" in watch.log and "sk-" not in watch.log

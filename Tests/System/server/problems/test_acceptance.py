@@ -51,6 +51,7 @@ def test_a_warning_of_doctor_stays_accepted_over_a_restart_and_returns_in_time(s
         findings = json.loads(run(server, server.root, "doctor", "-format=json").stdout)["findings"]
         return next(each for each in findings if each["check"] == "audit")
 
+    assert f"    ID: {finding()['id']}\n" in run(server, server.root, "doctor").stdout
     root.write(ACCEPT, id=finding()["id"], ttl="1h", reason="a lab")
     server.kill()
     server.start()

@@ -116,6 +116,17 @@ def test_a_new_key_gets_a_snapshot_which_survives_a_restore_with_the_old_one(ser
     ]
 
 
+def test_changing_a_schedule_during_its_snapshot_loses_no_status(node, tmp_path):
+    root = Client(node, node.root)
+    for number in range(10):
+        name = SCHEDULE + str(number)
+        settings = {"interval": "24h", "storage_type": "local", "path_prefix": f"{tmp_path}/{number}"}
+        for retain in range(1, 20):
+            root.write(name.format("config"), retain=retain, **settings)
+        eventually(lambda name=name: root.read(name.format("status"))["last_snapshot_url"], "the snapshot is stored")
+    assert "will retry" not in node.log_tail(999)
+
+
 def test_a_link_does_not_give_two_schedules_one_folder(node, tmp_path):
     schedule(node, storage_type="local", path_prefix=f"{tmp_path}/real")
     (tmp_path / "link").symlink_to("real")

@@ -188,13 +188,18 @@ package final class SnapshotScheduler: NodePart {
   }
 
   private func save(_ status: SnapshotScheduleStatus, of name: String) throws {
-    // If the schedule was deleted in the meantime, this must not bring its status back.
-    guard let stored = try barrier.get(StoragePaths.snapshotSchedules + name) else { return }
-    var batch = WriteBatch(preconditions: [
-      .unchanged(key: StoragePaths.snapshotSchedules + name, since: stored.index)
-    ])
-    batch.put(StoragePaths.snapshotStatus + name, status.bytes)
-    _ = try barrier.commit(batch)
+    let key: String = StoragePaths.snapshotSchedules + name
+    // A schedule that was changed in the meantime keeps its status. A deleted one must not get it back.
+    for _ in 0..<100 {
+      guard let stored = try barrier.get(key) else { return }
+      var batch = WriteBatch(preconditions: [.unchanged(key: key, since: stored.index)])
+      batch.put(StoragePaths.snapshotStatus + name, status.bytes)
+      do {
+        _ = try barrier.commit(batch)
+        return
+      } catch { if error != .conflict { throw error } }
+    }
+    throw StoreError.conflict
   }
 
   func sealDigest() throws -> String {

@@ -26,6 +26,7 @@ export const texts = {
   typeName: (name) => `Type ${name} to confirm`,
   discard: {
     question: 'Discard what you typed?',
+    once: 'Close? The password is not shown again.',
     text: 'Your changes are not saved.',
     action: 'Discard',
     title: 'Discard changes',

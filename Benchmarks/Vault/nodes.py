@@ -44,7 +44,8 @@ class Node:
 
     def start(self) -> None:
         command = [self.program, "server", "-config=server.hcl", "-log-level=error"]
-        self.process = subprocess.Popen(command, cwd=self.folder, stdout=subprocess.DEVNULL)
+        # Vault logs an error for each request that is open when wrk stops.
+        self.process = subprocess.Popen(command, cwd=self.folder, stdout=subprocess.DEVNULL, stderr=subprocess.STDOUT)
 
     def close(self) -> None:
         self.process.kill()

@@ -39,9 +39,11 @@ export function openDialog(title, content, { kind = '', isFirm = false } = {}) {
           },
           oncancel: (/** @type {Event} */ event) => {
             // Once a result has replaced the form, there is nothing to discard.
-            const isEdited = [...edited].some((input) => input.isConnected);
-            if (isFirm || (isEdited && !kind.includes('finder') && !globalThis.confirm(texts.discard.question)))
-              event.preventDefault();
+            const isEdited = [...edited].some((input) => input.isConnected) && !kind.includes('finder');
+            const question = isEdited
+              ? texts.discard.question
+              : element.querySelector('[data-shown-once]') && texts.discard.once;
+            if (isFirm || (question && !globalThis.confirm(question))) event.preventDefault();
           },
           onclose: () => {
             end();

@@ -60,14 +60,13 @@ export const people = {
     noEngine: (paths) =>
       paths.length
         ? `Begin with ${paths.join(' or ')}`
-        : 'There is no place for secrets yet. Follow “Store a first secret”.',
+        : 'You see no key-value engine. Either there is none yet, or your own policies do not mention it.',
     noWildcards: 'Name one secret or folder, without wildcards, quotes, braces or empty names.',
     /** @param {string} path @param {boolean} isFolder */
     absent: (path, isFolder) => ({
       title: isFolder ? `There is nothing in ${path}` : `There is no secret ${path}`,
       text: `Check the spelling, and leave out the API’s data/.${isFolder ? '' : ' If you mean a folder, add a slash at the end.'}`,
       action: 'Give access anyway',
-      isDangerous: false,
     }),
     /** @param {string} name @param {string} level @param {string} path */
     works: (name, level, path) => `Checked: ${name} can now ${level.toLowerCase()} ${path}`,
@@ -80,7 +79,7 @@ export const people = {
     unchecked: 'It is saved, but you cannot see whether it has an effect.',
     /** @param {string} name */
     ineffective: (name) =>
-      `It is saved, but ${name} still lacks the access. They are disabled, or another policy restricts it.`,
+      `It is saved, but ${name} still lacks the access. “Explain” shows which policy restricts it.`,
   },
 
   sources: {
@@ -125,6 +124,8 @@ export const people = {
       text: `Temporary access${count > 1 ? ` (${count})` : ''}`,
       note: 'Its leases end with it.',
     }),
+    /** @param {string[]} paths */
+    lifts: (paths) => ` Careful: that lifts its denial of ${paths.join(', ')}`,
     unknown: { text: 'A source that cannot be named here', note: 'The page “Explain” shows which rule decides.' },
   },
 
@@ -149,12 +150,17 @@ export const people = {
     ended: (name, what) => `Checked: ${name} no longer has ${what}.`,
     /** @param {string} name */
     canLogIn: (name) => `${name} can still log in, with the default policy. “Offboard” ends that.`,
-    yourself: 'Ask another administrator to remove your own access. You have it in these ways:',
-    /** @param {string} name */
-    orphans: (name) =>
-      `This access of ${name} has ended. But they may have created orphan tokens, which name no person and still work. `,
-    reviewTokens: 'Review the tokens',
+    yourself:
+      'Ask another administrator, here or in a parent namespace, to remove your own access. You have it in these ways:',
+    sourcesGone: 'No source of this access is left. ',
     limits: 'Batch tokens and orphan tokens last until they expire. Rotate the secrets that the person knows.',
+  },
+
+  orphans: {
+    possible: 'They may have created orphan tokens, which name no person and still work. ',
+    logged: 'They have created tokens. Orphans among these name no person, and work until you revoke them. ',
+    limit: 'This does not cover orphan tokens that they created with former rights.',
+    review: 'Review the tokens',
   },
 
   offboard: {
@@ -172,9 +178,11 @@ export const people = {
     /** @param {string[]} logins */
     namesakes: (logins) =>
       `Another entry logs in as ${logins.join(', ')}. If that is the same person, offboard it, too.`,
-    unfinished: 'The offboarding is not finished. This remains:',
+    /** @param {boolean} [isDisabled] */
+    unfinished: (isDisabled) =>
+      `The offboarding is not finished${isDisabled ? ', but the person is locked out' : ''}. This remains:`,
     /** @param {string} name */
-    done: (name) => `Checked: ${name} cannot log in, and has no live token.`,
+    done: (name) => `Checked: ${name} cannot log in, and the tokens of their logins are revoked.`,
     /** @param {string} name */
     undone: (name) =>
       `${name} stays disabled, but configuration as code restores the rest unless you change the files.`,

@@ -79,7 +79,7 @@ export async function addColleague(next = t.next) {
             [t.method, methods.length > 1 && colleague.method],
             [t.name, name],
           ]),
-          valueRow(t.password, password).element,
+          h('div', { 'data-shown-once': '' }, valueRow(t.password, password).element),
           h('p', { class: 'muted' }, next),
         ];
       },

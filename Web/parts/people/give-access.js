@@ -61,7 +61,8 @@ export async function giveAccess(given, path) {
       label: t.action,
       fields: [
         !given && picker.element,
-        radios(t.what, Object.entries(t.ways), way),
+        // The first button gets the focus.
+        radios(t.what, isAboutSecrets ? Object.entries(t.ways) : Object.entries(t.ways).reverse(), way),
         Object.entries(ways).map(([name, { fields }]) =>
           h('div', { class: 'stack', hidden: () => way.value !== name }, fields),
         ),

@@ -12,6 +12,7 @@ import { isVersioned, locate, mounts } from '../mounts/mounts.js';
 import { message } from '../states.js';
 import { table } from '../table.js';
 import { exactTime, time } from '../time.js';
+import { orphanWarning } from './remove-access.js';
 
 /** @typedef {import('../inventories/audit-entries.js').Entry & { namespace: string }} Entry */
 /** @typedef {{ name: string, page?: string, isCredential?: boolean }} Secret */
@@ -69,6 +70,8 @@ export const knownSecrets = (id) =>
     ({ ids, found, rows }) => [
       found?.devices.length
         ? [
+            rows.some(({ name, isCredential }) => isCredential && name.includes('auth/token/create')) &&
+              orphanWarning(people.orphans.logged),
             secretTable(rows),
             rows.length > 0 &&
               h(

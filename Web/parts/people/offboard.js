@@ -38,7 +38,7 @@ async function planFor(id) {
     ...sources.filter(({ end, edit }) => end && !deleted.includes(edit?.path ?? '')),
     ...users.map((alias) => ({ ...t.deleteUser(methodOf(alias)), end: () => remove(userPath(alias)) })),
   ];
-  return { steps, gaps, deleted, aliases };
+  return { steps, gaps, disabled, deleted, aliases };
 }
 
 /** Somebody who has used two auth methods has two entities. @param {string} id @param {Alias[]} own */
@@ -79,10 +79,13 @@ export async function offboard(someone) {
       const left = await planFor(id);
       return () => [
         left.steps.length + left.gaps.length
-          ? message('error', h('b', null, t.unfinished), sourceList(left.steps), bullets([...failures, ...left.gaps]))
-          : hasOrphans
-            ? orphanWarning(name)
-            : message('good', t.done(name)),
+          ? message(
+              'error',
+              h('b', null, t.unfinished(left.disabled)),
+              bullets([...(failures.length ? failures : left.steps.map(({ text }) => text)), ...left.gaps]),
+            )
+          : message('good', t.done(name)),
+        hasOrphans ? orphanWarning(people.orphans.possible) : h('p', { class: 'muted' }, people.orphans.limit),
         isUndone && message('warning', t.undone(name)),
         reminders(),
         h('h3', null, people.secrets.title),

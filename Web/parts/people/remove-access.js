@@ -66,16 +66,16 @@ export async function removeAccess(someone, scope = {}, introduction = t.about(n
 /** @param {Source[]} sources */
 export const sourceList = (sources) => h('div', { class: 'explained' }, bullets(sources.map(sourceText)));
 
-/** @param {string} name */
-export const orphanWarning = (name) =>
-  message('warning', t.orphans(name), h('a', { href: href('access/tokens') }, t.reviewTokens));
+/** @param {string} text */
+export const orphanWarning = (text) =>
+  message('warning', text, h('a', { href: href('access/tokens') }, people.orphans.review));
 
 /** @param {string} name @param {Scope} scope @param {Awaited<ReturnType<typeof sourcesOf>>} found @param {boolean} hasOrphans */
 function verdict(name, scope, { sources, gaps }, hasOrphans) {
   if (sources.length) return message('warning', h('b', null, t.remains(name, t.what(scope))), sourceList(sources));
   if (gaps.length) return message('warning', h('b', null, t.unknown), bullets(gaps));
   return [
-    hasOrphans ? orphanWarning(name) : message('good', t.ended(name, t.what(scope))),
+    hasOrphans ? orphanWarning(t.sourcesGone + people.orphans.possible) : message('good', t.ended(name, t.what(scope))),
     h('p', { class: 'muted' }, !scope.path && !scope.policies && `${t.canLogIn(name)} `, t.limits),
   ];
 }

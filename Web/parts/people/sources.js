@@ -7,6 +7,7 @@ import { people } from '../../texts/people.js';
 import { inBatches } from '../batches.js';
 import { errorText } from '../fields.js';
 import { foreignName, holderName } from '../policies/holders.js';
+import { rulesOf } from '../policies/rules.js';
 import { applyEdit, membersOf, policiesOf } from './edits.js';
 import { lineagesOf, policiesIn } from './groups.js';
 
@@ -18,6 +19,7 @@ import { lineagesOf, policiesIn } from './groups.js';
  * @property {string} text
  * @property {string} [note] what else ends with it, or who can end it
  * @property {() => Promise<unknown>} [end] missing if it cannot be ended here for this person alone
+ * @property {string[]} [policies] that end with it
  * @property {import('./edits.js').Edit} [edit] what `end` writes
  */
 
@@ -47,9 +49,12 @@ export async function sourcesOf(id, { path, policies }) {
   const own = rows?.find((row) => row.id === id);
   // Roles count, too: the person may be able to request one, or to log in with it.
   const names = policies ?? rows?.filter((row) => row === own || row.kind !== 'entity').flatMap((row) => row.policies);
+  const denials = await denialsOf(effective);
+  const onlyDenying = denials.filter(({ isAll }) => isAll).map(({ name }) => name);
   /** @type {Relevance} */
-  const counts = (name) => (names ? names.includes(name) : name !== 'default');
+  const counts = (name) => !onlyDenying.includes(name) && (names ? names.includes(name) : name !== 'default');
   const roles = await accessRoles(effective);
+  /** @type {Source[]} */
   const sources = [
     ...ofLogins(id, effective, counts),
     ...(await ofGroups(entity, roles, counts, !names)),
@@ -58,12 +63,28 @@ export async function sourcesOf(id, { path, policies }) {
     ),
     ...ofTokens(id, effective, (held) => !names || held.some(counts)),
   ];
+  for (const source of sources) {
+    const lifted = denials.filter(({ name }) => source.policies?.includes(name)).flatMap(({ paths }) => paths);
+    if (lifted.length) source.note += t.lifts(lifted);
+  }
   if (sources.length === 0 && (own || answer?.open_to)) sources.push(t.unknown);
   return { sources, gaps: [...new Set([...effective.gaps, ...(answer?.gaps ?? [])])] };
 }
 
-/** @param {{ text: string, note?: string }} wording @param {import('./edits.js').Edit} edit @returns {Source} */
-const endedBy = (wording, edit) => ({ ...wording, edit, end: () => applyEdit(edit) });
+/** Removing a policy that denies can widen the access. @param {Effective} effective */
+function denialsOf({ policies }) {
+  return inBatches(
+    policies.filter(({ exists }) => exists),
+    async ({ name }) => {
+      const rules = (await rulesOf(name)) ?? [];
+      const paths = rules.filter(({ capabilities }) => capabilities.includes('deny')).map(({ path }) => path);
+      return { name, paths, isAll: paths.length > 0 && paths.length === rules.length };
+    },
+  );
+}
+
+/** @param {Source} wording @param {import('./edits.js').Edit} edit @param {string[]} policies @returns {Source} */
+const endedBy = (wording, edit, policies) => ({ ...wording, edit, policies, end: () => applyEdit(edit) });
 
 /** The entity itself, and the users and roles of its auth methods. @param {string} id @param {Effective} effective @param {Relevance} counts */
 function ofLogins(id, { policies, possible_policies: possible }, counts) {
@@ -73,9 +94,11 @@ function ofLogins(id, { policies, possible_policies: possible }, counts) {
       policy.sources.flatMap((source) => {
         const [{ name }, { kind, path = '', mount_type: type = '' }] = [policy, source];
         if (kind === 'token' || kind === 'group' || kind === 'access_role') return [];
-        if (kind === 'entity') return endedBy(t.direct(name), { ...policiesOf(id), remove: [name] });
+        if (kind === 'entity') return endedBy(t.direct(name), { ...policiesOf(id), remove: [name] }, [name]);
         if (kind === 'user' && POLICY_FIELDS[type] && name !== 'default')
-          return endedBy(t.user(name, source.mount ?? ''), { path, field: POLICY_FIELDS[type], remove: [name] });
+          return endedBy(t.user(name, source.mount ?? ''), { path, field: POLICY_FIELDS[type], remove: [name] }, [
+            name,
+          ]);
         return (possible.includes(policy) ? t.possible : t.shared)(name, holderName(source));
       }),
     );
@@ -123,7 +146,7 @@ async function ofGroups({ id, direct_group_ids: groupIds }, roles, counts, isAll
       policies,
       requestable.map(({ name }) => name),
     );
-    return endedBy(wording, { ...membersOf(group.id), remove: [id] });
+    return endedBy(wording, { ...membersOf(group.id), remove: [id] }, policies);
   });
 }
 

@@ -190,11 +190,14 @@ def test_shows_who_gains_and_loses_and_the_lines_for_git(root, person):
     ann.is_refused("GET", SECRET)
 
 
-def test_exceptions_in_a_folder_and_orphan_tokens_are_no_success(root, person):
+def test_exceptions_in_a_folder_and_orphan_tokens_are_no_success(site, root, person):
+    contents.add_audit_log(site)
     contents.add_on_call(root)
     creates = 'path "auth/token/create" { capabilities = ["update", "sudo"] }'
     root.write("sys/policies/acl/odd", policy=READER.replace("read", "deny") + "\n" + creates)
-    root.write("auth/staff/users/ann", token_policies="odd")
+    root.write("auth/staff/users/ann", token_policies="odd,never")
+    root.write("sys/policies/acl/never", policy=READER.replace("read", "deny"))
+    log_in(root).login("auth/token/create", no_parent=True)
     person.log_in(to="/ui/access/people")
     person.press("Actions for ann")
     person.press("Give access")
@@ -206,9 +209,15 @@ def test_exceptions_in_a_folder_and_orphan_tokens_are_no_success(root, person):
     person.await_focus("Actions for ann")
     person.keys(ENTER)
     person.press("Remove access")
+    person.await_text("lifts its denial of secret/data/db")
     person.confirm("Remove access")
     person.await_text("may have created orphan tokens")
-    assert "Checked" not in person.text
+    assert "Checked" not in person.text and root.read("auth/staff/users/ann")["token_policies"] == ["never"]
+    person.confirm("Close")
+    person.follow(f"/ui/access/people/{entity_of(log_in(root))}")
+    person.press("Offboard")
+    person.confirm("Offboard")
+    person.await_text("They have created tokens")
 
 
 def test_a_limited_administrator_ends_what_they_may_but_not_their_own_access(root, person):

@@ -8,18 +8,19 @@ import { button, field, form } from './fields.js';
 
 /**
  * Asks before something that cannot be undone.
- * @param {{ title: string, text: Child, action: string, name?: string, isDangerous?: boolean, isWide?: boolean }} options with a `name`,
+ * @param {{ title: string, text: Child, action: string, name?: string, isDangerous?: boolean, isWide?: boolean,
+ *   isDoubt?: boolean }} options `isDoubt` keeps a second Enter from confirming; with a `name`,
  *   the person has to type it
  * @returns {Promise<boolean>}
  */
-export async function confirm({ title, text, action, name, isDangerous = true, isWide = false }) {
+export async function confirm({ title, text, action, name, isDangerous = true, isWide = false, isDoubt = false }) {
   const kind = isDangerous ? 'primary danger' : 'primary';
   const typed = signal('');
   return (
     (await openDialog(
       title,
       (close) => [
-        h('div', null, text),
+        h('div', isDoubt ? { class: 'outcome', tabindex: -1, autofocus: true } : null, text),
         form(
           {
             label: action,

@@ -67,6 +67,8 @@ export const people = {
       title: isFolder ? `There is nothing in ${path}` : `There is no secret ${path}`,
       text: `Check the spelling, and leave out the API’s data/.${isFolder ? '' : ' If you mean a folder, add a slash at the end.'}`,
       action: 'Give access anyway',
+      isDangerous: false,
+      isDoubt: true,
     }),
     /** @param {string} name @param {string} level @param {string} path */
     works: (name, level, path) => `Checked: ${name} can now ${level.toLowerCase()} ${path}`,

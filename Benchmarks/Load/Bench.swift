@@ -137,6 +137,8 @@ struct Bench {
   }
 
   func text(_ value: Double, _ digits: Int) -> String {
+    // Memory can shrink between two measurements.
+    if value < 0 { return "-" + text(-value, digits) }
     var scale = 1.0
     for _ in 0..<digits { scale *= 10 }
     let rounded = Int((value * scale).rounded())

@@ -16,7 +16,7 @@ def test_the_readme_is_short():
 
 
 def test_the_readme_quotes_its_figures_from_the_page_that_has_their_method():
-    rows = re.findall(r"^\|.*\| [\d,.]+ \w+ \|$", README, re.M)
+    rows = re.findall(r"^\|.*\| [\d,]+ [\w ]+ \|$", README, re.M)
     assert rows
     assert [row for row in rows if row not in PAGES["performance"].read_text()] == []
 

@@ -7,13 +7,13 @@ package enum File {
 
   /// Follows links. Nil, with the reason in `errno`, if there is no such file.
   package static func status(_ path: String) -> stat? {
-    var status: stat = stat()
+    var status = stat()
     return stat(path, &status) == 0 ? status : nil
   }
 
   /// The absolute path without links. Nil, with the reason in `errno`, if there is no such file.
   package static func resolved(_ path: String) -> String? {
-    guard let resolved: UnsafeMutablePointer<CChar> = realpath(path, nil) else { return nil }
+    guard let resolved = realpath(path, nil) else { return nil }
     defer { free(resolved) }
     return String(cString: resolved)
   }

@@ -14,9 +14,9 @@ package enum Folder {
   package static func forEachName(in path: String, followsLink: Bool = true, _ body: (String) -> Void)
     throws(FileFailure)
   {
-    let descriptor: Int32 = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC | (followsLink ? 0 : O_NOFOLLOW))
+    let descriptor = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC | (followsLink ? 0 : O_NOFOLLOW))
     guard descriptor >= 0 else { throw FileFailure(.list, path) }
-    guard let stream: OpaquePointer = fdopendir(descriptor) else {
+    guard let stream = fdopendir(descriptor) else {
       defer { close(descriptor) }
       throw FileFailure(.list, path)
     }
@@ -24,8 +24,8 @@ package enum Folder {
     while true {
       // Only `errno` tells an error from the end.
       errno = 0
-      guard let entry: UnsafeMutablePointer<dirent> = readdir(stream) else { break }
-      let name: String = withUnsafeBytes(of: &entry.pointee.d_name) {
+      guard let entry = readdir(stream) else { break }
+      let name = withUnsafeBytes(of: &entry.pointee.d_name) {
         String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
       }
       if name != "." && name != ".." { body(name) }

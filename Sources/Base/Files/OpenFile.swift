@@ -19,7 +19,7 @@ package final class OpenFile: Sendable {
 
   /// - Parameter flags: of open(2).
   package init(_ path: String, flags: Int32, mode: UInt32 = 0o600) throws(FileFailure) {
-    let opened: Int32 = open(path, flags | O_CLOEXEC, mode)
+    let opened = open(path, flags | O_CLOEXEC, mode)
     guard opened >= 0 else { throw FileFailure(flags & O_CREAT == 0 ? .open : .create, path) }
     descriptor = opened
     self.path = path
@@ -39,7 +39,7 @@ package final class OpenFile: Sendable {
   }
 
   package func status() throws(FileFailure) -> stat {
-    var status: stat = stat()
+    var status = stat()
     guard fstat(descriptor, &status) == 0 else { throw FileFailure(.read, path) }
     return status
   }
@@ -57,7 +57,7 @@ package final class OpenFile: Sendable {
   /// Stops at the limit. To recognise a longer file, ask for one byte more.
   package func read(upTo limit: Int) throws(FileFailure) -> [UInt8] {
     var bytes: [UInt8] = []
-    while bytes.count < limit, let piece: [UInt8] = try nextPiece(upTo: min(limit - bytes.count, 64 << 10)) {
+    while bytes.count < limit, let piece = try nextPiece(upTo: min(limit - bytes.count, 64 << 10)) {
       bytes += piece
     }
     return bytes
@@ -66,8 +66,8 @@ package final class OpenFile: Sendable {
   /// The same, without a copy in memory that is not wiped. It allocates the whole limit.
   package func readSecret(upTo limit: Int) throws(FileFailure) -> SecretBytes {
     var outcome: Result<Int, FileFailure> = .success(0)
-    var filled: Int = 0
-    let space: SecretBytes = SecretBytes(count: limit) { buffer in
+    var filled = 0
+    let space = SecretBytes(count: limit) { buffer in
       while filled < limit {
         outcome = readOnce(into: buffer.baseAddress?.advanced(by: filled), count: limit - filled)
         guard case .success(let count) = outcome, count > 0 else { return }
@@ -97,16 +97,16 @@ package final class OpenFile: Sendable {
 
   private func readOnce(into buffer: UnsafeMutableRawPointer?, count: Int) -> Result<Int, FileFailure> {
     while true {
-      let filled: Int = Glibc.read(descriptor, buffer, count)
+      let filled = Glibc.read(descriptor, buffer, count)
       if filled >= 0 { return .success(filled) }
       if errno != EINTR { return .failure(FileFailure(.read, path)) }
     }
   }
 
   private func writeAll(_ bytes: UnsafeRawBufferPointer) -> Result<Void, FileFailure> {
-    var written: Int = 0
+    var written = 0
     while written < bytes.count {
-      let count: Int = Glibc.write(descriptor, bytes.baseAddress?.advanced(by: written), bytes.count - written)
+      let count = Glibc.write(descriptor, bytes.baseAddress?.advanced(by: written), bytes.count - written)
       if count < 0 && errno == EINTR { continue }
       guard count > 0 else { return .failure(FileFailure(.write, path, code: count == 0 ? EIO : errno)) }
       written += count

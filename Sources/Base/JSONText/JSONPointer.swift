@@ -3,7 +3,7 @@ internal import Primitives
 extension JSONValue {
   /// - Parameter pointer: as in RFC 6901. It begins with a slash.
   package func pointed(by pointer: String) -> JSONValue? {
-    var value: JSONValue = self
+    var value = self
     for part in pointer.dropFirst().split(separator: "/", omittingEmptySubsequences: false) {
       // `~1` means a slash and `~0` a tilde, replaced in this order.
       let name = String(part).replacing("~1", with: "/").replacing("~0", with: "~")

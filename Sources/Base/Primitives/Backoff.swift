@@ -31,9 +31,9 @@ package struct Backoff: Sendable, Equatable {
 
   /// For callers that count failures themselves. The pause after the first one is `shortest`.
   package func pause(afterFailures failures: Int, random: RandomSource? = nil) -> TimeSpan {
-    var grown: Double = Double(shortest.nanoseconds)
+    var grown = Double(shortest.nanoseconds)
     for _ in 1..<min(max(failures, 1), 128) { grown *= factor }
-    let span: UInt64 = grown < Double(longest.nanoseconds) ? UInt64(grown) : UInt64(longest.nanoseconds)
+    let span = grown < Double(longest.nanoseconds) ? UInt64(grown) : UInt64(longest.nanoseconds)
     return TimeSpan(nanoseconds: Int64(clamping: random.map { spread(span, $0) } ?? span))
   }
 

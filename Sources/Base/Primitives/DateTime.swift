@@ -8,10 +8,13 @@ package struct DateTime: Sendable, Hashable, Comparable {
   /// In nanoseconds.
   package let fraction: Int64
 
-  package init(seconds: Int64) { (self.seconds, fraction) = (seconds, 0) }
+  package init(seconds: Int64) {
+    self.seconds = seconds
+    fraction = 0
+  }
 
   package init(_ time: Timestamp) {
-    let isLast: Bool = time.nanoseconds == .max
+    let isLast = time.nanoseconds == .max
     seconds = isLast ? Self.last.seconds : time.seconds
     fraction = isLast ? 0 : time.nanoseconds &- time.seconds &* 1_000_000_000
   }
@@ -23,9 +26,9 @@ package struct DateTime: Sendable, Hashable, Comparable {
   package var rfc3339: String {
     // The calendar repeats itself after 400 years.
     let period: Int64 = 146_097 * 86_400
-    let periods: Int64 = CalendarDate.floorDivide(seconds + period / 2, period)
-    let near: Timestamp = Timestamp(seconds: seconds - periods * period) + TimeSpan(nanoseconds: fraction)
-    let year: String = String(near.date.year + periods * 400)
+    let periods = CalendarDate.floorDivide(seconds + period / 2, period)
+    let near = Timestamp(seconds: seconds - periods * period) + TimeSpan(nanoseconds: fraction)
+    let year = String(near.date.year + periods * 400)
     return String(repeating: "0", count: max(0, 4 - year.utf8.count)) + year + String(near.rfc3339.dropFirst(4))
   }
 
@@ -72,7 +75,7 @@ package struct DateTime: Sendable, Hashable, Comparable {
       offset = (h * 3600 + m * 60) * (sign == UInt8(ascii: "-") ? -1 : 1)
     }
     guard at == bytes.count else { return nil }
-    let date: CalendarDate = CalendarDate(year: year, month: month, day: day)
+    let date = CalendarDate(year: year, month: month, day: day)
     guard CalendarDate(daysSinceEpoch: date.daysSinceEpoch) == date else { return nil }
     seconds = date.daysSinceEpoch * 86_400 + hour * 3600 + minute * 60 + second - offset
     self.fraction = fraction

@@ -20,7 +20,7 @@ package struct Deadline: Sendable, Comparable {
 
   /// Zero once the deadline has passed.
   package var remaining: TimeSpan {
-    let now: UInt64 = WallClock.monotonicNanoseconds()
+    let now = WallClock.monotonicNanoseconds()
     return now < nanoseconds ? TimeSpan(nanoseconds: Int64(clamping: nanoseconds - now)) : .zero
   }
 
@@ -28,8 +28,8 @@ package struct Deadline: Sendable, Comparable {
   /// - Returns: false if the deadline passes first, or if the system cannot wait.
   package func wait(for events: Int32, on descriptor: Int32) -> Bool {
     while !hasPassed {
-      var entry: pollfd = pollfd(fd: descriptor, events: Int16(truncatingIfNeeded: events), revents: 0)
-      let count: Int32 = poll(&entry, 1, Int32(clamping: remaining.nanoseconds / 1_000_000 + 1))
+      var entry = pollfd(fd: descriptor, events: Int16(truncatingIfNeeded: events), revents: 0)
+      let count = poll(&entry, 1, Int32(clamping: remaining.nanoseconds / 1_000_000 + 1))
       if count > 0 { return true }
       if count < 0 && errno != EINTR { return false }
     }
@@ -48,8 +48,8 @@ extension WallClock {
 
   /// Pauses the thread, and with it all of its fibers.
   package static func blockThread(for span: TimeSpan) {
-    var time: timespec = timespec(tv_sec: Int(span.seconds), tv_nsec: Int(span.nanoseconds % 1_000_000_000))
-    var left: timespec = timespec()
+    var time = timespec(tv_sec: Int(span.seconds), tv_nsec: Int(span.nanoseconds % 1_000_000_000))
+    var left = timespec()
     while nanosleep(&time, &left) != 0 && errno == EINTR { time = left }
   }
 }

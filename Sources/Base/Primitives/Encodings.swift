@@ -164,10 +164,14 @@ package enum Base64 {
   private static func leadingGroups(_ input: [UInt8], _ values: [UInt8]) -> [UInt8] {
     [UInt8](unsafeUninitializedCapacity: input.count / 4 * 3 + 2) { out, count in
       for at in stride(from: 0, to: input.count - 3, by: 4) {
-        let (a, b) = (values[Int(input[at])], values[Int(input[at + 1])])
-        let (c, d) = (values[Int(input[at + 2])], values[Int(input[at + 3])])
+        let a = values[Int(input[at])]
+        let b = values[Int(input[at + 1])]
+        let c = values[Int(input[at + 2])]
+        let d = values[Int(input[at + 3])]
         if a | b | c | d > 63 { return }
-        (out[count], out[count + 1], out[count + 2]) = (a << 2 | b >> 4, b << 4 | c >> 2, c << 6 | d)
+        out[count] = a << 2 | b >> 4
+        out[count + 1] = b << 4 | c >> 2
+        out[count + 2] = c << 6 | d
         count += 3
       }
     }

@@ -82,7 +82,7 @@ package struct Timestamp: Sendable, Hashable, Comparable {
 
   /// Saturates like `init(seconds:)`, so the order of times stays. A time that is shown again needs a `DateTime`.
   package init?(rfc3339 text: String) {
-    guard let time: DateTime = DateTime(rfc3339: text) else { return nil }
+    guard let time = DateTime(rfc3339: text) else { return nil }
     self = time.timestamp
   }
 

@@ -62,7 +62,7 @@ package final class LogSink: Sendable {
 
   /// Writes lines to a descriptor, which must stay open. Lines that cannot be written are lost.
   package static func descriptor(_ descriptor: Int32) -> @Sendable ([UInt8]) -> Void {
-    let file: OpenFile = OpenFile(borrowing: descriptor)
+    let file = OpenFile(borrowing: descriptor)
     return { try? file.write($0) }
   }
 

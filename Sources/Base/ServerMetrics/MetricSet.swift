@@ -168,7 +168,9 @@ package final class Summary: Sendable {
   }
 
   func reading() -> Reading {
-    var (samples, count, sum) = ([Double](), UInt64(0), 0.0)
+    var samples = [Double]()
+    var count = UInt64(0)
+    var sum = 0.0
     state.forEach { state in
       samples += state.samples
       count &+= state.count

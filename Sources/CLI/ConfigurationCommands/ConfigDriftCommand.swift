@@ -42,7 +42,7 @@ struct ConfigDriftCommand: Command {
       let count = changes.count + comparison.secretChanges.count + comparison.copyChanges.count
       output.line("\n\(count) difference\(count == 1 ? "" : "s").")
     }
-    if let omission: String = comparison.omission { throw .local(omission) }
+    if let omission = comparison.omission { throw .local(omission) }
     if !comparison.isEmpty { throw CommandFailure(status: 2) }
   }
 }

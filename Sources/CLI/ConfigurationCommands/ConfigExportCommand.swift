@@ -37,21 +37,21 @@ struct ConfigExportCommand: Command {
       throw .local("\(folder) already contains a configuration. Choose another folder, or delete its files")
     }
     let client = try call.client()
-    var skipped: SkippedNamespaces = SkippedNamespaces()
-    let objects: [ConfigurationObject] = try call.attempt("Error reading the server's configuration") {
+    var skipped = SkippedNamespaces()
+    let objects = try call.attempt("Error reading the server's configuration") {
       () throws(APIError) in
       try Self.read(client, namespace: "", isRecursive: call[format] == "hcl", skipped: &skipped, warn: call.warn)
     }
     let files: [SourceFile]
-    var missing: [String] = skipped.list.map { ["the contents of these namespaces: \($0)"] } ?? []
-    let home: String = client.addressesTenant() ? NamespaceHeader.prefix(client.configuration.namespace) : ""
+    var missing = skipped.list.map { ["the contents of these namespaces: \($0)"] } ?? []
+    let home = client.addressesTenant() ? NamespaceHeader.prefix(client.configuration.namespace) : ""
     if call[format] == "tofu" {
       let module = OpenTofuFiles.files(objects, home: home)
       if !home.isEmpty { call.warn("The module is for \(home): set the namespace of its provider to that") }
       files = module.files
       for title in module.omitted { call.warn("Not exported for OpenTofu: \(title)") }
     } else {
-      let export: ExportedFiles = ExportedFiles(objects, home: home)
+      let export = ExportedFiles(objects, home: home)
       files = export.files
       missing += export.omitted.map(PlainText.oneLine)
     }
@@ -65,7 +65,7 @@ struct ConfigExportCommand: Command {
         try access.write(path, Array(file.text.utf8), 0o644).get()
       }
     } catch { throw .local("Error writing the configuration: \(error)") }
-    let summary: String = "Wrote \(files.count) file\(files.count == 1 ? "" : "s") to \(folder)"
+    let summary = "Wrote \(files.count) file\(files.count == 1 ? "" : "s") to \(folder)"
     guard missing.isEmpty else { throw .remote("\(summary), but without:" + missing.map { "\n  - \($0)" }.joined()) }
     call.print("Success! \(summary)")
   }
@@ -81,20 +81,20 @@ struct ConfigExportCommand: Command {
     warn: (String) -> Void
   ) throws(APIError) -> [ConfigurationObject] {
     func mayFail(_ kind: ObjectKind) -> Bool { kind.isOnlyInRoot || optionalKinds[kind.name] != nil }
-    let reader: ServerReader = ServerReader(client, namespace: namespace, unknownPath: .isAbsent)
-    let kinds: [ObjectKind] = ObjectKinds.all.filter { namespace.isEmpty || !$0.isOnlyInRoot }
-    var objects: [ConfigurationObject] = try reader.read(kinds.filter { !mayFail($0) }).objects
+    let reader = ServerReader(client, namespace: namespace, unknownPath: .isAbsent)
+    let kinds = ObjectKinds.all.filter { namespace.isEmpty || !$0.isOnlyInRoot }
+    var objects = try reader.read(kinds.filter { !mayFail($0) }).objects
     for kind in kinds where mayFail(kind) {
       do throws(APIError) { objects += try reader.read([kind]).objects } catch {
         if error.code == .onlyInRootNamespace { continue }
         guard error.status == 403, error.isFromServer, let name = optionalKinds[kind.name] else { throw error }
-        let place: String = namespace.isEmpty ? "" : " in \(namespace)"
+        let place = namespace.isEmpty ? "" : " in \(namespace)"
         warn("Not exported: \(name)\(place), because the token is not allowed to read them")
       }
     }
-    let children: [ConfigurationObject] = objects.filter { $0.kind.name == "namespace" }
+    let children = objects.filter { $0.kind.name == "namespace" }
     guard isRecursive, !children.isEmpty else { return objects }
-    let locked: StringSet = try reader.lockedNamespaces()
+    let locked = try reader.lockedNamespaces()
     for child in children {
       let path: String = namespace + child.name + "/"
       if locked.contains(child.name) {

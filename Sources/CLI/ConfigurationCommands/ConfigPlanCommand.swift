@@ -20,10 +20,11 @@ struct ConfigPlanCommand: Command {
   var flags: [any AnyFlag] { ChangeFlags.all + [strict] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let (client, options) = (try call.client(), ChangeFlags.comparison(call))
+    let client = try call.client()
+    let options = ChangeFlags.comparison(call)
     let comparison = try ServerComparison(ConfigurationFolder.read(call, for: options), client, options, for: call)
     try comparison.printPlan(call.output())
     if call[strict] { try comparison.checkRefusals() }
-    if let omission: String = comparison.omission { throw .remote(omission) }
+    if let omission = comparison.omission { throw .remote(omission) }
   }
 }

@@ -24,22 +24,22 @@ struct ConfigRotateCommand: Command {
   var flags: [any AnyFlag] { [leaked, force, ConfigurationFolder.variable] + RoleLogin.flags }
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let output: Output = try call.output()
-    let declared: DeclaredConfiguration = try ConfigurationFolder.read(call, Array(call.arguments.dropFirst()))
-    let all: [DeclaredRotation] = declared.tree.flatMap(\.rotations)
-    let named: [DeclaredRotation] = all.filter { $0.title == call.argument(0) }
-    guard named.count == 1, let rotation: DeclaredRotation = named.first else {
-      let known: String = all.isEmpty ? "none" : all.map(\.title).joined(separator: ", ")
+    let output = try call.output()
+    let declared = try ConfigurationFolder.read(call, Array(call.arguments.dropFirst()))
+    let all = declared.tree.flatMap(\.rotations)
+    let named = all.filter { $0.title == call.argument(0) }
+    guard named.count == 1, let rotation = named.first else {
+      let known = all.isEmpty ? "none" : all.map(\.title).joined(separator: ", ")
       throw .local("The files must declare one rotation \(PlainText.quoted(call.argument(0))). They have \(known)")
     }
     try call.showPolicy { declared.require(for: rotation, &$0) }
     try RoleLogin(call).session { client throws(CommandFailure) in
-      var vendor: HTTPVendor = HTTPVendor(rotation, call, client)
+      var vendor = HTTPVendor(rotation, call, client)
       vendor.checksFirst = !call[force]
-      var run: SecretRotation = try vendor.secretRotation()
+      var run = try vendor.secretRotation()
       run.updateCopies = { CopyRun(declared.secrets(copying: rotation), client).failures }
       run.isUrgent = call[leaked]
-      let versions: SecretRotation.Versions = try run.rotate(with: vendor)
+      let versions = try run.rotate(with: vendor)
       output.data(["secret": .string(rotation.namespace + rotation.secret), "version": .int(versions.new)])
     }
   }

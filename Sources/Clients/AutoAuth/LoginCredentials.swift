@@ -45,9 +45,9 @@ package enum LoginCredentials: Sendable, Equatable {
 
   /// The same for the agent's `mount_path`, which can begin with a namespace: `team/auth/approle`.
   package func request(mountPath path: String?) -> LoginRequest {
-    let segments: [Substring] = path?.split(separator: "/") ?? []
-    guard let start: Int = segments.dropLast().firstIndex(of: "auth") else { return request(mount: path) }
-    let inner: LoginRequest = request(mount: segments[start...].joined(separator: "/"))
+    let segments = path?.split(separator: "/") ?? []
+    guard let start = segments.dropLast().firstIndex(of: "auth") else { return request(mount: path) }
+    let inner = request(mount: segments[start...].joined(separator: "/"))
     return LoginRequest(path: segments[..<start].map { $0 + "/" }.joined() + inner.path, body: inner.body)
   }
 

@@ -52,7 +52,8 @@ package final class AccessTokens: Sendable {
   }
 
   package func token() throws(AccessTokenError) -> String {
-    let (now, known) = (clock.now(), current.withLock { $0 })
+    let now = clock.now()
+    let known = current.withLock { $0 }
     if let known, now + .minutes(5) < known.expires { return known.token }
     do throws(AccessTokenError) {
       let new = try fetch(now)

@@ -10,9 +10,9 @@ package struct LDAPServer: Sendable, Equatable {
 
   /// - Parameter url: `ldap://host:port` or `ldaps://host:port`. The port is optional.
   package init?(_ url: String) {
-    let parts: ParsedURL = ParsedURL(url)
+    let parts = ParsedURL(url)
     isSecure = parts.scheme.lowercased() == "ldaps"
-    guard isSecure || parts.scheme.lowercased() == "ldap", var rest: Substring = parts.authority?[...],
+    guard isSecure || parts.scheme.lowercased() == "ldap", var rest = parts.authority?[...],
       ["", "/"].contains(parts.pathAndQuery), parts.fragment == nil
     else { return nil }
     // Unlike `HostAndPort`, this accepts an IPv6 address without brackets before a port.

@@ -10,12 +10,12 @@ final class AddressCheck {
 
   /// Creates the client. Nil after an error.
   func open(_ settings: coffer_mongodb_settings, _ error: inout coffer_mongodb_error) -> OpaquePointer? {
-    var settings: coffer_mongodb_settings = settings
+    var settings = settings
     guard access.isTenant else { return coffer_mongodb_open(&settings, &error) }
     settings.context = Unmanaged.passUnretained(self).toOpaque()
     settings.permits = { context, address, count in
       guard let context, let address else { return false }
-      let check: AddressCheck = Unmanaged<AddressCheck>.fromOpaque(context).takeUnretainedValue()
+      let check = Unmanaged<AddressCheck>.fromOpaque(context).takeUnretainedValue()
       return SystemAddress(address, count: count).isPermitted(by: check.access)
     }
     return OutboundAccess.addressRefusal.withCString { text in

@@ -39,13 +39,13 @@ package final class MongoDBClient: @unchecked Sendable {
     let authorities = try Self.file(SecretBytes(copying: settings.authorities.utf8))
     let identity = try settings.certificateAndKey.flatMap { (text) throws(MongoDBError) in try Self.file(text) }
     files = [authorities, identity].compactMap(\.self)
-    let check: AddressCheck = AddressCheck(settings.access)
+    let check = AddressCheck(settings.access)
     self.check = check
     var error = coffer_mongodb_error()
     let handle = Self.withText(settings.url) { url in
       Self.withText(authorities?.path) { authorities in
         Self.withText(identity?.path) { identity in
-          let settings: coffer_mongodb_settings = coffer_mongodb_settings(
+          let settings = coffer_mongodb_settings(
             url: url, authorities: authorities, certificate_and_key: identity,
             connect_timeout: settings.connectTimeout, socket_timeout: settings.socketTimeout,
             server_selection_timeout: settings.serverSelectionTimeout, permits: nil, context: nil, address_refusal: nil)

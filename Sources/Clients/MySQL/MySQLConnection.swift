@@ -18,8 +18,8 @@ package final class MySQLConnection: @unchecked Sendable {
   /// Connects and logs in.
   package init(_ server: MySQLServer, timeout: TimeSpan) throws(MySQLError) {
     try MariaDBLibrary.load()
-    let end: Deadline = Deadline(after: timeout)
-    let targets: [MySQLServer.Address] = try server.targets()
+    let end = Deadline(after: timeout)
+    let targets = try server.targets()
     var identity: MemoryFile?
     var verified: TLSClientSettings?
     if case .tls(let settings) = server.encryption {
@@ -69,7 +69,7 @@ package final class MySQLConnection: @unchecked Sendable {
     until end: Deadline
   ) -> OpaquePointer? {
     for target in targets.dropLast() {
-      guard let handle: OpaquePointer = connect(server, at: target, fingerprints, identity, until: end) else {
+      guard let handle = connect(server, at: target, fingerprints, identity, until: end) else {
         return nil
       }
       guard unreachable.contains(coffer_mariadb_error_code(handle)) else { return handle }
@@ -116,7 +116,7 @@ package final class MySQLConnection: @unchecked Sendable {
   /// Runs one statement. Returns the rows of its first result.
   @discardableResult
   package func execute(_ statement: SecretBytes, timeout: TimeSpan) throws(MySQLError) -> Rows {
-    let end: Deadline = Deadline(after: timeout)
+    let end = Deadline(after: timeout)
     var result: OpaquePointer?
     let status = statement.withBytes { bytes in
       coffer_mariadb_query(

@@ -62,7 +62,7 @@ package final class Connection: @unchecked Sendable {
   package func execute(_ statement: String, _ parameters: [String], timeout: TimeSpan) throws(PostgreSQLError) -> Rows {
     let copies = parameters.map { strdup($0) }
     defer { for copy in copies { free(copy) } }
-    let values: [UnsafePointer<CChar>?] = copies.map { UnsafePointer($0) }
+    let values = copies.map { UnsafePointer($0) }
     let sent = PQsendQueryParams(handle, statement, Int32(values.count), nil, values, nil, nil, 0)
     return try results(sent: sent == 1, Deadline(after: timeout))
   }

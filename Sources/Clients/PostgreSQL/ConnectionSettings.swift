@@ -73,7 +73,7 @@ package struct ConnectionSettings: Sendable {
     // Anyone can get a certificate from a public authority, so the host name must be verified, too.
     if requested == "system" { parameters["sslmode"] = "verify-full" }
     let isVerified = ["verify-ca", "verify-full"].contains(parameters["sslmode"] ?? "")
-    let usesHome: Bool = !access.isTenant && Self.hasOwnAuthorities
+    let usesHome = !access.isTenant && Self.hasOwnAuthorities
     guard requested == "system" || (requested.isEmpty && isVerified && !usesHome) else { return }
     if PQlibVersion() >= 160_000 && parameters["sslmode"] == "verify-full" {
       parameters["sslrootcert"] = "system"
@@ -123,8 +123,8 @@ package struct ConnectionSettings: Sendable {
         value.deallocate()
       }
     }
-    let names: [UnsafePointer<CChar>?] = keywords.map { UnsafePointer($0) } + [nil]
-    let texts: [UnsafePointer<CChar>?] = values.map { UnsafePointer($0.baseAddress) } + [nil]
+    let names = keywords.map { UnsafePointer($0) } + [nil]
+    let texts = values.map { UnsafePointer($0.baseAddress) } + [nil]
     return names.withUnsafeBufferPointer { names in
       texts.withUnsafeBufferPointer { texts in
         guard let first = names.baseAddress, let second = texts.baseAddress else {

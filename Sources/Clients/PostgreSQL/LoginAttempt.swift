@@ -13,12 +13,12 @@ package enum LoginAttempt: Sendable {
 
   package init(_ settings: ConnectionSettings, timeout: TimeSpan) {
     do throws(PostgreSQLError) {
-      let handle: OpaquePointer = try ConnectionAttempt.connect(settings, timeout: timeout, showsOnlyCodes: true)
+      let handle = try ConnectionAttempt.connect(settings, timeout: timeout, showsOnlyCodes: true)
       defer { PQfinish(handle) }
       self = PQconnectionUsedPassword(handle) == 1 ? .accepted : .passwordNotUsed
     } catch {
       // libpq has no function for the SQLSTATE of a failed login. It lists one for each attempt, with TLS and without.
-      let words: StringSet = StringSet(error.message.split(separator: " ").map(String.init))
+      let words = StringSet(error.message.split(separator: " ").map(String.init))
       if words.contains("28P01") {
         self = .wrongPassword
       } else if words.contains("42501") {

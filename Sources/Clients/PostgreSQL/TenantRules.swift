@@ -35,13 +35,13 @@ enum TenantRules {
 
   /// The permitted servers. Each has its IP address, so libpq looks nothing up.
   static func servers(in settings: ConnectionSettings) throws(PostgreSQLError) -> [ServerAddress] {
-    let all: [ServerAddress] = ServerAddress.list(in: settings)
-    let host: String = settings["host"] ?? ""
+    let all = ServerAddress.list(in: settings)
+    let host = settings["host"] ?? ""
     if all.isEmpty && !host.isEmpty {
       throw PostgreSQLError(.connection, "could not translate host name \"\(host)\" to address")
     }
     if all.allSatisfy(\.address.isEmpty) { throw refusal(of: "Unix sockets") }
-    let permitted: [ServerAddress] = all.filter { settings.access.permits($0.address) }
+    let permitted = all.filter { settings.access.permits($0.address) }
     if permitted.isEmpty { throw PostgreSQLError(.connection, OutboundAccess.addressRefusal) }
     if (settings["user"] ?? "").isEmpty { throw refusal(of: "the server's username: set one") }
     return permitted
@@ -52,7 +52,7 @@ enum TenantRules {
   static func defaults() throws(PostgreSQLError) -> String {
     // Older versions present the process's Kerberos ticket to any server that asks.
     guard PQlibVersion() >= 160_000 else { throw refusal(of: "a libpq before version 16") }
-    var values: StringMap<String> = try overriddenDefaults()
+    var values = try overriddenDefaults()
     // An empty path means a file in the home directory. A file that does not exist is ignored.
     for keyword in ["passfile", "sslcert", "sslkey", "sslrootcert", "sslcrl"] { values[keyword] = "/dev/null/none" }
     values["password"] = ""
@@ -64,13 +64,13 @@ enum TenantRules {
 
   /// libpq's built-in values for all that variables or a service file can have set.
   private static func overriddenDefaults() throws(PostgreSQLError) -> StringMap<String> {
-    guard let options: UnsafeMutablePointer<PQconninfoOption> = PQconndefaults() else {
+    guard let options = PQconndefaults() else {
       throw PostgreSQLError(.connection, "out of memory")
     }
     defer { PQconninfoFree(options) }
     var values: StringMap<String> = [:]
-    var option: UnsafeMutablePointer<PQconninfoOption> = options
-    while let keyword: String = option.pointee.keyword.map({ String(cString: $0) }) {
+    var option = options
+    while let keyword = option.pointee.keyword.map({ String(cString: $0) }) {
       // libpq refuses empty values for these. A service has no effect once its settings are replaced.
       if option.pointee.val != nil, keyword != "service", !socketOptions.contains(keyword) {
         values[keyword] = option.pointee.compiled.map { String(cString: $0) } ?? ""

@@ -17,7 +17,7 @@ package final class RedisConnection: @unchecked Sendable {
     host: String, port: UInt16, tls: TLSClientContext?, username: String, password: SecretBytes,
     access: OutboundAccess, timeout: TimeSpan
   ) throws(RedisError) {
-    let end: Deadline = Deadline(after: timeout)
+    let end = Deadline(after: timeout)
     do throws(SocketError) {
       stream = try SocketStream(host: host, port: port, access: access, until: end)
       if let tls { try stream.startTLS(tls, until: end) }

@@ -109,8 +109,8 @@ package final class CompiledACL: Sendable {
   package convenience init(_ levels: [PolicyLevel], target: String) {
     var joined: [PolicyPath: Permissions] = [:]
     for placed in levels.rules(for: target) {
-      guard let pattern: PolicyPath = placed.pattern else { continue }
-      let permissions: Permissions = placed.permissions
+      guard let pattern = placed.pattern else { continue }
+      let permissions = placed.permissions
       if var existing = joined[pattern] {
         existing.join(permissions)
         joined[pattern] = existing
@@ -179,14 +179,14 @@ package final class CompiledACL: Sendable {
     let permissions = rule.permissions
     var hasSudo = permissions.capabilities.contains(.sudo)
     var refusal = permissions.refusal(operation, parameters, meaning.parameters, wrapTTL: wrapTTL)
-    var control: ControlGroup = permissions.control
+    var control = permissions.control
     for other in limitingRules(beside: rule, for: operation, path: path, meaning) {
       control.join(other.permissions.control)
       hasSudo = hasSudo && other.permissions.capabilities.contains(.sudo)
       refusal = refusal ?? other.permissions.refusal(operation, parameters, meaning.parameters, wrapTTL: wrapTTL)
     }
     if let refusal { return AccessDecision(refusal: refusal, hasSudo: hasSudo) }
-    let granting: [PolicyName] = permissions.policies(granting: CapabilitySet(operation))
+    let granting = permissions.policies(granting: CapabilitySet(operation))
     if control.isEmpty { return AccessDecision(hasSudo: hasSudo, grantingPolicies: granting) }
     return AccessDecision(
       ControlledAccess(control: control, operation: operation, hasSudo: hasSudo), grantingPolicies: granting)
@@ -195,7 +195,7 @@ package final class CompiledACL: Sendable {
   /// Whether the rule that decides about the path has `deny`, or a factor for the operation.
   package func denies(_ operation: AccessOperation, _ path: String, meaning: RequestMeaning = RequestMeaning()) -> Bool
   {
-    guard hasDenials, let rule: DecidingRule = rule(for: operation, path: path, spelledAs: meaning) else {
+    guard hasDenials, let rule = rule(for: operation, path: path, spelledAs: meaning) else {
       return false
     }
     return rule.denies || !rule.permissions.control.controlled.isDisjoint(with: CapabilitySet(operation))
@@ -217,7 +217,7 @@ package final class CompiledACL: Sendable {
       }
     }
     if path.utf8.last == UInt8(ascii: "/") {
-      let listed: CapabilitySet = granted(.list).subtracting(.scan)
+      let listed = granted(.list).subtracting(.scan)
       return (granted(.scan).contains(.scan) ? listed.subtracting(.deny).union(.scan) : listed).sortedNames
     }
     guard meaning.hasOtherSpellings else { return granted(.read).sortedNames }
@@ -281,10 +281,10 @@ package final class CompiledACL: Sendable {
   }
 
   private func rule(_ path: [UInt8], of operation: AccessOperation) -> DecidingRule? {
-    if let found: DecidingRule = exact[ExactPath(bytes: path)] { return found }
+    if let found = exact[ExactPath(bytes: path)] { return found }
     if operation.listsNames, path.last == UInt8(ascii: "/") {
       let withoutSlash = path.dropLast()
-      if let found: DecidingRule = exact[ExactPath(bytes: Array(withoutSlash))] {
+      if let found = exact[ExactPath(bytes: Array(withoutSlash))] {
         return DecidingRule(location: .exactWithoutSlash, permissions: found.permissions)
       }
       guard let forName = glob(withoutSlash) else { return glob(path[...]) }

@@ -8,9 +8,10 @@ struct ValueSize {
   private(set) var parts: Int = 0
 
   init(_ values: [JSONValue]) {
-    var rest: [JSONValue] = values
-    while let value: JSONValue = rest.popLast() {
-      (bytes, parts) = (bytes + 8, parts + 1)
+    var rest = values
+    while let value = rest.popLast() {
+      bytes = bytes + 8
+      parts = parts + 1
       switch value {
       case .array(let elements): rest += elements
       case .object(let object): rest += object.members.flatMap { [.string($0.name), $0.value] }
@@ -29,10 +30,10 @@ extension ParameterRules {
 
   /// The parameter with which a decision would take too long.
   func excess(in members: [JSONObject.Member], _ declarations: (any ParameterDeclarations)?) -> String? {
-    var cost: Int = 0
+    var cost = 0
     return members.first { member in
-      let declared: DeclaredParameter? = declarations?.parameter(member.name)
-      let patterns: [JSONValue] = ([member.name.lowercased()] + (declared?.synonyms ?? [])).flatMap {
+      let declared = declarations?.parameter(member.name)
+      let patterns = ([member.name.lowercased()] + (declared?.synonyms ?? [])).flatMap {
         (allowed[$0] ?? []) + (denied[$0] ?? [])
       }
       cost += required.count

@@ -11,7 +11,7 @@ extension CompiledACL {
   package func allowsEvent(_ type: String, path: String, isNamed: Bool, subscription: String) -> Bool {
     if isRoot { return true }
     guard let permissions = rule(for: .read, path: path)?.permissions else { return false }
-    let capabilities: CapabilitySet = permissions.uncontrolled
+    let capabilities = permissions.uncontrolled
     // The event would reveal a name that the filter may hide.
     let mayList = capabilities.contains(.list) && (isNamed || permissions.keyFilters.isEmpty)
     if isNamed || mayList, capabilities.contains(.read), permissions.refusal(.read, [:], nil, wrapTTL: nil) == nil {

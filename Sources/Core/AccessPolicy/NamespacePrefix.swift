@@ -16,9 +16,9 @@ extension PolicyPath {
 
   /// The pattern for the rest of the paths that start with the prefix. Nil if it matches none of them.
   func relative(to prefix: [UInt8]) -> PolicyPath? {
-    var rest: ArraySlice<Segment> = parts.segments[...]
+    var rest = parts.segments[...]
     for name in prefix.split(separator: UInt8(ascii: "/")) {
-      guard let segment: Segment = rest.popFirst() else { return nil }
+      guard let segment = rest.popFirst() else { return nil }
       guard case .literal(let bytes) = segment else { continue }
       if rest.isEmpty, parts.isOpen { return name.starts(with: bytes) ? .prefix([]) : nil }
       if !name.elementsEqual(bytes) { return nil }
@@ -31,8 +31,8 @@ extension RequestMeaning {
   /// With the positions in the path after it has got a prefix.
   func prefixed(_ prefix: [UInt8]) -> RequestMeaning {
     if prefix.isEmpty { return self }
-    let depth: Int = prefix.count { $0 == UInt8(ascii: "/") }
-    var meaning: RequestMeaning = self
+    let depth = prefix.count { $0 == UInt8(ascii: "/") }
+    var meaning = self
     meaning.caselessSegments = caselessSegments.map { $0 + depth }
     meaning.fixedBytes += prefix.count
     return meaning
@@ -40,7 +40,7 @@ extension RequestMeaning {
 
   /// For a comparison with the text of a rule in a namespace above.
   package func seenFromAbove(prefix: String) -> RequestMeaning {
-    var meaning: RequestMeaning = prefixed(Array(prefix.utf8))
+    var meaning = prefixed(Array(prefix.utf8))
     func moved(_ other: OtherPath) -> OtherPath {
       OtherPath(prefix + other.path, meaning: other.meaning.seenFromAbove(prefix: prefix))
     }
@@ -56,7 +56,7 @@ extension CompiledACL {
   var relativeRules: [PolicyPath: Permissions] {
     var relative: [PolicyPath: Permissions] = [:]
     for (written, permissions) in rules {
-      guard let pattern: PolicyPath = written.relative(to: base) else { continue }
+      guard let pattern = written.relative(to: base) else { continue }
       if pattern.prefixed(base) == written || decidesSomewhere(written, pattern) { relative[pattern] = permissions }
     }
     return relative
@@ -64,9 +64,9 @@ extension CompiledACL {
 
   /// Tries a path with such names and such a depth that only a rule for all paths of the pattern matches it.
   private func decidesSomewhere(_ written: PolicyPath, _ relative: PolicyPath) -> Bool {
-    let names: [PolicyPath.Segment] = relative.parts.segments.map { $0 == .any ? .literal([0]) : $0 }
-    let end: String = relative.parts.isOpen ? String(repeating: "\0/", count: 64) : ""
-    let path: String = String(decoding: PolicyPath.joined(names), as: UTF8.self) + end
+    let names = relative.parts.segments.map { $0 == .any ? .literal([0]) : $0 }
+    let end = relative.parts.isOpen ? String(repeating: "\0/", count: 64) : ""
+    let path = String(decoding: PolicyPath.joined(names), as: UTF8.self) + end
     return rule(for: .read, path: path).map { pattern(of: $0, path: bytes(path, of: .read)) } == written
   }
 }

@@ -8,7 +8,7 @@ extension CompiledACL {
   ) -> [DecidingRule] {
     if meaning.otherNames.isEmpty && meaning.otherPaths.isEmpty { return [] }
     let bytes = self.bytes(path, of: operation)
-    let meaning: RequestMeaning = meaning.prefixed(base)
+    let meaning = meaning.prefixed(base)
     let mine = pattern(of: own, path: bytes).normalized(for: meaning)
 
     func limitingRule(for other: RequestMeaning.OtherPath, isName: Bool) -> DecidingRule? {

@@ -29,7 +29,7 @@ struct ParameterRules: Sendable, Equatable {
     inner += parameters.members.filter { declarations?.parameter($0.name)?.holdsFields == true }.flatMap {
       ($0.value.arrayValue ?? [$0.value]).flatMap { $0.objectValue?.members ?? [] }
     }
-    if let name: String = excess(in: parameters.members + inner, declarations) { return .tooManyValues(name) }
+    if let name = excess(in: parameters.members + inner, declarations) { return .tooManyValues(name) }
     for name in required {
       guard let value = parameters[name] else { return .missingParameter(name) }
       guard let declared = declarations?.parameter(name) else { continue }
@@ -80,7 +80,7 @@ struct ParameterRules: Sendable, Equatable {
 
   /// Whether the allowed values match the whole value, or each element of a list or comma-separated string.
   static func isAllowed(_ value: JSONValue, within values: [JSONValue]) -> Bool {
-    let isMatch: (JSONValue) -> Bool = matcher(values)
+    let isMatch = matcher(values)
     if isMatch(value) { return true }
     guard let parts = parts(value) else { return false }
     return parts.allSatisfy(isMatch)
@@ -88,7 +88,7 @@ struct ParameterRules: Sendable, Equatable {
 
   /// Whether a denied value matches the whole value, or any element of a list or comma-separated string.
   static func isDenied(_ value: JSONValue, _ values: [JSONValue]) -> Bool {
-    let isMatch: (JSONValue) -> Bool = matcher(values)
+    let isMatch = matcher(values)
     if isMatch(value) { return true }
     guard let parts = parts(value) else { return false }
     return parts.contains(where: isMatch)
@@ -101,7 +101,7 @@ struct ParameterRules: Sendable, Equatable {
 
   private static func matcher(_ patterns: [JSONValue]) -> (JSONValue) -> Bool {
     let texts = StringSet(patterns.compactMap(literal))
-    let others: [JSONValue] = patterns.filter { literal($0) == nil }
+    let others = patterns.filter { literal($0) == nil }
     return { value in value.stringValue.map(texts.contains) == true || others.contains { matches(value, $0) } }
   }
 

@@ -42,7 +42,8 @@ extension PolicyPath {
 
   /// For two rules that match the same request: whether they also match one path as they are written.
   func isSpelledLike(_ other: PolicyPath) -> Bool {
-    let (mine, theirs) = (parts, other.parts)
+    let mine = parts
+    let theirs = other.parts
     if !mine.isOpen, !theirs.isOpen, endsWithSlash != other.endsWithSlash { return false }
     return zip(mine.segments, theirs.segments).allSatisfy { pair in
       guard case .literal(let a) = pair.0, case .literal(let b) = pair.1 else { return true }
@@ -61,7 +62,7 @@ extension CompiledACL {
   /// The rule that decides about a path, if rules can spell it in other ways.
   func rule(for operation: AccessOperation, path: String, spelledAs meaning: RequestMeaning) -> DecidingRule? {
     guard meaning.hasOtherSpellings, !unusual.isEmpty else { return rule(for: operation, path: path) }
-    let meaning: RequestMeaning = meaning.prefixed(base)
+    let meaning = meaning.prefixed(base)
     let bytes = self.bytes(path, of: operation)
     func matches(_ pattern: PolicyPath) -> Bool { pattern.matches(bytes, of: operation) }
     guard unusual.contains(where: { !matches($0) && matches($0.normalized(for: meaning)) }) else {

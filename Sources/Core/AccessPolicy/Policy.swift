@@ -212,7 +212,7 @@ private struct PolicyReader {
     if let shortest, let longest, longest < shortest {
       throw PolicyParseError(message: "max_wrapping_ttl cannot be less than min_wrapping_ttl")
     }
-    var permissions: Permissions = Permissions(
+    var permissions = Permissions(
       capabilities, minWrapping: shortest, maxWrapping: longest, parameters: parameters,
       eventTypes: try strings("subscribe_event_types", context, body))
     do throws(HCLError) { permissions.keyFilters = try KeyFilter.all(of: body, granting: capabilities) } catch {

@@ -55,13 +55,13 @@ struct PlacedRule: Sendable {
 extension [PolicyLevel] {
   /// The way from the token's namespace down to another one. Nil if there is none.
   func way(to namespace: String) -> [UInt8]? {
-    guard let top: String = first?.namespace, namespace.utf8.starts(with: top.utf8) else { return nil }
+    guard let top = first?.namespace, namespace.utf8.starts(with: top.utf8) else { return nil }
     return [UInt8](namespace.utf8.dropFirst(top.utf8.count))
   }
 
   /// The root policy has an effect only in the root namespace, and only if it is the only policy there.
   var isRoot: Bool {
-    guard let top: PolicyLevel = first, top.namespace.isEmpty else { return false }
+    guard let top = first, top.namespace.isEmpty else { return false }
     return !top.policies.isEmpty && top.policies.allSatisfy { $0.name == Policy.rootName }
   }
 
@@ -69,12 +69,12 @@ extension [PolicyLevel] {
   func rules(for target: String) -> [PlacedRule] {
     if isRoot { return [] }
     return flatMap { level -> [PlacedRule] in
-      guard target.utf8.starts(with: level.namespace.utf8), let prefix: [UInt8] = way(to: level.namespace) else {
+      guard target.utf8.starts(with: level.namespace.utf8), let prefix = way(to: level.namespace) else {
         return []
       }
       return level.policies.flatMap { policy in
         policy.rules.map { rule in
-          let resolved: (pattern: PolicyPath, rule: Policy.Rule)? = rule.resolved(level.subject)
+          let resolved = rule.resolved(level.subject)
           return PlacedRule(
             policy: PolicyName(policy.name, in: level.namespace), rule: resolved?.rule ?? rule, prefix: prefix,
             pattern: resolved?.pattern.prefixed(prefix), isWithheld: rule.isWithheld(from: level.subject))

@@ -197,7 +197,7 @@ struct PathTemplate: Sendable, Equatable {
   /// The text before the first template or wildcard.
   var literalPrefix: [UInt8] {
     guard case .text(let bytes)? = pieces.first else { return [] }
-    let text: ArraySlice<UInt8> = bytes.dropFirst(bytes.first == UInt8(ascii: "/") ? 1 : 0)
+    let text = bytes.dropFirst(bytes.first == UInt8(ascii: "/") ? 1 : 0)
     return Array(text.prefix { $0 != UInt8(ascii: "+") && $0 != UInt8(ascii: "*") })
   }
 

@@ -28,7 +28,7 @@ package struct AuditQuery {
 
   /// - Parameter namespace: only entries of exactly this one. `root` and `/` mean the root, and the empty text all.
   package init(namespace: String = "") {
-    let name: String = namespace.trimming("/")
+    let name = namespace.trimming("/")
     if !namespace.isEmpty { self.namespace = name.isEmpty || name == "root" ? "" : name + "/" }
   }
 

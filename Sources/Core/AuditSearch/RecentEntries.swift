@@ -12,9 +12,9 @@ package struct RecentEntries {
   package private(set) var skipped: Int = 0
 
   package init(_ query: AuditQuery, in log: inout ReversedLog, limit: Int, deadline: Deadline) throws(FileFailure) {
-    while summaries.count < limit, !deadline.hasPassed, let line: ArraySlice<UInt8> = try log.previousLine() {
+    while summaries.count < limit, !deadline.hasPassed, let line = try log.previousLine() {
       if line.isEmpty { continue }
-      guard let entry: AuditEntry = AuditEntry(line: line) else {
+      guard let entry = AuditEntry(line: line) else {
         skipped += 1
         continue
       }

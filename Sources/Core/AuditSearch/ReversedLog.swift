@@ -16,7 +16,7 @@ package struct ReversedLog {
 
   package init(_ path: String) throws(FileFailure) {
     file = try OpenFile(path, flags: O_RDONLY | O_NONBLOCK | O_NOCTTY)
-    let status: stat = try file.status()
+    let status = try file.status()
     inode = UInt64(status.st_ino)
     offset = Int(status.st_size)
   }
@@ -26,8 +26,8 @@ package struct ReversedLog {
 
   /// Call this before reading. Returns false if the cursor is not one of this file, for example after a rotation.
   package mutating func resume(at cursor: String) -> Bool {
-    let numbers: [UInt64?] = cursor.split(separator: "-").map { UInt64($0) }
-    guard numbers.count == 2, numbers[0] == inode, let end: UInt64 = numbers[1], end <= offset else { return false }
+    let numbers = cursor.split(separator: "-").map { UInt64($0) }
+    guard numbers.count == 2, numbers[0] == inode, let end = numbers[1], end <= offset else { return false }
     offset = Int(end)
     return true
   }
@@ -35,7 +35,7 @@ package struct ReversedLog {
   /// Without its line feed; nil at the beginning of the file.
   package mutating func previousLine() throws(FileFailure) -> ArraySlice<UInt8>? {
     while true {
-      if let feed: Int = buffer.lastIndex(of: UInt8(ascii: "\n")) {
+      if let feed = buffer.lastIndex(of: UInt8(ascii: "\n")) {
         defer { buffer = buffer[..<feed] }
         return buffer[(feed + 1)...]
       }
@@ -43,10 +43,10 @@ package struct ReversedLog {
         defer { buffer = [] }
         return buffer.isEmpty ? nil : buffer
       }
-      let count: Int = min(offset, max(Self.pieceBytes, buffer.count))
+      let count = min(offset, max(Self.pieceBytes, buffer.count))
       var piece: [UInt8] = Array(repeating: 0, count: count)
       offset -= count
-      let received: Int = pread(file.descriptor, &piece, count, off_t(offset))
+      let received = pread(file.descriptor, &piece, count, off_t(offset))
       guard received == count else { throw FileFailure(.read, file.path, code: received < 0 ? errno : ENODATA) }
       piece += buffer
       buffer = piece[...]

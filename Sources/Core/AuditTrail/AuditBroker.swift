@@ -78,7 +78,7 @@ package final class AuditBroker: Sendable {
     self.metrics = metrics
     self.waitLimit = waitLimit
     self.allowsPrefix = allowsPrefix
-    let entryMetrics: EntryMetrics = EntryMetrics(
+    let entryMetrics = EntryMetrics(
       requests: metrics.summary("vault.audit.log_request"), responses: metrics.summary("vault.audit.log_response"),
       requestFailures: metrics.counter("vault.audit.log_request_failure"),
       responseFailures: metrics.counter("vault.audit.log_response_failure"))
@@ -238,8 +238,8 @@ package final class AuditBroker: Sendable {
   /// - Parameter alsoUntried: the paths of devices that failed before they were opened anew.
   package func probe(alsoUntried: StringSet) {
     for handle in devices {
-      let free: Int64? = handle.writer.freeBytes
-      let last: AuditDeviceHealth.LastWrite = handle.health.withLock { health in
+      let free = handle.writer.freeBytes
+      let last = handle.health.withLock { health in
         health.freeBytes = free
         return health.lastWrite
       }
@@ -277,7 +277,7 @@ package final class AuditBroker: Sendable {
   ) throws(AuditFailure) -> AuditReceipt {
     let state = current
     if state.devices.isEmpty { return AuditReceipt(request: request, caller: caller, parts: []) }
-    let start: UInt64? = writesWithResponse ? nil : waitLimit.now()
+    let start = writesWithResponse ? nil : waitLimit.now()
     let sharedData = SharedData.of(request, state.headers)
     let time = clock.now()
     let parts = state.recipients(request).map { Self.part($0, request, caller, sharedData) }
@@ -289,7 +289,7 @@ package final class AuditBroker: Sendable {
       let entry = part.requestEntry(at: time, error: error)
       return AuditDelivery.Line(device: part.device, bytes: part.device.lines(for: [entry], about: request))
     }
-    let spent: TimeSpan = try delivery.deliver(lines, .request, since: start, mayUseReserve: request.isEssential)
+    let spent = try delivery.deliver(lines, .request, since: start, mayUseReserve: request.isEssential)
     return AuditReceipt(request: request, caller: caller, parts: parts, spent: spent)
   }
 
@@ -311,11 +311,11 @@ package final class AuditBroker: Sendable {
       var part =
         receipt.parts.first { $0.device === device }
         ?? Self.part(device, receipt.request, receipt.caller, SharedData.of(receipt.request, state.headers))
-      let first: AuditEntry? = receipt.pending.map { part.requestEntry(at: $0.time, error: $0.error) }
+      let first = receipt.pending.map { part.requestEntry(at: $0.time, error: $0.error) }
       if let caller { part = part.by(caller) }
-      let last: AuditEntry = AuditEntry(
+      let last = AuditEntry(
         kind: "response", time: time, error: error, part: part, response: response, isList: isList)
-      let entries: [AuditEntry] = first.map { [$0, last] } ?? [last]
+      let entries = first.map { [$0, last] } ?? [last]
       lines.append(
         AuditDelivery.Line(
           device: device, bytes: device.lines(for: entries, cachedHashes: part.hashedTexts, about: receipt.request)))

@@ -43,16 +43,16 @@ final class AuditDelivery: Sendable {
     waitForDevices(&attempts, spent: spent)
     if !attempts.contains(where: \.hasEntry), mayUseReserve() { writeToReserves(lines, &attempts) }
     var failed: [String] = []
-    let duration: TimeSpan = TimeSpan(nanoseconds: Int64(clamping: waitLimit.now() &- start))
-    let milliseconds: Double = Double(duration.nanoseconds) / 1_000_000
-    let now: Timestamp = clock.now()
+    let duration = TimeSpan(nanoseconds: Int64(clamping: waitLimit.now() &- start))
+    let milliseconds = Double(duration.nanoseconds) / 1_000_000
+    let now = clock.now()
     for attempt in attempts {
       let failure = attempt.failure
       if failure != nil { failed.append(attempt.device.path) }
       if !attempt.usedReserve { report(attempt.device, failure) }
       attempt.device.entryMetrics.record(kinds, milliseconds: milliseconds, at: now, failed: failure != nil)
     }
-    let haveAllFailed: Bool = !lines.isEmpty && failed.count == lines.count
+    let haveAllFailed = !lines.isEmpty && failed.count == lines.count
     metrics.record(kinds, milliseconds: milliseconds, at: now, failed: haveAllFailed)
     if haveAllFailed { throw AuditFailure(devices: failed) }
     return duration
@@ -80,7 +80,8 @@ final class AuditDelivery: Sendable {
     for (index, line) in lines.enumerated() {
       guard (try? line.device.writer.writeToReserve(line.bytes)) != nil else { continue }
       report(line.device, attempts[index].failure)
-      (attempts[index].progress, attempts[index].usedReserve) = (.finished(.success(())), true)
+      attempts[index].progress = .finished(.success(()))
+      attempts[index].usedReserve = true
       return
     }
   }
@@ -91,7 +92,7 @@ final class AuditDelivery: Sendable {
     for attempt in attempts { if case .waiting = attempt.progress { isWaiting = true } }
     guard isWaiting else { return }
     let fullDeadline = waitLimit.deadline(after: waitLimit.bound)
-    let remainingDeadline: UInt64 = fullDeadline &- UInt64(clamping: min(spent, waitLimit.bound).nanoseconds)
+    let remainingDeadline = fullDeadline &- UInt64(clamping: min(spent, waitLimit.bound).nanoseconds)
     for deadline in [remainingDeadline, fullDeadline] {
       var waitingCount = 0
       for index in attempts.indices.reversed() {
@@ -110,7 +111,7 @@ final class AuditDelivery: Sendable {
     device.failing.set(isFailing ? 1 : 0)
     // Each entry passes here, so only a change takes the lock.
     if !isFailing, !device.isFailing.load(ordering: .relaxed), device.hasWritten.load(ordering: .relaxed) { return }
-    let wasFailing: Bool = device.health.withLock { health in
+    let wasFailing = device.health.withLock { health in
       health.lastWrite = failure.map { .failed($0.message) } ?? .succeeded
       device.hasWritten.store(true, ordering: .relaxed)
       return device.isFailing.exchange(isFailing, ordering: .relaxed)

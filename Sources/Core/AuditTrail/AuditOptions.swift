@@ -45,8 +45,8 @@ struct AuditOptions: Sendable {
   private static func bool(
     _ name: String, _ options: StringMap<String>, _ defaultValue: Bool
   ) throws(AuditDeviceError) -> Bool {
-    let text: String = options[name] ?? ""
-    if let flag: Bool = text.isEmpty ? defaultValue : Bool(go: text) { return flag }
+    let text = options[name] ?? ""
+    if let flag = text.isEmpty ? defaultValue : Bool(go: text) { return flag }
     throw .configuration("unable to parse \"\(name)\"")
   }
 

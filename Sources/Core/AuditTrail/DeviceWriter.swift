@@ -128,12 +128,12 @@ final class DeviceWriter: Sendable {
         self.markWriting(&queue)
         return .write
       }
-      if let since: UInt64 = queue.writeStart, self.isOverdue(since: since) {
+      if let since = queue.writeStart, self.isOverdue(since: since) {
         return .queued(.finished(.failure(Self.unresponsive)))
       }
       let batch = queue.collecting
-      let isLarge: Bool = line.count > Self.smallEntryBytes
-      let waiting: Int = isLarge ? batch.large.bytes : batch.byteCount - batch.large.bytes
+      let isLarge = line.count > Self.smallEntryBytes
+      let waiting = isLarge ? batch.large.bytes : batch.byteCount - batch.large.bytes
       if waiting + line.count > Self.maxWaitingBytes, !isLarge || batch.large.count >= Self.largePlaces {
         return .queued(.finished(.failure(Self.unresponsive)))
       }
@@ -150,7 +150,7 @@ final class DeviceWriter: Sendable {
   }
 
   private func isOverdue(since start: UInt64) -> Bool {
-    let now: UInt64 = waitLimit.now()
+    let now = waitLimit.now()
     return now > start && now - start >= UInt64(clamping: waitLimit.bound.nanoseconds)
   }
 
@@ -226,7 +226,7 @@ final class DeviceWriter: Sendable {
     let batch = queue.collecting
     queue.collecting = Batch()
     markWriting(&queue)
-    let lines: [[UInt8]] = batch.lines
+    let lines = batch.lines
     batch.lines = []
     return (batch, lines)
   }

@@ -241,7 +241,7 @@ struct EntryWriter: ~Copyable {
   private mutating func summary(of data: [UInt8]) {
     if data.isEmpty { return }
     json.name("data_hash")
-    let hash: SaltedHash = device.hash
+    let hash = device.hash
     json.raw { out in data.withUnsafeBytes { hash.appendQuoted($0, to: &out) } }
     number("data_size", Int64(data.count))
   }

@@ -166,17 +166,17 @@ struct RedactedJSON: ~Copyable {
   /// `docs/reference/rules/audit-rules.md` has shorter forms.
   /// - Parameter growth: how many times the input the hashes may have. Numbers leave room for strings.
   private mutating func appendHash(_ value: UnsafeBufferPointer<UInt8>, growth: Int, to out: inout ByteBuffer) {
-    guard let hash: SaltedHash = rules.hash else { return }
-    let start: Int = out.count
+    guard let hash = rules.hash else { return }
+    let start = out.count
     defer { hashBytes += out.count - start }
-    let excess: Int = hashBytes - Self.freeHashBytes - growth * at
+    let excess = hashBytes - Self.freeHashBytes - growth * at
     guard value.count < Self.shortValueBytes, excess > 0 || !seen.isEmpty else {
       return hash.appendQuoted(UnsafeRawBufferPointer(value), to: &out)
     }
     let text = String(decoding: value, as: UTF8.self)
     guard seen.insert(text).inserted else { return out.append("\"=\"" as StaticString) }
     guard excess > 0 else { return hash.appendQuoted(UnsafeRawBufferPointer(value), to: &out) }
-    var short: String = "\"\(hash.text(of: text).suffix(12))\""
+    var short = "\"\(hash.text(of: text).suffix(12))\""
     short.withUTF8 { out.append($0) }
   }
 

@@ -151,7 +151,7 @@ package final class Barrier: LogicalStore {
   package func maintain(now: Timestamp, rotatesByAge: Bool = true) throws(StoreError) {
     let open = try current()
     let rotation = open.keyring.rotation
-    let installed: Timestamp = open.keyring.active.installTime
+    let installed = open.keyring.active.installTime
     // A key from the future was installed while the clock was wrong, so its age is unknown.
     let old =
       rotatesByAge && rotation.interval > .zero && (now - installed >= rotation.interval || installed.isAhead(of: now))
@@ -262,7 +262,10 @@ package final class Barrier: LogicalStore {
   ///   encryption key than this barrier knows, if that was rotated after the root key.
   package func rootKeyAfterChanges(_ seen: [[UInt8]] = []) throws(BarrierError) -> SecretBytes? {
     let (known, keyring): (UnsealedState, StoredValue?)
-    do throws(StoreError) { (known, keyring) = (try current(), try store.get(BarrierKey.keyring)) } catch {
+    do throws(StoreError) {
+      known = try current()
+      keyring = try store.get(BarrierKey.keyring)
+    } catch {
       throw .store(error)
     }
     guard let keyring, keyring.index != known.keyringIndex else { return nil }

@@ -57,13 +57,13 @@ struct Keyring: Sendable {
   // MARK: Stored form
 
   func sealed(with root: SecretBytes, random: RandomSource) throws(CryptographyError) -> [UInt8] {
-    let version: UInt8 = plaintext == nil ? 1 : Self.version
+    let version = plaintext == nil ? 1 : Self.version
     return [version] + Self.check(of: root)
       + (try WrappingKey(root).wrap(encoded, purpose: Self.purpose(version), random: random))
   }
 
   init(sealed: [UInt8], root: SecretBytes) throws(BarrierError) {
-    guard let version: UInt8 = sealed.first, (1...Self.version).contains(version), sealed.count > 1 + Self.checkBytes
+    guard let version = sealed.first, (1...Self.version).contains(version), sealed.count > 1 + Self.checkBytes
     else {
       throw .damaged("the keyring in the store is damaged or of a later version: restore a snapshot")
     }
@@ -84,7 +84,7 @@ struct Keyring: Sendable {
   private var encoded: SecretBytes {
     let terms = terms.values.sorted { $0.number < $1.number }
     let texts: [[UInt8]] = (plaintext ?? [:]).sorted { $0.key < $1.key }.flatMap { [Array($0.key.utf8), $0.value] }
-    let textBytes: Int = texts.reduce(0) { $0 + 4 + $1.count }
+    let textBytes = texts.reduce(0) { $0 + 4 + $1.count }
     return SecretBytes(count: 4 + terms.count * Self.termBytes + 17 + textBytes) { out in
       var at = 0
       func put(_ value: some FixedWidthInteger) {
@@ -119,7 +119,7 @@ struct Keyring: Sendable {
   private init?(encoded bytes: UnsafeRawBufferPointer, version: UInt8) {
     guard bytes.count >= 4 else { return nil }
     let count = Int(bytes.loadUnaligned(as: UInt32.self).bigEndian)
-    let end: Int = 4 + count * Self.termBytes + 17
+    let end = 4 + count * Self.termBytes + 17
     guard count > 0, bytes.count >= end, let records = Self.records(ArraySlice(bytes[end...])),
       version > 1 || records.isEmpty
     else { return nil }
@@ -148,9 +148,10 @@ struct Keyring: Sendable {
   }
 
   private static func records(_ bytes: ArraySlice<UInt8>) -> StringMap<[UInt8]>? {
-    var (rest, records): (ArraySlice<UInt8>, StringMap<[UInt8]>) = (bytes, [:])
+    var rest = bytes
+    var records: StringMap<[UInt8]> = [:]
     func next() -> [UInt8]? {
-      let end: Int = 4 + rest.prefix(4).reduce(0) { $0 << 8 | Int($1) }
+      let end = 4 + rest.prefix(4).reduce(0) { $0 << 8 | Int($1) }
       defer { rest = rest.dropFirst(end) }
       return rest.count < end ? nil : Array(rest.prefix(end).dropFirst(4))
     }

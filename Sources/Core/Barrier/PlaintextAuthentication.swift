@@ -11,10 +11,10 @@ extension Barrier {
 
   /// Takes the records as they are after `batch`. Earlier releases cannot unseal afterwards.
   package func beginAuthenticating(alongside batch: WriteBatch) throws(StoreError) {
-    var batch: WriteBatch = batch
+    var batch = batch
     var records: StringMap<[UInt8]> = [:]
     for key in try plaintextKeys() where !key.hasSuffix("/") {
-      guard let stored: StoredValue = try store.get(key) else { continue }
+      guard let stored = try store.get(key) else { continue }
       records[key] = stored.bytes
       batch.preconditions.append(.unchanged(key: key, since: stored.index))
     }
@@ -30,7 +30,7 @@ extension Barrier {
   /// Undoes what others have changed, added or removed.
   /// - Returns: the keys of those records.
   package func repairPlaintext() throws(StoreError) -> [String] {
-    let open: UnsealedState = try current()
+    let open = try current()
     guard let records = open.keyring.plaintext else { return [] }
     var batch = WriteBatch(preconditions: [.unchanged(key: BarrierKey.keyring, since: open.keyringIndex)])
     var keys: [String] = []
@@ -61,7 +61,7 @@ extension SealedBarrier {
   package static func keyring(
     _ sealed: [UInt8], noting write: WriteBatch.Write, rootKey: SecretBytes, random: RandomSource
   ) throws -> [UInt8] {
-    var keyring: Keyring = try Keyring(sealed: sealed, root: rootKey)
+    var keyring = try Keyring(sealed: sealed, root: rootKey)
     keyring.note([write])
     return try keyring.sealed(with: rootKey, random: random)
   }
@@ -70,7 +70,7 @@ extension SealedBarrier {
 extension Keyring {
   mutating func note(_ writes: [WriteBatch.Write]) {
     for write in writes {
-      guard let key: String = BarrierKey.plaintextKey(of: write) else { continue }
+      guard let key = BarrierKey.plaintextKey(of: write) else { continue }
       if case .put(_, let value) = write { plaintext?[key] = value } else { plaintext?[key] = nil }
     }
   }

@@ -59,8 +59,8 @@ package final class EventBus: Sendable {
       if state.subscriptions.count >= limits.total { throw .tooMany }
       let ofToken = state.countByHolder[subscription.holder] ?? 0
       if ofToken >= limits.perToken { throw .tooManyOfToken(limit: limits.perToken) }
-      if let tenant: String = subscription.tenant {
-        let ofTenant: Int = state.countByTenant[tenant] ?? 0
+      if let tenant = subscription.tenant {
+        let ofTenant = state.countByTenant[tenant] ?? 0
         if ofTenant >= limits.perTenant { throw .tooManyOfTenant(limit: limits.perTenant) }
         state.countByTenant[tenant] = ofTenant + 1
       }
@@ -77,7 +77,7 @@ package final class EventBus: Sendable {
       guard state.subscriptions.removeValue(forKey: ObjectIdentifier(subscription)) != nil else { return false }
       let left = (state.countByHolder[subscription.holder] ?? 1) - 1
       state.countByHolder[subscription.holder] = left > 0 ? left : nil
-      if let tenant: String = subscription.tenant, let ofTenant: Int = state.countByTenant[tenant] {
+      if let tenant = subscription.tenant, let ofTenant = state.countByTenant[tenant] {
         state.countByTenant[tenant] = ofTenant > 1 ? ofTenant - 1 : nil
       }
       count.subtract(1, ordering: .relaxed)

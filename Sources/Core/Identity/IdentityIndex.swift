@@ -57,13 +57,13 @@ struct IdentityIndex: Sendable {
 
   /// All groups of the entity, direct and inherited.
   func groups(of entityID: String) -> [Group] {
-    guard let direct: StringSet = groupsOfEntity[entityID] else { return [] }
+    guard let direct = groupsOfEntity[entityID] else { return [] }
     return direct.union(ancestors(of: direct)).sorted().compactMap { groups[$0] }
   }
 
   /// All groups that contain one of these entities or groups, directly or not.
   func groups(containing entityIDs: [String], orGroups groupIDs: [String]) -> [Group] {
-    let direct: StringSet = StringSet(entityIDs.flatMap(directGroups) + groupIDs.flatMap(parents))
+    let direct = StringSet(entityIDs.flatMap(directGroups) + groupIDs.flatMap(parents))
     return direct.union(ancestors(of: direct)).sorted().compactMap { groups[$0] }
   }
 
@@ -84,7 +84,7 @@ struct IdentityIndex: Sendable {
   mutating func removeEntity(_ id: String) {
     guard let old = entities.removeValue(forKey: id) else { return }
     entityByName[old.name.lowercased()] = nil
-    let readable: String = old.readableName.lowercased()
+    let readable = old.readableName.lowercased()
     namesakes[readable] = namesakes[readable].flatMap { $0 > 1 ? $0 - 1 : nil }
     for alias in old.aliases {
       entityByAlias[alias.key] = nil

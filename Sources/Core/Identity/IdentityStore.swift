@@ -47,10 +47,10 @@ package final class IdentityStore: Sendable {
 
   /// The IDs of the members of stored groups that are not stored here themselves. It needs no loaded store.
   package static func foreignMemberIDs(in store: any LogicalStore) throws -> StringSet {
-    let groupIDs: [String] = try store.list(groupFolder, after: nil, limit: .max)
+    let groupIDs = try store.list(groupFolder, after: nil, limit: .max)
     if groupIDs.isEmpty { return [] }
     // With a damaged group the store cannot be loaded, so it gives nothing to anybody.
-    let groups: [Group] = try groupIDs.compactMap { try store.get(groupFolder + $0).flatMap { Group(bytes: $0.bytes) } }
+    let groups = try groupIDs.compactMap { try store.get(groupFolder + $0).flatMap { Group(bytes: $0.bytes) } }
     return StringSet(groups.flatMap { $0.memberEntityIDs + $0.memberGroupIDs })
       .subtracting(StringSet(try groupIDs + store.list(entityFolder, after: nil, limit: .max)))
   }
@@ -131,7 +131,7 @@ package final class IdentityStore: Sendable {
 
   /// `groups(of:)` as it would be after this group was stored.
   package func groups(after change: Group) -> (_ entityID: String) -> [Group] {
-    var changed: IdentityIndex = index.withLock { $0 }
+    var changed = index.withLock { $0 }
     changed.put(change)
     return changed.groups(of:)
   }

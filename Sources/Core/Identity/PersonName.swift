@@ -30,8 +30,8 @@ extension Entity {
 
   /// People choose their names in other systems. One that could pass for another person's gets the entity's name, too.
   func personName(hasNamesake: Bool) -> String {
-    let readable: String = readableName
-    let isPlain: Bool = !readable.containsByte { $0 <= 0x20 || $0 > 0x7E || $0 == UInt8(ascii: "(") }
+    let readable = readableName
+    let isPlain = !readable.containsByte { $0 <= 0x20 || $0 > 0x7E || $0 == UInt8(ascii: "(") }
     return readable == name || isPlain && !hasNamesake ? readable : "\(readable) (\(name))"
   }
 }

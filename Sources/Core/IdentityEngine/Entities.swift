@@ -130,7 +130,7 @@ extension IdentityEngine {
   private static let detailed: Field<Bool> = .bool("detailed", "Adds `person`, the name to show, and `disabled`.")
 
   private static func listByID(_ call: Call) throws -> Reply {
-    let isDetailed: Bool = try call[detailed] == true
+    let isDetailed = try call[detailed] == true
     let responses = try call.responses
     let entities = responses.store.entities
     return .keys(

@@ -33,16 +33,17 @@ enum EntityTidy {
     if let other = call.fields.names.first(where: { !known.contains($0) }) {
       throw EngineError.invalid("unknown field \"\(other)\": use \(known.joined(separator: ", "))")
     }
-    let age: TimeSpan = try call[unusedFor] ?? .hours(2160)
+    let age = try call[unusedFor] ?? .hours(2160)
     guard age >= .hours(24) else { throw EngineError.invalid("unused_for must be at least 24h") }
     let (store, mounts): (IdentityStore, MountTable) = try call.identity
-    let accessor: String = try call[mountAccessor] ?? ""
+    let accessor = try call[mountAccessor] ?? ""
     if !accessor.isEmpty, mounts.mount(accessor: accessor) == nil {
       throw EngineError.invalid("no auth method has this mount_accessor")
     }
-    let (state, namespace): (ActiveState, Namespace) = (try call.active.state, try call.namespace)
-    let needed: StringSet = try neededIDs(engine, call)
-    let candidates: [Entity] = try store.entities.filter { entity in
+    let state = try call.active.state
+    let namespace = try call.namespace
+    let needed = try neededIDs(engine, call)
+    let candidates = try store.entities.filter { entity in
       guard isUntouched(entity), !needed.contains(entity.id),
         accessor.isEmpty || entity.aliases[0].mountAccessor == accessor,
         entity.lastLogin.map({ call.now - ($0 + Entity.loginPrecision) > age }) ?? true
@@ -50,7 +51,7 @@ enum EntityTidy {
       return try store.directGroupIDs(of: entity.id).isEmpty
         && state.membershipsBelow(ofEntity: entity.id, from: namespace).isEmpty
     }
-    var deleted: Int = candidates.count { $0.lastLogin != nil }
+    var deleted = candidates.count { $0.lastLogin != nil }
     if try call[dryRun] != true {
       deleted = 0
       for start in stride(from: 0, to: candidates.count, by: batchSize) {
@@ -85,8 +86,9 @@ enum EntityTidy {
   }
 
   private static func neededIDs(_ engine: IdentityEngine, _ call: Call) throws -> StringSet {
-    let (mfa, emergency): (SecondFactors, EmergencyAccess) = (try call.mfa, try call.active.state.emergencyAccess)
-    var ids: StringSet = StringSet(mfa.configuration.enforcements.flatMap(\.entityIDs))
+    let mfa = try call.mfa
+    let emergency = try call.active.state.emergencyAccess
+    var ids = StringSet(mfa.configuration.enforcements.flatMap(\.entityIDs))
     for method in mfa.configuration.methods { ids.formUnion(try mfa.enrolments.entityIDs(methodID: method.id)) }
     ids.formUnion(try engine.oidc.all(OIDCAssignment.self).flatMap(\.value.entityIDs))
     ids.formUnion(

@@ -65,7 +65,7 @@ extension IdentityEngine {
     } else if call.has(IdentityFields.name), name.isEmpty {
       throw EngineError.invalid("empty group name")
     }
-    let namespace: Namespace = try call.namespace
+    let namespace = try call.namespace
     let reply: Reply = try store.change { changes in
       var existing: Group?
       if !id.isEmpty {

@@ -34,7 +34,7 @@ extension Call {
   /// The stored identities and the mounts to which aliases refer.
   var identity: (store: IdentityStore, mounts: MountTable) {
     get throws {
-      let namespace: Namespace = try namespace
+      let namespace = try namespace
       return (namespace.identity, namespace.mounts)
     }
   }

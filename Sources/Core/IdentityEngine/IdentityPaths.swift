@@ -13,13 +13,15 @@ enum IdentityPaths {
   /// With an ID, the name is a new name, which must not be a denied one either.
   static func entity(_ call: Call) throws -> [String] {
     let store = try call.identity.store
-    let (id, name) = (try call[IdentityFields.id] ?? "", try call[IdentityFields.name] ?? "")
+    let id = try call[IdentityFields.id] ?? ""
+    let name = try call[IdentityFields.name] ?? ""
     return of(store.entity(id: id)) + of(store.entity(name: name)) + (name.isEmpty ? [] : ["entity/name/" + name])
   }
 
   static func group(_ call: Call) throws -> [String] {
     let store = try call.identity.store
-    let (id, name) = (try call[IdentityFields.id] ?? "", try call[IdentityFields.name] ?? "")
+    let id = try call[IdentityFields.id] ?? ""
+    let name = try call[IdentityFields.name] ?? ""
     return of(store.group(id: id)) + of(store.group(name: name)) + (name.isEmpty ? [] : ["group/name/" + name])
   }
 
@@ -33,7 +35,8 @@ enum IdentityPaths {
   /// An alias is a part of its entity: whoever adds one can log in as that entity.
   static func entityAlias(_ call: Call) throws -> [String] {
     let store = try call.identity.store
-    let (id, name) = (try call[IdentityFields.id] ?? "", try call[IdentityFields.name] ?? "")
+    let id = try call[IdentityFields.id] ?? ""
+    let name = try call[IdentityFields.name] ?? ""
     let accessor = try call[IdentityFields.mountAccessor] ?? ""
     let owner = id.isEmpty ? store.entity(mountAccessor: accessor, alias: name) : store.entity(aliasID: id)
     let alias = owner?.aliases.first { id.isEmpty ? $0.isFor(mountAccessor: accessor, name: name) : $0.id == id }

@@ -14,7 +14,7 @@ struct IdentityResponses {
 
   /// Adds the fields that name the namespace of an MFA method or enforcement.
   func withNamespace(_ fields: JSONObject) -> JSONObject {
-    var object: JSONObject = fields
+    var object = fields
     object["namespace_id"] = namespaceID
     object["namespace_path"] = namespace.path.shown
     return object
@@ -23,7 +23,7 @@ struct IdentityResponses {
   /// Members from above can have been deleted or merged since the group was stored.
   func withCurrentMembers(_ group: Group) -> Group {
     if namespace.id.isRoot { return group }
-    var current: Group = group
+    var current = group
     current.memberEntityIDs = group.memberEntityIDs.compactMap(namespace.memberEntityID).distinctItems
     current.memberGroupIDs = group.memberGroupIDs.filter(namespace.acceptsMemberGroup)
     return current
@@ -72,7 +72,7 @@ struct IdentityResponses {
   }
 
   func group(_ stored: Group) -> JSONObject {
-    let group: Group = withCurrentMembers(stored)
+    let group = withCurrentMembers(stored)
     func list(_ values: [String], _ name: Group.ListName? = nil) -> JSONValue {
       let isEmptied = name.map(group.isEmptied) ?? false
       return values.isEmpty && !isEmptied ? .null : .strings(values)

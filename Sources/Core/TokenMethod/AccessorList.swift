@@ -22,10 +22,10 @@ extension TokenEndpoints {
   private static func listAccessors(_ call: Call) throws -> Reply {
     let (session, state): (Session, ActiveState) = try call.active
     guard try call[Fields.detailed] == true else { return .keys(try call.tokens.accessors()) }
-    let page: (found: [TokenEntry], next: String?) = try call.tokens.unexpiredTokens(
+    let page = try call.tokens.unexpiredTokens(
       after: try call[Fields.page].flatMap { $0.isEmpty ? nil : $0 }, limit: detailsPerPage)
-    let valid: [TokenEntry] = try page.found.compactMap { try call.tokens.revalidated($0, now: call.now) }
-    let details: [JSONObject.Member] = try valid.filter { entry in
+    let valid = try page.found.compactMap { try call.tokens.revalidated($0, now: call.now) }
+    let details = try valid.filter { entry in
       try session.wouldAllow(
         .update, path: call.mountPoint + "lookup-accessor", parameters: ["accessor": .string(entry.accessor)])
     }.map { entry in

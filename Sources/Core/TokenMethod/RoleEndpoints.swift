@@ -14,7 +14,7 @@ extension TokenEndpoints {
         + "current TTLs apply when they are renewed.",
       [.read: { engine, call in try engine.role(call.capture("role_name")).map { .data($0.responseFields) } ?? .none }]
     ).storing(\.roles) { engine, role, call in
-      let warnings: [String] = try role.warnings(for: call, mountMaxTTL: engine.context.settings().maxTTL)
+      let warnings = try role.warnings(for: call, mountMaxTTL: engine.context.settings().maxTTL)
       return warnings.isEmpty ? .none : Reply(.data(.null), warnings: warnings)
     },
   ]
@@ -27,7 +27,7 @@ extension TokenEndpoints {
 
   /// The role with that name, or nil if it does not exist.
   func role(_ name: String) throws -> TokenRole? {
-    var role: TokenRole? = try roles[name].get()
+    var role = try roles[name].get()
     role?.name = name
     return role
   }

@@ -99,7 +99,7 @@ struct TokenEndpoints: Engine {
 
   private func create(_ call: Call, isOrphanPath: Bool) throws -> Reply {
     let (session, state) = try call.active
-    let namespace: Namespace = try call.namespace
+    let namespace = try call.namespace
     guard let parent = session.token else { throw EngineError.denied }
     let path = call.mountPoint + call.path
     let settings = context.settings()
@@ -123,10 +123,10 @@ struct TokenEndpoints: Engine {
     // With `sudo` or a role's own list, an administrator has allowed more rights than the maker has.
     if !issueContext.hasSudo, (role?.allowedPolicies ?? []).isEmpty, (role?.allowedPoliciesGlob ?? []).isEmpty {
       try state.requireFactors(of: parent) {
-        var made: TokenEntry =
+        var made =
           try request.draft(parent: parent, in: namespace.id, role: role, under: issueContext, now: call.now).entry
         if !request.entityAlias.isEmpty {
-          let alias: String = PolicyNames.normalized(request.entityAlias)
+          let alias = PolicyNames.normalized(request.entityAlias)
           made.entityID = namespace.identity.entity(mountAccessor: context.accessor, alias: alias)?.id ?? ""
         }
         return made
@@ -214,7 +214,7 @@ struct TokenEndpoints: Engine {
       throw EngineError.invalid("failed to renew entry: the auth method that issued the token no longer exists")
     }
     do {
-      let login: LoginGrant = try call.active.state.withOutboundSlot(in: namespace) {
+      let login = try call.active.state.withOutboundSlot(in: namespace) {
         try mount.engine.renewLogin(entry.login, for: call)
       }
       if !login.aliasName.isEmpty, let entity = namespace.identity.entity(ofTokens: entry.entityID) {

@@ -102,7 +102,8 @@ package struct UserLockout: Sendable {
     guard users.count > limit else { return }
     // Remove a quarter of the users at once, so that this sorting is rare. Locked users are removed last.
     let order = users.filter { $0.key != current }.sorted {
-      let (a, b) = ($0.value, $1.value)
+      let a = $0.value
+      let b = $1.value
       if (a.lockedUntil == nil) != (b.lockedUntil == nil) { return a.lockedUntil == nil }
       return a.last < b.last
     }

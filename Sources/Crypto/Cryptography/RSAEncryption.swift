@@ -98,7 +98,7 @@ extension AsymmetricKey {
   private static func disableImplicitRejection(_ context: OpaquePointer) {
     var off: UInt32 = 0
     withUnsafeMutablePointer(to: &off) { off in
-      let parameter: OSSL_PARAM = OSSL_PARAM_construct_uint(parameterName("implicit-rejection"), off)
+      let parameter = OSSL_PARAM_construct_uint(parameterName("implicit-rejection"), off)
       _ = EVP_PKEY_CTX_set_params(context, [parameter, OSSL_PARAM_construct_end()])
     }
     ERR_clear_error()

@@ -216,7 +216,7 @@ package enum ECDSASignature {
 
   private static func numbers(_ der: [UInt8]) throws(Malformed) -> Signature {
     var read = 0
-    let pointer: OpaquePointer? = der.withUnsafeBufferPointer { der in
+    let pointer = der.withUnsafeBufferPointer { der in
       var position = der.baseAddress
       let start = position
       let signature = d2i_ECDSA_SIG(nil, &position, der.count)

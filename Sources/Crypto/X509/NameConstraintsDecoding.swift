@@ -7,10 +7,10 @@ extension NameConstraints {
   package init?(of certificate: Certificate) {
     self.init()
     for item in certificate.extensions where item.type == CertificateExtension.TypeID.nameConstraints {
-      guard let sequence: Element = Self.single(item.value), let lists: [Element] = Self.elements(sequence.content)
+      guard let sequence = Self.single(item.value), let lists = Self.elements(sequence.content)
       else { return nil }
       for list in lists {
-        guard list.tag <= 1, let names: Names = Self.names(list.content) else { return nil }
+        guard list.tag <= 1, let names = Self.names(list.content) else { return nil }
         if list.tag == 0 { permitted = names } else { excluded = names }
       }
     }
@@ -19,11 +19,11 @@ extension NameConstraints {
   private typealias Element = (tag: Int32, content: [UInt8])
 
   private static func names(_ der: [UInt8]) -> Names? {
-    guard let subtrees: [Element] = elements(der) else { return nil }
-    var names: Names = Names()
+    guard let subtrees = elements(der) else { return nil }
+    var names = Names()
     for subtree in subtrees {
-      guard let name: Element = single(subtree.content) else { return nil }
-      let text: String = String(decoding: name.content, as: UTF8.self)
+      guard let name = single(subtree.content) else { return nil }
+      let text = String(decoding: name.content, as: UTF8.self)
       switch name.tag {
       case GEN_EMAIL: names.emailAddresses.append(text)
       case GEN_DNS: names.dnsDomains.append(text)
@@ -39,11 +39,14 @@ extension NameConstraints {
 
   private static func elements(_ der: [UInt8]) -> [Element]? {
     der.withUnsafeBufferPointer { bytes in
-      guard let base: UnsafePointer<UInt8> = bytes.baseAddress else { return [] }
-      var (found, at): ([Element], Int) = ([], 0)
+      guard let base = bytes.baseAddress else { return [] }
+      var found: [Element] = []
+      var at: Int = 0
       while at < bytes.count {
         var content: UnsafePointer<UInt8>? = base + at
-        var (length, tag, kind): (Int, Int32, Int32) = (0, 0, 0)
+        var length: Int = 0
+        var tag: Int32 = 0
+        var kind: Int32 = 0
         // The bits for an error, which includes a length beyond the end, and for an indefinite length.
         guard ASN1_get_object(&content, &length, &tag, &kind, bytes.count - at) & 0x81 == 0, let content else {
           ERR_clear_error()

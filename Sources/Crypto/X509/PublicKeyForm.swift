@@ -41,8 +41,8 @@ extension KeyUsage {
   /// Without what a key of this type cannot do (RFC 3279, 8813 and 9295). If nothing is left, all stay, because a
   /// certificate without key usages allows each.
   package func applicable(to subjectPublicKeyInfo: [UInt8]) -> KeyUsage {
-    let algorithm: ArraySlice<UInt8> = PublicKeyForm.content(PublicKeyForm.content(subjectPublicKeyInfo[...]))
-    var usage: KeyUsage = self
+    let algorithm = PublicKeyForm.content(PublicKeyForm.content(subjectPublicKeyInfo[...]))
+    var usage = self
     if !algorithm.starts(with: Self.rsa) { usage.subtract([.keyEncipherment, .dataEncipherment]) }
     if !algorithm.starts(with: PublicKeyForm.ecPublicKey) {
       usage.subtract([.keyAgreement, .encipherOnly, .decipherOnly])

@@ -151,7 +151,9 @@ package struct EnvironmentFile {
       if name == "export", !sees("=") { name = String(decoding: take(while: isName), as: UTF8.self) }
       take(while: Self.isBlank)
       guard !name.isEmpty, take("=") else { throw failure(.noAssignment) }
-      (value, doubts, lines[name]) = ([], [], line)
+      value = []
+      doubts = []
+      lines[name] = line
       let isSpaced = !take(while: Self.isBlank).isEmpty
       if sees("'") || sees("\"") {
         if sees("'") { try singleQuoted() } else { try doubleQuoted() }
@@ -190,7 +192,8 @@ package struct EnvironmentFile {
         if Self.isBlank(byte) {
           let blanks = take(while: Self.isBlank)
           if !isAtLineEnd, !sees("#") { value += blanks }
-          (hasBlank, isAfterBlank) = (true, true)
+          hasBlank = true
+          isAfterBlank = true
           continue
         }
         isAfterBlank = false

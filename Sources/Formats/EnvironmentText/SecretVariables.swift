@@ -31,7 +31,7 @@ package struct SecretVariables {
 
   package init(_ fields: JSONObject) throws(Refusal) {
     for member in fields.sorted.members {
-      let name: String = member.name
+      let name = member.name
       func refusal(_ reason: String) -> Refusal {
         Refusal(description: "the field \(JSONText(.string(name)).string) \(reason)")
       }
@@ -42,7 +42,7 @@ package struct SecretVariables {
         throw refusal("would set a variable that controls how programs run")
       }
       if member.value.isNull { throw refusal("is null") }
-      let text: String = member.value.stringValue ?? JSONText(member.value).string
+      let text = member.value.stringValue ?? JSONText(member.value).string
       if text.utf8.contains(0) { throw refusal("contains a zero byte") }
       all.append((name, text))
     }

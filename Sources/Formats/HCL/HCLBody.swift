@@ -194,8 +194,8 @@ package struct HCLBody: Sendable, Equatable {
     case .bool(let bool): return bool
     case .number(let number): if let number = number.double { return number != 0 }
     case .string(let text):
-      let word: String = text.trimmingASCIIWhitespace()
-      if let flag: Bool = word.isEmpty ? false : Bool(go: word) { return flag }
+      let word = text.trimmingASCIIWhitespace()
+      if let flag = word.isEmpty ? false : Bool(go: word) { return flag }
     default: break
     }
     throw mismatch(key, "true or false", value)

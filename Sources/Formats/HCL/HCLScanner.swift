@@ -41,7 +41,7 @@ struct HCLToken {
   }
 
   func unexpected(_ expectation: String) -> HCLError {
-    var failure: HCLError = error("\(expectation) got: \(kind.rawValue)")
+    var failure = error("\(expectation) got: \(kind.rawValue)")
     failure.isAtBareWord = kind == .identifier
     return failure
   }

@@ -88,7 +88,8 @@ struct Matcher {
     work = 0
     guard let matched else { return nil }
     return (0..<slots / 2).map { group in
-      let (start, end) = (matched[2 * group], matched[2 * group + 1])
+      let start = matched[2 * group]
+      let end = matched[2 * group + 1]
       return start >= 0 && end >= start ? start..<end : nil
     }
   }

@@ -23,8 +23,8 @@ extension JSONValue {
   package var strings: [String] { arrayValue?.compactMap(\.stringValue) ?? [] }
   /// Bound addresses, without the ports that Vault stores with them and ignores.
   package var vaultAddresses: JSONValue {
-    if let items: [JSONValue] = arrayValue { return .array(items.map(\.vaultAddresses)) }
-    guard let text: String = stringValue, AddressBlock(text) == nil, let parts = HostAndPort(text),
+    if let items = arrayValue { return .array(items.map(\.vaultAddresses)) }
+    guard let text = stringValue, AddressBlock(text) == nil, let parts = HostAndPort(text),
       AddressBlock(parts.host) != nil
     else { return self }
     return .string(parts.host)
@@ -42,7 +42,8 @@ extension JSONObject {
   /// Refuses a limit of a token or role that has another type than Vault writes. Its default would lift it.
   package func checkVaultLimits(of path: String) throws(VaultDataError) {
     for member in members where !member.value.isNull {
-      let (name, value): (String, JSONValue) = (member.name, member.value)
+      let name = member.name
+      let value = member.value
       let isRight: Bool =
         if ["cidrs", "allowed_policies", "policies_glob", "entity_aliases"].contains(where: name.hasSuffix)
           || name == "policies"

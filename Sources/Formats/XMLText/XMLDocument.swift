@@ -10,8 +10,8 @@ package struct XMLDocument {
   /// A text that is not XML has no elements.
   package init(_ bytes: [UInt8]) {
     // XML allows nothing before its declaration, but S3 sends blanks to keep a connection open.
-    let text: ArraySlice<UInt8> = bytes.withoutByteOrderMark.drop { $0.isASCIIWhitespace }
-    let parsed: [XMLElement]? = text.first == UInt8(ascii: "<") ? XMLParser.parse(text) : []
+    let text = bytes.withoutByteOrderMark.drop { $0.isASCIIWhitespace }
+    let parsed = text.first == UInt8(ascii: "<") ? XMLParser.parse(text) : []
     roots = parsed ?? []
     isMalformed = parsed == nil
   }
@@ -22,7 +22,7 @@ package struct XMLDocument {
   /// elements of that name, at any depth.
   package func texts(_ name: String, in parent: String? = nil) -> [String] {
     roots.flatMap { element -> [String] in
-      if parent == nil, element.name == name, let text: String = element.text { return [text] }
+      if parent == nil, element.name == name, let text = element.text { return [text] }
       return XMLDocument(contentOf: element).texts(name, in: element.name == parent ? nil : parent)
     }
   }

@@ -26,10 +26,10 @@ final class XMLParser {
 
   /// The content of the document. Nil if it is not well-formed, has a DOCTYPE or is too deep.
   static func parse(_ text: ArraySlice<UInt8>) -> [XMLElement]? {
-    guard let count: Int32 = Int32(exactly: text.count), let expat: XML_Parser = XML_ParserCreate("UTF-8") else {
+    guard let count = Int32(exactly: text.count), let expat = XML_ParserCreate("UTF-8") else {
       return nil
     }
-    let parser: XMLParser = XMLParser(expat)
+    let parser = XMLParser(expat)
     XML_SetUserData(expat, Unmanaged.passUnretained(parser).toOpaque())
     // Only a DOCTYPE can declare entities, which could name files or expand to any size.
     XML_SetStartDoctypeDeclHandler(expat) { data, _, _, _, _ in XMLParser.from(data)?.stop() }
@@ -40,7 +40,7 @@ final class XMLParser {
     XML_SetCharacterDataHandler(expat) { data, start, count in
       XMLParser.from(data)?.current.characters += UnsafeRawBufferPointer(start: start, count: Int(count))
     }
-    let status: XML_Status = text.withUnsafeBytes { XML_Parse(expat, $0.baseAddress, count, 1) }
+    let status = text.withUnsafeBytes { XML_Parse(expat, $0.baseAddress, count, 1) }
     return status == XML_STATUS_OK ? parser.current.children : nil
   }
 
@@ -55,7 +55,7 @@ final class XMLParser {
   }
 
   private func close() {
-    guard var parent: XMLElement = ancestors.popLast() else { return }
+    guard var parent = ancestors.popLast() else { return }
     if coffer_expat_has_end_tag(expat) { parent.children.append(current) }
     current = parent
   }

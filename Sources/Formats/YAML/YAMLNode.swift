@@ -27,7 +27,8 @@ package struct YAMLNode: Sendable {
   var isTagged = false
 
   init(_ content: Content, line: Int) {
-    (self.content, self.line) = (content, line)
+    self.content = content
+    self.line = line
     switch content {
     case .scalar(let text, _): size.bytes = text.utf8.count
     case .sequence(let nodes): for node in nodes { count(node) }

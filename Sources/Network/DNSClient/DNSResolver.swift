@@ -113,7 +113,7 @@ package struct DNSResolver: Sendable {
   private func ask(_ question: DNSQuestion, _ server: SocketAddress) throws(DNSFailure) -> [DNSRecord] {
     for overTCP in [false, true] {
       let id = random.bytes(2).reduce(UInt16(0)) { $0 << 8 | UInt16($1) }
-      let message: [UInt8] = try transport.exchange(
+      let message = try transport.exchange(
         question.encoded(id: id), with: server, overTCP: overTCP, within: attemptLimit
       ) { DNSResponse($0, to: question, id: id) != nil }
       guard let response = DNSResponse(message, to: question, id: id) else { throw .malformedResponse }

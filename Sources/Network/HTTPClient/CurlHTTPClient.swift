@@ -112,7 +112,7 @@ package final class CurlHTTPClient: HTTPClient {
 
   private func runningLoop(for access: OutboundAccess) throws(HTTPClientError) -> TransferLoop {
     try loops.withLock { (loops) throws(HTTPClientError) in
-      if let loop: TransferLoop = loops[access] { return loop }
+      if let loop = loops[access] { return loop }
       guard let new = TransferLoop() else {
         throw HTTPClientError(.unreachable, "the system has no resources for outbound requests")
       }

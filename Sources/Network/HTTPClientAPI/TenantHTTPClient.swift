@@ -23,14 +23,14 @@ private struct TenantHTTPClient: HTTPClient {
   }
 
   private func restricted(_ request: OutboundRequest) throws(HTTPClientError) -> OutboundRequest {
-    let tls: OutboundTLS = request.tls
+    let tls = request.tls
     let files: [String] = [tls.authorityFile, tls.authorityFolder, tls.certificateFile, tls.keyFile]
     guard request.unixSocket == nil, files.allSatisfy(\.isEmpty) else {
       throw HTTPClientError(.invalidRequest, OutboundAccess.refusal(of: "files and Unix sockets"))
     }
     // A proxy chooses the address itself, and that of the environment trusts the server.
     if case .url = request.proxy { throw HTTPClientError(.invalidRequest, OutboundAccess.refusal(of: "a proxy")) }
-    var request: OutboundRequest = request
+    var request = request
     request.proxy = .none
     request.access = access
     return request

@@ -60,8 +60,8 @@ package struct Retries: Sendable {
     isIdempotent: Bool = true, failure: (OutboundResponse) -> Failure? = { Failure(status: $0.status) },
     _ attempt: () throws -> OutboundResponse
   ) throws -> OutboundResponse {
-    let end: Deadline = Deadline(after: patience)
-    var backoff: Backoff = Backoff(shortest: firstPause, longest: Self.longestPause, jitter: .upToHalfShorter)
+    let end = Deadline(after: patience)
+    var backoff = Backoff(shortest: firstPause, longest: Self.longestPause, jitter: .upToHalfShorter)
     for _ in 1..<attempts {
       let result = Result { try attempt() }
       let failed: Failure? =

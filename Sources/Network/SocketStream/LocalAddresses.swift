@@ -18,7 +18,7 @@ package enum LocalAddresses {
       case AF_INET6: length = MemoryLayout<sockaddr_in6>.size
       default: continue
       }
-      guard let host: String = SystemAddress(address, count: length).host else { continue }
+      guard let host = SystemAddress(address, count: length).host else { continue }
       // The percent sign separates the interface.
       addresses.append(String(host.prefix { $0 != "%" }))
     }

@@ -10,12 +10,12 @@ package enum NameLookup {
   package static func addresses(
     of host: String?, port: String? = nil, kind: SocketKind = .stream, family: Int32 = AF_UNSPEC
   ) throws(SocketError) -> [SystemAddress] {
-    var hints: addrinfo = addrinfo()
+    var hints = addrinfo()
     hints.ai_flags = host == nil ? AI_PASSIVE : 0
     hints.ai_family = family
     hints.ai_socktype = kind.type
     var list: UnsafeMutablePointer<addrinfo>?
-    let code: Int32 = getaddrinfo(host, port, &hints, &list)
+    let code = getaddrinfo(host, port, &hints, &list)
     guard code == 0, let list else {
       throw SocketError(code == EAI_AGAIN ? .timeout : .unreachable, String(cString: gai_strerror(code)))
     }
@@ -34,7 +34,7 @@ package enum NameLookup {
     do throws(SocketError) { found = try addresses(of: host, port: String(port)) } catch {
       throw SocketError(.unreachable, error.description)
     }
-    let permitted: [SystemAddress] = found.filter { $0.isPermitted(by: access) }
+    let permitted = found.filter { $0.isPermitted(by: access) }
     if permitted.isEmpty { throw SocketError(.unreachable, OutboundAccess.addressRefusal) }
     return permitted
   }

@@ -49,7 +49,7 @@ package enum ServerSocket {
     var failure: SocketError = .connectTimeout
     for (index, address) in addresses.enumerated() where !end.hasPassed {
       // An address that does not respond leaves time for the others.
-      let share: TimeSpan = TimeSpan(nanoseconds: end.remaining.nanoseconds / Int64(addresses.count - index))
+      let share = TimeSpan(nanoseconds: end.remaining.nanoseconds / Int64(addresses.count - index))
       do throws(SocketError) { return try connect(.stream, to: address, until: Deadline(after: share)) } catch {
         failure = error
       }
@@ -61,13 +61,13 @@ package enum ServerSocket {
   package static func connect(
     _ kind: SocketKind, to address: SystemAddress, until end: Deadline
   ) throws(SocketError) -> Int32 {
-    let descriptor: Int32 = socket(address.family, kind.type | Int32(SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue), 0)
+    let descriptor = socket(address.family, kind.type | Int32(SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue), 0)
     if descriptor < 0 { throw SocketError(.unreachable, code: errno) }
     do throws(SocketError) {
-      var code: Int32 = address.withPointer { Glibc.connect(descriptor, $0, $1) == 0 ? 0 : errno }
+      var code = address.withPointer { Glibc.connect(descriptor, $0, $1) == 0 ? 0 : errno }
       if code == EINPROGRESS {
         guard end.wait(for: POLLOUT, on: descriptor) else { throw .connectTimeout }
-        var size: socklen_t = socklen_t(MemoryLayout<Int32>.size)
+        var size = socklen_t(MemoryLayout<Int32>.size)
         getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &code, &size)
       }
       if code != 0 { throw SocketError(.unreachable, code: code) }
@@ -80,7 +80,7 @@ package enum ServerSocket {
   }
 
   static func setBlocking(_ descriptor: Int32, _ blocks: Bool) throws(SocketError) {
-    let status: Int32 = fcntl(descriptor, F_GETFL)
+    let status = fcntl(descriptor, F_GETFL)
     guard status >= 0, fcntl(descriptor, F_SETFL, blocks ? status & ~O_NONBLOCK : status | O_NONBLOCK) == 0 else {
       throw SocketError(.unreachable, code: errno)
     }

@@ -41,7 +41,10 @@ package final class SocketStream: @unchecked Sendable {
 
   /// Gives up the non-blocking socket and its TLS state. The caller must free both.
   package func release() -> (descriptor: Int32, tls: OpaquePointer?) {
-    defer { (descriptor, tls) = (-1, nil) }
+    defer {
+      descriptor = -1
+      tls = nil
+    }
     return (descriptor, tls)
   }
 

@@ -19,8 +19,8 @@ package struct SystemAddress: Sendable {
 
   /// An IP address in text form, without brackets.
   package var host: String? {
-    var text: [CChar] = [CChar](repeating: 0, count: Int(NI_MAXHOST))
-    let code: Int32 = withPointer { getnameinfo($0, $1, &text, socklen_t(NI_MAXHOST), nil, 0, NI_NUMERICHOST) }
+    var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
+    let code = withPointer { getnameinfo($0, $1, &text, socklen_t(NI_MAXHOST), nil, 0, NI_NUMERICHOST) }
     return code == 0 ? String(nullTerminated: text) : nil
   }
 

@@ -34,7 +34,7 @@ package final class TLSClientContext: @unchecked Sendable {
     SSL_CTX_set_default_passwd_cb(context) { _, _, _, _ in -1 }
     SSL_CTX_set_verify(context, settings.skipsVerification ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, nil)
     defer { ERR_clear_error() }
-    if let name: String = settings.applicationProtocol {
+    if let name = settings.applicationProtocol {
       let list: [UInt8] = [UInt8(clamping: name.utf8.count)] + name.utf8
       guard SSL_CTX_set_alpn_protos(context, list, UInt32(list.count)) == 0 else {
         throw SocketError(.usage, "the name of the application protocol is not valid")

@@ -57,7 +57,7 @@ struct ExecCommand: Command, ForwardsFlags {
   }
 
   private func settings(_ call: Invocation) throws(ExecError) -> ExecSession.Settings {
-    var variables: ProgramVariables = ProgramVariables()
+    var variables = ProgramVariables()
     for path in call[Self.secrets] { try variables.add(secret: path) }
     for path in call[Self.files] {
       let text: String

@@ -42,7 +42,8 @@ final class InjectorCluster: Sendable {
 
   func start(_ server: HTTPServer) {
     if let configuration = plan.webhookConfiguration {
-      let (plan, log) = (plan, log)
+      let plan = plan
+      let log = log
       let keeper = CertificateKeeper(
         client, configuration: configuration, names: plan.hosts, namespace: client.access.namespace,
         isLeader: { [self] in election.timeLeft() > .zero || !hasLeases.withLock { $0 } }, log: log,
@@ -82,7 +83,7 @@ final class InjectorCluster: Sendable {
   }
 
   private func run() {
-    var nextVersions: Deadline = Deadline(after: .zero)
+    var nextVersions = Deadline(after: .zero)
     while !state.withLock({ $0.isStopped }) {
       if let keeper = keeper.withLock({ $0 }) {
         do { try keeper.refresh() } catch {

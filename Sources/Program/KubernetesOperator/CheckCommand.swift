@@ -39,9 +39,9 @@ struct CheckCommand: Command {
     let output = try call.output()
     var manifests = Manifests(defaultNamespace: call[Self.namespace])
     for file in call.arguments {
-      let (text, source, before) = (
-        try read(file, call), file == "-" ? "standard input" : file, manifests.objects.count
-      )
+      let text = try read(file, call)
+      let source = file == "-" ? "standard input" : file
+      let before = manifests.objects.count
       do throws(Manifests.Unreadable) { try manifests.add(text, from: source) } catch {
         throw .local(error.description)
       }
@@ -82,7 +82,7 @@ struct CheckCommand: Command {
   private static func ask(
     _ client: APIClient, _ path: String, _ body: JSONObject, in namespace: String
   ) throws(APIError) -> JSONObject? {
-    let asked: APIClient =
+    let asked =
       namespace.isEmpty ? client : client.moved(to: NamespaceHeader.prefix(namespace))
     let data: JSONObject?
     do throws(APIError) { data = try asked.post(path, body)?.data } catch {

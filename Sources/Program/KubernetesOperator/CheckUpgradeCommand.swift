@@ -24,11 +24,11 @@ struct CheckUpgradeCommand: Command {
   let flags: [any AnyFlag] = [namespace, nodes, checksum]
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let name: ObjectName = ObjectName(namespace: call[Self.namespace], name: call.argument(0))
+    let name = ObjectName(namespace: call[Self.namespace], name: call.argument(0))
     var pods: [KubernetesObject?] = []
     let restarts: Bool
     do throws(KubernetesError) {
-      let api: APIServerClient = APIServerClient(
+      let api = APIServerClient(
         try ClusterAccess.find(variables: call.environment.variables), http: call.environment.http,
         version: call.environment.version)
       guard let set = try api.get(.statefulSet, name) else { return call.print("There is no server yet.") }
@@ -39,8 +39,8 @@ struct CheckUpgradeCommand: Command {
         pods.append(try api.get(.pod, ObjectName(namespace: name.namespace, name: "\(name.name)-\(number)")))
       }
     } catch { throw .remote("The cluster was not read: \(error)") }
-    let kept: Int = call[Self.nodes] > 0 ? min(pods.count, Int(clamping: call[Self.nodes])) : pods.count
-    let members: [String] = (kept..<pods.count).filter { number in
+    let kept = call[Self.nodes] > 0 ? min(pods.count, Int(clamping: call[Self.nodes])) : pods.count
+    let members = (kept..<pods.count).filter { number in
       pods[number]?.labels["coffer.dev/removed"] != "true" && pods[number]?.labels["vault-initialized"] != "false"
     }.map { "\(name.name)-\($0)" }
     guard members.isEmpty else {
@@ -49,7 +49,7 @@ struct CheckUpgradeCommand: Command {
           + members.reversed().map { "    coffer operator raft remove-peer \($0)\n" }.joined() + Self.override)
     }
     // Kubernetes begins with the highest number, and looks only at that pod.
-    let ready: [Bool] = pods.prefix(kept).map { $0?.isBeingDeleted == false && Self.isReady($0) }
+    let ready = pods.prefix(kept).map { $0?.isBeingDeleted == false && Self.isReady($0) }
     if restarts, let down = ready.firstIndex(of: false), let healthy = ready.lastIndex(of: true), healthy > down {
       throw .remote(
         "The upgrade would stop \(name.name)-\(healthy) while \(name.name)-\(down) is not ready. Repair that pod first.\n"

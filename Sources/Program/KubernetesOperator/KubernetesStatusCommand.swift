@@ -35,7 +35,8 @@ struct KubernetesStatusCommand: Command {
     if call.arguments.first?.isEmpty == true { throw .local("The path is empty.") }
     let status: ClusterStatus
     do throws(KubernetesError) {
-      let (variables, namespace) = (call.environment.variables, call[Self.namespace])
+      let variables = call.environment.variables
+      let namespace = call[Self.namespace]
       let client = APIServerClient(
         try ClusterAccess.find(kubeconfig: call[Self.kubeconfig], context: call[Self.context], variables: variables),
         http: CurlHTTPClient(variables: variables), version: call.environment.version)

@@ -200,7 +200,7 @@ struct OperatorProcess {
 
   private var scopes: [WatchScope] {
     // Shared connections and logins are in the operator's own namespace.
-    let namespaces: [String?] =
+    let namespaces =
       settings.namespaces.isEmpty
       ? [nil] : Array(StringSet(settings.namespaces + [settings.account.namespace])).map { $0 }
     return namespaces.flatMap { namespace in

@@ -34,7 +34,8 @@ struct MigrationFolder {
   }
 
   private static func isMountPoint(_ path: String) -> Bool {
-    var (folder, parent) = (stat(), stat())
+    var folder = stat()
+    var parent = stat()
     return stat(path, &folder) == 0 && stat(path + "/..", &parent) == 0 && folder.st_dev != parent.st_dev
   }
 

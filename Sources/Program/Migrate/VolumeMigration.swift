@@ -68,7 +68,8 @@ final class VolumeMigration: MigrationSource {
 
   /// The converted data is about as large as the old data.
   private var missingSpace: (needed: String, free: String)? {
-    var (file, system) = (stat(), statvfs())
+    var file = stat()
+    var system = statvfs()
     guard volume.format == .raft, stat(location, &file) == 0, statvfs(volume.folder, &system) == 0 else { return nil }
     let free = UInt64(system.f_bavail) * UInt64(system.f_frsize)
     return free < UInt64(max(0, file.st_size)) ? ("\(file.st_size)", "\(free)") : nil

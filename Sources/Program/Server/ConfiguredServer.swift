@@ -37,7 +37,8 @@ struct ConfiguredServer {
       plan.nodeSocket = NodeSocket.listener(folder: raft.path)
       plan.joinTargets = raft.retryJoin.map(Self.target)
       plan.spool = SpoolFolder(raft.path)
-      (plan.dataFolder, plan.settings.dataFolder) = (raft.path, raft.path)
+      plan.dataFolder = raft.path
+      plan.settings.dataFolder = raft.path
       let hostname = environment["HOSTNAME"] ?? ""
       let peers =
         environment["KUBERNETES_SERVICE_HOST"] == nil
@@ -98,7 +99,7 @@ struct ConfiguredServer {
   }
 
   private func certificate(_ settings: ManagedCertificateConfiguration) throws -> PodCertificate {
-    let namespace: OwnNamespace = try OwnNamespace(environment: environment, http: http)
+    let namespace = try OwnNamespace(environment: environment, http: http)
     var sealKey: (@Sendable () throws -> SecretBytes)?
     if let key = configuration.initialization?.generatedKey { sealKey = { try namespace.secret(key).contents() } }
     return PodCertificate(
@@ -135,10 +136,10 @@ struct ConfiguredServer {
     settings.namespaceNetworks = configuration.namespaceNetworks ?? .standard
     settings.rawStorageEndpoint = configuration.rawStorageEndpoint
     settings.introspectionEndpoint = configuration.introspectionEndpoint
-    if let limit: Int64 = configuration.maxNamespaces { settings.namespaceLimits.count = Int(clamping: limit) }
-    if let limit: Int64 = configuration.maxNamespaceDepth { settings.namespaceLimits.depth = Int(clamping: limit) }
-    if let limit: Int64 = configuration.maxNamespaceMounts { settings.namespaceLimits.mounts = Int(clamping: limit) }
-    if let limit: Int64 = configuration.maxOutboundRequests {
+    if let limit = configuration.maxNamespaces { settings.namespaceLimits.count = Int(clamping: limit) }
+    if let limit = configuration.maxNamespaceDepth { settings.namespaceLimits.depth = Int(clamping: limit) }
+    if let limit = configuration.maxNamespaceMounts { settings.namespaceLimits.mounts = Int(clamping: limit) }
+    if let limit = configuration.maxOutboundRequests {
       settings.namespaceLimits.outboundRequests = Int(clamping: limit)
     }
     settings.tidiesNewPKIMounts = configuration.tidiesNewPKIMounts
@@ -313,7 +314,8 @@ struct ConfiguredServer {
     }
     for listener in configuration.listeners {
       guard let (host, port) = listener.clusterEndpoint else { continue }
-      (cluster.host, cluster.port) = (host, port)
+      cluster.host = host
+      cluster.port = port
       break
     }
     return cluster

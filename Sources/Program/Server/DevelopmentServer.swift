@@ -37,7 +37,7 @@ struct DevelopmentServer {
     settings.hostname = HostName.current
     // The data is lost when the process ends, and there is no data folder for the operator's socket.
     settings.allowsUnauthenticatedRootGeneration = true
-    var shown: ServerConfiguration = configuration(host, port, settings, certificate)
+    var shown = configuration(host, port, settings, certificate)
     shown.namespaceNetworks = namespaceNetworks()
     settings.namespaceNetworks = shown.namespaceNetworks ?? .standard
     settings.sanitizedConfiguration = shown.sanitized
@@ -61,7 +61,7 @@ struct DevelopmentServer {
 
   /// Scripts pass `-config` with an empty folder, so an error does not stop the server.
   private func namespaceNetworks() -> AllowedNetworks? {
-    let paths: [String] = call[ServerCommand.config]
+    let paths = call[ServerCommand.config]
     if paths.isEmpty { return nil }
     do throws(ConfigurationError) { return try ConfigurationReader().namespaceNetworks(paths: paths) } catch {
       call.warn("-config has no effect: \(error)")

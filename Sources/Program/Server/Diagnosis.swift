@@ -80,9 +80,9 @@ struct Diagnosis {
       return seals?.type ?? ""
     }
     // They may need the identity of the server's process, and a trial could lock a PIN or create a key.
-    let untried: [String] = (seals?.automatic ?? []).map(\.seal.type).filter { $0 != "static" }
+    let untried = (seals?.automatic ?? []).map(\.seal.type).filter { $0 != "static" }
     if !untried.isEmpty {
-      let text: String = "\(untried.joined(separator: ", ")): not tried; only its settings were read"
+      let text = "\(untried.joined(separator: ", ")): not tried; only its settings were read"
       findings[findings.count - 1] = Finding(name: "seal", status: .skipped, message: text)
     }
     for named in (seals?.automatic ?? []) + (seals?.disabled ?? []) {
@@ -172,12 +172,12 @@ struct Diagnosis {
 
   /// On any free port, because a running server has that of the listener.
   private static func certificate(of listener: ListenerSettings, now: Timestamp) -> [Finding] {
-    var copy: ListenerSettings = listener
+    var copy = listener
     copy.address = .tcp(host: "127.0.0.1", port: 0)
     guard copy.tls != nil, let opened = try? HTTPServer(listeners: [copy], handler: NoHandler()) else { return [] }
     defer { opened.stop(grace: .zero) }
     return opened.certificates.compactMap { served in
-      let end: CertificateEnd = CertificateEnd(
+      let end = CertificateEnd(
         listener: listener.address.description, start: served.start, end: served.expiry)
       return end.warning(at: now).map {
         Finding(name: "certificate", status: end.hasExpired(at: now) ? .failure : .warning, message: $0)

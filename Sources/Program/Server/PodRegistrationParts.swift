@@ -29,7 +29,7 @@ struct PodRegistrationParts {
   }
 
   func labels(_ http: any HTTPClient, _ log: Logger, _ node: Node) -> PodLabels {
-    let api: APIServerClient = APIServerClient(access, http: http, version: Version.number)
+    let api = APIServerClient(access, http: http, version: Version.number)
     KeptClaims(api, claims: claims.map { ObjectName(namespace: pod.namespace, name: $0) }).start(log: log)
     return PodLabels(api, pod: pod, log: log) {
       var labels = ServerLabels(version: Version.number)

@@ -32,13 +32,13 @@ final class ProcessMetrics: Sendable {
   private static func memoryLimit() -> Int64? {
     var limits: [Int64] = []
     for line in (File.text("/proc/self/cgroup", upTo: 16 << 10) ?? "").split(separator: "\n") {
-      let fields: [Substring] = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
+      let fields = line.split(separator: ":", maxSplits: 2, omittingEmptySubsequences: false)
       guard fields.count == 3, fields[1].isEmpty || fields[1] == "memory" else { continue }
       let (root, name): (String, String) =
         fields[1].isEmpty ? ("/sys/fs/cgroup", "memory.max") : ("/sys/fs/cgroup/memory", "memory.limit_in_bytes")
-      let folders: [Substring] = fields[2].split(separator: "/")
+      let folders = fields[2].split(separator: "/")
       for depth in 0...folders.count {
-        let path: String = ([root] + folders.prefix(depth).map(String.init) + [name]).joined(separator: "/")
+        let path = ([root] + folders.prefix(depth).map(String.init) + [name]).joined(separator: "/")
         if let limit = File.text(path, upTo: 64).flatMap({ Int64($0.trimmingWhitespace()) }) { limits.append(limit) }
       }
     }

@@ -36,11 +36,11 @@ struct ServerProcess {
     let log = LogSink(format: plan.log.format, level: plan.log.level, output: Self.output(logFile))
     try ProcessMemory.lock(plan.locksMemory, log: log.logger("core"))
     let metrics = MetricsRegistry(naming: plan.metrics)
-    let startup: StartupWatch? =
+    let startup =
       plan.dataFolder == nil && plan.restore == nil ? nil : StartupWatch(log: log.logger("core"))
     defer { startup?.finish() }
     let opened = try plan.openOrRepairStorage(log, metrics, self.http)
-    let http: any HTTPClient = plan.settings.isDrill ? UnavailableHTTPClient() : self.http
+    let http = plan.settings.isDrill ? UnavailableHTTPClient() : self.http
     let control = ServerControl(log: log, logFile: logFile, reloadConfiguration: plan.reloadConfiguration)
     var composition = Composition(
       engineTypes: plan.settings.isDrill ? Parts.enginesForDrills : Parts.engines,
@@ -55,11 +55,11 @@ struct ServerProcess {
     }
     composition.tracer = tracer
     composition.migrationSource = opened.migrationSource
-    let notifier: Notifier? = plan.settings.isDrill ? nil : plan.notifications.map { Notifier($0, http: http) }
+    let notifier = plan.settings.isDrill ? nil : plan.notifications.map { Notifier($0, http: http) }
     composition.diagnostics = ServerDiagnostics(
       cluster: ClusterSurvey(plan.kubernetes, http: http, clock: .system), notifier: notifier)
     let node = try Node(composition, settings: plan.settings)
-    var restore: RestoreAtStart? = plan.restore
+    var restore = plan.restore
     restore?.source.progress = { startup?.report($0) }
     try restore?.fill(node, plan, log: log.logger("storage"))
     startup?.storageIsReady()
@@ -93,7 +93,7 @@ struct ServerProcess {
     maintenance.start()
     let certificates = CertificateFiles(server, managed: plan.certificate, log: log.logger("http"))
     certificates.start()
-    let problems: ProblemWatch = ProblemWatch(
+    let problems = ProblemWatch(
       node: node, process: ProcessChecks(plan, node: node, server: server, control: control), notifier: notifier)
     problems.start()
     printLine("==> Coffer server started! Log data will stream in below:\n")
@@ -109,7 +109,7 @@ struct ServerProcess {
         }
         systemd.ready()
       case .stop:
-        let end: Deadline = Deadline(after: plan.shutdownTimeout)
+        let end = Deadline(after: plan.shutdownTimeout)
         printLine("==> Coffer shutdown triggered")
         systemd.stopping()
         problems.stop()
@@ -145,7 +145,7 @@ struct ServerProcess {
       var settings = listeners.map(\.http)
       let spool = plan.spool.map { HTTPGateway.spoolForSnapshots(to: node, in: $0) }
       for place in settings.indices { settings[place].spool = spool }
-      var limits: ServerLimits = plan.limits
+      var limits = plan.limits
       limits.maxWorkers = node.shares.workers
       return try HTTPServer(
         listeners: settings, limits: limits, handler: handler,

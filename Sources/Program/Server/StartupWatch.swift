@@ -18,9 +18,9 @@ final class StartupWatch: Sendable {
 
   init(log: Logger) {
     BackgroundThread { [state] in
-      var ticks: Int = 0
+      var ticks = 0
       while state.wait(atMost: Self.tick, until: { $0.isOver ? true : nil }) == nil {
-        let now: State = state.withLock { $0 }
+        let now = state.withLock { $0 }
         if now.endsAtSignal, let signal = Self.pendingSignal() {
           log.warn("stopped by a signal before the start was complete", [("step", now.step)])
           Self.end(by: signal)
@@ -35,19 +35,24 @@ final class StartupWatch: Sendable {
   func report(_ step: String) { state.withLock { $0.step = step } }
 
   /// From here on, a signal leads to a regular shutdown.
-  func storageIsReady() { state.withLock { ($0.step, $0.endsAtSignal) = ("unsealing", false) } }
+  func storageIsReady() {
+    state.withLock {
+      $0.step = "unsealing"
+      $0.endsAtSignal = false
+    }
+  }
 
   func finish() { state.update { $0.isOver = true } }
 
   /// It stays pending, so the server's own loop gets it if the start ends meanwhile.
   private static func pendingSignal() -> Int32? {
-    var set: sigset_t = sigset_t()
+    var set = sigset_t()
     sigpending(&set)
     return [SIGTERM, SIGINT].first { sigismember(&set, $0) == 1 }
   }
 
   private static func end(by number: Int32) -> Never {
-    var set: sigset_t = sigset_t()
+    var set = sigset_t()
     sigemptyset(&set)
     sigaddset(&set, number)
     pthread_sigmask(SIG_UNBLOCK, &set, nil)

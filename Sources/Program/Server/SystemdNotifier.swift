@@ -17,12 +17,12 @@ struct SystemdNotifier: LifecycleWatcher {
 
   private func send(_ message: String) {
     guard let variable = getenv("NOTIFY_SOCKET") else { return }
-    let name: String = String(cString: variable)
+    let name = String(cString: variable)
     // An abstract socket's name begins with a zero byte.
-    let path: String = name.hasPrefix("@") ? "\0" + name.dropFirst() : name
-    guard let address: SystemAddress = SystemAddress(unixPath: path) else { return }
+    let path = name.hasPrefix("@") ? "\0" + name.dropFirst() : name
+    guard let address = SystemAddress(unixPath: path) else { return }
     // By default, systemd waits no longer for a service either.
-    let end: Deadline = Deadline(after: .seconds(90))
+    let end = Deadline(after: .seconds(90))
     try? SocketStream(.datagram, to: address, until: end).write(Array(message.utf8), until: end)
   }
 }

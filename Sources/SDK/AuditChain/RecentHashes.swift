@@ -17,7 +17,8 @@ struct RecentHashes {
   mutating func add(_ head: AuditChainHead) {
     guard let hash = Self.read(head) else { return }
     if head.id != id || head.sequence != end {
-      (id, first) = (head.id, head.sequence)
+      id = head.id
+      first = head.sequence
       bytes.removeAll(keepingCapacity: true)
     }
     if bytes.count == 2 * Self.capacity * Self.hashBytes {

@@ -11,7 +11,7 @@ package struct ActiveDirectory {
 
   /// Nil for another kind of directory.
   package init?(_ session: any DirectorySession) throws(LDAPError) {
-    let capabilities: [String] = try session.entry("", attribute: "supportedCapabilities")?.texts ?? []
+    let capabilities = try session.entry("", attribute: "supportedCapabilities")?.texts ?? []
     self.session = session
     isDomain = capabilities.contains(Self.domainCapability)
     guard isDomain || capabilities.contains(Self.lightweightCapability) else { return nil }
@@ -19,7 +19,7 @@ package struct ActiveDirectory {
 
   /// Otherwise `userPassword` is an ordinary attribute, which users can read. The switch is `fUserPwdSupport`.
   package func logsInWithUserPassword() throws(LDAPError) -> Bool {
-    let name: String = "CN=Directory Service,CN=Windows NT,CN=Services," + (try root("configurationNamingContext"))
+    let name = "CN=Directory Service,CN=Windows NT,CN=Services," + (try root("configurationNamingContext"))
     switch try session.entry(name, attribute: "dSHeuristics")?.values.first?.dropFirst(8).first {
     case nil, UInt8(ascii: "0"): return !isDomain
     case let flag: return flag != UInt8(ascii: "2")
@@ -28,17 +28,17 @@ package struct ActiveDirectory {
 
   /// The entry that logs in as `name@domain` or `DOMAIN\name`.
   func entry(ofLogin login: String) throws(LDAPError) -> String? {
-    let base: String = try root("defaultNamingContext")
+    let base = try root("defaultNamingContext")
     if let entry = try only("userPrincipalName", login, below: base) { return entry.name }
-    let isPrincipal: Bool = login.contains("@")
-    let parts: [String] = login.split(separator: isPrincipal ? Character("@") : "\\").map(String.init)
+    let isPrincipal = login.contains("@")
+    let parts = login.split(separator: isPrincipal ? Character("@") : "\\").map(String.init)
     guard parts.count == 2 else { return nil }
     let (name, domain): (String, String) = isPrincipal ? (parts[0], parts[1]) : (parts[1], parts[0])
     // An account of a trusted domain can have the name of somebody else here.
-    let own: DistinguishedName? = DistinguishedName(base)
+    let own = DistinguishedName(base)
     if own?.attributes.map(\.value).joined(separator: ".").lowercased() != domain.lowercased() {
-      let partitions: String = "CN=Partitions," + (try root("configurationNamingContext"))
-      guard let named: String = try only("nETBIOSName", domain, below: partitions)?.texts.first,
+      let partitions = "CN=Partitions," + (try root("configurationNamingContext"))
+      guard let named = try only("nETBIOSName", domain, below: partitions)?.texts.first,
         DistinguishedName(named)?.normalized == own?.normalized
       else { return nil }
     }
@@ -50,7 +50,7 @@ package struct ActiveDirectory {
   }
 
   private func only(_ attribute: String, _ value: String, below base: String) throws(LDAPError) -> DirectoryEntry? {
-    let filter: String = "(\(attribute)=\(SearchFilter.escape(value)))"
+    let filter = "(\(attribute)=\(SearchFilter.escape(value)))"
     let found = try session.search(DirectorySearch(base, .subtree, filter: filter, attribute: "nCName", maxEntries: 2))
     return found.count == 1 ? found.first : nil
   }

@@ -35,7 +35,10 @@ package final class BindAccount: Sendable {
     let session: any DirectorySession
 
     package init(_ account: DirectoryAccount, _ schema: PasswordSchema, isPhrase: Bool, session: any DirectorySession) {
-      (self.account, self.schema, self.isPhrase, self.session) = (account, schema, isPhrase, session)
+      self.account = account
+      self.schema = schema
+      self.isPhrase = isPhrase
+      self.session = session
     }
   }
 
@@ -50,7 +53,8 @@ package final class BindAccount: Sendable {
     try rotation.withTurn { (_) throws in
       defer { context.requestWork(context.clock.now() + .seconds(1)) }
       if let earlier = try resume(setup), earlier.isUnfinished { return earlier }
-      let (setup, password): (Setup, SecretBytes) = (try setup(), try password())
+      let setup = try setup()
+      let password = try password()
       try setup.session.bind(setup.account, password: setup.account.password)
       return try run(setup, password, resuming: nil)
     }
@@ -80,7 +84,7 @@ package final class BindAccount: Sendable {
   private func run(_ setup: Setup, _ password: SecretBytes, resuming stage: Rotation.Stage?) throws -> Rotation.Outcome
   {
     var target = Target(owner: self, setup: setup, password: password)
-    let outcome: Rotation.Outcome = try Rotation(.ownPassword, resuming: stage).run(&target)
+    let outcome = try Rotation(.ownPassword, resuming: stage).run(&target)
     // A login may have finished it meanwhile.
     if outcome.isUnfinished, currentAccount()?.password == password { return .rotated }
     try report.note(outcome)
@@ -99,13 +103,13 @@ package final class BindAccount: Sendable {
     func apply() -> ChangeResult {
       do throws(LDAPError) {
         try setup.session.bind(setup.account, password: setup.account.password)
-        let entry: String = try setup.session.entry(of: setup.account)
+        let entry = try setup.session.entry(of: setup.account)
         return setup.session.setPassword(password, of: entry, setup.schema, isPhrase: setup.isPhrase)
       } catch { return .unavailable(error.description) }
     }
 
     func prove(_ value: Rotation.Value) -> Proof {
-      var account: DirectoryAccount = setup.account
+      var account = setup.account
       if value == .new { account.password = password }
       return setup.session.prove(account)
     }

@@ -9,7 +9,7 @@ extension LDAPConfiguration {
   /// Declares the fields for a schedule of rotations, which does not exist yet.
   /// - Parameter rotationPath: the path for rotations by hand, for the error if a request contains a schedule.
   package static func refuseSchedule<R>(in schema: SchemaBuilder<R>, rotationPath: String) {
-    let help: String = "Not supported yet. Use \(rotationPath)."
+    let help = "Not supported yet. Use \(rotationPath)."
     let period: Field<TimeSpan> = .duration("rotation_period", help)
     let schedule: Field<String> = .string("rotation_schedule", help).asFreeText
     let window: Field<TimeSpan> = .duration("rotation_window", help)
@@ -17,8 +17,8 @@ extension LDAPConfiguration {
     schema.show(schedule.name) { _ in .string("") }
     schema.show(window.name) { _ in .int(0) }
     schema.rule(reading: [period.description, schedule.description, window.description]) { _, call in
-      let hasPeriod: Bool = try (call[period] ?? .zero) > .zero
-      let hasSchedule: Bool = try !(call[schedule] ?? "").isEmpty
+      let hasPeriod = try (call[period] ?? .zero) > .zero
+      let hasSchedule = try !(call[schedule] ?? "").isEmpty
       if hasPeriod && hasSchedule {
         throw EngineError.invalid(
           "mutually exclusive fields rotation_schedule and rotation_period were both specified; only one of them can "

@@ -15,7 +15,7 @@ extension DirectorySession {
   /// The name of an account's entry, whichever name it logs in with.
   package func entry(of account: DirectoryAccount) throws(LDAPError) -> String {
     if DistinguishedName(account.name) != nil { return account.name }
-    guard let entry: String = try ActiveDirectory(self)?.entry(ofLogin: account.principal ?? account.name) else {
+    guard let entry = try ActiveDirectory(self)?.entry(ofLogin: account.principal ?? account.name) else {
       throw LDAPError(.notFound, "the entry of \(account.name) was not found: write its distinguished name as binddn")
     }
     return entry

@@ -7,14 +7,17 @@ package struct FieldAddress: Sendable, Equatable, CustomStringConvertible {
   package let secret: String
   package let field: String
 
-  package init(secret: String, field: String) { (self.secret, self.field) = (secret, field) }
+  package init(secret: String, field: String) {
+    self.secret = secret
+    self.field = field
+  }
 
   package init?(_ text: String) {
-    let parts: [Substring] = text.split(separator: "#", omittingEmptySubsequences: false)
+    let parts = text.split(separator: "#", omittingEmptySubsequences: false)
     guard parts.count == 2, !parts[1].isEmpty, !text.containsByte(where: { $0 < 0x20 || $0 == 0x7F }) else {
       return nil
     }
-    let segments: [Substring] = parts[0].split(separator: "/", omittingEmptySubsequences: false)
+    let segments = parts[0].split(separator: "/", omittingEmptySubsequences: false)
     guard segments.count > 1, !segments.contains(where: { ["", ".", ".."].contains($0) }) else { return nil }
     self.init(secret: String(parts[0]), field: String(parts[1]))
   }
@@ -35,7 +38,10 @@ package struct FieldCopy: Sendable, Equatable {
   package let source: FieldAddress
   package let target: FieldAddress
 
-  package init(source: FieldAddress, target: FieldAddress) { (self.source, self.target) = (source, target) }
+  package init(source: FieldAddress, target: FieldAddress) {
+    self.source = source
+    self.target = target
+  }
 
   package var markOfSource: Mark { (Self.atSource + target.description, source.field) }
   package var markOfTarget: Mark { (Self.atTarget + target.field, source.description) }

@@ -18,9 +18,9 @@ package enum RedirectURI {
     let rest: String
 
     init?(_ uri: String) {
-      let url: ParsedURL = ParsedURL(uri)
+      let url = ParsedURL(uri)
       guard uri.utf8.allSatisfy({ $0.isASCIIGraphic && $0 != UInt8(ascii: "\\") }), url.isHTTP, url.fragment == nil,
-        let place: HostAndPort = HostAndPort(url.authority ?? ""), place.port.map(Self.isPort) ?? true,
+        let place = HostAndPort(url.authority ?? ""), place.port.map(Self.isPort) ?? true,
         place.hasBrackets ? place.host == "::1" : ["127.0.0.1", "localhost"].contains(place.host)
       else { return nil }
       scheme = url.scheme

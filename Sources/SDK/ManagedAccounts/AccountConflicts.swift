@@ -13,7 +13,7 @@ package final class AccountConflicts: Sendable {
   package func problems(search: () throws -> [EngineProblem]) rethrows -> [EngineProblem] {
     let (changes, known): (Int, [EngineProblem]?) = state.withLock { $0 }
     if let known { return known }
-    let found: [EngineProblem] = try search()
+    let found = try search()
     state.withLock { if $0.changes == changes { $0.found = found } }
     return found
   }

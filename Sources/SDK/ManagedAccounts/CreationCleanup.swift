@@ -40,9 +40,9 @@ extension AccountCreations {
       throw StoreError.damaged("the record of a new account cannot be read; restore a snapshot")
     }
     // A former leader may still be creating the account.
-    let remaining: TimeSpan = record.startedAt + Self.ownTime - now
+    let remaining = record.startedAt + Self.ownTime - now
     if !record.isAbandoned, remaining > .zero, context.hasOtherNodes() { return remaining }
-    let system: String = systemMember.flatMap { record.account[$0]?.stringValue } ?? ""
+    let system = systemMember.flatMap { record.account[$0]?.stringValue } ?? ""
     if unavailable.contains(system) { return Self.pauseWhileUnavailable }
     if !record.isAbandoned {
       // After this commit, no lease can be created for the account.

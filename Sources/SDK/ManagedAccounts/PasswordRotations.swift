@@ -21,7 +21,8 @@ package struct RotationQueue: Sendable {
   }
 
   package mutating func schedule(_ name: String, at time: Timestamp) {
-    (failures[name], reasons[name]) = (nil, nil)
+    failures[name] = nil
+    reasons[name] = nil
     times.schedule(name, at: time)
   }
 
@@ -41,7 +42,8 @@ package struct RotationQueue: Sendable {
   package mutating func postpone(_ name: String, until time: Timestamp) { times.schedule(name, at: time) }
 
   package mutating func cancel(_ name: String) {
-    (failures[name], reasons[name]) = (nil, nil)
+    failures[name] = nil
+    reasons[name] = nil
     times.cancel(name)
   }
 
@@ -70,14 +72,14 @@ package final class PasswordRotations: Sendable {
 
   /// The stored reports, and the attempts that have left nothing to finish.
   package func problems(in storage: StorageView) throws -> [EngineProblem] {
-    let reported: [EngineProblem] = try RotationReport.problems(in: storage)
-    let names: StringSet = StringSet(reported.filter { $0.kind == .rotation }.map(\.name))
+    let reported = try RotationReport.problems(in: storage)
+    let names = StringSet(reported.filter { $0.kind == .rotation }.map(\.name))
     return reported + queue.withLock { $0.problems }.filter { !names.contains($0.name) }
   }
 
   package func scheduleRetry(_ name: String, _ context: MountContext) {
-    let now: Timestamp = context.clock.now()
-    let next: Timestamp? = queue.withLock { queue in
+    let now = context.clock.now()
+    let next = queue.withLock { queue in
       queue.failed(name, at: now)
       return queue.next()
     }
@@ -88,7 +90,7 @@ package final class PasswordRotations: Sendable {
   package func claiming<R>(_ body: () throws -> R) throws -> R {
     defer { conflicts.invalidate() }
     // No role has the empty name.
-    guard let result: R = try withExclusiveAccess(to: "", timeout: .seconds(30), body) else {
+    guard let result = try withExclusiveAccess(to: "", timeout: .seconds(30), body) else {
       throw EngineError.busy("another request is creating a role; try again")
     }
     return result

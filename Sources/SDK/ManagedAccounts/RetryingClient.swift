@@ -15,7 +15,7 @@ package struct RetryingClient: HTTPClient {
   }
 
   package func send(_ request: OutboundRequest) throws(HTTPClientError) -> OutboundResponse {
-    var marked: OutboundRequest = request
+    var marked = request
     marked.isIdempotent = isIdempotent(request)
     return try Retries.brief.send(marked, with: http, failure: Self.failure)
   }

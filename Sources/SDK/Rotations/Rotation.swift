@@ -62,12 +62,18 @@ package struct Rotation: Sendable {
 
   /// - Parameter stage: that of the journal. Nil begins a new rotation.
   package init(_ kind: Kind, revokesOld: Bool = false, resuming stage: Stage?) {
-    (self.kind, self.revokesOld, isResumed) = (kind, revokesOld, stage != nil)
+    self.kind = kind
+    self.revokesOld = revokesOld
+    isResumed = stage != nil
     switch stage {
     case nil: if case .key = kind { step = .record(.creating) } else { step = .record(.recorded) }
-    case .creating: (step, result) = (.sweep, .undone("the answer with the new key was lost"))
+    case .creating:
+      step = .sweep
+      result = .undone("the answer with the new key was lost")
     case .recorded: step = .prove(.new)
-    case .discarding: (step, result) = (.revoke(.new), .undone("the new key did not work, and is revoked"))
+    case .discarding:
+      step = .revoke(.new)
+      result = .undone("the new key did not work, and is revoked")
     case .published: step = .awaitGrace
     }
   }
@@ -79,7 +85,9 @@ package struct Rotation: Sendable {
     case (.record(.discarding), _): step = .revoke(.new)
     case (.record, .key): step = .prove(.new)
     case (.record, _): step = .apply
-    case (.chooseAgain, _): (step, hasChosenAgain) = (.record(.recorded), true)
+    case (.chooseAgain, _):
+      step = .record(.recorded)
+      hasChosenAgain = true
     case (.publish(let doubt), _):
       result = doubt.map(Outcome.unproven) ?? .rotated
       step = revokesOld ? .awaitGrace : .end(result)
@@ -91,7 +99,9 @@ package struct Rotation: Sendable {
 
   package mutating func answered(_ answer: ChangeResult) {
     switch (step, answer) {
-    case (.revoke(let value), .accepted), (.revoke(let value), .notFound): (revocation, step) = (answer, .prove(value))
+    case (.revoke(let value), .accepted), (.revoke(let value), .notFound):
+      revocation = answer
+      step = .prove(value)
     case (.revoke(let value), _): stop(revoking: value, answer.reason)
     case (.sweep, .accepted): step = .forget
     case (.create, .accepted): step = .record(.recorded)
@@ -103,7 +113,10 @@ package struct Rotation: Sendable {
 
   private mutating func applied(_ answer: ChangeResult) {
     change = answer
-    if proofOfNew == .works { return step = .publish(doubt: nil) }
+    if proofOfNew == .works {
+      step = .publish(doubt: nil)
+      return
+    }
     switch answer {
     case .accepted: step = .prove(.new)
     case .unknown: step = .end(.unfinished(answer.reason))
@@ -123,7 +136,8 @@ package struct Rotation: Sendable {
     case (.password, .works) where change == nil: step = .apply
     case (_, .works): step = .publish(doubt: nil)
     case (.key(canRevoke: true), .wrong(let reason)):
-      (step, result) = (.record(.discarding), .undone("the new key did not work, and is revoked: \(reason)"))
+      step = .record(.discarding)
+      result = .undone("the new key did not work, and is revoked: \(reason)")
     case (.key, _): step = .end(.unfinished("the new value is not proven to work: \(proof.reason)"))
     // The other system may still execute the interrupted request, so the same value is set again.
     default: step = change == nil ? .apply : .prove(.old)
@@ -132,19 +146,26 @@ package struct Rotation: Sendable {
 
   /// The new password has not worked.
   private mutating func decide(oldWorks: Bool) {
-    guard let change, let proof: Proof = proofOfNew else { return }
+    guard let change, let proof = proofOfNew else { return }
     guard change == .accepted else {
       if oldWorks, proof.isRefusal { return undo(change.reason) }
       // Systems with a history refuse the password that they have. Only another one then leaves no doubt.
-      return step = kind == .password ? .chooseAgain : .end(.unfinished(change.reason))
+      step = kind == .password ? .chooseAgain : .end(.unfinished(change.reason))
+      return
     }
-    if kind == .password, !revokesOld, !oldWorks, !proof.isWrong { return step = .publish(doubt: proof.reason) }
-    let old: String = oldWorks ? "the old one works and stays in use" : "both are kept"
+    if kind == .password, !revokesOld, !oldWorks, !proof.isWrong {
+      step = .publish(doubt: proof.reason)
+      return
+    }
+    let old = oldWorks ? "the old one works and stays in use" : "both are kept"
     step = .end(.unfinished("the change was accepted, but a login with the new value fails; \(old): \(proof.reason)"))
   }
 
   private mutating func confirm(_ revocation: ChangeResult, of value: Value, _ proof: Proof) {
-    if revocation.confirmsRevocation(proof) { return step = .forget }
+    if revocation.confirmsRevocation(proof) {
+      step = .forget
+      return
+    }
     stop(
       revoking: value, revocation != .accepted ? revocation.reason : proof == .works ? "it still works" : proof.reason)
   }
@@ -154,5 +175,8 @@ package struct Rotation: Sendable {
     step = .end(.unfinished("\(subject) could not be revoked: \(reason)"))
   }
 
-  private mutating func undo(_ reason: String) { (step, result) = (.forget, .undone(reason)) }
+  private mutating func undo(_ reason: String) {
+    step = .forget
+    result = .undone(reason)
+  }
 }

@@ -39,12 +39,14 @@ package struct RotationReport: Sendable {
   ///   - name: in the list of problems.
   ///   - path: whoever may read it gets the events.
   package init(_ context: MountContext, name: String, path: String) {
-    (self.context, self.name, self.path) = (context, name, path)
+    self.context = context
+    self.name = name
+    self.path = path
     stored = StoredRecord(context.storage, Self.folder + Hex.encode(HashFunction.sha256.digest(of: Array(name.utf8))))
   }
 
   package static func problems(in storage: StorageView, now: Timestamp? = nil) throws -> [EngineProblem] {
-    let reports: StoredCollection<Stored> = StoredCollection(storage, folder)
+    let reports = StoredCollection<Stored>(storage, folder)
     return try reports.names(limit: mostListed).compactMap { try reports[$0].get() }.flatMap { report in
       EngineProblem.Kind.allCases.compactMap { kind in
         report.reason(kind, now: now).map { EngineProblem(kind, of: report.name, error: $0) }
@@ -66,8 +68,8 @@ package struct RotationReport: Sendable {
   }
 
   private func change(in transaction: inout Transaction, _ edit: (inout Stored) -> Void) throws {
-    let before: Stored = try stored.get(in: &transaction) ?? Stored(name: name)
-    var report: Stored = before
+    let before = try stored.get(in: &transaction) ?? Stored(name: name)
+    var report = before
     edit(&report)
     if report == before { return }
     if report == Stored(name: name) { delete(in: &transaction) } else { stored.put(report, in: &transaction) }
@@ -87,7 +89,7 @@ package struct RotationReport: Sendable {
     case .unproven: announce(.unproven)
     case .undone: announce(.rotation)
     case .unfinished(let text):
-      let isNew: Bool = try reason(.rotation) == nil
+      let isNew = try reason(.rotation) == nil
       try context.storage.transaction { try set([.rotation: text], in: &$0) }
       if isNew { announce(.rotation) }
     }

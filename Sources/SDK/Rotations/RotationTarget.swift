@@ -37,7 +37,7 @@ extension RotationTarget {
 
 extension Rotation {
   package func run(_ target: inout some RotationTarget) throws -> Outcome {
-    var rotation: Rotation = self
+    var rotation = self
     while true {
       if case .end(let outcome) = rotation.step { return outcome }
       try rotation.performStep(&target)

@@ -19,7 +19,7 @@ package struct CertificateEnd: Sendable {
   /// - Parameter isRenewed: some program has replaced the certificate before, so a short one is no surprise.
   package func warning(at now: Timestamp, isRenewed: Bool = false) -> String? {
     let quarter: TimeSpan = .seconds((validity.end.seconds - validity.start.seconds) / 4)
-    let lead: TimeSpan = min(Self.longestWarning, isRenewed ? quarter : max(quarter, Self.shortestWarning))
+    let lead = min(Self.longestWarning, isRenewed ? quarter : max(quarter, Self.shortestWarning))
     guard validity.end.seconds - now.seconds < lead.seconds else { return nil }
     return "the certificate of \(listener) \(hasExpired(at: now) ? "expired" : "expires") at \(validity.end.rfc3339)"
   }

@@ -24,7 +24,7 @@ package struct GrowthForecast: Sendable {
     func rate(_ from: Int, _ to: Int) -> Double {
       Double(samples[from].free - samples[to].free) / Double(samples[to].seconds - samples[from].seconds)
     }
-    let slower: Double = min(rate(0, samples.count / 2), rate(samples.count / 2, samples.count - 1))
+    let slower = min(rate(0, samples.count / 2), rate(samples.count / 2, samples.count - 1))
     return slower > 0 ? .seconds(Int64(min(Double(freeBytes) / slower, 1e9))) : nil
   }
 }

@@ -18,9 +18,10 @@ package enum NotificationFormat: String, Sendable, CaseIterable {
   }
 
   package func message(_ change: ProblemLedger.Change, node: String) -> Message {
-    let (problem, kind): (ServerProblem, ProblemKind) = (change.problem, change.problem.kind)
-    let state: String = change.hasEnded ? "ended" : kind.severity.rawValue
-    let text: String = "[\(state)] \(problem.id) on \(node): \(kind.summary)"
+    let problem = change.problem
+    let kind = change.problem.kind
+    let state = change.hasEnded ? "ended" : kind.severity.rawValue
+    let text = "[\(state)] \(problem.id) on \(node): \(kind.summary)"
     return message(
       change.hasEnded ? text : "\(text)\nRemedy: \(kind.remedy)",
       isUrgent: !change.hasEnded && kind.severity == .failure,

@@ -58,9 +58,10 @@ package struct ProblemLedger: Sendable {
       case .partial(let found): (Self.merged(found), { $0.kind == .checkFailed })
       case .failed(let error): (Self.merged([ServerProblem(.checkFailed, error, of: check.rawValue)]), { _ in false })
       }
-    var (changes, ended): ([Change], [Entry]) = ([], [])
+    var changes: [Change] = []
+    var ended: [Entry] = []
     for index in entries.indices where entries[index].check == check && !entries[index].hasEnded {
-      let problem: ServerProblem = entries[index].problem
+      let problem = entries[index].problem
       guard ends(problem), !found.contains(where: problem.isSame) else { continue }
       entries[index].hasEnded = true
       guard entries[index].isListed else { continue }
@@ -70,7 +71,7 @@ package struct ProblemLedger: Sendable {
     entries.removeAll { $0.hasEnded && !$0.isTold }
     return found.compactMap { problem in
       // A problem that turns into a worse one must not look like a minute of calm.
-      let earlier: Entry? = problem.kind.graceSeconds > 0 ? nil : ended.first { $0.problem.subject == problem.subject }
+      let earlier = problem.kind.graceSeconds > 0 ? nil : ended.first { $0.problem.subject == problem.subject }
       return note(problem, of: check, began: earlier.map(\.began) ?? uptime, now: now, uptime: uptime)
     } + changes
   }
@@ -81,8 +82,8 @@ package struct ProblemLedger: Sendable {
     let known: Int? = entries.firstIndex { $0.check == check && $0.problem.isSame(as: problem) }
     if known == nil { entries.append(Entry(check: check, problem: problem, began: began)) }
     let index: Int = known ?? entries.count - 1
-    var entry: Entry = entries[index]
-    let wasShown: Bool = entry.isListed && !entry.hasEnded
+    var entry = entries[index]
+    let wasShown = entry.isListed && !entry.hasEnded
     entry.problem.cause = problem.cause
     // The clock may have been ahead.
     entry.problem.since = min(entry.problem.since ?? now, now)
@@ -112,7 +113,7 @@ package struct ProblemLedger: Sendable {
 
   /// Each node tells of its own problems, so the leader is silent about those of the others.
   package func nextMessage(delay: TimeSpan, uptime: TimeSpan) -> Change? {
-    let due: [Entry] = entries.filter { entry in
+    let due = entries.filter { entry in
       guard entry.isListed, entry.problem.node.isEmpty, entry.problem.kind != .notificationFailed else { return false }
       return entry.hasEnded || !entry.isTold && entry.hasLasted(delay, at: uptime)
     }
@@ -142,7 +143,7 @@ package struct ProblemLedger: Sendable {
       guard entry.check.isOfCluster == ofCluster, entry.isListed, entry.problem.node.isEmpty,
         entry.isTold || entry.problem.kind == .auditBlocked || entry.hasLasted(Self.timeUntilStored, at: uptime)
       else { return nil }
-      var problem: ServerProblem = entry.problem
+      var problem = entry.problem
       problem.cause = ""
       return [
         "check": .string(entry.check.rawValue), "problem": problem.json, "told": .bool(entry.isTold),

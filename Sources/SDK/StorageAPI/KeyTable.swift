@@ -49,14 +49,14 @@ public struct KeyTable<Value> {
 
   @inlinable
   public subscript(key: [UInt8]) -> Value? {
-    guard let at: Position = key.withUnsafeBufferPointer({ position(of: $0) }), at.isFound else { return nil }
+    guard let at = key.withUnsafeBufferPointer({ position(of: $0) }), at.isFound else { return nil }
     return chunks[at.chunk].values[at.index]
   }
 
   /// The first key at or after `key`, and its value.
   @inlinable
   public func first(from key: [UInt8]) -> (key: [UInt8], value: Value)? {
-    guard let at: Position = key.withUnsafeBufferPointer({ position(of: $0) }) else { return nil }
+    guard let at = key.withUnsafeBufferPointer({ position(of: $0) }) else { return nil }
     if at.index < chunks[at.chunk].values.count { return entry(at.index, of: at.chunk) }
     return at.chunk + 1 < chunks.count ? entry(0, of: at.chunk + 1) : nil
   }
@@ -64,7 +64,7 @@ public struct KeyTable<Value> {
   /// The last key at or before `key`, and its value.
   @inlinable
   public func last(upTo key: [UInt8]) -> (key: [UInt8], value: Value)? {
-    guard let at: Position = key.withUnsafeBufferPointer({ position(of: $0) }) else { return nil }
+    guard let at = key.withUnsafeBufferPointer({ position(of: $0) }) else { return nil }
     if at.isFound { return entry(at.index, of: at.chunk) }
     if at.index > 0 { return entry(at.index - 1, of: at.chunk) }
     return at.chunk > 0 ? entry(chunks[at.chunk - 1].values.count - 1, of: at.chunk - 1) : nil
@@ -82,7 +82,7 @@ public struct KeyTable<Value> {
   public mutating func set(copying key: UnsafeBufferPointer<UInt8>, _ value: Value) -> Value? {
     let at: Position = position(of: key) ?? (0, 0, false)
     if at.isFound {
-      let old: Value = chunks[at.chunk].values[at.index]
+      let old = chunks[at.chunk].values[at.index]
       chunks[at.chunk].values[at.index] = value
       return old
     }
@@ -97,9 +97,9 @@ public struct KeyTable<Value> {
   @discardableResult
   @inlinable
   public mutating func remove(_ key: [UInt8]) -> Value? {
-    guard let at: Position = key.withUnsafeBufferPointer({ position(of: $0) }), at.isFound else { return nil }
+    guard let at = key.withUnsafeBufferPointer({ position(of: $0) }), at.isFound else { return nil }
     chunks[at.chunk].keys.remove(at: at.index)
-    let old: Value = chunks[at.chunk].values.remove(at: at.index)
+    let old = chunks[at.chunk].values.remove(at: at.index)
     total -= 1
     if chunks[at.chunk].values.isEmpty {
       chunks.remove(at: at.chunk)
@@ -130,7 +130,7 @@ public struct KeyTable<Value> {
   func position(of key: UnsafeBufferPointer<UInt8>) -> Position? {
     if chunks.isEmpty { return nil }
     let (separator, isSeparator): (Int, Bool) = separators.search(key)
-    let chunk: Int = isSeparator ? separator + 1 : separator
+    let chunk = isSeparator ? separator + 1 : separator
     let (index, isFound): (Int, Bool) = chunks[chunk].keys.search(key)
     return (chunk, index, isFound)
   }
@@ -142,8 +142,8 @@ public struct KeyTable<Value> {
 
   @inlinable
   mutating func split(_ chunk: Int) {
-    let half: Int = chunks[chunk].values.count / 2
-    let upper: Chunk = Chunk(keys: chunks[chunk].keys.split(at: half), values: Array(chunks[chunk].values[half...]))
+    let half = chunks[chunk].values.count / 2
+    let upper = Chunk(keys: chunks[chunk].keys.split(at: half), values: Array(chunks[chunk].values[half...]))
     chunks[chunk].values.removeSubrange(half...)
     chunks.insert(upper, at: chunk + 1)
     upper.keys[0].withUnsafeBufferPointer { separators.insert($0, at: chunk) }

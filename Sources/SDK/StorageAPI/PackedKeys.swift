@@ -20,14 +20,14 @@ struct PackedKeys: Sendable {
   @usableFromInline
   func search(_ key: UnsafeBufferPointer<UInt8>) -> (index: Int, isFound: Bool) {
     bytes.withUnsafeBufferPointer { bytes in
-      var low: Int = 0
-      var high: Int = ranges.count
+      var low = 0
+      var high = ranges.count
       while low < high {
-        let middle: Int = (low + high) / 2
-        let range: Range<Int> = ranges[middle]
-        let length: Int = range.upperBound - range.lowerBound
-        var order: Int = 0
-        if let stored: UnsafePointer<UInt8> = bytes.baseAddress, let wanted: UnsafePointer<UInt8> = key.baseAddress {
+        let middle = (low + high) / 2
+        let range = ranges[middle]
+        let length = range.upperBound - range.lowerBound
+        var order = 0
+        if let stored = bytes.baseAddress, let wanted = key.baseAddress {
           order = Int(memcmp(stored + range.lowerBound, wanted, min(length, key.count)))
         }
         if order == 0 { order = length - key.count }
@@ -54,13 +54,13 @@ struct PackedKeys: Sendable {
   /// Removes the keys from `index` on, and returns them.
   @usableFromInline
   mutating func split(at index: Int) -> PackedKeys {
-    let upper: PackedKeys = copy(of: ranges[index...])
+    let upper = copy(of: ranges[index...])
     self = copy(of: ranges[..<index])
     return upper
   }
 
   private func copy(of kept: ArraySlice<Range<Int>>) -> PackedKeys {
-    var copy: PackedKeys = PackedKeys()
+    var copy = PackedKeys()
     copy.bytes.reserveCapacity(kept.reduce(0) { $0 + $1.count })
     copy.ranges.reserveCapacity(kept.count)
     bytes.withUnsafeBufferPointer { bytes in

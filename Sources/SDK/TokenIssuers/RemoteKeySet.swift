@@ -18,7 +18,8 @@ extension RemoteDocument where Value == [VerificationKey] {
   }
 
   package static func keySet(at location: RemoteLocation, http: any HTTPClient, now: Timestamp) -> RemoteKeySet {
-    let (maxKeys, maxBytes) = (maxKeys, maxModulusBytes)
+    let maxKeys = maxKeys
+    let maxBytes = maxModulusBytes
     return RemoteKeySet(location, http: http, now: now) { bytes in
       guard let keys = VerificationKey.keys(inSet: bytes) else {
         let isEmpty = (try? JSONParser.parse(bytes))?.objectValue?.isEmpty == true

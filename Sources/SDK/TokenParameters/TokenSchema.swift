@@ -20,13 +20,13 @@ extension TokenParameters: Record {
         _ name: LegacyFieldNames, _ path: WritableKeyPath<TokenParameters, Value>, _ field: Field<Sent>,
         parse: @escaping (Sent) throws -> Value
       ) where Value: RecordValue & Equatable {
-        let legacy: Field<Sent> = TokenFields.legacy(field)
-        let declaration: FieldDeclaration<Value, Sent> = token.field(path, field, parse: parse)
+        let legacy = TokenFields.legacy(field)
+        let declaration = token.field(path, field, parse: parse)
         declaration.stored(.unlessDefault, as: legacy.name)
         if accepted.contains(name) { declaration.olderName(legacy.name) }
         token.rule { _ = try $0.value($1, field, legacy, name, accepted) }
         token.show(legacy.name) { parameters in
-          let value: Value = parameters[keyPath: path]
+          let value = parameters[keyPath: path]
           return parameters.legacyNames.contains(name) && value != Self()[keyPath: path] ? .some(value.shown) : .none
         }
       }

@@ -19,14 +19,15 @@ extension ClusterNode {
   }
 
   package func admit(_ request: JSONObject, rootKey: SecretBytes, format: Int) throws(EngineError) -> JSONObject {
-    let (nodeNonce, nonce) = (try Self.bytes("node_nonce", request), try Self.bytes("nonce", request))
+    let nodeNonce = try Self.bytes("node_nonce", request)
+    let nonce = try Self.bytes("nonce", request)
     guard let offered = ClusterConfiguration(encoded: try Self.bytes("member", request)), offered.members.count == 1,
       var member = offered.members.first
     else { throw .invalid("the node that joins is not described correctly") }
     let proof = JoinProof(rootKey: rootKey, member: member, nodeNonce: nodeNonce, leaderNonce: nonce)
     guard isCurrent(nonce, for: nodeNonce, rootKey), JoinProof.isEqual(try Self.bytes("proof", request), proof.ofNode)
     else { throw EngineError(status: 403, messages: ["the node that joins does not know the root key"]) }
-    let version: Int = request["protocol"]?.int64Value.map { Int(clamping: $0) } ?? ProtocolVersion.lastUnannounced
+    let version = request["protocol"]?.int64Value.map { Int(clamping: $0) } ?? ProtocolVersion.lastUnannounced
     guard version >= format else {
       throw .invalid("the data of this cluster needs version \(format) of its protocol: upgrade the node that joins")
     }

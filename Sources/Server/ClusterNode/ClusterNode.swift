@@ -75,7 +75,7 @@ package final class ClusterNode: ClusterControl {
   /// Hands the leadership over, and goes on as a standby for this time. Returns at once if there is no other voter.
   package func drain(for time: TimeSpan) {
     guard time > .zero, let status = store.clusterStatus, status.configuration.voters.count > 1 else { return }
-    let end: Deadline = Deadline(after: time)
+    let end = Deadline(after: time)
     try? stepDown(within: time)
     if !end.hasPassed { _ = wait(end.remaining) }
   }
@@ -132,7 +132,7 @@ package final class ClusterNode: ClusterControl {
     if isStopped.withLock({ $0 }) { return false }
     giveWayIfUnhealthy()
     if !isRemoved, let status = store.clusterStatus, let links = connected {
-      let pause: TimeSpan = status.isLeading ? Heartbeats.interval : report(withIntroducedMembers(status), links)
+      let pause = status.isLeading ? Heartbeats.interval : report(withIntroducedMembers(status), links)
       searchLeader(status, links)
       // A new leader hears from this node at once, and this node soon notices that the leader's process has ended.
       _ = store.waitForClusterChange(from: status, atMost: pause)

@@ -34,7 +34,7 @@ package struct ClusterNodeSettings: Sendable {
   }
 
   var network: PeerNetwork.Settings {
-    var network: PeerNetwork.Settings = PeerNetwork.Settings()
+    var network = PeerNetwork.Settings()
     network.usesFrames = protocolVersion >= ProtocolVersion.frames
     // A new connection must be there before the followers give up on their leader.
     network.timeout = max(network.timeout, .milliseconds(Int64(clamping: replica.patience / 2)))

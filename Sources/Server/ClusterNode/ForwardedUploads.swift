@@ -72,7 +72,9 @@ extension ClusterNode {
     do {
       try file.read { bytes in
         var piece = PeerNetwork.request("POST", ForwardedUploads.path, to: leader, links.identity)
-        (piece.headers, piece.body, piece.isObsolete) = (fields(), Array(bytes), outbound.isObsolete)
+        piece.headers = fields()
+        piece.body = Array(bytes)
+        piece.isObsolete = outbound.isObsolete
         let response = try? http.send(piece)
         guard response?.status == 204 else { throw Refused(response: response) }
         offset += bytes.count

@@ -54,7 +54,9 @@ extension ClusterNode {
     store.setMajorityFull(cluster.isLeading && status.isMajorityFull(at: clock.now()))
     // If nothing is committed, the replica knows better whether another node could lead.
     guard let problem, cluster.isLeading, cluster.condition == ReplicaCondition() else { return }
-    let (view, now, uptime) = (status, clock.now(), Int64(clamping: WallClock.monotonicNanoseconds()))
+    let view = status
+    let now = clock.now()
+    let uptime = Int64(clamping: WallClock.monotonicNanoseconds())
     let names = handoverRule.withLock { $0.successors(in: view, now: now, uptime: uptime) }
     guard !names.isEmpty else { return }
     log.warn("handing the leadership over to a healthy node", [("cause", problem.cause)])

@@ -51,7 +51,8 @@ extension ClusterNode {
     report["agreed_protocol"] = .int(agreedVersion)
     if let status = store.clusterStatus, status.isLeading {
       // Standbys do not hear each other, and need all clocks to judge their own.
-      let (peers, now) = (heartbeats.peers.withLock { $0 }, WallClock.monotonicNanoseconds())
+      let peers = heartbeats.peers.withLock { $0 }
+      let now = WallClock.monotonicNanoseconds()
       let clocks = status.configuration.members.compactMap { member in
         peers.clock(of: member.id, uptime: now).map { (String(member.id), JSONValue.int($0.nanoseconds)) }
       }
@@ -119,14 +120,14 @@ extension ClusterNode {
 
   /// Whether another node leads that has answered no recent report.
   var lacksLeaderContact: Bool {
-    guard let status: ClusterStatus = store.clusterStatus, let leader: NodeID = status.leader, leader != status.id
+    guard let status = store.clusterStatus, let leader = status.leader, leader != status.id
     else { return false }
     return !contact(with: leader).isHealthy
   }
 
   private func contact(with leader: NodeID) -> ClusterView.Contact {
     guard let known = heartbeats.contact.withLock({ $0 }), known.leader == leader else { return ClusterView.Contact() }
-    var contact: ClusterView.Contact = known.contact
+    var contact = known.contact
     contact.age = WallClock.elapsed(since: known.received)
     contact.isHealthy = contact.age < Heartbeats.timeout
     return contact
@@ -170,7 +171,8 @@ extension ClusterNode {
       return view
     }
     let reports = heartbeats.reports.withLock { $0 }
-    let (peers, uptime) = (heartbeats.peers.withLock { $0 }, WallClock.monotonicNanoseconds())
+    let peers = heartbeats.peers.withLock { $0 }
+    let uptime = WallClock.monotonicNanoseconds()
     view.members = status.configuration.members.map { known in
       var member = ClusterView.Member(name: known.name, address: known.address)
       member.isLeader = known.id == status.leader

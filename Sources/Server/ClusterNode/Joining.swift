@@ -149,7 +149,7 @@ extension ClusterNode {
   }
 
   private func waitForData() throws(EngineError) {
-    let end: Deadline = Deadline(after: Self.dataTimeout)
+    let end = Deadline(after: Self.dataTimeout)
     while (try? store.clusterMembers) == nil {
       guard !end.hasPassed else {
         throw Self.refused("the node has joined, but still waits for the data of its cluster: unseal it again later")

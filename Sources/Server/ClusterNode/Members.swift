@@ -89,7 +89,7 @@ extension ClusterNode {
   /// Only one change of the members can be under way, so this tries again. A change that was made already has no
   /// effect.
   func change(_ body: () throws(StoreError) -> Void) throws(EngineError) {
-    let end: Deadline = Deadline(after: Self.changeTimeout)
+    let end = Deadline(after: Self.changeTimeout)
     while true {
       do throws(StoreError) { return try body() } catch {
         guard !end.hasPassed, store.clusterStatus?.isLeading == true else {
@@ -101,7 +101,7 @@ extension ClusterNode {
   }
 
   func waitForStatus(atMost limit: TimeSpan = changeTimeout, _ condition: (ClusterStatus) -> Bool) -> Bool {
-    let end: Deadline = Deadline(after: limit)
+    let end = Deadline(after: limit)
     return Blocking.run {
       while let status = store.clusterStatus {
         if condition(status) { return true }

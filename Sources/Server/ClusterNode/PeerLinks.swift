@@ -64,13 +64,13 @@ extension ClusterNode {
   }
 
   private var events: PeerNetwork.Events {
-    var events: PeerNetwork.Events = PeerNetwork.Events(
+    var events = PeerNetwork.Events(
       members: { [weak self] in self?.peers ?? [] }, receive: { [weak self] in self?.store.receive($0) })
     events.answer = { [weak self] in self?.answerRateLimitCall($0) ?? [] }
     events.lost = { [weak self] in self?.store.lost($0) }
     events.reached = { [weak self] member, failure in
       // Otherwise, `report` judges the member. Two opinions could alternate in the log.
-      guard let self, let leader: NodeID = store.clusterStatus?.leader, leader != member.id else { return }
+      guard let self, let leader = store.clusterStatus?.leader, leader != member.id else { return }
       reached(member, failure: failure)
     }
     return events

@@ -26,9 +26,9 @@ extension ClusterNode {
 
   package func nodes(olderThan version: Int) -> [String] {
     // A new leader has no reports yet, and neither has a node that has just joined.
-    let end: Deadline = Deadline(after: Heartbeats.settlingTime)
+    let end = Deadline(after: Heartbeats.settlingTime)
     while true {
-      let older: [ClusterView.Member] = status.members.filter {
+      let older = status.members.filter {
         ($0.report?.protocolVersion ?? agreedVersion) < version
       }
       if older.allSatisfy({ $0.report != nil }) || end.hasPassed || wait(.milliseconds(50)) { return older.map(\.name) }

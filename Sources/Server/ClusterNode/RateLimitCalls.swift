@@ -12,14 +12,14 @@ extension ClusterNode {
   private static let rateLimitCall: UInt8 = 1
 
   package func admitOnLeader(quota: String, client: String) -> RateLimit.Decision? {
-    guard let leader: NodeID = store.clusterStatus?.leader else { return nil }
+    guard let leader = store.clusterStatus?.leader else { return nil }
     var body: [UInt8] = [Self.rateLimitCall]
     body.appendField(UInt32(clamping: quota.utf8.count))
     body += quota.utf8
     body += client.utf8
     return connected?.network.call(leader, body)?.withUnsafeBytes { reply in
-      guard let limit: UInt64 = reply.field(UInt64.self, at: 0),
-        let remaining: UInt64 = reply.field(UInt64.self, at: 8), let wait: UInt64 = reply.field(UInt64.self, at: 16)
+      guard let limit = reply.field(UInt64.self, at: 0),
+        let remaining = reply.field(UInt64.self, at: 8), let wait = reply.field(UInt64.self, at: 16)
       else { return nil }
       return RateLimit.Decision(isAllowed: true, limit: limit, remaining: remaining, wait: wait)
     }
@@ -27,8 +27,8 @@ extension ClusterNode {
 
   func answerRateLimitCall(_ body: [UInt8]) -> [UInt8] {
     let decision: RateLimit.Decision? = body.withUnsafeBytes { body in
-      guard body.first == Self.rateLimitCall, let length: UInt32 = body.field(UInt32.self, at: 1),
-        let name: UnsafeRawBufferPointer = body.bytes(at: 5, count: Int(length)), isLeading
+      guard body.first == Self.rateLimitCall, let length = body.field(UInt32.self, at: 1),
+        let name = body.bytes(at: 5, count: Int(length)), isLeading
       else { return nil }
       return node?.state?.quotas.count(
         quota: String(decoding: name, as: UTF8.self),

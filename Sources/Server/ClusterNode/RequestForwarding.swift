@@ -17,7 +17,7 @@ extension ClusterNode: RequestForwarder {
   private static let crowd: Int = 32
 
   package func forward(_ request: HTTPRequest) -> HTTPResponse? {
-    let end: Deadline = Deadline(after: Self.patience)
+    let end = Deadline(after: Self.patience)
     while let status = store.clusterStatus, let links = connected {
       if node?.state != nil { return nil }
       if let leader = status.configuration[status.leader ?? 0], leader.id != links.identity.id {
@@ -40,7 +40,7 @@ extension ClusterNode: RequestForwarder {
 
   package func awaitLeaderContact() {
     guard lacksLeaderContact else { return }
-    let end: Deadline = Deadline(after: Heartbeats.answerTimeout)
+    let end = Deadline(after: Heartbeats.answerTimeout)
     _ = Blocking.callOut { while lacksLeaderContact, !end.hasPassed, !wait(.milliseconds(2)) {} }
   }
 
@@ -56,7 +56,7 @@ extension ClusterNode: RequestForwarder {
     var outbound = PeerNetwork.request(request.method, request.path + query, to: leader, links.identity)
     ForwardedRequest.write(request, to: &outbound)
     outbound.isIdempotent = outbound.isRead
-    let others: Int = forwardedRequests.withLock { count in
+    let others = forwardedRequests.withLock { count in
       defer { count += 1 }
       return count
     }
@@ -72,7 +72,7 @@ extension ClusterNode: RequestForwarder {
       return response[header: ForwardedRequest.refusal] == nil
         ? .answer(ForwardedRequest.response(response)) : .repeatable
     } catch {
-      let isLeaderGone: Bool = error.kind == .unreachable || error.kind == .tls
+      let isLeaderGone = error.kind == .unreachable || error.kind == .tls
       return !error.mayHaveArrived || (outbound.isIdempotent && isLeaderGone) ? .repeatable : .unknown
     }
   }
@@ -81,7 +81,8 @@ extension ClusterNode: RequestForwarder {
   private func hasBeenReplaced(_ leader: NodeID) -> @Sendable () -> Bool {
     let lastSeen = Locked(WallClock.monotonicNanoseconds())
     return { [store] in
-      let (now, isLeading) = (WallClock.monotonicNanoseconds(), store.clusterStatus?.leader == leader)
+      let now = WallClock.monotonicNanoseconds()
+      let isLeading = store.clusterStatus?.leader == leader
       return lastSeen.withLock { lastSeen in
         if isLeading { lastSeen = now }
         return now - lastSeen > UInt64(Self.formerLeaderTimeout.nanoseconds)

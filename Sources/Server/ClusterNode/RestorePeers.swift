@@ -38,9 +38,9 @@ package struct RestorePeers: Sendable {
       if first != hostname { firstPod = first }
       required = pods.dropFirst().map { url in
         var target = JoinTarget(address: url)
-        (target.isGuess, target.certificate, target.key) = (
-          true, configured.first?.certificate ?? "", configured.first?.key
-        )
+        target.isGuess = true
+        target.certificate = configured.first?.certificate ?? ""
+        target.key = configured.first?.key
         return target
       }
       patience = required.isEmpty ? .zero : .seconds(60)
@@ -56,8 +56,10 @@ package struct RestorePeers: Sendable {
   package func decide(http: any HTTPClient, pause: (TimeSpan) -> Void) -> Decision {
     if let firstPod { return .join("only the pod \(firstPod) restores") }
     let step = TimeSpan.milliseconds(250)
-    let end: Deadline = Deadline(after: patience)
-    var (rounds, silent, others) = (patience.nanoseconds / step.nanoseconds, required, possible)
+    let end = Deadline(after: patience)
+    var rounds = patience.nanoseconds / step.nanoseconds
+    var silent = required
+    var others = possible
     while true {
       for target in silent + others {
         guard let hasData = Self.hasData(target, http) else { continue }

@@ -13,7 +13,7 @@ final class AddressCache: Sendable {
   init(lookUp: @escaping Lookup) { self.lookUp = lookUp }
 
   func addresses(of name: String) throws(SocketError) -> [SystemAddress] {
-    if let addresses: [SystemAddress] = known.withLock({ $0[name] }) { return addresses }
+    if let addresses = known.withLock({ $0[name] }) { return addresses }
     return try resolve(name)
   }
 
@@ -21,7 +21,7 @@ final class AddressCache: Sendable {
   func refresh(_ name: String) {
     guard known.withLock({ $0[name] != nil }), refreshing.withLock({ $0.insert(name).inserted }) else { return }
     let finish: @Sendable () -> Void = { [self] in refreshing.withLock { _ = $0.remove(name) } }
-    let thread: BackgroundThread? = BackgroundThread { [self] in
+    let thread = BackgroundThread { [self] in
       _ = try? resolve(name)
       finish()
     }
@@ -30,7 +30,7 @@ final class AddressCache: Sendable {
 
   private func resolve(_ name: String) throws(SocketError) -> [SystemAddress] {
     do throws(SocketError) {
-      let addresses: [SystemAddress] = try lookUp(name)
+      let addresses = try lookUp(name)
       known.withLock { $0[name] = addresses }
       return addresses
     } catch {

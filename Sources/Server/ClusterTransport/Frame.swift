@@ -41,13 +41,13 @@ enum Frame: Equatable {
 
   /// Nil if the bytes are malformed, or if a later version wrote a kind that this one does not know.
   init?(_ bytes: UnsafeRawBufferPointer) {
-    guard let number: UInt64 = bytes.field(UInt64.self, at: 8) else { return nil }
+    guard let number = bytes.field(UInt64.self, at: 8) else { return nil }
     switch bytes.field(UInt8.self, at: 6).flatMap(Kind.init) {
     case .keepAlive: self = .keepAlive
     case .call: self = .call(number: number, body: Array(bytes.dropFirst(Self.headerSize)))
     case .reply: self = .reply(number: number, body: Array(bytes.dropFirst(Self.headerSize)))
     case nil:
-      guard let envelope: Envelope = Envelope(bytes) else { return nil }
+      guard let envelope = Envelope(bytes) else { return nil }
       self = .message(envelope)
     }
   }

@@ -16,10 +16,10 @@ struct FrameReader {
     var frames: [Frame] = []
     let used: Int? = buffer.withUnsafeBytes { bytes in
       var at: Int = 0
-      while let size: Int = Envelope.size(UnsafeRawBufferPointer(rebasing: bytes[at...])) {
+      while let size = Envelope.size(UnsafeRawBufferPointer(rebasing: bytes[at...])) {
         guard size >= Frame.headerSize, size <= Envelope.largestSize else { return nil }
-        guard let whole: UnsafeRawBufferPointer = bytes.bytes(at: at, count: size) else { break }
-        if let frame: Frame = Frame(whole) { frames.append(frame) }
+        guard let whole = bytes.bytes(at: at, count: size) else { break }
+        if let frame = Frame(whole) { frames.append(frame) }
         at += size
       }
       return at

@@ -19,7 +19,10 @@ final class Peer: Sendable {
     var connection: PeerConnection? { newest?.isSilent == false ? newest : nil }
 
     mutating func takeWaiting() -> [[UInt8]] {
-      defer { (waiting, waitingBytes) = ([], 0) }
+      defer {
+        waiting = []
+        waitingBytes = 0
+      }
       return waiting
     }
 
@@ -57,13 +60,13 @@ final class Peer: Sendable {
   func enqueue(_ message: [UInt8], to member: Member) {
     if let connection { return connection.enqueue(message) }
     state.update { state in
-      if let connection: PeerConnection = state.connection { return connection.enqueue(message) }
+      if let connection = state.connection { return connection.enqueue(message) }
       guard !state.isStopped, state.waitingBytes + message.count <= PeerConnection.queueLimit else { return }
       state.member = member
       state.waiting.append(message)
       state.waitingBytes += message.count
       state.expiry = Deadline(after: .seconds(1))
-      guard !state.hasThread, let thread: BackgroundThread = BackgroundThread({ [self] in run() }) else { return }
+      guard !state.hasThread, let thread = BackgroundThread({ [self] in run() }) else { return }
       state.hasThread = true
       thread.detach()
     }
@@ -79,7 +82,7 @@ final class Peer: Sendable {
   /// A node only dials while it has no working connection, so a new one replaces the old one. But if both nodes dial at
   /// once, they must keep the same one: that of the lower id.
   func adopt(_ socket: UpgradedConnection, with member: Member, opener: NodeID) {
-    let new: PeerConnection = PeerConnection(socket, with: member, opener: opener, timeout: settings.timeout)
+    let new = PeerConnection(socket, with: member, opener: opener, timeout: settings.timeout)
     let unused: PeerConnection? = state.withLock { state in
       if state.isStopped { return new }
       let old: PeerConnection? = state.newest
@@ -91,7 +94,7 @@ final class Peer: Sendable {
     }
     unused?.close()
     if unused === new { return }
-    let thread: BackgroundThread? = BackgroundThread { [self] in
+    let thread = BackgroundThread { [self] in
       new.flush()
       new.read(for: events)
       remove(new)
@@ -108,7 +111,7 @@ final class Peer: Sendable {
 
   private func run() {
     var fallback: Fallback?
-    while let member: Member = awaitMessages() {
+    while let member = awaitMessages() {
       do throws(PeerDialer.Failure) { try deliver(to: member, &fallback) } catch {
         fallback = nil
         if connection != nil { continue }
@@ -135,10 +138,10 @@ final class Peer: Sendable {
       connection?.flush()
       fallback = nil
     } else if let fallback, fallback.member == member, !fallback.end.hasPassed {
-      let messages: [[UInt8]] = state.withLock { $0.takeWaiting() }
+      let messages = state.withLock { $0.takeWaiting() }
       try dialer.post(messages.reduce(into: []) { $0 += $1 }, with: fallback.request)
       events.reached(member, nil)
-    } else if settings.usesFrames, let socket: UpgradedConnection = try dialer.dial(member) {
+    } else if settings.usesFrames, let socket = try dialer.dial(member) {
       adopt(socket, with: member, opener: own)
       // In case the connection ends at once.
       WallClock.sleep(Self.retryDelay)
@@ -150,8 +153,9 @@ final class Peer: Sendable {
   /// The newest one stays, so that a candidate's request arrives as soon as a partition ends.
   private func dropOldMessages() {
     state.withLock { state in
-      guard let last: [UInt8] = state.takeWaiting().last, !state.expiry.hasPassed else { return }
-      (state.waiting, state.waitingBytes) = ([last], last.count)
+      guard let last = state.takeWaiting().last, !state.expiry.hasPassed else { return }
+      state.waiting = [last]
+      state.waitingBytes = last.count
     }
   }
 }

@@ -57,7 +57,7 @@ final class PeerConnection: Sendable {
 
   /// Nil if no reply comes in time.
   func call(_ body: [UInt8]) -> [UInt8]? {
-    let call: Call = Call(until: Deadline(after: timeout))
+    let call = Call(until: Deadline(after: timeout))
     let number: UInt64? = calls.withLock { calls in
       if calls.hasEnded { return nil }
       calls.count += 1
@@ -74,7 +74,7 @@ final class PeerConnection: Sendable {
   }
 
   private func finishCall(_ number: UInt64, reply: [UInt8]?) {
-    guard let call: Call = calls.withLock({ $0.waiting.removeValue(forKey: number) }) else { return }
+    guard let call = calls.withLock({ $0.waiting.removeValue(forKey: number) }) else { return }
     call.reply.withLock { $0 = reply }
     call.done.open()
   }
@@ -87,15 +87,15 @@ final class PeerConnection: Sendable {
 
   /// Returns when the connection has broken or stays silent, or when the other node is no longer a member.
   func read(for events: PeerNetwork.Events) {
-    var reader: FrameReader = FrameReader()
-    var lastInput: UInt64 = opened
-    var upkeep: Deadline = Deadline(after: .zero)
+    var reader = FrameReader()
+    var lastInput = opened
+    var upkeep = Deadline(after: .zero)
     while true {
       // Measured before the read, which finds what has arrived while this process stood still.
-      let silence: Int64 = WallClock.elapsed(since: lastInput).nanoseconds
-      let patience: TimeSpan = isSilent ? timeout : TimeSpan(nanoseconds: timeout.nanoseconds - silence)
-      guard let count: Int = socket.receive(waitingAtMost: min(patience, keepAlive()), { reader.add($0) }),
-        count > 0 || silence / Self.timeoutsUntilClose < timeout.nanoseconds, let frames: [Frame] = reader.takeFrames(),
+      let silence = WallClock.elapsed(since: lastInput).nanoseconds
+      let patience = isSilent ? timeout : TimeSpan(nanoseconds: timeout.nanoseconds - silence)
+      guard let count = socket.receive(waitingAtMost: min(patience, keepAlive()), { reader.add($0) }),
+        count > 0 || silence / Self.timeoutsUntilClose < timeout.nanoseconds, let frames = reader.takeFrames(),
         events.members().contains(where: { $0.id == member.id && $0.certificate == member.certificate })
       else { return }
       silent.withLock { $0 = count == 0 && silence >= timeout.nanoseconds }
@@ -111,7 +111,7 @@ final class PeerConnection: Sendable {
 
   /// - Returns: when to call it again.
   private func keepAlive() -> TimeSpan {
-    let left: Int64 = Self.keepAliveInterval.nanoseconds - socket.idleTime.nanoseconds
+    let left = Self.keepAliveInterval.nanoseconds - socket.idleTime.nanoseconds
     if left > 0 { return TimeSpan(nanoseconds: left) }
     enqueue(Frame.keepAlive.encoded)
     flush()
@@ -126,7 +126,7 @@ final class PeerConnection: Sendable {
       case .message, .keepAlive: break
       }
     }
-    let messages: [Envelope] = frames.messages(of: member.id)
+    let messages = frames.messages(of: member.id)
     if !messages.isEmpty { events.receive(messages) }
     flush()
   }

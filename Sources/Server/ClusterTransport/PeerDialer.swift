@@ -20,15 +20,15 @@ final class PeerDialer: Sendable {
   private let tls: TLSClientContext
   private let timeout: TimeSpan
   private let cache: AddressCache = AddressCache { (name: String) throws(SocketError) in
-    guard let target: HostAndPort = HostAndPort(name) else { throw SocketError(.usage, "the URL is not valid") }
+    guard let target = HostAndPort(name) else { throw SocketError(.usage, "the URL is not valid") }
     do throws(SocketError) { return try NameLookup.addresses(of: target.host, port: target.port ?? "443") } catch {
-      let reason: String = error.kind == .unreachable ? "no such host" : "i/o timeout"
+      let reason = error.kind == .unreachable ? "no such host" : "i/o timeout"
       throw SocketError(error.kind, "dial tcp: lookup \(target.host): \(reason)")
     }
   }
 
   init(_ identity: NodeIdentity, http: any HTTPClient, timeout: TimeSpan) throws(SocketError) {
-    var settings: TLSClientSettings = TLSClientSettings()
+    var settings = TLSClientSettings()
     settings.certificateAndKey = identity.certificateAndKey
     settings.serverName = NodeIdentity.serverName
     // `dial` compares the whole certificate. Any authority keeps OpenSSL from loading those of the system.
@@ -42,15 +42,15 @@ final class PeerDialer: Sendable {
 
   /// Nil if the member speaks a version of the protocol without frames.
   func dial(_ member: Member) throws(Failure) -> UpgradedConnection? {
-    var isReached: Bool = false
+    var isReached = false
     defer { if !isReached { cache.refresh(member.address) } }
-    let stream: SocketStream = try connect(to: member)
+    let stream = try connect(to: member)
     let status: Int
     do throws(SocketError) { status = try requestUpgrade(on: stream, of: member) } catch {
       throw Failure(cause: error.description)
     }
     isReached = true
-    if let refusal: String = PeerNetwork.refusal(status) { throw Failure(cause: refusal) }
+    if let refusal = PeerNetwork.refusal(status) { throw Failure(cause: refusal) }
     return status == 101 ? UpgradedConnection(taking: stream) : nil
   }
 
@@ -63,13 +63,13 @@ final class PeerDialer: Sendable {
     var errors: [SocketError] = []
     for address in addresses {
       // TCP would repeat a lost attempt only after a second.
-      let end: Deadline = Deadline(after: TimeSpan(nanoseconds: timeout.nanoseconds / 4))
+      let end = Deadline(after: TimeSpan(nanoseconds: timeout.nanoseconds / 4))
       do throws(SocketError) { return try SocketStream(.stream, to: address, until: end) } catch {
         errors.append(error)
       }
     }
     // The member may be alive behind an address that is only silent.
-    guard let last: SocketError = errors.last, errors.allSatisfy({ $0.kind == .unreachable }) else {
+    guard let last = errors.last, errors.allSatisfy({ $0.kind == .unreachable }) else {
       throw Failure(cause: "dial tcp \(member.address): i/o timeout")
     }
     throw Failure(cause: "dial tcp \(member.address): connect: \(last.description.lowercased())", isGone: true)
@@ -77,30 +77,30 @@ final class PeerDialer: Sendable {
 
   /// - Returns: the status of the response.
   private func requestUpgrade(on stream: SocketStream, of member: Member) throws(SocketError) -> Int {
-    let end: Deadline = Deadline(after: timeout)
+    let end = Deadline(after: timeout)
     stream.sendWithoutDelay()
     try stream.startTLS(tls, until: end)
     guard !member.certificate.isEmpty, Base64.encode(stream.serverCertificate) == member.certificate else {
       throw SocketError(.tls, "tls: failed to verify certificate: the server has another key than the pinned one")
     }
-    let request: String =
+    let request =
       "GET \(PeerServer.framesPath) HTTP/1.1\r\nHost: \(NodeIdentity.serverName)\r\n"
       + "Connection: Upgrade\r\nUpgrade: \(PeerServer.framesProtocol)\r\n\r\n"
     try stream.write(Array(request.utf8), until: end)
-    let malformed: SocketError = SocketError(.closed, "malformed HTTP response")
+    let malformed = SocketError(.closed, "malformed HTTP response")
     var head: [UInt8] = []
     while !head.suffix(4).elementsEqual("\r\n\r\n".utf8) {
       guard head.count < Self.longestHead else { throw malformed }
       // Frames can follow at once, and must stay in the stream.
       head += try stream.read(atMost: 1, until: end)
     }
-    let code: Substring? = String(decoding: head.prefix(12), as: UTF8.self).cut(at: " ").after
-    guard let status: Int = code.flatMap({ Int($0) }) else { throw malformed }
+    let code = String(decoding: head.prefix(12), as: UTF8.self).cut(at: " ").after
+    guard let status = code.flatMap({ Int($0) }) else { throw malformed }
     return status
   }
 
   func post(_ messages: [UInt8], with request: OutboundRequest) throws(Failure) {
-    var request: OutboundRequest = request
+    var request = request
     request.body = messages
     request.limits.connect = TimeSpan(nanoseconds: timeout.nanoseconds / 2)
     request.limits.total = messages.count < 64 << 10 ? timeout : max(timeout, .seconds(10))

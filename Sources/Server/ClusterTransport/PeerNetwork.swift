@@ -52,7 +52,7 @@ package final class PeerNetwork: ClusterNetwork {
 
   func peer(_ id: NodeID) -> Peer? {
     peers.withLock { peers in
-      if let peer: Peer = peers?[id] { return peer }
+      if let peer = peers?[id] { return peer }
       peers?[id] = Peer(of: identity.id, dialer, settings, events)
       return peers?[id]
     }

@@ -36,7 +36,7 @@ package struct PeerServer: HTTPUpgradeHandler {
   }
 
   package func handle(_ request: HTTPRequest) -> HTTPResponse {
-    guard let member: Member = sender(of: request) else {
+    guard let member = sender(of: request) else {
       return HTTPResponse(status: calls.knowsAllMembers() ? 410 : 403)
     }
     switch (request.method, request.path) {
@@ -52,19 +52,19 @@ package struct PeerServer: HTTPUpgradeHandler {
   package var upgradeProtocol: String { Self.framesProtocol }
 
   package func take(_ connection: UpgradedConnection, of request: HTTPRequest) {
-    guard let member: Member = sender(of: request) else { return }
+    guard let member = sender(of: request) else { return }
     network.peer(member.id)?.adopt(connection, with: member, opener: member.id)
   }
 
   private func sender(of request: HTTPRequest) -> Member? {
-    guard let shown: String = request.clientCertificates.first.map({ Base64.encode($0) }) else { return nil }
+    guard let shown = request.clientCertificates.first.map({ Base64.encode($0) }) else { return nil }
     return network.events.members().first { $0.certificate == shown }
   }
 
   private func receive(_ body: [UInt8], from member: Member) -> HTTPResponse {
-    var reader: FrameReader = FrameReader()
+    var reader = FrameReader()
     body.withUnsafeBytes { reader.add($0) }
-    guard let frames: [Frame] = reader.takeFrames(), reader.isBetweenFrames else { return HTTPResponse(status: 400) }
+    guard let frames = reader.takeFrames(), reader.isBetweenFrames else { return HTTPResponse(status: 400) }
     network.events.receive(frames.messages(of: member.id))
     return HTTPResponse(status: 204)
   }

@@ -22,7 +22,7 @@ struct CrossOrigin {
     let method = request.headers["access-control-request-method"]
     isPreflight = method != nil
     // Other preflights get the same list as from Vault.
-    let methods: String = Self.methods + (method == "SCAN" ? ",SCAN" : "")
+    let methods = Self.methods + (method == "SCAN" ? ",SCAN" : "")
     asksForUnknownMethod =
       request.method == "OPTIONS" && method.map { !methods.split(separator: ",").contains($0[...]) } ?? false
     var headers = [(name: "Access-Control-Allow-Origin", value: origin), ("Vary", "Origin")]

@@ -136,7 +136,7 @@ package struct HTTPGateway: HTTPHandler {
 
   private func webInterface(_ request: HTTPRequest) -> WireResponse {
     guard request.method == "GET" || request.method == "HEAD" else { return .errors(405, []) }
-    if let page: String = WebInterface.authorizationPage(path: request.path, query: request.query) {
+    if let page = WebInterface.authorizationPage(path: request.path, query: request.query) {
       return Self.redirect(to: page)
     }
     let file = WebInterface.embedded.response(
@@ -188,8 +188,8 @@ package struct HTTPGateway: HTTPHandler {
         guard let isList = Coercion.parseBool(list) else { throw EngineError(status: 400, messages: []) }
         if isList { operation = .list }
       }
-      if let scan: String = query.take("scan") {
-        guard let isScan: Bool = Coercion.parseBool(scan), !isScan || operation != .list else {
+      if let scan = query.take("scan") {
+        guard let isScan = Coercion.parseBool(scan), !isScan || operation != .list else {
           throw EngineError(status: 400, messages: [])
         }
         if isScan { operation = .scan }
@@ -353,7 +353,7 @@ package struct HTTPGateway: HTTPHandler {
     headers += behaviour.nodeHeaders
     if let namespace = request?.headers["x-vault-namespace"], !namespace.isEmpty {
       // Vault's free edition adds a slash.
-      let isIgnored: Bool = node.ignoresNamespaceHeader == true
+      let isIgnored = node.ignoresNamespaceHeader == true
       headers.append(("X-Vault-Namespace", isIgnored && !namespace.hasSuffix("/") ? namespace + "/" : namespace))
       if isIgnored, request?.namespace != .root { headers.append(ignoredNamespace()) }
     }

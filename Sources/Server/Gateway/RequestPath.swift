@@ -4,7 +4,7 @@ internal import Primitives
 enum RequestPath {
   /// The path without empty, `.` and `..` segments. Nil if it has none, which is the usual case.
   static func cleaned(_ path: String) -> String? {
-    var path: String = path
+    var path = path
     guard path.withUTF8(needsCleaning) else { return nil }
     var segments: [Substring] = []
     for segment in path.split(separator: "/") {

@@ -50,7 +50,7 @@ package struct StandbyGateway: HTTPHandler {
     {
       return redirect(request)
     }
-    let admitted: HTTPResponse?? = node.admitting(path, header: request.namespace, bodyBytes: request.body.count) {
+    let admitted = node.admitting(path, header: request.namespace, bodyBytes: request.body.count) {
       gateway.handleOnStandby(request) ?? forwarder.forward(request)
     }
     guard let admitted else {
@@ -58,7 +58,7 @@ package struct StandbyGateway: HTTPHandler {
       refusal.headers.append(("Retry-After", "1"))
       return refusal
     }
-    guard let response: HTTPResponse = admitted else { return gateway.handle(request) }
+    guard let response = admitted else { return gateway.handle(request) }
     // After this response, `sys/health` and `sys/leader` must not say that the leader is out of reach.
     if response.status < 500 { forwarder.awaitLeaderContact() }
     return response

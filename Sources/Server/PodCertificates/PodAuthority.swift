@@ -31,16 +31,16 @@ package struct PodAuthority: Sendable {
 
   /// Creates the Secrets that are missing.
   func issuer(now: Timestamp, random: RandomSource) throws -> Issuer {
-    let name: ObjectName = ObjectName(namespace: secret.namespace, name: secret.name + "-key")
-    let seed: [UInt8] = try value("seed", in: name) {
-      let source: SecretBytes = try sealKey?() ?? SecretBytes(count: 32, fill: random.fill)
+    let name = ObjectName(namespace: secret.namespace, name: secret.name + "-key")
+    let seed = try value("seed", in: name) {
+      let source = try sealKey?() ?? SecretBytes(count: 32, fill: random.fill)
       // People save the key with and without a line break.
-      let text: SecretBytes = source.withBytes { SecretBytes(copying: $0.trimming { $0.isASCIIWhitespace }) }
+      let text = source.withBytes { SecretBytes(copying: $0.trimming { $0.isASCIIWhitespace }) }
       return HMACKey(text).authenticate("coffer/certificate-authority")
     }
-    let key: AsymmetricKey = try AsymmetricKey(pkcs8: SecretBytes(copying: (Hex.decode(Self.keyHeader) ?? []) + seed))
-    let pem: [UInt8] = try value("ca.crt", in: secret) {
-      var content: CertificateContent = try CertificateContent(
+    let key = try AsymmetricKey(pkcs8: SecretBytes(copying: (Hex.decode(Self.keyHeader) ?? []) + seed))
+    let pem = try value("ca.crt", in: secret) {
+      var content = try CertificateContent(
         commonName: "Coffer in-cluster CA", publicKey: key.subjectPublicKeyInfo(), server: nil, days: Self.days,
         now: now, random: random)
       // A clock that is wrong today must not spoil it for years.
@@ -56,9 +56,9 @@ package struct PodAuthority: Sendable {
 
   /// Of several pods that create the Secret, one wins, and all use its value.
   private func value(_ key: String, in name: ObjectName, make: () throws -> [UInt8]) throws -> [UInt8] {
-    var found: KubernetesObject? = try api.get(.secret, name)
+    var found = try api.get(.secret, name)
     if found == nil {
-      var new: KubernetesObject = KubernetesObject(.secret, name)
+      var new = KubernetesObject(.secret, name)
       new["data"] = .object(JSONObject([(key, .string(Base64.encode(try make())))]))
       try api.createUnlessPresent(.secret, new)
       found = try api.get(.secret, name)

@@ -38,29 +38,29 @@ package final class PodCertificate: Sendable {
   package func prepare(log: Logger) throws {
     maintain(log: log)
     if isTrusted { return }
-    let standIn: ServerCertificate = try ServerCertificate(
+    let standIn = try ServerCertificate(
       names: names, title: "Coffer starting", now: clock.now(), random: random)
     try write(standIn.certificatePEM, key: standIn.keyPEM, authority: standIn.authorityPEM)
   }
 
   package func maintain(log: Logger) {
-    var failure: String = ""
+    var failure = ""
     do { try renewIfDue() } catch { failure = "\(error)" }
-    let last: String = state.withLock { [failure] in exchange(&$0.failure, with: failure) }
+    let last = state.withLock { [failure] in exchange(&$0.failure, with: failure) }
     if !failure.isEmpty, failure != last { log.warn("cannot issue this pod's certificate yet", [("error", failure)]) }
   }
 
   private func renewIfDue() throws {
-    let now: Timestamp = clock.now()
-    let issuer: PodAuthority.Issuer = try authority.issuer(now: now, random: random)
+    let now = clock.now()
+    let issuer = try authority.issuer(now: now, random: random)
     if let last = state.withLock({ $0.issued }), last.authority == issuer.certificate.der, last.time <= now,
       now < last.time + Self.renewal
     {
       return
     }
     guard let alternatives = AlternativeNames(servers: names) else { throw CryptographyError.library }
-    let key: AsymmetricKey = try AsymmetricKey.generate(.ecdsa(.p256))
-    var content: CertificateContent = try CertificateContent(
+    let key = try AsymmetricKey.generate(.ecdsa(.p256))
+    var content = try CertificateContent(
       commonName: "Coffer", publicKey: key.subjectPublicKeyInfo(), server: alternatives, days: Self.days, now: now,
       random: random)
     content.issuer = issuer.certificate.subject.der

@@ -23,7 +23,7 @@ package struct ClusterTraces: Sendable {
   }
 
   package func remains() throws(KubernetesError) -> Remains {
-    var remains: Remains = Remains()
+    var remains = Remains()
     if let record, let found = try api.get(.configMap, record) {
       remains.recordedCluster = found["data"]?["cluster_id"]?.stringValue ?? ""
     }
@@ -35,7 +35,7 @@ package struct ClusterTraces: Sendable {
 
   /// The running nodes tell by themselves what their volumes have.
   private func survives(_ volume: KubernetesObject) -> Bool {
-    let claim: JSONValue? = volume.spec["claimRef"]
+    let claim = volume.spec["claimRef"]
     guard let claims, claim?["namespace"] == .string(claims.namespace), !volume.isBeingDeleted,
       let number = claim?["name"]?.stringValue?.after(prefix: claims.name).flatMap({ Int($0) })
     else { return false }
@@ -47,9 +47,9 @@ package struct ClusterTraces: Sendable {
     guard let record else { return }
     let note: JSONValue = "While this ConfigMap exists, a server with empty volumes does not begin a new cluster."
     let data: JSONValue = ["cluster_id": .string(id), "note": note]
-    let found: KubernetesObject? = try api.get(.configMap, record)
+    let found = try api.get(.configMap, record)
     if found?["data"]?["cluster_id"] == .string(id) { return }
-    var new: KubernetesObject = found ?? KubernetesObject(.configMap, record)
+    var new = found ?? KubernetesObject(.configMap, record)
     new["data"] = data
     if found == nil { return try api.createUnlessPresent(.configMap, new) }
     _ = try api.replace(.configMap, new, subresource: "")

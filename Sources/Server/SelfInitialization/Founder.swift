@@ -115,7 +115,8 @@ package struct Founder: Sendable {
 
   private func observe(_ peers: PeerSurvey?, _ remains: Remains?) throws -> Founding {
     var facts = Founding(isDesignated: role.isDesignated, restores: role.restores, peers: peers)
-    (facts.request, facts.remains) = (recovery?.request, remains)
+    facts.request = recovery?.request
+    facts.remains = remains
     facts.hasData = try node.hasData()
     facts.claim = try node.claim()
     // The claim goes at once, also while the permission cannot be read.

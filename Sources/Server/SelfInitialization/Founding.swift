@@ -108,9 +108,9 @@ struct Founding: Equatable {
   private var nextAfterALoss: Step {
     if let claim, permission == .claimed(claim) { return key == .absent ? .wait(.keyLost) : .initialize }
     guard let remains else { return .lookForRemains }
-    let isFirst: Bool = remains == Remains() && permission == .unused && !hasEarlierKey
+    let isFirst = remains == Remains() && permission == .unused && !hasEarlierKey
     guard isFirst || request == remains.code else {
-      let canRestore: Bool = remains.volumes.isEmpty && !remains.snapshots.isEmpty && key != .absent
+      let canRestore = remains.volumes.isEmpty && !remains.snapshots.isEmpty && key != .absent
       return canRestore ? .restore : .wait(.earlierCluster(remains))
     }
     guard let claim else { return .writeClaim }

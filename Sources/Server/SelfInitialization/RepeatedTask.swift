@@ -36,10 +36,14 @@ package struct RepeatedTask {
     guard now() >= due else { return }
     let outcome = work()
     let time = now()
-    if outcome != last { (last, since) = (outcome, time) }
+    if outcome != last {
+      last = outcome
+      since = time
+    }
     switch outcome {
     case .done(let interval):
-      (due, logged) = (time + interval, nil)
+      due = time + interval
+      logged = nil
       backoff.reset()
       return
     case .waiting(let reason) where outcome != logged && time - since >= Self.ordinaryWait:

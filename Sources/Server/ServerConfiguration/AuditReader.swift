@@ -11,7 +11,8 @@ struct AuditReader {
       let device = try device(stanza)
       // As for mounts, the path of a device must not be below the path of another.
       let conflicts = devices.contains { other in
-        let (a, b) = (device.path + "/", other.path + "/")
+        let a = device.path + "/"
+        let b = other.path + "/"
         return a.utf8.starts(with: b.utf8) || b.utf8.starts(with: a.utf8)
       }
       if conflicts { throw stanza.error("another audit device already uses this path") }
@@ -23,7 +24,7 @@ struct AuditReader {
   private mutating func device(_ stanza: Stanza) throws(ConfigurationError) -> AuditDeviceConfiguration {
     warnings += try stanza.checkKeys(Self.keys)
     let type = stanza.labels.first ?? ""
-    let path: String = (stanza.labels.count > 1 ? stanza.labels[1] : "").trimming("/")
+    let path = (stanza.labels.count > 1 ? stanza.labels[1] : "").trimming("/")
     guard ["file", "http", "socket", "syslog"].contains(type) else {
       throw stanza.error("unknown audit device type: use \"file\", \"http\", \"socket\" or \"syslog\"")
     }

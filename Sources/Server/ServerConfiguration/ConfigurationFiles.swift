@@ -32,7 +32,7 @@ package struct ConfigurationFiles: Sendable {
   private static func contents(of path: String) throws(ConfigurationError) -> [UInt8] {
     let bytes: [UInt8]
     do throws(FileFailure) { bytes = try File.read(path, upTo: maxFileSize + 1) } catch {
-      let action: String = error.action == .open ? "opened" : "read"
+      let action = error.action == .open ? "opened" : "read"
       throw ConfigurationError(file: path, message: "cannot be \(action): \(error.reason)")
     }
     if bytes.count > maxFileSize { throw ConfigurationError(file: path, message: "is longer than 4 MiB") }

@@ -14,7 +14,8 @@ package struct KeyInSecret: Sendable, Equatable {
       .split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
       .map { String(decoding: $0, as: UTF8.self) }
     guard parts.count == 2, parts.allSatisfy(Self.isName) else { return nil }
-    (secret, key) = (parts[0], parts[1])
+    secret = parts[0]
+    key = parts[1]
   }
 
   /// Whether the text has only the characters that Kubernetes allows in names and keys.

@@ -17,8 +17,8 @@ package struct NotificationConfiguration: Sendable, Equatable {
     if stanzas.count > 1 { throw stanzas[1].error("there can be only one such stanza") }
     try InitializationReader.refuseUnknownKeys(stanza, Self.keys)
     func address(_ key: String, _ variable: String) throws(ConfigurationError) -> String? {
-      let fromVariable: String = (environment[variable] ?? "").trimmingWhitespace()
-      let text: String = try fromVariable.isEmpty ? stanza.string(key) ?? "" : fromVariable
+      let fromVariable = (environment[variable] ?? "").trimmingWhitespace()
+      let text = try fromVariable.isEmpty ? stanza.string(key) ?? "" : fromVariable
       if text.isEmpty { return nil }
       guard ParsedURL(text).isHTTP, ParsedURL(text).authority != "", text.utf8.allSatisfy({ $0 > 0x20 }) else {
         throw stanza.error("\(fromVariable.isEmpty ? "\"\(key)\"" : variable) must be an http or https URL", at: key)
@@ -26,7 +26,8 @@ package struct NotificationConfiguration: Sendable, Equatable {
       return text
     }
     if let text = try address("url", "COFFER_NOTIFICATION_URL") {
-      (url, format) = (SecretBytes(copying: text.utf8), NotificationFormat(url: ParsedURL(text)))
+      url = SecretBytes(copying: text.utf8)
+      format = NotificationFormat(url: ParsedURL(text))
     }
     heartbeatURL = try address("heartbeat_url", "COFFER_HEARTBEAT_URL").map { SecretBytes(copying: $0.utf8) }
     if let name = try stanza.string("format"), !name.isEmpty {

@@ -30,7 +30,7 @@ enum PodStanzas {
       throw stanza.error("needs a stanza \"initialize\" with permission \"kubernetes\"")
     }
     func text(_ key: String) throws(ConfigurationError) -> String { try stanza.string(key) ?? "" }
-    let snapshots: String = try text("snapshots")
+    let snapshots = try text("snapshots")
     guard snapshots.isEmpty || snapshots.hasPrefix("s3://") else {
       throw stanza.error("\"snapshots\" must have the form s3://BUCKET/FOLDER/", at: "snapshots")
     }

@@ -84,7 +84,8 @@ struct StorageReader {
   private static let lowestEffectiveMultiplier: Int64 = 3
 
   private func join(_ stanza: Stanza) throws(ConfigurationError) -> RetryJoin {
-    let (address, automatic) = (try stanza.string("leader_api_addr"), try stanza.string("auto_join"))
+    let address = try stanza.string("leader_api_addr")
+    let automatic = try stanza.string("auto_join")
     if address != nil && automatic != nil {
       throw stanza.error("cannot provide both a leader_api_addr and auto_join")
     }

@@ -87,10 +87,10 @@ struct TopLevel {
   }
 
   func namespaceNetworks() throws(ConfigurationError) -> AllowedNetworks? {
-    let key: String = "namespace_allowed_networks"
+    let key = "namespace_allowed_networks"
     var networks: AllowedNetworks?
     for document in documents {
-      guard let texts: [String] = try document.strings(key) else { continue }
+      guard let texts = try document.strings(key) else { continue }
       for text in texts where AddressBlock(text) == nil {
         throw document.error("\"\(text)\" is not a CIDR block such as \"10.0.0.0/8\"", at: key)
       }

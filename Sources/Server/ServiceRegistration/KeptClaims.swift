@@ -25,7 +25,7 @@ package struct KeptClaims: Sendable {
   package func start(log: Logger) {
     if claims.isEmpty { return }
     BackgroundThread {
-      var backoff: Backoff = Backoff(shortest: .seconds(5), longest: .hours(1))
+      var backoff = Backoff(shortest: .seconds(5), longest: .hours(1))
       while true {
         do throws(KubernetesError) { return try mark() } catch {
           log.warn("cannot protect this pod's volumes from pruning; will retry", [("error", error.description)])
@@ -38,7 +38,7 @@ package struct KeptClaims: Sendable {
   /// What people have set stays.
   private func mark() throws(KubernetesError) {
     for claim in claims {
-      let present: StringMap<String> = try api.get(Self.type, claim)?.annotations ?? [:]
+      let present = try api.get(Self.type, claim)?.annotations ?? [:]
       let missing: [(String, JSONValue)] = Self.annotations.filter { present[$0.key] == nil }.map {
         ($0.key, .string($0.value))
       }

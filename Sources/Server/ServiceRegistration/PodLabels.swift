@@ -62,7 +62,8 @@ package final class PodLabels: Sendable {
       if wanted != applied {
         do throws(KubernetesError) {
           try apply(wanted)
-          (applied, failure) = (wanted, "")
+          applied = wanted
+          failure = ""
         } catch {
           if failure != error.description {
             log.error("cannot label this pod; will retry", [("pod", pod.name), ("error", error.description)])
@@ -85,7 +86,8 @@ package final class PodLabels: Sendable {
     isStopped.update { $0 = true }
     thread.withLock { $0 }?.join()
     var last = current()
-    (last.isActive, last.isSealed) = (false, true)
+    last.isActive = false
+    last.isSealed = true
     try? apply(last)
   }
 }

@@ -51,7 +51,7 @@ package struct OpenedVault: VaultEntries {
 
   /// The data in a folder that has the layout of a whole Vault, such as that of a namespace.
   package func below(_ folder: String) -> OpenedVault {
-    var part: OpenedVault = self
+    var part = self
     part.top += folder
     return part
   }
@@ -63,14 +63,14 @@ package struct OpenedVault: VaultEntries {
 
   /// Visits all entries below a folder, with the rest of their path.
   package func forEach(below folder: String, _ body: (_ name: String, _ value: [UInt8]) throws -> Void) throws {
-    let folder: String = top + folder
+    let folder = top + folder
     try source.forEach(below: folder) { path, record in
       try body(String(Substring(path.utf8.dropFirst(folder.utf8.count))), try open(record, path))
     }
   }
 
   package func count(below folder: String) throws -> Int {
-    var count: Int = 0
+    var count = 0
     try source.forEach(below: top + folder) { _, _ in count += 1 }
     return count
   }

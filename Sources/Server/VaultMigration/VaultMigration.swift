@@ -65,18 +65,18 @@ package struct VaultMigration: Sendable {
       }
       try inEachNamespace { source in
         if !source.id.isRoot { report.count("namespaces") }
-        let target: Namespace =
+        let target =
           source.id.isRoot ? tree.root : try tree.adopt(source.record, mounts: table(of: source))
         try NamespaceConverter(
           source: source, target: target, state: state, engines: engines, writer: writer, report: report
         ).convert(links, progress: progress)
       }
       progress("tokens")
-      var converter: TokenConverter = TokenConverter(tokens: tokens, state: state, writer: writer)
+      var converter = TokenConverter(tokens: tokens, state: state, writer: writer)
       try inEachNamespace { try converter.convertCubbyholes(of: $0) }
       try inEachNamespace { try converter.convert($0, into: report) }
       progress("leases")
-      let unconverted: StringSet = StringSet(lacking.map(\.entry.uuid))
+      let unconverted = StringSet(lacking.map(\.entry.uuid))
       try inEachNamespace {
         try LeaseConverter(source: $0, state: state, writer: writer, unconverted: unconverted).convert(into: report)
       }
@@ -114,7 +114,7 @@ package struct VaultMigration: Sendable {
 
   private func table(of namespace: VaultNamespace) -> [MountEntry] {
     namespace.mounts.map { mount in
-      var entry: MountEntry = mount.entry
+      var entry = mount.entry
       entry.isUnconverted = MountConverter.lacks(mount, engines: engines)
       return entry
     }

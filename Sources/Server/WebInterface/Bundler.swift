@@ -19,12 +19,12 @@ struct Bundler {
 
   /// - Returns: files with the same names and the same behaviour.
   static func bundle(_ files: StringMap<[UInt8]>) throws -> StringMap<[UInt8]> {
-    var bundler: Bundler = Bundler()
+    var bundler = Bundler()
     for (name, bytes) in files where name.hasSuffix(".js") {
       bundler.modules[name] = try ScriptModule(name: name, source: withoutCommentLines(bytes))
     }
     try bundler.writeModules()
-    var result: StringMap<[UInt8]> = files.merging(bundler.output.mapValues { Array($0.utf8) }) { $1 }
+    var result = files.merging(bundler.output.mapValues { Array($0.utf8) }) { $1 }
     result["style.css"] = try files["style.css"].map { try inlineImports(ofStyleSheet: $0, from: files) }
     return result
   }
@@ -32,10 +32,9 @@ struct Bundler {
   /// Browsers need neither explanations nor types. Comments beside code stay, because only a parser can tell them from a
   /// string.
   static func withoutCommentLines(_ source: [UInt8]) -> String {
-    var isInComment: Bool = false
-    let kept: [ArraySlice<UInt8>] = source.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).filter
-    {
-      let line: ArraySlice<UInt8> = $0.drop { $0 == UInt8(ascii: " ") }
+    var isInComment = false
+    let kept = source.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).filter {
+      let line = $0.drop { $0 == UInt8(ascii: " ") }
       guard isInComment || line.starts(with: "/**".utf8) else { return !line.starts(with: "//".utf8) }
       let end: Int? = line.indices.dropLast().first {
         line[$0] == UInt8(ascii: "*") && line[$0 + 1] == UInt8(ascii: "/")
@@ -48,17 +47,17 @@ struct Bundler {
 
   private static func inlineImports(ofStyleSheet sheet: [UInt8], from files: StringMap<[UInt8]>) throws -> [UInt8] {
     try String(decoding: sheet, as: UTF8.self).split(separator: "\n").flatMap { line -> [UInt8] in
-      guard let name: Substring = line.after(prefix: "@import '")?.cut(at: "';").before else {
+      guard let name = line.after(prefix: "@import '")?.cut(at: "';").before else {
         return Array("\(line)\n".utf8)
       }
-      guard let content: [UInt8] = files[String(name)] else { throw BundleError.missing(String(name)) }
+      guard let content = files[String(name)] else { throw BundleError.missing(String(name)) }
       return content
     }
   }
 
   private mutating func writeModules() throws {
-    let bundles: [String] = modules.keys.filter { $0 == "app.js" || $0.hasPrefix("bundles/") }.sorted()
-    let contents: [[ScriptModule]] = try bundles.map { try claim($0, for: $0, importers: []) }
+    let bundles = modules.keys.filter { $0 == "app.js" || $0.hasPrefix("bundles/") }.sorted()
+    let contents = try bundles.map { try claim($0, for: $0, importers: []) }
     for (bundle, members) in zip(bundles, contents) { try write(bundle: bundle, members: members) }
     for var module: ScriptModule in modules.values where homes[module.name] == nil {
       try redirectCalls(in: &module, servedAs: module.name)
@@ -70,9 +69,9 @@ struct Bundler {
   /// - Returns: those that had none yet, in the order in which a browser would run them.
   private mutating func claim(_ name: String, for bundle: String, importers: [String]) throws -> [ScriptModule] {
     guard homes[name] == nil else { return [] }
-    guard let module: ScriptModule = modules[name] else { throw BundleError.missing(name) }
+    guard let module = modules[name] else { throw BundleError.missing(name) }
     guard !importers.contains(name) else { throw BundleError.cycle(name) }
-    let earlier: [ScriptModule] = try module.imports.flatMap {
+    let earlier = try module.imports.flatMap {
       try claim($0.module, for: bundle, importers: importers + [name])
     }
     homes[name] = bundle
@@ -80,11 +79,11 @@ struct Bundler {
   }
 
   private mutating func write(bundle: String, members: [ScriptModule]) throws {
-    var code: String = statements(for: members.flatMap(\.imports), in: bundle)
+    var code = statements(for: members.flatMap(\.imports), in: bundle)
     for var module: ScriptModule in members {
       try redirectCalls(in: &module, servedAs: bundle)
-      let exports: String = try module.removeExports()
-      let object: String = Self.object(for: module.name)
+      let exports = try module.removeExports()
+      let object = Self.object(for: module.name)
       code += "export const \(object) = (function () {\n\(constants(of: module))\(module.body)"
       code += "\nreturn \(exports);\n})();\n"
       // Whoever asks for the module by its own address must not get a second copy of its state.
@@ -96,7 +95,7 @@ struct Bundler {
 
   private func statements(for imports: [ScriptModule.Import], in file: String) -> String {
     imports.filter { homes[$0.module] != file }.map { one -> String in
-      guard let home: String = homes[one.module] else {
+      guard let home = homes[one.module] else {
         return "import \(one.clause)\(Self.path(to: one.module, from: file));\n"
       }
       return "import { \(Self.object(for: one.module)) } from \(Self.path(to: home, from: file));\n"
@@ -113,7 +112,7 @@ struct Bundler {
   private func redirectCalls(in module: inout ScriptModule, servedAs file: String) throws {
     try module.replaceCalls(of: "import.meta.resolve") { "import.meta.resolve(\(Self.path(to: $0, from: file)))" }
     try module.replaceCalls(of: "import") { name in
-      guard let home: String = homes[name] else { return "import(\(Self.path(to: name, from: file)))" }
+      guard let home = homes[name] else { return "import(\(Self.path(to: name, from: file)))" }
       return "import(\(Self.path(to: home, from: file))).then((bundle) => bundle.\(Self.object(for: name)))"
     }
   }
@@ -125,7 +124,7 @@ struct Bundler {
 
   /// A relative path in quotes.
   private static func path(to name: String, from file: String) -> String {
-    let depth: Int = file.split(separator: "/").count - 1
+    let depth = file.split(separator: "/").count - 1
     return "'\(depth == 0 ? "./" : String(repeating: "../", count: depth))\(name)'"
   }
 }

@@ -32,8 +32,8 @@ struct ScriptModule {
 
   private func pattern(for clause: Substring) throws -> String {
     guard clause.hasSuffix(" from ") else { throw BundleError.unsupported(name) }
-    let names: String = String(clause.dropLast(" from ".count))
-    if let whole: Substring = names.after(prefix: "* as ") { return String(whole) }
+    let names = String(clause.dropLast(" from ".count))
+    if let whole = names.after(prefix: "* as ") { return String(whole) }
     guard names.hasPrefix("{") else { throw BundleError.unsupported(name) }
     return names.replacing(" as ", with: ": ")
   }
@@ -41,8 +41,8 @@ struct ScriptModule {
   /// The name of the file to which a relative path in this module leads.
   private func resolve(_ path: Substring) throws -> String {
     var folders: [Substring] = name.split(separator: "/").dropLast()
-    var rest: Substring = path.after(prefix: "./") ?? path
-    while let above: Substring = rest.after(prefix: "../"), folders.popLast() != nil { rest = above }
+    var rest = path.after(prefix: "./") ?? path
+    while let above = rest.after(prefix: "../"), folders.popLast() != nil { rest = above }
     guard path.hasPrefix("."), !rest.hasPrefix(".") else { throw BundleError.unsupported(name) }
     return (folders + [rest]).joined(separator: "/")
   }
@@ -53,7 +53,7 @@ struct ScriptModule {
     body = head
     for call: String in calls {
       guard case (let path, let rest?) = call.cut(at: "')") else { throw BundleError.unsupported(name) }
-      let isTypeInComment: Bool = rest.after(prefix: ".")?.first?.isUppercase ?? false
+      let isTypeInComment = rest.after(prefix: ".")?.first?.isUppercase ?? false
       body += isTypeInComment ? "\(function)('\(path)')" : expression(try resolve(path))
       body += rest
     }
@@ -67,7 +67,7 @@ struct ScriptModule {
   mutating func removeExports() throws -> String {
     let (head, exports): (String, [String]) = body.pieces(after: "\nexport ")
     let names: [Substring] = try exports.map { export in
-      let declared: Substring = Self.declarations.compactMap(export.after(prefix:)).first ?? ""
+      let declared = Self.declarations.compactMap(export.after(prefix:)).first ?? ""
       guard declared.first?.isLetter == true else { throw BundleError.unsupported(name) }
       return declared.prefix { $0 != " " && $0 != "(" }
     }
@@ -82,7 +82,7 @@ extension String {
     var pieces: [String] = []
     withCString { start in
       var rest: UnsafePointer<CChar> = start
-      while let found: UnsafePointer<CChar> = UnsafePointer(strstr(rest, marker)) {
+      while let found = UnsafePointer(strstr(rest, marker)) {
         pieces.append(String(decoding: UnsafeRawBufferPointer(start: rest, count: found - rest), as: UTF8.self))
         rest = found + marker.utf8.count
       }

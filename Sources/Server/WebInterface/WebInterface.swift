@@ -4,7 +4,7 @@ internal import Primitives
 /// The pages at `/ui/`. The same files always have the same addresses, so browsers keep them for good.
 package struct WebInterface: Sendable {
   package static let embedded: WebInterface = {
-    let sources: StringMap<[UInt8]> = EmbeddedFiles.read()
+    let sources = EmbeddedFiles.read()
     // The sources work as they are, only more slowly. A test makes sure that they can be bundled.
     return WebInterface(files: (try? Bundler.bundle(sources)) ?? sources)
   }()
@@ -47,12 +47,12 @@ package struct WebInterface: Sendable {
   /// their own `?`. The pages take it from the query.
   /// - Returns: the address of the page; nil for all other paths.
   package static func authorizationPage(path: String, query: String) -> String? {
-    let segments: [Substring] = path.after(prefix: "/ui/vault/")?.split(separator: "/") ?? []
-    let page: String = segments.suffix(5).joined(separator: "/")
+    let segments = path.after(prefix: "/ui/vault/")?.split(separator: "/") ?? []
+    let page = segments.suffix(5).joined(separator: "/")
     guard segments.count > 5, page.hasPrefix("identity/oidc/provider/"), page.hasSuffix("/authorize") else {
       return nil
     }
-    let namespace: String = PercentEncoding.encode(segments.dropLast(5).joined(separator: "/"), keeping: "/%")
+    let namespace = PercentEncoding.encode(segments.dropLast(5).joined(separator: "/"), keeping: "/%")
     return "/ui/vault/\(page)?namespace=\(namespace)&\(query)"
   }
 

@@ -40,7 +40,7 @@ package struct AddressBlock: Sendable, Hashable, CustomStringConvertible {
 
   /// The canonical form (RFC 5952), with the prefix length if the range has more than one address.
   package var description: String {
-    let address: String = IPAddress.text(bytes)
+    let address = IPAddress.text(bytes)
     return prefixLength == bytes.count * 8 ? address : "\(address)/\(prefixLength)"
   }
 }

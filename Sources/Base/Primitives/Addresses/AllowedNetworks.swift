@@ -28,12 +28,12 @@ package struct AllowedNetworks: Sendable, Hashable {
 
   /// False for anything but an IP address without brackets, zone or port.
   package func contains(_ address: String) -> Bool {
-    guard let bytes: [UInt8] = IPAddress.unmappedBytes(address), allows(address) else { return false }
+    guard let bytes = IPAddress.unmappedBytes(address), allows(address) else { return false }
     return Self.embeddedIPv4(in: bytes).map { allows(IPAddress.text($0)) } ?? true
   }
 
   private func allows(_ address: String) -> Bool {
-    let matches: [AddressBlock] = blocks.filter { $0.contains(address) }
+    let matches = blocks.filter { $0.contains(address) }
     if matches.isEmpty || excluded.contains(where: { $0.contains(address) }) { return false }
     return protected.allSatisfy { range in !range.contains(address) || matches.contains { range.contains($0) } }
   }
@@ -42,8 +42,8 @@ package struct AllowedNetworks: Sendable, Hashable {
   private static func embeddedIPv4(in address: [UInt8]) -> [UInt8]? {
     guard address.count == 16 else { return nil }
     if address.starts(with: [0x20, 0x02]) { return Array(address[2..<6]) }
-    let last: [UInt8] = Array(address.suffix(4))
-    let isCompatible: Bool = address.prefix(12).allSatisfy { $0 == 0 } && last.contains { $0 > 1 }
+    let last = Array(address.suffix(4))
+    let isCompatible = address.prefix(12).allSatisfy { $0 == 0 } && last.contains { $0 > 1 }
     return isCompatible || address.starts(with: [0, 0x64, 0xFF, 0x9B]) ? last : nil
   }
 }

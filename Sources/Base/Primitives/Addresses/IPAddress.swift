@@ -6,9 +6,9 @@ package enum IPAddress {
   package static func bytes(_ text: String) -> [UInt8]? {
     // The C library would read only up to a NUL.
     if text.utf8.contains(0) { return nil }
-    var v4: in_addr = in_addr()
+    var v4 = in_addr()
     if inet_pton(AF_INET, text, &v4) == 1 { return withUnsafeBytes(of: &v4) { Array($0) } }
-    var v6: in6_addr = in6_addr()
+    var v6 = in6_addr()
     return inet_pton(AF_INET6, text, &v6) == 1 ? withUnsafeBytes(of: &v6) { Array($0) } : nil
   }
 

@@ -12,13 +12,13 @@ package struct ParsedURL: Sendable {
   package init(_ text: String) {
     let (reference, fragment): (Substring, Substring?) = text.cut(at: "#")
     let (resource, query): (Substring, Substring?) = reference.cut(at: "?")
-    var rest: Substring = resource
+    var rest = resource
     if case (let name, let tail?) = rest.cut(at: ":"), Self.isScheme(name) {
       scheme = String(name)
       rest = tail
     }
-    if let tail: Substring = rest.after(prefix: "//") {
-      let end: String.Index = tail.firstIndex(of: "/") ?? tail.endIndex
+    if let tail = rest.after(prefix: "//") {
+      let end = tail.firstIndex(of: "/") ?? tail.endIndex
       authority = String(tail[..<end])
       rest = tail[end...]
     }
@@ -32,7 +32,7 @@ package struct ParsedURL: Sendable {
 
   /// The authority before its last `@`.
   package var userInfo: String? {
-    guard let authority, let at: String.Index = authority.lastIndex(of: "@") else { return nil }
+    guard let authority, let at = authority.lastIndex(of: "@") else { return nil }
     return String(authority[..<at])
   }
 
@@ -64,9 +64,10 @@ package struct HostAndPort: Sendable {
   package init?(_ text: String) {
     let host: Substring
     let port: Substring?
-    if let inner: Substring = text.after(prefix: "[") {
+    if let inner = text.after(prefix: "[") {
       guard case (let address, let rest?) = inner.cut(at: "]"), rest.isEmpty || rest.hasPrefix(":") else { return nil }
-      (host, port) = (address, rest.after(prefix: ":"))
+      host = address
+      port = rest.after(prefix: ":")
     } else {
       (host, port) = text.cut(at: ":")
     }

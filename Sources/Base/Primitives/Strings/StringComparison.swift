@@ -71,7 +71,8 @@ extension String {
     }), let result {
       return result
     }
-    var (a, b) = (a, b)
+    var a = a
+    var b = b
     return a.withUTF8 { a in b.withUTF8 { b in body(a, b) } }
   }
 }

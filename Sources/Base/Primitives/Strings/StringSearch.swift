@@ -84,14 +84,14 @@ extension String {
 extension StringProtocol where SubSequence == Substring {
   /// The text before and after the first separator. Without one, the whole text and nil.
   package func cut(at separator: String) -> (before: Substring, after: Substring?) {
-    let text: Substring = self[...]
-    guard let found: Range<Index> = text.firstRange(of: separator) else { return (text, nil) }
+    let text = self[...]
+    guard let found = text.firstRange(of: separator) else { return (text, nil) }
     return (text[..<found.lowerBound], text[found.upperBound...])
   }
 
   /// The rest of the text. Nil if it does not begin with the prefix.
   package func after(prefix: String) -> Substring? {
-    let bytes: Substring.UTF8View = self[...].utf8
+    let bytes = self[...].utf8
     return bytes.starts(with: prefix.utf8) ? Substring(bytes.dropFirst(prefix.utf8.count)) : nil
   }
 }

@@ -24,8 +24,8 @@ extension BidirectionalCollection {
   /// Without the matching elements at both ends.
   @inlinable
   public func trimming(while isTrimmed: (Element) -> Bool) -> SubSequence {
-    var rest: SubSequence = drop(while: isTrimmed)
-    while let last: Element = rest.last, isTrimmed(last) { rest.removeLast() }
+    var rest = drop(while: isTrimmed)
+    while let last = rest.last, isTrimmed(last) { rest.removeLast() }
     return rest
   }
 }

@@ -34,17 +34,17 @@ package struct ProgramLaunch {
 
   /// - Returns: the ID of the new process.
   package func start() throws(Failure) -> Int32 {
-    var actions: posix_spawn_file_actions_t = makeActions()
-    var attributes: posix_spawnattr_t = makeAttributes()
-    let arguments: [UnsafeMutablePointer<CChar>?] = words.map { strdup($0) } + [nil]
-    let lines: [UnsafeMutablePointer<CChar>?] = (variables ?? [:]).map { Self.line($0.key, $0.value) } + [nil]
+    var actions = makeActions()
+    var attributes = makeAttributes()
+    let arguments = words.map { strdup($0) } + [nil]
+    let lines = (variables ?? [:]).map { Self.line($0.key, $0.value) } + [nil]
     defer {
       posix_spawn_file_actions_destroy(&actions)
       posix_spawnattr_destroy(&attributes)
       for text in arguments + lines { free(text) }
     }
     var id: pid_t = 0
-    let code: Int32 =
+    let code =
       variables == nil
       ? posix_spawnp(&id, words.first ?? "", &actions, &attributes, arguments, environ)
       : posix_spawnp(&id, words.first ?? "", &actions, &attributes, arguments, lines)
@@ -72,7 +72,7 @@ package struct ProgramLaunch {
     posix_spawnattr_setsigmask(&attributes, &signals)
     for number in restoredSignals { sigaddset(&signals, number) }
     posix_spawnattr_setsigdefault(&attributes, &signals)
-    var flags: Int32 = POSIX_SPAWN_SETSIGDEF
+    var flags = POSIX_SPAWN_SETSIGDEF
     if unblocksSignals { flags |= POSIX_SPAWN_SETSIGMASK }
     if hasOwnGroup { flags |= POSIX_SPAWN_SETPGROUP }
     posix_spawnattr_setflags(&attributes, Int16(flags))
@@ -82,7 +82,7 @@ package struct ProgramLaunch {
   /// An inherited variable keeps its bytes, also if they are not UTF-8 and `value` has replacement characters for them.
   private static func line(_ name: String, _ value: String) -> UnsafeMutablePointer<CChar>? {
     guard let own = getenv(name), String(cString: own) == value else { return strdup("\(name)=\(value)") }
-    var line: [CChar] = Array((name + "=").utf8CString.dropLast())
+    var line = Array((name + "=").utf8CString.dropLast())
     line.append(contentsOf: UnsafeBufferPointer(start: own, count: strlen(own) + 1))
     return strdup(line)
   }

@@ -7,7 +7,7 @@ package enum SystemError {
 
   /// As Go, and so Vault, writes it: `no such file or directory`.
   package static func goText(_ code: Int32) -> String {
-    let text: String = text(code)
+    let text = text(code)
     return text.prefix(1).lowercased() + text.dropFirst()
   }
 }

@@ -39,7 +39,7 @@ struct EmergencyRevokeCommand: Command {
   var flags: [any AnyFlag] { [mount, dryRun, device, logs] + ProgramVendor.flags }
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let given: APIClient = try call.client()
+    let given = try call.client()
     let named = try KVPath(call, given, mount: call[mount], argument: call.argument(0))
     let (target, client) = try call.attempt("Error finding the namespace of the secret") { () throws(APIError) in
       try named.inOwnNamespace(given)
@@ -53,16 +53,16 @@ struct EmergencyRevokeCommand: Command {
     else {
       throw .local("Write the path of the secret without empty segments, . or ..")
     }
-    let field: String = try ProgramVendor(call).fields.first ?? ""
+    let field = try ProgramVendor(call).fields.first ?? ""
     let leaked = try LeakedVersions(call, client, target, field: field)
     // Audit devices belong to the root, and their paths begin with the namespace.
-    let root: APIClient = client.inRootNamespace
-    let namespace: String = client.addressesTenant() ? client.configuration.namespace : ""
+    let root = client.inRootNamespace
+    let namespace = client.addressesTenant() ? client.configuration.namespace : ""
     let (devicePath, files) = try logFiles(call, root)
-    var links: LeakedCopies = LeakedCopies(of: target, leaked, field: field, call, client)
+    var links = LeakedCopies(of: target, leaked, field: field, call, client)
     let places: [(path: KVPath, leaked: LeakedVersions)] =
       [(target, leaked)] + links.copies.map { ($0.path, $0.leaked) }
-    var readers: [SecretReaders] = places.map { path, leaked in
+    var readers = places.map { path, leaked in
       SecretReaders(
         paths: StringSet(["data", "subkeys", "rotation-journal"].map { namespace + path.api($0) }), since: leaked.since,
         versions: field.isEmpty ? nil : leaked.numbers, ignoredRequests: leaked.requestIDs)
@@ -83,8 +83,8 @@ struct EmergencyRevokeCommand: Command {
       call.warn("Batch tokens can read a new value, too, until they expire. Take the path out of their policies.")
     }
     // The secret is replaced in any case: that helps against readers who keep their tokens, too.
-    let failures: Int = call[dryRun] ? 0 : revokeTokens(call, root, tokens)
-    let values: [JSONValue]? =
+    let failures = call[dryRun] ? 0 : revokeTokens(call, root, tokens)
+    let values =
       leaked.value.map { [$0] }
       ?? (try? client.read(target.api("data")))?.data?["data"]?.objectValue?.members.map(\.value)
     // Last, because it reads every secret.
@@ -95,7 +95,7 @@ struct EmergencyRevokeCommand: Command {
     }
     if field.isEmpty || links.sources.isEmpty { try replace(call, client, target, leaked) }
     if call.arguments.count > 1 { links.destroy(source: target) }
-    var left: [String] = links.failures.map(PlainText.oneLine)
+    var left = links.failures.map(PlainText.oneLine)
     if failures > 0 {
       left.append("\(failures) of the readers' tokens could not be revoked, and can still read the secret")
     }
@@ -112,7 +112,9 @@ struct EmergencyRevokeCommand: Command {
       return
     }
     var rotation = SecretRotation(target: target, client: client, call: call)
-    (rotation.isUrgent, rotation.replacesAllFields, rotation.ignoresCopies) = (true, true, true)
+    rotation.isUrgent = true
+    rotation.replacesAllFields = true
+    rotation.ignoresCopies = true
     let result = try rotation.rotate(with: ProgramVendor(call))
     call.print("Stored version \(result.new).")
     if result.old > leaked.newest {

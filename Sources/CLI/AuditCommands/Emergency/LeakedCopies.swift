@@ -16,7 +16,8 @@ struct LeakedCopies {
 
   /// - Parameter field: empty for all.
   init(of target: KVPath, _ leaked: LeakedVersions, field: String, _ call: Invocation, _ client: APIClient) {
-    (self.call, self.client) = (call, client.withUntrustedPaths)
+    self.call = call
+    self.client = client.withUntrustedPaths
     for link in FieldCopy.into(target.address, metadata: leaked.metadata)
     where field.isEmpty || link.target.field == field {
       if (try? CopiedSecret(link.source.secret, area: "metadata", client))?.outgoing.contains(link) != false {
@@ -52,13 +53,13 @@ struct LeakedCopies {
   /// Call it when the source has its new value.
   mutating func destroy(source: KVPath) {
     if copies.isEmpty { return }
-    let new: JSONObject? = (try? CopiedSecret(source.address, client))?.fields
-    let lagging: [FieldCopy] = CopiedSecret.lagging(copies.map(\.link), client, sleep: call.environment.sleep) {
+    let new = (try? CopiedSecret(source.address, client))?.fields
+    let lagging = CopiedSecret.lagging(copies.map(\.link), client, sleep: call.environment.sleep) {
       $1.fields?[$0.target.field]?.sortedByName != new?[$0.source.field]?.sortedByName
     }
     for (link, path, leaked) in copies {
       // The newest version has the application's other fields, too.
-      let isReplaced: Bool =
+      let isReplaced =
         (try? CopiedSecret(path.address, client)).map { !leaked.numbers.contains($0.version) } ?? false
       guard isReplaced, !lagging.contains(link) else {
         failures.append(

@@ -100,11 +100,11 @@ struct AuditQueryCommand: Command {
   }
 
   private func query(_ call: Invocation) throws(CommandFailure) -> AuditQuery {
-    let namespace: String = call[ClientFlags.namespace]
+    let namespace = call[ClientFlags.namespace]
     // The environment can name one, and nobody should take the result for complete.
     if !namespace.isEmpty { call.warn("Searching only the namespace \(namespace)") }
-    var query: AuditQuery = AuditQuery(namespace: namespace)
-    let patterns: [PathGlob] = Self.paths(call[path]).map { PathGlob($0) }
+    var query = AuditQuery(namespace: namespace)
+    let patterns = Self.paths(call[path]).map { PathGlob($0) }
     query.includesPath = { path in patterns.isEmpty || patterns.contains { $0.matches(path) } }
     query.type = try Self.choice(call[kind], of: ["request", "response"], "entry type")
     for part in call[operation].split(separator: ",") {

@@ -28,7 +28,8 @@ enum ChainedFiles {
       (file.chain.isEmpty ? .min : chainStarts[file.chain]?.nanoseconds ?? 0, file.chain, file.sequence)
     }
     return files.enumerated().sorted { a, b in
-      let (first, second) = (key(a.element), key(b.element))
+      let first = key(a.element)
+      let second = key(b.element)
       return first == second ? a.offset < b.offset : first < second
     }.map(\.element.path)
   }

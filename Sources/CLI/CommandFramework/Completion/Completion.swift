@@ -13,7 +13,7 @@ struct Completion {
   func candidates(line: String, shellWord: String? = nil) -> [String] {
     var words = line.split(separator: " ", omittingEmptySubsequences: true).map(String.init)
     let partial = line.hasSuffix(" ") || words.count < 2 ? "" : words.removeLast()
-    let found: [String] = candidates(after: Array(words.dropFirst()), partial).filter {
+    let found = candidates(after: Array(words.dropFirst()), partial).filter {
       $0.after(prefix: partial)?.utf8.allSatisfy(Self.isPlain) == true
     }.sorted()
     guard let shellWord, partial.hasSuffix(shellWord) else { return found }

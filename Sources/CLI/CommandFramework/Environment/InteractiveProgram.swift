@@ -12,7 +12,7 @@ enum InteractiveProgram {
     let before = [SIGINT, SIGQUIT].map { ($0, signal($0, SIG_IGN)) }
     defer { for (number, handler) in before { signal(number, handler) } }
 
-    var launch: ProgramLaunch = ProgramLaunch([path] + arguments, variables: variables)
+    var launch = ProgramLaunch([path] + arguments, variables: variables)
     launch.restoredSignals = [SIGINT, SIGQUIT, SIGPIPE]
     let child: pid_t
     do throws(ProgramLaunch.Failure) { child = try launch.start() } catch {

@@ -10,15 +10,15 @@ package final class LocalListener: Sendable {
   /// - Parameter port: 0 for any free one.
   package init(host: String, port: UInt16) throws(FileError) {
     // Browsers find `localhost` at this address, even where it has an IPv6 address, too.
-    let family: Int32 = host == "localhost" ? AF_INET : AF_UNSPEC
-    guard let own: SystemAddress = try? NameLookup.addresses(of: host, port: String(port), family: family).first else {
+    let family = host == "localhost" ? AF_INET : AF_UNSPEC
+    guard let own = try? NameLookup.addresses(of: host, port: String(port), family: family).first else {
       throw FileError("listen on \(host): unknown address")
     }
     let descriptor = socket(own.family, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
     var yes: Int32 = 1
     setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &yes, socklen_t(MemoryLayout<Int32>.size))
     guard own.withPointer({ bind(descriptor, $0, $1) }) == 0, listen(descriptor, 64) == 0 else {
-      let reason: String = SystemError.text(errno)
+      let reason = SystemError.text(errno)
       close(descriptor)
       throw FileError("listen on \(host):\(port): \(reason.lowercased())")
     }

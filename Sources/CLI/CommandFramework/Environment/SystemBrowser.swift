@@ -21,7 +21,7 @@ extension BrowserAccess {
 
   /// Starts a program that outlives this one, without access to the terminal.
   private static func start(_ program: String, _ argument: String) -> Bool {
-    var launch: ProgramLaunch = ProgramLaunch([program, argument])
+    var launch = ProgramLaunch([program, argument])
     launch.redirections = [0, 1, 2].map { .file($0, path: "/dev/null", flags: O_RDWR) }
     return (try? launch.start()) != nil
   }
@@ -35,7 +35,7 @@ private struct BrowserListener {
   let listener: LocalListener
 
   func serve(_ timeout: TimeSpan, _ answer: (BrowserRequest) -> BrowserPage) throws(FileError) {
-    let end: Deadline = Deadline(after: timeout)
+    let end = Deadline(after: timeout)
     while true {
       guard end.wait(for: POLLIN, on: listener.descriptor) else {
         throw FileError("the browser did not come back in time")
@@ -52,7 +52,7 @@ private struct BrowserListener {
 
   /// Nil if the browser sends no complete request in time. Browsers open connections that they do not use.
   private static func read(_ connection: Int32) -> BrowserRequest? {
-    let end: Deadline = Deadline(after: requestTimeout)
+    let end = Deadline(after: requestTimeout)
     var received: [UInt8] = []
     var buffer = [UInt8](repeating: 0, count: 16 << 10)
     while received.count < maxRequestBytes, end.wait(for: POLLIN, on: connection) {

@@ -95,7 +95,7 @@ private func writeAll(_ descriptor: Int32, _ bytes: ArraySlice<UInt8>) {
 /// An error ends the input.
 private func readAll(_ file: OpenFile) -> [UInt8] {
   var all: [UInt8] = []
-  while let piece: [UInt8] = try? file.nextPiece() { all += piece }
+  while let piece = try? file.nextPiece() { all += piece }
   return all
 }
 
@@ -105,14 +105,14 @@ extension FileAccess {
       read: { path in
         attempt(path) {
           // Without O_NONBLOCK, because the path can be a pipe whose writer is slow.
-          let file: OpenFile = try OpenFile(path, flags: O_RDONLY)
+          let file = try OpenFile(path, flags: O_RDONLY)
           if try file.status().isFolder { throw FileFailure(.read, path, code: EISDIR) }
           return readAll(file)
         }
       },
       write: { path, bytes, mode in replace(path, bytes, mode: mode_t(mode)) },
       rewrite: { path, bytes in
-        guard let resolved: String = File.resolved(path), let status: stat = File.status(resolved) else {
+        guard let resolved = File.resolved(path), let status = File.status(resolved) else {
           return .failure(failure("open", path))
         }
         return replace(resolved, bytes, mode: status.st_mode & 0o7777)
@@ -131,12 +131,12 @@ extension FileAccess {
       },
       stream: { path, take in
         attempt(path) {
-          let file: OpenFile = path == "-" ? OpenFile(borrowing: 0) : try OpenFile(path, flags: O_RDONLY)
-          while let piece: [UInt8] = try file.nextPiece(), take(piece[...]) {}
+          let file = path == "-" ? OpenFile(borrowing: 0) : try OpenFile(path, flags: O_RDONLY)
+          while let piece = try file.nextPiece(), take(piece[...]) {}
         }
       },
       names: { path in
-        let names: [String] = (try? Folder.names(in: path)) ?? []
+        let names = (try? Folder.names(in: path)) ?? []
         return names.map { File.status("\(path)/\($0)")?.isFolder == true ? $0 + "/" : $0 }
       })
   }
@@ -146,7 +146,7 @@ extension FileAccess {
     let temporary = path + ".new"
     unlink(temporary)
     return attempt(path) {
-      let file: OpenFile = try OpenFile(temporary, flags: O_WRONLY | O_CREAT | O_EXCL, mode: mode)
+      let file = try OpenFile(temporary, flags: O_WRONLY | O_CREAT | O_EXCL, mode: mode)
       do { try file.write(bytes) } catch {
         unlink(temporary)
         throw error

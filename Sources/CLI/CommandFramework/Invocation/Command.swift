@@ -43,9 +43,18 @@ package enum Arity: Sendable {
     let (least, most): (Int, Int)
     var expected: String
     switch self {
-    case .exactly(let n): (least, most, expected) = (n, n, "\(n)")
-    case .between(let a, let b): (least, most, expected) = (a, b, "\(a)-\(b)")
-    case .atLeast(let n): (least, most, expected) = (n, .max, "\(n)")
+    case .exactly(let n):
+      least = n
+      most = n
+      expected = "\(n)"
+    case .between(let a, let b):
+      least = a
+      most = b
+      expected = "\(a)-\(b)"
+    case .atLeast(let n):
+      least = n
+      most = .max
+      expected = "\(n)"
     case .custom(let range, let few, let many):
       if range.contains(count) { return }
       throw .local((count < range.lowerBound ? few : many).split(separator: "%").joined(separator: String(count)))

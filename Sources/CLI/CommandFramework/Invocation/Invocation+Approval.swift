@@ -17,7 +17,7 @@ extension Invocation {
 
   /// What a requester passes on to the approvers.
   package func instructions(for pending: PendingApproval, at address: ServerAddress) -> String {
-    let link: String = PendingApproval.link(
+    let link = PendingApproval.link(
       address: address.origin + address.basePath, accessor: pending.wrapping.accessor, namespace: pending.namespace)
     return """
       The request for \(pending.wrapping.creationPath) needs approval within \

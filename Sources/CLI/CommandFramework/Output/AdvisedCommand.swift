@@ -8,7 +8,7 @@ package struct AdvisedCommand {
   package init(namespace: String = "") { self.namespace = namespace }
 
   package func text(_ command: String, _ name: String) -> String {
-    let flag: [String] = namespace.isEmpty ? [] : [PlainText.shellWord("-namespace=" + namespace)]
+    let flag = namespace.isEmpty ? [] : [PlainText.shellWord("-namespace=" + namespace)]
     return (["coffer", command] + flag + Self.argument(name).map(PlainText.shellWord)).joined(separator: " ")
   }
 

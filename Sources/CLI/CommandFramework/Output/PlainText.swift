@@ -39,7 +39,7 @@ package enum PlainText {
 
   /// One word for a shell, for names in commands that people paste.
   package static func shellWord(_ text: String) -> String {
-    let isPlain: Bool =
+    let isPlain =
       !text.isEmpty && text.utf8.allSatisfy { $0.isASCIIAlphanumeric || "_./:@%+=-".utf8.contains($0) }
     return isPlain ? text : "'" + oneLine(text).replacing("'", with: #"'\''"#) + "'"
   }

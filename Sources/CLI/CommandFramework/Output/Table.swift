@@ -36,9 +36,9 @@ package enum Table {
   /// Stored texts must not drive a terminal. Lines and tabs stay, as in certificates and policies.
   private static func printable(_ text: String) -> String {
     guard text.containsByte(where: { $0 < 0x20 || $0 == 0x7F || $0 == 0xC2 }) else { return text }
-    let scalars: [Unicode.Scalar] = Array(text.unicodeScalars)
+    let scalars = Array(text.unicodeScalars)
     return zip(scalars, scalars.dropFirst() + [" "]).map { scalar, next in
-      let isLayout: Bool = scalar == "\n" || scalar == "\t" || scalar == "\r" && next == "\n"
+      let isLayout = scalar == "\n" || scalar == "\t" || scalar == "\r" && next == "\n"
       return scalar.properties.generalCategory == .control && !isLayout
         ? "\\x" + Hex.encode([UInt8(clamping: scalar.value)]) : String(scalar)
     }.joined()

@@ -11,7 +11,7 @@ struct AccessListCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let columns: [String] = ["Name", "Policies", "Approvers", "Approvals", "TTL", "Max TTL"]
     try call.printDetails(of: "sys/access/request", "access roles", columns: columns) { role in
-      let ttl: Int64 = role["ttl"]?.int64Value ?? 0
+      let ttl = role["ttl"]?.int64Value ?? 0
       return [
         ApprovalDescription.list(role["policies"]), ApprovalDescription.list(role["approver_groups"]),
         role["approvals"].cell, PlainText.duration(seconds: ttl),
@@ -45,14 +45,14 @@ struct AccessRequestCommand: Command {
   private static let polling: Backoff = Backoff(shortest: .milliseconds(250), longest: .seconds(3))
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let output: Output = try call.output()
+    let output = try call.output()
     if call[reason].trimmingWhitespace().isEmpty { throw .local("Say why you need the access, with -reason") }
     if output.field == "token", !call[wait] { throw .local("-field=token needs -wait") }
     var body: JSONObject = ["reason": .string(call[reason])]
     if let ttl = call.given(ttl) { body["ttl"] = .string(ttl.goDescription) }
-    var client: APIClient = try call.client()
+    var client = try call.client()
     client.announce = { _ in }
-    let pending: PendingApproval = try call.attempt("Error requesting access") { () throws(APIError) in
+    let pending = try call.attempt("Error requesting access") { () throws(APIError) in
       try Self.request(call.path(), body, client)
     }
     guard call[wait] else {
@@ -63,7 +63,7 @@ struct AccessRequestCommand: Command {
     client.configuration.wrapTTL = ""
     try Self.awaitApproval(pending, client, call)
     client.configuration.token = pending.wrapping.token
-    let secret: Secret = try call.attempt("Error getting the token") { () throws(APIError) in
+    let secret = try call.attempt("Error getting the token") { () throws(APIError) in
       try client.answered(APIRequest("PUT", "sys/wrapping/unwrap"))
     }
     try output.secret(secret)
@@ -82,10 +82,10 @@ struct AccessRequestCommand: Command {
   private static func awaitApproval(_ pending: PendingApproval, _ client: APIClient, _ call: Invocation)
     throws(CommandFailure)
   {
-    let end: Timestamp = call.environment.clock.now() + .seconds(pending.wrapping.ttl)
-    var round: Int = 0
+    let end = call.environment.clock.now() + .seconds(pending.wrapping.ttl)
+    var round = 0
     while call.environment.clock.now() < end {
-      let state: ApprovalDescription? = try call.attempt("Error waiting for the approval") { () throws(APIError) in
+      let state = try call.attempt("Error waiting for the approval") { () throws(APIError) in
         try Self.state(of: pending, client)
       }
       if let state, state.status != "pending" {

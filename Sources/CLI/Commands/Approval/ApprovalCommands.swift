@@ -23,8 +23,9 @@ struct ApprovalShowCommand: Command {
   let sharedFlags: SharedFlags = [.client, .format, .field]
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let (output, client): (Output, APIClient) = (try call.output(), try call.client())
-    let secret: Secret = try call.attempt("Error reading the request") { () throws(APIError) in
+    let output = try call.output()
+    let client = try call.client()
+    let secret = try call.attempt("Error reading the request") { () throws(APIError) in
       try ApprovalDescription.read(call.path(), client)
     }
     guard output.isTable, output.field.isEmpty, let data = secret.data else { return try output.secret(secret) }
@@ -44,8 +45,9 @@ struct ApprovalApproveCommand: Command {
   let sharedFlags: SharedFlags = [.client, .format]
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let (output, client): (Output, APIClient) = (try call.output(), try call.client())
-    let secret: Secret = try call.attempt("Error approving the request") { () throws(APIError) in
+    let output = try call.output()
+    let client = try call.client()
+    let secret = try call.attempt("Error approving the request") { () throws(APIError) in
       try client.answered(APIRequest("POST", "sys/control-group/authorize", body: ["accessor": .string(call.path())]))
     }
     guard output.isTable, let isComplete = secret.data?["approved"]?.boolValue else { return try output.secret(secret) }
@@ -62,7 +64,7 @@ struct ApprovalDenyCommand: Command {
   var flags: [any AnyFlag] { [reason] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let client: APIClient = try call.client()
+    let client = try call.client()
     let body: JSONObject = ["accessor": .string(call.path()), "reason": .string(call[reason])]
     _ = try call.attempt("Error denying the request") { () throws(APIError) in
       try client.accepted(APIRequest("POST", "sys/control-group/deny", body: body))
@@ -77,12 +79,13 @@ extension Invocation {
   func printDetails(
     of path: String, _ subject: String, columns: [String], row: (JSONObject) -> [String]
   ) throws(CommandFailure) {
-    let (output, client): (Output, APIClient) = (try output(), try client())
-    let secret: Secret? = try attempt("Error listing \(subject)") { () throws(APIError) in try client.listed(path) }
+    let output = try output()
+    let client = try client()
+    let secret = try attempt("Error listing \(subject)") { () throws(APIError) in try client.listed(path) }
     if let secret, secret.wrapInfo != nil { return try output.secret(secret) }
-    let details: JSONObject = secret?.data?["key_info"]?.objectValue ?? [:]
+    let details = secret?.data?["key_info"]?.objectValue ?? [:]
     if !output.isTable { return output.structured(.object(details)) }
-    let keys: [String] = (secret?.data?["keys"]?.arrayValue ?? []).compactMap(\.stringValue)
+    let keys = (secret?.data?["keys"]?.arrayValue ?? []).compactMap(\.stringValue)
     if keys.isEmpty { return output.line("There are no \(subject) for you.") }
     output.line(Table.text(header: columns, rows: keys.map { [$0] + row(details[$0]?.objectValue ?? [:]) }))
   }

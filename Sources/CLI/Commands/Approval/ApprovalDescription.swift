@@ -23,8 +23,8 @@ struct ApprovalDescription {
   }
 
   var details: [(String, String)] {
-    let approvers: [String] = (data["authorizations"]?.arrayValue ?? []).map(person)
-    let fields: JSONObject = data["request_data"]?.objectValue ?? [:]
+    let approvers = (data["authorizations"]?.arrayValue ?? []).map(person)
+    let fields = data["request_data"]?.objectValue ?? [:]
     let more: [(String, String)] =
       [
         ("Approved by", approvers.joined(separator: ", ")), ("Ended by", denial),
@@ -43,7 +43,7 @@ struct ApprovalDescription {
 
   /// Who has ended the request, and why.
   var denial: String {
-    let reason: String = data["denial"]?["reason"]?.stringValue ?? ""
+    let reason = data["denial"]?["reason"]?.stringValue ?? ""
     return PlainText.oneLine(person(data["denial"]) + (reason.isEmpty ? "" : ": " + reason))
   }
 
@@ -63,8 +63,8 @@ struct ApprovalDescription {
   /// Whoever creates a token chooses its display name, so the entity is named, too.
   private func person(_ value: JSONValue?) -> String {
     if let name = value?["person"]?.stringValue, !name.isEmpty { return name }
-    let entity: String = (value?["name"] ?? value?["entity_name"]).cell
-    let shown: String = value?["display_name"]?.stringValue ?? ""
+    let entity = (value?["name"] ?? value?["entity_name"]).cell
+    let shown = value?["display_name"]?.stringValue ?? ""
     return shown.isEmpty || shown == entity ? entity : "\(shown) (\(entity))"
   }
 }

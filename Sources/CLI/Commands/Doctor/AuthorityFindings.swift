@@ -17,16 +17,17 @@ extension DoctorFinding {
       }.map(\.name)
     }
     let advice = advised.text("pki health-check", mount)
-    let (critical, warnings) = (checks(with: .critical), checks(with: .warning))
+    let critical = checks(with: .critical)
+    let warnings = checks(with: .warning)
     var findings: [DoctorFinding] = []
     for (severity, status, text) in [
       (Severity.failure, HealthFinding.Status.critical, "critical problems"), (.warning, .warning, "warnings"),
     ] {
-      let names: [String] = checks(with: status).filter { $0 != tidyCheck }
+      let names = checks(with: status).filter { $0 != tidyCheck }
       if names.isEmpty { continue }
-      var finding: DoctorFinding = DoctorFinding(
+      var finding = DoctorFinding(
         severity, mount, "the certificate authority has \(text): \(names.joined(separator: ", "))", advice: advice)
-      let results: [JSONValue] = names.flatMap { healthCheck?[$0]?.arrayValue ?? [] }
+      let results = names.flatMap { healthCheck?[$0]?.arrayValue ?? [] }
       finding.details = results.filter { $0["status_code"]?.int64Value == status.rawValue }
         .map { "\($0["message"]?.stringValue ?? "") (\($0["endpoint"]?.stringValue ?? ""))" }
       finding.policy = results.compactMap { $0["endpoint"]?.stringValue?.after(prefix: "/sys/policies/acl/") }.first

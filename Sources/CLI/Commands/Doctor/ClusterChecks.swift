@@ -21,12 +21,12 @@ struct ClusterChecks {
   }
 
   private func placement() throws(KubernetesError) -> [DoctorFinding] {
-    let pods: [KubernetesObject] = try cluster.list(.pod, namespace: nil, selector: "component=server,vault-sealed")
+    let pods = try cluster.list(.pod, namespace: nil, selector: "component=server,vault-sealed")
       .objects
     var sets: StringMap<[KubernetesObject]> = [:]
     for pod in pods { if let owner = pod.owners.first?["uid"]?.stringValue { sets[owner, default: []].append(pod) } }
     return sets.values.filter { $0.count > 1 }.compactMap { pods in
-      let machines: [String] = pods.compactMap { $0.spec["nodeName"]?.stringValue }
+      let machines = pods.compactMap { $0.spec["nodeName"]?.stringValue }
       guard let machine = machines.first(where: { name in 2 * machines.count { $0 == name } > pods.count }) else {
         return nil
       }

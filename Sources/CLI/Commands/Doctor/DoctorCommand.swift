@@ -50,7 +50,8 @@ package struct DoctorCommand: Command {
     client.configuration.retries.limit = 0
     var probe = client
     probe.configuration.timeout = min(client.configuration.timeout, Self.statusTimeout)
-    var (status, silence): (JSONObject?, APIError?) = (nil, nil)
+    var status: JSONObject? = nil
+    var silence: APIError? = nil
     do throws(APIError) { status = try probe.object(APIRequest("GET", "sys/seal-status")) } catch { silence = error }
     let ofServer = status.map { server(call, client, other, $0) } ?? [noStatus(call, silence)]
     // The list has the same problems with their causes, if the cluster can still be asked.
@@ -67,7 +68,7 @@ package struct DoctorCommand: Command {
       let shown = findings.filter { call[all] || $0.severity != .ok }
       for finding in shown {
         // Only the IDs of problems say something to the reader. The others are hashes.
-        let id: String = finding.id.flatMap { $0 == finding.check || $0.hasPrefix("warning:") ? nil : " [\($0)]" } ?? ""
+        let id = finding.id.flatMap { $0 == finding.check || $0.hasPrefix("warning:") ? nil : " [\($0)]" } ?? ""
         output.line(
           "[\(finding.acceptance == nil ? finding.severity.text : "accepted")] \(finding.check): \(finding.message)\(id)"
         )
@@ -102,7 +103,8 @@ package struct DoctorCommand: Command {
       return [DoctorFinding(.failure, "configuration", result.error)]
     }
     return checks.compactMap { check in
-      let (name, message) = (check["name"].cell, check["message"].cell)
+      let name = check["name"].cell
+      let message = check["message"].cell
       // The running server uses the address itself.
       if isRunning, check["cause"] == "address_in_use" { return nil }
       let severity: DoctorFinding.Severity =
@@ -165,11 +167,11 @@ package struct DoctorCommand: Command {
     let podAccess = ClusterAccess.inCluster(variables: variables)
     // Without a cluster there is nothing to check.
     guard let access = podAccess ?? (try? ClusterAccess.find(variables: variables)) else { return [] }
-    let end: Deadline = Deadline(after: Self.clusterTimeout)
+    let end = Deadline(after: Self.clusterTimeout)
     let client = APIServerClient(access, http: call.environment.http, version: call.environment.version)
       .limited { end.remaining }
     let listeners = ExposedListeners(cluster: client, namespace: access.namespace)
-    let exposed: [DoctorFinding] =
+    let exposed =
       podAccess == nil ? listeners.inCluster() : listeners.inPod(address: variables["VAULT_ADDR"] ?? "")
     return exposed + ClusterChecks(cluster: client).findings()
   }

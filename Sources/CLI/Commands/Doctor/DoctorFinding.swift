@@ -69,13 +69,15 @@ struct DoctorFinding {
   /// The same finding, as the problem of this kind.
   func being(_ kind: ProblemKind) -> DoctorFinding {
     var finding: DoctorFinding = self
-    (finding.id, finding.kind) = (kind.rawValue, kind.rawValue)
+    finding.id = kind.rawValue
+    finding.kind = kind.rawValue
     return finding
   }
 
   mutating func accept(with acceptance: JSONValue?) {
     guard severity == .warning, let acceptance else { return }
-    (severity, self.acceptance) = (.info, acceptance)
+    severity = .info
+    self.acceptance = acceptance
   }
 
   /// Gives an ID to a warning that is not in the server's list. It is a fingerprint, so that an acceptance does not cover

@@ -14,7 +14,7 @@ enum ListedProblems {
       .map { (name: $0, value: "200") }
     let health = try? client.object(APIRequest("GET", "sys/health", query: query))
     return (health?["problems"]?.arrayValue ?? []).map { name in
-      let kind: ProblemKind? = ProblemKind(rawValue: name.cell)
+      let kind = ProblemKind(rawValue: name.cell)
       return finding(
         name.cell, id: name.cell, isFailure: kind?.severity == .failure,
         kind?.summary ?? "a problem that this version does not know", remedy: kind?.remedy ?? "")
@@ -23,10 +23,10 @@ enum ListedProblems {
 
   /// - Parameter list: the response of `path`.
   static func findings(in list: JSONObject) -> [DoctorFinding] {
-    let problems: [DoctorFinding] = (list["problems"]?.arrayValue ?? []).map { problem in
-      let kind: ProblemKind? = ProblemKind(rawValue: problem["kind"].cell)
-      let isOfNode: Bool = kind.map { check(of: $0) == $0.rawValue || check(of: $0) == "audit" } ?? true
-      var finding: DoctorFinding = finding(
+    let problems = (list["problems"]?.arrayValue ?? []).map { problem in
+      let kind = ProblemKind(rawValue: problem["kind"].cell)
+      let isOfNode = kind.map { check(of: $0) == $0.rawValue || check(of: $0) == "audit" } ?? true
+      var finding = finding(
         problem["kind"].cell, id: problem["id"].cell, isFailure: problem["severity"] == "failure",
         problem["cause"].cell + (isOfNode ? " (on \(problem["node"].cell))" : ""), remedy: problem["remedy"].cell)
       finding.since = problem["since"]?.stringValue
@@ -42,12 +42,13 @@ enum ListedProblems {
   private static func finding(_ name: String, id: String, isFailure: Bool, _ message: String, remedy: String)
     -> DoctorFinding
   {
-    let kind: ProblemKind? = ProblemKind(rawValue: name)
+    let kind = ProblemKind(rawValue: name)
     let isOutage: Bool = [.stopped, .damaged, .stalled, .noLeader, .auditBlocked].contains(kind)
-    var finding: DoctorFinding = DoctorFinding(
+    var finding = DoctorFinding(
       isOutage ? .outage : isFailure ? .failure : .warning, kind.map(check) ?? PlainText.oneLine(name),
       PlainText.oneLine(message), advice: PlainText.oneLine(remedy))
-    (finding.kind, finding.id) = (name, PlainText.oneLine(id))
+    finding.kind = name
+    finding.id = PlainText.oneLine(id)
     return finding
   }
 

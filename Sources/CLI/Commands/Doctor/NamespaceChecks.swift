@@ -15,14 +15,15 @@ struct NamespaceChecks {
   func findings() -> [DoctorFinding] {
     var findings: [DoctorFinding] = []
     var parents: ArraySlice<String> = [client.configuration.namespace]
-    var (found, refused): (Int, Int) = (0, 0)
+    var found = 0
+    var refused = 0
     for _ in 0..<maximumRequests {
-      guard let parent: String = parents.popFirst() else { break }
+      guard let parent = parents.popFirst() else { break }
       do throws(APIError) {
-        let list: JSONObject? = try client.inRootNamespace.entering(parent).list("sys/namespaces")?.data
+        let list = try client.inRootNamespace.entering(parent).list("sys/namespaces")?.data
         for child in list?["key_info"]?.objectValue?.members ?? [] {
           found += 1
-          if let problem: DoctorFinding = Self.problem(of: child, in: parent) {
+          if let problem = Self.problem(of: child, in: parent) {
             findings.append(problem)
           } else {
             parents.append(parent + child.name)
@@ -31,7 +32,7 @@ struct NamespaceChecks {
       } catch { refused += 1 }
     }
     if found == 0 { return [] }
-    let unlisted: Int = parents.count + refused
+    let unlisted = parents.count + refused
     return findings + [
       DoctorFinding(
         .skipped, Self.check,
@@ -42,8 +43,8 @@ struct NamespaceChecks {
 
   /// Tenants choose the names, so the advice has none: operators paste it into a shell.
   private static func problem(of child: JSONObject.Member, in parent: String) -> DoctorFinding? {
-    let path: String = PlainText.oneLine(parent + child.name)
-    if let error: String = child.value["deletion_error"]?.stringValue {
+    let path = PlainText.oneLine(parent + child.name)
+    if let error = child.value["deletion_error"]?.stringValue {
       return DoctorFinding(
         .failure, check, "the deletion of \(path) is stuck, so its secrets may still work: \(PlainText.oneLine(error))",
         advice: "remove the cause; the server keeps trying")

@@ -8,7 +8,7 @@ struct RecoveryChecks {
   let client: APIClient
 
   func sealKey() -> [DoctorFinding] {
-    let path: String = "sys/verify-seal/key-copy"
+    let path = "sys/verify-seal/key-copy"
     let copy: JSONObject
     do throws(APIError) { copy = try client.read(path)?.data ?? [:] } catch {
       return [DoctorFinding(unread: path, for: "seal key", error)]
@@ -26,26 +26,27 @@ struct RecoveryChecks {
 
   /// Several mounts can use one database, so a user counts only if none of them has its lease.
   func databaseUsers(in mounts: [String]) -> [DoctorFinding] {
-    var (findings, leased): ([DoctorFinding], StringSet) = ([], [])
+    var findings: [DoctorFinding] = []
+    var leased: StringSet = []
     var candidates: [(mount: String, connection: String, users: [String])] = []
     for mount in mounts {
-      let connections: [JSONValue] = (try? client.list(mount + "config"))?.data?["keys"]?.arrayValue ?? []
+      let connections = (try? client.list(mount + "config"))?.data?["keys"]?.arrayValue ?? []
       for connection in connections.compactMap(\.stringValue) {
         do throws(APIError) {
-          let users: JSONObject? = try client.read(mount + "users/" + connection)?.data
+          let users = try client.read(mount + "users/" + connection)?.data
           func names(_ list: String) -> [String] { users?[list]?.arrayValue?.compactMap(\.stringValue) ?? [] }
           leased.formUnion(names("leased"))
           candidates.append((mount, connection, names("unleased")))
         } catch {
-          let text: String = "cannot list the users of \(connection): \(error.summary)"
+          let text = "cannot list the users of \(connection): \(error.summary)"
           findings.append(DoctorFinding(.skipped, mount, PlainText.oneLine(text)).about(mount: mount))
         }
       }
     }
     for (mount, connection, users) in candidates {
-      let orphans: [String] = users.filter { leased.insert($0).inserted }.map(PlainText.oneLine)
+      let orphans = users.filter { leased.insert($0).inserted }.map(PlainText.oneLine)
       if orphans.isEmpty { continue }
-      let shown: String = orphans.prefix(20).joined(separator: ", ") + (orphans.count > 20 ? ", …" : "")
+      let shown = orphans.prefix(20).joined(separator: ", ") + (orphans.count > 20 ? ", …" : "")
       findings.append(
         DoctorFinding(
           .warning, mount, "these users of \(connection) have no lease, so nothing deletes them: \(shown)",

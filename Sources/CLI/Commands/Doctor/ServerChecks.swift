@@ -18,8 +18,8 @@ struct ServerChecks {
 
   func findings() -> [DoctorFinding] {
     // Without the list of problems, these are what is known of it.
-    let warnings: [DoctorFinding] = (status["warnings"]?.arrayValue ?? []).compactMap(\.stringValue).map(warning)
-    var findings: [DoctorFinding] = version()
+    let warnings = (status["warnings"]?.arrayValue ?? []).compactMap(\.stringValue).map(warning)
+    var findings = version()
     var ownToken: JSONObject?
     do throws(APIError) { ownToken = try client.read("auth/token/lookup-self")?.data } catch {
       if let outage = outage(error) { return findings + warnings + [outage] }
@@ -35,23 +35,23 @@ struct ServerChecks {
         DoctorFinding(
           .warning, "token", "this is a root token", advice: "use it only for emergencies, and revoke it afterwards"))
     }
-    let namespaces: [DoctorFinding] = NamespaceChecks(client: client, maximumRequests: isQuick ? 1 : 1000).findings()
+    let namespaces = NamespaceChecks(client: client, maximumRequests: isQuick ? 1 : 1000).findings()
     if client.addressesTenant() {
-      let server: DoctorFinding = DoctorFinding(
+      let server = DoctorFinding(
         .skipped, "server", "audit devices, cluster, quotas and snapshots belong to the root namespace",
         advice: "coffer doctor -namespace=root")
       return findings + warnings + [server] + leases() + mounts() + policies() + namespaces
     }
     if status["type"] == "static" { findings += RecoveryChecks(client: client).sealKey() }
     var acceptances: [JSONValue] = []
-    let listed: [DoctorFinding] = check("problems", ListedProblems.path) { list in
+    let listed = check("problems", ListedProblems.path) { list in
       acceptances = list["accepted"]?.arrayValue ?? []
       return ListedProblems.findings(in: list)
         + (list["problems"] == [] ? [DoctorFinding(.ok, "problems", "the server lists none")] : [])
     }
-    let isUnread: Bool = listed.contains { $0.check == "problems" && $0.severity != .ok }
+    let isUnread = listed.contains { $0.check == "problems" && $0.severity != .ok }
     // Nothing is called good that has a problem.
-    let setUp: [DoctorFinding] = (auditDevices() + cluster() + snapshots()).filter { finding in
+    let setUp = (auditDevices() + cluster() + snapshots()).filter { finding in
       finding.severity != .ok || !isUnread && !listed.contains { $0.check == finding.check }
     }
     return [findings, listed, isUnread ? warnings + leases() : [], setUp, mounts(), rights(), namespaces].flatMap { $0 }
@@ -88,7 +88,8 @@ struct ServerChecks {
   private func warning(_ text: String) -> DoctorFinding { DoctorFinding(.warning, "status", text) }
 
   private func version() -> [DoctorFinding] {
-    let (running, installed) = (status["version"]?.stringValue ?? "", call.environment.version)
+    let running = status["version"]?.stringValue ?? ""
+    let installed = call.environment.version
     if running.isEmpty || running == installed { return [DoctorFinding(.ok, "version", installed)] }
     return [
       DoctorFinding(
@@ -244,7 +245,7 @@ struct ServerChecks {
     for mount in mounts["secret"]?.objectValue?.members ?? [] where mount.value["type"]?.stringValue == "pki" {
       findings += authority(Invocation.trimmed(mount.name)).map { $0.about(mount: mount.name) }
     }
-    let databases: [String] = (mounts["secret"]?.objectValue?.members ?? []).filter { $0.value["type"] == "database" }
+    let databases = (mounts["secret"]?.objectValue?.members ?? []).filter { $0.value["type"] == "database" }
       .map(\.name)
     return findings + (isQuick ? [] : RecoveryChecks(client: client).databaseUsers(in: databases))
   }
@@ -263,8 +264,8 @@ struct ServerChecks {
   }
 
   private func authority(_ mount: String) -> [DoctorFinding] {
-    let flags: [String] = isQuick ? Self.checksOfEachCertificate.map { "-skip=" + $0 } : []
-    let result: OtherDiagnoses.Result = other.run(["pki", "health-check"], flags + AdvisedCommand.argument(mount))
+    let flags = isQuick ? Self.checksOfEachCertificate.map { "-skip=" + $0 } : []
+    let result = other.run(["pki", "health-check"], flags + AdvisedCommand.argument(mount))
     return DoctorFinding.ofAuthority(mount, healthCheck: result.json?.objectValue, advised: advised)
   }
 

@@ -19,7 +19,7 @@ package struct CopiedSecret {
   package init(_ address: String, area: String = "data", _ client: APIClient) throws(APIError) {
     path = try Self.locate(address, client)
     let data: JSONValue? = try client.withUntrustedPaths.stored(path.api(area))?.data.map { .object($0) }
-    let metadata: JSONValue? = area == "metadata" ? data : data?["metadata"]
+    let metadata = area == "metadata" ? data : data?["metadata"]
     fields = data?[area]?.objectValue
     version = metadata?["version"]?.int64Value ?? 0
     incoming = FieldCopy.into(address, metadata: metadata)
@@ -27,10 +27,10 @@ package struct CopiedSecret {
   }
 
   package static func locate(_ address: String, _ client: APIClient) throws(APIError) -> KVPath {
-    guard let mount: MountLookup = try client.withUntrustedPaths.mount(of: address), mount.isVersioned,
-      let key: Substring = address.after(prefix: mount.path)
+    guard let mount = try client.withUntrustedPaths.mount(of: address), mount.isVersioned,
+      let key = address.after(prefix: mount.path)
     else { throw .malformed("\(address) is not in a KV engine of version 2") }
-    let path: KVPath = KVPath(mount: mount.path.trimming("/"), isVersioned: true, key: String(key))
+    let path = KVPath(mount: mount.path.trimming("/"), isVersioned: true, key: String(key))
     guard try path.inOwnNamespace(client).path.mount == path.mount else {
       throw .malformed("\(address) is in another namespace")
     }
@@ -42,7 +42,7 @@ package struct CopiedSecret {
   package static func lagging(
     _ copies: [FieldCopy], _ client: APIClient, sleep: (TimeSpan) -> Void, isOutdated: (FieldCopy, CopiedSecret) -> Bool
   ) -> [FieldCopy] {
-    var left: [FieldCopy] = copies
+    var left = copies
     for second in 0...secondsToWait where !left.isEmpty {
       if second > 0 { sleep(.seconds(1)) }
       left = left.filter { copy in (try? CopiedSecret(copy.target.secret, client)).map { isOutdated(copy, $0) } ?? true

@@ -34,7 +34,8 @@ private struct KVTransfer {
     let pairs = try pairs(call, client, source, destination)
     var done: [JSONValue] = []
     for (from, to) in pairs {
-      let (old, new) = ("\(source.mount)/\(from)", "\(destination.mount)/\(to)")
+      let old = "\(source.mount)/\(from)"
+      let new = "\(destination.mount)/\(to)"
       if old == new { throw .local("\(old) cannot be copied to itself") }
       guard let content = try copier.read(from) else {
         guard isTree(call, source) else { throw .remote("No value found at \(source.api("data", from))") }

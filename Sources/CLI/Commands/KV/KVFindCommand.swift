@@ -103,7 +103,8 @@ struct KVFindCommand: Command {
   }
 
   private static func matches(_ name: String, _ text: String) -> Bool {
-    let (name, text) = (name.lowercased(), text.lowercased())
+    let name = name.lowercased()
+    let text = text.lowercased()
     if text.contains("*") || text.contains("?") { return PathGlob(text).matches(name) }
     return name.contains(text)
   }

@@ -25,7 +25,7 @@ struct KVGetCommand: Command {
   var flags: [any AnyFlag] { [mount, version] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let output: Output? = call.asksFor(format: "env") ? nil : try call.output()
+    let output = call.asksFor(format: "env") ? nil : try call.output()
     if output == nil, call.asksForField { throw .local("-format=env prints all fields, so it cannot have -field") }
     let client = try call.client()
     let target = try KVPath(call, client, mount: call[mount], argument: call.argument(0), isExact: true)

@@ -73,7 +73,7 @@ struct KVPatchCommand: Command {
       }
     }
     if isMissing { throw .remote("No value found at \(path)") }
-    let written: Secret? = needsRewrite ? try rewrite(call, client, path, data) : secret
+    let written = needsRewrite ? try rewrite(call, client, path, data) : secret
     if wasDenied {
       call.warn(
         "Data was written to \(path) but we recommend that you add the \"patch\" capability to your ACL policy in order "

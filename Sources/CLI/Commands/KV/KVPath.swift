@@ -50,10 +50,10 @@ package struct KVPath {
 
   /// Moves the namespaces at the start of the path to the client.
   package func inOwnNamespace(_ client: APIClient) throws(APIError) -> (path: KVPath, client: APIClient) {
-    let segments: [Substring] = mount.split(separator: "/")
+    let segments = mount.split(separator: "/")
     for start in segments.indices.dropFirst().reversed() {
-      let inner: APIClient = client.entering(segments[..<start].joined(separator: "/"))
-      let path: KVPath = KVPath(mount: segments[start...].joined(separator: "/"), isVersioned: isVersioned, key: key)
+      let inner = client.entering(segments[..<start].joined(separator: "/"))
+      let path = KVPath(mount: segments[start...].joined(separator: "/"), isVersioned: isVersioned, key: key)
       do throws(APIError) {
         if try inner.withUntrustedPaths.mount(of: path.address)?.path == path.mount + "/" { return (path, inner) }
       } catch {

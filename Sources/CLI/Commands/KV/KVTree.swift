@@ -46,8 +46,8 @@ package struct KVTree {
 
   /// Like `keys`, but prints a warning for folders that the token is not allowed to list. It scans if the token may.
   package func visibleKeys(below folder: String, _ call: Invocation) throws(CommandFailure) -> [String] {
-    let path: String = root.api("metadata", folder)
-    let extent: ScanExtent? = try call.attempt { () throws(APIError) in
+    let path = root.api("metadata", folder)
+    let extent = try call.attempt { () throws(APIError) in
       try root.scanExtent(of: folder.trimming("/"), client)
     }
     if let extent, let names = try call.attempt("Error listing \(path)", { () throws(APIError) in try scan(path) }) {
@@ -61,18 +61,18 @@ package struct KVTree {
 
   /// Nil if the scan is refused where lists may work: by a slow filter, a proxy or an older node.
   private func scan(_ path: String) throws(APIError) -> [String]? {
-    let pageSize: Int = 5000
+    let pageSize = 5000
     var names: [String] = []
     while true {
       // An older node would take `GET` with `scan=true` for the read of a secret.
-      let request: APIRequest = APIRequest(
+      let request = APIRequest(
         "SCAN", path, query: [("after", names.last ?? ""), ("limit", "\(pageSize)")])
       let answer: Secret?
       do throws(APIError) { answer = try client.secret(request, absentIsNil: true) } catch {
         if [400, 403, 405, 501].contains(error.status) { return nil }
         throw error
       }
-      let page: [String] = (answer?.data?["keys"]?.arrayValue ?? []).compactMap(\.stringValue)
+      let page = (answer?.data?["keys"]?.arrayValue ?? []).compactMap(\.stringValue)
       names += page
       if page.count != pageSize { return names }
     }

@@ -11,14 +11,14 @@ package struct ValueSearch {
   package private(set) var unread: Int = 0
 
   package init(for values: [JSONValue], except known: [String], _ call: Invocation, _ client: APIClient) {
-    let texts: [String] = values.map { $0.plainText.trimmingWhitespace() }.filter { !$0.isEmpty }
+    let texts = values.map { $0.plainText.trimmingWhitespace() }.filter { !$0.isEmpty }
     if texts.isEmpty { return }
     var namespaces: [String] = [""]
-    while let namespace: String = namespaces.popLast() {
-      let inner: APIClient = client.entering(namespace)
+    while let namespace = namespaces.popLast() {
+      let inner = client.entering(namespace)
       do throws(CommandFailure) {
         try search(namespace, for: texts, except: known, call, inner)
-        let children: Secret? = try call.attempt { () throws(APIError) in try inner.list("sys/namespaces") }
+        let children = try call.attempt { () throws(APIError) in try inner.list("sys/namespaces") }
         namespaces += (children?.data?["keys"]?.arrayValue ?? []).compactMap(\.stringValue).map { namespace + $0 }
       } catch { unread += 1 }
     }
@@ -27,7 +27,7 @@ package struct ValueSearch {
   private mutating func search(
     _ namespace: String, for texts: [String], except known: [String], _ call: Invocation, _ client: APIClient
   ) throws(CommandFailure) {
-    let mounts: Secret? = try call.attempt { () throws(APIError) in try client.read("sys/internal/ui/mounts") }
+    let mounts = try call.attempt { () throws(APIError) in try client.read("sys/internal/ui/mounts") }
     for mount in mounts?.data?["secret"]?.objectValue?.members ?? [] where mount.value["type"] == "kv" {
       let root = KVPath(
         mount: mount.name.trimming("/"), isVersioned: mount.value["options"]?["version"] == "2", key: "")

@@ -85,7 +85,10 @@ struct AuthCheckCommand: Command {
         names.contains(name)
         ? ("failed", "locked out; unlock with: coffer write -f sys/locked-users/\(accessor)/unlock/\(name)")
         : ("ok", "not locked out")
-    } catch { (result, found) = ("skipped", "needs read on sys/locked-users") }
+    } catch {
+      result = "skipped"
+      found = "needs read on sys/locked-users"
+    }
     return [
       "name": "lockout", "result": .string(result), "expected": "few failed logins", "found": .string(found),
     ]

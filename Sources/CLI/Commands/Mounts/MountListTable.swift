@@ -60,7 +60,8 @@ package enum MountListTable {
 /// Moves a mount and waits for the end of the migration.
 enum MountMove {
   static func run(_ call: Invocation, what: String) throws(CommandFailure) {
-    let (from, to) = (call.path(0), call.path(1))
+    let from = call.path(0)
+    let to = call.path(1)
     let client = try call.client()
     try call.showPolicy { policy in
       policy.allow(.create, .update, .sudo, path: "sys/remount")

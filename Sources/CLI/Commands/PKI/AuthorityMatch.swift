@@ -32,7 +32,8 @@ struct AuthorityMatch {
   let results: [(name: String, isMatch: Bool)]
 
   init(issuer: AuthorityData, issued: AuthorityData, at now: Timestamp) {
-    let (parent, child) = (issuer.certificate, issued.certificate)
+    let parent = issuer.certificate
+    let child = issued.certificate
     let verified = try? child.verify(
       authorities: [parent], intermediates: issued.chain, at: now, purpose: ExtendedKeyUsage.any)
     results = [

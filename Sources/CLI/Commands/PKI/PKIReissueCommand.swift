@@ -28,7 +28,7 @@ struct PKIReissueCommand: Command {
     let creation = try IntermediateCreation(call, parent: call.path(0), template: call.path(1), mount: call.path(2))
     let template = try AuthorityData(call, creation.client, path: call.path(1))
     var fields = Self.fields(template.certificate)
-    guard let constraints: JSONObject = Self.constraints(template.certificate) else {
+    guard let constraints = Self.constraints(template.certificate) else {
       throw .remote("The name constraints of \(call.path(1)) cannot be copied. Use \"pki issue\"")
     }
     for member in constraints.members { fields[member.name] = member.value }
@@ -42,7 +42,7 @@ struct PKIReissueCommand: Command {
 
   /// Nil if the fields cannot express one of them.
   private static func constraints(_ certificate: Certificate) -> JSONObject? {
-    guard let constraints: NameConstraints = NameConstraints(of: certificate) else { return nil }
+    guard let constraints = NameConstraints(of: certificate) else { return nil }
     var fields: JSONObject = [:]
     for (effect, names) in [("permitted", constraints.permitted), ("excluded", constraints.excluded)] {
       let lists: [(kind: String, texts: [String])] = [
@@ -59,7 +59,7 @@ struct PKIReissueCommand: Command {
 
   /// Empty for a mask with gaps.
   private static func cidr(_ range: [UInt8]) -> String {
-    let mask: ArraySlice<UInt8> = range.suffix(range.count / 2)
+    let mask = range.suffix(range.count / 2)
     let bits: [Bool] = mask.flatMap { byte in (0..<8).map { byte & (0x80 >> $0) != 0 } }
     if bits.drop(while: \.self).contains(true) { return "" }
     return "\(IPAddress.text(Array(range.prefix(mask.count))))/\(bits.count(where: \.self))"

@@ -50,7 +50,8 @@ struct PluginInfoCommand: Command {
 
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
-    let (type, name) = (call.path(0), call.path(1))
+    let type = call.path(0)
+    let name = call.path(1)
     let client = try call.client()
     let query = call.isSet(version) ? [(name: "version", value: call[version])] : []
     let secret = try call.attempt("Error reading plugin named \(name)") { () throws(APIError) in
@@ -75,7 +76,8 @@ struct PluginRegisterCommand: Command {
   var flags: [any AnyFlag] { [command, arguments, variables, sha256, version] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let (type, name) = (call.path(0), call.path(1))
+    let type = call.path(0)
+    let name = call.path(1)
     if call[sha256].isEmpty { throw .local("-sha256 is required") }
     var body: JSONObject = [
       "command": .string(call.isSet(command) ? call[command] : name), "sha256": .string(call[sha256]),
@@ -100,7 +102,8 @@ struct PluginDeregisterCommand: Command {
   var flags: [any AnyFlag] { [version] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let (type, name) = (call.path(0), call.path(1))
+    let type = call.path(0)
+    let name = call.path(1)
     let client = try call.client()
     let query = call.isSet(version) ? [(name: "version", value: call[version])] : []
     _ = try call.attempt("Error deregistering plugin named \(name)") { () throws(APIError) in

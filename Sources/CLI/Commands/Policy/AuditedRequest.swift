@@ -31,25 +31,25 @@ struct AuditedRequest {
   }
 
   static func read(_ line: ArraySlice<UInt8>) -> Line {
-    guard let audited: AuditEntry = AuditEntry(line: line), let request = audited.json["request"] else {
+    guard let audited = AuditEntry(line: line), let request = audited.json["request"] else {
       return .unreadable
     }
     guard audited.type == "request" else { return .other }
-    let entry: JSONValue = audited.json
+    let entry = audited.json
     guard let name = request["operation"]?.stringValue, let operation = AccessOperation(rawValue: name),
       operation != .help, let path = request["path"]?.stringValue,
       let auth = entry["auth"]
     else { return .other }
-    let policies: [PolicyName] = policies(auth)
+    let policies = policies(auth)
     // Groups decide about these routes, and about the later steps of a held request, which carry its ID.
-    let approval: JSONValue? = request["approval_id"]
-    let isForGroups: Bool = path.hasPrefix("sys/control-group/") || path.hasPrefix("sys/access/request/")
+    let approval = request["approval_id"]
+    let isForGroups = path.hasPrefix("sys/control-group/") || path.hasPrefix("sys/access/request/")
     if policies.isEmpty || isForGroups || approval != nil && approval != request["id"] { return .other }
-    let namespace: String = request["namespace"]?["path"]?.stringValue ?? ""
-    let granting: [PolicyName] = (auth["policy_results"]?["granting_policies"]?.arrayValue ?? []).map {
+    let namespace = request["namespace"]?["path"]?.stringValue ?? ""
+    let granting = (auth["policy_results"]?["granting_policies"]?.arrayValue ?? []).map {
       PolicyName($0["name"].cell, in: $0["namespace_path"].cell)
     }
-    let isAllowed: Bool = audited.isAllowedByPolicies ?? !audited.isDenied
+    let isAllowed = audited.isAllowedByPolicies ?? !audited.isDenied
     return .request(
       AuditedRequest(
         id: request["id"]?.stringValue ?? "", time: entry["time"]?.stringValue ?? "", operation: operation, path: path,

@@ -6,7 +6,7 @@ internal import Primitives
 /// Formats an explanation from the server or from this program as text.
 enum ExplanationText {
   static func lines(_ explanation: JSONObject) -> [String] {
-    let verdict: String =
+    let verdict =
       explanation["allowed"] == true ? "Allowed" : explanation["needs_approval"] == true ? "Needs approval" : "Denied"
     let request = "\(text(explanation, "operation")) \(text(explanation, "path"))"
     var lines = ["\(verdict): \(request)", "  \(text(explanation, "reason"))"]
@@ -19,7 +19,7 @@ enum ExplanationText {
           "  of the token and the patterns below: \(place("token_namespace"))",
         ])
     }
-    let factors: [String] = (explanation["factors"]?.arrayValue ?? []).map {
+    let factors = (explanation["factors"]?.arrayValue ?? []).map {
       "  \($0["name"].cell): \($0["approvals"].cell) from \(texts($0["group_names"]).joined(separator: ", "))"
     }
     lines += section("Approvals", factors)

@@ -9,7 +9,7 @@ enum HolderText {
     _ answer: JSONObject, as paragraphs: (JSONObject) -> [String], to output: Output
   ) throws(CommandFailure) {
     if output.isTable {
-      let caveats: String = (["Not covered"] + texts(answer["caveats"])).joined(separator: "\n  ")
+      let caveats = (["Not covered"] + texts(answer["caveats"])).joined(separator: "\n  ")
       output.line((paragraphs(answer) + [caveats]).joined(separator: "\n\n"))
     } else {
       output.structured(.object(answer))
@@ -57,8 +57,8 @@ enum HolderText {
       table(
         ["Kind", "Holder", "Can", "Depends on", "Policies", "Bound to", "From"], oneRowForEachPerson(answer["holders"])
       ) { row in
-        let actions: [String] = texts(row["allowed"]) + texts(row["possible"]).map { $0 + "?" }
-        let isAll: Bool = actions.count > 1 && row["allowed"] == answer["actions"]
+        let actions = texts(row["allowed"]) + texts(row["possible"]).map { $0 + "?" }
+        let isAll = actions.count > 1 && row["allowed"] == answer["actions"]
         let lists: [[String]] = [isAll ? ["everything"] : actions, texts(row["conditions"]), texts(row["policies"])]
         return [text(row["kind"]), name(row)] + lists.map { $0.joined(separator: ", ") } + [bounds(row), sources(row)]
       } ?? "No holder was found.",
@@ -67,10 +67,10 @@ enum HolderText {
 
   /// Without the users and tokens that the row of their entity stands for.
   private static func oneRowForEachPerson(_ holders: JSONValue?) -> JSONValue {
-    let rows: [JSONValue] = holders?.arrayValue ?? []
-    let people: [JSONValue] = rows.filter { $0["kind"] == "entity" && $0["hidden"] != true }
+    let rows = holders?.arrayValue ?? []
+    let people = rows.filter { $0["kind"] == "entity" && $0["hidden"] != true }
     let ids = StringSet(people.map { text($0["id"]) })
-    let sources: [JSONValue] = people.filter { $0["namespace"] == nil }.flatMap { $0["sources"]?.arrayValue ?? [] }
+    let sources = people.filter { $0["namespace"] == nil }.flatMap { $0["sources"]?.arrayValue ?? [] }
     let paths = StringSet(sources.compactMap { $0["path"]?.stringValue })
     return .array(
       rows.filter { row in
@@ -81,7 +81,7 @@ enum HolderText {
 
   /// Nil without rows.
   private static func table(_ header: [String], _ rows: JSONValue?, _ cells: (JSONValue) -> [String]) -> String? {
-    guard let rows: [JSONValue] = rows?.arrayValue, !rows.isEmpty else { return nil }
+    guard let rows = rows?.arrayValue, !rows.isEmpty else { return nil }
     // Users of other systems choose their names, which must not move the cursor or forge a row.
     return Table.text(
       header: header, rows: rows.map { cells($0).map(PlainText.oneLine) }.sorted { $0.lexicographicallyPrecedes($1) })
@@ -89,18 +89,18 @@ enum HolderText {
 
   private static func name(_ holder: JSONValue) -> String {
     if holder["hidden"] == true { return "(hidden by your policies)" }
-    let place: String = holder["namespace"]?.stringValue.map { " in " + ($0.isEmpty ? "root" : $0) } ?? ""
+    let place = holder["namespace"]?.stringValue.map { " in " + ($0.isEmpty ? "root" : $0) } ?? ""
     if holder["kind"] == "token" { return "\(text(holder["name"])) (\(text(holder["id"])))" + place }
     return text(holder["person"] ?? holder[text(holder["id"]).isEmpty ? "path" : "name"]) + place
   }
 
   /// There can be many tokens, so they are named together.
   private static func sources(_ row: JSONValue) -> String {
-    let named: [String] = (row["sources"]?.arrayValue ?? []).map {
+    let named = (row["sources"]?.arrayValue ?? []).map {
       $0["kind"] == "token" ? "live tokens" : text($0["kind"]) + " " + name($0)
     }
-    let more: Int64 = row["more_sources"]?.int64Value ?? 0
-    let own: [String] = row["direct"] == true ? ["itself"] : []
+    let more = row["more_sources"]?.int64Value ?? 0
+    let own = row["direct"] == true ? ["itself"] : []
     return (own + named.withoutDuplicates() + (more > 0 ? ["\(more) more"] : [])).joined(separator: ", ")
   }
 

@@ -20,18 +20,18 @@ struct PolicyCheckCommand: Command {
   let sharedFlags: SharedFlags = [.client, .format]
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let output: Output = try call.output()
-    let rules: String = try call.policyText(inFile: call.argument(0))
-    let client: APIClient = try call.client()
-    let answer: JSONObject = try call.attempt("Error checking policy") { () throws(APIError) in
+    let output = try call.output()
+    let rules = try call.policyText(inFile: call.argument(0))
+    let client = try call.client()
+    let answer = try call.attempt("Error checking policy") { () throws(APIError) in
       try client.post("sys/policies/check", ["policy": .string(rules), "check_paths": true])?.data ?? [:]
     }
     if !output.isTable { output.structured(.object(answer)) }
     guard answer["valid"] == true else { throw .remote(answer["error"]?.stringValue ?? "The policy is invalid") }
-    guard let findings: [JSONValue] = answer["findings"]?.arrayValue else {
+    guard let findings = answer["findings"]?.arrayValue else {
       throw .remote("This server is too old to check paths")
     }
-    let lines: [String] =
+    let lines =
       (answer["warnings"]?.arrayValue ?? []).compactMap(\.stringValue)
       + findings.map { "Line \($0["line"]?.int64Value ?? 0): \($0["text"]?.stringValue ?? "")" }
     if output.isTable { output.line(lines.isEmpty ? "Success! Every rule can match." : lines.joined(separator: "\n")) }

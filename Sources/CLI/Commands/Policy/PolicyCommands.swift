@@ -63,7 +63,7 @@ struct PolicyWriteCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let typed = call.argument(0)
     let name = PolicyName.normalized(typed)
-    let rules: String = try call.policyText(inFile: call.argument(1))
+    let rules = try call.policyText(inFile: call.argument(1))
     let client = try call.client()
     let secret = try call.attempt("Error uploading policy") { () throws(APIError) in
       try client.put("sys/policies/acl/\(name)", ["policy": .string(rules)])

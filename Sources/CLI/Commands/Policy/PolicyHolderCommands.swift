@@ -18,11 +18,11 @@ struct PolicyEffectiveCommand: Command {
   let sharedFlags: SharedFlags = [.client, .format]
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let output: Output = try call.output()
-    let client: APIClient = try call.client()
-    let entity: String = call.argument(0).trimmingWhitespace()
+    let output = try call.output()
+    let client = try call.client()
+    let entity = call.argument(0).trimmingWhitespace()
     let answer: JSONObject? = try call.attempt("Error reading the policies of \(entity)") { () throws(APIError) in
-      if let data: JSONObject = try client.read("sys/policies/effective/\(entity)")?.data { return data }
+      if let data = try client.read("sys/policies/effective/\(entity)")?.data { return data }
       guard let id = try Self.entityID(named: entity, client) else { return nil }
       return try client.read("sys/policies/effective/\(id)")?.data
     }
@@ -32,7 +32,7 @@ struct PolicyEffectiveCommand: Command {
 
   private static func entityID(named name: String, _ client: APIClient) throws(APIError) -> String? {
     if let id = try client.read("identity/entity/name/\(name)")?.data?["id"]?.stringValue { return id }
-    let list: Secret? = try client.read("identity/entity/id", query: [("list", "true"), ("detailed", "true")])
+    let list = try client.read("identity/entity/id", query: [("list", "true"), ("detailed", "true")])
     return list?.data?["key_info"]?.objectValue?.members.first { $0.value["person"]?.stringValue == name }?.name
   }
 }
@@ -52,9 +52,9 @@ struct PolicyHoldersCommand: Command {
   let sharedFlags: SharedFlags = [.client, .format]
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let output: Output = try call.output()
-    let client: APIClient = try call.client()
-    let secret: Secret? = try call.attempt("Error listing the holders") { () throws(APIError) in
+    let output = try call.output()
+    let client = try call.client()
+    let secret = try call.attempt("Error listing the holders") { () throws(APIError) in
       try client.secret(APIRequest("GET", "sys/policies/holders/\(call.argument(0))"))
     }
     try HolderText.print(secret?.data ?? [:], as: HolderText.holders, to: output)
@@ -78,22 +78,25 @@ struct PolicyWhoCanCommand: Command {
   let sharedFlags: SharedFlags = [.client, .format]
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let output: Output = try call.output()
-    let client: APIClient = try call.client()
+    let output = try call.output()
+    let client = try call.client()
     func ask(_ path: String) throws(CommandFailure) -> JSONObject {
       try call.attempt("Error listing who has access") { () throws(APIError) in
         try client.secret(APIRequest("GET", "sys/policies/who-can", query: [("path", path)]))
       }?.data ?? [:]
     }
-    var answer: JSONObject = try ask(call.path(0))
+    var answer = try ask(call.path(0))
     // The paths of an answer are relative to the secret's namespace.
-    let own: String = answer["path"]?.stringValue ?? ""
-    let namespace: String = call.path(0).hasSuffix(own) ? String(call.path(0).dropLast(own.count)) : ""
-    var copies: [JSONObject] = answer["copies"]?.arrayValue?.compactMap(\.objectValue) ?? []
+    let own = answer["path"]?.stringValue ?? ""
+    let namespace = call.path(0).hasSuffix(own) ? String(call.path(0).dropLast(own.count)) : ""
+    var copies = answer["copies"]?.arrayValue?.compactMap(\.objectValue) ?? []
     for index in copies.indices {
-      let other: JSONObject = try ask(namespace + (copies[index]["path"]?.stringValue ?? ""))
+      let other = try ask(namespace + (copies[index]["path"]?.stringValue ?? ""))
       for name in ["holders", "actions"] { copies[index][name] = other[name] }
-      if other["complete"] != true { (answer["complete"], answer["gaps"]) = (false, other["gaps"]) }
+      if other["complete"] != true {
+        answer["complete"] = false
+        answer["gaps"] = other["gaps"]
+      }
     }
     if !copies.isEmpty { answer["copies"] = .array(copies.map { .object($0) }) }
     try HolderText.print(answer, as: HolderText.access, to: output)

@@ -38,7 +38,7 @@ struct PolicySimulateCommand: Command {
     var unused: [Simulation.Unused] = []
     for (name, _) in call[given].entries {
       guard case .policy(let policy) = try replay.policies.find(PolicyName(qualified: name), call) else { continue }
-      let level: PolicyLevel = PolicyLevel([policy], in: PolicyName(qualified: name).namespace, subject: nil)
+      let level = PolicyLevel([policy], in: PolicyName(qualified: name).namespace, subject: nil)
       unused += simulation.unused(PolicySet([level], target: level.namespace).rules(of: policy.name))
     }
     let report = SimulationReport(simulation: simulation, unused: unused)
@@ -121,11 +121,11 @@ private struct LogReplay {
       ([request.entityID, request.namespace, request.tokenNamespace]
       + request.policies.flatMap { [$0.namespace, $0.name] }).map(ByteKey.init)
     if let cached = sets[key] { return cached }
-    let entity: TemplateSubject? = try subject(request.entityID, in: request.tokenNamespace, call)
+    let entity = try subject(request.entityID, in: request.tokenNamespace, call)
     let (set, unknown): (PolicySet, PolicyName?) = try policies.set(
       request.policies.filter { $0.name != Policy.rootName }, home: request.tokenNamespace, target: request.namespace,
       subject: entity, call)
-    let cached: CachedPolicySet = CachedPolicySet(set: set, unknownPolicy: unknown?.qualified)
+    let cached = CachedPolicySet(set: set, unknownPolicy: unknown?.qualified)
     if sets.count >= Self.maxCached { sets = [:] }
     sets[key] = cached
     return cached

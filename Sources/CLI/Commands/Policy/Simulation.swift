@@ -77,7 +77,8 @@ struct Simulation {
       return
     }
     if verdict == .deny || request.verdict == .allow { restricts = true }
-    let (path, policies): (String, [String]) = (request.namespace + request.path, request.policies.map(\.qualified))
+    let path = request.namespace + request.path
+    let policies = request.policies.map(\.qualified)
     let key = Key(
       verdict: verdict, operation: request.operation.rawValue, path: path, policies: policies,
       reason: reason)

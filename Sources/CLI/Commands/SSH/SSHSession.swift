@@ -94,7 +94,7 @@ struct SSHSession {
     let withoutExtensions = request
     request["extensions"] = Self.extensions
     let withExtensions = request
-    let answer: Secret? = try call.attempt("failed to sign public key \(path)") { () throws(APIError) -> Secret? in
+    let answer = try call.attempt("failed to sign public key \(path)") { () throws(APIError) -> Secret? in
       do throws(APIError) { return try client.put(path, withExtensions) } catch {
         guard error.code == .extensionsNotAllowed else { throw error }
         return try client.put(path, withoutExtensions)

@@ -14,7 +14,7 @@ enum SealStatusTable {
 
   /// Prints the seal status, and the leader if the node knows it.
   static func show(_ status: JSONObject, leader: JSONObject?, _ output: Output, programName: String) {
-    var status: JSONObject = status
+    var status = status
     // Scripts that were written for Vault compare whole tables.
     if programName == "vault" { status["problems"] = nil }
     var leader = leader

@@ -56,7 +56,8 @@ struct TokenDetachEntityCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
     let client = try call.client()
-    var (tokens, accessors) = ([JSONValue](), call.arguments)
+    var tokens = [JSONValue]()
+    var accessors = call.arguments
     if accessors.isEmpty || call[dryRun] {
       let found = try call.attempt("Error listing the tokens") { () throws(APIError) in
         try InheritedEntities(client, pages: Self.maxPages)

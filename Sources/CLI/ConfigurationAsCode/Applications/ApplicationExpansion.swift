@@ -52,7 +52,7 @@ struct ApplicationExpansion {
         position: app.position)
     }
     let shared = app.shares.map { secret(defaults.value("shared_path", app.name, name: $0.name), [], []) }
-    var own: ApplicationSecret = secret(value("kv_path", app), app.generated, app.entered)
+    var own = secret(value("kv_path", app), app.generated, app.entered)
     own.copies = app.copies.map {
       FieldCopy(source: $0.source, target: FieldAddress(secret: own.address, field: $0.key))
     }
@@ -80,12 +80,12 @@ struct ApplicationExpansion {
 
   /// A rotation runs with an administrator's token, so it must not reach further than its application.
   func rotations(_ app: Application) throws(ConfigurationFileError) -> [DeclaredRotation] {
-    let own: [String] = secrets(app).map(\.title)
-    let readable: [String] = own + (try sharedSecrets(readBy: app).map { "\($0.mount)/\($0.path)" })
+    let own = secrets(app).map(\.title)
+    let readable = own + (try sharedSecrets(readBy: app).map { "\($0.mount)/\($0.path)" })
     return try app.rotations.map { declared throws(ConfigurationFileError) in
-      var rotation: DeclaredRotation = declared
+      var rotation = declared
       if rotation.secret.isEmpty { rotation.secret = own.first ?? "" }
-      let foreign: String? =
+      let foreign =
         own.contains(rotation.secret) ? rotation.inputs.first { !readable.contains($0.path) }?.path : rotation.secret
       guard let foreign else { return rotation }
       throw ConfigurationFileError("the application \"\(app.name)\" may not use \(foreign) here", at: rotation.position)
@@ -193,7 +193,8 @@ struct ApplicationExpansion {
   /// Binds issuer, audience, repository, and a protected branch or environment. Otherwise, pipelines with unreviewed
   /// changes could log in.
   private func pipelineRole(_ app: Application) throws(ConfigurationFileError) -> ConfigurationObject {
-    let (issuer, audience) = (value("pipeline_issuer", app), value("pipeline_audience", app))
+    let issuer = value("pipeline_issuer", app)
+    let audience = value("pipeline_audience", app)
     guard !issuer.isEmpty, !audience.isEmpty else {
       throw ConfigurationFileError(
         "a pipeline role needs pipeline_issuer and pipeline_audience in app_defaults", at: app.position)

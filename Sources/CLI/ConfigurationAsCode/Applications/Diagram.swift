@@ -7,7 +7,7 @@ package enum Diagram {
   package static func text(_ objects: [ConfigurationObject]) -> String {
     var lines: [String] = ["flowchart LR"]
     for (index, namespace) in StringSet(objects.map(\.namespace)).sorted().enumerated() {
-      let own: [ConfigurationObject] = objects.filter { $0.namespace == namespace }
+      let own = objects.filter { $0.namespace == namespace }
       if namespace.isEmpty {
         lines += nodes(own, id: "")
       } else {

@@ -89,7 +89,7 @@ package enum ChangeText {
       return lines
     }
     if case .array(let old) = change.old, case .array(let new) = change.new, !isNew, change.type == .list {
-      var words: [String] = old.filter { !new.contains($0) }.map { "-\(text($0, .text))" }
+      var words = old.filter { !new.contains($0) }.map { "-\(text($0, .text))" }
       words += new.filter { !old.contains($0) }.map { "+\(text($0, .text))" }
       return ["\(name): \(words.joined(separator: " "))"]
     }

@@ -41,7 +41,7 @@ package struct Comparison: Sendable {
 
   /// The options for a namespace below the command's. Flags name its objects with its path before them.
   package func inside(_ namespace: String) -> Comparison {
-    var options: Comparison = self
+    var options = self
     options.destroyable = StringSet(destroyable.compactMap { $0.after(prefix: namespace).map { String($0) } })
     options.adopting = StringSet(adopting.compactMap { $0.after(prefix: namespace).map { String($0) } })
     return options

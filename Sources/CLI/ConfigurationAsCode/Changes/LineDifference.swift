@@ -34,7 +34,8 @@ enum LineDifference {
         common[i][j] = old[i] == new[j] ? common[i + 1][j + 1] + 1 : max(common[i + 1][j], common[i][j + 1])
       }
     }
-    var (i, j) = (0, 0)
+    var i = 0
+    var j = 0
     var lines: [String] = []
     while i < old.count || j < new.count {
       if i < old.count, j < new.count, old[i] == new[j] {

@@ -8,7 +8,7 @@ extension DeclaredConfiguration {
   /// Those that get a field of the secret which the rotation replaces.
   package func secrets(copying rotation: DeclaredRotation) -> [ApplicationSecret] {
     secretsWithCopies.filter { $0.namespace == rotation.namespace }.compactMap { secret in
-      var secret: ApplicationSecret = secret
+      var secret = secret
       secret.copies.removeAll { $0.source.secret != rotation.secret }
       return secret.copies.isEmpty ? nil : secret
     }
@@ -17,7 +17,7 @@ extension DeclaredConfiguration {
   /// Who can read the secret with its application's policies, as far as these files say.
   package func readers(of secret: ApplicationSecret) -> [String] {
     guard let part = tree.first(where: { $0.namespace == secret.namespace }) else { return [] }
-    let holders: PolicyHolders = PolicyHolders(part.objects)
+    let holders = PolicyHolders(part.objects)
     return part.objects.filter { $0.app == secret.app && $0.kind.name == "policy" }
       .flatMap { holders.holders(of: $0.name).map(\.description) }.withoutDuplicates()
   }
@@ -25,7 +25,7 @@ extension DeclaredConfiguration {
   func checkCopies() throws(ConfigurationFileError) {
     for secret in secrets {
       for copy in secret.copies {
-        guard let mistake: String = mistake(of: copy) else { continue }
+        guard let mistake = mistake(of: copy) else { continue }
         throw ConfigurationFileError(
           "\(copy.source) cannot be copied to \(copy.target): \(mistake)", at: secret.position)
       }
@@ -33,7 +33,7 @@ extension DeclaredConfiguration {
   }
 
   private func mistake(of copy: FieldCopy) -> String? {
-    if let first: FieldCopy = secrets.lazy.flatMap(\.copies).first(where: { $0.target == copy.source }) {
+    if let first = secrets.lazy.flatMap(\.copies).first(where: { $0.target == copy.source }) {
       return "it is a copy itself, of \(first.source)"
     }
     if copy.source.secret == copy.target.secret { return "that is the same secret" }
@@ -43,7 +43,7 @@ extension DeclaredConfiguration {
     if rotations.contains(where: { $0.secret == copy.target.secret && $0.fields.contains(copy.target.field) }) {
       return "a rotation replaces that field. Rotate the source"
     }
-    let fitsMetadata: Bool = copy.markOfSource.name.utf8.count <= 128 && copy.markOfTarget.value.utf8.count <= 512
+    let fitsMetadata = copy.markOfSource.name.utf8.count <= 128 && copy.markOfTarget.value.utf8.count <= 512
     return fitsMetadata && FieldAddress(copy.target.description) != nil ? nil : "a name is too long, or has a #"
   }
 }

@@ -66,7 +66,7 @@ package struct DeclaredConfiguration: Sendable {
     try Self.check(variables, declared: names, bodies.map(\.file))
     values.values.merge(variables) { $1 }
     let reader = BlockReader(variables: values)
-    var children: NamespaceBlocks = NamespaceBlocks()
+    var children = NamespaceBlocks()
     for (file, body) in bodies {
       if body.contains("path") {
         objects.append(try reader.policy(file))
@@ -81,7 +81,7 @@ package struct DeclaredConfiguration: Sendable {
 
   private init(namespace: String, _ blocks: [PlacedBlock], _ reader: BlockReader) throws(ConfigurationFileError) {
     self.namespace = namespace
-    var children: NamespaceBlocks = NamespaceBlocks()
+    var children = NamespaceBlocks()
     for block in blocks {
       if block.item.key == "variable" || ObjectKinds.named(block.item.key)?.isOnlyInRoot == true {
         throw ConfigurationFileError("\(block.item.key) must be outside of namespace blocks", at: block.position)
@@ -94,7 +94,8 @@ package struct DeclaredConfiguration: Sendable {
   private mutating func add(
     _ block: PlacedBlock, _ reader: BlockReader, _ children: inout NamespaceBlocks
   ) throws(ConfigurationFileError) {
-    let (item, position): (HCLItem, FilePosition) = (block.item, block.position)
+    let item = block.item
+    let position = block.position
     switch item.key {
     case "namespace": try children.add(block, reader)
     case "secret_versions":
@@ -150,7 +151,8 @@ package struct DeclaredConfiguration: Sendable {
       }
       paths[object.path] = object
     }
-    var (titles, rotated): (StringSet, StringSet) = ([], [])
+    var titles: StringSet = []
+    var rotated: StringSet = []
     for rotation in rotations where !titles.insert(rotation.title).inserted || !rotated.insert(rotation.secret).inserted
     {
       throw ConfigurationFileError("another rotation has the same name or the same secret", at: rotation.position)

@@ -14,14 +14,14 @@ struct ExportedBlock {
     self.object = object
     self.indent = indent
     for field in object.allFields() where isWritten(field) {
-      let canonical: JSONValue = object.canonical(field)
+      let canonical = object.canonical(field)
       let value: String
       // The server hides passwords in URLs.
       if field.isSecret || BlockReader.containsPassword(url: canonical.stringValue ?? "") {
         let reference: SecretReference = .environment(Self.prefix(home + object.namespace) + variable(for: field))
         references.append(reference)
         value = HCLText.reference(reference)
-      } else if field.type == .duration, let seconds: Int64 = canonical.int64Value {
+      } else if field.type == .duration, let seconds = canonical.int64Value {
         value = HCLText.quoted(HCLText.duration(seconds: seconds))
       } else {
         value = HCLText.value(canonical, indent: indent + "  ")
@@ -32,11 +32,11 @@ struct ExportedBlock {
 
   /// - Parameter contents: the blocks of a namespace.
   func text(containing contents: [String] = []) -> String {
-    let width: Int = fields.map { $0.name.count }.max() ?? 0
-    let own: String = fields.map { name, value in
+    let width = fields.map { $0.name.count }.max() ?? 0
+    let own = fields.map { name, value in
       "\(indent)  \(name)\(String(repeating: " ", count: width - name.count)) = \(value)\n"
     }.joined()
-    let body: String = ((own.isEmpty ? [] : [own]) + contents).joined(separator: "\n")
+    let body = ((own.isEmpty ? [] : [own]) + contents).joined(separator: "\n")
     return indent + object.heading + (body.isEmpty ? " {}\n" : " {\n\(body)\(indent)}\n")
   }
 
@@ -47,8 +47,8 @@ struct ExportedBlock {
     do throws(ConfigurationFileError) {
       declared = try DeclaredConfiguration([SourceFile(path: "", text: text())])
     } catch { return error.message }
-    let objects: [ConfigurationObject] = declared.tree.flatMap(\.objects)
-    let isSame: Bool =
+    let objects = declared.tree.flatMap(\.objects)
+    let isSame =
       objects.map(\.path) == [object.path] && objects.flatMap { $0.references.map(\.reference) } == references
     return isSame ? nil : "its block would declare something else"
   }
@@ -70,7 +70,7 @@ struct ExportedBlock {
   /// lower-case letters.
   static func prefix(_ namespace: String) -> String {
     if namespace.isEmpty { return "" }
-    let escaped: [String] = namespace.utf8.dropLast().map { (byte: UInt8) -> String in
+    let escaped = namespace.utf8.dropLast().map { (byte: UInt8) -> String in
       if byte.isASCIIDigit || (0x61...0x7A).contains(byte) { return String(UnicodeScalar(byte)) }
       return (byte < 0x10 ? "_0" : "_") + String(byte, radix: 16, uppercase: true)
     }

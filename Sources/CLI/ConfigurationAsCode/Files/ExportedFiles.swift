@@ -84,15 +84,15 @@ package struct ExportedFiles {
   }
 
   private mutating func block(_ object: ConfigurationObject, indent: String = "") -> String {
-    let own: ExportedBlock = ExportedBlock(object, home: home, indent: indent)
+    let own = ExportedBlock(object, home: home, indent: indent)
     var contents: [String] = []
     if object.kind.name == "namespace" {
       for inner in ObjectOrder.sorted(levels[object.namespace + object.name + "/"] ?? []) {
         contents.append(block(inner, indent: indent + "  "))
       }
     }
-    let text: String = own.text(containing: contents)
-    guard let obstacle: String = own.obstacle else { return text }
+    let text = own.text(containing: contents)
+    guard let obstacle = own.obstacle else { return text }
     omitted.append("\(object.title), because \(obstacle)")
     return text.lines.map { "# \($0)\n" }.joined()
   }

@@ -6,7 +6,7 @@ internal import Primitives
 extension HCLText {
   /// The name of a field, in quotes unless it is a plain word.
   static func key(_ name: String) -> String {
-    let isWord: Bool =
+    let isWord =
       name.utf8.first?.isASCIILetter == true
       && name.utf8.allSatisfy { $0.isASCIIAlphanumeric || $0 == UInt8(ascii: "_") }
     return isWord && name != "true" && name != "false" ? name : quoted(name)
@@ -57,7 +57,7 @@ extension HCLText {
         let name = literal(member.name)
         let gap = String(repeating: " ", count: width - name.count)
         // A heredoc would add a line end, which counts in an object.
-        let exact: String? = member.value.stringValue.flatMap { $0.hasSuffix("\n") ? nil : literal($0) }
+        let exact = member.value.stringValue.flatMap { $0.hasSuffix("\n") ? nil : literal($0) }
         return "\(indent)  \(name)\(gap) = \(exact ?? self.value(member.value, indent: indent + "  "))\n"
       }
       return "{\n\(members.joined())\(indent)}"

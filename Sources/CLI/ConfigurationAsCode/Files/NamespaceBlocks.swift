@@ -22,11 +22,11 @@ struct NamespaceBlocks {
     guard case .block(let labels, let body) = block.item.content else {
       throw ConfigurationFileError("\"namespace\" must be a block", at: block.position)
     }
-    let fields: HCLBody = HCLBody(items: body.items.filter(Self.isField))
-    let own: HCLItem = HCLItem(
+    let fields = HCLBody(items: body.items.filter(Self.isField))
+    let own = HCLItem(
       key: block.item.key, content: .block(labels: labels, body: fields), line: block.item.line,
       column: block.item.column, assignmentLine: 0)
-    var object: ConfigurationObject = try reader.object(own, at: block.position)
+    var object = try reader.object(own, at: block.position)
     if Self.reservedNames.contains(object.name) || object.name.containsByte(where: { "/ +*".utf8.contains($0) }) {
       throw ConfigurationFileError(
         "\(HCLText.quoted(object.name)) cannot be the name of a namespace. It must be one segment that the server does "
@@ -38,10 +38,10 @@ struct NamespaceBlocks {
       }
       object = earlier
     }
-    let contents: [PlacedBlock] = body.items.filter { !Self.isField($0) }.map {
+    let contents = body.items.filter { !Self.isField($0) }.map {
       PlacedBlock(item: $0, file: block.file)
     }
-    let blocks: [PlacedBlock] = (byName[object.name]?.blocks ?? []) + contents
+    let blocks = (byName[object.name]?.blocks ?? []) + contents
     byName[object.name] = (object, blocks)
   }
 

@@ -37,7 +37,8 @@ package struct Variables: Sendable {
   func expand(_ text: String, keepsOthers: Bool = false) throws(ConfigurationFileError) -> String {
     guard text.contains("${") else { return text }
     let input = Array(text.utf8)
-    let (dollar, brace) = (UInt8(ascii: "$"), UInt8(ascii: "{"))
+    let dollar = UInt8(ascii: "$")
+    let brace = UInt8(ascii: "{")
     var output: [UInt8] = []
     output.reserveCapacity(input.count)
     var at = 0

@@ -12,7 +12,7 @@ internal import Primitives
 enum FieldList {
   /// - Parameter path: a key of `declaredFields`, if the object has a schema.
   static func fields(_ text: String, declaredAt path: String) -> [Field] {
-    let declared: [Field] = (declaredFields[path] ?? "").lines.flatMap { line($0, []) }
+    let declared = (declaredFields[path] ?? "").lines.flatMap { line($0, []) }
     var fields: [Field] = []
     var named: StringSet = []
     for text in text.lines {
@@ -57,7 +57,7 @@ enum FieldList {
   private static func field(_ type: String, _ word: String) -> Field {
     let (name, value) = parts(word)
     if type == "secret" { return Field(name, .secret(impliedBy: value)) }
-    let fieldType: Field.FieldType? = types[type]
+    let fieldType = types[type]
     guard let fieldType else { preconditionFailure("the table of objects has an unknown type: \(type)") }
     return Field(name, fieldType, default: value.map { .string($0) } ?? .null)
   }

@@ -84,7 +84,9 @@ package struct OpenTofuFiles {
   }
 
   private mutating func add(_ part: Part) {
-    let (object, resource, label) = (part.object, part.resource, part.label)
+    let object = part.object
+    let resource = part.resource
+    let label = part.label
     let address = "\(resource.type).\(label)"
     // Resources of different types can have the same label, but all variables share one namespace.
     let hasSecrets = object.kind.fields.contains(where: \.isSecret)
@@ -141,7 +143,8 @@ package struct OpenTofuFiles {
 
   /// The address of an entity's data source. Entities come from logins, so the module does not manage them.
   private mutating func entity(_ name: String) -> String {
-    let (path, type) = ("identity/entity/name/\(name)", "vault_identity_entity")
+    let path = "identity/entity/name/\(name)"
+    let type = "vault_identity_entity"
     if let address = known[path] { return address }
     let label = newLabel(type, name)
     blocks.append(OpenTofuText.block("data \"\(type)\" \"\(label)\"", ["entity_name = \(OpenTofuText.quoted(name))"]))

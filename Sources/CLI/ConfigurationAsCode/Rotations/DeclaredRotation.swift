@@ -39,7 +39,7 @@ package struct DeclaredRotation: Sendable {
   }
 
   private func mistake(in request: RequestTemplate, _ step: Step) -> String? {
-    let hasValue: Bool = ![.login, .create].contains(step)
+    let hasValue = ![.login, .create].contains(step)
     if hasValue, !request.taken.isEmpty { return "only login and create can have \"take\"" }
     if hasValue, request.names(in: .value).isEmpty { return "\(step) must use a field as {{value.NAME}}" }
     let known: [(TextPattern.Source, [String])] = [
@@ -47,7 +47,7 @@ package struct DeclaredRotation: Sendable {
       (.login, step == .login ? [] : steps[.login]?.taken.map(\.name) ?? []),
     ]
     for (source, names) in known {
-      guard let name: String = request.names(in: source).first(where: { !names.contains($0) }) else { continue }
+      guard let name = request.names(in: source).first(where: { !names.contains($0) }) else { continue }
       return "\(step) has no {{\(source).\(name)}}" + (names.isEmpty ? "" : ". It has \(names.joined(separator: ", "))")
     }
     return nil

@@ -31,19 +31,23 @@ package struct RequestTemplate: Sendable {
     func named(_ name: String) throws(ConfigurationFileError) -> Named {
       try texts(name).map { pair throws(ConfigurationFileError) in (pair.0, try TextPattern(pair.1)) }
     }
-    if let other: String = fields.names.first(where: { !Self.known.contains($0) }) {
+    if let other = fields.names.first(where: { !Self.known.contains($0) }) {
       throw ConfigurationFileError("a step has no field \"\(other)\". It has \(Self.known.joined(separator: ", "))")
     }
     guard let text = fields["path"]?.stringValue, text.hasPrefix("/") else {
       throw ConfigurationFileError("a step needs a \"path\" that begins with a slash")
     }
-    guard let expected: JSONObject = (fields["expect"] ?? [:]).objectValue else {
+    guard let expected = (fields["expect"] ?? [:]).objectValue else {
       throw ConfigurationFileError("\"expect\" must be a map")
     }
-    (self.expected, taken, path, json) = (expected, try texts("take"), try TextPattern(text), fields["json"])
-    (headers, form) = (try named("headers"), try named("form"))
+    self.expected = expected
+    taken = try texts("take")
+    path = try TextPattern(text)
+    json = fields["json"]
+    headers = try named("headers")
+    form = try named("form")
     basicAuth = try named("basic_auth").sorted { $1.name < $0.name }
-    let hasBody: Bool = fields["json"] != nil || fields["form"] != nil
+    let hasBody = fields["json"] != nil || fields["form"] != nil
     method = (fields["method"] ?? (hasBody ? "POST" : "GET")).stringValue ?? ""
     var patterns: [TextPattern] = [path] + (headers + form + basicAuth).map(\.value)
     _ = try Self.mapStrings(in: json ?? .null) { text throws(ConfigurationFileError) in
@@ -78,14 +82,14 @@ package struct RequestTemplate: Sendable {
   package func request(to host: String, _ lookup: TextPattern.Lookup) throws(ConfigurationFileError) -> OutboundRequest
   {
     // Such a segment would lead to the folder, or out of it.
-    let target: String = try path.filled(lookup) { ["", ".", ".."].contains($0) ? nil : PercentEncoding.encode($0) }
-    var request: OutboundRequest = OutboundRequest(method, "https://" + host + target)
+    let target = try path.filled(lookup) { ["", ".", ".."].contains($0) ? nil : PercentEncoding.encode($0) }
+    var request = OutboundRequest(method, "https://" + host + target)
     for (name, value) in headers {
       request.headers.append(
         (name, try value.filled(lookup) { $0.containsByte { $0 < 0x20 || $0 == 0x7F } ? nil : $0 }))
     }
     if let username = basicAuth.first?.value, let password = basicAuth.last?.value {
-      let pair: String =
+      let pair =
         try username.filled(lookup) { $0.utf8.contains(UInt8(ascii: ":")) ? nil : $0 } + ":" + password.filled(lookup)
       request.headers.append(("Authorization", "Basic " + Base64.encode(Array(pair.utf8))))
     }
@@ -104,7 +108,7 @@ package struct RequestTemplate: Sendable {
       }
       return ("application/json", JSONText(value).bytes)
     }
-    let pairs: [String] = try form.map { field throws(ConfigurationFileError) in
+    let pairs = try form.map { field throws(ConfigurationFileError) in
       PercentEncoding.encode(field.name) + "=" + PercentEncoding.encode(try field.value.filled(lookup))
     }
     return pairs.isEmpty ? nil : ("application/x-www-form-urlencoded", Array(pairs.joined(separator: "&").utf8))

@@ -10,7 +10,7 @@ extension ApplicationReader {
     guard case .block(let labels, let body) = item.content, labels.count == 1, Self.isName(labels[0]) else {
       throw ConfigurationFileError("expected rotation \"NAME\" { … }, with a name in lower case", at: position)
     }
-    var rotation: DeclaredRotation = DeclaredRotation(name: labels[0], position: position, app: app)
+    var rotation = DeclaredRotation(name: labels[0], position: position, app: app)
     var seen: StringSet = []
     for item in body.items {
       try located(item, position) { () throws(ConfigurationFileError) in
@@ -18,13 +18,13 @@ extension ApplicationReader {
         try add(item, to: &rotation)
       }
     }
-    if let mistake: String = rotation.mistake { throw ConfigurationFileError(mistake, at: position) }
+    if let mistake = rotation.mistake { throw ConfigurationFileError(mistake, at: position) }
     return rotation
   }
 
   private func add(_ item: HCLItem, to rotation: inout DeclaredRotation) throws(ConfigurationFileError) {
     if item.key == "inputs" { return try addInputs(item, to: &rotation) }
-    let value: JSONValue = try blocks.json(item)
+    let value = try blocks.json(item)
     switch item.key {
     case "secret": rotation.secret = try secretPath(text(value))
     case "ca_cert": rotation.authorities = try text(value)
@@ -39,7 +39,7 @@ extension ApplicationReader {
         rotation.host.utf8.allSatisfy({ $0.isASCIIAlphanumeric || "-._:[]".utf8.contains($0) })
       else { throw ConfigurationFileError("\"host\" must be HOST or HOST:PORT. Requests always use HTTPS") }
     default:
-      guard let step = DeclaredRotation.Step(rawValue: item.key), let fields: JSONObject = value.objectValue else {
+      guard let step = DeclaredRotation.Step(rawValue: item.key), let fields = value.objectValue else {
         throw ConfigurationFileError(
           "a rotation has no field \"\(item.key)\". It has ca_cert, generate, grace, host, inputs, interval and secret, "
             + "and the blocks apply, check, create, login and revoke")

@@ -10,14 +10,14 @@ package struct TextPattern: Sendable {
   private(set) var placeholders: [(source: Source, name: String, following: String)] = []
 
   init(_ text: String) throws(ConfigurationFileError) {
-    let parts: [String] = text.split(separator: "{{", omittingEmptySubsequences: false).map(String.init)
+    let parts = text.split(separator: "{{", omittingEmptySubsequences: false).map(String.init)
     beginning = parts.first ?? ""
     for part in parts.dropFirst() {
-      let halves: [String] = part.split(separator: "}}", maxSplits: 1, omittingEmptySubsequences: false).map(
+      let halves = part.split(separator: "}}", maxSplits: 1, omittingEmptySubsequences: false).map(
         String.init)
-      let words: [String] = (halves.first ?? "").trimmingWhitespace().split(separator: ".", maxSplits: 1).map(
+      let words = (halves.first ?? "").trimmingWhitespace().split(separator: ".", maxSplits: 1).map(
         String.init)
-      guard halves.count == 2, words.count == 2, let source: Source = Source(rawValue: words[0]) else {
+      guard halves.count == 2, words.count == 2, let source = Source(rawValue: words[0]) else {
         throw ConfigurationFileError(
           "a placeholder is {{SOURCE.NAME}}, with value, secret, input, login or run as SOURCE")
       }
@@ -27,9 +27,9 @@ package struct TextPattern: Sendable {
 
   /// - Parameter escape: nil if the value cannot stand in this place.
   func filled(_ lookup: Lookup, escape: (String) -> String? = { $0 }) throws(ConfigurationFileError) -> String {
-    var text: String = beginning
+    var text = beginning
     for (source, name, following) in placeholders {
-      guard let value: String = escape(try lookup(source, name)) else {
+      guard let value = escape(try lookup(source, name)) else {
         throw ConfigurationFileError("the value of {{\(source).\(name)}} cannot stand in this part of a request")
       }
       text += value + following

@@ -15,7 +15,7 @@ struct GroupReader {
     let entityNames = try IdentityNames(client).byID("entity")
     var groups: [ConfigurationObject] = []
     for name in names.compactMap(\.stringValue).sorted() {
-      var group: ConfigurationObject = ConfigurationObject(kind, name: name, fields: [:])
+      var group = ConfigurationObject(kind, name: name, fields: [:])
       guard group.isAddressable else {
         // An export has to say that it lacks this one.
         groups.append(group)
@@ -42,7 +42,7 @@ struct GroupReader {
   private func members(_ kind: String, of group: JSONObject, _ own: StringMap<String>) throws(APIError) -> JSONValue {
     var names: [String] = []
     for id in (group["member_\(kind)_ids"]?.arrayValue ?? []).compactMap(\.stringValue) {
-      let name: String? = own[id] == nil ? try IdentityNames(client).nameInAncestor(kind, id: id) : own[id]
+      let name = own[id] == nil ? try IdentityNames(client).nameInAncestor(kind, id: id) : own[id]
       names.append(name ?? id)
     }
     return .strings(names)

@@ -14,8 +14,8 @@ struct IdentityNames {
   /// - Parameter kind: `group` or `entity`.
   func byID(_ kind: String) throws(APIError) -> StringMap<String> {
     let info = try client.listed("identity/\(kind)/id")?.data?["key_info"]?.objectValue?.members ?? []
-    let names: [(String, String)] = info.map { member in
-      let name: String = member.value["name"]?.stringValue ?? member.name
+    let names = info.map { member in
+      let name = member.value["name"]?.stringValue ?? member.name
       // In files, such a name means somebody else.
       return (member.name, name.hasPrefix(Self.parent) ? member.name : name)
     }

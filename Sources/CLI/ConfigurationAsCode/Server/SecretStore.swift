@@ -53,7 +53,7 @@ package struct SecretStore {
     let body: JSONObject = [
       "data": .object(change.values(random)), "options": ["cas": .int(change.version)],
     ]
-    var request: APIRequest = change.version == 0 ? APIRequest("POST", path, body: body) : .patch(path, body)
+    var request = change.version == 0 ? APIRequest("POST", path, body: body) : .patch(path, body)
     request.intent = JSONText(["keys": .strings(change.keys), "cas": .int(change.version)] as JSONObject).bytes
     try client.answered(request)
   }

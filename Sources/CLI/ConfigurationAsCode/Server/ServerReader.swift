@@ -65,14 +65,14 @@ package struct ServerReader {
 
   /// The names of the direct children that are locked.
   package func lockedNamespaces() throws(APIError) -> StringSet {
-    let list: JSONObject? = try client.listed("sys/namespaces", unknownPath: unknownPath)?.data
-    let children: JSONObject = list?["key_info"]?.objectValue ?? [:]
+    let list = try client.listed("sys/namespaces", unknownPath: unknownPath)?.data
+    let children = list?["key_info"]?.objectValue ?? [:]
     return StringSet(children.members.filter { $0.value["locked"] == .bool(true) }.map { $0.name.trimming("/") })
   }
 
   /// The direct children. Their names end with a slash, but are no folders.
   private func namespaces(_ kind: ObjectKind) throws(APIError) -> [ConfigurationObject] {
-    let list: JSONObject? = try client.listed(kind.listPath(mount: ""), unknownPath: unknownPath)?.data
+    let list = try client.listed(kind.listPath(mount: ""), unknownPath: unknownPath)?.data
     return (list?["keys"]?.arrayValue ?? []).compactMap(\.stringValue).sorted().map { key in
       ConfigurationObject(
         kind, name: key.trimming("/"), fields: ServerFormat.decoded(list?["key_info"]?[key]?.objectValue ?? [:], kind))

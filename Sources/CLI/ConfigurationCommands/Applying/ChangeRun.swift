@@ -28,8 +28,8 @@ struct ChangeRun {
     var writers: StringMap<ChangeWriter> = [:]
     for part in comparison.namespaces {
       // With the client of the block, so that a reference cannot hand a tenant a secret from above.
-      let resolver: SecretResolver = SecretResolver(environment: environment, client: part.client.withUntrustedPaths)
-      let secrets: StringMap<String> = try resolver.secrets(of: part.changes)
+      let resolver = SecretResolver(environment: environment, client: part.client.withUntrustedPaths)
+      let secrets = try resolver.secrets(of: part.changes)
       func resolve(_ reference: SecretReference) throws(ConfigurationFileError) -> String {
         guard let secret = secrets[reference.text] else {
           throw ConfigurationFileError("\(reference.text) was not read")
@@ -77,7 +77,7 @@ struct ChangeRun {
       next = try ServerComparison(comparison.declared, comparison.client, comparison.options) { _ in }
     } catch { return fail("confirmation", "Error checking whether the server has the changes: \(error)") }
     let remaining = StringMap(next.changes.map { ($0.object.completePath, $0) }) { $1 }
-    let states: StringMap<ServerState> = StringMap(next.namespaces.map { ($0.declared.namespace, $0.state) }) { $1 }
+    let states = StringMap(next.namespaces.map { ($0.declared.namespace, $0.state) }) { $1 }
     func tookEffect(_ change: Change) -> Bool {
       guard let state = states[change.object.namespace] else { return false }
       return change.tookEffect(remaining: remaining[change.object.completePath], on: state)

@@ -11,7 +11,7 @@ struct ConfigurationRights {
 
   func require(_ policy: inout RequiredPolicy) {
     for part in declared.tree {
-      var own: RequiredPolicy = RequiredPolicy()
+      var own = RequiredPolicy()
       ConfigurationRights(declared: part, comparison: comparison.inside(part.namespace), makesChanges: makesChanges)
         .requireObjects(&own)
       policy.include(own, in: part.namespace)
@@ -122,7 +122,7 @@ struct ConfigurationRights {
 
   /// Secrets in KV engines that are sent to other objects.
   private func requireReferences(_ policy: inout RequiredPolicy) {
-    let objects: [ConfigurationObject] = declared.tree.flatMap(\.objects)
+    let objects = declared.tree.flatMap(\.objects)
     for (namespace, reference) in objects.flatMap({ object in object.references.map { (object.namespace, $0.1) } }) {
       if case .secret(let path, _) = reference { policy.allow(.read, path: declared.dataPath(path, in: namespace)) }
     }
@@ -141,7 +141,7 @@ extension DeclaredConfiguration {
   {
     for secret in secrets {
       for address in [secret.address] + secret.copies.map(\.source.secret) {
-        let path: String = dataPath(address, in: secret.namespace, area: makesChanges ? "data" : "subkeys")
+        let path = dataPath(address, in: secret.namespace, area: makesChanges ? "data" : "subkeys")
         policy.allow(.read, path: path)
         guard makesChanges else { continue }
         policy.allow(.patch, path: dataPath(address, in: secret.namespace, area: "metadata"))
@@ -157,7 +157,7 @@ extension DeclaredConfiguration {
   fileprivate func dataPath(_ relative: String, in namespace: String, area: String = "data") -> String {
     let mounts = tree.flatMap(\.objects).filter { $0.kind.name == "mount" }.map { $0.namespace + $0.name }
     let path: String = namespace + relative
-    let first: String = namespace + String(Substring(relative.utf8.prefix { $0 != UInt8(ascii: "/") }))
+    let first = namespace + String(Substring(relative.utf8.prefix { $0 != UInt8(ascii: "/") }))
     let mount = mounts.filter { path.hasPrefix($0 + "/") }.max { $0.utf8.count < $1.utf8.count } ?? first
     return "\(mount)/\(area)\(String(decoding: path.utf8.dropFirst(mount.utf8.count), as: UTF8.self))"
   }

@@ -36,7 +36,7 @@ struct NamespaceComparison {
     let owners = options.deletesObjects ? nil : StringSet(declared.objects.compactMap(\.ownerPath))
     state = try reader.read(kinds, of: owners)
     if !declared.children.isEmpty {
-      let locked: StringSet = StringSet(try reader.lockedNamespaces().map { declared.namespace + $0 + "/" })
+      let locked = StringSet(try reader.lockedNamespaces().map { declared.namespace + $0 + "/" })
       lockedChildren = declared.children.map(\.namespace).filter { locked.contains($0) }
     }
     // The files can create the engine that holds the versions.
@@ -64,7 +64,8 @@ struct NamespaceComparison {
     guard changes.contains(where: { EmergencyPolicies.isDeletion($0) && !options.isDestroyable($0.object) }) else {
       return
     }
-    let (emergency, own) = (try emergencyPolicies(), try ownPolicies())
+    let emergency = try emergencyPolicies()
+    let own = try ownPolicies()
     changes = changes.filter { change in
       guard EmergencyPolicies.isDeletion(change), !options.isDestroyable(change.object) else { return true }
       let accesses = emergency?.accesses(endedBy: change) ?? []
@@ -93,7 +94,7 @@ struct NamespaceComparison {
       guard error.status == 403, error.isFromServer else { throw error }
       return []
     }
-    var names: [JSONValue] = try policiesOfGroups(token?["external_namespace_policies"]?.objectValue ?? [:])
+    var names = try policiesOfGroups(token?["external_namespace_policies"]?.objectValue ?? [:])
     if declared.namespace.isEmpty {
       names += ["policies", "identity_policies"].flatMap { token?[$0]?.arrayValue ?? [] }
     }
@@ -103,11 +104,11 @@ struct NamespaceComparison {
   /// What the groups of this namespace give a token from above. Tenants can add anybody to their groups, so the
   /// policies from other namespaces count only if the token may not ask for the ID of this one.
   private func policiesOfGroups(_ byNamespaceID: JSONObject) throws(APIError) -> [JSONValue] {
-    guard !byNamespaceID.isEmpty, let parent: APIClient = client.inParentNamespace,
-      let name: Substring = client.configuration.namespace.split(separator: "/").last
+    guard !byNamespaceID.isEmpty, let parent = client.inParentNamespace,
+      let name = client.configuration.namespace.split(separator: "/").last
     else { return [] }
     do throws(APIError) {
-      let id: String? = try parent.stored("sys/namespaces/\(name)")?.data?["id"]?.stringValue
+      let id = try parent.stored("sys/namespaces/\(name)")?.data?["id"]?.stringValue
       return id.flatMap { byNamespaceID[$0]?.arrayValue } ?? []
     } catch {
       guard error.status == 403, error.isFromServer else { throw error }

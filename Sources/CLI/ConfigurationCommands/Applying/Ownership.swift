@@ -18,7 +18,7 @@ struct Ownership {
   var path: String { "sys/config/owners/" + name }
 
   init(_ call: Invocation) {
-    let given: String = call.given(Self.flag) ?? ([call[WatchFlags.configMap]] + call.arguments).joined(separator: "-")
+    let given = call.given(Self.flag) ?? ([call[WatchFlags.configMap]] + call.arguments).joined(separator: "-")
     let words: [Substring] = given.split { !$0.isASCII || !($0.isLetter || $0.isNumber) }
     name = words.isEmpty ? "files" : String(words.joined(separator: "-").suffix(64).drop { $0 == "-" })
     prunes = call[ChangeFlags.prune]
@@ -26,10 +26,11 @@ struct Ownership {
 
   /// A failure must not keep the files from being applied.
   func announce(_ declared: DeclaredConfiguration, _ client: APIClient, warn: (String) -> Void) {
-    var (objects, applications): (JSONObject, JSONObject) = ([:], [:])
+    var objects: JSONObject = [:]
+    var applications: JSONObject = [:]
     var pruned: StringSet = []
     for object in declared.tree.flatMap(\.objects) {
-      let key: String = object.completePath.lowercased()
+      let key = object.completePath.lowercased()
       objects[key] = .string(object.position?.description ?? "")
       if !object.app.isEmpty { applications[key] = .string(object.app) }
       if prunes, object.kind.hasName, !object.kind.holdsData {

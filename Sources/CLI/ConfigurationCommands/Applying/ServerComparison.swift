@@ -24,7 +24,7 @@ package struct ServerComparison {
     var namespaces: [NamespaceComparison] = []
     var existing: StringSet = [""]
     var warnings: StringSet = []
-    var skipped: SkippedNamespaces = SkippedNamespaces()
+    var skipped = SkippedNamespaces()
     for part in declared.tree where !skipped.contains(part.namespace) {
       let next: NamespaceComparison
       do throws(APIError) {
@@ -40,8 +40,11 @@ package struct ServerComparison {
       for path in next.lockedChildren { skipped.add(locked: path) }
     }
     self.skipped = skipped
-    (self.declared, self.client, self.options, self.namespaces) = (declared, client, options, namespaces)
-    let all: [Change] = namespaces.flatMap(\.changes)
+    self.declared = declared
+    self.client = client
+    self.options = options
+    self.namespaces = namespaces
+    let all = namespaces.flatMap(\.changes)
     changes = declared.children.isEmpty ? all : all.filter { !Self.isLate($0) } + all.filter(Self.isLate)
     secretChanges = namespaces.flatMap(\.secretChanges)
   }
@@ -76,7 +79,7 @@ package struct ServerComparison {
         "\(failure.text)\n\nChanges that were made stay. Correct the cause and repeat the command: it makes those "
           + "that are left.")
     }
-    let failures: [String] = CopyRun(declared.secretsWithCopies, client).failures
+    let failures = CopyRun(declared.secretsWithCopies, client).failures
     // A sandbox lacks the sources that people enter.
     if options.fillsPlaceholders { for text in failures { environment.writeErrorBytes(Array("\(text)\n".utf8)) } }
     let left: [String] = [omission].compactMap { $0 } + (options.fillsPlaceholders ? [] : failures)
@@ -93,7 +96,7 @@ package struct ServerComparison {
     if isEmpty { return output.line("No changes.") }
     let values = secretChanges.reduce(0) { $0 + $1.keys.count }
     let added = values == 0 ? "" : ", \(values) value\(values == 1 ? "" : "s") to add"
-    let copied: String = copyChanges.isEmpty ? "" : ", \(copyChanges.count) to copy"
+    let copied = copyChanges.isEmpty ? "" : ", \(copyChanges.count) to copy"
     output.line("\nPlan: \(ChangeText.summary(changes))\(added)\(copied).")
   }
 

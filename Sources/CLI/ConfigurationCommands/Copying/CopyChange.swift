@@ -18,7 +18,7 @@ struct CopyChange {
   static func all(_ declared: DeclaredConfiguration, _ client: APIClient, warn: (String) -> Void) -> [CopyChange] {
     declared.secretsWithCopies.flatMap { secret in
       secret.copies.compactMap { copy in
-        var change: CopyChange = CopyChange(secret: secret, copy: copy, readers: declared.readers(of: secret))
+        var change = CopyChange(secret: secret, copy: copy, readers: declared.readers(of: secret))
         do throws(APIError) {
           if try change.isDone(client.forCopies(in: secret.namespace), warn) { return nil }
         } catch { change.obstacle = error.causeForCopy }
@@ -38,10 +38,10 @@ struct CopyChange {
   }
 
   private mutating func isDone(in area: String, _ client: APIClient) throws(APIError) -> Bool {
-    let target: CopiedSecret = try CopiedSecret(copy.target.secret, area: area, client)
+    let target = try CopiedSecret(copy.target.secret, area: area, client)
     if target.incoming.contains(copy) { readers = nil }
     replacesOwnValue = readers != nil && target.fields?[copy.target.field] != nil
-    let source: CopiedSecret = try CopiedSecret(copy.source.secret, area: area, client)
+    let source = try CopiedSecret(copy.source.secret, area: area, client)
     return try source.value(for: copy).sortedByName == target.fields?[copy.target.field]?.sortedByName
       && readers == nil && source.outgoing.contains(copy)
   }

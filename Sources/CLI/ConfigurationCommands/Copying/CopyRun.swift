@@ -17,7 +17,7 @@ struct CopyRun {
 
   init(_ secrets: [ApplicationSecret], _ client: APIClient) {
     for secret in secrets {
-      let client: APIClient = client.forCopies(in: secret.namespace)
+      let client = client.forCopies(in: secret.namespace)
       do throws(APIError) { try update(secret, client) } catch {
         failures.append("The copies in \(secret.title) were not updated: \(error.causeForCopy)")
         if case .unreachable = error { return }
@@ -38,10 +38,10 @@ struct CopyRun {
     var failure: APIError = .malformed("the secret does not keep what is written")
     for attempt in 0...Self.attempts {
       // Before the sources: then check-and-set keeps a slow run from undoing a faster one.
-      let target: CopiedSecret = try CopiedSecret(secret.address, client)
+      let target = try CopiedSecret(secret.address, client)
       if target.fields == nil, target.version > 0 { throw .malformed("its newest version is deleted") }
       let (values, refusals) = Self.values(of: secret, client)
-      var fields: JSONObject = target.fields ?? [:]
+      var fields = target.fields ?? [:]
       if values.members.allSatisfy({ fields[$0.name]?.sortedByName == $0.value.sortedByName }) {
         failures += refusals
         let marks = secret.copies.filter { values[$0.target.field] != nil && !target.incoming.contains($0) }.map(
@@ -64,7 +64,8 @@ struct CopyRun {
 
   /// Marks the sources, so that no value is anywhere that they do not name.
   private static func values(of secret: ApplicationSecret, _ client: APIClient) -> (JSONObject, refusals: [String]) {
-    var (values, refusals): (JSONObject, [String]) = ([:], [])
+    var values: JSONObject = [:]
+    var refusals: [String] = []
     // One read for each, so that a name and its password belong together.
     var sources: StringMap<CopiedSecret> = [:]
     for copy in secret.copies {
@@ -72,8 +73,8 @@ struct CopyRun {
         if sources[copy.source.secret] == nil {
           sources[copy.source.secret] = try CopiedSecret(copy.source.secret, client)
         }
-        guard let source: CopiedSecret = sources[copy.source.secret] else { continue }
-        let value: JSONValue = try source.value(for: copy)
+        guard let source = sources[copy.source.secret] else { continue }
+        let value = try source.value(for: copy)
         if !source.outgoing.contains(copy) {
           try set([copy.markOfSource.name: .string(copy.markOfSource.value)], at: source.path, client)
         }
@@ -90,11 +91,11 @@ struct CopyRun {
 
 extension CopiedSecret {
   func value(for copy: FieldCopy) throws(APIError) -> JSONValue {
-    if let first: FieldCopy = incoming.first(where: { $0.target == copy.source }) {
+    if let first = incoming.first(where: { $0.target == copy.source }) {
       throw .malformed("the source is a copy itself, of \(first.source)")
     }
     guard let fields else { throw .malformed(version > 0 ? "the source is deleted" : "the source does not exist") }
-    guard let value: JSONValue = fields[copy.source.field] else { throw .malformed("the source has no such field") }
+    guard let value = fields[copy.source.field] else { throw .malformed("the source has no such field") }
     return value
   }
 }
@@ -102,8 +103,9 @@ extension CopiedSecret {
 extension APIClient {
   /// It stays in the namespace, and uses no approval: the copy's readers would need none.
   func forCopies(in namespace: String) -> APIClient {
-    var client: APIClient = entering(namespace).withUntrustedPaths
-    (client.heldRequests, client.announce) = (nil, { _ in })
+    var client = entering(namespace).withUntrustedPaths
+    client.heldRequests = nil
+    client.announce = { _ in }
     return client
   }
 }

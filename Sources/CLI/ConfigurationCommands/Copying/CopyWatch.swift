@@ -33,13 +33,17 @@ final class CopyWatch: Sendable {
   private let clock: WallClock
   private let state: ConditionLocked<State> = ConditionLocked(State())
 
-  init(_ login: RoleLogin, clock: WallClock) { (self.login, self.clock) = (login, clock) }
+  init(_ login: RoleLogin, clock: WallClock) {
+    self.login = login
+    self.clock = clock
+  }
 
   /// Waits a moment for new copies, so that they exist when the files count as applied.
   func follow(_ secrets: [ApplicationSecret]) {
-    let starts: Bool = state.update { state in
+    let starts = state.update { state in
       if !state.secrets.elementsEqual(secrets, by: { $0.title == $1.title && $0.copies == $1.copies }) {
-        (state.secrets, state.session) = (secrets, state.session + 1)
+        state.secrets = secrets
+        state.session = state.session + 1
         state.hasTried = secrets.isEmpty
       }
       guard !state.isRunning, !secrets.isEmpty else { return false }
@@ -47,7 +51,10 @@ final class CopyWatch: Sendable {
       return true
     }
     if starts, BackgroundThread({ self.run() })?.detach() == nil {
-      state.update { ($0.isRunning, $0.failures) = (false, ["No thread is available for copies"]) }
+      state.update {
+        $0.isRunning = false
+        $0.failures = ["No thread is available for copies"]
+      }
     }
     _ = state.wait(atMost: .seconds(5)) { $0.hasTried ? true : nil }
   }
@@ -66,11 +73,11 @@ final class CopyWatch: Sendable {
   }
 
   private func run() {
-    var failedSessions: Int = 0
-    while let start: State = nextSession() {
+    var failedSessions = 0
+    while let start = nextSession() {
       failedSessions = start.failures.isEmpty ? 0 : failedSessions + 1
-      let earliestEnd: Deadline = Deadline(after: .seconds(1))
-      let patience: TimeSpan = Self.backoff.pause(afterFailures: failedSessions + 1)
+      let earliestEnd = Deadline(after: .seconds(1))
+      let patience = Self.backoff.pause(afterFailures: failedSessions + 1)
       do throws(CommandFailure) {
         try login.session { serve(start, $0, patience: patience) }
         pause(until: earliestEnd)
@@ -83,8 +90,13 @@ final class CopyWatch: Sendable {
 
   private func nextSession() -> State? {
     state.update { state in
-      (state.session, state.polls, state.isDue) = (state.session + 1, false, false)
-      if state.secrets.isEmpty { (state.isRunning, state.failures) = (false, []) }
+      state.session = state.session + 1
+      state.polls = false
+      state.isDue = false
+      if state.secrets.isEmpty {
+        state.isRunning = false
+        state.failures = []
+      }
       return state.isRunning ? state : nil
     }
   }
@@ -93,23 +105,24 @@ final class CopyWatch: Sendable {
 
   /// - Parameter patience: how long the session lasts after a failure, which a new login may mend.
   private func serve(_ start: State, _ client: APIClient, patience: TimeSpan) {
-    let streams: [OpenWatch] = subscribe(start, client)
+    let streams = subscribe(start, client)
     defer { for stream in streams { stream.stop() } }
-    var end: Deadline = Deadline(after: Self.sessionLength)
-    var next: Deadline = Deadline(after: Self.pollingInterval)
+    var end = Deadline(after: Self.sessionLength)
+    var next = Deadline(after: Self.pollingInterval)
     // Also if a proxy ends each stream at once.
-    var isFirst: Bool = true
+    var isFirst = true
     while true {
       _ = state.wait(atMost: min(next, end).remaining) { $0.isDue || $0.session != start.session ? true : nil }
-      let isCurrent: Bool = state.update { state in
+      let isCurrent = state.update { state in
         state.isDue = false
         return state.session == start.session
       }
       guard isCurrent || isFirst, !end.hasPassed else { return }
       isFirst = false
-      let run: CopyRun = CopyRun(start.secrets, client)
-      let polls: Bool = state.update { state in
-        (state.written, state.failures) = ((state.written + run.written).withoutDuplicates(), run.failures)
+      let run = CopyRun(start.secrets, client)
+      let polls = state.update { state in
+        state.written = (state.written + run.written).withoutDuplicates()
+        state.failures = run.failures
         if state.session == start.session { state.hasTried = true }
         return state.polls
       }
@@ -122,11 +135,16 @@ final class CopyWatch: Sendable {
 
   private func subscribe(_ start: State, _ client: APIClient) -> [OpenWatch] {
     start.secrets.map(\.namespace).withoutDuplicates().flatMap { namespace in
-      let client: APIClient = client.forCopies(in: namespace)
-      let addresses: [String] = start.secrets.filter { $0.namespace == namespace }.flatMap(\.copies)
+      let client = client.forCopies(in: namespace)
+      let addresses = start.secrets.filter { $0.namespace == namespace }.flatMap(\.copies)
         .flatMap { [$0.source.secret, $0.target.secret] }.withoutDuplicates()
-      let paths: [String] = addresses.compactMap { try? CopiedSecret.locate($0, client).api("data") }
-      if paths.count < addresses.count { state.update { ($0.polls, $0.isDue) = (true, true) } }
+      let paths = addresses.compactMap { try? CopiedSecret.locate($0, client).api("data") }
+      if paths.count < addresses.count {
+        state.update {
+          $0.polls = true
+          $0.isDue = true
+        }
+      }
       return stride(from: 0, to: paths.count, by: OpenWatch.mostPaths).map {
         open(Array(paths[$0...].prefix(OpenWatch.mostPaths)), client, session: start.session)
       }
@@ -134,14 +152,14 @@ final class CopyWatch: Sendable {
   }
 
   private func open(_ paths: [String], _ client: APIClient, session: Int) -> OpenWatch {
-    let watch: OpenWatch = OpenWatch(
+    let watch = OpenWatch(
       paths: paths, namespace: NamespaceHeader.prefix(client.configuration.namespace), every: .seconds(5), clock: clock)
     // The new thread gets its own copy, whose callbacks do nothing.
-    nonisolated(unsafe) let client: APIClient = client
-    let thread: BackgroundThread? = BackgroundThread { [state] in
-      var request: APIRequest = APIRequest("GET", OpenWatch.path, query: watch.query)
+    nonisolated(unsafe) let client = client
+    let thread = BackgroundThread { [state] in
+      var request = APIRequest("GET", OpenWatch.path, query: watch.query)
       request.isObsolete = { watch.isOver }
-      var isConfirmed: Bool = false
+      var isConfirmed = false
       _ = try? client.raw(request) { bytes in
         for notice in watch.receive(bytes) {
           if case .confirmed = notice { isConfirmed = true } else { state.update { $0.isDue = true } }
@@ -150,7 +168,12 @@ final class CopyWatch: Sendable {
       }
       state.update { state in
         guard state.session == session else { return }
-        if isConfirmed { state.session += 1 } else { (state.polls, state.isDue) = (true, true) }
+        if isConfirmed {
+          state.session += 1
+        } else {
+          state.polls = true
+          state.isDue = true
+        }
       }
     }
     if thread?.detach() == nil { state.update { $0.polls = true } }

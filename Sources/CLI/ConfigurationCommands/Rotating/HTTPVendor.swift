@@ -26,14 +26,16 @@ struct HTTPVendor: Vendor {
   var checksFirst: Bool = true
 
   init(_ rotation: DeclaredRotation, _ call: Invocation, _ client: APIClient) {
-    (self.rotation, self.call) = (rotation, call)
+    self.rotation = rotation
+    self.call = call
     // So that no path leads a tenant's rotation to a secret from above.
     self.client = client.entering(rotation.namespace).withUntrustedPaths
   }
 
   func secretRotation() throws(CommandFailure) -> SecretRotation {
     var run = SecretRotation(target: try KVPath(rotating: rotation.secret, call, client), client: client, call: call)
-    (run.grace, run.interval) = (rotation.grace, rotation.interval)
+    run.grace = rotation.grace
+    run.interval = rotation.interval
     return run
   }
 
@@ -43,11 +45,11 @@ struct HTTPVendor: Vendor {
   var fields: [String] { rotation.fields }
 
   func prepare(secret: JSONObject) throws(CommandFailure) {
-    let hasValue: Bool = fields.contains { secret[$0] != nil }
-    let needed: [String] =
+    let hasValue = fields.contains { secret[$0] != nil }
+    let needed =
       rotation.steps.values.flatMap { $0.names(in: .secret) }
       + (hasValue ? rotation.steps[.revoke]?.names(in: .value) ?? [] : [])
-    if let name: String = needed.sorted().first(where: { Self.text(secret[$0]) == nil }) {
+    if let name = needed.sorted().first(where: { Self.text(secret[$0]) == nil }) {
       throw .remote("Nothing was changed: the steps need the field \"\(name)\" of \(rotation.secret)")
     }
     do throws(ConfigurationFileError) { for each in rotation.inputs { _ = try input(each.name) } } catch {
@@ -70,7 +72,7 @@ struct HTTPVendor: Vendor {
     guard rotation.generated.isEmpty else {
       return .made(JSONObject(fields.map { ($0, .string(call.environment.random.base62(Self.generatedLength))) }))
     }
-    let answer: Answer = send(.create, [:], secret)
+    let answer = send(.create, [:], secret)
     guard answer.result == .accepted else { return .failed(answer.result) }
     do throws(ConfigurationFileError) { return .made(try taken(.create, from: answer)) } catch {
       return .unreadable(reason: error.description, answer: String(decoding: answer.body.prefix(4096), as: UTF8.self))
@@ -80,7 +82,7 @@ struct HTTPVendor: Vendor {
   func apply(_ data: JSONObject, secret: JSONObject) -> ChangeResult { send(.apply, data, secret).result }
 
   func check(_ data: JSONObject, secret: JSONObject, isCandidate: Bool) -> Proof {
-    var proof: Proof = prove(data, secret)
+    var proof = prove(data, secret)
     for pause in Self.pausesOfCheck where (proof == .works) != isCandidate && data != secret {
       call.environment.sleep(pause)
       proof = prove(data, secret)
@@ -96,7 +98,7 @@ struct HTTPVendor: Vendor {
   }
 
   private func prove(_ data: JSONObject, _ secret: JSONObject) -> Proof {
-    let answer: Answer = send(.check, data, secret)
+    let answer = send(.check, data, secret)
     return answer.result == .accepted
       ? .works : answer.isDenial ? .wrong(answer.result.reason) : .untried(answer.result.reason)
   }
@@ -104,7 +106,7 @@ struct HTTPVendor: Vendor {
   // MARK: Requests
 
   private func send(_ step: DeclaredRotation.Step, _ data: JSONObject, _ secret: JSONObject) -> Answer {
-    guard let template: RequestTemplate = rotation.steps[step] else {
+    guard let template = rotation.steps[step] else {
       return Answer(result: .unavailable("there is no \(step)"))
     }
     var request: OutboundRequest
@@ -112,19 +114,22 @@ struct HTTPVendor: Vendor {
       return Answer(result: .unavailable("\(step): \(error)"))
     }
     request.tls.authorities = rotation.authorities
-    (request.limits.connect, request.limits.total, request.limits.responseBytes) = (.seconds(5), .seconds(20), 1 << 20)
-    (request.isIdempotent, request.closesConnection) = (step != .create, true)
+    request.limits.connect = .seconds(5)
+    request.limits.total = .seconds(20)
+    request.limits.responseBytes = 1 << 20
+    request.isIdempotent = step != .create
+    request.closesConnection = true
     let response: OutboundResponse
     do throws(HTTPClientError) { response = try call.environment.http.send(request) } catch {
       // Other errors can quote the URL, which may have a key in it.
-      let text: String =
+      let text =
         "\(step): \(rotation.host): \([.tls, .unreachable].contains(error.kind) ? error.description : "\(error.kind)")"
       return Answer(result: error.mayHaveArrived ? .unknown(text) : .unavailable(text))
     }
-    let text: String = "\(step): \(rotation.host) answered with status \(response.status)"
+    let text = "\(step): \(rotation.host) answered with status \(response.status)"
     switch response.status {
     case 200..<300:
-      let json: JSONValue? = try? JSONParser.parse(response.body)
+      let json = try? JSONParser.parse(response.body)
       guard let other = template.expected.members.first(where: { json?.pointed(by: $0.name) != $0.value }) else {
         return Answer(result: .accepted, body: response.body)
       }
@@ -139,7 +144,7 @@ struct HTTPVendor: Vendor {
   private func request(
     _ template: RequestTemplate, _ data: JSONObject, _ secret: JSONObject
   ) throws(ConfigurationFileError) -> OutboundRequest {
-    let date: String = String(call.environment.clock.now().rfc3339.prefix(10))
+    let date = String(call.environment.clock.now().rfc3339.prefix(10))
     var sources: [TextPattern.Source: JSONObject] = [
       .value: data, .secret: secret,
       .run: ["id": .string(Hex.encode(call.environment.random.bytes(4))), "date": .string(date)],
@@ -148,7 +153,7 @@ struct HTTPVendor: Vendor {
     if !template.names(in: .login).isEmpty { sources[.login] = try taken(.login, from: send(.login, [:], secret)) }
     return try template.request(to: rotation.host) { source, name throws(ConfigurationFileError) in
       if source == .input { return try input(name) }
-      guard let text: String = Self.text(sources[source]?[name]) else {
+      guard let text = Self.text(sources[source]?[name]) else {
         throw ConfigurationFileError("{{\(source).\(name)}} has no value")
       }
       return text
@@ -157,10 +162,10 @@ struct HTTPVendor: Vendor {
 
   private func taken(_ step: DeclaredRotation.Step, from answer: Answer) throws(ConfigurationFileError) -> JSONObject {
     guard answer.result == .accepted else { throw ConfigurationFileError(answer.result.reason) }
-    let json: JSONValue? = try? JSONParser.parse(answer.body)
+    let json = try? JSONParser.parse(answer.body)
     var values: JSONObject = [:]
     for (name, pointer) in rotation.steps[step]?.taken ?? [] {
-      guard let text: String = Self.text(json?.pointed(by: pointer)) else {
+      guard let text = Self.text(json?.pointed(by: pointer)) else {
         throw ConfigurationFileError("\(step): the response has no value at \(pointer)")
       }
       values[name] = .string(text)

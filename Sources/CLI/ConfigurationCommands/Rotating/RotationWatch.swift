@@ -40,14 +40,14 @@ struct RotationWatch {
     guard let index = visits.indices.min(by: { visits[$0].next < visits[$1].next }), visits[index].next.hasPassed else {
       return
     }
-    let rotation: DeclaredRotation = visits[index].rotation
+    let rotation = visits[index].rotation
     var warnings: [String] = []
     visits[index].unrecorded = nil
-    var isRecorded: Bool = false
+    var isRecorded = false
     do throws(CommandFailure) {
       let (next, published) = try login.session { client throws(CommandFailure) in
-        let vendor: HTTPVendor = HTTPVendor(rotation, call, client)
-        var run: SecretRotation = try vendor.secretRotation()
+        let vendor = HTTPVendor(rotation, call, client)
+        var run = try vendor.secretRotation()
         run.updateCopies = { [secrets = visits[index].copies] in CopyRun(secrets, client).failures }
         run.warn = { warnings.append($0) }
         run.didRecordError = { isRecorded = true }
@@ -59,7 +59,7 @@ struct RotationWatch {
       visits[index].failures = 0
       visits[index].next = Deadline(after: max(.zero, min(next - call.environment.clock.now(), Self.longestPause)))
     } catch {
-      let text: String = "The rotation \(rotation.title) has failed: " + error.message.replacing("\n", with: " ")
+      let text = "The rotation \(rotation.title) has failed: " + error.message.replacing("\n", with: " ")
       reporter.tell(.error, "RotationFailed", text)
       if !isRecorded { visits[index].unrecorded = text }
       visits[index].failures += 1

@@ -63,7 +63,8 @@ struct ConfigurationWatch {
       self.login, name: Ownership(call).name, interval: state.interval)
 
     let variables = call.environment.variables
-    let (pod, podID) = (variables["POD_NAME"] ?? "", variables["POD_UID"] ?? "")
+    let pod = variables["POD_NAME"] ?? ""
+    let podID = variables["POD_UID"] ?? ""
     guard call.isSet(WatchFlags.configMap) || !pod.isEmpty && !podID.isEmpty else {
       source = .folders(call.arguments)
       reporter = WatchReporter(log: log, events: nil, subject: nil)
@@ -73,7 +74,8 @@ struct ConfigurationWatch {
     var subject: KubernetesObject
     if call.isSet(WatchFlags.configMap) {
       let name = try Self.configMap(call, namespace: api.access.namespace)
-      (source, subject) = (.configMap(name, api), KubernetesObject(.configMap, name))
+      source = .configMap(name, api)
+      subject = KubernetesObject(.configMap, name)
     } else {
       source = .folders(call.arguments)
       subject = KubernetesObject(.pod, ObjectName(namespace: api.access.namespace, name: pod))
@@ -145,9 +147,9 @@ struct ConfigurationWatch {
       files = .success(try source.read(known: state.files, call.environment, subject: &reporter.subject))
     } catch { files = .failure(error) }
     guard state.begin(try? files.get(), now: Self.now) else { return }
-    let log: Logger = reporter.log
+    let log = reporter.log
     // From before the comparison, so that no change can slip between the two.
-    let revision: String? = contact.report(error: problem) { log.warn($0) }
+    let revision = contact.report(error: problem) { log.warn($0) }
     if case .success = files, state.rests(at: revision, now: Self.now) {
       return reporter.recordRest(now: call.environment.clock.now())
     }
@@ -157,7 +159,7 @@ struct ConfigurationWatch {
     warnings = StringSet(current)
     if let declared = outcome.declared { rotations.follow(declared, in: state.files ?? []) }
     if let secrets = outcome.secretsWithCopies { copies.follow(secrets) }
-    let text: String = outcome.failures.first?.text ?? ""
+    let text = outcome.failures.first?.text ?? ""
     if text != failure {
       failure = text
       _ = contact.report(error: problem) { log.warn($0) }

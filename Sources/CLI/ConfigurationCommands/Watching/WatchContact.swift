@@ -26,7 +26,7 @@ struct WatchContact {
   mutating func report(error: String, warn: (String) -> Void) -> String? {
     guard pause?.hasPassed ?? true else { return nil }
     if session?.end.hasPassed == true { endSession() }
-    let isNew: Bool = session == nil
+    let isNew = session == nil
     if isNew, let client = try? login.freshClient().get() { session = (client, Deadline(after: Self.sessionLength)) }
     guard let client = session?.client else { return nil }
     do throws(APIError) {

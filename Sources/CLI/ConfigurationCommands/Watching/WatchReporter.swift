@@ -16,7 +16,9 @@ struct WatchReporter {
   var subject: KubernetesObject?
 
   init(log: Logger, events: EventRecorder?, subject: KubernetesObject?) {
-    (self.log, self.events, self.subject) = (log, events, subject)
+    self.log = log
+    self.events = events
+    self.subject = subject
     // Alerts need the metrics before anything has happened.
     for name in ["runs", "failures", "changes", "drift"] { _ = counter(name) }
     for name in ["in_sync", "last_success_time", "pending", "undeclared"] { gauge(name).set(0) }

@@ -44,7 +44,7 @@ struct WatchRun {
     outcome.made = run.made.map(Self.item) + run.madeSecrets.map(Self.item)
     outcome.failures = run.failures
     outcome.secretsWithCopies = comparison.declared.secretsWithCopies
-    if let text: String = comparison.omission { outcome.failures.append(.init(subject: "namespaces", text: text)) }
+    if let text = comparison.omission { outcome.failures.append(.init(subject: "namespaces", text: text)) }
     let done = StringSet(outcome.made.map(\.title))
     outcome.pending = wanted.map(\.title).filter { !done.contains($0) || run.stillDifferent.contains($0) }
   }

@@ -60,7 +60,10 @@ struct WatchState {
   mutating func begin(_ files: [SourceFile]?, now: Timestamp) -> Bool {
     guard let files else { return failedRuns == 0 || now >= due }
     if files == self.files { return now >= due }
-    (self.files, pending, failedRuns, reportedFailure) = (files, nil, 0, nil)
+    self.files = files
+    pending = nil
+    failedRuns = 0
+    reportedFailure = nil
     agreement = nil
     return true
   }
@@ -81,7 +84,10 @@ struct WatchState {
 
   private mutating func changes(_ outcome: WatchOutcome) -> [Report] {
     guard let left = outcome.pending else { return [] }
-    if !hasReachedServer { (hasReachedServer, failedRuns) = (true, 0) }
+    if !hasReachedServer {
+      hasReachedServer = true
+      failedRuns = 0
+    }
     let drift = outcome.made.filter { pending?.contains($0.title) == false }
     let applied = outcome.made.filter { pending?.contains($0.title) != false }
     var reports: [Report] = []
@@ -92,13 +98,15 @@ struct WatchState {
     if !drift.isEmpty { reports.append(.driftCorrected(drift)) }
     let new = outcome.undeclared.filter { !undeclared.contains($0) }
     if !new.isEmpty { reports.append(.undeclared(new)) }
-    (pending, undeclared) = (StringSet(left), StringSet(outcome.undeclared))
+    pending = StringSet(left)
+    undeclared = StringSet(outcome.undeclared)
     return reports
   }
 
   private mutating func failures(_ outcome: WatchOutcome, now: Timestamp) -> [Report] {
     guard !outcome.failures.isEmpty else {
-      (failedRuns, reportedFailure) = (0, nil)
+      failedRuns = 0
+      reportedFailure = nil
       return []
     }
     failedRuns &+= 1

@@ -11,12 +11,12 @@ struct ApprovalMessage {
   func text(_ type: String) -> String? {
     switch type {
     case Self.typePrefix + "requested":
-      let step: String = field("status") == "approved" ? "No approval is needed." : "Approve or deny: \(field("link"))"
+      let step = field("status") == "approved" ? "No approval is needed." : "Approve or deny: \(field("link"))"
       return "\(requester) asks \(subject)\(reason("reason")). \(step)"
     case Self.typePrefix + "approved":
       return "\(request) was approved" + (field("approvers").isEmpty ? "" : " by \(deciders(or: "approvers"))")
     case Self.typePrefix + "denied":
-      let end: String = field("status") == "withdrawn" ? "withdrawn" : "denied by \(deciders(or: "denied_by"))"
+      let end = field("status") == "withdrawn" ? "withdrawn" : "denied by \(deciders(or: "denied_by"))"
       return "\(request) was \(end)\(reason("denial_reason"))"
     default: return nil
     }
@@ -33,9 +33,9 @@ struct ApprovalMessage {
   private var request: String { "The request of \(requester) \(subject)" }
 
   private var subject: String {
-    let place: String = field("request_namespace").isEmpty ? "" : " in \(field("request_namespace"))"
+    let place = field("request_namespace").isEmpty ? "" : " in \(field("request_namespace"))"
     if field("role").isEmpty { return "to \(field("request_operation")) \(field("request_path"))\(place)" }
-    let time: String = PlainText.duration(seconds: TimeSpan(api: field("access_ttl"))?.seconds ?? 0)
+    let time = PlainText.duration(seconds: TimeSpan(api: field("access_ttl"))?.seconds ?? 0)
     return "for the access \(field("role"))\(place) for \(time)"
   }
 

@@ -16,7 +16,10 @@ struct Coverage {
   /// - Parameter lastEvent: the time of the last event in it. Later ones may still wait in the server.
   mutating func heard(lastEvent: Timestamp?, now: Timestamp) -> Gap? {
     let gap = isSubscribed ? nil : Gap(from: completeUntil, until: now, reasons: [reason])
-    (isSubscribed, completeUntil, firstFailure, isReported) = (true, min(lastEvent ?? now, now), nil, false)
+    isSubscribed = true
+    completeUntil = min(lastEvent ?? now, now)
+    firstFailure = nil
+    isReported = false
     return gap
   }
 

@@ -32,7 +32,7 @@ final class EventReader {
 
   /// Ends only if the first subscription is refused or a file cannot be read, because then the settings are wrong.
   func run(_ token: RenewedToken) throws(CommandFailure) {
-    var failures: Int = 1
+    var failures = 1
     while true {
       let failure: String
       let configuration = try token.configuration()

@@ -66,8 +66,8 @@ struct EventsForwardCommand: Command {
       clock: environment.clock, log: log)
     try Self.start(delivery)
     let token = try RenewedToken(environment, login: login, log: log)
-    let server: ServerAddress = login.client.configuration.address
-    let address: String = call[linkAddress].isEmpty ? server.origin + server.basePath : call[linkAddress].trimming("/")
+    let server = login.client.configuration.address
+    let address = call[linkAddress].isEmpty ? server.origin + server.basePath : call[linkAddress].trimming("/")
     try EventReader(
       request: request, linkAddress: address, types: call.arguments, delivery: delivery, environment: environment,
       log: log

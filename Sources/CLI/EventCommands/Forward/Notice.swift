@@ -53,8 +53,8 @@ struct Notice: Sendable, Equatable {
   var message: String {
     func field(_ name: String) -> String { metadata[name] ?? "" }
     if let text = ApprovalMessage(metadata: metadata).text(type) { return text }
-    let path: String = namespace + self.path
-    let command: String = AdvisedCommand().text("read", path)
+    let path = namespace + self.path
+    let command = AdvisedCommand().text("read", path)
     switch type {
     case Self.gapType:
       let time = field("from").isEmpty ? "before" : "from \(field("from")) to"

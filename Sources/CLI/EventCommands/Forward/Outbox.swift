@@ -55,7 +55,8 @@ struct Outbox: Sendable {
   /// What to send now. Call `finish` with it.
   mutating func next(now: Timestamp) -> Notice? {
     if gapNotice == nil, let gap = nextGap, gapRetry.allows(now) {
-      (gapNotice, nextGap) = (Notice(gap, id: random.uuid()), nil)
+      gapNotice = Notice(gap, id: random.uuid())
+      nextGap = nil
     }
     if let gapNotice, gapRetry.allows(now) { return gapNotice }
     if let event = events.first, eventRetry.allows(now) { return event.notice }
@@ -68,7 +69,9 @@ struct Outbox: Sendable {
 
   private mutating func finishGap(_ outcome: Outcome, _ now: Timestamp) {
     switch outcome {
-    case .delivered: (gapNotice, gapRetry) = (nil, Retry())
+    case .delivered:
+      gapNotice = nil
+      gapRetry = Retry()
     case .failed(_, let retryAfter): gapRetry.failed(now: now, retryAfter: retryAfter)
     case .refused: gapRetry.failed(now: now, retryAfter: nil)
     }

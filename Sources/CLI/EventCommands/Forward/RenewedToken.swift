@@ -13,7 +13,9 @@ struct RenewedToken {
 
   init(_ environment: CommandEnvironment, login: RoleLogin, log: Logger) throws(CommandFailure) {
     self.login = login
-    let (current, http, random) = (current, environment.http, environment.random)
+    let current = current
+    let http = environment.http
+    let random = environment.random
     guard let thread = BackgroundThread({ Self.renew(current, http, random, log) }) else {
       throw .local("No thread is available")
     }

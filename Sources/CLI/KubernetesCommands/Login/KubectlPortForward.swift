@@ -34,7 +34,7 @@ final class KubectlPortForward {
     lifeline = pair[0]
     defer { close(pair[1]) }
     try start(arguments, lifeline: pair[1])
-    let end: Deadline = Deadline(after: Self.startLimit)
+    let end = Deadline(after: Self.startLimit)
     while port == 0 {
       guard isRunning else {
         if status >> 8 == Self.notFoundStatus { throw FileError("kubectl is not on PATH", isNotFound: true) }
@@ -67,7 +67,7 @@ final class KubectlPortForward {
   }
 
   private func start(_ arguments: [String], lifeline: Int32) throws(FileError) {
-    var launch: ProgramLaunch = ProgramLaunch(["/bin/sh", "-c", Self.script, "sh"] + arguments)
+    var launch = ProgramLaunch(["/bin/sh", "-c", Self.script, "sh"] + arguments)
     launch.redirections = [
       .file(0, path: "/dev/null", flags: O_RDONLY),
       .file(1, path: output.path, flags: O_WRONLY | O_APPEND),

@@ -133,7 +133,7 @@ struct KubernetesLoginCommand: Command, ForwardsFlags {
   ) throws(CommandFailure) -> Secret.Auth {
     var client = client
     client.configuration.retries.limit = 0
-    let end: Deadline = Deadline(after: call[wait])
+    let end = Deadline(after: call[wait])
     var shown = ""
     while true {
       do { return try login.perform(with: client) } catch {

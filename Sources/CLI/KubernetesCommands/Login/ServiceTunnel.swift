@@ -44,7 +44,7 @@ final class ServiceTunnel: Sendable {
   }
 
   private static func connect(_ port: UInt16) throws(FileError) -> Int32 {
-    let end: Deadline = Deadline(after: .seconds(10))
+    let end = Deadline(after: .seconds(10))
     do { return try ServerSocket.connect(to: "127.0.0.1", port: port, access: .unrestricted, until: end) } catch {
       throw FileError("kubectl port-forward: \(error)")
     }

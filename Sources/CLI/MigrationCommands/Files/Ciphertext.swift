@@ -19,7 +19,7 @@ enum Ciphertext {
 
   /// What a value is, in words; nil if nothing is known about it.
   static func describe(value: ArraySlice<UInt8>) -> String? {
-    let text: ArraySlice<UInt8> = value.trimming { $0 <= 32 }
+    let text = value.trimming { $0 <= 32 }
     for (prefix, rest, what) in signatures where text.starts(with: prefix.utf8) {
       if rest.matches(text.dropFirst(prefix.utf8.count)) { return what }
     }

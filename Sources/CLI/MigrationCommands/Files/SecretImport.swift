@@ -15,7 +15,11 @@ struct SecretImport {
   private var different = 0
 
   init(_ call: Invocation, to root: KVPath, _ client: APIClient, overwrites: Bool, isDryRun: Bool) {
-    (self.call, self.root, self.client, self.overwrites, self.isDryRun) = (call, root, client, overwrites, isDryRun)
+    self.call = call
+    self.root = root
+    self.client = client
+    self.overwrites = overwrites
+    self.isDryRun = isDryRun
   }
 
   mutating func write(_ data: JSONObject, to key: String) throws(CommandFailure) {

@@ -76,7 +76,8 @@ struct ExportedObjects {
     guard var json = value.objectValue else { return }
     // The API server leaves out the type of the items in a SecretList.
     if json["kind"] == nil, let listed, !listed.kind.isEmpty {
-      (json["kind"], json["apiVersion"]) = (.string(listed.kind), listed.version)
+      json["kind"] = .string(listed.kind)
+      json["apiVersion"] = listed.version
     }
     guard let kind = json["kind"]?.stringValue else { return }
     // The readers limit how deep lists can be nested.

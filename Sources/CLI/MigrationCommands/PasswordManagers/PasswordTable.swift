@@ -30,7 +30,8 @@ enum PasswordTable {
   /// Nil if the row is no header.
   private static func columns(_ header: CSVReader.Row) -> [Column]? {
     var columns: [Column] = []
-    var (hasName, hasFolder) = (false, false)
+    var hasName = false
+    var hasFolder = false
     for title in header.values {
       var column = Column(title)
       // A second column for the name or the folder must not replace the first one.

@@ -66,7 +66,9 @@ enum ProtectedBitwardenExport {
       guard parts.count == 3, let vector = parts[0], let ciphertext = parts[1], let code = parts[2],
         vector.count == AESCBC.blockBytes
       else { return nil }
-      (self.vector, self.ciphertext, self.code) = (vector, ciphertext, code)
+      self.vector = vector
+      self.ciphertext = ciphertext
+      self.code = code
     }
 
     func isAuthentic(_ key: HMACKey) -> Bool {

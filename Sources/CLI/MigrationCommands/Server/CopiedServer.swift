@@ -25,9 +25,9 @@ struct CopiedServer {
   /// Nil if nothing is there.
   func read(_ path: String, version: Int64? = nil) throws -> JSONObject? {
     let query = version.map { [(name: "version", value: String($0))] } ?? []
-    let data: JSONObject? = try send("read", path) { () throws(APIError) in try client.read(path, query: query) }
+    let data = try send("read", path) { () throws(APIError) in try client.read(path, query: query) }
     // Other servers than Coffer ignore the header of `withUntrustedPaths`.
-    guard path != "auth/token/lookup-self", let id: String = data?["id"]?.stringValue, data?["accessor"] != nil,
+    guard path != "auth/token/lookup-self", let id = data?["id"]?.stringValue, data?["accessor"] != nil,
       constantTimeEqual(id, client.configuration.token)
     else { return data }
     throw Refusal(description: "\(name) answers \(path) with the token of this command", code: nil)

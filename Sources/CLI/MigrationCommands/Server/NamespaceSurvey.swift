@@ -43,14 +43,14 @@ struct NamespaceSurvey {
   private mutating func visit(_ names: [String], in parent: String, depth: Int) throws {
     for name in names.map(\.withoutTrailingSlash) {
       guard depth <= Self.maximumDepth else { throw CommandFailure.remote("The namespaces are nested too deeply") }
-      let record: JSONObject? = try source.entering(parent).read("\(Self.route)/\(name)")
-      let found: Found = Found(parent: parent, name: name, metadata: record?["custom_metadata"]?.objectValue ?? [:])
+      let record = try source.entering(parent).read("\(Self.route)/\(name)")
+      let found = Found(parent: parent, name: name, metadata: record?["custom_metadata"]?.objectValue ?? [:])
       let children: [JSONValue]
       do throws(APIError) {
         children = try source.entering(found.path).client.list(Self.route)?.data?["keys"]?.arrayValue ?? []
       } catch {
         guard case .refused(let response) = error else { throw CommandFailure.remote("\(error)") }
-        let reason: String = PlainText.oneLine(response.errors.joined(separator: "; "))
+        let reason = PlainText.oneLine(response.errors.joined(separator: "; "))
         obstacles.append("the namespace \(found.path) cannot be read (\(reason))")
         continue
       }
@@ -64,16 +64,16 @@ struct NamespaceSurvey {
     var homes: StringMap<String> = [:]
     var groups: [(home: String, record: JSONObject)] = []
     for path in [""] + namespaces.map(\.path) {
-      let server: CopiedServer = source.entering(path)
+      let server = source.entering(path)
       for id in try server.names("identity/entity/id") { homes[id] = path }
       for id in try server.names("identity/group/id") {
         homes[id] = path
-        if let record: JSONObject = try server.read("identity/group/id/" + id) { groups.append((path, record)) }
+        if let record = try server.read("identity/group/id/" + id) { groups.append((path, record)) }
       }
     }
     for (home, group) in groups {
       let members: [JSONValue] = ["member_entity_ids", "member_group_ids"].flatMap { group[$0]?.arrayValue ?? [] }
-      let name: String = group["name"]?.stringValue ?? ""
+      let name = group["name"]?.stringValue ?? ""
       for other in StringSet(members.compactMap { homes[$0.stringValue ?? ""] }).sorted() where !home.hasPrefix(other) {
         obstacles.append("the group \(home)\(name) has members from \(other), which is not above it")
       }

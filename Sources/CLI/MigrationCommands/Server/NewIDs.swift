@@ -15,12 +15,12 @@ final class NewIDs {
   func replacing(in value: JSONValue) -> JSONValue {
     switch value {
     case .string(let text):
-      var rest: ArraySlice<String> = text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
+      var rest = text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
         .map { String(decoding: $0, as: UTF8.self) }[...]
       var parts: [String] = []
-      while let part: String = rest.popFirst() {
+      while let part = rest.popFirst() {
         // In a namespace of OpenBao, an ID ends in a dot and the namespace's ID.
-        let long: String? = rest.first.flatMap { ids[part + "." + $0] }
+        let long = rest.first.flatMap { ids[part + "." + $0] }
         if long != nil { rest.removeFirst() }
         parts.append(long ?? ids[part] ?? part)
       }

@@ -51,7 +51,7 @@ package struct ServerCopy {
   }
 
   private func copyAll() throws {
-    let namespaces: [NamespaceSurvey.Found] = try NamespaceSurvey(source, log: log).namespaces
+    let namespaces = try NamespaceSurvey(source, log: log).namespaces
     try copyContents()
     for namespace in namespaces {
       log.namespace = namespace.path
@@ -72,8 +72,9 @@ package struct ServerCopy {
     try target.entering(namespace.parent).write(
       "sys/namespaces/" + namespace.name, ["custom_metadata": .object(namespace.metadata)])
     log.count("namespaces")
-    var inner: ServerCopy = self
-    (inner.source, inner.target) = (source.entering(namespace.path), target.entering(namespace.path))
+    var inner = self
+    inner.source = source.entering(namespace.path)
+    inner.target = target.entering(namespace.path)
     try inner.copyContents()
   }
 
@@ -136,7 +137,7 @@ package struct ServerCopy {
   private func copyPolicies() throws {
     try forEach(in: "sys/policies/acl") { name, record in
       guard name != "root", let text = record["policy"]?.stringValue else { return }
-      if let end: String = record["expiration"]?.stringValue {
+      if let end = record["expiration"]?.stringValue {
         return log.difference("the policy \(name) was left out: it expires at \(end), which policies cannot do here")
       }
       try write("sys/policies/acl/" + name, ["policy": .string(text)], "policies")

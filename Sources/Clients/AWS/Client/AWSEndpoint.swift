@@ -10,7 +10,7 @@ package enum AWSEndpoint {
   /// An empty text is valid, and stands for the address of AWS.
   package static func isValid(_ text: String) -> Bool {
     if text.isEmpty { return true }
-    let parts: ParsedURL = ParsedURL(url(text))
+    let parts = ParsedURL(url(text))
     guard parts.isHTTP, parts.authority != "" || parts.path.isEmpty else { return false }
     return text.utf8.allSatisfy { $0.isASCIIGraphic && !"?#@".utf8.contains($0) }
   }

@@ -9,8 +9,8 @@ struct SignedURL {
 
   /// Nil if the text is not an http or https URL.
   init?(_ text: String) {
-    let url: ParsedURL = ParsedURL(text)
-    guard url.isHTTP, let host: String = url.authority, !host.isEmpty else { return nil }
+    let url = ParsedURL(text)
+    guard url.isHTTP, let host = url.authority, !host.isEmpty else { return nil }
     let defaultPort = url.scheme == "https" ? ":443" : ":80"
     self.host = host.hasSuffix(defaultPort) ? String(host.dropLast(defaultPort.utf8.count)) : host
     self.path = url.path.isEmpty ? "/" : url.path

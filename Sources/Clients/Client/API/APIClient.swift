@@ -75,10 +75,10 @@ package struct APIClient {
   }
 
   package func list(_ path: String) throws(APIError) -> Secret? {
-    let list: Secret? = try secret(APIRequest("GET", path, query: [("list", "true")]), absentIsNil: true)
-    guard hasUntrustedPaths, let names: [JSONValue] = list?.data?["keys"]?.arrayValue else { return list }
+    let list = try secret(APIRequest("GET", path, query: [("list", "true")]), absentIsNil: true)
+    guard hasUntrustedPaths, let names = list?.data?["keys"]?.arrayValue else { return list }
     // In a path, these lead to the folder itself, so a walk would never end.
-    if let name: String = ["/", "./", "."].first(where: { names.contains(.string($0)) }) {
+    if let name = ["/", "./", "."].first(where: { names.contains(.string($0)) }) {
       throw .malformed("it has the name \"\(name)\", which only a percent-encoded path can reach; delete that")
     }
     return list
@@ -239,7 +239,7 @@ package struct APIClient {
     let address = configuration.address
     var target = RequestTarget.path(request.path, base: address.basePath)
     if !request.query.isEmpty { target += "?" + RequestTarget.query(request.query) }
-    var headers: [(name: String, value: String)] = APIHeaders.common(
+    var headers = APIHeaders.common(
       token: configuration.token.isEmpty ? nil : configuration.token, namespace: configuration.namespace)
     // The server refuses a length of time that cannot be read. Before a preflight that happens before anything was
     // done.

@@ -22,14 +22,17 @@ package struct ResponseError: Error, Sendable, Equatable, CustomStringConvertibl
     status = response.status
     body = ResponseBody(response.body)
     if case .errors(let texts) = body {
-      (errors, isRaw) = (texts, false)
+      errors = texts
+      isRaw = false
       reason = (try? JSONParser.parse(response.body))?["reason"]?.stringValue.flatMap { reason in
         texts.contains { $0.contains(reason) } ? nil : reason
       }
     } else if let secret = body.secret, secret.warnings?.isEmpty == false || secret.data?.isEmpty == false {
-      (errors, isRaw) = ([], false)
+      errors = []
+      isRaw = false
     } else {
-      (errors, isRaw) = ([String(decoding: response.body.prefix(64 << 10), as: UTF8.self)], true)
+      errors = [String(decoding: response.body.prefix(64 << 10), as: UTF8.self)]
+      isRaw = true
     }
   }
 

@@ -20,8 +20,8 @@ extension OutboundRequest {
   package static func api(
     _ method: String, _ url: String, token: SecretBytes?, namespace: String, body: JSONObject?
   ) -> OutboundRequest {
-    let token: String? = token?.withBytes { String(decoding: $0, as: UTF8.self) }
-    var headers: [(name: String, value: String)] = APIHeaders.common(token: token, namespace: namespace)
+    let token = token?.withBytes { String(decoding: $0, as: UTF8.self) }
+    var headers = APIHeaders.common(token: token, namespace: namespace)
     if body != nil { headers.append(("Content-Type", "application/json")) }
     return OutboundRequest(method, url, headers: headers, body: body.map { JSONText($0).bytes })
   }

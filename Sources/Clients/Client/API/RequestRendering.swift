@@ -37,7 +37,7 @@ package enum RequestRendering: Sendable {
     }
     if let body = request.body { words += ["-d", quoted(String(decoding: body, as: UTF8.self))] }
     // Vault never quotes the URL, and scripts cut it out of the line.
-    let isPlain: Bool = request.url.utf8.allSatisfy { $0.isASCIIAlphanumeric || "-._~:/?[]@%+,=".utf8.contains($0) }
+    let isPlain = request.url.utf8.allSatisfy { $0.isASCIIAlphanumeric || "-._~:/?[]@%+,=".utf8.contains($0) }
     return (words + [isPlain ? request.url : quoted(request.url)]).joined(separator: " ")
   }
 
@@ -45,7 +45,7 @@ package enum RequestRendering: Sendable {
 
   private static func doubleQuoted(_ text: String) -> String {
     let special: [String] = ["\\", "\"", "$", "`"]
-    let escaped: String = special.reduce(text) { $0.replacing($1, with: "\\" + $1) }
+    let escaped = special.reduce(text) { $0.replacing($1, with: "\\" + $1) }
     return "\"\(escaped)\""
   }
 

@@ -9,13 +9,13 @@ extension HTTPClient {
   ) throws(HTTPClientError) -> OutboundResponse {
     let envelope: [UInt8] = Array(#"{"request_id":"#.utf8)
     var start: [UInt8]? = []
-    let response: OutboundResponse = try stream(request) { piece in
-      guard let bytes: [UInt8] = start.map({ $0 + piece }) else { return receive(piece) }
-      let mayBeEnvelope: Bool = bytes.count < 64 << 10 && (bytes.starts(with: envelope) || envelope.starts(with: bytes))
+    let response = try stream(request) { piece in
+      guard let bytes = start.map({ $0 + piece }) else { return receive(piece) }
+      let mayBeEnvelope = bytes.count < 64 << 10 && (bytes.starts(with: envelope) || envelope.starts(with: bytes))
       start = mayBeEnvelope ? bytes : nil
       return mayBeEnvelope || receive(bytes[...])
     }
-    guard let start: [UInt8], !start.isEmpty else { return response }
+    guard let start, !start.isEmpty else { return response }
     if response[header: "x-coffer-approval"] != nil {
       return OutboundResponse(status: response.status, headers: response.headers, body: start)
     }

@@ -41,7 +41,7 @@ package final class HeldRequests: Sendable {
   package func send(
     _ request: OutboundRequest, intent: [UInt8]? = nil, with http: any HTTPClient
   ) throws(HTTPClientError) -> OutboundResponse {
-    let now: Timestamp = clock.now()
+    let now = clock.now()
     var key: Key { Key(request, intent: intent) }
     let held: Entry? = entries.withLock { entries in
       if entries.isEmpty { return nil }
@@ -49,12 +49,12 @@ package final class HeldRequests: Sendable {
       return entries[key]
     }
     guard let entry = held else {
-      let response: OutboundResponse = try http.send(request)
+      let response = try http.send(request)
       if let pending = PendingApproval(response, to: request) { hold(key, pending, response, at: now) }
       return response
     }
     guard let token = entry.token, let api = request.url.firstRange(of: "/v1/") else { return entry.response }
-    var unwrap: OutboundRequest = request
+    var unwrap = request
     unwrap.method = "PUT"
     unwrap.url = String(request.url[..<api.upperBound]) + "sys/wrapping/unwrap"
     unwrap.body = []
@@ -65,18 +65,18 @@ package final class HeldRequests: Sendable {
   }
 
   private func hold(_ key: Key, _ pending: PendingApproval, _ response: OutboundResponse, at now: Timestamp) {
-    let entry: Entry = Entry(
+    let entry = Entry(
       accessor: pending.wrapping.accessor, end: now + max(Self.pause, .seconds(pending.wrapping.ttl)),
       token: SecretBytes(copying: pending.wrapping.token.utf8), response: response)
     entries.withLock { if $0.count < Self.maxEntries { $0[key] = entry } }
   }
 
   private func outcome(_ response: OutboundResponse, of entry: Entry, _ key: Key, isRead: Bool) -> OutboundResponse {
-    let body: ResponseBody = ResponseBody(response.body)
+    let body = ResponseBody(response.body)
     if body.fitsSuccess(status: response.status) || response.status == 404 && body.provesAbsence {
       // Two resources must not share a lease.
-      let isReusable: Bool = isRead && body.secret?.leaseID.isEmpty == true
-      let result: Entry = Entry(accessor: entry.accessor, end: clock.now() + Self.reuse, token: nil, response: response)
+      let isReusable = isRead && body.secret?.leaseID.isEmpty == true
+      let result = Entry(accessor: entry.accessor, end: clock.now() + Self.reuse, token: nil, response: response)
       entries.withLock { $0[key] = isReusable ? result : nil }
       return response
     }
@@ -84,10 +84,10 @@ package final class HeldRequests: Sendable {
     // A redirect would name the route for unwrapping, and the caller would send its own request there.
     if error.code == .needsFurtherApproval || (300..<400).contains(response.status) { return entry.response }
     guard error.isFromServer, [400, 403].contains(response.status) else { return response }
-    let text: String =
+    let text =
       "the request needs approval, but \(entry.accessor) was denied, has expired or has failed (\(error.summary)); "
       + "restart this program to ask again now"
-    let refusal: OutboundResponse = OutboundResponse(
+    let refusal = OutboundResponse(
       status: 400, headers: [], body: JSONText(["errors": .strings([text])] as JSONObject).bytes)
     entries.withLock { entries in
       entries[key]?.token = nil

@@ -21,11 +21,11 @@ package struct PendingApproval: Sendable, CustomStringConvertible {
       let wrapping = envelope.wrapInfo, let api = request.url.firstRange(of: "/v1/")
     else { return nil }
     let escaped: [UInt8] = Array(request.url[api.upperBound...].utf8.prefix { $0 != UInt8(ascii: "?") })
-    let path: String = "/" + (PercentEncoding.decode(escaped, plusIsSpace: false) ?? "")
-    let isAskedFor: Bool =
+    let path = "/" + (PercentEncoding.decode(escaped, plusIsSpace: false) ?? "")
+    let isAskedFor =
       request.header("x-vault-wrap-ttl") != nil || Self.wrappingRoutes.contains { path.hasSuffix($0) }
     if isAskedFor, response[header: "x-coffer-approval"] == nil { return nil }
-    let complete: String = NamespaceHeader.prefix(request.header("x-vault-namespace") ?? "") + path
+    let complete = NamespaceHeader.prefix(request.header("x-vault-namespace") ?? "") + path
     self.envelope = envelope
     self.wrapping = wrapping
     namespace = complete.split(separator: "/").dropLast(wrapping.creationPath.split(separator: "/").count)
@@ -42,7 +42,7 @@ package struct PendingApproval: Sendable, CustomStringConvertible {
 
   /// The page of a request in the web interface.
   package static func link(address: String, accessor: String, namespace: String) -> String {
-    let names: [String] = namespace.split(separator: "/").map { PercentEncoding.encode(String($0)) }
+    let names = namespace.split(separator: "/").map { PercentEncoding.encode(String($0)) }
     return "\(address)/ui/approvals/\(PercentEncoding.encode(accessor))"
       + (names.isEmpty ? "" : "?namespace=" + names.joined(separator: "/"))
   }

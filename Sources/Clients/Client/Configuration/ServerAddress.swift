@@ -21,13 +21,16 @@ package struct ServerAddress: Sendable, Equatable {
     if text.hasPrefix("unix://") {
       let path = String(text.dropFirst(7))
       if path.isEmpty { throw invalid }
-      (isSecure, endpoint, authority, basePath) = (false, .unix(path: path), "localhost", "")
+      isSecure = false
+      endpoint = .unix(path: path)
+      authority = "localhost"
+      basePath = ""
       return
     }
-    let url: ParsedURL = ParsedURL(text)
-    let defaultPort: String = url.scheme == "https" ? "443" : "80"
-    guard url.isHTTP, let place: HostAndPort = HostAndPort(url.hostAndPort), !place.host.isEmpty,
-      let port: UInt16 = UInt16(place.port ?? defaultPort)
+    let url = ParsedURL(text)
+    let defaultPort = url.scheme == "https" ? "443" : "80"
+    guard url.isHTTP, let place = HostAndPort(url.hostAndPort), !place.host.isEmpty,
+      let port = UInt16(place.port ?? defaultPort)
     else { throw invalid }
     let segments = url.path.split(separator: "/")
     isSecure = url.scheme == "https"

@@ -4,7 +4,7 @@ internal import Primitives
 extension APIClient {
   /// A client for a namespace below this one's. It must exist, also on a server that still ignores the header.
   package func entering(_ path: String) -> APIClient {
-    var client: APIClient = moved(
+    var client = moved(
       to: NamespaceHeader.prefix(configuration.namespace) + (path.isEmpty ? "" : path.trimming("/") + "/"))
     if !path.isEmpty { client.requiresNamespace = true }
     return client
@@ -15,14 +15,14 @@ extension APIClient {
   /// For paths with names from a list, which tenants can choose. The client refuses `..` instead of resolving it, and
   /// the server keeps each path from leading to `sys/` or `auth/token/` of another namespace.
   package var withUntrustedPaths: APIClient {
-    var client: APIClient = self
+    var client = self
     client.hasUntrustedPaths = true
     return client
   }
 
   /// Nil in the root.
   package var inParentNamespace: APIClient? {
-    let names: [Substring] = NamespaceHeader.prefix(configuration.namespace).split(separator: "/")
+    let names = NamespaceHeader.prefix(configuration.namespace).split(separator: "/")
     return names.isEmpty ? nil : moved(to: names.dropLast().map { $0 + "/" }.joined())
   }
 
@@ -38,7 +38,7 @@ extension APIClient {
   }
 
   package func moved(to namespace: String) -> APIClient {
-    var client: APIClient = self
+    var client = self
     client.configuration.namespace = namespace
     return client
   }

@@ -4,7 +4,7 @@ internal import Primitives
 package enum NamespaceHeader {
   /// What stands before the namespace's paths, such as `a/b/`. Empty for the root.
   package static func prefix(_ text: String) -> String {
-    let path: String = text.trimming("/")
+    let path = text.trimming("/")
     return path.isEmpty || path == "root" ? "" : path + "/"
   }
 }

@@ -25,7 +25,7 @@ package final class LDAPConnection: DirectorySession {
   }
 
   private init(_ server: LDAPServer, _ settings: LDAPSettings, _ access: OutboundAccess) throws(LDAPError) {
-    let end: Deadline = Deadline(after: settings.connectTimeout)
+    let end = Deadline(after: settings.connectTimeout)
     let socket: Int32
     do throws(SocketError) {
       socket = try ServerSocket.connect(to: server.host, port: server.port, access: access, until: end)

@@ -39,7 +39,7 @@ package struct ControlGroup: Sendable, Equatable {
 
   /// The factors that control one of the capabilities; nil if there are none.
   func concerning(_ capabilities: CapabilitySet) -> ControlGroup? {
-    let applying: [Factor] = factors.filter { !$0.controlled.isDisjoint(with: capabilities) }
+    let applying = factors.filter { !$0.controlled.isDisjoint(with: capabilities) }
     return applying.isEmpty ? nil : ControlGroup(ttl: ttl, factors: applying)
   }
 }

@@ -13,10 +13,10 @@ extension ControlGroup {
     self.init()
     for block in try rule.blocks("control_group", labels: 0) {
       try Self.checkKeys(block.body, ["ttl", "controlled_capabilities", "factor"])
-      let wait: TimeSpan = try block.body.duration("ttl") ?? .zero
+      let wait = try block.body.duration("ttl") ?? .zero
       if wait < .zero { throw HCLError(message: "ttl cannot be negative") }
-      let shared: CapabilitySet = try Self.capabilities(in: block.body, among: granted)
-      var group: ControlGroup = ControlGroup(ttl: wait == .zero ? nil : wait)
+      let shared = try Self.capabilities(in: block.body, among: granted)
+      var group = ControlGroup(ttl: wait == .zero ? nil : wait)
       for factor in try block.body.blocks("factor") {
         group.factors.append(try Self.factor(factor, sharing: shared, among: granted))
       }
@@ -31,19 +31,19 @@ extension ControlGroup {
     _ block: HCLBlock, sharing shared: CapabilitySet, among granted: CapabilitySet
   ) throws(HCLError) -> Factor {
     try checkKeys(block.body, ["controlled_capabilities", "identity"])
-    let identities: [HCLBlock] = try block.body.blocks("identity", labels: 0)
-    guard block.labels.count == 1, identities.count == 1, let name: String = block.labels.first,
-      let identity: HCLBody = identities.first?.body
+    let identities = try block.body.blocks("identity", labels: 0)
+    guard block.labels.count == 1, identities.count == 1, let name = block.labels.first,
+      let identity = identities.first?.body
     else { throw HCLError(message: "a factor needs one name and one identity block") }
     try checkKeys(identity, ["group_names", "approvals"])
-    let groups: [String] = try identity.strings("group_names") ?? []
+    let groups = try identity.strings("group_names") ?? []
     guard (1...maximumGroups).contains(groups.count), !groups.contains(where: \.isEmpty) else {
       throw HCLError(message: "group_names must have 1 to \(maximumGroups) names")
     }
-    guard let approvals: Int64 = try identity.int("approvals"), approvals >= 1 else {
+    guard let approvals = try identity.int("approvals"), approvals >= 1 else {
       throw HCLError(message: "approvals must be at least 1")
     }
-    var controlled: CapabilitySet = shared.union(try capabilities(in: block.body, among: granted))
+    var controlled = shared.union(try capabilities(in: block.body, among: granted))
     // Everything includes what other rules for the path grant.
     if controlled.isEmpty { controlled = .everything }
     // A scan shows all that a list does.
@@ -54,7 +54,7 @@ extension ControlGroup {
   private static func capabilities(in body: HCLBody, among granted: CapabilitySet) throws(HCLError) -> CapabilitySet {
     var capabilities: CapabilitySet = []
     for name in try body.strings("controlled_capabilities") ?? [] {
-      guard let capability: CapabilitySet = CapabilitySet.named(name), granted.contains(capability) else {
+      guard let capability = CapabilitySet.named(name), granted.contains(capability) else {
         throw HCLError(message: "the controlled capability \"\(name)\" is not among the capabilities of the rule")
       }
       capabilities.insert(capability)

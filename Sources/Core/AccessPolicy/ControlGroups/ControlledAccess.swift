@@ -10,7 +10,7 @@ struct ControlledAccess: Sendable, Equatable {
 extension AccessDecision {
   /// A controlled capability counts as missing, so code that knows nothing of approvals cannot use it.
   init(_ access: ControlledAccess, grantingPolicies: [PolicyName]) {
-    let capabilities: CapabilitySet = access.control.controlled
+    let capabilities = access.control.controlled
     self.init(
       refusal: capabilities.contains(CapabilitySet(access.operation)) ? .needsApproval : nil,
       hasSudo: access.hasSudo && !capabilities.contains(.sudo), grantingPolicies: grantingPolicies)
@@ -39,7 +39,7 @@ extension CompiledACL {
 extension DecidingRule {
   /// The same rule with the factors of another one, too.
   func controlled(like other: DecidingRule) -> DecidingRule {
-    var joined: Permissions = permissions
+    var joined = permissions
     joined.control.join(other.permissions.control)
     return DecidingRule(location: location, permissions: joined)
   }
@@ -52,14 +52,14 @@ extension Permissions {
   /// Permissions that limit a request by these factors and nothing else. Nil if there are none.
   var factorsAlone: Permissions? {
     if control.isEmpty { return nil }
-    var permissions: Permissions = Permissions(.everything)
+    var permissions = Permissions(.everything)
     permissions.control = control
     return permissions
   }
 
   fileprivate func after(_ approved: ControlGroup, of operation: AccessOperation) -> Permissions {
-    var copy: Permissions = self
-    let released: CapabilitySet = operation.listsNames ? [.list, .scan] : CapabilitySet(operation)
+    var copy = self
+    let released = operation.listsNames ? [.list, .scan] : CapabilitySet(operation)
     for (index, factor) in control.factors.enumerated() where approved.factors.contains(factor) {
       copy.control.factors[index].controlled.subtract(released.union(.sudo))
     }

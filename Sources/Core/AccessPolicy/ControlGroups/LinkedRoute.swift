@@ -17,7 +17,7 @@ package struct LinkedRoute: Sendable {
   /// - Parameter nearby: other paths count only if they begin with a name of the route.
   func leads(from granted: PathShape, to controlled: PathShape, nearby: Bool) -> Bool {
     guard paths.contains(where: granted.overlaps) else { return false }
-    guard let otherPaths: PathShape else { return otherNames.contains(where: controlled.overlaps) }
+    guard let otherPaths else { return otherNames.contains(where: controlled.overlaps) }
     return (nearby ? (paths + otherNames).map { $0 + .anyText } : [otherPaths]).contains(where: controlled.overlaps)
   }
 }

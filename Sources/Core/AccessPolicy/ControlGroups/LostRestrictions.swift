@@ -14,16 +14,16 @@ extension [PolicyLevel] {
     imposing restrictions: Restrictions, on remaining: [PolicyLevel], target: String,
     routes: (_ start: String) throws -> [LinkedRoute]
   ) rethrows -> PolicyName? {
-    let kept: [PlacedRule] = remaining.rules(for: target).filter { $0.pattern != nil }
-    let keptByPattern: [PolicyPath?: [PlacedRule]] = Dictionary(grouping: kept, by: \.pattern)
+    let kept = remaining.rules(for: target).filter { $0.pattern != nil }
+    let keptByPattern = Dictionary(grouping: kept, by: \.pattern)
     // The work grows with the product of the rules and of their lengths. Beyond this, a rule counts as needed.
-    var budget: Int = 200_000_000
+    var budget = 200_000_000
     for lost in rules(for: target) where lost.pattern != nil {
-      let imposed: Permissions = lost.permissions
+      let imposed = lost.permissions
       guard imposed.imposes(restrictions, on: Permissions(.everything)) else { continue }
-      let alike: [PlacedRule] = keptByPattern[lost.pattern] ?? []
+      let alike = keptByPattern[lost.pattern] ?? []
       if alike.contains(where: { $0.policy == lost.policy && $0.rule.text == lost.rule.text }) { continue }
-      let linked: [LinkedRoute] =
+      let linked =
         imposed.control.isEmpty ? [] : try routes(String(decoding: lost.literalPrefix, as: UTF8.self))
       for other in kept {
         budget -= (lost.rule.text.utf8.count + 16 + linked.count) * (other.rule.text.utf8.count + 16)
@@ -47,8 +47,10 @@ extension Permissions {
 extension PlacedRule {
   /// Whether this rule has a say about a path that the other one matches.
   fileprivate func overrides(_ other: PlacedRule) -> Bool {
-    guard let pattern: PolicyPath, let otherPattern: PolicyPath = other.pattern else { return false }
-    let (mine, theirs, slash): (PathShape, PathShape, PathShape) = (shape, other.shape, PathShape("/"))
+    guard let pattern, let otherPattern = other.pattern else { return false }
+    let mine = shape
+    let theirs = other.shape
+    let slash = PathShape("/")
     // A scan also returns the names below its folder, unless a rule for them hides them.
     if other.rule.permissions.capabilities.contains(.scan), !otherPattern.parts.isOpen,
       mine.overlaps(theirs + .anyText)
@@ -56,8 +58,8 @@ extension PlacedRule {
       return true
     }
     // Only a rule that spells the names alike makes an exception.
-    if let rank: Precedence = pattern.precedence, pattern.isSpelledLike(otherPattern) {
-      guard let otherRank: Precedence = otherPattern.precedence, otherRank <= rank else { return false }
+    if let rank = pattern.precedence, pattern.isSpelledLike(otherPattern) {
+      guard let otherRank = otherPattern.precedence, otherRank <= rank else { return false }
     }
     // Lists and some routes mean the same with and without a final slash.
     return mine.overlaps(theirs) || (mine + slash).overlaps(theirs) || mine.overlaps(theirs + slash)
@@ -69,8 +71,9 @@ extension PlacedRule {
     // Then it competes for each such request itself.
     if case .prefix(let start)? = pattern, other.literalPrefix.starts(with: start) { return false }
     // Nearly every token has `default`. Its rules for leases and the own entity would reach all of their mounts.
-    let isDefault: Bool = other.policy.name == "default"
-    let (mine, theirs): (PathShape, PathShape) = (shape, other.shape)
+    let isDefault = other.policy.name == "default"
+    let mine = shape
+    let theirs = other.shape
     return routes.contains { $0.leads(from: theirs, to: mine, nearby: isDefault) }
   }
 

@@ -7,7 +7,7 @@ extension Policy {
   /// its factors what it controls.
   package func replacedFactors(of other: Policy) -> [String] {
     // The work grows with the product of the rules and of their lengths, and a warning is not worth much of it.
-    var budget: Int = 20_000_000
+    var budget = 20_000_000
     var warnings: [String] = []
     for general in other.rules where !general.permissions.control.isEmpty {
       for rule in rules {
@@ -25,9 +25,9 @@ extension Policy {
 
 extension Policy.Rule {
   fileprivate func replacesFactors(of general: Policy.Rule) -> Bool {
-    let lost: [ControlGroup.Factor] = general.permissions.control.concerning(permissions.capabilities)?.factors ?? []
+    let lost = general.permissions.control.concerning(permissions.capabilities)?.factors ?? []
     guard !lost.allSatisfy(permissions.control.factors.contains),
-      let theirs: Precedence = PolicyPath(general.path.sample).precedence,
+      let theirs = PolicyPath(general.path.sample).precedence,
       PolicyPath(path.sample).precedence.map({ $0 > theirs }) ?? true
     else { return false }
     return RuleOutline(rule: self).shape.overlaps(RuleOutline(rule: general).shape)

@@ -67,8 +67,8 @@ extension PolicySet {
   ///   available.
   package func explain(_ request: AccessRequest, refusal recorded: DenialReason? = nil) -> Explanation {
     let decision = decide(request)
-    let control: ControlGroup? = recorded == nil ? decision.missingApprovals(needsSudo: request.needsSudo) : nil
-    let refusal: DenialReason? =
+    let control = recorded == nil ? decision.missingApprovals(needsSudo: request.needsSudo) : nil
+    let refusal =
       control == nil ? recorded ?? (decision.controlled == nil ? decision.refusal : nil) : .needsApproval
     let lacksSudo = request.needsSudo && !(decision.controlled?.hasSudo ?? decision.hasSudo)
     let isAllowed = refusal == nil && !lacksSudo
@@ -154,7 +154,7 @@ extension PolicySet {
   }
 
   private func quoted(_ policy: PolicyName) -> String {
-    let place: String = policy.namespace.isEmpty ? "the root namespace" : "the namespace \(policy.namespace)"
+    let place = policy.namespace.isEmpty ? "the root namespace" : "the namespace \(policy.namespace)"
     return "\"\(policy.name)\"" + (policy.namespace == target ? "" : " of " + place)
   }
 

@@ -42,7 +42,7 @@ struct MinimalRule {
         self.init(text: nil, note: "change the rule that decides, because a more specific one would replace its filter")
         return
       }
-      let held: CapabilitySet = set.acl.rule(for: operation, path: request.path)?.permissions.capabilities ?? []
+      let held = set.acl.rule(for: operation, path: request.path)?.permissions.capabilities ?? []
       draft.capabilities.formUnion(held.intersection(CapabilitySet(operation)))
     }
     guard let policy = try? Policy(name: "\0added", text: draft.text),

@@ -11,7 +11,7 @@ extension PolicySet {
   package func plainRule(for request: AccessRequest) -> String? {
     guard decidingRule(request)?.permissions.control.isEmpty != false else { return nil }
     let capabilities = [request.operation.rawValue] + (request.needsSudo ? ["sudo"] : [])
-    let path: String = String(decoding: acl.base, as: UTF8.self) + request.path
+    let path = String(decoding: acl.base, as: UTF8.self) + request.path
     let text =
       "path \(HCLText.quoted(path)) { capabilities = \(HCLText.list(capabilities.map { .string($0) })) }"
     guard let policy = try? Policy(name: "\0added", text: text),

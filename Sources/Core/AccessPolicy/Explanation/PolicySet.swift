@@ -61,7 +61,7 @@ package struct PolicySet: Sendable {
 
   /// With another policy in the token's own namespace.
   func adding(_ policy: Policy) -> PolicySet {
-    guard var own: PolicyLevel = levels.first else { return self }
+    guard var own = levels.first else { return self }
     own.policies.append(policy)
     return PolicySet([own] + levels.dropFirst(), target: target)
   }
@@ -83,7 +83,8 @@ package struct PolicySet: Sendable {
 
   /// The rule of the request's path, unless that allows the request and the rule of another path does not.
   func decidingRule(_ request: AccessRequest) -> DecidingRule? {
-    let (operation, meaning) = (request.operation, request.meaning)
+    let operation = request.operation
+    let meaning = request.meaning
     guard let own = acl.rule(for: operation, path: request.path, spelledAs: meaning) else { return nil }
     return ([own] + acl.limitingRules(beside: own, for: operation, path: request.path, meaning)).first {
       $0.permissions.refusal(operation, request.parameters, meaning.parameters, wrapTTL: request.wrapTTL) != nil

@@ -7,15 +7,15 @@ extension CompiledACL {
 
   /// Whether a scan of the folder can leave out a subfolder whose list would be refused.
   package func closesFolders(below folder: String) -> Bool {
-    let start: [UInt8] = bytes(folder, of: .scan)
-    let own: PolicyPath? = rule(for: .scan, path: folder).map { pattern(of: $0, path: start) }
+    let start = bytes(folder, of: .scan)
+    let own = rule(for: .scan, path: folder).map { pattern(of: $0, path: start) }
     if !isRoot, own?.parts.isOpen != true, !grantsNames(in: folder + "\0/\0/") { return true }
     return rules.contains { pattern, permissions in
       guard permissions.closesFolder || permissions.capabilities.isDisjoint(with: [.list, .scan]),
         pattern.relative(to: start) != nil
       else { return false }
       // The rule of the scan overrides more general ones in all subfolders.
-      guard case .prefix(let prefix)? = own, let theirs: Precedence = pattern.precedence else { return true }
+      guard case .prefix(let prefix)? = own, let theirs = pattern.precedence else { return true }
       return theirs >= Precedence(prefix: prefix)
     }
   }
@@ -23,13 +23,13 @@ extension CompiledACL {
   /// The subfolders that the rules with `list` or `scan` name, sorted. They lead a search through a folder that the
   /// token may not list.
   package func namedSubfolders(of folder: String) -> [String] {
-    let start: [UInt8] = bytes(folder, of: .list)
+    let start = bytes(folder, of: .list)
     var names: StringSet = []
     for (pattern, permissions) in rules where !permissions.capabilities.isDisjoint(with: [.list, .scan]) {
       guard let (segments, isOpen) = pattern.relative(to: start)?.parts,
         case .literal(let bytes)? = segments.dropLast(isOpen ? 1 : 0).first
       else { continue }
-      let name: String = String(decoding: bytes, as: UTF8.self)
+      let name = String(decoding: bytes, as: UTF8.self)
       if !["", ".", ".."].contains(name) { names.insert(name + "/") }
     }
     return names.sorted()
@@ -41,7 +41,7 @@ extension CompiledACL {
 
   /// Whether a scan from above may show the names in the folder.
   func opens(_ folder: String, approved: [ControlGroup.Factor]) -> Bool {
-    guard let closest: DecidingRule = rule(for: .scan, path: folder) else { return true }
+    guard let closest = rule(for: .scan, path: folder) else { return true }
     let operations: [AccessOperation] = closest.permissions.capabilities.contains(.scan) ? [.scan] : [.scan, .list]
     return operations.allSatisfy { !denies($0, folder) && factors(ofFolder: folder, $0).allSatisfy(approved.contains) }
   }
@@ -55,7 +55,7 @@ extension CompiledACL {
   func keyFilters(
     _ operation: AccessOperation, _ folder: String, _ meaning: RequestMeaning = RequestMeaning()
   ) -> [KeyFilter] {
-    guard let closest: Permissions = rule(for: .scan, path: folder, spelledAs: meaning)?.permissions else { return [] }
+    guard let closest = rule(for: .scan, path: folder, spelledAs: meaning)?.permissions else { return [] }
     if !closest.capabilities.isDisjoint(with: [.list, CapabilitySet(operation)]) { return closest.keyFilters }
     return rule(for: .list, path: folder, spelledAs: meaning)?.permissions.keyFilters ?? []
   }

@@ -15,7 +15,7 @@ struct KeyFilter: Sendable, Equatable {
 
   /// The filter of a rule, if it has one.
   static func all(of rule: HCLBody, granting capabilities: CapabilitySet) throws(HCLError) -> [KeyFilter] {
-    guard let source: String = try rule.string(key), !source.isEmpty else { return [] }
+    guard let source = try rule.string(key), !source.isEmpty else { return [] }
     guard capabilities.contains(.list) else { throw HCLError(message: "\(key) needs the capability list") }
     return [try KeyFilter(source)]
   }
@@ -24,27 +24,27 @@ struct KeyFilter: Sendable, Equatable {
     guard source.utf8.count <= Self.maximumSourceBytes else {
       throw HCLError(message: "\(Self.key) is longer than \(Self.maximumSourceBytes) bytes")
     }
-    var options: TemplateSet.Options = TemplateSet.Options()
+    var options = TemplateSet.Options()
     options.missingKey = .error
-    var templates: TemplateSet = TemplateSet(functions: Self.functions, options: options)
+    var templates = TemplateSet(functions: Self.functions, options: options)
     do throws(TemplateError) { try templates.parse(Self.key, source) } catch {
       throw HCLError(message: "\(Self.key) is not a valid template: \(error.reason)")
     }
     self.source = source
     self.templates = templates
     plain = PlainTemplate(Self.key, in: templates)
-    guard templates.features(of: Self.key).isEmpty, let first: String = path(of: "a", in: "folder/"),
-      let second: String = path(of: "b", in: "folder/")
+    guard templates.features(of: Self.key).isEmpty, let first = path(of: "a", in: "folder/"),
+      let second = path(of: "b", in: "folder/")
     else { throw HCLError(message: "\(Self.key) can only use .path, .key, texts, functions, variables and if") }
     guard first != second else { throw HCLError(message: "\(Self.key) must give another path for each .key") }
   }
 
   /// Nil if the template fails.
   func path(of name: String, in folder: String) -> String? {
-    if let plain: PlainTemplate {
+    if let plain {
       return plain.render(maximumBytes: Self.limits.outputBytes) { $0 == "key" ? name : $0 == "path" ? folder : nil }
     }
-    let data: TemplateMap = TemplateMap(strings: ["key": name, "path": folder])
+    let data = TemplateMap(strings: ["key": name, "path": folder])
     return (try? templates.render(Self.key, .map(data), limits: Self.limits))?.validText
   }
 
@@ -52,7 +52,7 @@ struct KeyFilter: Sendable, Equatable {
 
   /// The template runs once for each name.
   private static let limits: TemplateLimits = {
-    var limits: TemplateLimits = TemplateLimits()
+    var limits = TemplateLimits()
     limits.steps = 200_000
     limits.outputBytes = 16 << 10
     limits.memoryBytes = 256 << 10
@@ -62,12 +62,12 @@ struct KeyFilter: Sendable, Equatable {
 
   /// None depends on time or chance, so all pages of a list agree.
   private static let functions: FunctionTable = {
-    var table: FunctionTable = FunctionTable()
+    var table = FunctionTable()
     table.define("uppercase", [.string]) { call throws(TemplateError) in .string(call.text(0).uppercased()) }
     table.define("lowercase", [.string]) { call throws(TemplateError) in .string(call.text(0).lowercased()) }
     table.define("replace", [.string, .string, .string]) { call throws(TemplateError) in
       if call.text(0).isEmpty { throw TemplateError("replace: the text to replace is empty") }
-      let parts: [Substring] = call.text(2).split(separator: call.text(0), omittingEmptySubsequences: false)
+      let parts = call.text(2).split(separator: call.text(0), omittingEmptySubsequences: false)
       try call.execution.allocate(bytes: parts.count * call.text(1).utf8.count)
       return .string(parts.joined(separator: call.text(1)))
     }

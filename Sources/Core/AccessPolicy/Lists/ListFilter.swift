@@ -29,7 +29,7 @@ package struct ListFilter: Sendable {
     self.acl = acl
     self.namespace = namespace
     folder = request.path
-    let own: RequestMeaning.OtherPath = RequestMeaning.OtherPath(request.path, meaning: request.meaning)
+    let own = RequestMeaning.OtherPath(request.path, meaning: request.meaning)
     for list in [own] + request.meaning.otherNames + request.meaning.otherPaths {
       add(acl.keyFilters(request.operation, list.path, list.meaning), of: list.path, offset: 0)
     }
@@ -41,11 +41,11 @@ package struct ListFilter: Sendable {
   /// - Parameter request: adds what the route of a path declares about it.
   package func shows(_ name: String, request: (AccessOperation, _ path: String) -> AccessRequest) -> Bool {
     conditions.allSatisfy { condition in
-      let key: String =
+      let key =
         condition.offset == 0 ? name : String(decoding: name.utf8.dropFirst(condition.offset), as: UTF8.self)
       // The ACL knows only the rights in the namespace of the request.
-      guard let rendered: String = condition.filter.path(of: key, in: condition.way + condition.folder),
-        let path: Substring = rendered.after(prefix: condition.way)
+      guard let rendered = condition.filter.path(of: key, in: condition.way + condition.folder),
+        let path = rendered.after(prefix: condition.way)
       else { return false }
       return acl.grant(for: request(name.hasSuffix("/") ? .list : .read, String(path)))?.needsApproval == false
     }
@@ -54,17 +54,17 @@ package struct ListFilter: Sendable {
   /// The filter for the names in a subfolder, whose own rule can hide more. Nil if the subfolder is denied, or
   /// needs an approval of its own.
   package func entering(_ subfolder: String) -> ListFilter? {
-    let path: String = folder + subfolder
+    let path = folder + subfolder
     guard acl.opens(path, approved: approved), !needsGrants || acl.grantsNames(in: path) else { return nil }
     if subfolder.isEmpty { return self }
-    var inner: ListFilter = self
+    var inner = self
     inner.add(acl.keyFilters(.list, path), of: path, offset: subfolder.utf8.count)
     return inner
   }
 
   private mutating func add(_ filters: [KeyFilter], of folder: String, offset: Int) {
     for filter in filters where !conditions.contains(where: { $0.filter == filter }) {
-      let way: String = String(decoding: namespace.utf8.dropFirst(filter.namespace.utf8.count), as: UTF8.self)
+      let way = String(decoding: namespace.utf8.dropFirst(filter.namespace.utf8.count), as: UTF8.self)
       conditions.append(Condition(filter: filter, way: way, folder: folder, offset: offset))
     }
   }

@@ -13,12 +13,12 @@ extension CompiledACL {
   /// - Returns: nil if they refuse every such request.
   package func grant(for request: AccessRequest) -> Grant? {
     if isRoot { return Grant(policies: [.root], isLimited: false) }
-    let operation: AccessOperation = request.operation
-    guard let own: DecidingRule = rule(for: operation, path: request.path, spelledAs: request.meaning) else {
+    let operation = request.operation
+    guard let own = rule(for: operation, path: request.path, spelledAs: request.meaning) else {
       return nil
     }
     let all: [DecidingRule] = [own] + limitingRules(beside: own, for: operation, path: request.path, request.meaning)
-    let needed: CapabilitySet = CapabilitySet(operation).union(request.needsSudo ? .sudo : [])
+    let needed = CapabilitySet(operation).union(request.needsSudo ? .sudo : [])
     guard all.allSatisfy({ !$0.denies && $0.permissions.capabilities.isSuperset(of: needed) }) else { return nil }
     return Grant(
       policies: own.permissions.policies(granting: CapabilitySet(operation)),

@@ -19,7 +19,7 @@ package struct PathShape: Sendable {
 
   /// - Parameter value: what a selector can stand for.
   init(_ template: PathTemplate, value: (_ selector: String) -> PathShape) {
-    let written: [UInt8] = template.pieces.flatMap { piece -> [UInt8] in
+    let written = template.pieces.flatMap { piece -> [UInt8] in
       switch piece {
       case .text(let text): text
       case .selector(let selector): value(selector).bytes
@@ -29,7 +29,7 @@ package struct PathShape: Sendable {
     case .exact(let path): bytes = path
     case .prefix(let prefix): bytes = prefix + [Self.restMark]
     case .segments(let segments, let isOpen):
-      let marked: [PolicyPath.Segment] = segments.map { $0 == .any ? .literal([Self.segmentMark]) : $0 }
+      let marked = segments.map { $0 == .any ? .literal([Self.segmentMark]) : $0 }
       bytes = PolicyPath.joined(marked) + (isOpen ? [Self.restMark] : [])
     }
   }
@@ -49,7 +49,7 @@ package struct PathShape: Sendable {
     var reached: [Bool] = [true] + other.bytes.map { _ in false }
     for index in 0...bytes.count {
       let mine: UInt8? = index < bytes.count ? bytes[index] : nil
-      var next: [Bool] = Array(repeating: false, count: reached.count)
+      var next = Array(repeating: false, count: reached.count)
       for position in reached.indices where reached[position] {
         let theirs: UInt8? = position < other.bytes.count ? other.bytes[position] : nil
         if mine == nil, theirs == nil { return true }

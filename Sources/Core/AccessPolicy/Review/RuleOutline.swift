@@ -25,7 +25,7 @@ package struct RuleOutline: Sendable {
   /// Whether some values of the templates make the rule match a spelling of the path.
   /// - Parameter value: nil for a selector that can have any value.
   package func canMatch(_ path: String, value: (_ selector: String) -> String?) -> Bool {
-    let shape: PathShape = PathShape(rule.path) { value($0).map { PathShape($0) } ?? anyValue($0) }.lowercased
+    let shape = PathShape(rule.path) { value($0).map { PathShape($0) } ?? anyValue($0) }.lowercased
     return [path, path.hasSuffix("/") ? String(path.dropLast()) : path + "/"].contains {
       shape.overlaps(PathShape($0).lowercased)
     }
@@ -33,11 +33,12 @@ package struct RuleOutline: Sendable {
 
   /// The rule as the namespace at `prefix` would write it. Nil unless its text starts with that.
   package func relative(to prefix: String) -> RuleOutline? {
-    guard let rest: String = path.after(prefix: prefix).map(String.init),
-      let template: PathTemplate = PathTemplate(rest)
+    guard let rest = path.after(prefix: prefix).map(String.init),
+      let template = PathTemplate(rest)
     else { return nil }
-    var moved: Policy.Rule = rule
-    (moved.path, moved.text) = (template, rest)
+    var moved = rule
+    moved.path = template
+    moved.text = rest
     return RuleOutline(rule: moved)
   }
 

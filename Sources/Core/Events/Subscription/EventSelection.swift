@@ -68,7 +68,7 @@ package struct EventSelection: EventSelector {
   private func includes(namespace other: String) -> Bool {
     if other == namespace { return true }
     guard !descendants.isEmpty, other.hasPrefix(namespace) else { return false }
-    let below: String = String(decoding: other.utf8.dropFirst(namespace.utf8.count).dropLast(), as: UTF8.self)
+    let below = String(decoding: other.utf8.dropFirst(namespace.utf8.count).dropLast(), as: UTF8.self)
     return descendants.contains { Glob.matches($0, below) }
   }
 

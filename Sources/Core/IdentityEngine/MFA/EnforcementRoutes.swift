@@ -32,7 +32,7 @@ extension IdentityEngine {
 
   private static func listEnforcements(_ call: Call) throws -> Reply {
     let enforcements = try call.mfa.configuration.enforcements
-    let responses: IdentityResponses = try call.responses
+    let responses = try call.responses
     return .keys(
       enforcements.map(\.name),
       info: JSONObject(enforcements.map { ($0.name, .object(responses.withNamespace($0.responseFields))) }))

@@ -17,7 +17,7 @@ extension IdentityEngine {
   ]
 
   private static func allEnrolments(_ call: Call) throws -> Reply {
-    let mfa: SecondFactors = try call.mfa
+    let mfa = try call.mfa
     let entities: [(String, JSONValue)] = try mfa.configuration.methods.map { method in
       (method.id, .strings(try mfa.enrolments.entityIDs(methodID: method.id)))
     }
@@ -25,14 +25,14 @@ extension IdentityEngine {
   }
 
   private static func ownEnrolments(_ call: Call) throws -> Reply {
-    guard let entity: Entity = try call.identity.store.entity(ofTokens: call.principal?.entityID ?? "") else {
+    guard let entity = try call.identity.store.entity(ofTokens: call.principal?.entityID ?? "") else {
       return .data(["methods": .array([])])
     }
     var methods: [JSONValue] = []
     for method in try call.mfa.configuration.methods {
       guard case .totp(let settings) = method.settings else { continue }
-      let isEnrolled: Bool = try call.mfa.enrolments.existing(entityID: entity.id, methodID: method.id) != nil
-      let mayEnrol: Bool = try call.session.wouldAllow(
+      let isEnrolled = try call.mfa.enrolments.existing(entityID: entity.id, methodID: method.id) != nil
+      let mayEnrol = try call.session.wouldAllow(
         .update, path: call.mountPoint + "mfa/method/totp/generate", parameters: ["method_id": .string(method.id)])
       guard isEnrolled || mayEnrol else { continue }
       methods.append([

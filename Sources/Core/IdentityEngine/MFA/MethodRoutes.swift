@@ -50,7 +50,8 @@ extension IdentityEngine {
 
   /// A method is at its ID, with and without its type. A write without an ID selects it by its name.
   private static func methodPaths(_ call: Call) throws -> [String] {
-    let (id, name) = (call.capture(MethodFields.methodID.name), try call[MethodFields.name] ?? "")
+    let id = call.capture(MethodFields.methodID.name)
+    let name = try call[MethodFields.name] ?? ""
     return try call.mfa.configuration.methods.filter { $0.id == id || (!name.isEmpty && $0.name == name) }.flatMap {
       ["mfa/method/\($0.id)", "mfa/method/\($0.kind.rawValue)/\($0.id)"]
     }
@@ -82,7 +83,7 @@ extension IdentityEngine {
 
   private static func listMethods(_ call: Call, _ kind: MFAMethod.Kind?) throws -> Reply {
     let methods = try call.mfa.configuration.methods.filter { kind == nil || $0.kind == kind }
-    let responses: IdentityResponses = try call.responses
+    let responses = try call.responses
     return .keys(
       methods.map(\.id), info: JSONObject(methods.map { ($0.id, .object(responses.withNamespace($0.responseFields))) }))
   }

@@ -49,7 +49,7 @@ extension KeyRing {
     // whole `verification_ttl`.
     let rotation = max(record["next_rotation"]?.vaultTime ?? now, now + .seconds(60))
     // A change of the algorithm leaves the earlier keys without an end.
-    let lastUse: Timestamp = try now + NamedKey(vault: record).rules.verificationTTL
+    let lastUse = try now + NamedKey(vault: record).rules.verificationTTL
     self.init(
       signing: signing, next: next,
       retired: ring.compactMap { entry in

@@ -67,7 +67,7 @@ struct OIDCClient: OIDCRecord {
 
   /// A read returns the secret, but a list does not.
   var responseWithSecret: JSONObject {
-    var object: JSONObject = responseFields
+    var object = responseFields
     if let secret { object["client_secret"] = .string(secret.withBytes { String(decoding: $0, as: UTF8.self) }) }
     return object
   }

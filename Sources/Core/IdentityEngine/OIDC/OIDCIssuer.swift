@@ -16,7 +16,7 @@ enum OIDCIssuer {
     if text.isEmpty { return text }
     var text = text[...]
     if text.hasSuffix("/") { text = text.dropLast() }
-    let url: ParsedURL = ParsedURL(String(text))
+    let url = ParsedURL(String(text))
     guard url.isHTTP, url.pathAndQuery.isEmpty, url.fragment == nil, isAuthority(url.authority ?? "") else {
       throw .invalid(
         "invalid issuer, which must include only a scheme, host, and optional port (e.g. https://example.com:8200)")
@@ -26,8 +26,8 @@ enum OIDCIssuer {
 
   /// Whether the text is a host with an optional port (RFC 3986, section 3.2), without user information.
   private static func isAuthority(_ text: String) -> Bool {
-    guard let place: HostAndPort = HostAndPort(text), !place.host.isEmpty else { return false }
-    if let port: String = place.port, port.utf8.count > 5 || UInt16(port) == nil { return false }
+    guard let place = HostAndPort(text), !place.host.isEmpty else { return false }
+    if let port = place.port, port.utf8.count > 5 || UInt16(port) == nil { return false }
     return place.host.utf8.allSatisfy { $0.isASCIIAlphanumeric || "-._:".utf8.contains($0) }
   }
 

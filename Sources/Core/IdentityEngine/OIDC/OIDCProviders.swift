@@ -51,7 +51,7 @@ extension IdentityEngine {
   ]
 
   private static func responseData(_ provider: OIDCProvider, _ name: String, _ call: Call) throws -> JSONObject {
-    var data: JSONObject = provider.responseFields
+    var data = provider.responseFields
     data["issuer"] = .string(try OIDCIssuer.provider(name, provider, call))
     return data
   }

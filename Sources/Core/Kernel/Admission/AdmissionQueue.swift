@@ -34,9 +34,9 @@ struct ShareUsage {
 
   /// Alone, a mount gets three quarters of what its namespace can have: the root all, and a tenant half.
   func hasRoom(for owner: ShareOwner) -> Bool {
-    let own: Int = byOwner[owner] ?? 0
-    guard let tenant: ByteKey = owner.tenant else { return own < max(Self.guaranteed, 3 * (capacity - total)) }
-    let used: Int = byTenant[tenant] ?? 0
+    let own = byOwner[owner] ?? 0
+    guard let tenant = owner.tenant else { return own < max(Self.guaranteed, 3 * (capacity - total)) }
+    let used = byTenant[tenant] ?? 0
     return used < Self.guaranteed || own + used < 2 * min(capacity - total, capacity * 3 / 4 - ofTenants)
   }
 
@@ -44,7 +44,7 @@ struct ShareUsage {
     func sum(_ before: Int?) -> Int? { (before ?? 0) + count == 0 ? nil : (before ?? 0) + count }
     total += count
     byOwner[owner] = sum(byOwner[owner])
-    guard let tenant: ByteKey = owner.tenant else { return }
+    guard let tenant = owner.tenant else { return }
     ofTenants += count
     byTenant[tenant] = sum(byTenant[tenant])
   }
@@ -69,7 +69,8 @@ struct AdmissionQueue<Waiter> {
   private var lines: [ShareOwner: Line] = [:]
 
   init(running: Int, present: Int) {
-    (self.running, self.present) = (ShareUsage(capacity: running), ShareUsage(capacity: present))
+    self.running = ShareUsage(capacity: running)
+    self.present = ShareUsage(capacity: present)
   }
 
   var hasWaiters: Bool { !lines.isEmpty }
@@ -77,11 +78,11 @@ struct AdmissionQueue<Waiter> {
   /// - Parameter waiter: nil if the request must not wait.
   mutating func arrive(_ owner: ShareOwner, now: UInt64, waiter: () -> Waiter?) -> Decision {
     guard present.hasRoom(for: owner) else { return .refuse }
-    let runs: Bool = lines[owner] == nil && running.hasRoom(for: owner)
+    let runs = lines[owner] == nil && running.hasRoom(for: owner)
     if runs {
       running.add(1, to: owner)
     } else {
-      guard let waiter: Waiter = waiter() else { return .refuse }
+      guard let waiter = waiter() else { return .refuse }
       lines[owner, default: Line(lastProgress: now)].waiting.append((waiter, now))
     }
     present.add(1, to: owner)
@@ -95,7 +96,7 @@ struct AdmissionQueue<Waiter> {
     lines[owner]?.lastProgress = now
     var started: [Waiter] = []
     for next in Array(lines.keys) {
-      while running.hasRoom(for: next), let waiter: Waiter = takeFirst(of: next) {
+      while running.hasRoom(for: next), let waiter = takeFirst(of: next) {
         running.add(1, to: next)
         started.append(waiter)
       }
@@ -109,7 +110,7 @@ struct AdmissionQueue<Waiter> {
     for (owner, line) in lines {
       for entry in line.waiting where now >= min(line.lastProgress + Self.longestStall, entry.since + Self.longestWait)
       {
-        guard let waiter: Waiter = takeFirst(of: owner) else { break }
+        guard let waiter = takeFirst(of: owner) else { break }
         present.add(-1, to: owner)
         refused.append(waiter)
       }

@@ -27,7 +27,7 @@ extension Exchange {
   /// Moves long work off the carrier. A tenant, or a mount of the root, gets one processor for it.
   func compute<R, E: Error>(isLong: Bool, _ body: () throws(E) -> R) throws(E) -> R {
     guard isLong, Fiber.current != nil else { return try body() }
-    let tenant: Namespace? = namespace.lineage.first { $0.parent?.id.isRoot == true }
+    let tenant = namespace.lineage.first { $0.parent?.id.isRoot == true }
     return try (tenant?.computation ?? mount?.computation ?? namespace.computation).withTurn { (_) throws(E) in
       try Blocking.run(body)
     }

@@ -29,7 +29,7 @@ package final class WorkerShares: Sendable {
   private let state: Locked<(queue: AdmissionQueue<Waiter>, hasTimer: Bool)>
 
   init(outboundRequests: Int) {
-    let running: Int = max(256, outboundRequests)
+    let running = max(256, outboundRequests)
     workers = running + Self.waitingPlaces + Self.reserve
     state = Locked((AdmissionQueue(running: running, present: running + Self.waitingPlaces), false))
   }
@@ -38,10 +38,10 @@ package final class WorkerShares: Sendable {
   func admit(bodyBytes: Int, owner: () -> ShareOwner) -> Ticket? {
     if lent.wrappingAdd(1, ordering: .relaxed).newValue <= Self.lendable { return .lent }
     lent.wrappingSubtract(1, ordering: .relaxed)
-    let owner: ShareOwner = owner()
+    let owner = owner()
     var waiter: Waiter?
-    let decision: AdmissionQueue<Waiter>.Decision = state.withLock { state in
-      var hasTimer: Bool = state.hasTimer
+    let decision = state.withLock { state in
+      var hasTimer = state.hasTimer
       defer { state.hasTimer = hasTimer }
       return state.queue.arrive(owner, now: WallClock.monotonicNanoseconds()) {
         hasTimer = hasTimer || BackgroundThread { self.expireWaiters() }?.detach() != nil
@@ -67,10 +67,10 @@ package final class WorkerShares: Sendable {
 
   /// A wait with its own time limit would need a thread for each request.
   private func expireWaiters() {
-    var goesOn: Bool = true
+    var goesOn = true
     while goesOn {
       usleep(200_000)
-      let refused: [Waiter] = state.withLock { state in
+      let refused = state.withLock { state in
         goesOn = state.queue.hasWaiters
         state.hasTimer = goesOn
         return state.queue.expire(now: WallClock.monotonicNanoseconds())

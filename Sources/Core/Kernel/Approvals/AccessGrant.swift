@@ -27,9 +27,10 @@ extension Call {
 
   /// Those of the request's namespace.
   package func accessGrants() throws -> [AccessGrant] {
-    let (own, tokens): (Namespace, TokenStore) = try (namespace, active.state.tokens)
+    let own = try namespace
+    let tokens = try active.state.tokens
     return try own.lineage.flatMap { home in
-      let way: String = own.path.relative(to: home.path)?.description ?? ""
+      let way = own.path.relative(to: home.path)?.description ?? ""
       return try tokens.accessTokens(below: way + AccessGrant.folder, in: home.id, now: now)
         .filter { $0.accessBelow?.namespace ?? home.id == own.id }.map(AccessGrant.init)
     }

@@ -34,7 +34,7 @@ package struct AccessRole: Record {
 
   /// Unknown names are no error, because their objects can be created later.
   package func warnings(in namespace: Namespace) -> [String] {
-    let groups: [String] = StringSet(requesterGroups + approverGroups).sorted()
+    let groups = StringSet(requesterGroups + approverGroups).sorted()
     return policies.filter { (try? namespace.policies.exists($0)) == false }.map { "Policy \"\($0)\" does not exist" }
       + groups.filter { namespace.identity.group(name: $0) == nil }.map { "Group \"\($0)\" does not exist" }
   }

@@ -8,14 +8,14 @@ extension ActiveState {
   /// - Parameter draft: the new token. Most makers have no factors, and need none.
   /// - Throws: if it could do without approval what its maker needs one for.
   package func requireFactors(of maker: TokenEntry, in draft: () throws -> TokenEntry) throws {
-    guard let lost: PolicyName = try policy(of: maker, imposing: .factors, on: draft) else { return }
+    guard let lost = try policy(of: maker, imposing: .factors, on: draft) else { return }
     throw EngineError.invalid(
       "the new token would lose the control_group of the policy \(lost.name): keep that policy and the entity")
   }
 
   /// The parent's policies, if they restrict what a token for temporary access gets from its entity or from `default`.
   func policiesKept(forAccessOf parent: TokenEntry) throws -> [String] {
-    var bare: TokenEntry = parent
+    var bare = parent
     bare.policies = parent.policies.filter { $0 == "default" }
     return try policy(of: parent, imposing: .all, on: { bare }) == nil ? [] : parent.policies
   }
@@ -24,13 +24,13 @@ extension ActiveState {
     of maker: TokenEntry, imposing restrictions: Restrictions, on draft: () throws -> TokenEntry
   ) throws -> PolicyName? {
     if maker.isRoot { return nil }
-    let home: Namespace = try namespace(of: maker)
-    let below: [Membership] = try membershipsBelow(ofEntity: maker.entityID, from: home)
+    let home = try namespace(of: maker)
+    let below = try membershipsBelow(ofEntity: maker.entityID, from: home)
     for target in [home] + below.map(\.namespace) {
-      let held: [PolicyLevel] = try levels(of: maker, from: home, downTo: target)
+      let held = try levels(of: maker, from: home, downTo: target)
       // Not the compiled rules: there, a `deny` hides the factors of its path.
       guard restrictions == .all || held.flatMap(\.policies).contains(where: \.hasFactors) else { continue }
-      let lost: PolicyName? = try held.policy(
+      let lost = try held.policy(
         imposing: restrictions, on: levels(of: draft(), from: home, downTo: target), target: target.path.description,
         routes: { try linkedRoutes(at: $0, in: home) })
       if let lost { return lost }
@@ -40,15 +40,15 @@ extension ActiveState {
 
   private func linkedRoutes(at start: String, in home: Namespace) throws -> [LinkedRoute] {
     let (namespace, rest): (Namespace, String) = try namespaces.resolve(start, below: home)
-    let way: PathShape = PathShape(namespace.path.relative(to: home.path)?.description ?? "")
-    let routes: [LinkedRoute] = (namespace.mounts.all(.secret) + namespace.mounts.all(.auth))
+    let way = PathShape(namespace.path.relative(to: home.path)?.description ?? "")
+    let routes = (namespace.mounts.all(.secret) + namespace.mounts.all(.auth))
       .filter { rest.hasPrefix($0.entry.requestPath) || $0.entry.requestPath.hasPrefix(rest) }
       .flatMap { $0.linkedRoutes(after: way) }
     // A wildcard can stand for more namespaces than a request should load, so every path in them counts.
-    let children: [NamespaceRecord] = namespaces.index { $0.children(of: namespace.path) }
+    let children = namespaces.index { $0.children(of: namespace.path) }
     return routes
       + children.filter { $0.name.hasPrefix(rest) }.map { child in
-        let all: PathShape = way + PathShape(child.name + "/") + .anyText
+        let all = way + PathShape(child.name + "/") + .anyText
         return LinkedRoute(paths: [all], otherNames: [], otherPaths: all)
       }
   }

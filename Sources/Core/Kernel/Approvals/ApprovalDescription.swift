@@ -18,13 +18,13 @@ extension ApprovalTally {
       "id": .string(requester.entityID), "name": .string(requester.name),
       "display_name": .string(request.requester.displayName), "person": .string(requester.person),
     ]
-    let access: ApprovalRequest.Access = request.access ?? ApprovalRequest.Access()
+    let access = request.access ?? ApprovalRequest.Access()
     data["role"] = .string(access.role)
     data["policies"] = .strings(access.policies)
     data["access_ttl"] = access.ttl.shown
     data["factors"] = .array(request.factors.map(progress))
     data["authorizations"] = .array(approvers.map { .object($0.json) })
-    var denial: JSONObject? = denier?.json
+    var denial = denier?.json
     denial?["reason"] = .string(request.denial?.reason ?? "")
     data["denial"] = denial.shown
     data["own"] = .bool(isRequester(caller))
@@ -48,7 +48,7 @@ extension ApprovalTally {
       "expire_time": request.expires.rfc3339, "requester_name": requester.name, "requester_person": requester.person,
     ]
     metadata["approver_groups"] = StringSet(request.factors.flatMap(\.groupNames)).sorted().joined(separator: ",")
-    if let access: ApprovalRequest.Access = request.access {
+    if let access = request.access {
       metadata["role"] = access.role
       metadata["reason"] = request.requester.reason
       metadata["policies"] = access.policies.joined(separator: ",")

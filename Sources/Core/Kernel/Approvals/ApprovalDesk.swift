@@ -20,9 +20,9 @@ package struct ApprovalDesk {
   /// - Throws: if the caller is a stranger to the namespace, or if a rule forbids the request.
   package init(_ call: Call) throws {
     let (session, state): (Session, ActiveState) = try call.active
-    let namespace: Namespace = try call.namespace
-    guard let token: TokenEntry = session.token, namespace.isWithin(token.namespaceID) else { throw Failures.denied }
-    let rights: PathRights = PathRights(call.operation, path: call.mountPoint + call.path, in: session)
+    let namespace = try call.namespace
+    guard let token = session.token, namespace.isWithin(token.namespaceID) else { throw Failures.denied }
+    let rights = PathRights(call.operation, path: call.mountPoint + call.path, in: session)
     func decide(_ operation: AccessOperation, for holder: TokenEntry) throws -> AccessDecision {
       try state.acl(for: holder, in: namespace).decide(
         operation, path: rights.path, parameters: call.fields, wrapTTL: call.wrapTTL, meaning: rights.meaning)
@@ -30,7 +30,7 @@ package struct ApprovalDesk {
     let operation: AccessOperation = call.operation == .list ? .list : .update
     isGranted = try decide(operation, for: token).isAllowed
     // The entity alone opens these routes, so a child token must not get rid of a restriction by having fewer policies.
-    let holders: [TokenEntry] = token.isRoot ? [] : try [token] + state.tokens.ancestors(withEntityOf: token)
+    let holders = token.isRoot ? [] : try [token] + state.tokens.ancestors(withEntityOf: token)
     var joined: ControlGroup?
     // Whoever writes `create` for these routes means the same request.
     let operations: [AccessOperation] = operation == .update ? [.update, .create] : [operation]
@@ -39,7 +39,7 @@ package struct ApprovalDesk {
       case nil, .noRule, .missingCapability, .needsApproval: break
       default: throw Failures.denied
       }
-      guard let more: ControlGroup = decision.missingApprovals(needsSudo: false) else { continue }
+      guard let more = decision.missingApprovals(needsSudo: false) else { continue }
       if joined == nil { joined = more } else { joined?.join(more) }
     }
     control = joined
@@ -64,12 +64,12 @@ package struct ApprovalDesk {
   }
 
   package func describe(_ accessor: String) throws -> JSONObject {
-    let held: TokenEntry = try held(accessor)
-    guard let tally: ApprovalTally = try store.read(held)?.tally else { throw ApprovalStore.unknown }
-    let oversees: Bool = isGranted && store.namespace.overseer(of: tally.request).isWithin(token.namespaceID)
+    let held = try held(accessor)
+    guard let tally = try store.read(held)?.tally else { throw ApprovalStore.unknown }
+    let oversees = isGranted && store.namespace.overseer(of: tally.request).isWithin(token.namespaceID)
     guard token.isRoot || oversees || tally.concerns(caller) else { throw Failures.denied }
-    var data: JSONObject = tally.description(for: caller)
-    let content: HeldCall = try store.call(of: held) ?? HeldCall()
+    var data = tally.description(for: caller)
+    let content = try store.call(of: held) ?? HeldCall()
     data["request_data"] = .object(content.maskedFields)
     // For a lookup, the paths are the answer that the requester waits for.
     data["other_paths"] = .strings(token.isRoot || tally.mayApprove(caller) ? content.otherPaths : [])
@@ -88,7 +88,7 @@ package struct ApprovalDesk {
   }
 
   package func deny(_ accessor: String, reason: String) throws {
-    var signature: ApprovalRequest.Signature = caller.signature
+    var signature = caller.signature
     signature.reason = try StatedReason.checked(reason)
     _ = try store.change(held(accessor)) { tally in
       try tally.deny(by: store.namespace.signer(signature))
@@ -97,7 +97,7 @@ package struct ApprovalDesk {
   }
 
   private func held(_ accessor: String) throws -> TokenEntry {
-    guard let held: TokenEntry = try store.token(accessor: accessor, now: call.now) else { throw ApprovalStore.unknown }
+    guard let held = try store.token(accessor: accessor, now: call.now) else { throw ApprovalStore.unknown }
     return held
   }
 

@@ -14,7 +14,7 @@ struct ApprovalStore {
     let call: String
 
     init(_ token: TokenEntry) {
-      let folder: String = token.namespaceID.storagePrefix + StoragePaths.approvals
+      let folder = token.namespaceID.storagePrefix + StoragePaths.approvals
       open = "\(folder)open/\(token.requesterID ?? "")/\(token.accessor)"
       denied = "\(folder)denied/\(token.accessor)"
       call = "\(folder)call/\(token.accessor)"
@@ -31,24 +31,24 @@ struct ApprovalStore {
 
   static func removal(with token: TokenEntry) -> [WriteBatch.Write] {
     guard token.purpose == .approval else { return [] }
-    let keys: Keys = Keys(token)
+    let keys = Keys(token)
     return [keys.open, keys.denied, keys.call].map { .delete(key: $0) }
   }
 
   // MARK: Reading
 
   func token(accessor: String, now: Timestamp) throws -> TokenEntry? {
-    let token: TokenEntry? = try NamespaceTokens(state.tokens, in: namespace.id).entry(accessor: accessor, now: now)
+    let token = try NamespaceTokens(state.tokens, in: namespace.id).entry(accessor: accessor, now: now)
     return token?.purpose == .approval ? token : nil
   }
 
   /// Nil if the token is gone.
   func read(_ token: TokenEntry) throws -> (tally: ApprovalTally, unchanged: WriteBatch.Precondition)? {
-    let keys: Keys = Keys(token)
-    guard let stored: StoredValue = try state.barrier.get(keys.open) ?? state.barrier.get(keys.denied) else {
+    let keys = Keys(token)
+    guard let stored = try state.barrier.get(keys.open) ?? state.barrier.get(keys.denied) else {
       return nil
     }
-    let tally: ApprovalTally = ApprovalTally(try ApprovalRequest(encoded: stored.bytes), signer: namespace.signer)
+    let tally = ApprovalTally(try ApprovalRequest(encoded: stored.bytes), signer: namespace.signer)
     return (tally, .unchanged(key: keys.open, since: stored.index))
   }
 
@@ -73,9 +73,9 @@ struct ApprovalStore {
   // MARK: Changing
 
   func add(_ draft: ApprovalRequest, _ call: HeldCall, from entity: Entity) throws -> WrapInfo {
-    var request: ApprovalRequest = draft
-    let now: Timestamp = draft.requester.time
-    let wrapped: WrapInfo = try state.holdingRequests.withTurn { (_) throws in
+    var request = draft
+    let now = draft.requester.time
+    let wrapped = try state.holdingRequests.withTurn { (_) throws in
       let ids: [String] = [entity.id] + (entity.mergedIDs ?? [])
       guard try ids.flatMap({ try open(in: $0 + "/", now: now) }).count < Self.openPerEntity else {
         throw EngineError(
@@ -88,7 +88,7 @@ struct ApprovalStore {
         return [.put(key: Keys(token).open, value: request.encoded), .put(key: Keys(token).call, value: call.encoded)]
       }
     }
-    let tally: ApprovalTally = ApprovalTally(request, signer: namespace.signer)
+    let tally = ApprovalTally(request, signer: namespace.signer)
     announce("requested", tally)
     if tally.status == .approved { announce("approved", tally) }
     return wrapped
@@ -96,13 +96,13 @@ struct ApprovalStore {
 
   /// - Parameter step: returns false if it has changed nothing. It runs again after a conflict.
   func change(_ token: TokenEntry, _ step: (inout ApprovalTally) throws -> Bool) throws -> ApprovalTally.Status {
-    let keys: Keys = Keys(token)
+    let keys = Keys(token)
     for _ in 0..<Self.attempts {
       guard let (before, unchanged) = try read(token) else { throw Self.unknown }
-      var tally: ApprovalTally = before
+      var tally = before
       guard try step(&tally) else { return tally.status }
-      let isOpen: Bool = tally.denier == nil
-      var batch: WriteBatch = WriteBatch(
+      let isOpen = tally.denier == nil
+      var batch = WriteBatch(
         writes: isOpen ? [] : [.delete(key: keys.open), .delete(key: keys.call)], preconditions: [unchanged])
       batch.put(isOpen ? keys.open : keys.denied, tally.request.encoded)
       guard try state.tokens.commit(batch, whileHeld: token, spends: false) else { continue }
@@ -118,15 +118,15 @@ struct ApprovalStore {
     for _ in 0..<Self.attempts {
       guard let (tally, unchanged) = try read(token) else { throw Wrapping.invalidToken }
       try tally.requireApproval(also: factors)
-      let batch: WriteBatch = WriteBatch(writes: [], preconditions: [unchanged])
+      let batch = WriteBatch(writes: [], preconditions: [unchanged])
       if try state.tokens.commit(batch, whileHeld: token, spends: true) { return }
     }
     throw StoreError.conflict
   }
 
   private func announce(_ change: String, _ tally: ApprovalTally) {
-    let overseer: Namespace = namespace.overseer(of: tally.request)
-    guard let system: MountEntry = overseer.mounts.mount(.secret, "sys/")?.entry else { return }
+    let overseer = namespace.overseer(of: tally.request)
+    guard let system = overseer.mounts.mount(.secret, "sys/")?.entry else { return }
     state.events.publish(tally.event(change, in: namespace.path), from: system, in: overseer.path)
   }
 }

@@ -81,7 +81,7 @@ struct ApprovalTally {
   }
 
   private func requireOpen() throws(EngineError) {
-    guard let denial: ApprovalRequest.Signature = request.denial else { return }
+    guard let denial = request.denial else { return }
     throw .invalid(
       "the request was \(status.rawValue) by \(denial.displayName)"
         + (denial.reason.isEmpty ? "" : ": \(denial.reason)"))

@@ -21,18 +21,18 @@ extension Session {
   /// Performs the held request that a wrapping token stands for.
   /// - Returns: nil for any other token.
   package func performHeldRequest(_ text: String) throws -> Reply? {
-    guard let state: ActiveState, let namespace: Namespace,
-      let held: TokenEntry = try NamespaceTokens(state.tokens, in: namespace.id).lookup(text, now: inbound.received),
+    guard let state, let namespace,
+      let held = try NamespaceTokens(state.tokens, in: namespace.id).lookup(text, now: inbound.received),
       held.purpose == .approval
     else { return nil }
-    let store: ApprovalStore = ApprovalStore(state: state, namespace: namespace)
-    guard let tally: ApprovalTally = try store.read(held)?.tally else { throw Wrapping.invalidToken }
+    let store = ApprovalStore(state: state, namespace: namespace)
+    guard let tally = try store.read(held)?.tally else { throw Wrapping.invalidToken }
     try tally.requireApproval()
-    guard let call: HeldCall = try store.call(of: held),
-      let operation: Operation = Operation(rawValue: tally.request.operation)
+    guard let call = try store.call(of: held),
+      let operation = Operation(rawValue: tally.request.operation)
     else { throw Wrapping.invalidToken }
-    let request: InboundRequest = call.request(operation, id: state.random.uuid(), in: namespace.path, by: inbound)
-    let exchange: Exchange = Exchange(node: node, state: state, request: request)
+    let request = call.request(operation, id: state.random.uuid(), in: namespace.path, by: inbound)
+    let exchange = Exchange(node: node, state: state, request: request)
     exchange.approved = ApprovedRequest(token: held, request: tally.request, call: call)
     return Reply(exchange.run())
   }

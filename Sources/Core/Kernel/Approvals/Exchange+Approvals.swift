@@ -18,12 +18,12 @@ extension Exchange {
   /// The last step before a handler runs. It spends the approval of a request that has one.
   /// - Throws: `ApprovalNeeded` if the request has none yet.
   func requireApproval() throws {
-    guard let approved: ApprovedRequest else {
+    guard let approved else {
       if let control { throw ApprovalNeeded(factors: try namespace.factors(of: control), ttl: control.ttl) }
       return
     }
     guard namespace.id == approved.token.namespaceID, mountSnapshot?.entry.uuid == approved.call.mountID,
-      path == approved.request.path, let route: MountedEngine.BoundRoute, "\(route.pattern)" == approved.call.route
+      path == approved.request.path, let route, "\(route.pattern)" == approved.call.route
     else { throw EngineError.outdatedApproval("the mount was replaced") }
     if operation == .update, approved.request.operation != operation.rawValue {
       throw EngineError.outdatedApproval("somebody has created the object")
@@ -33,14 +33,14 @@ extension Exchange {
     }
     // The handler knows the factors of the role.
     if approved.request.access != nil { return }
-    if let token: TokenEntry { try state.refuseUnprovenEntity(of: token) }
+    if let token { try state.refuseUnprovenEntity(of: token) }
     try ApprovalStore(state: state, namespace: namespace).spend(approved.token, meeting: namespace.factors(of: control))
   }
 
   /// Stores the request instead of performing it.
   func hold(_ need: ApprovalNeeded) throws -> Outcome {
-    guard let token: TokenEntry, let route: MountedEngine.BoundRoute,
-      let entity: Entity = try state.namespace(of: token).identity.entity(ofTokens: token.entityID)
+    guard let token, let route,
+      let entity = try state.namespace(of: token).identity.entity(ofTokens: token.entityID)
     else {
       throw EngineError.denied("permission denied: this needs approval, which only tokens with an entity can get")
     }
@@ -52,15 +52,15 @@ extension Exchange {
       throw EngineError.invalid("this needs approval, but approvers cannot read a path with control characters")
     }
     if isLastUse { throw EngineError.invalid("this needs approval, but the token has no use left to wait for it") }
-    let content: HeldCall = try HeldCall(self, route: route, token: token)
+    let content = try HeldCall(self, route: route, token: token)
     try state.format.raise(for: "approvals")
-    let longest: TimeSpan = try namespace.longestWait(for: need.factors)
-    var held: ApprovalRequest = ApprovalRequest(
+    let longest = try namespace.longestWait(for: need.factors)
+    var held = ApprovalRequest(
       id: request.id, operation: operation.rawValue, path: path,
       requester: try state.signature(of: token, now: request.received),
       expires: request.received + min(need.ttl ?? longest, longest), factors: need.factors, access: need.access)
     held.requester.reason = need.reason
-    let wrapped: WrapInfo = try ApprovalStore(state: state, namespace: namespace).add(held, content, from: entity)
+    let wrapped = try ApprovalStore(state: state, namespace: namespace).add(held, content, from: entity)
     return Self.outcome(wrapped, headers: [("X-Coffer-Approval", held.id)])
   }
 
@@ -75,11 +75,11 @@ extension Exchange {
   var approvalID: String {
     if let approved { return approved.request.id }
     if control != nil { return request.id }
-    guard let traits: RouteTraits = route?.traits, cachedToken != nil else { return "" }
+    guard let traits = route?.traits, cachedToken != nil else { return "" }
     if traits.contains(.beginsApproval) { return request.id }
     guard traits.contains(.namesApproval) || traits.contains(.wrappingToken) else { return "" }
-    let tokens: NamespaceTokens = NamespaceTokens(state.tokens, in: namespace.id)
-    let named: TokenEntry? =
+    let tokens = NamespaceTokens(state.tokens, in: namespace.id)
+    let named =
       try? traits.contains(.namesApproval)
       ? tokens.entry(accessor: fields["accessor"]?.stringValue ?? "", now: request.received)
       : tokens.lookup(fields["token"]?.stringValue ?? request.token, now: request.received)

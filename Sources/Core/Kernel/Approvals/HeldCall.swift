@@ -39,12 +39,12 @@ struct HeldCall: Record {
 
 extension HeldCall {
   init(_ exchange: Exchange, route: MountedEngine.BoundRoute, token: TokenEntry) throws(EngineError) {
-    let bytes: Int = exchange.controlledPaths.reduce(JSONText(exchange.fields).bytes.count) { $0 + $1.utf8.count }
+    let bytes = exchange.controlledPaths.reduce(JSONText(exchange.fields).bytes.count) { $0 + $1.utf8.count }
     guard bytes <= Self.maximumBytes else {
       throw EngineError(
         status: 413, messages: ["a request that needs approval can have at most \(Self.maximumBytes >> 10) KiB"])
     }
-    var shown: JSONObject = exchange.fields.masked(except: route.traits.contains(.freeFields) ? [] : route.fields)
+    var shown = exchange.fields.masked(except: route.traits.contains(.freeFields) ? [] : route.fields)
     for name in ["policy", "rules"] where exchange.mountPoint == "sys/" {
       if let text = shown[name]?.stringValue, let plain = try? PolicyText.decoded(text) { shown[name] = .string(plain) }
     }
@@ -60,7 +60,7 @@ extension HeldCall {
   func request(_ operation: Operation, id: String, in namespace: NamespacePath, by unwrapping: InboundRequest)
     -> InboundRequest
   {
-    let hasBody: Bool = operation.isWrite || operation == .patch
+    let hasBody = operation.isWrite || operation == .patch
     return InboundRequest(
       id: id, operation: operation.isWrite ? .update : operation, path: namespace.description + path,
       query: hasBody ? [:] : fields, body: hasBody ? JSONText(fields).bytes : [], contentType: "application/json",

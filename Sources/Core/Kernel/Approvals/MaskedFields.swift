@@ -7,7 +7,7 @@ extension JSONObject {
   func masked(except declared: [FieldDescription]) -> JSONObject {
     JSONObject(
       members: members.map { member in
-        guard let field: FieldDescription = declared.first(where: { $0.name == member.name }),
+        guard let field = declared.first(where: { $0.name == member.name }),
           !field.isSecret || member.value.stringValue.flatMap({ field.holdsNoSecret?($0) }) == true
         else {
           return Member(name: member.name, value: member.value.masked(except: []))
@@ -24,8 +24,8 @@ extension JSONObject {
 extension JSONValue {
   /// Key/value pairs have several spellings. This shows them as the handler will read them.
   fileprivate func masked(keys: [String]) -> JSONValue {
-    guard let pairs: StringMap<String> = try? Coercion.keyValues(self) else { return masked(except: []) }
-    var shown: JSONObject = pairs.shown.objectValue ?? [:]
+    guard let pairs = try? Coercion.keyValues(self) else { return masked(except: []) }
+    var shown = pairs.shown.objectValue ?? [:]
     for key in keys { shown[key] = shown[key]?.masked(except: []) }
     return .object(shown)
   }

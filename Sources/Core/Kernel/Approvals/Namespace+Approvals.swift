@@ -24,7 +24,7 @@ extension Namespace {
   /// For a request to this namespace. The groups of each factor are in the namespace of its policy.
   func factors(of control: ControlGroup?) throws -> [ApprovalRequest.Factor] {
     try (control?.factors ?? []).map { factor in
-      guard let owner: Namespace = lineage.first(where: { $0.path.description == factor.namespace }) else {
+      guard let owner = lineage.first(where: { $0.path.description == factor.namespace }) else {
         throw Failures.denied
       }
       return owner.factor(factor.name, groups: factor.groupNames, approvals: factor.approvals)
@@ -43,11 +43,12 @@ extension Namespace {
   }
 
   func signer(_ signature: ApprovalRequest.Signature) -> Signer {
-    var signer: Signer = Signer(signature: signature, entityID: signature.entityID)
-    guard let home: Namespace = lineage.first(where: { $0.id == signature.namespace }),
-      let entity: Entity = home.identity.entity(ofTokens: signature.entityID)
+    var signer = Signer(signature: signature, entityID: signature.entityID)
+    guard let home = lineage.first(where: { $0.id == signature.namespace }),
+      let entity = home.identity.entity(ofTokens: signature.entityID)
     else { return signer }
-    (signer.entityID, signer.name) = (entity.id, entity.name)
+    signer.entityID = entity.id
+    signer.name = entity.name
     signer.person = home.identity.personName(of: entity.id)
     if entity.isDisabled || entity.aliases.isEmpty { return signer }
     for membership in memberships(ofEntity: entity.id, from: home.id) {

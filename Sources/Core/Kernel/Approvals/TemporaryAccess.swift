@@ -10,8 +10,8 @@ extension ApprovalDesk {
   package func accessRoles() throws -> JSONObject {
     var found: [(String, JSONValue)] = []
     for name in try store.namespace.accessRoles.names() {
-      guard let role: AccessRole = try requestableRole(name) else { continue }
-      var terms: JSONObject = role.responseFields
+      guard let role = try requestableRole(name) else { continue }
+      var terms = role.responseFields
       terms["requester_groups"] = .none
       terms["max_ttl"] = role.longestTTL.shown
       found.append((name, .object(terms)))
@@ -22,26 +22,26 @@ extension ApprovalDesk {
   /// Runs twice, with the same checks: first it has the request held, and at the unwrapping it creates the token.
   /// - Parameter ttl: zero for that of the role.
   package func requestAccess(_ name: String, reason: String, ttl: TimeSpan) throws -> Reply {
-    let role: AccessRole = try requiredRole(name)
+    let role = try requiredRole(name)
     guard token.type == .service, token.grantedUses == 0, token.purpose == nil else {
       throw EngineError.invalid("this token cannot have children, so it cannot request access")
     }
-    let reason: String = try StatedReason.checked(reason)
+    let reason = try StatedReason.checked(reason)
     if reason.isEmpty { throw EngineError.invalid("missing reason").concerning("reason") }
-    let session: Session = try call.session
-    let longest: TimeSpan = min(role.longestTTL, session.node.settings.maxLeaseTTL)
+    let session = try call.session
+    let longest = min(role.longestTTL, session.node.settings.maxLeaseTTL)
     guard ttl >= .zero, ttl <= longest else {
       throw EngineError.invalid("ttl must be at most \(longest.goDescription)").concerning("ttl")
     }
     let factors: [ApprovalRequest.Factor] =
       try [store.namespace.factor(name, groups: role.approverGroups, approvals: Int(role.approvals))]
       + store.namespace.factors(of: control)
-    guard let approved: ApprovedRequest = session.approved else {
-      let access: ApprovalRequest.Access = ApprovalRequest.Access(
+    guard let approved = session.approved else {
+      let access = ApprovalRequest.Access(
         role: name, policies: role.policies, ttl: ttl == .zero ? min(role.ttl, longest) : ttl)
       throw ApprovalNeeded(factors: factors, ttl: control?.ttl, access: access, reason: reason)
     }
-    guard let access: ApprovalRequest.Access = approved.request.access, access.ttl <= longest,
+    guard let access = approved.request.access, access.ttl <= longest,
       StringSet(access.policies) == StringSet(role.policies)
     else { throw EngineError.outdatedApproval("the role has changed") }
     try store.spend(approved.token, meeting: factors)
@@ -55,25 +55,25 @@ extension ApprovalDesk {
 
   private func requiredRole(_ name: String) throws -> AccessRole {
     try store.state.refuseUnprovenEntity(of: token)
-    guard let role: AccessRole = try requestableRole(name) else {
+    guard let role = try requestableRole(name) else {
       throw EngineError.denied("permission denied: there is no such access role for your groups")
     }
     return role
   }
 
   private func requestableRole(_ name: String) throws -> AccessRole? {
-    guard let role: AccessRole = try store.namespace.accessRoles[name].get() else { return nil }
+    guard let role = try store.namespace.accessRoles[name].get() else { return nil }
     return caller.belongs(to: store.namespace.factor(name, groups: role.requesterGroups, approvals: 0)) ? role : nil
   }
 
   private func issue(_ access: ApprovalRequest.Access, approvalID: String) throws -> Reply {
-    let state: ActiveState = store.state
-    let way: NamespacePath = store.namespace.path.relative(to: try state.namespace(of: token).path) ?? .root
-    let issued: IssuedToken = try state.tokens.issueAccess(
+    let state = store.state
+    let way = store.namespace.path.relative(to: try state.namespace(of: token).path) ?? .root
+    let issued = try state.tokens.issueAccess(
       approvalID, to: access.policies, of: store.namespace.id, parent: token,
       path: way.description + call.mountPoint + call.path, keeping: state.policiesKept(forAccessOf: token),
       ttl: access.ttl, identityPolicies: state.identityPolicies(of: token), now: call.now)
-    var reply: Reply = Reply(.auth(issued), warnings: issued.warnings)
+    var reply = Reply(.auth(issued), warnings: issued.warnings)
     reply.wrappedAccessor = issued.entry.accessor
     return reply
   }

@@ -62,7 +62,7 @@ package final class AuditTable: Sendable {
   }
 
   private func enableLocked(_ entry: AuditTableEntry) throws {
-    let record: AuditRecord = AuditRecord(entry: entry, random: random)
+    let record = AuditRecord(entry: entry, random: random)
     do {
       let device = try broker.prepare(
         path: entry.path, type: entry.type, options: entry.options, salt: record.salt, isDeclared: entry.isDeclared,

@@ -97,7 +97,7 @@ struct RequestRecord {
         creationPath: wrap.creationPath, wrappedAccessor: wrap.wrappedAccessor)
     }
     response.headers = outcome.headers
-    let isLong: Bool = exchange.isLarge || response.data?.bytes.count ?? 0 > Exchange.largeBytes
+    let isLong = exchange.isLarge || response.data?.bytes.count ?? 0 > Exchange.largeBytes
     try exchange.compute(isLong: isLong) { try broker.response(receipt, response, by: login, error: error) }
   }
 
@@ -115,7 +115,7 @@ struct RequestRecord {
 
   /// True if the caller has no token that is valid for more than unwrapping.
   private var isStranger: Bool {
-    guard let token: CachedToken = exchange.cachedToken, !exchange.ignoresToken else { return true }
+    guard let token = exchange.cachedToken, !exchange.ignoresToken else { return true }
     if token.isWrapping { return refusal != nil || exchange.isOpen || exchange.request.body.count > 1024 }
     return refusal != nil && !state.hasUsableEntity(token.entry)
   }
@@ -131,11 +131,11 @@ struct RequestRecord {
         return auth
       }
     }
-    let namespace: Namespace = exchange.namespace
+    let namespace = exchange.namespace
     let decision = TokenAuditCache.Decision(
       isAllowed: isAllowed, granting: exchange.grantingPolicies, identity: exchange.identityPolicies,
       namespace: namespace.id, below: token.entry.namespaceID == namespace.id ? [] : policiesBelow(token.entry))
-    let home: NamespacePath? =
+    let home =
       namespace.enclosing(token.entry.namespaceID)?.path ?? (try? state.namespace(of: token.entry).path)
     let text = exchange.request.token
     return AuditCaller(TokenAuditCache.memory(of: token, after: decision)) {
@@ -156,7 +156,7 @@ struct RequestRecord {
     guard !token.entityID.isEmpty else { return [] }
     return exchange.namespace.memberships(ofEntity: token.entityID, from: token.namespaceID).dropFirst().flatMap {
       level in
-      var names: [String] = level.policies
+      var names = level.policies
       if let (id, added) = token.accessBelow, id == level.namespace.id { names = StringSet(names + added).sorted() }
       return names.map { PolicyName($0, in: level.namespace.path.description) }
     }

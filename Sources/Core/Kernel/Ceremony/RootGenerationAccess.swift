@@ -13,7 +13,7 @@ package struct RootGenerationAccess: Sendable {
 
   /// - Parameter configured: the setting in the configuration; nil if only the record decides.
   init(in barrier: Barrier, configured: Bool?) throws {
-    let isProtected: Bool =
+    let isProtected =
       try barrier.authenticatesPlaintext
       ? barrier.authenticPlaintext(StoragePaths.openRootGeneration) == nil
       : barrier.get(StoragePaths.rootGenerationNeedsToken) != nil
@@ -23,7 +23,7 @@ package struct RootGenerationAccess: Sendable {
 
   /// Earlier releases marked the protected nodes, and such a mark can be removed. So this marks the open ones.
   static func upgrade(of barrier: Barrier) throws -> WriteBatch {
-    let key: String = StoragePaths.openRootGeneration
+    let key = StoragePaths.openRootGeneration
     return WriteBatch(writes: [
       try Self(in: barrier, configured: nil).isOpen ? .put(key: key, value: [1]) : .delete(key: key)
     ])

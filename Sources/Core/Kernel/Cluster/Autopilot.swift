@@ -59,11 +59,11 @@ package struct AutopilotState: Sendable {
   /// What the other nodes have reported, or else why they are not healthy.
   var problemsOfStandbys: [ServerProblem] {
     servers.filter { !$0.member.isLeader }.flatMap { server -> [ServerProblem] in
-      let name: String = server.member.name
-      var problems: [ServerProblem] = server.member.report?.problems ?? []
-      let condition: Condition? = server.isHealthy ? nil : condition(ofUnhealthy: server).name
+      let name = server.member.name
+      var problems = server.member.report?.problems ?? []
+      let condition = server.isHealthy ? nil : condition(ofUnhealthy: server).name
       if condition == .unreachable || condition == .behind {
-        let cause: String = "the node \(name) is \(condition == .behind ? "behind the leader" : "silent")"
+        let cause = "the node \(name) is \(condition == .behind ? "behind the leader" : "silent")"
         return [ServerProblem(.nodeUnhealthy, cause, of: name)]
       }
       if condition == .sealed { problems.append(ServerProblem(.sealed, "the node is sealed")) }
@@ -83,7 +83,8 @@ package struct AutopilotState: Sendable {
   }
 
   private func json(of server: Server) -> JSONObject {
-    let (member, report) = (server.member, server.member.report ?? ClusterView.Report())
+    let member = server.member
+    let report = server.member.report ?? ClusterView.Report()
     var json: JSONObject = [
       "id": .string(member.name), "name": .string(member.name), "address": .string(member.address),
       "node_status": "alive", "last_contact": .string(server.silence.goDescription), "last_term": .int(report.term),
@@ -104,7 +105,7 @@ package struct AutopilotState: Sendable {
 
   /// - Returns: no time if the leader has not seen the condition begin.
   private func condition(ofUnhealthy server: Server) -> (name: Condition, since: Timestamp?) {
-    guard let report: ClusterView.Report = server.member.report else { return (.unreachable, nil) }
+    guard let report = server.member.report else { return (.unreachable, nil) }
     if server.silence > settings.lastContact {
       return (.unreachable, report.received.flatMap { $0 >= leaderSince ? $0 : nil })
     }

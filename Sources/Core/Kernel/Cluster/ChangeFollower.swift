@@ -75,7 +75,7 @@ final class ChangeFollower: Sendable {
   }
 
   private func changed(_ key: StorageKey) {
-    guard let data: FollowedData = FollowedData(key) else { return }
+    guard let data = FollowedData(key) else { return }
     let state = progress.withLock { progress -> ActiveState? in
       if progress.state == nil { progress.earlyChanges.append((key, data)) }
       return progress.state
@@ -85,13 +85,13 @@ final class ChangeFollower: Sendable {
 
   private func apply(_ change: Change, to state: ActiveState) {
     var concernsRights = true
-    let id: NamespaceID = change.key.namespace
+    let id = change.key.namespace
     switch change.data {
     case .token: concernsRights = state.tokens.forget(storageKey: change.key.complete)
     case .policy: state.namespaces.noteChange(in: id)?.policies.invalidateCache()
     case .identity:
       if change.key.relative.hasPrefix(IdentityStore.groupFolder) { state.foreignMembers.invalidate(id) }
-      guard let namespace: Namespace = state.namespaces.noteChange(in: id) else { break }
+      guard let namespace = state.namespaces.noteChange(in: id) else { break }
       namespace.identity.invalidate(storageKey: change.key.relative)
       if !id.isRoot { tenants.add(.identity, of: id) }
     case .tenantMounts: if state.namespaces.noteChange(in: id) != nil { tenants.add(.mounts, of: id) }

@@ -36,7 +36,7 @@ extension ClusterIdentity {
     guard let record = try? JSONParser.parse(bytes), let name = (record["cluster"] ?? record)["name"]?.stringValue,
       let id = (record["cluster"] ?? record)["id"]?.stringValue
     else { throw StoreError.damaged("the cluster's identity cannot be read; restore a snapshot") }
-    let format: Int = record["format"]?.int64Value.map { Int(clamping: $0) } ?? DataFormat.first
+    let format = record["format"]?.int64Value.map { Int(clamping: $0) } ?? DataFormat.first
     guard format <= DataFormat.newest else {
       throw StoreError.damaged("a newer version of this program wrote this data: run that version")
     }

@@ -134,7 +134,7 @@ package struct ClusterRole: NodePart {
 
   package func admit(_ request: JSONObject) throws -> JSONObject {
     let (cluster, rootKey) = try admission()
-    guard let format: DataFormat = lifecycle.state?.format else { throw Failures.sealed }
+    guard let format = lifecycle.state?.format else { throw Failures.sealed }
     // `protocol` can be lower than what the program reads.
     if try lifecycle.state?.barrier.authenticatesPlaintext == true,
       request["reads"]?.int64Value ?? 0 < PlaintextCheck.protocolVersion

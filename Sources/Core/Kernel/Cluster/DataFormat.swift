@@ -28,7 +28,7 @@ package final class DataFormat: Sendable {
   package func raise(for feature: String) throws {
     if identity.withLock({ $0.format }) == Self.newest { return }
     try turn.withTurn { (_) throws in
-      var raised: ClusterIdentity = identity.withLock { $0 }
+      var raised = identity.withLock { $0 }
       if raised.format == Self.newest { return }
       try requireNodes(toKnow: Self.newest, for: feature)
       raised.format = Self.newest
@@ -38,7 +38,7 @@ package final class DataFormat: Sendable {
   }
 
   func requireNodes(toKnow format: Int, for feature: String) throws {
-    let older: [String] = cluster?.nodes(olderThan: format) ?? []
+    let older = cluster?.nodes(olderThan: format) ?? []
     guard older.isEmpty else {
       throw EngineError.invalid(
         "\(feature) are not available until all nodes speak version \(format) of the cluster's protocol: "

@@ -39,7 +39,7 @@ package final class DataHistory: Sendable {
   }
 
   package func includes(_ state: String) throws -> Bool {
-    let parts: [String] = state.split(separator: ":").suffix(2).map(String.init)
+    let parts = state.split(separator: ":").suffix(2).map(String.init)
     guard status != nil, parts.count == 2, parts[0].utf8.count == 16, Hex.decode(parts[0]) != nil,
       let index = UInt64(parts[1])
     else { return false }
@@ -51,9 +51,9 @@ package final class DataHistory: Sendable {
     if let known = epoch.withLock({ $0 }) { return known }
     return try turn.withTurn { (_) throws -> String in
       if let known = epoch.withLock({ $0 }) { return known }
-      let new: String = Hex.encode(random.bytes(8))
-      var batch: WriteBatch = WriteBatch()
-      let mark: String? = try text(StoragePaths.restoreMark)
+      let new = Hex.encode(random.bytes(8))
+      var batch = WriteBatch()
+      let mark = try text(StoragePaths.restoreMark)
       if let last = try text(StoragePaths.currentEpoch) {
         batch.put(StoragePaths.endedEpochs + last, Array((mark ?? String(inherited)).utf8))
       }

@@ -33,9 +33,9 @@ final class StaleTenants: Sendable {
 
   /// - Returns: the number of changes that the tree now contains.
   func refresh(_ tree: NamespaceTree) throws -> UInt64 {
-    if let current: UInt64 = backlog.withLock({ $0.items.isEmpty ? $0.changes : nil }) { return current }
+    if let current = backlog.withLock({ $0.items.isEmpty ? $0.changes : nil }) { return current }
     return try reading.withTurn { (_) throws in
-      let due: Backlog = backlog.withLock { $0 }
+      let due = backlog.withLock { $0 }
       for (item, change) in due.items {
         switch item.part {
         case .record: try tree.readRecord(item.namespace)

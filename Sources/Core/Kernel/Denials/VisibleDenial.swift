@@ -15,8 +15,8 @@ package struct VisibleDenial {
 
   fileprivate init?(_ denial: Denial, _ question: Call) throws {
     guard try question.active.state.namespaces.isWithin(denial.namespaceID, question.namespace.id),
-      let call: Call = try question.repeated(in: denial.namespaceID),
-      let home: Namespace = try question.repeated(in: denial.tokenNamespaceID)?.namespace
+      let call = try question.repeated(in: denial.namespaceID),
+      let home = try question.repeated(in: denial.tokenNamespaceID)?.namespace
     else { return nil }
     self.denial = denial
     self.call = call

@@ -36,8 +36,8 @@ package struct EventPublisher: Sendable {
   }
 
   func publish(_ change: LeaseChange, of lease: Lease, in owner: () -> Namespace?) {
-    guard bus.isObserved, let namespace: Namespace = owner(),
-      let entry: MountEntry = namespace.mounts.mount(accessor: lease.mountAccessor)?.entry
+    guard bus.isObserved, let namespace = owner(),
+      let entry = namespace.mounts.mount(accessor: lease.mountAccessor)?.entry
     else { return }
     // The ID is the path of the request that created the lease, and a name.
     let path = lease.id.lastIndex(of: "/").map { String(lease.id[..<$0]) } ?? lease.id
@@ -51,7 +51,8 @@ package struct EventPublisher: Sendable {
     _ type: String, path: String, dataPath: String, alsoChanges: String? = nil, isModified: Bool,
     from entry: MountEntry, in namespace: NamespacePath, lease: Event.Lease? = nil, metadata: StringMap<String> = [:]
   ) {
-    let (composition, settings) = (context.composition, context.settings)
+    let composition = context.composition
+    let settings = context.settings
     bus.publish(
       Event(
         id: composition.random.uuid(), time: composition.clock.now(), type: type, path: path, dataPath: dataPath,

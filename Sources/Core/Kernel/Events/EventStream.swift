@@ -38,7 +38,7 @@ package final class EventStream: MessageStream {
         switch subscriber.subscription.next() {
         case .end(let end): return subscriber.close(end)
         case .events(let events):
-          guard let entry: TokenEntry = try subscriber.currentToken() else { return subscriber.close(.tokenInvalid) }
+          guard let entry = try subscriber.currentToken() else { return subscriber.close(.tokenInvalid) }
           let messages = try allowed(events, for: entry).map { $0.message(for: leaseOwner) }
           if !messages.isEmpty { return .messages(messages) }
         case .nothing:
@@ -56,13 +56,14 @@ package final class EventStream: MessageStream {
 
   /// Each event needs rights in its own namespace. A locked one shows nothing, as it would refuse a read.
   private func allowed(_ events: [Event], for entry: TokenEntry) throws -> [Event] {
-    let (state, namespace) = (subscriber.state, subscriber.namespace)
-    let own: EventAccess = try EventAccess(entry, in: namespace, state)
+    let state = subscriber.state
+    let namespace = subscriber.namespace
+    let own = try EventAccess(entry, in: namespace, state)
     return try events.filter { event in
-      var access: EventAccess = own
+      var access = own
       if event.source.namespace != namespace.path.description {
-        guard let place: NamespacePath = NamespacePath(event.source.namespace),
-          let source: Namespace = try state.namespaces.namespace(at: place), state.namespaces.isAvailable(source.id)
+        guard let place = NamespacePath(event.source.namespace),
+          let source = try state.namespaces.namespace(at: place), state.namespaces.isAvailable(source.id)
         else { return false }
         access = try EventAccess(entry, in: source, state)
         if access.denies(path) { return false }

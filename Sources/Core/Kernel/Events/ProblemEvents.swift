@@ -42,7 +42,7 @@ extension EventPublisher {
 /// The events of the list of problems.
 extension ActiveState {
   func remind(of problem: ServerProblem, node: String) {
-    guard events.bus.isObserved, let system: MountEntry = rootNamespace.mounts.resolve("sys/")?.mount.entry else {
+    guard events.bus.isObserved, let system = rootNamespace.mounts.resolve("sys/")?.mount.entry else {
       return
     }
     let occurrence: JSONValue = .strings([problem.id, node, String(problem.since?.nanoseconds ?? 0)])
@@ -52,12 +52,12 @@ extension ActiveState {
   }
 
   func publish(endOf problem: ServerProblem, node: String) {
-    guard let system: MountEntry = rootNamespace.mounts.resolve("sys/")?.mount.entry else { return }
+    guard let system = rootNamespace.mounts.resolve("sys/")?.mount.entry else { return }
     events.publish(Self.event("problem/end", problem, node), from: system, in: .root)
   }
 
   private static func event(_ type: String, _ problem: ServerProblem, _ node: String) -> ChangeEvent {
-    let details: [(String, String)] = problem.descriptionWithoutCause(node: node).map { ($0.name, $0.value) }
+    let details = problem.descriptionWithoutCause(node: node).map { ($0.name, $0.value) }
     return ChangeEvent(type, path: "problems", isModified: false, metadata: StringMap(uniqueKeysWithValues: details))
   }
 }

@@ -20,7 +20,8 @@ final class Reminders: Sendable {
     let key = problem.map(ByteKey.init)
     return state.withLock { state in
       if state.minute != now.seconds / 60 {
-        (state.minute, state.countInMinute) = (now.seconds / 60, 0)
+        state.minute = now.seconds / 60
+        state.countInMinute = 0
         state.sent = state.sent.filter { $0.value <= now && now - $0.value < Self.interval }
       }
       guard state.sent[key] == nil, state.countInMinute < Self.perMinute else { return false }

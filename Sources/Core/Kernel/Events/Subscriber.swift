@@ -27,7 +27,7 @@ final class Subscriber: Sendable {
     token: TokenEntry, state: ActiveState, admit: (EventAccess) throws -> Void = { _ in }
   ) throws {
     // No policy guards the route. Even a stream without events would tell by its overflow how busy others are.
-    guard let home: Namespace = namespace.lineage.first(where: { $0.id == token.namespaceID }) else {
+    guard let home = namespace.lineage.first(where: { $0.id == token.namespaceID }) else {
       throw EngineError.denied
     }
     self.state = state

@@ -45,12 +45,12 @@ package final class WatchStream: MessageStream {
     self.paths = paths
     self.path = path
     self.interval = interval
-    let owner: String? = try state.tokens.owner(of: token)?.id
+    let owner = try state.tokens.owner(of: token)?.id
     ownsLeases = owner != nil
     let selection = HolderSelection(paths: StringSet(paths.map { namespace.path.description + $0 }), leaseOwner: owner)
     subscriber = try Subscriber(selection, path: path, in: namespace, until: deadline, token: token, state: state)
     // Before the response begins: the client reads then, and a later change of a mount must be news.
-    let places: [Place] = try paths.map { try place($0, for: token) }
+    let places = try paths.map { try place($0, for: token) }
     progress.withLock { $0.places = places }
   }
 
@@ -73,19 +73,19 @@ package final class WatchStream: MessageStream {
 
   private func report(_ events: [Event]) throws -> MessageStep {
     if subscriber.isOverdue { return subscriber.close(.timeout) }
-    guard let token: TokenEntry = try subscriber.currentToken() else { return subscriber.close(.tokenInvalid) }
+    guard let token = try subscriber.currentToken() else { return subscriber.close(.tokenInvalid) }
     if try EventAccess(token, in: subscriber.namespace, subscriber.state).denies(path) {
       return subscriber.close(.notAllowed)
     }
-    let places: [Place] = try paths.map { try place($0, for: token) }
-    let last: Progress = progress.withLock { $0 }
-    let leases: [String] = ownsLeases ? events.compactMap { $0.lease?.id } : []
-    let written: StringSet = StringSet(events.filter { $0.lease == nil || !ownsLeases }.flatMap(\.changedPaths))
-    let prefix: String = subscriber.namespace.path.description
-    let changed: [String] = paths.indices.filter { index in
+    let places = try paths.map { try place($0, for: token) }
+    let last = progress.withLock { $0 }
+    let leases = ownsLeases ? events.compactMap { $0.lease?.id } : []
+    let written = StringSet(events.filter { $0.lease == nil || !ownsLeases }.flatMap(\.changedPaths))
+    let prefix = subscriber.namespace.path.description
+    let changed = paths.indices.filter { index in
       places[index] != last.places[index] || (places[index].isReadable && written.contains(prefix + paths[index]))
     }.map { paths[$0] }
-    let isFirst: Bool = last.lastReport == 0
+    let isFirst = last.lastReport == 0
     let pause = TimeSpan(nanoseconds: interval.nanoseconds - WallClock.elapsed(since: last.lastReport).nanoseconds)
     if !isFirst, pause > .zero, changed.isEmpty, leases.isEmpty {
       return subscriber.rest(atMost: min(pause, Subscriber.reviewInterval), with: token)
@@ -100,16 +100,16 @@ package final class WatchStream: MessageStream {
   }
 
   private func place(_ named: String, for token: TokenEntry) throws -> Place {
-    let state: ActiveState = subscriber.state
+    let state = subscriber.state
     let (namespace, relative) = try state.namespaces.resolve(named, below: subscriber.namespace)
     guard state.namespaces.isAvailable(namespace.id) else { return Place() }
-    let found: (mount: Mount, rest: String)? = namespace.mounts.resolve(relative)
-    let match: RouteMatch? = found.flatMap { try? $0.mount.engine.match($0.rest, isList: false) }
-    let traits: RouteTraits = match?.route.traits ?? []
-    let access: EventAccess = try EventAccess(token, in: namespace, state)
+    let found = namespace.mounts.resolve(relative)
+    let match = found.flatMap { try? $0.mount.engine.match($0.rest, isList: false) }
+    let traits = match?.route.traits ?? []
+    let access = try EventAccess(token, in: namespace, state)
     guard !access.denies(path), traits.contains(.unauthenticated) || access.allowsRead(relative) else { return Place() }
     // Events name the normal form of a path.
-    let isCovered: Bool = traits.contains(.reportsChanges) && match?.path == found?.rest
+    let isCovered = traits.contains(.reportsChanges) && match?.path == found?.rest
     return Place(isReadable: true, mount: found?.mount.snapshot, isCovered: isCovered)
   }
 }

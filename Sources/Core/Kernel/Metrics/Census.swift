@@ -43,16 +43,16 @@ struct Census {
   var problems: [ServerProblem] {
     var problems: [ServerProblem] = []
     if overdueSecrets > 0 {
-      let subject: String = overdueSecrets == 1 ? "1 secret is" : "\(overdueSecrets) secrets are"
+      let subject = overdueSecrets == 1 ? "1 secret is" : "\(overdueSecrets) secrets are"
       problems.append(ServerProblem(.secretsOverdue, subject + " overdue for rotation: coffer kv stale"))
     }
     if expiringSecrets > 0 {
-      let subject: String = expiringSecrets == 1 ? "1 secret expires" : "\(expiringSecrets) secrets expire"
+      let subject = expiringSecrets == 1 ? "1 secret expires" : "\(expiringSecrets) secrets expire"
       problems.append(
         ServerProblem(.secretsExpiring, subject + " within 30 days, or may have expired: coffer kv stale"))
     }
     if expiringIssuers > 0 {
-      let subject: String = expiringIssuers == 1 ? "1 PKI issuer needs" : "\(expiringIssuers) PKI issuers need"
+      let subject = expiringIssuers == 1 ? "1 PKI issuer needs" : "\(expiringIssuers) PKI issuers need"
       problems.append(ServerProblem(.issuerExpiring, subject + " a successor: coffer read MOUNT/issuers/expiring"))
     }
     return problems
@@ -66,7 +66,7 @@ struct Census {
 
   mutating func count(_ namespace: Namespace) throws {
     add(namespace.id.isRoot ? 0 : 1, to: .namespaces, [])
-    let engines: [MountEntry] = namespace.mounts.all(.secret).map(\.entry)
+    let engines = namespace.mounts.all(.secret).map(\.entry)
     for (type, mounts) in [("logical", engines), ("auth", namespace.mounts.all(.auth).map(\.entry))] {
       for isLocal in [false, true] {
         add(mounts.count { $0.local == isLocal }, to: .mounts, [("local", String(isLocal)), ("type", type)])
@@ -81,9 +81,9 @@ struct Census {
   /// As in Vault, root tokens and the policy `default` do not count.
   mutating func countTokens() throws {
     var tallies: [NamespaceID: (total: Int, methods: Tally, ttls: Tally)] = [.root: (0, Tally(), Tally())]
-    var policies: Tally = Tally()
+    var policies = Tally()
     try active.tokens.forEachStored { entry in
-      guard !entry.isRoot, !entry.isWrapping, let namespace: Namespace = try? active.namespace(of: entry) else {
+      guard !entry.isRoot, !entry.isWrapping, let namespace = try? active.namespace(of: entry) else {
         return
       }
       tallies[namespace.id, default: (0, Tally(), Tally())].total += 1
@@ -95,7 +95,7 @@ struct Census {
       add(count, to: .tokensByPolicy, [("policy", name)] + namespaces.labels(.root))
     }
     for (id, tally) in tallies {
-      guard let labels: Labels = active.namespaces.path(of: id).map({ namespaces.labels($0) }) else { continue }
+      guard let labels = active.namespaces.path(of: id).map({ namespaces.labels($0) }) else { continue }
       add(tally.total, to: .tokens, labels)
       for (name, count) in tally.methods.counts { add(count, to: .tokensByMethod, [("auth_method", name)] + labels) }
       for (name, count) in tally.ttls.counts { add(count, to: .tokensByTTL, [("creation_ttl", name)] + labels) }
@@ -103,24 +103,24 @@ struct Census {
   }
 
   private mutating func countEntities(in namespace: Namespace) {
-    let entities: [Entity] = namespace.identity.entities
+    let entities = namespace.identity.entities
     add(entities.count, to: .entities, namespaces.labels(namespace.path))
-    var aliases: Tally = Tally()
+    var aliases = Tally()
     for alias in entities.flatMap(\.aliases) { aliases.add(alias.mountAccessor) }
     for (accessor, count) in aliases.counts {
-      let mount: MountEntry? = namespace.mounts.mount(accessor: accessor)?.entry
-      let labels: Labels = namespaces.labels(namespace.path, mount: mount?.requestPath ?? "")
+      let mount = namespace.mounts.mount(accessor: accessor)?.entry
+      let labels = namespaces.labels(namespace.path, mount: mount?.requestPath ?? "")
       add(count, to: .aliases, [("auth_method", mount?.type ?? "")] + labels)
     }
   }
 
   private mutating func countSecrets(of mount: MountEntry, in namespace: Namespace) throws {
-    let labels: Labels = namespaces.labels(namespace.path, mount: mount.requestPath)
+    let labels = namespaces.labels(namespace.path, mount: mount.requestPath)
     guard mount.options?["version"] == "2" else {
       return add(try countKeys(below: mount.requestPath, in: namespace), to: .secrets, labels)
     }
-    guard let list: JSONObject = try namespace.ask(.list, mount.requestPath + "rotation/", now: now) else { return }
-    let late: Int = list["keys"]?.arrayValue?.count ?? 0
+    guard let list = try namespace.ask(.list, mount.requestPath + "rotation/", now: now) else { return }
+    let late = list["keys"]?.arrayValue?.count ?? 0
     add(Int(clamping: list["secrets"]?.int64Value ?? 0), to: .secrets, labels)
     add(late, to: .overdueSecrets, labels)
     if namespace.id.isRoot { overdueSecrets += late }
@@ -129,7 +129,7 @@ struct Census {
   }
 
   private mutating func countIssuers(of mount: MountEntry, in namespace: Namespace) throws {
-    let issuers: [JSONValue] =
+    let issuers =
       try namespace.ask(.read, mount.requestPath + "issuers/expiring", now: now)?["issuers"]?.arrayValue ?? []
     add(issuers.count, to: .expiringIssuers, namespaces.labels(namespace.path, mount: mount.requestPath))
     if namespace.id.isRoot { expiringIssuers += issuers.count }
@@ -138,9 +138,9 @@ struct Census {
 
   private func countKeys(below root: String, in namespace: Namespace) throws -> Int {
     var folders: [String] = [root]
-    var count: Int = 0
-    while let folder: String = folders.popLast() {
-      let names: [JSONValue] = try namespace.ask(.list, folder, now: now)?["keys"]?.arrayValue ?? []
+    var count = 0
+    while let folder = folders.popLast() {
+      let names = try namespace.ask(.list, folder, now: now)?["keys"]?.arrayValue ?? []
       for name in names.compactMap(\.stringValue) {
         if name.hasSuffix("/") { folders.append(folder + name) } else { count += 1 }
       }

@@ -24,7 +24,7 @@ extension Exchange {
     // The response to a renewal contains an older token.
     guard let entry = outcome.issued?.entry, entry.creationTime == request.received else { return }
     let metrics = node.composition.metrics
-    let issuer: MountSnapshot? = namespace.mounts.resolve(entry.path)?.mount.snapshot
+    let issuer = namespace.mounts.resolve(entry.path)?.mount.snapshot
     let origin: NamespaceLabels.Labels =
       [("auth_method", issuer?.entry.type ?? "")] + labels(ofMount: issuer?.requestPath ?? "")
     let details: NamespaceLabels.Labels =

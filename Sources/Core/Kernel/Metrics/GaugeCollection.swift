@@ -34,8 +34,8 @@ final class GaugeCollection: Sendable {
   func updateIfDue(_ active: ActiveState, _ metrics: MetricsRegistry, now: Timestamp) {
     guard state.withLock({ now >= $0.next }) else { return }
     // Counting loads every namespace. After a failover, the sweep does that at a pace that spares requests.
-    let ids: [NamespaceID] = active.namespaces.ids
-    let sweep: TimeSpan = TimeSpan(nanoseconds: ActiveState.sweepStep.nanoseconds * Int64(ids.count - 1))
+    let ids = active.namespaces.ids
+    let sweep = TimeSpan(nanoseconds: ActiveState.sweepStep.nanoseconds * Int64(ids.count - 1))
     if active.since <= now, now < active.since + sweep { return }
     let start = WallClock.monotonicNanoseconds()
     defer {
@@ -46,19 +46,22 @@ final class GaugeCollection: Sendable {
         state.isFilled = true
       }
     }
-    var census: Census = Census(active: active, namespaces: namespaces, now: now)
+    var census = Census(active: active, namespaces: namespaces, now: now)
     var failure: String?
     for id in ids where !active.gate.isClosed {
       // One tenant's damage must not hide the figures and reminders of the others.
-      do { if let namespace: Namespace = try active.namespaces.namespace(id) { try census.count(namespace) } } catch {
+      do { if let namespace = try active.namespaces.namespace(id) { try census.count(namespace) } } catch {
         if id.isRoot { failure = ProblemList.text(error) }
       }
     }
     do { try census.countTokens() } catch { failure = ProblemList.text(error) }
     if active.gate.isClosed { return }
     for gauge in Census.Figure.allCases { metrics.setGauges(gauge.rawValue, census.values(of: gauge)) }
-    let problems: [ServerProblem] = census.problems
-    state.withLock { [failure] in ($0.problems, $0.failure) = (problems, failure) }
+    let problems = census.problems
+    state.withLock { [failure] in
+      $0.problems = problems
+      $0.failure = failure
+    }
   }
 
   /// The next update is due at once.

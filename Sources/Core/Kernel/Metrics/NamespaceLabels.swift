@@ -14,12 +14,12 @@ final class NamespaceLabels: Sendable {
 
   /// `namespace`, after `mount_point` if a mount is given. The paths of tenants' mounts are left empty.
   func labels(_ namespace: NamespacePath, mount: String? = nil) -> Labels {
-    let own: (String, String) = ("namespace", namespace.isRoot ? "root" : name(of: namespace))
+    let own = ("namespace", namespace.isRoot ? "root" : name(of: namespace))
     return mount.map { [("mount_point", namespace.isRoot ? $0 : ""), own] } ?? [own]
   }
 
   private func name(of namespace: NamespacePath) -> String {
-    let name: String = namespace.names.first ?? ""
+    let name = namespace.names.first ?? ""
     return names.withLock { names in
       if names.count < Self.maximumNames { names.insert(name) }
       return names.contains(name) ? name : Self.others

@@ -27,9 +27,9 @@ final class RouteTimings: Sendable {
 
   func observe(_ operation: Operation, milliseconds: Double, at now: Timestamp, _ metrics: MetricsRegistry) {
     guard let index = Self.index(operation) else { return }
-    let summary: Summary = timings.withLock { timings in
-      if let existing: Timing = timings[index] { return existing.summary }
-      let timing: Timing = Timing("vault.route.\(operation.rawValue).\(path.replacing("/", with: "-"))", metrics)
+    let summary = timings.withLock { timings in
+      if let existing = timings[index] { return existing.summary }
+      let timing = Timing("vault.route.\(operation.rawValue).\(path.replacing("/", with: "-"))", metrics)
       timings[index] = timing
       return timing.summary
     }

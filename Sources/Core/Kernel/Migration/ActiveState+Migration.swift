@@ -14,7 +14,7 @@ extension ActiveState {
   /// Stores an audit device without opening it.
   /// - Parameter salt: the key of its hashes, so that old and new entries can be compared.
   package func migrate(auditDevice entry: AuditTableEntry, salt: SecretBytes) throws {
-    let record: AuditRecord = AuditRecord(entry: entry, salt: salt, random: random)
+    let record = AuditRecord(entry: entry, salt: salt, random: random)
     var batch = WriteBatch()
     batch.put(entry.storageKey, record.json.bytes)
     _ = try barrier.commit(batch)

@@ -112,7 +112,7 @@ package final class InPlaceMigration: NodePart {
   func maintain() {
     guard let source = composition.migrationSource, !lifecycle.isSealed, source.exists else { return }
     do {
-      let barrier: Barrier? = lifecycle.state?.barrier ?? lifecycle.standby?.barrier
+      let barrier = lifecycle.state?.barrier ?? lifecycle.standby?.barrier
       guard let record = try barrier?.authenticPlaintext(StoragePaths.migration).map({ try MigrationRecord($0) }) else {
         return
       }

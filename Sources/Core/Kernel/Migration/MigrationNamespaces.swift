@@ -11,7 +11,7 @@ package struct MigrationNamespaces {
   /// - Parameter mounts: its mount table. Built-in mounts that it lacks are added.
   package func adopt(_ record: NamespaceRecord, mounts: [MountEntry]) throws -> Namespace {
     try state.namespaceEditor.adopt(record, mounts: mounts)
-    guard let namespace: Namespace = try state.namespaces.namespace(record.id) else { throw NamespaceTree.notFound }
+    guard let namespace = try state.namespaces.namespace(record.id) else { throw NamespaceTree.notFound }
     return namespace
   }
 }

@@ -48,7 +48,9 @@ package struct MigrationRecord: Sendable, Equatable {
   package var finished: Timestamp?
 
   package init(position: String, time: Timestamp, finished: Timestamp? = nil) {
-    (self.position, self.time, self.finished) = (position, time, finished)
+    self.position = position
+    self.time = time
+    self.finished = finished
   }
 
   init(_ bytes: [UInt8]) throws {

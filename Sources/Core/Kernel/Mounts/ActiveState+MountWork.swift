@@ -11,9 +11,9 @@ extension ActiveState {
   func startMountWork(log: Logger) {
     sweep(from: since)
     for id in namespaces.index(\.tainted) { scheduleDeletion(of: id) }
-    let threads: TenantSlots = TenantSlots(capacity: MountSchedule.maximumThreads)
+    let threads = TenantSlots(capacity: MountSchedule.maximumThreads)
     mountWork.start { [weak self] job, id, now in
-      guard let self, let namespace: Namespace = try namespaces.namespace(id) else { return nil }
+      guard let self, let namespace = try namespaces.namespace(id) else { return nil }
       return try threads.occupy(
         for: namespace.path, { try self.perform(job, in: namespace, now: now, log: log) },
         otherwise: { now + Self.pauseWithoutThread })
@@ -35,7 +35,7 @@ extension ActiveState {
 
   /// Gives each namespace a job under its own ID, which loads it. Like any job, it is repeated after a failure.
   private func sweep(from start: Timestamp) {
-    var time: Timestamp = start
+    var time = start
     for id in namespaces.ids where !id.isRoot {
       mountWork.request(id.description, in: id, at: time)
       time = time + Self.sweepStep

@@ -18,15 +18,15 @@ package final class MountSnapshot: Sendable {
     self.entry = entry
     self.namespace = namespace
     self.version = version
-    let path: String = entry.requestPath
+    let path = entry.requestPath
     requestPath = path
     timings = previous?.path == path || !namespace.isRoot ? previous : RouteTimings(path: path)
   }
 
   /// The mount in audit entries, for callers with access to it or for all others. Idle mounts spend no memory on it.
   func audited(isIdentified: Bool) -> AuditMount {
-    if let known: AuditMount = auditMounts.withLock({ isIdentified ? $0.identified : $0.anonymous }) { return known }
-    let mount: AuditMount = AuditMount(
+    if let known = auditMounts.withLock({ isIdentified ? $0.identified : $0.anonymous }) { return known }
+    let mount = AuditMount(
       point: namespace.description + requestPath, type: entry.type, accessor: isIdentified ? entry.accessor : "",
       mountClass: entry.mountClass.rawValue, version: version,
       clearRequestKeys: entry.configuration.auditNonHMACRequestKeys ?? [],

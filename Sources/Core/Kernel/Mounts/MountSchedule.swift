@@ -34,7 +34,7 @@ struct MountSchedule: Sendable {
   private(set) var requests: Int = 0
 
   mutating func request(_ mount: String, in namespace: NamespaceID, at time: Timestamp) {
-    if let scheduled: Timestamp = due.time(of: mount), scheduled <= time { return }
+    if let scheduled = due.time(of: mount), scheduled <= time { return }
     due.schedule(mount, at: time)
     owners[mount] = namespace
     hasTenants = hasTenants || !namespace.isRoot
@@ -52,11 +52,11 @@ struct MountSchedule: Sendable {
   /// The next step. After `work`, call `finished`.
   mutating func next(_ now: Timestamp) -> Step {
     if isStopping { return .stop }
-    if let young: Running = running.values.first(where: { max(now - $0.since, $0.since - now) < Self.patience }) {
+    if let young = running.values.first(where: { max(now - $0.since, $0.since - now) < Self.patience }) {
       return .sleep(until: young.since + Self.patience)
     }
-    while let time: Timestamp = due.next(), let mount: String = due.takeDue(now, limit: 1).first {
-      guard let namespace: NamespaceID = owners.removeValue(forKey: mount) else { continue }
+    while let time = due.next(), let mount = due.takeDue(now, limit: 1).first {
+      guard let namespace = owners.removeValue(forKey: mount) else { continue }
       if running[namespace] == nil {
         running[namespace] = Running(mount: mount, since: now)
         return .work(mount, namespace)

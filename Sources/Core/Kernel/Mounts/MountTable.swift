@@ -26,10 +26,10 @@ package final class MountTable: Sendable {
   /// The mount of a request path, and the path below the mount.
   package func resolve(_ path: String) -> (mount: Mount, rest: String)? {
     let table = snapshot.withLock { $0.byPath }
-    var next: Int = 0
-    while let slash: Int = path.offsetOfSlash(from: next) {
+    var next = 0
+    while let slash = path.offsetOfSlash(from: next) {
       next = slash + 1
-      if let mount: Mount = table[path.part(to: next)] {
+      if let mount = table[path.part(to: next)] {
         return mount.takesRequests ? (mount, path.part(from: next)) : nil
       }
     }
@@ -42,7 +42,7 @@ package final class MountTable: Sendable {
   func enter(_ path: String) -> (mount: Mount, snapshot: MountSnapshot, rest: String)? {
     guard let found = resolve(path), found.mount.enter() else { return nil }
     // The mount may have moved before the request entered it.
-    let settings: MountSnapshot = found.mount.snapshot
+    let settings = found.mount.snapshot
     if path.hasPrefix(settings.requestPath) || path + "/" == settings.requestPath {
       return (found.mount, settings, found.rest)
     }
@@ -88,8 +88,14 @@ package final class MountTable: Sendable {
     if mountClass == .secret {
       switch name {
       case "generic": canonical = "kv"
-      case "kv-v1": (canonical, shown, options) = ("kv", "kv", ["version": "1"])
-      case "kv-v2": (canonical, shown, options) = ("kv", "kv", ["version": "2"])
+      case "kv-v1":
+        canonical = "kv"
+        shown = "kv"
+        options = ["version": "1"]
+      case "kv-v2":
+        canonical = "kv"
+        shown = "kv"
+        options = ["version": "2"]
       default: break
       }
     }
@@ -179,10 +185,10 @@ package final class MountTable: Sendable {
 
   private func context(_ entry: MountEntry, _ current: Locked<MountSnapshot>, _ writes: Gate) -> MountContext {
     // The closures live as long as the mount, so they capture no more than they need.
-    let (work, namespace, uuid): (MountWork, NamespaceID, String) = (
-      dependencies.work, dependencies.namespaceID, entry.uuid
-    )
-    var context: MountContext = MountContext(
+    let work = dependencies.work
+    let namespace = dependencies.namespaceID
+    let uuid = entry.uuid
+    var context = MountContext(
       path: { current.withLock { $0.requestPath } }, accessor: entry.accessor, uuid: entry.uuid, type: entry.type,
       storage: StorageView(MountStore(store: dependencies.store, writes: writes), prefix: entry.storagePrefix),
       clock: dependencies.clock, random: dependencies.random,
@@ -256,7 +262,7 @@ package final class MountTable: Sendable {
   /// Keeps mounts away from the name of the child namespace that `create` stores.
   func reserve(_ name: String, for create: () throws -> Void) throws {
     try changing.withTurn { (space) throws in
-      if let conflicting: MountEntry = conflict(with: name + "/") {
+      if let conflicting = conflict(with: name + "/") {
         throw EngineError.invalid("path is already in use at \(conflicting.path)")
       }
       try create()

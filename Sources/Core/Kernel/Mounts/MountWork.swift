@@ -53,8 +53,8 @@ final class MountWork: Sendable {
   private func keepSpareThread() { if schedule.withLock({ $0.claimSpareThread() }) { startThread() } }
 
   private func startThread() {
-    let thread: BackgroundThread? = BackgroundThread { [self] in
-      if let body: Body = body.withLock({ $0 }) { run(body) }
+    let thread = BackgroundThread { [self] in
+      if let body = body.withLock({ $0 }) { run(body) }
       schedule.update { $0.threads -= 1 }
     }
     guard let thread else {

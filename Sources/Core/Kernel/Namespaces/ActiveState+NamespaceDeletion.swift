@@ -13,13 +13,13 @@ extension ActiveState {
 
   /// - Returns: when to try again; nil if the namespace is gone.
   func continueDeletion(of namespace: Namespace, now: Timestamp, log: Logger) throws -> Timestamp? {
-    guard let record: NamespaceRecord = namespaces.index({ $0.records[namespace.id] }), record.isTainted else {
+    guard let record = namespaces.index({ $0.records[namespace.id] }), record.isTainted else {
       return nil
     }
     let details: [(String, String)] = [("path", record.path.description), ("id", record.id.description)]
     do { try delete(namespace, force: record.isDeletionForced) } catch {
-      let text: String = Failures.engineError(error, log: log).messages.joined(separator: "; ")
-      let reason: String = String(decoding: text.utf8.prefix(Self.longestDeletionError), as: UTF8.self)
+      let text = Failures.engineError(error, log: log).messages.joined(separator: "; ")
+      let reason = String(decoding: text.utf8.prefix(Self.longestDeletionError), as: UTF8.self)
       _ = try namespaceEditor.change(at: record.path) { stored in
         if stored.deletionError.isEmpty {
           log.error("cannot delete a namespace; will retry", details + [("error", reason)])

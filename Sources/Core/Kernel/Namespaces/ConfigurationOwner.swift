@@ -18,7 +18,7 @@ package struct ConfigurationOwner: Record {
 
   /// Nil if a change at the path lasts.
   package func claim(to path: String) -> JSONObject? {
-    let key: String = path.lowercased()
+    let key = path.lowercased()
     guard let position = objects[key] else {
       return prunedFolders.contains { key.hasPrefix($0) } ? ["declared": false] : nil
     }

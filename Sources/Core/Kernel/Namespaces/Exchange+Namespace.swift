@@ -8,7 +8,7 @@ extension Exchange {
 
   /// The namespace that the header and the path name together, and the path relative to it.
   func addressedNamespace() throws -> (namespace: Namespace, rest: String) {
-    let isProbe: Bool = request.namespaceHeader != .root && node.probePaths.contains(request.path)
+    let isProbe = request.namespaceHeader != .root && node.probePaths.contains(request.path)
     do { return try state.namespaces.resolve(request.path, header: isProbe ? .root : request.namespaceHeader) } catch {
       // A leader that the others have replaced does not know their new namespaces.
       try node.composition.cluster?.confirmReads()
@@ -26,7 +26,7 @@ extension Exchange {
   /// While a program copies the keys of a tenant's mount `kv/`, the tenant can replace it with a namespace `kv`. The key
   /// `auth/token/lookup-self` would then hold the program's own token.
   func checkUntrustedPath() throws(EngineError) {
-    guard let found: MountSnapshot = mountSnapshot, BuiltinMounts.isOfTenant(found.entry),
+    guard let found = mountSnapshot, BuiltinMounts.isOfTenant(found.entry),
       !request.headers.values("x-coffer-untrusted-path").isEmpty
     else { return }
     throw .invalid("the path leads to \(found.requestPath) of the namespace \(namespace.path), and not to an engine")
@@ -42,7 +42,7 @@ extension Exchange {
   /// A lock or a deletion stops the tokens of a namespace, whichever namespace they address.
   func checkNamespace(ofToken id: NamespaceID) throws(EngineError) {
     if id.isRoot || id == namespace.id { return }
-    guard let record: NamespaceRecord = state.namespaces.index({ $0.records[id] }), !record.isTainted else {
+    guard let record = state.namespaces.index({ $0.records[id] }), !record.isTainted else {
       throw Failures.invalidToken
     }
     try state.namespaces.requireUnlocked(record.path)
@@ -51,7 +51,7 @@ extension Exchange {
   /// A token works in its own namespace and below it, also on routes that no policy guards.
   func isInReach(from home: NamespaceID) -> Bool {
     if namespace.isWithin(home) { return true }
-    guard let traits: RouteTraits = route?.traits, operation != .help else { return false }
+    guard let traits = route?.traits, operation != .help else { return false }
     // The path in a preflight can lead into the token's namespace, so its handler asks the policies.
     if traits.contains(.preflight) { return true }
     guard traits.contains(.tokensFromBelow) else { return false }

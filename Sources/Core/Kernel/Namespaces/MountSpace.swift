@@ -12,7 +12,7 @@ struct MountSpace: Sendable {
   }
 
   func requireFree(_ requestPath: String) throws(EngineError) {
-    let name: String = String(decoding: requestPath.utf8.prefix { $0 != UInt8(ascii: "/") }, as: UTF8.self)
+    let name = String(decoding: requestPath.utf8.prefix { $0 != UInt8(ascii: "/") }, as: UTF8.self)
     if childNames.contains(name) { throw .invalid("path is already in use by the namespace \(name)/") }
   }
 

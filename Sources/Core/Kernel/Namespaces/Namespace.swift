@@ -31,17 +31,17 @@ package final class Namespace: Sendable {
     id: NamespaceID, path: NamespacePath, parent: Namespace?, barrier: any LogicalStore, context: NodeContext,
     work: MountWork, events: EventPublisher
   ) throws {
-    let store: any LogicalStore =
+    let store =
       id.isRoot ? barrier : MountStore(store: PrefixedStore(barrier, prefix: id.storagePrefix), writes: writes)
     self.id = id
     self.path = path
     self.parent = parent
     self.store = store
-    let calendar: WallClock = context.composition.clock
-    let mountLog: Logger = context.log.named("mount")
-    let random: RandomSource = context.composition.random
+    let calendar = context.composition.clock
+    let mountLog = context.log.named("mount")
+    let random = context.composition.random
     self.random = random
-    let passwordPolicies: PasswordPolicies = PasswordPolicies(store: store)
+    let passwordPolicies = PasswordPolicies(store: store)
     self.passwordPolicies = passwordPolicies
     mounts = MountTable(
       types: context.composition.engineTypes,

@@ -24,8 +24,8 @@ final class NamespaceEditor: Sendable {
     _ name: NamespaceName, in parent: Namespace, metadata: StringMap<String>
   ) throws -> (record: NamespaceRecord, isNew: Bool) {
     try changing.withTurn { (_) throws in
-      let path: NamespacePath = parent.path.appending(name.path)
-      if var record: NamespaceRecord = tree.index({ $0.record(at: path) }) {
+      let path = parent.path.appending(name.path)
+      if var record = tree.index({ $0.record(at: path) }) {
         try record.setMetadata(metadata)
         try commit(record)
         return (record, false)
@@ -36,9 +36,10 @@ final class NamespaceEditor: Sendable {
       guard tree.index({ $0.records.count }) < limits.count else {
         throw EngineError.invalid("the server has as many namespaces as it allows (max_namespaces)")
       }
-      var record: NamespaceRecord = NamespaceRecord()
+      var record = NamespaceRecord()
       repeat { record.id = NamespaceID(random: random) } while try store.get(record.idKey) != nil
-      (record.uuid, record.path) = (random.uuid(), path)
+      record.uuid = random.uuid()
+      record.path = path
       try record.setMetadata(metadata)
       try create(record, in: parent, mounts: BuiltinMounts.entries(isRoot: false, random: random))
       return (record, true)
@@ -48,13 +49,13 @@ final class NamespaceEditor: Sendable {
   /// See `MigrationNamespaces.adopt`.
   func adopt(_ record: NamespaceRecord, mounts: [MountEntry]) throws {
     _ = try NamespaceName(record.name)
-    guard let parent: Namespace = try tree.namespace(at: record.path.parent ?? .root) else {
+    guard let parent = try tree.namespace(at: record.path.parent ?? .root) else {
       throw EngineError.invalid("the parent of the namespace \(record.path) does not exist")
     }
     try changing.withTurn { (_) throws in
       guard !record.id.isRoot, tree.index({ $0.record(at: record.path) }) == nil, try store.get(record.idKey) == nil
       else { throw EngineError.invalid("the path or the ID of the namespace \(record.path) is in use") }
-      let missing: [MountEntry] = BuiltinMounts.entries(isRoot: false, random: random).filter { builtin in
+      let missing = BuiltinMounts.entries(isRoot: false, random: random).filter { builtin in
         !mounts.contains { $0.requestPath == builtin.requestPath }
       }
       try create(record, in: parent, mounts: mounts + missing)
@@ -65,8 +66,8 @@ final class NamespaceEditor: Sendable {
   /// - Returns: nil if there is no such namespace.
   func change(at path: NamespacePath, _ edit: (inout NamespaceRecord) throws -> Void) throws -> NamespaceRecord? {
     try changing.withTurn { (_) throws in
-      guard var record: NamespaceRecord = tree.index({ $0.record(at: path) }) else { return nil }
-      let before: [UInt8] = record.encoded
+      guard var record = tree.index({ $0.record(at: path) }) else { return nil }
+      let before = record.encoded
       try edit(&record)
       if record.encoded != before { try commit(record) }
       return record
@@ -76,8 +77,8 @@ final class NamespaceEditor: Sendable {
   /// Deletes the data and the record in one commit.
   func erase(_ namespace: Namespace) throws {
     try changing.withTurn { (_) throws in
-      guard let record: NamespaceRecord = tree.index({ $0.records[namespace.id] }) else { return }
-      var batch: WriteBatch = WriteBatch()
+      guard let record = tree.index({ $0.records[namespace.id] }) else { return }
+      var batch = WriteBatch()
       batch.writes.append(.deletePrefix(record.id.storagePrefix))
       batch.delete(record.storageKey)
       _ = try store.commit(batch)
@@ -87,10 +88,10 @@ final class NamespaceEditor: Sendable {
 
   private func create(_ record: NamespaceRecord, in parent: Namespace, mounts: [MountEntry]) throws {
     if parent.requests.isClosed { throw NamespaceTree.notFound }
-    var contents: WriteBatch = WriteBatch()
+    var contents = WriteBatch()
     for entry in mounts { contents.put(entry.storageKey, entry.encoded) }
     for (name, text) in PolicyStore.builtin { contents.put(StoragePaths.policies + name, Array(text.utf8)) }
-    var batch: WriteBatch = contents.prefixed(by: record.id.storagePrefix)
+    var batch = contents.prefixed(by: record.id.storagePrefix)
     batch.put(record.idKey, Array(record.uuid.utf8))
     try parent.mounts.reserve(record.name) {
       try format.raise(for: "namespaces")
@@ -99,7 +100,7 @@ final class NamespaceEditor: Sendable {
   }
 
   private func commit(_ record: NamespaceRecord, with others: WriteBatch = WriteBatch()) throws {
-    var batch: WriteBatch = others
+    var batch = others
     batch.put(record.storageKey, record.encoded)
     _ = try store.commit(batch)
     tree.put(record)

@@ -13,7 +13,7 @@ package enum NamespaceHeader: Sendable, Equatable {
   package static let ignoredWarning: String = "this server has no namespaces, and ignored the header X-Vault-Namespace"
 
   package init(_ values: [String]) {
-    let name: String = values.first?.trimming("/") ?? ""
+    let name = values.first?.trimming("/") ?? ""
     if values.count > 1, values.contains(where: { $0.trimming("/") != name }) {
       self = .ambiguous
     } else {

@@ -21,9 +21,9 @@ struct NamespaceIndex: Sendable {
   }
 
   mutating func remove(_ id: NamespaceID) {
-    guard let record: NamespaceRecord = records.removeValue(forKey: id) else { return }
+    guard let record = records.removeValue(forKey: id) else { return }
     tainted.remove(id)
-    let parent: NamespacePath = record.path.parent ?? .root
+    let parent = record.path.parent ?? .root
     // A standby can learn of a successor with the same name first.
     guard children[parent]?[record.name]?.id == id else { return }
     children[parent]?[record.name] = nil
@@ -32,7 +32,7 @@ struct NamespaceIndex: Sendable {
   }
 
   func record(at path: NamespacePath) -> NamespaceRecord? {
-    guard let parent: NamespacePath = path.parent, let name: String = path.names.last else { return nil }
+    guard let parent = path.parent, let name = path.names.last else { return nil }
     return children[parent]?[name].flatMap { records[$0.id] }
   }
 
@@ -43,11 +43,13 @@ struct NamespaceIndex: Sendable {
   /// The deepest namespace below `start` with which `path` begins, and the offset of the rest of the path.
   func longestMatch(_ path: String, below start: NamespacePath) -> (id: NamespaceID, rest: Int)? {
     var found: (id: NamespaceID, rest: Int)?
-    var (parent, from): (NamespacePath, Int) = (start, 0)
-    while let names: StringMap<Child> = children[parent], let slash: Int = path.offsetOfSlash(from: from),
-      let child: Child = names[path.part(from: from, to: slash)]
+    var parent = start
+    var from = 0
+    while let names = children[parent], let slash = path.offsetOfSlash(from: from),
+      let child = names[path.part(from: from, to: slash)]
     {
-      (parent, from) = (child.path, slash + 1)
+      parent = child.path
+      from = slash + 1
       found = (child.id, from)
     }
     return found

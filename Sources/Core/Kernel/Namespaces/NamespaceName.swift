@@ -16,7 +16,7 @@ package struct NamespaceName: Sendable {
     guard !text.unicodeScalars.contains(where: Self.isForbidden) else {
       throw .invalid("the name of a namespace cannot contain spaces, control characters or any of / + * { }")
     }
-    guard !Self.reserved.contains(text), let path: NamespacePath = NamespacePath(text) else {
+    guard !Self.reserved.contains(text), let path = NamespacePath(text) else {
       throw .invalid("\"\(text)\" is reserved, and cannot be the name of a namespace")
     }
     self.path = path

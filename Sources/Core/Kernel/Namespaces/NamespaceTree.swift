@@ -32,7 +32,7 @@ package final class NamespaceTree: Sendable {
     self.load = load
     inUse.store(try !store.list(StoragePaths.namespaceIDs, after: nil, limit: 1).isEmpty, ordering: .releasing)
     for name in try store.list(StoragePaths.namespaces, after: nil, limit: .max) {
-      if let id: NamespaceID = NamespaceID(name) { try readRecord(id) }
+      if let id = NamespaceID(name) { try readRecord(id) }
     }
     root.mounts.restrict(to: MountSpace(children: index { $0.children(of: .root) }))
   }
@@ -59,7 +59,7 @@ package final class NamespaceTree: Sendable {
 
   /// - Throws: 503 if the namespace or one above it is locked.
   package func requireUnlocked(_ path: NamespacePath) throws(EngineError) {
-    guard !path.isRoot, let locked: NamespacePath = contents.withLock({ $0.index.lock(over: path) }) else { return }
+    guard !path.isRoot, let locked = contents.withLock({ $0.index.lock(over: path) }) else { return }
     throw EngineError(
       status: 503,
       messages: [
@@ -75,7 +75,7 @@ package final class NamespaceTree: Sendable {
     guard isInUse, let (id, rest) = contents.withLock({ $0.index.longestMatch(path, below: start.path) }) else {
       return (start, path)
     }
-    guard let namespace: Namespace = try namespace(id) else { throw Self.notFound }
+    guard let namespace = try namespace(id) else { throw Self.notFound }
     return (namespace, path.part(from: rest))
   }
 
@@ -86,18 +86,18 @@ package final class NamespaceTree: Sendable {
   /// Also finds a namespace that is locked or being deleted, because its leases still have to be revoked.
   func namespace(_ id: NamespaceID) throws -> Namespace? {
     if id.isRoot { return root }
-    if let namespace: Namespace = contents.withLock({ $0.loaded[id] }) { return namespace }
-    guard let record: NamespaceRecord = index({ $0.records[id] }),
-      let parent: Namespace = try namespace(at: record.path.parent ?? .root)
+    if let namespace = contents.withLock({ $0.loaded[id] }) { return namespace }
+    guard let record = index({ $0.records[id] }),
+      let parent = try namespace(at: record.path.parent ?? .root)
     else { return nil }
     return try loading.withTurn { (_) throws -> Namespace? in
-      if let namespace: Namespace = contents.withLock({ $0.loaded[id] }) { return namespace }
+      if let namespace = contents.withLock({ $0.loaded[id] }) { return namespace }
       contents.withLock { $0.loading = id }
       guard path(of: id) != nil else { return nil }
-      let namespace: Namespace = try load(record, parent)
+      let namespace = try load(record, parent)
       namespace.mounts.restrict(
         to: MountSpace(children: index { $0.children(of: record.path) }, maximum: maximumMounts))
-      let isCurrent: Bool = contents.withLock { contents in
+      let isCurrent = contents.withLock { contents in
         guard contents.loading == id else { return false }
         if contents.index.tainted.contains(id) { namespace.requests.refuse() }
         contents.loaded[id] = namespace
@@ -122,7 +122,7 @@ package final class NamespaceTree: Sendable {
   }
 
   func readRecord(_ id: NamespaceID) throws {
-    guard let stored: StoredValue = try store.get(StoragePaths.namespaces + id.description) else { return remove(id) }
+    guard let stored = try store.get(StoragePaths.namespaces + id.description) else { return remove(id) }
     put(try NamespaceRecord(encoded: stored.bytes))
   }
 
@@ -136,7 +136,7 @@ package final class NamespaceTree: Sendable {
 
   func remove(_ id: NamespaceID) {
     inUse.store(true, ordering: .releasing)
-    let namespace: Namespace? = contents.withLock { contents in
+    let namespace = contents.withLock { contents in
       contents.index.remove(id)
       if contents.loading == id { contents.loading = nil }
       return contents.loaded.removeValue(forKey: id)

@@ -6,7 +6,7 @@ extension Node {
   /// The active state, or that from which a standby reads.
   private var knownState: ActiveState? {
     if let state { return state }
-    guard let reads: StandbyReads = followers.reads else { return nil }
+    guard let reads = followers.reads else { return nil }
     return (try? reads.refresh()) == nil ? nil : reads.state
   }
 
@@ -15,7 +15,7 @@ extension Node {
 
   /// For a request that a standby serves or forwards. Nil if its share is used up.
   package func admitting<R>(_ path: String, header: NamespaceHeader, bodyBytes: Int, _ body: () -> R) -> R? {
-    let ticket: WorkerShares.Ticket? = shares.admit(bodyBytes: bodyBytes) {
+    let ticket = shares.admit(bodyBytes: bodyBytes) {
       guard let (namespace, relative) = try? knownState?.namespaces.resolve(path, header: header) else {
         if case .path(let namespace) = header { return ShareOwner(unresolved: namespace) }
         return ShareOwner(unresolved: path)
@@ -33,7 +33,7 @@ extension Node {
   /// The engine and the route that would serve a read. Nil if there is none.
   /// - Throws: if this node does not know the mounts now.
   package func route(of path: String, header: NamespaceHeader) throws -> (engine: String, traits: RouteTraits)? {
-    guard let known: ActiveState = knownState else { throw Failures.sealed }
+    guard let known = knownState else { throw Failures.sealed }
     do {
       let (namespace, relative): (Namespace, String) = try known.namespaces.resolve(path, header: header)
       guard let (mount, rest) = namespace.mounts.resolve(relative) else { return nil }

@@ -11,19 +11,21 @@ extension Session {
   /// Warns of older policies that grant something in a new namespace. It names them only to callers who may read them,
   /// and says nothing about namespaces above the caller's own.
   package func warningsOfPolicies(matching path: NamespacePath) throws -> [String] {
-    guard let namespace: Namespace, let token: TokenEntry else { return [] }
-    let deadline: Deadline = Deadline(after: Self.policySearchTime)
-    var (named, unnamed, isComplete): ([String], Int, Bool) = ([], 0, true)
+    guard let namespace, let token else { return [] }
+    let deadline = Deadline(after: Self.policySearchTime)
+    var named: [String] = []
+    var unnamed = 0
+    var isComplete = true
     for owner in namespace.chain(from: token.namespaceID).reversed() {
-      guard let relative: NamespacePath = path.relative(to: owner.path) else { continue }
-      let caller: Session = moved(to: owner)
+      guard let relative = path.relative(to: owner.path) else { continue }
+      let caller = moved(to: owner)
       for name in try owner.policies.names() {
         isComplete = !deadline.hasPassed
         guard isComplete else { break }
-        guard let policy: Policy = try owner.policies.policy(name),
+        guard let policy = try owner.policies.policy(name),
           CompiledACL([policy], subject: nil).hasAnyAccess(under: relative.description)
         else { continue }
-        let mayRead: Bool = try caller.wouldAllow(.read, path: "sys/policies/acl/" + name)
+        let mayRead = try caller.wouldAllow(.read, path: "sys/policies/acl/" + name)
         if mayRead, named.count < Self.maximumNamedPolicies {
           named.append(
             "\"\(name)\"" + (owner === namespace ? "" : " of \(owner.id.isRoot ? "the root" : "\(owner.path)")"))

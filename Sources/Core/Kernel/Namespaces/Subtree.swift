@@ -25,21 +25,21 @@ package struct Subtree {
   /// For a path that is an argument of a route, and so selects no namespace. Where it finds nothing, the route
   /// succeeds, and the caller would believe that something in the child is gone.
   package func refuseIfInChild(_ path: String) throws(EngineError) {
-    guard let first: Substring = path.split(separator: "/").first,
-      let name: NamespaceName = try? NamespaceName(String(first)), child(name) != nil
+    guard let first = path.split(separator: "/").first,
+      let name = try? NamespaceName(String(first)), child(name) != nil
     else { return }
     throw .invalid("\(first)/ is a namespace: name it with -namespace or X-Vault-Namespace, and not in this path")
   }
 
   /// The children in or below which the token has any right, or its own namespace.
   package func children(usableBy token: TokenEntry) throws -> [NamespaceRecord] {
-    let all: [NamespaceRecord] = children().filter { !$0.isTainted }
+    let all = children().filter { !$0.isTainted }
     if token.isRoot { return all }
     guard top.isWithin(token.namespaceID) else {
       return state.namespaces.path(of: token.namespaceID).map { home in all.filter { $0.path.contains(home) } } ?? []
     }
-    let acl: CompiledACL = try state.acl(for: token, in: top)
-    let throughGroups: StringSet = StringSet(
+    let acl = try state.acl(for: token, in: top)
+    let throughGroups = StringSet(
       try state.membershipsBelow(ofEntity: token.entityID, from: state.namespace(of: token))
         .filter { !$0.policies.isEmpty }.compactMap { $0.namespace.path.relative(to: top.path)?.names.first })
     return all.filter { throughGroups.contains($0.name) || acl.hasAnyAccess(under: $0.name + "/") }
@@ -64,7 +64,7 @@ package struct Subtree {
   /// - Parameter force: give up the leases that cannot be revoked.
   /// - Returns: false if there is no such child.
   package func delete(_ name: NamespaceName, force: Bool, asRoot: Bool) throws -> Bool {
-    let marked: NamespaceRecord? = try editor.change(at: top.path.appending(name.path)) { record in
+    let marked = try editor.change(at: top.path.appending(name.path)) { record in
       guard children(of: name.path).isEmpty else {
         throw EngineError.invalid("cannot delete namespace (\"\(record.path)\") containing child namespaces")
       }
@@ -84,10 +84,10 @@ package struct Subtree {
   /// - Returns: the unlock key.
   package func lock(_ path: NamespacePath) throws -> String {
     if top.path.appending(path).isRoot { throw EngineError.invalid("root namespace cannot be locked") }
-    let key: String = state.random.base62(24)
+    let key = state.random.base62(24)
     _ = try change(path) { record in
       if record.isTainted { throw EngineError.invalid("the namespace \(record.path) is being deleted") }
-      if let locked: NamespacePath = lock(over: record.path) {
+      if let locked = lock(over: record.path) {
         throw EngineError.invalid("cannot lock namespace \"\(record.path)\": \"\(locked)\" is already locked")
       }
       record.lock(key: key)
@@ -100,7 +100,7 @@ package struct Subtree {
   package func unlock(_ path: NamespacePath, key: String, asRoot: Bool) throws {
     if top.path.appending(path).isRoot { throw EngineError.invalid("root namespace cannot be unlocked") }
     _ = try change(path) { record in
-      guard let locked: NamespacePath = lock(over: record.path) else {
+      guard let locked = lock(over: record.path) else {
         throw EngineError.invalid("namespace \"\(record.path)\" is not locked")
       }
       guard locked == record.path else {
@@ -116,7 +116,7 @@ package struct Subtree {
   private func lock(over path: NamespacePath) -> NamespacePath? { state.namespaces.index { $0.lock(over: path) } }
 
   private func change(_ path: NamespacePath, _ edit: (inout NamespaceRecord) throws -> Void) throws -> NamespaceRecord {
-    guard let record: NamespaceRecord = try editor.change(at: top.path.appending(path), edit) else {
+    guard let record = try editor.change(at: top.path.appending(path), edit) else {
       throw EngineError.invalid("namespace not found")
     }
     return record

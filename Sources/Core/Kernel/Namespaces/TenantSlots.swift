@@ -22,7 +22,7 @@ final class TenantSlots: Sendable {
   func occupy<Value>(
     for namespace: NamespacePath, _ body: () throws -> Value, otherwise refusal: () throws -> Value
   ) rethrows -> Value {
-    guard !namespace.isRoot, let tenant: String = namespace.names.first else { return try body() }
+    guard !namespace.isRoot, let tenant = namespace.names.first else { return try body() }
     guard take(for: tenant) else { return try refusal() }
     defer { release(for: tenant) }
     return try body()
@@ -30,7 +30,7 @@ final class TenantSlots: Sendable {
 
   private func take(for tenant: String) -> Bool {
     usage.withLock { usage in
-      let used: Int = usage.byTenant[tenant] ?? 0
+      let used = usage.byTenant[tenant] ?? 0
       guard used < perTenant, usage.total < forAllTenants else { return false }
       usage.byTenant[tenant] = used + 1
       usage.total += 1
@@ -40,7 +40,7 @@ final class TenantSlots: Sendable {
 
   private func release(for tenant: String) {
     usage.withLock { usage in
-      let left: Int = (usage.byTenant[tenant] ?? 1) - 1
+      let left = (usage.byTenant[tenant] ?? 1) - 1
       usage.byTenant[tenant] = left > 0 ? left : nil
       usage.total -= 1
     }

@@ -55,7 +55,8 @@ package final class ActiveState: Sendable {
   init(barrier: Barrier, context: NodeContext) throws {
     self.barrier = barrier
     self.context = context
-    let (time, calendar) = (context.time, context.composition.clock)
+    let time = context.time
+    let calendar = context.composition.clock
     try time.follow(barrier)
     clock = WallClock { time.expiry }
     let settled = WallClock { time.settled }
@@ -76,7 +77,7 @@ package final class ActiveState: Sendable {
         id: record.id, path: record.path, parent: parent, barrier: barrier, context: context, work: mountWork,
         events: events)
     }
-    let mounts: MountTable = rootNamespace.mounts
+    let mounts = rootNamespace.mounts
     guard let cubbyhole = mounts.mount(.secret, "cubbyhole/") else {
       throw StoreError.damaged("the mount table does not contain cubbyhole/; restore a snapshot")
     }
@@ -118,14 +119,16 @@ package final class ActiveState: Sendable {
 
   /// The namespace that has issued a token, and has its policies and its entity.
   package func namespace(of token: TokenEntry) throws -> Namespace {
-    guard let namespace: Namespace = try namespaces.namespace(token.namespaceID) else { throw Failures.invalidToken }
+    guard let namespace = try namespaces.namespace(token.namespaceID) else { throw Failures.invalidToken }
     return namespace
   }
 
   /// Connects the lease-count quotas to leases and tokens. Tokens of auth methods and tokens created by other tokens
   /// count as leases. Tokens without an expiry and wrapping tokens do not count.
   private func countLeases() throws {
-    let (leases, tokens, counts) = (leases, tokens, leaseCounts)
+    let leases = leases
+    let tokens = tokens
+    let counts = leaseCounts
     @Sendable func isCounted(_ entry: TokenEntry) -> Bool {
       entry.type == .service && entry.expireTime != nil && entry.isFromAuthMethod && !entry.isWrapping
     }
@@ -135,7 +138,7 @@ package final class ActiveState: Sendable {
     }
     tokens.admit { [namespaces] entry in
       guard isCounted(entry) else { return nil }
-      guard let namespace: Namespace = try namespaces.namespace(entry.namespaceID) else { throw Failures.invalidToken }
+      guard let namespace = try namespaces.namespace(entry.namespaceID) else { throw Failures.invalidToken }
       let reservation = try counts.reserve(path: entry.path, in: namespace, role: entry.loginRole)
       return { counts.settle(reservation, id: $0?.key) }
     }
@@ -154,7 +157,7 @@ package final class ActiveState: Sendable {
     }
     try audit.load()
     try audit.apply(auditDevices())
-    let mounts: MountTable = rootNamespace.mounts
+    let mounts = rootNamespace.mounts
     for mount in mounts.all(.secret) + mounts.all(.auth) where !mount.hasEngine && !context.settings.isDrill {
       context.log.error(
         "this program does not contain the engine of a mount; its data is kept, but not available",

@@ -22,7 +22,7 @@ package enum BuiltinMounts {
   }
 
   static func entries(isRoot: Bool, random: RandomSource) -> [MountEntry] {
-    let prefix: String = isRoot ? "" : tenantPrefix
+    let prefix = isRoot ? "" : tenantPrefix
     return [
       entry(.secret, "sys/", prefix + system, "system endpoints used for control, policy and debugging", random: random)
       {

@@ -43,20 +43,22 @@ package final class Node: Sendable {
 
   /// - Throws: if the composition lacks the system engine.
   package init(_ configured: Composition, settings: NodeSettings) throws {
-    let context: NodeContext = NodeContext(configured, settings: settings)
-    (composition, log, time) = (context.composition, context.log, context.time)
+    let context = NodeContext(configured, settings: settings)
+    composition = context.composition
+    log = context.log
+    time = context.time
     self.settings = settings
     shares = WorkerShares(outboundRequests: settings.namespaceLimits.outboundRequests)
 
-    let ceremonies: Locked<Ceremonies> = Locked(Ceremonies())
+    let ceremonies = Locked(Ceremonies())
     sealStore = SealStore(context: context)
     lifecycle = Lifecycle(context: context, followers: followers, pending: pending, ceremonies: ceremonies)
     initializer = Initializer(context: context, sealStore: sealStore, lifecycle: lifecycle)
-    let keySets: UnsealKeyStore = UnsealKeyStore(context: context, sealStore: sealStore)
+    let keySets = UnsealKeyStore(context: context, sealStore: sealStore)
     wrapping = RootKeyWrapping(context: context, sealStore: sealStore, lifecycle: lifecycle, keySets: keySets)
     migration = InPlaceMigration(context: context, sealStore: sealStore, lifecycle: lifecycle, pending: pending)
     importer = MigrationImporter(context: context, sealStore: sealStore)
-    let sealChange: SealChange = SealChange(
+    let sealChange = SealChange(
       context: context, sealStore: sealStore, lifecycle: lifecycle, pending: pending, keySets: keySets,
       wrapping: wrapping)
     unsealer = Unsealer(

@@ -12,9 +12,9 @@ final class NodeContext: Sendable {
   private let timings: BarrierTimings
 
   init(_ composition: Composition, settings: NodeSettings) {
-    var composition: Composition = composition
+    var composition = composition
     composition.seals.limitCalls()
-    let time: NodeTime = NodeTime(composition)
+    let time = NodeTime(composition)
     self.time = time
     composition.clock = WallClock { time.calendar }
     self.composition = composition

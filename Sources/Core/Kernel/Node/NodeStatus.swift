@@ -27,7 +27,9 @@ extension Node {
   package func sealStatus() throws -> SealStatus {
     let configuration = try sealStore.configuration()?.value
     let (progress, nonce) = pending.status
-    let (seals, state, standby) = (composition.seals, state, standby)
+    let seals = composition.seals
+    let state = state
+    let standby = standby
     let isSealed = state == nil && standby == nil
     let source = configuration == nil ? try sealStore.pendingMigration : nil
     var keyWarnings = initializer.warning.map { [$0] } ?? []
@@ -45,7 +47,8 @@ extension Node {
 
   /// The part of the seal status that load balancers ask for, many times a second.
   package func healthState() throws -> (isInitialized: Bool, isSealed: Bool, cluster: ClusterIdentity?) {
-    let (state, standby) = (state, standby)
+    let state = state
+    let standby = standby
     guard state == nil && standby == nil else { return (true, false, state?.cluster ?? standby?.cluster) }
     return (try isInitialized, true, nil)
   }

@@ -10,13 +10,16 @@ struct StorageKey: Sendable {
   let keyClass: StorageKeyClass
 
   init(_ key: String) {
-    (complete, relative) = (key, key)
-    if let id: NamespaceID = Self.id(in: key, below: StoragePaths.namespaces) {
-      (namespace, keyClass) = (id, .namespace)
-    } else if let id: NamespaceID = Self.id(in: key, below: NamespaceID.storageFolder), key.hasPrefix(id.storagePrefix)
-    {
-      let rest: String = String(decoding: key.utf8.dropFirst(id.storagePrefix.utf8.count), as: UTF8.self)
-      (namespace, relative, keyClass) = (id, rest, rest.isEmpty ? .namespace : StorageKeyClass(rest))
+    complete = key
+    relative = key
+    if let id = Self.id(in: key, below: StoragePaths.namespaces) {
+      namespace = id
+      keyClass = .namespace
+    } else if let id = Self.id(in: key, below: NamespaceID.storageFolder), key.hasPrefix(id.storagePrefix) {
+      let rest = String(decoding: key.utf8.dropFirst(id.storagePrefix.utf8.count), as: UTF8.self)
+      namespace = id
+      relative = rest
+      keyClass = rest.isEmpty ? .namespace : StorageKeyClass(rest)
     } else {
       keyClass = StorageKeyClass(key)
     }

@@ -77,7 +77,7 @@ package struct OpenAPIDocument {
         query.append(list)
       }
       if route.operations.contains(.scan) {
-        let help: String = "Lists the names in all subfolders, too."
+        let help = "Lists the names in all subfolders, too."
         query.append(parameter("scan", in: "query", schema: ["type": "string", "enum": ["true"]], help: help))
       }
       if !query.isEmpty { get["parameters"] = .array(query) }

@@ -14,15 +14,15 @@ extension Reply {
   /// Removes the hidden names from a list whose handler has not done so.
   /// - Throws: if the list has a form in which names could remain, or was cut before the filter.
   func applyingFilter(of call: Call, on route: MountedEngine.BoundRoute) throws -> Reply {
-    guard let filter: any NameFilter = call.nameFilter, !isFiltered else { return self }
+    guard let filter = call.nameFilter, !isFiltered else { return self }
     let refusal: EngineError = .invalid("the filter of your policy cannot be applied to this list")
     if route.fieldNames.contains("limit"), call.fields["limit"] != nil { throw refusal }
     if case .none = content { return self }
     guard case .data(let text) = content else { throw refusal }
-    guard var data: JSONObject = try text.parsed().objectValue else { return self }
-    let keys: [JSONValue] = data["keys"]?.arrayValue ?? []
-    let shown: [String] = try keys.compactMap(\.stringValue).filter(filter.shows)
-    let isShown: StringSet = StringSet(shown)
+    guard var data = try text.parsed().objectValue else { return self }
+    let keys = data["keys"]?.arrayValue ?? []
+    let shown = try keys.compactMap(\.stringValue).filter(filter.shows)
+    let isShown = StringSet(shown)
     for member in data.members {
       switch (member.name, member.value) {
       // Some lists repeat their keys under an older name.
@@ -33,7 +33,7 @@ extension Reply {
       default: throw refusal
       }
     }
-    var reply: Reply = self
+    var reply = self
     reply.content = shown.isEmpty ? .none : .data(JSONText(data))
     return reply
   }

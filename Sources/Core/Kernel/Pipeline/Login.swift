@@ -24,7 +24,7 @@ extension Exchange {
   /// Finds or creates the entity for a login.
   func login(_ grant: LoginGrant) throws -> Login {
     guard let mount, route?.traits.isSuperset(of: .login) == true else { throw Failures.internalError }
-    let snapshot: MountSnapshot = mount.snapshot
+    let snapshot = mount.snapshot
     var login = Login(
       grant: grant, mountAccessor: snapshot.entry.accessor, path: request.path.hasSuffix("/") ? path : request.path,
       role: grant.role ?? namedRole,
@@ -49,7 +49,7 @@ extension Exchange {
       ? mount : namespace.mounts.mount(accessor: login.mountAccessor)
     guard let loginMount, loginMount === mount || loginMount.enter() else { throw EngineError.denied }
     defer { if loginMount !== mount { loginMount.leave() } }
-    let snapshot: MountSnapshot = loginMount.snapshot
+    let snapshot = loginMount.snapshot
     // Moving or removing a mount finds its tokens by their path.
     guard login.path.hasPrefix(snapshot.requestPath) else { throw EngineError.denied }
     let settings = namespace.mounts.settings(of: snapshot.entry)

@@ -9,7 +9,7 @@ enum PathHelp {
     var document = OpenAPIDocument(version: exchange.node.settings.version)
     var text: String
     if exchange.rest.isEmpty {
-      let routes: [MountedEngine.BoundRoute] = exchange.namespace.routes(of: mount)
+      let routes = exchange.namespace.routes(of: mount)
       text = overview(of: routes, type: mount.entry.type)
       document.add(routes, below: "", tag: mount.entry.type, mountParameter: nil)
     } else if let route = exchange.route {

@@ -44,13 +44,14 @@ package struct PathRights: Sendable {
   ) {
     self.path = operation.listsNames && !path.hasSuffix("/") ? path + "/" : path
     self.parameters = parameters
-    guard let state: ActiveState = session.state, let namespace: Namespace = session.namespace,
+    guard let state = session.state, let namespace = session.namespace,
       let (mount, rest) = namespace.mounts.resolve(self.path), mount.enter()
     else { return }
     defer { mount.leave() }
     isMounted = true
     guard let match = try? mount.engine.match(rest, isList: operation.listsNames) else { return }
-    let (route, mountPoint) = (match.route, mount.entry.requestPath)
+    let route = match.route
+    let mountPoint = mount.entry.requestPath
     guard namespace.offers(route, of: mount) else {
       isForRootNamespace = true
       return

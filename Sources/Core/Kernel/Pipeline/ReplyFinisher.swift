@@ -10,7 +10,7 @@ extension Exchange {
   /// Converts an engine's reply to the final response: creates tokens and leases, adds warnings and wraps the response.
   func finish(_ reply: consuming Reply) throws -> Outcome {
     // With ThreadSanitizer, the compiler crashes on a change of a `consuming` parameter.
-    var reply: Reply = consume reply
+    var reply = consume reply
     guard let request = reply.lease else { return try finish(reply, hasNewLease: false) }
     let lease = try register(request)
     reply.warnings = lease.warnings + reply.warnings
@@ -60,7 +60,7 @@ extension Exchange {
   }
 
   private func finish(_ reply: consuming Reply, hasNewLease: Bool) throws -> Outcome {
-    var reply: Reply = consume reply
+    var reply = consume reply
     var issued: IssuedToken?
     var hasNewEntity = false
     var wrapping = (ttl: grantedWrapTTL, asJWT: request.wrapsAsJWT, path: path)
@@ -115,7 +115,8 @@ extension Exchange {
     let envelope = Envelope()
     envelope.requestID = request.id
     envelope.leaseID = reply.leaseID
-    (envelope.renewable, envelope.leaseDuration) = (reply.isRenewable, reply.leaseDuration)
+    envelope.renewable = reply.isRenewable
+    envelope.leaseDuration = reply.leaseDuration
     envelope.warnings = reply.warnings + unusedFieldWarnings() + ignoredHeaderWarnings
     var responseToken: IssuedToken?
     switch reply.content {

@@ -22,7 +22,7 @@ package struct RequestPipeline: Sendable {
     let exchange = Exchange(node: node, state: state, request: request)
     exchange.needsAdmission = true
     let response = exchange.run()
-    if let ticket: WorkerShares.Ticket = exchange.ticket { node.shares.release(ticket) }
+    if let ticket = exchange.ticket { node.shares.release(ticket) }
     if let level = node.settings.requestsLevel { exchange.log(response, level) }
     if let tracer = node.composition.tracer { exchange.trace(response, tracer) }
     return response
@@ -178,7 +178,7 @@ final class Exchange {
     guard request.acceptsUnprintablePaths || !path.containsByte(where: { $0 < 0x20 || $0 == 0x7F }) else {
       throw EngineError(status: 400, messages: [])
     }
-    var pathNamesNamespace: Bool = false
+    var pathNamesNamespace = false
     if state.namespaces.isInUse {
       let (target, relative): (Namespace, String) = try addressedNamespace()
       try enter(target)
@@ -192,7 +192,7 @@ final class Exchange {
     // The next step can parse the body.
     if isLarge { try admit() }
     // Locks, quotas, policies and the audit log then see a request for the same path in the object's namespace.
-    guard state.namespaces.isInUse, let home: Namespace = try namespaceOfObject(), home !== namespace else { return }
+    guard state.namespaces.isInUse, let home = try namespaceOfObject(), home !== namespace else { return }
     try enter(home)
     try findRoute()
   }
@@ -200,7 +200,11 @@ final class Exchange {
   private func enter(_ target: Namespace) throws(EngineError) {
     guard target.id.isRoot || target.requests.enter() else { throw NamespaceTree.notFound }
     leave()
-    (namespace, mount, mountSnapshot, match, route) = (target, nil, nil, nil, nil)
+    namespace = target
+    mount = nil
+    mountSnapshot = nil
+    match = nil
+    route = nil
   }
 
   func leave() {
@@ -225,7 +229,10 @@ final class Exchange {
       guard let match = try mount.engine.match(self.rest, isList: operation.listsNames) else { return }
       self.match = match
       route = match.route
-      if match.path != self.rest { (self.rest, path) = (match.path, mountPoint + match.path) }
+      if match.path != self.rest {
+        self.rest = match.path
+        path = mountPoint + match.path
+      }
     } else if request.path.hasSuffix("/"), operation.isWrite {
       throw EngineError.invalid("cannot write to a path ending in '/'")
     }
@@ -303,7 +310,7 @@ final class Exchange {
 
   /// What stops a valid token, whatever its policies grant.
   func checkUse(of cachedToken: CachedToken) throws {
-    let home: NamespaceID = cachedToken.entry.namespaceID
+    let home = cachedToken.entry.namespaceID
     try checkNamespace(ofToken: home)
     guard isInReach(from: home) else {
       denial = .otherNamespace
@@ -353,7 +360,7 @@ final class Exchange {
       throw Failures.denied
     }
     let acl = try state.acl(for: cachedToken.entry, in: namespace)
-    let isLong: Bool = acl.takesLong(path: path, parameters: fields)
+    let isLong = acl.takesLong(path: path, parameters: fields)
     try compute(isLong: isLong) { try authorise(operation, by: acl) }
   }
 
@@ -413,7 +420,7 @@ final class Exchange {
     func short(_ text: String) -> String {
       String(decoding: text.utf8.prefix(DenialLog.maximumTextLength), as: UTF8.self)
     }
-    let home: NamespaceID = token?.namespaceID ?? namespace.id
+    let home = token?.namespaceID ?? namespace.id
     state.denials.add(
       Denial(
         id: request.id, time: request.received, operation: operation, path: short(path),
@@ -509,11 +516,11 @@ final class Exchange {
 
   private func run(_ route: MountedEngine.BoundRoute) throws -> Reply {
     try requireApproval()
-    if let listing: Operation = route.listing(for: operation) { nameFilter = try call.origin.nameFilter(listing, path) }
+    if let listing = route.listing(for: operation) { nameFilter = try call.origin.nameFilter(listing, path) }
     do {
       if namespace.id.isRoot { return try route.run(call, isLong: isLarge) }
       // A tenant writes both the role and the request, and a handler may compare each part of one with the other.
-      let isLong: Bool = isLarge || operation != .read && !route.traits.contains(.freeFields)
+      let isLong = isLarge || operation != .read && !route.traits.contains(.freeFields)
       guard route.canWait(operation) else { return try route.run(call, isLong: isLong) }
       return try state.withOutboundSlot(in: namespace) { try route.run(call, isLong: isLong) }
     } catch let error as EngineError {

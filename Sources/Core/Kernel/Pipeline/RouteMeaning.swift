@@ -27,7 +27,7 @@ extension RouteMatch {
     _ path: String, in engine: MountedEngine, at mountPoint: String, isList: Bool
   ) -> RequestMeaning.OtherPath {
     let match = try? engine.match(path, isList: isList)
-    let whole: String = mountPoint + (match?.path ?? path)
+    let whole = mountPoint + (match?.path ?? path)
     return RequestMeaning.OtherPath(
       isList && !whole.hasSuffix("/") ? whole + "/" : whole,
       meaning: match?.spelling(at: mountPoint, isList: isList) ?? RequestMeaning())

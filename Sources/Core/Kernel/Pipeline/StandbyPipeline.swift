@@ -26,11 +26,11 @@ extension Exchange {
   /// - Returns: nil, like an error, if the leader has to process the request.
   fileprivate func read(from reads: StandbyReads) throws -> WireResponse? {
     defer { leave() }
-    let refreshed: UInt64 = try reads.refresh()
+    let refreshed = try reads.refresh()
     try resolve()
     guard isPure, !exceedsStrangersBudget else { return nil }
     // This node's own counters only bound its work for a client that the leader is going to refuse.
-    let limit: Quotas.Finding? = countRequest()
+    let limit = countRequest()
     guard limit?.decision.isAllowed != false, let mark = try reads.begin(resolvedAt: refreshed) else { return nil }
     fields = try readFields()
     try checkNamespace()
@@ -41,14 +41,14 @@ extension Exchange {
     guard isPure else { return nil }
     let outcome = try performAndFinish()
     // The leader counts last, because it would count a request again that is passed on to it.
-    guard reads.isValid(since: mark), let admission: RateLimitResult = admitOnLeader(limit) else { return nil }
+    guard reads.isValid(since: mark), let admission = admitOnLeader(limit) else { return nil }
     if state.audit.isEnabled {
       var record = RequestRecord(self, broker: state.audit.broker)
       try record.request(refusal: nil)
       try record.response(outcome)
     }
     measure()
-    var response: WireResponse = outcome.response(log: node.log)
+    var response = outcome.response(log: node.log)
     response.headers += admission.headers
     return response
   }
@@ -56,7 +56,7 @@ extension Exchange {
   /// Nil unless the request is within its limit for the whole cluster.
   private func admitOnLeader(_ limit: Quotas.Finding?) -> RateLimitResult? {
     guard var limit else { return RateLimitResult() }
-    let decision: RateLimit.Decision? = node.composition.cluster?.admitOnLeader(
+    let decision = node.composition.cluster?.admitOnLeader(
       quota: limit.quota, client: request.remoteAddress)
     guard let decision else { return nil }
     limit.decision = decision

@@ -15,8 +15,10 @@ extension Exchange {
     guard !fields.isEmpty, let route, !route.traits.contains(.freeFields), !route.traits.contains(.rawBody) else {
       return []
     }
-    var (replaced, unknown): ([String], [String]) = ([], [])
-    let (captures, known): (StringMap<String>, StringSet) = (captures, route.fieldNames)
+    var replaced: [String] = []
+    var unknown: [String] = []
+    let captures = captures
+    let known = route.fieldNames
     for field in fields.members {
       if captures[field.name] != nil {
         replaced.append(field.name)

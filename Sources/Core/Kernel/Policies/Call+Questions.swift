@@ -15,7 +15,7 @@ extension Call {
 
   /// Follows a path into the descendants of the request's namespace.
   package func destination(of path: String) throws -> Destination {
-    let own: Namespace = try namespace
+    let own = try namespace
     let (target, rest): (Namespace, String) = try active.state.namespaces.resolve(path, below: own)
     return Destination(
       call: try moved(to: target), prefix: target.path.relative(to: own.path)?.description ?? "", path: rest)
@@ -23,8 +23,8 @@ extension Call {
 
   /// - Throws: unless the caller could also ask the question in the namespace of the path.
   package func authorisedDestination(of path: String) throws -> Destination {
-    let destination: Destination = try destination(of: path)
-    let target: Namespace = try destination.call.namespace
+    let destination = try destination(of: path)
+    let target = try destination.call.namespace
     try active.state.namespaces.requireUnlocked(target.path)
     guard try repeated(in: target.id) != nil else { throw Failures.denied }
     return destination
@@ -33,9 +33,9 @@ extension Call {
   /// The same question in another namespace. Nil unless the caller could ask it there.
   package func repeated(in id: NamespaceID) throws -> Call? {
     if try id == namespace.id { return self }
-    let tree: NamespaceTree = try active.state.namespaces
-    guard let caller: TokenEntry = try session.token, tree.isAvailable(id), tree.isWithin(id, caller.namespaceID),
-      let other: Namespace = try tree.namespace(id)
+    let tree = try active.state.namespaces
+    guard let caller = try session.token, tree.isAvailable(id), tree.isWithin(id, caller.namespaceID),
+      let other = try tree.namespace(id)
     else { return nil }
     return try isAllowed(in: other) ? moved(to: other) : nil
   }

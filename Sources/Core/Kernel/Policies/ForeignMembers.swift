@@ -32,14 +32,14 @@ final class ForeignMembers: Sendable {
   /// The first call reads the groups of all namespaces.
   fileprivate func namespaces(withAnyOf ids: [String], _ state: ActiveState) throws -> [NamespaceID] {
     try index.withTurn { (index) throws -> [NamespaceID] in
-      let changed: Set<NamespaceID> = outdated.withLock { outdated in
+      let changed = outdated.withLock { outdated in
         defer { outdated = [] }
         return outdated
       }
-      let due: [NamespaceID] = index.isComplete ? Array(changed) : state.namespaces.ids
+      let due = index.isComplete ? Array(changed) : state.namespaces.ids
       index.isComplete = false
       for id in due where !id.isRoot {
-        let store: PrefixedStore = PrefixedStore(state.barrier, prefix: id.storagePrefix)
+        let store = PrefixedStore(state.barrier, prefix: id.storagePrefix)
         index.replace(id, by: try IdentityStore.foreignMemberIDs(in: store))
       }
       index.isComplete = true
@@ -55,17 +55,17 @@ extension ActiveState {
 
   /// The groups of an entity in all descendants of its namespace, sorted by their paths.
   package func membershipsBelow(ofEntity entityID: String, from home: Namespace) throws -> [Membership] {
-    guard namespaces.isInUse, let entity: Entity = home.identity.entity(ofTokens: entityID) else { return [] }
+    guard namespaces.isInUse, let entity = home.identity.entity(ofTokens: entityID) else { return [] }
     var found: [Membership] = []
     var visited: Set<NamespaceID> = [home.id]
-    var members: [String] = entity.allIDs + home.identity.groups(of: entity.id).map(\.id)
+    var members = entity.allIDs + home.identity.groups(of: entity.id).map(\.id)
     while !members.isEmpty {
-      let candidates: [NamespaceID] = try foreignMembers.namespaces(withAnyOf: members, self)
+      let candidates = try foreignMembers.namespaces(withAnyOf: members, self)
       members = []
       for id in candidates where visited.insert(id).inserted {
-        guard !namespaces.index({ $0.tainted.contains(id) }), let namespace: Namespace = try namespaces.namespace(id)
+        guard !namespaces.index({ $0.tainted.contains(id) }), let namespace = try namespaces.namespace(id)
         else { continue }
-        let groups: [Group] = namespace.groups(ofEntity: entity.id, from: home.id)
+        let groups = namespace.groups(ofEntity: entity.id, from: home.id)
         if !groups.isEmpty { found.append(Membership(namespace: namespace, groups: groups)) }
         members += groups.map(\.id)
       }
@@ -76,14 +76,14 @@ extension ActiveState {
   /// The field `external_namespace_policies`: what groups in descendants add, by the ID of their namespace.
   package func externalPolicies(of token: TokenEntry) throws -> JSONObject {
     if token.entityID.isEmpty || !namespaces.isInUse { return [:] }
-    let home: Namespace = try namespace(of: token)
+    let home = try namespace(of: token)
     var members: [JSONObject.Member] = []
     var bytesByChild: StringMap<Int> = [:]
     for membership in try membershipsBelow(ofEntity: token.entityID, from: home) {
-      let policies: [String] = membership.policies
-      let child: String = membership.namespace.path.relative(to: home.path)?.names.first ?? ""
+      let policies = membership.policies
+      let child = membership.namespace.path.relative(to: home.path)?.names.first ?? ""
       let member: JSONObject.Member = .init(name: membership.namespace.id.description, value: .strings(policies))
-      let bytes: Int = (bytesByChild[child] ?? 0) + JSONText(JSONObject(members: [member])).bytes.count
+      let bytes = (bytesByChild[child] ?? 0) + JSONText(JSONObject(members: [member])).bytes.count
       if policies.isEmpty || bytes > Self.externalPolicyBytes { continue }
       bytesByChild[child] = bytes
       members.append(member)

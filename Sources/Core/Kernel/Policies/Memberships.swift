@@ -35,18 +35,18 @@ extension Namespace {
 
   /// One for each namespace from `home` down to this one. Empty if there is no such way, or no such entity.
   package func memberships(ofEntity entityID: String, from home: NamespaceID) -> [Membership] {
-    guard let own: Namespace = chain(from: home).first, let entity: Entity = own.identity.entity(ofTokens: entityID)
+    guard let own = chain(from: home).first, let entity = own.identity.entity(ofTokens: entityID)
     else { return [] }
-    let groups: [Group] = own.identity.groups(of: entity.id)
+    let groups = own.identity.groups(of: entity.id)
     return [Membership(namespace: own, groups: groups)]
       + memberships(below: home, entity: entity, groupIDs: groups.map(\.id))
   }
 
   /// Continues the memberships in `home` down to this namespace.
   package func memberships(below home: NamespaceID, entity: Entity?, groupIDs: [String]) -> [Membership] {
-    let entityIDs: [String] = entity?.allIDs ?? []
+    let entityIDs = entity?.allIDs ?? []
     return chain(from: home).dropFirst().reduce(into: []) { (found: inout [Membership], namespace) in
-      let above: [String] = groupIDs + found.flatMap(\.groups).map(\.id)
+      let above = groupIDs + found.flatMap(\.groups).map(\.id)
       found.append(
         Membership(namespace: namespace, groups: namespace.identity.groups(containing: entityIDs, orGroups: above)))
     }

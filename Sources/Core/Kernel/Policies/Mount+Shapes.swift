@@ -6,8 +6,8 @@ internal import Primitives
 extension Mount {
   /// The paths with which a rule can name the route: with and without a final slash.
   package func shapes(of pattern: RoutePattern) -> [PathShape] {
-    let slash: PathShape = PathShape("/")
-    var shape: PathShape = PathShape(String(entry.requestPath.dropLast()))
+    let slash = PathShape("/")
+    var shape = PathShape(String(entry.requestPath.dropLast()))
     for segment in pattern.segments {
       switch segment {
       case .literal(let text): shape = shape + slash + PathShape(text)

@@ -14,7 +14,7 @@ final class PolicyCache: Sendable {
     /// - Parameter version: read before `make` runs, so that a change in the meantime makes the result outdated.
     func value(for key: Key, version: Version, make: () throws -> Value) rethrows -> Value {
       if let entry = entries.withLock({ $0[key] }), entry.version == version { return entry.value }
-      let value: Value = try make()
+      let value = try make()
       entries.withLock { entries in
         if entries.count >= capacity { entries = [:] }
         entries[key] = (version, value)

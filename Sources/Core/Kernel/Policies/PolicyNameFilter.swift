@@ -28,13 +28,13 @@ private struct PolicyNameFilter: NameFilter {
 
 extension Session {
   package func nameFilter(_ operation: Operation, _ folder: String) throws -> (any NameFilter)? {
-    guard let namespace: Namespace, let acl: CompiledACL = try callersACL(),
+    guard let namespace, let acl = try callersACL(),
       acl.hidesNames || inbound.operation == .scan && token?.isRoot != true
     else { return nil }
     func request(_ operation: Operation, _ path: String) -> AccessRequest {
       PathRights(operation, path: path, acl: acl, in: self).request(operation == .scan ? .scan : .list)
     }
-    let rules: ListFilter = ListFilter(
+    let rules = ListFilter(
       acl, for: request(operation, folder), in: namespace.path.description,
       during: inbound.operation.listsNames ? request(inbound.operation, inbound.path) : nil)
     guard operation == .scan || rules.hasConditions else { return nil }

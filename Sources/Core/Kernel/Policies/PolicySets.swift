@@ -14,7 +14,7 @@ extension Namespace {
   }
 
   func levels(_ names: [String], subject: TemplateSubject?, downTo target: Namespace) throws -> [PolicyLevel] {
-    let below: [Membership]? = subject.map {
+    let below = subject.map {
       target.memberships(below: id, entity: identity.entity(id: $0.entityID), groupIDs: $0.groups.map(\.id))
     }
     return try levels(names, subject: subject, below: below ?? [])
@@ -23,7 +23,7 @@ extension Namespace {
   /// - Parameter below: the holder's groups in the descendants, from the top down.
   package func levels(_ names: [String], subject: TemplateSubject?, below: [Membership]) throws -> [PolicyLevel] {
     try below.reduce(into: [try level(names, subject: subject)]) { (levels: inout [PolicyLevel], membership) in
-      let subject: TemplateSubject? = levels.last?.subject?.descending(to: membership)
+      let subject = levels.last?.subject?.descending(to: membership)
       levels.append(try membership.namespace.level(membership.policies, subject: subject))
     }
   }
@@ -33,8 +33,8 @@ extension Namespace {
   func identityValue(_ selector: String, ofEntity entityID: String, from home: NamespaceID) -> String? {
     if home == id { return templateSubject(entityID)?.value(of: selector) }
     if TemplateSubject.isLocal(selector) { return nil }
-    let all: [Membership] = memberships(ofEntity: entityID, from: home)
-    let own: TemplateSubject? = all.first?.namespace.templateSubject(entityID)
+    let all = memberships(ofEntity: entityID, from: home)
+    let own = all.first?.namespace.templateSubject(entityID)
     return all.dropFirst().reduce(own) { $0?.descending(to: $1) }?.value(of: selector)
   }
 
@@ -69,7 +69,7 @@ extension Namespace {
 
 extension TemplateSubject {
   fileprivate func descending(to membership: Membership) -> TemplateSubject {
-    var subject: TemplateSubject = self
+    var subject = self
     subject.groupsAbove += groups
     subject.groups = membership.groups.map(TemplateSubject.Group.init)
     return subject

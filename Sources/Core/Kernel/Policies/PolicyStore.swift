@@ -41,14 +41,14 @@ package final class PolicyStore: Sendable {
   }
 
   package func policy(_ name: String) throws -> Policy? {
-    let key: PolicyCache.PolicyKey = PolicyCache.PolicyKey(namespace: namespace, name: ByteKey(name))
+    let key = PolicyCache.PolicyKey(namespace: namespace, name: ByteKey(name))
     return try cache.parsed.value(for: key, version: generation) { try read(name) }
   }
 
   private func read(_ name: String) throws -> Policy? {
     let start = WallClock.monotonicNanoseconds()
     defer { metrics?.summary("vault.policy.get_policy").observe(since: start) }
-    guard let stored: StoredValue = try store.get(StoragePaths.policies + name) else { return nil }
+    guard let stored = try store.get(StoragePaths.policies + name) else { return nil }
     do { return try Blocking.run { try Policy(name: name, text: String(decoding: stored.bytes, as: UTF8.self)) } } catch
     {
       throw StoreError.damaged("a stored policy cannot be read; write it again")
@@ -63,7 +63,7 @@ package final class PolicyStore: Sendable {
   /// Each write of a policy asks for them, so only the first one reads all policies.
   func namesThatMayHaveFactors() throws -> [String] {
     if !withFactors.withLock({ $0.isComplete }) {
-      let found: [String] = try names().filter { (try? read($0))?.hasFactors == true }
+      let found = try names().filter { (try? read($0))?.hasFactors == true }
       withFactors.withLock { $0 = (StringSet(found + $0.names.sorted()), true) }
     }
     return withFactors.withLock { $0.names.sorted() }
@@ -92,7 +92,7 @@ package final class PolicyStore: Sendable {
   package var generation: UInt64 { currentGeneration.withLock { $0 } }
 
   func invalidateCache() {
-    let next: UInt64 = cache.newGeneration()
+    let next = cache.newGeneration()
     currentGeneration.withLock { $0 = next }
   }
 }

@@ -33,44 +33,44 @@ extension ActiveState {
   /// The compiled policies of a token, for paths that are relative to `target`. They allow nothing unless the token's
   /// namespace contains the target.
   package func acl(for token: TokenEntry, in target: Namespace) throws -> CompiledACL {
-    guard let home: Namespace = target.enclosing(token.namespaceID) else { return .empty }
-    var version: PolicyCache.ACLVersion = PolicyCache.ACLVersion(policies: home.policies.generation)
+    guard let home = target.enclosing(token.namespaceID) else { return .empty }
+    var version = PolicyCache.ACLVersion(policies: home.policies.generation)
     if !token.entityID.isEmpty { version.identity = home.identity.generation }
     if !token.entityID.isEmpty, target !== home {
       version.below = target.lineage.prefix { $0 !== home }.map {
         PolicyCache.ACLVersion(policies: $0.policies.generation, identity: $0.identity.generation)
       }
     }
-    let key: PolicyCache.ACLKey = PolicyCache.ACLKey(
+    let key = PolicyCache.ACLKey(
       home: home.id, target: target.id, names: PolicyCache.Names(token.policies), entityID: ByteKey(token.entityID),
       approvalID: token.purpose == nil ? nil : ByteKey(token.approvalID))
     return try home.policies.cache.compiled.value(for: key, version: version) {
-      let levels: [PolicyLevel] = try levels(of: token, from: home, downTo: target)
+      let levels = try levels(of: token, from: home, downTo: target)
       func compile() -> CompiledACL { CompiledACL(levels, target: target.path.description) }
-      let bytes: Int = levels.flatMap(\.policies).reduce(0) { $0 + $1.text.utf8.count }
+      let bytes = levels.flatMap(\.policies).reduce(0) { $0 + $1.text.utf8.count }
       return bytes > Exchange.largeBytes ? Blocking.run(compile) : compile()
     }
   }
 
   /// The same policies with the source of each rule, for explanations.
   package func policySet(for token: TokenEntry, in target: Namespace) throws -> PolicySet {
-    let levels: [PolicyLevel] =
+    let levels =
       token.isRoot
       ? [PolicyLevel([.root], subject: nil)] : try levels(of: token, from: namespace(of: token), downTo: target)
     return PolicySet(levels, target: target.path.description)
   }
 
   package func levels(of token: TokenEntry, from home: Namespace, downTo target: Namespace) throws -> [PolicyLevel] {
-    let names: [String] =
+    let names =
       token.entityID.isEmpty
       ? token.policies : StringSet(token.policies + home.identity.policies(of: token.entityID)).sorted()
     // Only the token itself can make a root token. No entity or group can.
-    var levels: [PolicyLevel] = try home.levels(
+    var levels = try home.levels(
       names.filter { $0 != Policy.rootName }, subject: home.templateSubject(token.entityID), downTo: target)
-    if let (id, added) = token.accessBelow, let below: Namespace = target.enclosing(id),
-      let index: Int = levels.firstIndex(where: { $0.namespace == below.path.description })
+    if let (id, added) = token.accessBelow, let below = target.enclosing(id),
+      let index = levels.firstIndex(where: { $0.namespace == below.path.description })
     {
-      let held: StringSet = StringSet(levels[index].policies.map(\.name))
+      let held = StringSet(levels[index].policies.map(\.name))
       levels[index].policies += try added.filter { !held.contains($0) }.compactMap { try below.policies.policy($0) }
     }
     return levels

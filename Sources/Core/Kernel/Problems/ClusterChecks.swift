@@ -14,7 +14,7 @@ extension Node {
       guard let state, state.gate.enter() else { return problemList.follow(nil) }
       defer { state.gate.leave() }
       problemList.follow(state)
-      let now: Timestamp = composition.clock.now()
+      let now = composition.clock.now()
       problemList.run(.members) { memberProblems(state, now: now) }
       problemList.run(.keys) { wrapping.lastReport.checked == nil ? .partial([]) : .complete(keyProblems(state)) }
       problemList.run(.snapshots) { .complete(try state.snapshotScheduler.problems(now: now)) }
@@ -27,7 +27,7 @@ extension Node {
 
   /// Call this every second, from a thread that may wait.
   package func storeProblems() {
-    let state: ActiveState? = state
+    let state = state
     guard let state, state.gate.enter() else { return problemList.store(nil) }
     defer { state.gate.leave() }
     problemList.store(state)
@@ -35,7 +35,7 @@ extension Node {
 
   private func memberProblems(_ state: ActiveState, now: Timestamp) -> ProblemLedger.Finding {
     guard let view = composition.cluster?.status else { return .complete([]) }
-    let settings: AutopilotSettings = AutopilotSettings(state.autopilot.value)
+    let settings = AutopilotSettings(state.autopilot.value)
     return .complete(AutopilotState(view, settings, leaderSince: state.since, now: now).problemsOfStandbys)
   }
 
@@ -48,7 +48,7 @@ extension Node {
 
   private func leaseProblems(_ state: ActiveState) throws -> [ServerProblem] {
     var problems: [ServerProblem] = []
-    let leases: NamespaceLeases = NamespaceLeases(state.leases, in: .root)
+    let leases = NamespaceLeases(state.leases, in: .root)
     for (failure, kind) in [(FailureState.irrevocable, ProblemKind.leasesIrrevocable), (.retrying, .leasesRetrying)] {
       guard let lease = try leases.failed(failure, limit: 1).first else { continue }
       problems.append(ServerProblem(kind, "\(kind.summary), for example of \(lease.mountPath): \(lease.failure)"))
@@ -58,7 +58,7 @@ extension Node {
         continue
       }
       let isFull: Bool = count >= rule.maxLeases
-      let cause: String = "the quota \(name) has \(count) of \(rule.maxLeases) leases"
+      let cause = "the quota \(name) has \(count) of \(rule.maxLeases) leases"
       problems.append(
         ServerProblem(
           isFull ? .leaseQuotaFull : .leaseQuotaLow, isFull ? cause + ", so it refuses new ones" : cause, of: name))
@@ -68,7 +68,7 @@ extension Node {
 
   private func engineProblems(_ state: ActiveState, now: Timestamp) throws -> ProblemLedger.Finding {
     let mounts = state.rootNamespace.mounts.all(.secret) + state.rootNamespace.mounts.all(.auth)
-    let problems: [ServerProblem] = try mounts.filter(\.takesRequests).flatMap { mount in
+    let problems = try mounts.filter(\.takesRequests).flatMap { mount in
       try mount.engine.problems().map { problem in
         let kind: ProblemKind =
           switch problem.kind {
@@ -78,11 +78,11 @@ extension Node {
           case .leftover: .rotationLeftover
           case .conflict: .accountConflict
           }
-        let subject: String = mount.entry.requestPath + problem.name
+        let subject = mount.entry.requestPath + problem.name
         return ServerProblem(kind, "\(kind.summary): \(subject): \(problem.error)", of: subject)
       }
     }
-    let isTakenOver: Bool = problemList.problems { $0 == .engines }.contains {
+    let isTakenOver = problemList.problems { $0 == .engines }.contains {
       $0.since.map { $0 < state.since } == true
     }
     return isTakenOver && now >= state.since && now - state.since < Self.settlingTime

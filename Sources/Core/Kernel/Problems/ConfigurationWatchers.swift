@@ -37,35 +37,36 @@ package final class ConfigurationWatchers: Sendable {
   /// - Parameter error: empty if the files are applied.
   package func report(_ name: String, interval: TimeSpan, error: String, now: Timestamp) throws {
     let record: JSONObject = ["interval": .int(interval.seconds), "error": .string(error)]
-    let (bytes, stored): ([UInt8], [UInt8]?) = (
-      JSONText(record).bytes, try store.get(StoragePaths.watchers + name)?.bytes
-    )
+    let bytes = JSONText(record).bytes
+    let stored = try store.get(StoragePaths.watchers + name)?.bytes
     if stored == nil, try names().count >= Self.mostWatchers {
       throw EngineError.invalid("there are already \(Self.mostWatchers) watchers: delete one")
     }
     reports.withLock { $0[name] = now }
     guard bytes != stored else { return }
-    var batch: WriteBatch = WriteBatch()
+    var batch = WriteBatch()
     batch.put(StoragePaths.watchers + name, bytes)
     _ = try store.commit(batch)
   }
 
   package func remove(_ name: String) throws {
-    var batch: WriteBatch = WriteBatch()
+    var batch = WriteBatch()
     batch.delete(StoragePaths.watchers + name)
     _ = try store.commit(batch)
     reports.withLock { $0[name] = nil }
   }
 
   func finding(now: Timestamp) throws -> ProblemLedger.Finding {
-    var (problems, isComplete): ([ServerProblem], Bool) = ([], true)
+    var problems: [ServerProblem] = []
+    var isComplete = true
     for name in try names() {
       guard let stored = try store.get(StoragePaths.watchers + name) else { continue }
-      let record: JSONValue = try JSONParser.parse(stored.bytes)
-      let last: Timestamp? = reports.withLock { $0[name] }
-      let (begin, interval): (Timestamp, Int64) = (last ?? since, record["interval"]?.int64Value ?? 0)
+      let record = try JSONParser.parse(stored.bytes)
+      let last = reports.withLock { $0[name] }
+      let begin: Timestamp = last ?? since
+      let interval = record["interval"]?.int64Value ?? 0
       if now.seconds - begin.seconds > Self.patience.seconds + 3 * interval {
-        let cause: String =
+        let cause =
           "the watch \(name) has not reported since \(begin.rfc3339). If it is not needed any more: "
           + "coffer delete sys/config/watchers/\(name)"
         problems.append(ServerProblem(.watcherSilent, cause, of: name))

@@ -21,7 +21,7 @@ extension Node {
   /// What callers without a token learn: the problems of this node, and those of the whole cluster.
   package func problemKinds(own: [ServerProblem], leader: ClusterView.Contact?) -> [ProblemKind] {
     var seen: Set<ProblemKind> = []
-    let fromLeader: [ProblemKind] = leader?.isHealthy == true ? leader?.sharedProblems ?? [] : []
+    let fromLeader = leader?.isHealthy == true ? leader?.sharedProblems ?? [] : []
     return ((own + sharedProblems).map(\.kind) + fromLeader).filter { seen.insert($0).inserted }
   }
 
@@ -44,21 +44,21 @@ extension Node {
 
   private func roleProblems() throws -> [ServerProblem] {
     if let warning = initializer.warning { return [ServerProblem(.notInitialized, warning)] }
-    let hasLeft: Bool = composition.cluster?.problems.contains { $0.kind == .stopped || $0.kind == .damaged } == true
+    let hasLeft = composition.cluster?.problems.contains { $0.kind == .stopped || $0.kind == .damaged } == true
     if standby != nil, !hasLeft, composition.cluster?.status.leader?.isHealthy != true {
       return [ServerProblem(.noLeader, "the node has no leader, because most nodes are down, sealed or cut off")]
     }
     guard isSealed, try isInitialized else { return [] }
-    let cause: String =
+    let cause =
       composition.seals.isAutomatic ? "the node is sealed, although it unseals itself" : "the node is sealed"
     return [ServerProblem(.sealed, cause)]
   }
 
   private var sealTokenProblems: [ServerProblem] {
-    let now: Timestamp = composition.clock.now()
+    let now = composition.clock.now()
     return composition.seals.automatic.compactMap { named in
       guard let end = named.seal.credentialsEnd, end - now < Self.sealTokenWarning else { return nil }
-      let cause: String = "the token of the seal \"\(named.name)\" cannot be renewed beyond \(end.rfc3339)"
+      let cause = "the token of the seal \"\(named.name)\" cannot be renewed beyond \(end.rfc3339)"
       return ServerProblem(.sealTokenExpiring, cause, of: named.name)
     }
   }
@@ -70,12 +70,12 @@ extension Node {
   }
 
   private func auditProblems() -> ProblemLedger.Finding {
-    guard let devices: [AuditDeviceHealth] = audit?.broker.health else {
+    guard let devices = audit?.broker.health else {
       // Such a standby passes every request on.
       return standby != nil && composition.cluster?.allowsStandbyReads == false ? .complete([]) : .partial([])
     }
     // Each change of the role opens the devices anew. That repairs nothing.
-    let earlier: [ServerProblem] = failingAuditDevices
+    let earlier = failingAuditDevices
     func failure(_ device: AuditDeviceHealth) -> String? {
       switch device.lastWrite {
       case .succeeded: nil
@@ -83,15 +83,15 @@ extension Node {
       case .none: earlier.first { $0.subject == device.path }?.cause
       }
     }
-    let servesAll: Bool = devices.contains { $0.takesAllRequests && failure($0) == nil }
+    let servesAll = devices.contains { $0.takesAllRequests && failure($0) == nil }
     return .complete(
       devices.compactMap { device in
         if let cause = failure(device) {
           return ServerProblem(servesAll ? .auditFailing : .auditBlocked, cause, of: device.path)
         }
-        let isLow: Bool = device.freeBytes.map { $0 < Self.leastAuditSpace } ?? false
+        let isLow = device.freeBytes.map { $0 < Self.leastAuditSpace } ?? false
         guard let time = isLow ? .zero : device.timeUntilFull, time < GrowthForecast.warningTime else { return nil }
-        let cause: String = "the volume of the audit device \(device.path) will be full in \(time.seconds / 3600) hours"
+        let cause = "the volume of the audit device \(device.path) will be full in \(time.seconds / 3600) hours"
         return ServerProblem(.auditVolumeLow, cause, of: device.path)
       })
   }

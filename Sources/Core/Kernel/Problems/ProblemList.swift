@@ -28,7 +28,7 @@ package final class ProblemList: NodePart {
   init(context: NodeContext, lifecycle: Lifecycle) {
     self.context = context
     self.lifecycle = lifecycle
-    let stored: [JSONValue] = Self.records(context.composition.cluster?.localFile(Self.file))
+    let stored = Self.records(context.composition.cluster?.localFile(Self.file))
     state.withLock { state in
       state.ledger.load(stored, ofCluster: false)
       state.storedOfNode = stored
@@ -42,7 +42,7 @@ package final class ProblemList: NodePart {
 
   /// It never waits.
   package func problems(of isWanted: (ProblemCheck) -> Bool = { _ in true }) -> [ServerProblem] {
-    let leadership: Timestamp? = lifecycle.state?.since
+    let leadership = lifecycle.state?.since
     return state.withLock { state in
       state.ledger.problems { isWanted($0) && (!$0.isOfCluster || state.leadership == leadership) }
     }
@@ -52,8 +52,9 @@ package final class ProblemList: NodePart {
   package func run(_ check: ProblemCheck, _ find: () throws -> ProblemLedger.Finding) {
     let finding: ProblemLedger.Finding
     do { finding = try find() } catch { finding = .failed(Self.text(error)) }
-    let (now, uptime): (Timestamp, TimeSpan) = (composition.clock.now(), uptime)
-    let changes: [ProblemLedger.Change] = state.withLock {
+    let now = composition.clock.now()
+    let uptime = uptime
+    let changes = state.withLock {
       $0.ledger.record(finding, of: check, now: now, uptime: uptime)
     }
     if changes.isEmpty { return }
@@ -66,7 +67,7 @@ package final class ProblemList: NodePart {
   }
 
   private func report(_ change: ProblemLedger.Change) {
-    let problem: ServerProblem = change.problem
+    let problem = change.problem
     var details: [(String, String)] = [("id", problem.id)] + (problem.node.isEmpty ? [] : [("node", problem.node)])
     if change.hasEnded {
       log.info("a problem has ended", details)
@@ -88,7 +89,7 @@ package final class ProblemList: NodePart {
   package func name(of problem: ServerProblem) -> String { problem.node.isEmpty ? settings.nodeName : problem.node }
 
   private func updateMetric() {
-    let kinds: [ProblemKind] = problems().filter(\.node.isEmpty).map(\.kind)
+    let kinds = problems().filter(\.node.isEmpty).map(\.kind)
     for kind in ProblemKind.allCases {
       composition.metrics.gauge("vault.core.problem", [("kind", kind.rawValue)]).set(kinds.contains(kind) ? 1 : 0)
     }
@@ -97,7 +98,7 @@ package final class ProblemList: NodePart {
   // MARK: Messages
 
   package func nextMessage(delay: TimeSpan) -> ProblemLedger.Change? {
-    let uptime: TimeSpan = uptime
+    let uptime = uptime
     return state.withLock { $0.ledger.nextMessage(delay: delay, uptime: uptime) }
   }
 
@@ -106,7 +107,7 @@ package final class ProblemList: NodePart {
   /// Nil unless this node leads, and has looked at the whole cluster.
   package func problemsOfCluster(olderThan delay: TimeSpan) -> [ServerProblem]? {
     guard let leadership = lifecycle.state?.since else { return nil }
-    let uptime: TimeSpan = uptime
+    let uptime = uptime
     return state.withLock { $0.leadership == leadership ? $0.ledger.problems(olderThan: delay, uptime: uptime) : nil }
   }
 
@@ -116,24 +117,26 @@ package final class ProblemList: NodePart {
   func follow(_ active: ActiveState?) {
     guard state.withLock({ $0.leadership }) != active?.since else { return }
     // Without the record, lasting problems are found again, and begin anew.
-    let stored: [JSONValue] = Self.records((try? active?.barrier.get(StoragePaths.problems))?.bytes)
+    let stored = Self.records((try? active?.barrier.get(StoragePaths.problems))?.bytes)
     state.withLock { state in
       state.ledger.load(stored, ofCluster: true)
-      (state.leadership, state.storedOfCluster) = (active?.since, stored)
+      state.leadership = active?.since
+      state.storedOfCluster = stored
     }
     updateMetric()
   }
 
   /// A full volume is a problem that cannot be stored, so a failure is only tried again.
   func store(_ active: ActiveState?) {
-    let (uptime, last): (TimeSpan, State) = (uptime, state.withLock { $0 })
-    let own: [JSONValue] = last.ledger.stored(ofCluster: false, uptime: uptime)
+    let uptime = uptime
+    let last = state.withLock { $0 }
+    let own = last.ledger.stored(ofCluster: false, uptime: uptime)
     if own != last.storedOfNode, (try? composition.cluster?.writeLocalFile(Self.file, Self.bytes(own))) != nil {
       state.withLock { $0.storedOfNode = own }
     }
-    let shared: [JSONValue] = last.ledger.stored(ofCluster: true, uptime: uptime)
+    let shared = last.ledger.stored(ofCluster: true, uptime: uptime)
     guard let active, active.since == last.leadership, shared != last.storedOfCluster else { return }
-    var batch: WriteBatch = WriteBatch()
+    var batch = WriteBatch()
     if let bytes = Self.bytes(shared) {
       batch.put(StoragePaths.problems, bytes)
     } else {

@@ -8,7 +8,8 @@ extension ActiveState {
   package func locate(_ rule: inout some ScopedRule, at path: String) throws -> MountEntry? {
     let (namespace, below): (Namespace, String) = try namespaces.resolve(path, below: rootNamespace)
     if namespace.requests.isClosed { throw EngineError.invalid("the namespace \(namespace.path) is being deleted") }
-    (rule.namespace, rule.path) = (namespace.path, namespace.path.description)
+    rule.namespace = namespace.path
+    rule.path = namespace.path.description
     if below.isEmpty, !namespace.path.isRoot { return nil }
     guard let (mount, rest) = namespace.mounts.resolve(below) else {
       throw EngineError.invalid("invalid mount path \"\(path)\"")

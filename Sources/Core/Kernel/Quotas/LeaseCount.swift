@@ -29,7 +29,7 @@ package struct LeaseCount: ScopedRule {
 
   /// The response of `sys/quotas/lease-count/NAME`.
   package func shown(counter: Int) -> JSONObject {
-    var shown: JSONObject = responseFields
+    var shown = responseFields
     shown["counter"] = .int(counter)
     return shown
   }

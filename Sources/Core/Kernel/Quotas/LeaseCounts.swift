@@ -94,10 +94,10 @@ package final class LeaseCounts: Sendable {
     var newTally = LeaseTally(rules)
     if !rules.isEmpty {
       // Counting delays a failover, so it loads only the namespaces whose mounts have quotas.
-      let withMounts: Set<NamespacePath> = Set(rules.filter { !$0.mount.isEmpty }.map(\.namespace))
+      let withMounts = Set(rules.filter { !$0.mount.isEmpty }.map(\.namespace))
       try enumeration? { id, owner, path, role in
-        guard let place: NamespacePath = namespaces.path(of: owner) else { return }
-        let mounts: MountTable? = withMounts.contains(place) ? try? namespaces.namespace(owner)?.mounts : nil
+        guard let place = namespaces.path(of: owner) else { return }
+        let mounts = withMounts.contains(place) ? try? namespaces.namespace(owner)?.mounts : nil
         newTally.add(Self.digest(id), at: Self.origin(path, role, in: place, mounts))
       }
     }
@@ -113,7 +113,7 @@ package final class LeaseCounts: Sendable {
   private static func origin(_ path: String, _ role: String, in namespace: NamespacePath, _ mounts: MountTable?)
     -> LeaseTally.Origin
   {
-    let found: (mount: Mount, rest: String)? = mounts?.resolve(path)
+    let found = mounts?.resolve(path)
     return LeaseTally.Origin(
       namespace: namespace, mount: found?.mount.requestPath ?? "", rest: found?.rest ?? path, role: role)
   }
@@ -138,7 +138,7 @@ package final class LeaseCounts: Sendable {
   func reserve(path: String, in namespace: Namespace, role: String = "") throws(EngineError) -> Reservation {
     var reservation = Reservation(namespace: namespace, path: path, role: role)
     guard hasRules.load(ordering: .acquiring) else { return reservation }
-    let origin: LeaseTally.Origin = reservation.origin
+    let origin = reservation.origin
     switch state.withLock({ $0.tally.reserve(origin) }) {
     case .free: break
     case .reserved(let name): reservation.rule = name
@@ -151,7 +151,7 @@ package final class LeaseCounts: Sendable {
   /// - Parameter id: the ID of the new lease; nil if none was created.
   func settle(_ reservation: Reservation, id: String?) {
     guard hasRules.load(ordering: .acquiring) else { return }
-    let origin: LeaseTally.Origin = reservation.origin
+    let origin = reservation.origin
     state.withLock { state in
       if let name = reservation.rule { state.tally.settle(name) }
       guard let id else { return }

@@ -70,16 +70,16 @@ package final class Quotas: Sendable {
 
     mutating func add(_ rule: RateLimit) {
       remove(rule.name)
-      let limiter: Limiter = Limiter(rule)
+      let limiter = Limiter(rule)
       byName[rule.name] = limiter
-      let place: Int = byNamespace[rule.namespace]?.count { $0.rule.rank >= rule.rank } ?? 0
+      let place = byNamespace[rule.namespace]?.count { $0.rule.rank >= rule.rank } ?? 0
       byNamespace[rule.namespace, default: []].insert(limiter, at: place)
     }
 
     mutating func remove(_ name: String) {
-      guard let limiter: Limiter = byName[name] else { return }
+      guard let limiter = byName[name] else { return }
       byName[name] = nil
-      let others: [Limiter] = byNamespace[limiter.rule.namespace]?.filter { $0 !== limiter } ?? []
+      let others = byNamespace[limiter.rule.namespace]?.filter { $0 !== limiter } ?? []
       byNamespace[limiter.rule.namespace] = others.isEmpty ? nil : others
     }
   }

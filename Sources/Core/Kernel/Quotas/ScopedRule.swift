@@ -73,7 +73,8 @@ extension ScopedRule {
 
   func moved(to mount: String) -> Self {
     var rule = self
-    (rule.mount, rule.path) = (mount, namespace.description + mount + suffix)
+    rule.mount = mount
+    rule.path = namespace.description + mount + suffix
     return rule
   }
 

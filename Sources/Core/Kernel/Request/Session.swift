@@ -45,19 +45,19 @@ package final class Session: CallOrigin {
   }
 
   package func grants(_ operation: Operation, _ path: String) throws -> Bool {
-    guard let operation: AccessOperation = AccessOperation(operation) else { return false }
+    guard let operation = AccessOperation(operation) else { return false }
     return try token?.isRoot == true
       || callersACL()?.grant(for: AccessRequest(operation, path: path))?.needsApproval == false
   }
 
   package func hasFactors(_ operation: Operation, _ path: String) throws -> Bool {
-    guard let operation: AccessOperation = AccessOperation(operation) else { return false }
+    guard let operation = AccessOperation(operation) else { return false }
     return try callersACL()?.hasFactors(operation, path) == true
   }
 
   /// Nil without a token.
   func callersACL() throws -> CompiledACL? {
-    guard let namespace: Namespace else { return nil }
+    guard let namespace else { return nil }
     return try acl ?? token.flatMap { try state?.acl(for: $0, in: namespace) }
   }
 }
@@ -84,7 +84,7 @@ extension Call {
   /// The namespace that the request addresses.
   package var namespace: Namespace {
     get throws(EngineError) {
-      guard let namespace: Namespace = try session.namespace else { throw Failures.sealed }
+      guard let namespace = try session.namespace else { throw Failures.sealed }
       return namespace
     }
   }

@@ -7,9 +7,9 @@ package enum StatedReason {
   private static let maximumBytes: Int = 1024
 
   package static func checked(_ reason: String) throws(EngineError) -> String {
-    let unprintable: Unicode.Scalar? = reason.unicodeScalars.first(where: disturbsLine)
+    let unprintable = reason.unicodeScalars.first(where: disturbsLine)
     if reason.utf8.count <= maximumBytes, unprintable == nil { return reason.trimmingWhitespace() }
-    let code: String? = unprintable.map { String(("000" + String($0.value, radix: 16, uppercase: true)).suffix(4)) }
+    let code = unprintable.map { String(("000" + String($0.value, radix: 16, uppercase: true)).suffix(4)) }
     throw EngineError.invalid("the reason must be one line of at most \(maximumBytes) bytes").concerning("reason")
       .because(
         code.map { "the reason contains the invisible character U+\($0): remove it" }

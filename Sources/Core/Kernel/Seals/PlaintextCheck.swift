@@ -17,7 +17,7 @@ struct PlaintextCheck: NodePart {
   /// - Returns: whether it had to undo a change.
   @discardableResult
   func repair() throws -> Bool {
-    let receipt: RestoreReceipt? = try checkedReceipt()
+    let receipt = try checkedReceipt()
     var batch = WriteBatch()
     if receipt != nil { batch.delete(StoragePaths.restoreReceipt) }
     if try composition.store.get(StoragePaths.currentEpoch) != nil,
@@ -29,7 +29,7 @@ struct PlaintextCheck: NodePart {
       if receipt == nil { log.warn("the data was restored from a snapshot that is not authenticated") }
     }
     if !batch.writes.isEmpty { _ = try barrier.commit(batch) }
-    let keys: [String] = try barrier.repairPlaintext()
+    let keys = try barrier.repairPlaintext()
     for key in keys {
       log.error("somebody without the root key has changed a stored record; that is undone", [("key", key)])
     }

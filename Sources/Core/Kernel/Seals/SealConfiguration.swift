@@ -83,7 +83,8 @@ struct StoredSealConfiguration: Sendable {
 
   init(_ stored: StoredValue) throws {
     value = try SealConfiguration(bytes: stored.bytes)
-    (bytes, index) = (stored.bytes, stored.index)
+    bytes = stored.bytes
+    index = stored.index
   }
 
   /// Starts a batch that replaces the configuration. It fails if the configuration was changed in the meantime.

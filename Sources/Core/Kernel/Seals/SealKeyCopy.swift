@@ -21,9 +21,9 @@ extension KeyVerifier {
     guard let configuration = try sealStore.configuration()?.value, configuration.keySets.isEmpty,
       configuration.seals.allSatisfy({ $0.type == "static" }), let first = configuration.seals.first
     else { return SealKeyCopy(keyID: nil, verified: nil) }
-    let record: JSONValue? = try state.barrier.get(StoragePaths.sealKeyCopy).flatMap { try? JSONParser.parse($0.bytes) }
-    let isCurrent: Bool = configuration.seals.contains { record?["key_id"] == .string($0.key.keyID) }
-    let time: Timestamp? = record?["time"]?.int64Value.map { Timestamp(nanoseconds: $0) }
+    let record = try state.barrier.get(StoragePaths.sealKeyCopy).flatMap { try? JSONParser.parse($0.bytes) }
+    let isCurrent = configuration.seals.contains { record?["key_id"] == .string($0.key.keyID) }
+    let time = record?["time"]?.int64Value.map { Timestamp(nanoseconds: $0) }
     return SealKeyCopy(keyID: first.key.keyID, verified: isCurrent ? time : nil)
   }
 
@@ -33,12 +33,12 @@ extension KeyVerifier {
     guard let keyID = try sealKeyCopy(state).keyID else {
       throw EngineError.invalid("this server does not depend on the key of a static seal")
     }
-    let wrapped: SealedKey = SealedKey(ciphertext: proof, keyID: keyID)
+    let wrapped = SealedKey(ciphertext: proof, keyID: keyID)
     guard composition.seals.automatic.contains(where: { (try? $0.seal.unwrap(wrapped)) == SealKeyCopy.challenge })
     else {
       throw EngineError.invalid("this is not the present key of the seal")
     }
-    var batch: WriteBatch = WriteBatch()
+    var batch = WriteBatch()
     let record: JSONObject = ["key_id": .string(keyID), "time": .int(composition.clock.now().nanoseconds)]
     batch.put(StoragePaths.sealKeyCopy, JSONText(record).bytes)
     _ = try state.barrier.commit(batch)

@@ -151,7 +151,8 @@ package final class SealStore: NodePart {
 
   /// The health of each seal as of its last use. Does not call the seals.
   package var health: [SealHealth] {
-    let (seals, failing) = (composition.seals, failures.withLock { $0 })
+    let seals = composition.seals
+    let failing = failures.withLock { $0 }
     if !seals.isAutomatic && seals.disabled.isEmpty { return [SealHealth(name: seals.type)] }
     return seals.automatic.map { SealHealth(name: $0.name, failingSince: failing[$0.name]) }
       + seals.disabled.map { SealHealth(name: $0.name, isDisabled: true) }

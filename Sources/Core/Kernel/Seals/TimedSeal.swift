@@ -54,7 +54,8 @@ final class TimedSeal: Seal {
     }
     guard canCall else { throw .unavailable("earlier calls of the seal have not ended yet") }
     let answer = Locked<Result<R, SealError>?>(nil)
-    let (seal, state) = (seal, state)
+    let seal = seal
+    let state = state
     let thread = BackgroundThread {
       let result: Result<R, SealError>
       do throws(SealError) { result = .success(try body(seal)) } catch { result = .failure(error) }

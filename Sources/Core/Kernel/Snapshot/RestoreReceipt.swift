@@ -24,7 +24,7 @@ struct RestoreReceipt {
 
 extension RestoreReceipt {
   init?(_ bytes: [UInt8]) {
-    let parts: [[UInt8]] = ((try? JSONParser.parse(bytes))?.arrayValue ?? []).compactMap {
+    let parts = ((try? JSONParser.parse(bytes))?.arrayValue ?? []).compactMap {
       try? Base64.decode($0.stringValue ?? "")
     }
     guard parts.count == 4 else { return nil }

@@ -27,9 +27,12 @@ struct SnapshotContents: StoreContents {
     var reader = SnapshotReader(fileBytes: source.count) { key, bytes in
       bytes <= 16 << 20 && (key == StoragePaths.sealConfiguration || key == CopyCheck.keyringKey)
     }
-    var (count, keyring, configuration) = (0, [UInt8](), [UInt8]?.none)
-    var format: Int = DataFormat.first
-    var (hasHistory, hasMark): (Bool, Bool) = (false, false)
+    var count = 0
+    var keyring = [UInt8]()
+    var configuration = [UInt8]?.none
+    var format = DataFormat.first
+    var hasHistory = false
+    var hasMark = false
     try source.read { piece in
       try reader.read(piece) { entry in
         if entry.key == StoragePaths.currentEpoch { hasHistory = true }
@@ -41,11 +44,16 @@ struct SnapshotContents: StoreContents {
       }
     }
     let parts = try reader.finish()
-    (self.source, sums, sealedSums) = (source, parts.sums, parts.sealedSums)
-    (self.format, meta) = (format, parts.metaText)
+    self.source = source
+    sums = parts.sums
+    sealedSums = parts.sealedSums
+    self.format = format
+    meta = parts.metaText
     time = parts.meta["Time"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
     mark = hasHistory && !hasMark ? DataHistory.restoreMark(index: parts.meta["Index"]?.int64Value ?? 0) : nil
-    (self.count, self.keyring, sealConfiguration) = (count, keyring, configuration)
+    self.count = count
+    self.keyring = keyring
+    sealConfiguration = configuration
   }
 
   var authenticatesPlaintext: Bool { SealedBarrier.authenticatesPlaintext(keyring: keyring) }

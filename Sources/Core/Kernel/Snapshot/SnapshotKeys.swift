@@ -18,7 +18,7 @@ package struct SnapshotKeys: Sendable {
   /// - Throws: `WrongSnapshotKey`, and `SealError` if a seal does not respond.
   func rootKey(of configuration: SealConfiguration) throws -> SecretBytes? {
     for set in configuration.keySets where shares.count >= set.shares.threshold {
-      let key: SecretBytes? = try? Shares.combine(Array(shares.prefix(set.shares.threshold)))
+      let key = try? Shares.combine(Array(shares.prefix(set.shares.threshold)))
       if let rootKey = key.flatMap({ try? set.unwrap(with: $0, seals) }) { return rootKey }
     }
     if !shares.isEmpty { throw WrongSnapshotKey(description: "these are not its unseal keys") }

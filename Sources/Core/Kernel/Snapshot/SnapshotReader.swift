@@ -141,9 +141,11 @@ struct SnapshotEntries {
     }
     while pending.count - at >= 8 {
       func length(_ start: Int) -> Int { pending[start..<(start + 4)].reduce(0) { $0 << 8 | Int($1) } }
-      let (keyBytes, valueBytes) = (length(at), length(at + 4))
+      let keyBytes = length(at)
+      let valueBytes = length(at + 4)
       guard keyBytes <= Self.maxKeyBytes, valueBytes <= Self.maxValueBytes else { throw DamagedSnapshot() }
-      let (start, end) = (at + 8 + keyBytes, at + 8 + keyBytes + valueBytes)
+      let start = at + 8 + keyBytes
+      let end = at + 8 + keyBytes + valueBytes
       guard start <= pending.count else { break }
       let name = Array(pending[(at + 8)..<start])
       guard let key = String(validating: name, as: UTF8.self) else { throw DamagedSnapshot() }

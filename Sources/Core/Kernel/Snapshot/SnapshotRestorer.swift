@@ -59,7 +59,8 @@ package struct SnapshotRestorer: NodePart {
     if try !contents.verify(rootKey: snapshotRootKey ?? rootKey) { warnUnverified() }
     // The current wrapped root keys stay, because a seal's key may have been replaced since the snapshot was taken.
     if matchesCurrentKey, let current = try sealStore.configuration()?.value {
-      (configuration.seals, configuration.keySets) = (current.seals, current.keySets)
+      configuration.seals = current.seals
+      configuration.keySets = current.keySets
       try contents.replace(sealConfiguration: configuration.bytes, rootKey: rootKey, random: composition.random)
     }
     return (contents, snapshotRootKey)

@@ -86,14 +86,16 @@ struct ClockRule: Sendable {
     let agreed = reading.peers?.isEmpty == true ? nil : counted
     if let agreed { follow(agreed, reading.uptime) } else { jump = nil }
 
-    let (trusted, now) = (trusted(at: reading.uptime), Timestamp(nanoseconds: reading.uptime.nanoseconds))
+    let trusted = trusted(at: reading.uptime)
+    let now = Timestamp(nanoseconds: reading.uptime.nanoseconds)
     let disagrees = agreed.map { Self.differ(reading.system, $0, by: Self.tolerance) } ?? false
     disagreesSince = disagrees ? disagreesSince ?? now : nil
     reference = trusted
     if reading.system < trusted - Self.tolerance {
       condition = .behind
     } else if let agreed, let since = disagreesSince, now - since >= Self.disagreementDelay {
-      (condition, reference) = (.disagrees, agreed)
+      condition = .disagrees
+      reference = agreed
     } else if reading.system > trusted + Self.tolerance {
       condition = jump != nil && !disagrees ? .jumped : .unconfirmed
     } else {
@@ -119,7 +121,10 @@ struct ClockRule: Sendable {
   mutating func adopt(_ record: TimeRecord, at uptime: TimeSpan) {
     let stored = record.time - Self.progress(uptime)
     if record.resets > resets {
-      (origin, margin, resets, jump) = (stored, .zero, record.resets, nil)
+      origin = stored
+      margin = .zero
+      resets = record.resets
+      jump = nil
     } else if record.resets == resets {
       origin = max(origin, stored)
     }

@@ -19,7 +19,8 @@ struct ClockWatch: Sendable {
 extension ClockRule {
   /// For operators. Nil if there is nothing to do or to know.
   fileprivate func finding(_ reading: Reading) -> String? {
-    let (clock, other) = (Timestamp(seconds: reading.system.seconds), Timestamp(seconds: reference.seconds))
+    let clock = Timestamp(seconds: reading.system.seconds)
+    let other = Timestamp(seconds: reference.seconds)
     switch condition {
     case .correct, .unconfirmed: return nil
     case .behind:
@@ -58,7 +59,7 @@ package final class Timekeeper: NodePart {
     self.pending = pending
     self.wrapping = wrapping
     self.gauges = gauges
-    let offset: Timestamp? = context.composition.uptime.map { context.time.calendar - $0() }
+    let offset = context.composition.uptime.map { context.time.calendar - $0() }
     storing = TurnLock(ClockWatch(offsets: offset.map { (calendar: $0, settled: $0) }))
   }
 
@@ -111,7 +112,10 @@ package final class Timekeeper: NodePart {
       var isRead = false
       if let barrier = state?.barrier ?? followers.reads?.state.barrier ?? lifecycle.standby?.barrier {
         // A node that cannot read its storage reports that elsewhere.
-        do { (stored, isRead) = (try time.follow(barrier), true) } catch {}
+        do {
+          stored = try time.follow(barrier)
+          isRead = true
+        } catch {}
       }
       guard let (rule, reading) = time.observe() else { return }
       report(rule, reading, &watch)

@@ -21,10 +21,10 @@ extension Call {
   /// request's.
   /// - Throws: unless the caller may also make this request in the token's namespace.
   package func token(inQuestion text: String) throws -> TokenEntry? {
-    let state: ActiveState = try active.state
-    guard let entry: TokenEntry = try state.tokens.lookup(text, now: now) else { return nil }
+    let state = try active.state
+    guard let entry = try state.tokens.lookup(text, now: now) else { return nil }
     if try entry.namespaceID == namespace.id { return entry }
-    guard let home: Namespace = try state.namespaces.namespace(entry.namespaceID) else { return nil }
+    guard let home = try state.namespaces.namespace(entry.namespaceID) else { return nil }
     guard try isAllowed(in: home) else { throw Failures.denied }
     try state.namespaces.requireUnlocked(home.path)
     return state.namespaces.isAvailable(home.id) ? entry : nil
@@ -33,7 +33,7 @@ extension Call {
   /// The stored tokens of all namespaces, for the root's audit log, which names them all.
   package func forEachAuditedToken(_ body: (TokenEntry, NamespacePath) throws -> Void) throws {
     guard try namespace.id.isRoot else { throw Failures.denied }
-    let state: ActiveState = try active.state
+    let state = try active.state
     try state.tokens.forEachStored { entry in
       try state.namespaces.path(of: entry.namespaceID).map { try body(entry, $0) }
     }
@@ -42,11 +42,11 @@ extension Call {
   /// The failed leases of the descendants in which the caller may also make this request. The paths of their mounts are
   /// relative to the request's namespace.
   package func failedLeasesOfDescendants(_ failure: FailureState) throws -> [FailedLease] {
-    let state: ActiveState = try active.state
+    let state = try active.state
     var found: [FailedLease] = []
     for id in try state.leases.namespaces(with: failure) {
-      guard let below: NamespacePath = try state.namespaces.path(of: id)?.relative(to: namespace.path), !below.isRoot,
-        let descendant: Namespace = try state.namespaces.namespace(id), try isAllowed(in: descendant)
+      guard let below = try state.namespaces.path(of: id)?.relative(to: namespace.path), !below.isRoot,
+        let descendant = try state.namespaces.namespace(id), try isAllowed(in: descendant)
       else { continue }
       for var lease in try NamespaceLeases(state.leases, in: id).failed(failure) {
         lease.mountPath = below.description + lease.mountPath

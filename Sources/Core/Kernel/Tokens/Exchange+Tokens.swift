@@ -7,14 +7,14 @@ extension Exchange {
   /// The namespace of the token or lease that the request is about; nil if there is none. The request then stays where
   /// it is, and its handler does not find the object.
   func namespaceOfObject() throws -> Namespace? {
-    guard let traits: RouteTraits = route?.traits, operation != .help,
+    guard let traits = route?.traits, operation != .help,
       traits.contains(.followsCaller) || traits.contains(.followsToken) || traits.contains(.followsLease)
     else { return nil }
     let id: NamespaceID?
     if traits.contains(.followsLease) {
       id = (captures["url_lease_id"] ?? earlyField("lease_id")).map { NamespaceID(suffixOf: $0) }
     } else {
-      let named: String? = traits.contains(.followsToken) ? earlyField("token") : nil
+      let named = traits.contains(.followsToken) ? earlyField("token") : nil
       // A dry run has the token, but not its text.
       id = try (named == nil ? token?.namespaceID : nil) ?? state.wrapping.namespaceID(ofToken: named ?? request.token)
     }
@@ -24,8 +24,8 @@ extension Exchange {
 
   /// Nil for an empty field, and for a body that a later stage refuses.
   private func earlyField(_ name: String) -> String? {
-    guard !exceedsStrangersBudget, let raw: JSONValue = (try? readFields())?[name],
-      let text: String = try? Coercion.string(raw), !text.isEmpty
+    guard !exceedsStrangersBudget, let raw = (try? readFields())?[name],
+      let text = try? Coercion.string(raw), !text.isEmpty
     else { return nil }
     return text
   }
@@ -42,7 +42,7 @@ extension Namespace {
   var wrappingPlace: Wrapping.Place {
     get throws(EngineError) {
       if id.isRoot { return .root }
-      guard let mount: Mount = mounts.mount(.secret, "cubbyhole/") else { throw NamespaceTree.notFound }
+      guard let mount = mounts.mount(.secret, "cubbyhole/") else { throw NamespaceTree.notFound }
       return Wrapping.Place(namespaceID: id, cubbyholeMounts: [id.storagePrefix + mount.entry.storagePrefix])
     }
   }

@@ -48,9 +48,10 @@ extension LeaseStore {
   }
 
   func failedNames(_ state: FailureState, in namespace: NamespaceID, limit: Int = .max) throws -> [String] {
-    var (names, last): ([String], String?) = ([], nil)
+    var names: [String] = []
+    var last: String? = nil
     while names.count < limit {
-      let page: [String] = try store.list(state.folder(in: namespace), after: last, limit: limit - names.count)
+      let page = try store.list(state.folder(in: namespace), after: last, limit: limit - names.count)
       if page.isEmpty { break }
       names += page.filter { !$0.hasSuffix("/") }
       last = page.last

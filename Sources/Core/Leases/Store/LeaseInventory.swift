@@ -11,13 +11,13 @@ extension NamespaceLeases {
   package func listAll(_ call: Call, viewer: NamespaceID, filter: (any NameFilter)?, personName: (TokenEntry) -> String)
     throws -> Reply
   {
-    let page: KeyPage = try KeyPage(
+    let page = try KeyPage(
       call, below: LeasePaths.leases(in: namespace), in: view, filters: filter.map { [$0] } ?? [])
     return try page.reply { id in
-      guard let lease: Lease = try leases.read(id)?.lease else { return nil }
-      let holder: TokenEntry? = try leases.tokens.entry(ownerID: lease.owner)
-      let isVisible: Bool = viewer.isRoot || holder?.namespaceID == viewer || holder?.namespaceID == namespace
-      var details: JSONObject = Self.details(lease, holder: isVisible ? holder : nil, now: call.now)
+      guard let lease = try leases.read(id)?.lease else { return nil }
+      let holder = try leases.tokens.entry(ownerID: lease.owner)
+      let isVisible = viewer.isRoot || holder?.namespaceID == viewer || holder?.namespaceID == namespace
+      var details = Self.details(lease, holder: isVisible ? holder : nil, now: call.now)
       details["person"] = .string(isVisible ? holder.map(personName) ?? "" : "")
       // Only for operators: the error can describe the other system.
       details["error"] = .string(lease.revocation?.failure ?? "")
@@ -28,10 +28,10 @@ extension NamespaceLeases {
   /// A batch token has none: its leases belong to its parent.
   package func list(_ call: Call, heldBy token: TokenEntry) throws -> Reply {
     guard token.type == .service else { return .none }
-    let folder: String = LeasePaths.owner(try leases.tokens.ownerID(accessor: token.accessor))
+    let folder = LeasePaths.owner(try leases.tokens.ownerID(accessor: token.accessor))
     return try KeyPage(call, below: folder, in: view).reply { name in
-      guard contains(name), let id: StoredValue = try leases.store.get(folder + name),
-        let lease: Lease = try leases.read(String(decoding: id.bytes, as: UTF8.self))?.lease
+      guard contains(name), let id = try leases.store.get(folder + name),
+        let lease = try leases.read(String(decoding: id.bytes, as: UTF8.self))?.lease
       else { return nil }
       return (lease.id, Self.details(lease, holder: token, now: call.now))
     }
@@ -40,7 +40,7 @@ extension NamespaceLeases {
   private var view: StorageView { StorageView(leases.store, prefix: "") }
 
   private static func details(_ lease: Lease, holder: TokenEntry?, now: Timestamp) -> JSONObject {
-    let state: String = FailureState(lease)?.rawValue ?? (lease.isAlive(now) ? "active" : "revoking")
+    let state = FailureState(lease)?.rawValue ?? (lease.isAlive(now) ? "active" : "revoking")
     return [
       "issue_time": .string(lease.issued.rfc3339), "expire_time": .string(lease.expires.rfc3339),
       "renewable": .bool(lease.renewable), "state": .string(state),

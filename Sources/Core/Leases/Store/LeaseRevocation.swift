@@ -90,7 +90,7 @@ extension LeaseStore {
     if folder.isEmpty { throw EngineError.invalid("prefix must be specified") }
     try NamespaceTokens(tokens, in: namespace).revokePrefix(folder)
     let id = String(folder.dropLast())
-    let isOwn: Bool = NamespaceID(suffixOf: id) == namespace
+    let isOwn = NamespaceID(suffixOf: id) == namespace
     if isOwn, TokenStore.isTokenLease(id) { try revokeToken(id, now: now) }
     return try markRevoked(below: folder, and: isOwn && read(id) != nil ? [id] : [], in: namespace, now: now)
   }
@@ -98,7 +98,7 @@ extension LeaseStore {
   private func markRevoked(
     below folder: String, and others: [String], in namespace: NamespaceID, now: Timestamp
   ) throws -> [String] {
-    var ids: [String] = others
+    var ids = others
     try eachLease(below: folder, in: namespace) { ids.append($0) }
     var from = 0
     while from < ids.count {

@@ -124,7 +124,7 @@ package final class LeaseStore: Sendable {
     let owner = try token.flatMap { try tokens.owner(of: $0) }
     var folder = path[...]
     while folder.last == "/" { folder.removeLast() }
-    let name: String = dependencies.random.base62(24) + namespace.suffix
+    let name = dependencies.random.base62(24) + namespace.suffix
     var lease = Lease(
       id: folder + "/" + name, mountAccessor: mountAccessor, kind: request.kind,
       data: request.internalData, issued: now, expires: now + effective.ttl, ttl: effective.ttl, maxTTL: request.maxTTL,
@@ -173,7 +173,7 @@ package final class LeaseStore: Sendable {
 
   /// The root, and the namespaces after which subfolders are named.
   func namespaces(below folder: String) throws -> [NamespaceID] {
-    let names: [String] = try store.list(folder, after: nil, limit: .max)
+    let names = try store.list(folder, after: nil, limit: .max)
     return [.root] + names.compactMap { $0.hasSuffix("/") ? NamespaceID(String($0.dropLast())) : nil }
   }
 

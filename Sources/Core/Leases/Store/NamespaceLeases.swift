@@ -22,9 +22,9 @@ package struct NamespaceLeases: Sendable {
 
   /// The names directly below a path in the tree of leases and tokens, sorted. Folders end in "/".
   package func names(below path: String) throws -> [String] {
-    let folder: String = LeaseStore.folder(path)
-    let ofEngines: [String] = try leases.store.list(LeasePaths.leases(in: namespace) + folder, after: nil, limit: .max)
-    let ofTokens: [String] = try NamespaceTokens(leases.tokens, in: namespace).leaseNames(below: folder)
+    let folder = LeaseStore.folder(path)
+    let ofEngines = try leases.store.list(LeasePaths.leases(in: namespace) + folder, after: nil, limit: .max)
+    let ofTokens = try NamespaceTokens(leases.tokens, in: namespace).leaseNames(below: folder)
     return StringSet(ofEngines).union(ofTokens).sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
   }
 
@@ -45,7 +45,7 @@ package struct NamespaceLeases: Sendable {
 
   /// Whether the lease exists, and ends with this token.
   package func isOwned(_ id: String, by token: TokenEntry) throws -> Bool {
-    guard contains(id), let lease: Lease = try leases.read(id)?.lease else { return false }
+    guard contains(id), let lease = try leases.read(id)?.lease else { return false }
     return try token.type == .service && lease.owner == leases.tokens.ownerID(accessor: token.accessor)
   }
 

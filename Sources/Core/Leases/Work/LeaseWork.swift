@@ -115,8 +115,10 @@ struct LeaseWork: Sendable {
   mutating func retry(_ id: String, _ now: Timestamp) { scheduleCheck(id, at: now + Self.retryAfter) }
 
   mutating func timeHasChanged() {
-    (loadNotBefore, orphanedNotBefore) = (Self.immediately, Self.immediately)
-    (irrevocableNotBefore, countNotBefore) = (Self.immediately, Self.immediately)
+    loadNotBefore = Self.immediately
+    orphanedNotBefore = Self.immediately
+    irrevocableNotBefore = Self.immediately
+    countNotBefore = Self.immediately
     wakeUps &+= 1
   }
 

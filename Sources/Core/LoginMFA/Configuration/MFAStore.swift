@@ -26,12 +26,12 @@ package final class MFAStore: Sendable {
     var loaded = Table()
     for name in try store.list(Self.methodFolder, after: nil, limit: .max) {
       guard let stored = try store.get(Self.methodFolder + name) else { continue }
-      let method: MFAMethod = try MFAMethod(encoded: stored.bytes)
+      let method = try MFAMethod(encoded: stored.bytes)
       loaded.methods[method.id] = method
     }
     for name in try store.list(Self.enforcementFolder, after: nil, limit: .max) {
       guard let stored = try store.get(Self.enforcementFolder + name) else { continue }
-      let enforcement: LoginEnforcement = try LoginEnforcement(encoded: stored.bytes)
+      let enforcement = try LoginEnforcement(encoded: stored.bytes)
       loaded.enforcements[enforcement.name] = enforcement
     }
     table.withLock { $0 = loaded }

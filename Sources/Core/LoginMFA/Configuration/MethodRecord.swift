@@ -45,7 +45,7 @@ extension MFAMethod.Kind {
   /// same settings. Only the username format is kept.
   package func settings(in call: Call, replacing existing: MFAMethod.Settings?) throws -> MFAMethod.Settings {
     func service<Service: ServiceSettings>() throws -> Service {
-      var service: Service = Service()
+      var service = Service()
       service.usernameFormat = (existing?.record as? Service)?.usernameFormat ?? ""
       try service.update(from: call)
       return service

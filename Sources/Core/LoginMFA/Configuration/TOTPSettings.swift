@@ -22,7 +22,7 @@ package struct TOTPSettings: Record, Equatable {
   }
 
   package static let schema: RecordSchema<TOTPSettings> = RecordSchema("an MFA method", durations: .seconds) { totp in
-    let longest: Int64 = OneTimePasswordParameters.maximumPeriodSeconds
+    let longest = OneTimePasswordParameters.maximumPeriodSeconds
     totp.field(\.issuer, "issuer", "Authenticator apps show it next to the code.").required("issuer must be set")
       .checked("issuer can have at most 256 bytes") { $0.utf8.count <= 256 }
     totp.field(\.period, "period", "How long a code is valid.")

@@ -72,7 +72,8 @@ package struct GuessLimit: Sendable {
   /// those in a pause last.
   private mutating func removeOldest(except key: GuessKey) {
     let order = guesses.filter { $0.key != key }.sorted {
-      let (a, b) = ($0.value, $1.value)
+      let a = $0.value
+      let b = $1.value
       if (a.pausedUntil == nil) != (b.pausedUntil == nil) { return a.pausedUntil == nil }
       return a.last < b.last
     }

@@ -41,7 +41,7 @@ extension SystemEngine {
   private static let noGrant: EngineError = .invalid("nothing was revoked: this namespace has no such temporary access")
 
   private static func listGrants(_ call: Call) throws -> Reply {
-    let grants: JSONObject = JSONObject(try call.accessGrants().map { ($0.token.approvalID, $0.description) }).sorted
+    let grants = JSONObject(try call.accessGrants().map { ($0.token.approvalID, $0.description) }).sorted
     return .keys(grants.names, info: grants)
   }
 
@@ -55,9 +55,9 @@ extension SystemEngine {
 
   /// The leases of a namespace lack the tokens of people from above.
   static func revokeAccess(below prefix: String, _ call: Call) throws {
-    let folder: String = prefix.trimming("/").lowercased() + "/"
+    let folder = prefix.trimming("/").lowercased() + "/"
     guard folder.hasPrefix("sys/") else { return }
-    let grants: [AccessGrant] = try call.accessGrants().filter { ($0.path + "/").hasPrefix(folder) }
+    let grants = try call.accessGrants().filter { ($0.path + "/").hasPrefix(folder) }
     if grants.isEmpty, folder.hasPrefix("sys/access/"), folder.split(separator: "/").count < 5,
       try call.leases.names(below: folder).isEmpty
     {
@@ -75,7 +75,7 @@ extension SystemEngine {
   }
 
   private static func writeRole(_ call: Call) throws -> Reply {
-    let written: AccessRole = try role(call).change { role, isNew in
+    let written = try role(call).change { role, isNew in
       try role.update(from: call, isNew: isNew)
       return role
     }
@@ -88,7 +88,7 @@ extension SystemEngine {
   }
 
   private static func requestableRoles(_ call: Call) throws -> Reply {
-    let roles: JSONObject = try ApprovalDesk(call).accessRoles()
+    let roles = try ApprovalDesk(call).accessRoles()
     return .keys(roles.names, info: roles)
   }
 

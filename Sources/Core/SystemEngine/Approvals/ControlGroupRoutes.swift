@@ -40,7 +40,7 @@ extension SystemEngine {
   ]
 
   private static func inbox(_ call: Call) throws -> Reply {
-    let requests: JSONObject = try ApprovalDesk(call).inbox()
+    let requests = try ApprovalDesk(call).inbox()
     return .keys(requests.names, info: requests)
   }
 

@@ -35,22 +35,22 @@ extension SystemEngine {
   ]
 
   private static func findEntries(_ call: Call) throws -> Reply {
-    let query: AuditQuery = try auditQuery(call)
-    let limit: Int = min(Int(clamping: try call[Fields.limit] ?? 50), 500)
+    let query = try auditQuery(call)
+    let limit = min(Int(clamping: try call[Fields.limit] ?? 50), 500)
     guard limit > 0 else { throw EngineError.invalid("limit must be positive") }
-    let devices: [SearchableDevice] = try call.active.state.audit.all.compactMap(SearchableDevice.init)
-    let settings: NodeSettings = try call.session.node.settings
+    let devices = try call.active.state.audit.all.compactMap(SearchableDevice.init)
+    let settings = try call.session.node.settings
     var data: JSONObject = [
       "node": .string(settings.raftNodeID.isEmpty ? settings.hostname : settings.raftNodeID),
       "devices": .strings(devices.map(\.path)), "entries": [], "next": "",
     ]
-    guard let device: SearchableDevice = try chosen(among: devices, call) else { return .data(data) }
+    guard let device = try chosen(among: devices, call) else { return .data(data) }
     do {
-      var log: ReversedLog = try ReversedLog(device.file)
-      if let cursor: String = try call[Fields.after], !cursor.isEmpty, !log.resume(at: cursor) {
+      var log = try ReversedLog(device.file)
+      if let cursor = try call[Fields.after], !cursor.isEmpty, !log.resume(at: cursor) {
         throw EngineError.invalid("the log has been rotated, or another node is active: start the search again")
       }
-      let found: RecentEntries = try RecentEntries(
+      let found = try RecentEntries(
         query, in: &log, limit: limit, deadline: Deadline(after: .seconds(1)))
       data["entries"] = .array(found.summaries.map { .object($0) })
       data["since"] = found.since.map { .string($0.rfc3339) } ?? .null
@@ -65,19 +65,19 @@ extension SystemEngine {
   }
 
   private static func chosen(among devices: [SearchableDevice], _ call: Call) throws -> SearchableDevice? {
-    guard let name: String = try call[Fields.device], !name.isEmpty else {
+    guard let name = try call[Fields.device], !name.isEmpty else {
       return devices.first { !$0.isFiltered } ?? devices.first
     }
-    guard let device: SearchableDevice = devices.first(where: { $0.path == MountPath.normalized(name) }) else {
+    guard let device = devices.first(where: { $0.path == MountPath.normalized(name) }) else {
       throw EngineError.invalid("no audit device of this name writes JSON to a regular file")
     }
     return device
   }
 
   private static func auditQuery(_ call: Call) throws -> AuditQuery {
-    let paths: [String] = try call[Fields.paths] ?? []
-    let except: [String] = try call[Fields.except] ?? []
-    var query: AuditQuery = AuditQuery(namespace: try call[Fields.namespace] ?? "")
+    let paths = try call[Fields.paths] ?? []
+    let except = try call[Fields.except] ?? []
+    var query = AuditQuery(namespace: try call[Fields.namespace] ?? "")
     query.words = (try call[Fields.search] ?? "").lowercased().split(separator: " ").map { String($0) }
     guard paths.count + except.count + query.words.count <= 100 else {
       throw EngineError.invalid("at most 100 paths and words at a time")

@@ -59,7 +59,7 @@ extension SystemEngine {
       "X-Vault-Wrap-Format", "X-Vault-Wrap-TTL", "X-Vault-Policy-Override", "Authorization", "X-Vault-Token",
     ]
     // A read returns the standard headers, too, and clients write them back.
-    let additional: [String] = (try call[Fields.headers] ?? []).filter { name in !standard.contains { $0 == name } }
+    let additional = (try call[Fields.headers] ?? []).filter { name in !standard.contains { $0 == name } }
     try state.cors.change { configuration in
       configuration = [
         "enabled": true, "allowed_origins": .strings(origins), "allowed_headers": .strings(standard + additional),

@@ -119,7 +119,7 @@ extension SystemEngine {
     guard sink.listenerCount < maximumMonitors else {
       throw EngineError(status: 429, messages: ["too many clients are monitoring the log; try again later"])
     }
-    let hasExpired: @Sendable () throws -> Bool = try endOfTemporaryAccess(call)
+    let hasExpired = try endOfTemporaryAccess(call)
     return Reply(
       .stream(contentType: isJSON ? "application/json" : "text/plain; charset=utf-8") { send in
         let backlog = ConditionLocked(Backlog())
@@ -147,9 +147,9 @@ extension SystemEngine {
 
   /// Never true for other tokens, whose streams go on while the node seals.
   private static func endOfTemporaryAccess(_ call: Call) throws -> @Sendable () throws -> Bool {
-    guard let token: TokenEntry = try call.session.token, token.purpose == .access else { return { false } }
-    let tokens: NamespaceTokens = try call.tokens
-    let clock: WallClock = try call.active.state.clock
+    guard let token = try call.session.token, token.purpose == .access else { return { false } }
+    let tokens = try call.tokens
+    let clock = try call.active.state.clock
     return { try tokens.revalidated(token, now: clock.now()) == nil }
   }
 

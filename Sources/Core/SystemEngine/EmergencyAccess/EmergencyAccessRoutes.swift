@@ -41,7 +41,7 @@ extension SystemEngine {
 
   private static func create(_ call: Call) throws -> Reply {
     let (session, state) = try call.active
-    let namespace: Namespace = try call.namespace
+    let namespace = try call.namespace
     let name = call.capture("name")
     guard isValid(name) else {
       throw EngineError.invalid("the name must have 1 to 64 letters, digits, dots, dashes and underscores")

@@ -43,8 +43,8 @@ extension SystemEngine {
     if token.numberOfUses != 0 { throw EngineError.denied("tokens with a limited number of uses cannot subscribe") }
     let paths = try call[Fields.path] ?? []
     let filter = try call[Fields.filter] ?? ""
-    let namespace: Namespace = try call.namespace
-    let descendants: [String] = try call[Fields.namespaces] ?? []
+    let namespace = try call.namespace
+    let descendants = try call[Fields.namespaces] ?? []
     let selection: EventSelection
     do throws(EventSelection.Invalid) {
       selection = try EventSelection(
@@ -52,8 +52,8 @@ extension SystemEngine {
         descendants: descendants)
     } catch { throw EngineError.invalid(error.reason) }
     let end = try call[Fields.timeout].flatMap { $0 > .zero ? call.now + $0 : nil }
-    let path: String = call.mountPoint + call.path
-    guard let interval: TimeSpan = try call[Fields.watch] else {
+    let path = call.mountPoint + call.path
+    guard let interval = try call[Fields.watch] else {
       return Reply(
         .messages(try EventStream(selection, path: path, in: namespace, until: end, token: token, state: state)))
     }

@@ -34,16 +34,17 @@ extension SystemEngine {
       throw EngineError.invalid("ttl must be from 1s to 365 days").concerning("ttl")
     }
     try requireWarning(acceptance.id, call)
-    let token: TokenEntry? = try call.session.token
-    let person: String = try call.namespace.identity.personName(of: token?.entityID ?? "")
+    let token = try call.session.token
+    let person = try call.namespace.identity.personName(of: token?.entityID ?? "")
     acceptance.person = person.isEmpty ? token?.displayName ?? "" : person
-    (acceptance.time, acceptance.until) = (call.now, call.now + ttl)
+    acceptance.time = call.now
+    acceptance.until = call.now + ttl
     try call.active.state.acceptedWarnings.change { warnings, _ in try warnings.add(acceptance) }
     return .data(acceptance.json.objectValue ?? [:])
   }
 
   private static func reopen(_ call: Call) throws -> Reply {
-    let id: String = try call.required(Fields.id)
+    let id = try call.required(Fields.id)
     try call.active.state.acceptedWarnings.change { warnings, _ in try warnings.remove(id) }
     return .none
   }

@@ -25,14 +25,14 @@ extension SystemEngine {
   ]
 
   static func diagnostics(_ call: Call) throws -> any Diagnostics {
-    guard let diagnostics: any Diagnostics = try call.session.node.composition.diagnostics else {
+    guard let diagnostics = try call.session.node.composition.diagnostics else {
       throw EngineError.unsupportedPath
     }
     return diagnostics
   }
 
   static func doctor(_ call: Call, isQuick: Bool) throws -> JSONObject {
-    let session: Session = try call.session
+    let session = try call.session
     guard session.token?.numberOfUses == 0 else {
       throw EngineError.invalid("the checks would use up a token with a limited number of uses")
     }
@@ -44,8 +44,8 @@ extension SystemEngine {
   }
 
   private static func workloads(_ call: Call) throws -> Reply {
-    let session: Session = try call.session
-    guard let path: String = try call[Fields.path], !path.isEmpty,
+    let session = try call.session
+    guard let path = try call[Fields.path], !path.isEmpty,
       !path.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false).contains(where: \.isEmpty)
     else { throw EngineError.invalid("path must name one secret") }
     guard try session.wouldAllow(.read, path: path) else { throw EngineError.denied }
@@ -53,14 +53,14 @@ extension SystemEngine {
     guard PathRights(.read, path: path, in: session).hasRoute else {
       throw EngineError.invalid("path must be an API path, such as secret/data/NAME")
     }
-    let paths: [String] = spellings(of: path, in: try call.namespace)
+    let paths = spellings(of: path, in: try call.namespace)
     return .data(try diagnostics(call).kubernetesWorkloads(using: paths) { try session.denies(.read, $0) })
   }
 
   /// Agents add `data/` unless the name begins like an API path, which is then that of another secret.
   private static func spellings(of path: String, in namespace: Namespace) -> [String] {
     guard let (mount, rest) = namespace.mounts.resolve(path), mount.isVersionedKV,
-      let name: String = rest.after(prefix: "data/").map({ String($0) }),
+      let name = rest.after(prefix: "data/").map({ String($0) }),
       !["data/", "metadata/", "subkeys/"].contains(where: { (name + "/").hasPrefix($0) })
     else { return [path] }
     return [path, mount.entry.requestPath + name]

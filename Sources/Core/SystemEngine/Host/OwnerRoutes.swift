@@ -50,8 +50,9 @@ extension SystemEngine {
   }
 
   private static func claim(_ call: Call) throws -> JSONObject {
-    let (session, namespace): (Session, Namespace) = try (call.session, call.namespace)
-    let asked: String = try call.required(Fields.path)
+    let session = try call.session
+    let namespace = try call.namespace
+    let asked = try call.required(Fields.path)
     // A new group has no path yet at which the caller could have rights.
     let ways: [String] = [asked] + (asked.hasPrefix("identity/group/name/") ? ["identity/group"] : [])
     guard
@@ -60,12 +61,12 @@ extension SystemEngine {
       })
     else { return ["owner": .null] }
     // Files know groups by their names.
-    let group: Group? = asked.after(prefix: "identity/group/id/").flatMap { namespace.identity.group(id: String($0)) }
-    let path: String = group.map { "identity/group/name/" + $0.name } ?? asked
-    let claims: [JSONObject] = try namespace.lineage.flatMap { home in
+    let group = asked.after(prefix: "identity/group/id/").flatMap { namespace.identity.group(id: String($0)) }
+    let path = group.map { "identity/group/name/" + $0.name } ?? asked
+    let claims = try namespace.lineage.flatMap { home in
       try home.configurationOwners.names().compactMap { name in
-        let way: String = namespace.path.relative(to: home.path)?.description ?? ""
-        var claim: JSONObject? = try home.configurationOwners[name].get()?.claim(to: way + path)
+        let way = namespace.path.relative(to: home.path)?.description ?? ""
+        var claim = try home.configurationOwners[name].get()?.claim(to: way + path)
         claim?["owner"] = .string(name)
         return claim
       }

@@ -28,13 +28,13 @@ extension SystemEngine {
   ]
 
   private static func problems(_ call: Call) throws -> Reply {
-    let node: Node = try call.session.node
+    let node = try call.session.node
     node.reviewProblems()
     node.examineCluster()
-    let all: [ServerProblem] = node.problemList.problems()
-    let sorted: [ServerProblem] =
+    let all = node.problemList.problems()
+    let sorted =
       all.filter { $0.kind.severity == .failure } + all.filter { $0.kind.severity != .failure }
-    let accepted: AcceptedWarnings = try call.active.state.acceptedWarnings.get() ?? AcceptedWarnings()
+    let accepted = try call.active.state.acceptedWarnings.get() ?? AcceptedWarnings()
     let problems: [JSONValue] = sorted.map { problem in
       let fields: [(name: String, value: String)] =
         problem.descriptionWithoutCause(node: node.problemList.name(of: problem)) + [("cause", problem.cause)]
@@ -60,8 +60,8 @@ extension SystemEngine {
     guard let interval = try call[Fields.interval], (.seconds(1) ... .hours(24)).contains(interval) else {
       throw EngineError.invalid("interval must be from 1s to 24h")
     }
-    let error: String = String(decoding: (try call[Fields.error] ?? "").utf8.prefix(1000), as: UTF8.self)
-    let watchers: ConfigurationWatchers = try call.active.state.watchers
+    let error = String(decoding: (try call[Fields.error] ?? "").utf8.prefix(1000), as: UTF8.self)
+    let watchers = try call.active.state.watchers
     try watchers.report(call.capture("name"), interval: interval, error: error, now: call.now)
     return .data(["revision": .string(watchers.revision)])
   }

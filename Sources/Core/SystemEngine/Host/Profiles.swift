@@ -141,7 +141,7 @@ extension SystemEngine {
         let currentThread = Int(coffer_thread_id())
         let threads = { ThreadStatus.all.filter { $0.id != currentThread } }
         var profile = ThreadProfile(threads())
-        let end: Deadline = Deadline(after: .seconds(Int64(seconds)))
+        let end = Deadline(after: .seconds(Int64(seconds)))
         while !end.hasPassed {
           WallClock.sleep(interval)
           profile.sample(threads())

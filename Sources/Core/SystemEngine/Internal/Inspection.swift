@@ -16,8 +16,8 @@ extension SystemEngine {
   ]
 
   private static func router(_ call: Call) throws -> Reply {
-    let session: Session = try call.active.session
-    let namespace: Namespace = try call.namespace
+    let session = try call.active.session
+    let namespace = try call.namespace
     guard session.node.settings.introspectionEndpoint else { throw EngineError.invalid("introspection is not enabled") }
     let tag = call.capture("tag")
     let key: (MountEntry) -> String

@@ -24,18 +24,18 @@ extension SystemEngine {
   private static let searchTime = TimeSpan.seconds(2)
 
   private static func searchNames(_ call: Call) throws -> Reply {
-    let reader: SecretFolderReader = try SecretFolderReader(for: call)
-    guard let words: SearchWords = SearchWords(try call[Fields.query] ?? "") else {
+    let reader = try SecretFolderReader(for: call)
+    guard let words = SearchWords(try call[Fields.query] ?? "") else {
       throw EngineError.invalid("missing query")
     }
     let limit = min(Int(clamping: try call[Fields.limit] ?? 100), maximumResults)
     guard limit > 0 else { throw EngineError.invalid("limit must be positive") }
-    let start: String = try SecretFolder.normalized(try call[Fields.path] ?? "")
-    let includesFields: Bool = try call[Fields.fields] ?? false
+    let start = try SecretFolder.normalized(try call[Fields.path] ?? "")
+    let includesFields = try call[Fields.fields] ?? false
 
-    var search: NameSearch = NameSearch(
+    var search = NameSearch(
       words: words, limit: limit, includesFields: includesFields, reader: reader, deadline: Deadline(after: searchTime))
-    let isComplete: Bool = try search.run(from: reader.folders(at: start))
+    let isComplete = try search.run(from: reader.folders(at: start))
     var data: JSONObject = ["keys": .strings(search.results), "complete": .bool(isComplete)]
     if includesFields { data["fields"] = .object(JSONObject(search.fields)) }
     return .data(data)
@@ -58,7 +58,7 @@ private struct SearchWords {
   /// find everything below the folder.
   /// - Parameter parent: in lower case.
   func match(_ name: String, below parent: String) -> Bool {
-    let name: String = name.lowercased()
+    let name = name.lowercased()
     let path: String = parent + name
     return words.allSatisfy { path.contains($0) }
       && words.contains { (String(decoding: parent.utf8.suffix($0.utf8.count - 1), as: UTF8.self) + name).contains($0) }
@@ -90,18 +90,18 @@ private struct NameSearch {
   }
 
   private mutating func searchPaths(from start: [SecretFolder]) throws -> Bool {
-    var folders: [SecretFolder] = start
-    var next: Int = 0
+    var folders = start
+    var next = 0
     while next < folders.count {
-      let folder: SecretFolder = folders[next]
+      let folder = folders[next]
       next += 1
-      let parent: String = folder.path.lowercased()
-      var after: String = ""
+      let parent = folder.path.lowercased()
+      var after = ""
       while true {
         if deadline.hasPassed { return false }
-        let names: [String] = try reader.names(in: folder, after: after)
+        let names = try reader.names(in: folder, after: after)
         for name in names {
-          let isResult: Bool = words.match(name, below: parent)
+          let isResult = words.match(name, below: parent)
           if isResult {
             guard results.count < limit else { return false }
             results.append(folder.path + name)
@@ -112,7 +112,7 @@ private struct NameSearch {
             readable.append((folder, name, isResult))
           }
         }
-        guard names.count == SecretFolderReader.pageSize, let last: String = names.last else { break }
+        guard names.count == SecretFolderReader.pageSize, let last = names.last else { break }
         after = last
       }
     }
@@ -122,9 +122,9 @@ private struct NameSearch {
   private mutating func searchFields() throws -> Bool {
     for (folder, name, isResult) in readable.prefix(Self.maximumReads) {
       if deadline.hasPassed { return false }
-      let path: String = folder.path + name
-      let parent: String = path.lowercased() + " "
-      let found: [String] = try reader.fieldNames(of: name, in: folder).filter {
+      let path = folder.path + name
+      let parent = path.lowercased() + " "
+      let found = try reader.fieldNames(of: name, in: folder).filter {
         $0.utf8.count <= Self.maximumFieldBytes && words.match($0, below: parent)
       }
       if found.isEmpty { continue }

@@ -17,8 +17,8 @@ extension SystemEngine {
   ]
 
   private static func specification(_ call: Call) throws -> Reply {
-    let session: Session = try call.session
-    let namespace: Namespace = try call.namespace
+    let session = try call.session
+    let namespace = try call.namespace
     let token = try call.session.token
     let usesParameters = try call[Fields.generic] ?? false
     var document = OpenAPIDocument(version: session.node.settings.version)

@@ -22,14 +22,14 @@ struct SecretFolder {
 
   /// `complete`, or `partial` if a scan can leave out denied folders. Nil if the policies allow no scan.
   func scanExtent(_ acl: CompiledACL) -> JSONValue? {
-    let path: String = apiPath("metadata/")
+    let path = apiPath("metadata/")
     guard acl.decide(.scan, path: path, parameters: [:], wrapTTL: nil).isAllowed else { return nil }
     return acl.closesFolders(below: path) ? "partial" : "complete"
   }
 
   /// The engine drops empty segments, so the policies must not see them either.
   static func normalized(_ path: String) throws(EngineError) -> String {
-    let segments: [String] = path.utf8.split(separator: UInt8(ascii: "/")).map { String(Substring($0)) }
+    let segments = path.utf8.split(separator: UInt8(ascii: "/")).map { String(Substring($0)) }
     if segments.contains(where: { $0 == "." || $0 == ".." }) { throw .invalid("path cannot contain . or ..") }
     return segments.map { $0 + "/" }.joined()
   }
@@ -54,8 +54,8 @@ struct SecretFolderReader {
   private let access: CompiledACL?
 
   init(for call: Call) throws {
-    let state: ActiveState = try call.active.state
-    guard let token: TokenEntry = try call.session.token else { throw EngineError.denied }
+    let state = try call.active.state
+    guard let token = try call.session.token else { throw EngineError.denied }
     self.call = call
     namespace = try call.namespace
     access = token.isRoot ? nil : try state.acl(for: token, in: call.namespace)
@@ -64,7 +64,7 @@ struct SecretFolderReader {
   /// The folder at a normalized path, or the top folders of the mounts below it.
   func folders(at path: String) -> [SecretFolder] {
     namespace.mounts.all(.secret).compactMap { mount -> SecretFolder? in
-      guard let top: SecretFolder = SecretFolder(topOf: mount) else { return nil }
+      guard let top = SecretFolder(topOf: mount) else { return nil }
       if path.isEmpty || top.path.hasPrefix(path) { return top }
       return path.after(prefix: top.path).map { top.folder(String($0)) }
     }
@@ -73,13 +73,13 @@ struct SecretFolderReader {
   /// One page of names. A caller who may scan the folder, but not list it, gets the keys of its subfolders, too.
   /// Without either right, the names are those in the caller's own rules.
   func names(in folder: SecretFolder, after: String) throws -> [String] {
-    let path: String = folder.apiPath("metadata/")
-    guard let operation: Operation = allows(.list, path) ? .list : allows(.scan, path) ? .scan : nil else {
+    let path = folder.apiPath("metadata/")
+    guard let operation = [Operation.list, .scan].first(where: { allows($0, path) }) else {
       return after.isEmpty ? access?.namedSubfolders(of: path) ?? [] : []
     }
     let page: JSONObject = ["after": .string(after), "limit": .int(Int64(Self.pageSize))]
-    let filter: (any NameFilter)? = try call.origin.nameFilter(operation, path)
-    let list: JSONObject? = try namespace.ask(operation, path, page, filter: filter, for: call)
+    let filter = try call.origin.nameFilter(operation, path)
+    let list = try namespace.ask(operation, path, page, filter: filter, for: call)
     return list?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
   }
 
@@ -88,12 +88,12 @@ struct SecretFolderReader {
   /// The names of the top-level fields of the current version.
   func fieldNames(of name: String, in folder: SecretFolder) throws -> [String] {
     guard mayRead(name, in: folder) else { return [] }
-    let answer: JSONObject? = try namespace.ask(.read, folder.apiPath("subkeys/") + name, ["depth": 1], for: call)
+    let answer = try namespace.ask(.read, folder.apiPath("subkeys/") + name, ["depth": 1], for: call)
     return (folder.isVersioned ? answer?["subkeys"]?.objectValue : answer)?.members.map(\.name) ?? []
   }
 
   func metadata(of name: String, in folder: SecretFolder) throws -> JSONObject? {
-    let path: String = folder.apiPath("metadata/") + name
+    let path = folder.apiPath("metadata/") + name
     return folder.isVersioned && allows(.read, path) ? try namespace.ask(.read, path, for: call) : nil
   }
 

@@ -10,7 +10,7 @@ private enum Fields {
   static let names: Field<[String]> = Field(
     "names", kind: .strings, help: "The names of at most 1000 secrets in the folder."
   ) { (raw) throws(FieldMismatch) in
-    guard let items: [JSONValue] = raw.arrayValue else { return try Coercion.strings(raw, splitting: false) }
+    guard let items = raw.arrayValue else { return try Coercion.strings(raw, splitting: false) }
     return try items.map { (item) throws(FieldMismatch) in try Coercion.string(item) }
   }
 }
@@ -25,10 +25,10 @@ extension SystemEngine {
   ]
 
   private static func summarizeSecrets(_ call: Call) throws -> Reply {
-    let reader: SecretFolderReader = try SecretFolderReader(for: call)
-    let path: String = try SecretFolder.normalized(try call[Fields.path] ?? "")
+    let reader = try SecretFolderReader(for: call)
+    let path = try SecretFolder.normalized(try call[Fields.path] ?? "")
     guard !path.isEmpty else { throw EngineError.invalid("missing path") }
-    let names: [String] = try call[Fields.names] ?? []
+    let names = try call[Fields.names] ?? []
     guard names.count <= SecretFolderReader.pageSize else {
       throw EngineError.invalid("at most \(SecretFolderReader.pageSize) names are allowed")
     }
@@ -38,9 +38,9 @@ extension SystemEngine {
     }
     var summaries: [(String, JSONValue)] = []
     for folder in reader.folders(at: path) where folder.path == path {
-      let filter: (any NameFilter)? = try call.origin.nameFilter(.list, folder.apiPath("metadata/"))
+      let filter = try call.origin.nameFilter(.list, folder.apiPath("metadata/"))
       for name in StringSet(names).sorted() where try filter?.shows(name) != false {
-        if let metadata: JSONObject = try reader.metadata(of: name, in: folder) {
+        if let metadata = try reader.metadata(of: name, in: folder) {
           summaries.append((name, secretSummary(metadata, people: try call.namespace.identity)))
         }
       }
@@ -49,15 +49,15 @@ extension SystemEngine {
   }
 
   private static func secretSummary(_ metadata: JSONObject, people: IdentityStore) -> JSONValue {
-    let number: Int64 = metadata["current_version"]?.int64Value ?? 0
-    let version: JSONValue? = metadata["versions"]?[String(number)]
+    let number = metadata["current_version"]?.int64Value ?? 0
+    let version = metadata["versions"]?[String(number)]
     var summary: JSONObject = ["version": .int(number)]
     for name in ["created_time", "deletion_time", "destroyed"] { summary[name] = version?[name] }
     summary["created_by"] = version?["created_by"]?["actor"]
     summary["owner"] = metadata["custom_metadata"]?["owner"]
     var authors: JSONObject = [:]
     for version in metadata["versions"]?.objectValue?.members ?? [] {
-      let name: String = people.personName(of: version.value["created_by"]?["entity_id"]?.stringValue ?? "")
+      let name = people.personName(of: version.value["created_by"]?["entity_id"]?.stringValue ?? "")
       if !name.isEmpty { authors[version.name] = .string(name) }
     }
     summary["authors"] = .object(authors)

@@ -54,7 +54,7 @@ extension SystemEngine {
   }
 
   private static func visibleMounts(_ call: Call) throws -> Reply {
-    let namespace: Namespace = try call.namespace
+    let namespace = try call.namespace
     let token = try call.session.token
     func section(_ mountClass: MountClass) throws -> JSONValue {
       var section = JSONObject()
@@ -77,10 +77,10 @@ extension SystemEngine {
   private static func mount(_ call: Call) throws -> Reply {
     guard let token = try call.session.token else { throw EngineError.denied }
     let path = MountPath.normalized(call.capture("path"))
-    let tree: NamespaceTree = try call.active.state.namespaces
+    let tree = try call.active.state.namespaces
     let (namespace, rest): (Namespace, String) = try tree.resolve(path, below: call.namespace)
     guard let (mount, key) = namespace.mounts.resolve(rest), try hasAccess(token, mount, in: namespace, call),
-      let prefix: NamespacePath = try namespace.path.relative(to: call.namespace.path)
+      let prefix = try namespace.path.relative(to: call.namespace.path)
     else {
       throw EngineError.denied(
         "preflight capability check returned 403, please ensure client's policies grant access to path \"\(path)\"")
@@ -89,14 +89,14 @@ extension SystemEngine {
     var info = MountInfo.object(mount, in: namespace.mounts, resolved: true)
     info["path"] = .string(prefix.description + mount.entry.requestPath)
     // So clients need not try a scan, whose refusal would be recorded.
-    if let top: SecretFolder = SecretFolder(topOf: mount), let folder: String = try? SecretFolder.normalized(key) {
+    if let top = SecretFolder(topOf: mount), let folder = try? SecretFolder.normalized(key) {
       info["scan"] = top.folder(folder).scanExtent(try call.active.state.acl(for: token, in: namespace))
     }
     return .data(info)
   }
 
   private static func namespaces(_ call: Call) throws -> Reply {
-    guard let token: TokenEntry = try call.session.token else { throw EngineError.denied }
+    guard let token = try call.session.token else { throw EngineError.denied }
     // Clients know this answer from servers that have only the root.
     guard try call.active.state.namespaces.isInUse else { return .keys([""]) }
     return .data(["keys": .strings(try call.subtree.children(usableBy: token).map { $0.name + "/" }.sorted())])

@@ -32,9 +32,9 @@ struct AccessQuestion {
   /// Whether something exists is told only if the role may read it. Otherwise the question would find out what exists
   /// anywhere.
   func answer(_ policies: PolicySet, at destination: Call.Destination) throws -> JSONObject {
-    let call: Call = destination.call
-    let session: Session = try call.active.session
-    let namespace: Namespace = try call.namespace
+    let call = destination.call
+    let session = try call.active.session
+    let namespace = try call.namespace
     let path = completePath(destination.path, namespace)
     let rights = PathRights(operation, path: path, acl: policies.acl, in: session)
     let request = rights.request(access)

@@ -57,7 +57,7 @@ extension SystemEngine {
   }
 
   private static func checkManifest(_ call: Call) throws -> Reply {
-    let namespace: Namespace = try call.namespace
+    let namespace = try call.namespace
     let (mountPath, role): (String, String) = try askedRole(call)
     guard let requests = (try call[Fields.requests] ?? []).arrayValue else {
       throw EngineError.invalid("\"requests\" must be a list")
@@ -84,10 +84,10 @@ extension SystemEngine {
       let login = ExpectedLogin(admission, accessor: mount.entry.accessor, namespace)
       var sets: [NamespaceID: PolicySet] = [:]
       for question in questions {
-        let destination: Call.Destination = try call.destination(of: question.path)
-        let target: Namespace = try destination.call.namespace
+        let destination = try call.destination(of: question.path)
+        let target = try destination.call.namespace
         try call.active.state.namespaces.requireUnlocked(target.path)
-        let set: PolicySet =
+        let set =
           try sets[target.id] ?? namespace.policySet(login.policies, subject: login.subject, in: target)
         sets[target.id] = set
         answers.append(.object(try question.answer(set, at: destination)))
@@ -107,9 +107,9 @@ extension SystemEngine {
   private static func mayAsk(about role: String, _ call: Call) throws -> Bool {
     let (session, state) = try call.active
     guard let token = session.token else { return false }
-    let namespace: Namespace = try call.namespace
+    let namespace = try call.namespace
     if token.isRoot { return true }
-    let own: PolicySet = try state.policySet(for: token, in: namespace)
+    let own = try state.policySet(for: token, in: namespace)
     if own.allows(AccessRequest(.update, path: call.mountPoint + call.path, needsSudo: true)) { return true }
     // A role lists Kubernetes roles of its own namespace.
     guard token.namespaceID == namespace.id, !token.loginRole.isEmpty, !token.loginRole.contains("/"),

@@ -18,14 +18,14 @@ extension SystemEngine {
   ]
 
   private static func listAllLeases(_ call: Call) throws -> Reply {
-    guard let token: TokenEntry = try call.session.token else { throw EngineError.denied }
+    guard let token = try call.session.token else { throw EngineError.denied }
     return try call.leases.listAll(
       call, viewer: token.namespaceID, filter: try call.origin.nameFilter(.scan, "sys/leases/lookup/"),
       personName: try call.namespace.personName)
   }
 
   private static func listOwnLeases(_ call: Call) throws -> Reply {
-    guard let token: TokenEntry = try call.session.token else {
+    guard let token = try call.session.token else {
       throw EngineError.denied
     }
     return try call.leases.list(call, heldBy: token)

@@ -148,7 +148,7 @@ extension SystemEngine {
   /// The token could end the lease anyway, by revoking itself.
   private static func mayRevokeOwn(_ id: String, _ call: Call) throws -> Bool {
     let paths: [String] = ["sys/leases/revoke-self", "sys/leases/revoke", "sys/leases/revoke/" + id]
-    guard let token: TokenEntry = try call.session.token, try call.leases.isOwned(id, by: token) else { return false }
+    guard let token = try call.session.token, try call.leases.isOwned(id, by: token) else { return false }
     return try !paths.contains { try call.origin.denies(.update, $0) }
   }
 
@@ -160,10 +160,10 @@ extension SystemEngine {
   /// Other paths can begin with a namespace, but a lease's ID cannot. The revocation of an unknown ID succeeds, so the
   /// caller would believe that the secret is gone.
   private static func refuseNamespacePath(before id: String, _ call: Call) throws {
-    var path: String = ""
+    var path = ""
     for name: String in try call.namespace.path.names.reversed() {
       path = "\(name)/\(path)"
-      guard let rest: Substring = id.after(prefix: path), try call.leases.summary(String(rest), now: call.now) != nil
+      guard let rest = id.after(prefix: path), try call.leases.summary(String(rest), now: call.now) != nil
       else { continue }
       throw EngineError.invalid("\(path) is a namespace: give the lease's ID without it")
     }
@@ -171,7 +171,7 @@ extension SystemEngine {
 
   /// The path of a token has the user's name as it was typed, so one name can have several prefixes.
   private static func prefixes(_ call: Call) throws -> [String] {
-    let session: Session = try call.session
+    let session = try call.session
     func rights(_ path: String) -> PathRights { PathRights(.update, path: path, in: session) }
     let prefix = call.capture("prefix")
     let wanted = rights(prefix)
@@ -228,9 +228,9 @@ extension SystemEngine {
     guard let state = FailureState(rawValue: try call[Fields.type] ?? "") else { return .none }
     let leases = try call.leases
     let limit = try limit(call)
-    let below: [FailedLease] = try ofDescendants(state, call)
-    let found: ArraySlice<FailedLease> = try (leases.failed(state, limit: limit) + below).prefix(limit)
-    let count: Int = try leases.failedCount(state) + below.count
+    let below = try ofDescendants(state, call)
+    let found = try (leases.failed(state, limit: limit) + below).prefix(limit)
+    let count = try leases.failedCount(state) + below.count
     return .data(
       [
         "lease_count": .int(Int64(count)),

@@ -44,7 +44,7 @@ extension SystemEngine {
     let isRemoved = session.node.composition.cluster?.isRemoved ?? false
     let isStandby = cluster != nil
     let countsAsActive = try !isStandby || flag("standbyok", call)
-    let hasNoLeader: Bool =
+    let hasNoLeader =
       isStandby && cluster?.leader?.isHealthy != true && problems.contains { $0.kind == .noLeader }
     // Clients would find neither their auth methods nor their mounts yet.
     let isUnfinished =
@@ -109,7 +109,7 @@ extension SystemEngine {
       body.name("last_request_forwarding_heartbeat_ms")
       body.int(leader?.age.wholeMilliseconds ?? 0)
     }
-    let kinds: [ProblemKind] = session.node.problemKinds(own: problems, leader: leader)
+    let kinds = session.node.problemKinds(own: problems, leader: leader)
     if !kinds.isEmpty {
       // Anybody can ask, so the causes are left out.
       body.name("problems")
@@ -133,7 +133,7 @@ extension SystemEngine {
 
   /// A restart brings no leader, so a liveness probe that accepts standbys and sealed nodes accepts this one, too.
   private static func stateWithoutLeader(_ call: Call) throws -> String {
-    let isLiveness: Bool = try flag("standbyok", call) && (200..<300).contains(code("sealedcode", call) ?? 0)
+    let isLiveness = try flag("standbyok", call) && (200..<300).contains(code("sealedcode", call) ?? 0)
     return isLiveness && call.fields["haunhealthycode"] == nil ? "sealedcode" : "haunhealthycode"
   }
 

@@ -24,7 +24,7 @@ extension SystemEngine {
 
   private static func keyCopy(_ call: Call) throws -> Reply {
     let (session, state) = try call.active
-    let copy: SealKeyCopy = try session.node.keyVerifier.sealKeyCopy(state)
+    let copy = try session.node.keyVerifier.sealKeyCopy(state)
     return .data([
       "needed": .bool(copy.keyID != nil), "key_id": .string(copy.keyID ?? ""),
       "verified": copy.verified.map { .string($0.rfc3339) } ?? .null,

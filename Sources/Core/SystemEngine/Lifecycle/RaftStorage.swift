@@ -90,7 +90,7 @@ extension SystemEngine {
   private static func setAutopilot(_ call: Call) throws -> Reply {
     _ = try cluster(call)
     try call.active.state.autopilot.change { stored in
-      var settings: AutopilotSettings = AutopilotSettings(stored)
+      var settings = AutopilotSettings(stored)
       try settings.update(from: call)
       stored = settings.storedFields
     }
@@ -140,7 +140,7 @@ extension SystemEngine {
   // MARK: Snapshots
 
   private static func snapshot(_ call: Call) throws -> Reply {
-    let state: ActiveState = try call.active.state
+    let state = try call.active.state
     return Reply(.stream(contentType: "application/gzip", try state.snapshots.take()))
   }
 

@@ -61,7 +61,7 @@ extension SystemEngine {
   }
 
   private static func readBackup(_ call: Call, _ target: RekeyTarget) throws -> Reply {
-    let state: ActiveState = try call.active.state
+    let state = try call.active.state
     guard let backup = try state.shareBackup(target) else {
       throw EngineError.invalid("no backed-up keys found")
     }
@@ -81,7 +81,7 @@ extension SystemEngine {
   }
 
   private static func deleteBackup(_ call: Call, _ target: RekeyTarget) throws -> Reply {
-    let state: ActiveState = try call.active.state
+    let state = try call.active.state
     try state.deleteShareBackup(target)
     return .none
   }

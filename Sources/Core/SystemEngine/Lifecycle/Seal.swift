@@ -82,9 +82,9 @@ extension SystemEngine {
     var warnings = settings.warnings + status.warnings
     if session.state?.rootGeneration.isOpenByAge == true { warnings.append(RootGenerationAccess.advice) }
     if !warnings.isEmpty { body["warnings"] = .strings(warnings) }
-    let node: Node = session.node
-    let leader: ClusterView.Contact? = node.standby == nil ? nil : node.composition.cluster?.status.leader
-    let kinds: [ProblemKind] = node.problemKinds(own: node.problems, leader: leader)
+    let node = session.node
+    let leader = node.standby == nil ? nil : node.composition.cluster?.status.leader
+    let kinds = node.problemKinds(own: node.problems, leader: leader)
     if !kinds.isEmpty { body["problems"] = .strings(kinds.map(\.rawValue)) }
     body["removed_from_cluster"] = .bool(session.node.composition.cluster?.isRemoved ?? false)
     return Reply(.plain(JSONText(body)))

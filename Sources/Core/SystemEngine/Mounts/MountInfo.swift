@@ -8,16 +8,16 @@ enum MountInfo {
   /// - Parameter resolved: returns the effective TTLs instead of 0 for the system's defaults.
   static func object(_ mount: Mount, in table: MountTable, resolved: Bool = false) -> JSONObject {
     let entry = mount.entry
-    var config: JSONObject = configuration(entry)
+    var config = configuration(entry)
     if resolved {
-      let settings: MountSettings = table.settings(of: entry)
+      let settings = table.settings(of: entry)
       config["default_lease_ttl"] = settings.defaultTTL.shown
       config["max_lease_ttl"] = settings.maxTTL.shown
     }
     if let lockout = entry.configuration.userLockout {
       config["user_lockout_config"] = .object(LockoutTuning.responseFields(lockout))
     }
-    var info: JSONObject = entry.responseFields
+    var info = entry.responseFields
     info["config"] = .object(config)
     if !mount.type.isSingleton { info["deprecation_status"] = mount.hasEngine ? "supported" : "unknown" }
     info["running_plugin_version"] = .string(mount.type.version)
@@ -26,14 +26,14 @@ enum MountInfo {
   }
 
   private static func configuration(_ entry: MountEntry) -> JSONObject {
-    var object: JSONObject = entry.configuration.responseFields
+    var object = entry.configuration.responseFields
     if entry.mountClass == .auth { object["token_type"] = .string(entry.configuration.tokenType) }
     return object
   }
 
   /// The response to a read of `…/tune`.
   static func tuning(_ entry: MountEntry, _ settings: MountSettings) -> JSONObject {
-    var object: JSONObject = configuration(entry)
+    var object = configuration(entry)
     object["default_lease_ttl"] = settings.uncappedDefaultTTL.shown
     object["max_lease_ttl"] = settings.maxTTL.shown
     object["description"] = .string(entry.description)

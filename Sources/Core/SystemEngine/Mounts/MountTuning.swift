@@ -84,7 +84,8 @@ enum MountTuning {
   /// Applies the fields of a request that tunes the mount. An empty TTL changes nothing; "system" resets it to the
   /// system's default.
   static func tune(with fields: JSONObject, _ entry: inout MountEntry) throws(EngineError) {
-    var (newDefault, newMaximum) = (entry.configuration.defaultTTL, entry.configuration.maxTTL)
+    var newDefault = entry.configuration.defaultTTL
+    var newMaximum = entry.configuration.maxTTL
     if let raw = fields[defaultTTL.name] { newDefault = try ttl(raw, "default", error: { $1 }) ?? newDefault }
     if let raw = fields[maxTTL.name] { newMaximum = try ttl(raw, "max", error: { $1 }) ?? newMaximum }
     if newDefault > .zero && newMaximum > .zero && newMaximum < newDefault {
@@ -92,7 +93,8 @@ enum MountTuning {
         "backend max lease TTL of \(newMaximum.seconds) would be less than backend default lease TTL of "
           + "\(newDefault.seconds)")
     }
-    (entry.configuration.defaultTTL, entry.configuration.maxTTL) = (newDefault, newMaximum)
+    entry.configuration.defaultTTL = newDefault
+    entry.configuration.maxTTL = newMaximum
     if let raw = fields[lockout.name] { try LockoutTuning.apply(try lockout.decode(raw), to: &entry) }
     if let raw = fields[tokenType.name] {
       guard entry.mountClass == .auth else { throw .invalid("'token_type' can only be modified on auth mounts") }

@@ -111,7 +111,7 @@ extension SystemEngine {
 
   private static func enable(_ mountClass: MountClass, _ call: Call) throws -> Reply {
     let (session, state) = try call.active
-    let namespace: Namespace = try call.namespace
+    let namespace = try call.namespace
     let path = MountPath.normalized(call.capture("path"))
     var name = try call[Fields.type] ?? ""
     guard !name.isEmpty else { throw EngineError.invalid("backend type must be specified as a string") }
@@ -184,7 +184,7 @@ extension SystemEngine {
   // MARK: Tune
 
   private static func tune(_ mountClass: MountClass, _ call: Call) throws -> Reply {
-    let namespace: Namespace = try call.namespace
+    let namespace = try call.namespace
     let path = MountPath.tuned(call, mountClass)
     if BuiltinMounts.untunable.contains(where: path.hasPrefix) {
       throw EngineError.invalid("cannot tune \"\(path)\"")
@@ -242,7 +242,7 @@ extension SystemEngine {
   private static func disable(_ mountClass: MountClass, _ call: Call) throws -> Reply {
     if call.path.hasSuffix("/tune") { throw EngineError.unsupportedOperation }
     let (session, state) = try call.active
-    let namespace: Namespace = try call.namespace
+    let namespace = try call.namespace
     let path = MountPath.normalized(call.capture("path"))
     if mountClass == .secret && BuiltinMounts.reserved.contains(where: path.hasPrefix) {
       throw EngineError.invalid("cannot unmount \"\(path)\"")
@@ -255,7 +255,8 @@ extension SystemEngine {
       return .none
     }
     try namespace.mounts.remove(mount) {
-      let (path, now) = (mount.entry.requestPath, state.clock.now())
+      let path = mount.entry.requestPath
+      let now = state.clock.now()
       // Without the engine, Coffer cannot revoke its secrets, so it only deletes the leases.
       if mount.hasEngine {
         try call.leases.revokePrefix(path, now: now)
@@ -269,15 +270,17 @@ extension SystemEngine {
 
   private static func remount(_ call: Call) throws -> Reply {
     let (session, state) = try call.active
-    let namespace: Namespace = try call.namespace
-    let (source, target) = (try call[Fields.from] ?? "", try call[Fields.to] ?? "")
+    let namespace = try call.namespace
+    let source = try call[Fields.from] ?? ""
+    let target = try call[Fields.to] ?? ""
     guard !source.isEmpty && !target.isEmpty else {
       throw EngineError.invalid("both 'from' and 'to' path must be specified as a string")
     }
     for (name, path) in [("from", source), ("to", target)] where path.first == " " || path.last == " " {
       throw EngineError.invalid("'\(name)' path cannot contain trailing whitespace")
     }
-    let (from, to) = (MountPath.normalized(source), MountPath.normalized(target))
+    let from = MountPath.normalized(source)
+    let to = MountPath.normalized(target)
     try MountPath.checkDestination(to)
     if MountPath.auth(from) != nil {
       guard MountPath.auth(to) != nil else {

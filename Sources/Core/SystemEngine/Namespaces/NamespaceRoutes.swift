@@ -41,11 +41,11 @@ extension SystemEngine {
   private static func childName(_ call: Call) throws -> NamespaceName { try NamespaceName(call.capture("path")) }
 
   private static func listNamespaces(_ call: Call) throws -> Reply {
-    let page: ListPage = try ListPage(call)
-    let found: [Listed] = Array(
+    let page = try ListPage(call)
+    let found = Array(
       try namespaces(below: .root, call.nameFilter, call).filter { (page.after ?? "") < $0.key }
         .sorted { $0.key < $1.key }.prefix(page.limit))
-    let info: JSONObject = JSONObject(found.map { ($0.key, $0.record.shown) })
+    let info = JSONObject(found.map { ($0.key, $0.record.shown) })
     return (found.isEmpty ? Reply.none : .keys(found.map(\.key), info: info)).filtered()
   }
 
@@ -57,13 +57,13 @@ extension SystemEngine {
     below parent: NamespacePath, _ filter: (any NameFilter)?, _ call: Call
   ) throws -> [Listed] {
     var found: [Listed] = []
-    let top: NamespacePath = try call.namespace.path
+    let top = try call.namespace.path
     for record in try call.subtree.children(of: parent) {
       found.append((record.name + "/", record))
-      guard call.operation == .scan, let path: NamespacePath = record.path.relative(to: top),
+      guard call.operation == .scan, let path = record.path.relative(to: top),
         try !call.subtree.children(of: path).isEmpty
       else { continue }
-      let inner: (any NameFilter)? = try call.origin.nameFilter(.scan, "\(path)sys/namespaces/")
+      let inner = try call.origin.nameFilter(.scan, "\(path)sys/namespaces/")
       if let inner, try inner.entering("") == nil { continue }
       found += try namespaces(below: path, inner, call).map { (record.name + "/" + $0.key, $0.record) }
     }
@@ -74,7 +74,7 @@ extension SystemEngine {
     let (record, isNew): (NamespaceRecord, Bool) = try call.subtree.write(
       childName(call), metadata: metadata(call, over: [:]))
     guard isNew else { return .data(record.responseFields) }
-    let session: Session = try call.session
+    let session = try call.session
     session.node.log.info("created a namespace", [("path", record.path.description), ("id", record.id.description)])
     return .data(record.responseFields, warnings: try session.warningsOfPolicies(matching: record.path))
   }
@@ -86,7 +86,7 @@ extension SystemEngine {
   /// Applies the request's metadata as a merge patch.
   private static func metadata(_ call: Call, over old: StringMap<String>) throws -> StringMap<String> {
     if call.fields[Fields.metadata.name]?.isNull == true { return [:] }
-    var merged: StringMap<String> = old
+    var merged = old
     for member in try call[Fields.metadata]?.members ?? [] {
       guard member.value.stringValue != nil || (member.value.isNull && call.operation == .patch) else {
         throw EngineError.invalid("custom_metadata values must be strings")
@@ -97,8 +97,8 @@ extension SystemEngine {
   }
 
   private static func deleteNamespace(_ call: Call) throws -> Reply {
-    let session: Session = try call.session
-    let force: Bool = try call[Fields.force] ?? false
+    let session = try call.session
+    let force = try call[Fields.force] ?? false
     if force, try !session.hasSudo(.delete, call.mountPoint + call.path) {
       throw EngineError.denied("permission denied: force needs sudo")
     }
@@ -111,28 +111,29 @@ extension SystemEngine {
   // MARK: Locks
 
   private static func lockTarget(_ call: Call) throws -> NamespacePath {
-    guard let path: NamespacePath = NamespacePath(call.capture("path")) else {
+    guard let path = NamespacePath(call.capture("path")) else {
       throw EngineError.invalid("the path of a namespace has no empty segments, \".\" or \"..\"")
     }
     return path
   }
 
   private static func lockNamespace(_ call: Call) throws -> Reply {
-    let path: NamespacePath = try lockTarget(call)
+    let path = try lockTarget(call)
     // The wrapping token would belong to the locked namespace, so nobody could ever get the key.
     if path.isRoot, call.wrapTTL != nil {
       throw EngineError.invalid("to wrap the key, lock the namespace from its parent")
     }
-    let key: String = try call.subtree.lock(path)
-    let complete: NamespacePath = try call.namespace.path.appending(path)
+    let key = try call.subtree.lock(path)
+    let complete = try call.namespace.path.appending(path)
     try call.session.node.log.warn("locked a namespace", [("path", complete.description)])
     return .data(["unlock_key": .string(key)])
   }
 
   private static func unlockNamespace(_ call: Call) throws -> Reply {
-    let (session, path): (Session, NamespacePath) = (try call.session, try lockTarget(call))
+    let session = try call.session
+    let path = try lockTarget(call)
     try call.subtree.unlock(path, key: call[Fields.key] ?? "", asRoot: session.token?.isRoot == true)
-    let complete: NamespacePath = try call.namespace.path.appending(path)
+    let complete = try call.namespace.path.appending(path)
     session.node.log.info("unlocked a namespace", [("path", complete.description)])
     return .none
   }

@@ -69,17 +69,17 @@ extension SystemEngine {
     var result = JSONObject()
     for path in paths {
       guard !path.isEmpty else { throw EngineError.list(status: 400, ["missing path"]) }
-      let destination: Call.Destination = try call.destination(
+      let destination = try call.destination(
         of: path.hasPrefix("/") ? String(path.dropFirst()) : path)
       let (session, state): (Session, ActiveState) = try destination.call.active
-      let acl: CompiledACL? = token.isRoot ? nil : try state.acl(for: token, in: destination.call.namespace)
+      let acl = token.isRoot ? nil : try state.acl(for: token, in: destination.call.namespace)
       var rights = PathRights(.read, path: destination.path, acl: acl, in: session)
       // A mount's path often ends with a slash. Elsewhere, that asks about a list.
       if path.hasSuffix("/"), !rights.meaning.slashIsOptional {
         rights = PathRights(.list, path: destination.path, acl: acl, in: session)
       }
-      var names: [String] = acl?.capabilities(rights.path, meaning: rights.meaning) ?? ["root"]
-      let isElsewhere: Bool = try rights.followsObject && destination.call.namespace.id != token.namespaceID
+      var names = acl?.capabilities(rights.path, meaning: rights.meaning) ?? ["root"]
+      let isElsewhere = try rights.followsObject && destination.call.namespace.id != token.namespaceID
       if acl != nil, rights.hasOwnCheck || rights.isForAnyToken || isElsewhere {
         names = try PathAction.all(at: destination.path, destination.call)
           .filter { try $0.passes(with: token, destination.call) }.map(\.name).sorted()

@@ -43,18 +43,18 @@ extension SystemEngine {
   // MARK: Explain a request
 
   private static func explain(_ call: Call) throws -> Reply {
-    let namespace: Namespace = try call.namespace
+    let namespace = try call.namespace
     let names = try call[Fields.policies] ?? []
     let text = try call[Fields.token] ?? ""
     let accessor = try call[Fields.accessor] ?? ""
     guard [!names.isEmpty, !text.isEmpty, !accessor.isEmpty].count(where: { $0 }) == 1 else {
       throw EngineError.invalid("exactly one of \"token\", \"accessor\" and \"policies\" must be given")
     }
-    let destination: Call.Destination = try call.authorisedDestination(of: askedPath(call))
-    let target: Namespace = try destination.call.namespace
+    let destination = try call.authorisedDestination(of: askedPath(call))
+    let target = try destination.call.namespace
     if !names.isEmpty {
-      let subject: TemplateSubject? = try call[Fields.entity].flatMap(namespace.templateSubject)
-      let set: PolicySet = try namespace.policySet(names.map(PolicyNames.normalized), subject: subject, in: target)
+      let subject = try call[Fields.entity].flatMap(namespace.templateSubject)
+      let set = try namespace.policySet(names.map(PolicyNames.normalized), subject: subject, in: target)
       return try answer(destination.call, destination.path, set, nil)
     }
     let token =
@@ -67,8 +67,8 @@ extension SystemEngine {
   private static func explainSelf(_ call: Call) throws -> Reply {
     let (session, state) = try call.active
     guard let token = session.token else { throw EngineError.denied }
-    let destination: Call.Destination = try call.destination(of: askedPath(call))
-    let target: Namespace = try destination.call.namespace
+    let destination = try call.destination(of: askedPath(call))
+    let target = try destination.call.namespace
     try state.namespaces.requireUnlocked(target.path)
     return try answer(at: destination, token)
   }
@@ -88,12 +88,12 @@ extension SystemEngine {
   }
 
   private static func answer(at destination: Call.Destination, _ token: TokenEntry) throws -> Reply {
-    let asked: Call = destination.call
+    let asked = destination.call
     let run = try DryRun(
       operation(asked).route, destination.path, parameters: asked[Fields.parameters] ?? [:],
       wrapTTL: asked[Fields.wrapTTL], by: token, asked)
     // A lease in the parameters can be in any namespace, whose policies are not for this caller.
-    let call: Call = run.namespace.id == token.namespaceID ? try asked.moved(to: run.namespace) : asked
+    let call = run.namespace.id == token.namespaceID ? try asked.moved(to: run.namespace) : asked
     return try answer(call, destination.path, call.active.state.policySet(for: token, in: call.namespace), (token, run))
   }
 
@@ -106,11 +106,11 @@ extension SystemEngine {
     let rights = PathRights(
       operation, path: path, parameters: try call[Fields.parameters] ?? [:], acl: set.acl, in: session)
     let explanation = set.explain(rights.request(access, wrapTTL: try call[Fields.wrapTTL]))
-    var data: JSONObject = try withHint(explanation.json, path: rights.path, set, call)
+    var data = try withHint(explanation.json, path: rights.path, set, call)
     if let tried { data["token"] = try description(of: tried.token, state) }
     if rights.isForRootNamespace {
       deny(&data, "the path is only available in the root namespace")
-    } else if let run: DryRun = tried?.run, let refusal: String = run.refusal {
+    } else if let run = tried?.run, let refusal = run.refusal {
       if !run.isByRules || data["allowed"] == true { deny(&data, refusal) }
       if rights.hasOwnCheck { data["note"] = "" }
     } else if rights.isOpen {
@@ -130,9 +130,9 @@ extension SystemEngine {
     _ explanation: JSONObject, path: String, _ set: PolicySet, _ call: Call
   ) throws -> JSONObject {
     guard explanation["allowed"] == false,
-      let hint: String = try VersionedPathHint(path, in: call.namespace)?.text(forRefusalBy: set, call)
+      let hint = try VersionedPathHint(path, in: call.namespace)?.text(forRefusalBy: set, call)
     else { return explanation }
-    var data: JSONObject = explanation
+    var data = explanation
     data["hint"] = .string(hint)
     return data
   }
@@ -172,7 +172,7 @@ extension SystemEngine {
   // MARK: Denied requests
 
   private static func denials(_ call: Call) throws -> Reply {
-    let denials: [VisibleDenial] = try call.denials()
+    let denials = try call.denials()
     let info: [(String, JSONValue)] = try denials.map { found in
       let denial: Denial = found.denial
       let fields: JSONObject = [
@@ -186,19 +186,20 @@ extension SystemEngine {
   }
 
   private static func withNamespaces(_ fields: JSONObject, of found: VisibleDenial) throws -> JSONObject {
-    let target: NamespacePath = try found.call.namespace.path
+    let target = try found.call.namespace.path
     if target.isRoot && found.tokenNamespace.id.isRoot { return fields }
-    var data: JSONObject = fields
+    var data = fields
     data["namespace"] = target.shown
     if found.denial.isCallerIdentified { data["token_namespace"] = found.tokenNamespace.path.shown }
     return data
   }
 
   private static func denial(_ asked: Call) throws -> Reply {
-    guard let found: VisibleDenial = try asked.denial(asked.capture("request_id")) else {
+    guard let found = try asked.denial(asked.capture("request_id")) else {
       throw EngineError.notFound("no denied request with this ID is stored: it was not denied, or is too old")
     }
-    let (denial, call): (Denial, Call) = (found.denial, found.call)
+    let denial = found.denial
+    let call = found.call
     var data: JSONObject = [
       "request_id": .string(denial.id), "time": .string(denial.time.rfc3339),
       "operation": .string(denial.operation.rawValue), "path": .string(denial.path),
@@ -207,7 +208,7 @@ extension SystemEngine {
       "policies": .strings(denial.policies), "reason": .string(denial.cause.description),
     ]
     data = try withNamespaces(data, of: found)
-    let hasChanged: Bool = try found.havePoliciesChanged
+    let hasChanged = try found.havePoliciesChanged
     data["policies_changed"] = .bool(hasChanged)
     data["explanation"] = .null
     var refusal: DenialReason?
@@ -219,10 +220,10 @@ extension SystemEngine {
     guard let access = AccessOperation(rawValue: denial.operation.rawValue) else { return .data(data) }
     let question = PathRights(denial.operation, path: denial.path, in: try call.session).request(
       access, wrapTTL: denial.wrapTTL)
-    let set: PolicySet = try found.policySet()
+    let set = try found.policySet()
     // The denial does not store the parameters of the request, so reuse the recorded refusal. After a change of
     // policies, it may be outdated.
-    let explanation: JSONObject = set.explain(question, refusal: hasChanged ? nil : refusal).json
+    let explanation = set.explain(question, refusal: hasChanged ? nil : refusal).json
     data["explanation"] = .object(try withHint(explanation, path: question.path, set, call))
     return .data(data)
   }

@@ -12,7 +12,7 @@ extension Mount {
   /// The operations that do something at the route. Some handlers only tell clients that their path is wrong.
   func operations(of route: MountedEngine.BoundRoute) -> Set<Operation> {
     if hasEngine, route.traits.isSuperset(of: [.hidden, .freeFields]) { return [] }
-    var operations: Set<Operation> = route.operations
+    var operations = route.operations
     if route.exists != nil { operations.insert(.create) }
     if isVersionedKV, case .literal(let area)? = route.pattern.segments.first, Self.areasWithoutList.contains(area) {
       operations.remove(.list)
@@ -22,7 +22,7 @@ extension Mount {
 
   /// - Parameter rest: the path below the mount.
   func supports(_ operation: Operation, at rest: String) throws -> Bool {
-    let path: String = operation.listsNames && !rest.isEmpty && !rest.hasSuffix("/") ? rest + "/" : rest
+    let path = operation.listsNames && !rest.isEmpty && !rest.hasSuffix("/") ? rest + "/" : rest
     return try engine.match(path, isList: operation.listsNames).map { operations(of: $0.route).contains(operation) }
       ?? false
   }

@@ -31,7 +31,7 @@ extension SystemEngine {
 
   private static func readPasswordPolicy(_ call: Call) throws -> Reply {
     let state = try call.active.state
-    let namespace: Namespace = try call.namespace
+    let namespace = try call.namespace
     var name = call.capture("name")
     let generates = name.hasSuffix(generate)
     if generates { name = String(name.dropLast(generate.utf8.count)) }
@@ -52,7 +52,7 @@ extension SystemEngine {
 
   private static func writePasswordPolicy(_ call: Call) throws -> Reply {
     let state = try call.active.state
-    let namespace: Namespace = try call.namespace
+    let namespace = try call.namespace
     let name = call.capture("name")
     guard !name.hasSuffix(generate) else { throw EngineError.unsupportedOperation }
     guard let input = try call[Fields.policy], !input.isEmpty else {

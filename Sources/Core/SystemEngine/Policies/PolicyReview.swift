@@ -13,14 +13,14 @@ extension SystemEngine {
   ]
 
   private static func review(_ call: Call) throws -> Reply {
-    let namespace: Namespace = try call.namespace
+    let namespace = try call.namespace
     let policies = try namespace.policies.names().compactMap { try namespace.policies.policy($0) }
     let subjects = namespace.identity.entities.compactMap { namespace.templateSubject($0.id) }
     let findings = try policies.flatMap { policy in
       try policy.findings(subjects: subjects) { path in
-        let destination: Call.Destination = try call.destination(of: path)
-        let rights: PathRights = PathRights(.read, path: destination.path, in: try destination.call.session)
-        let prefix: String = destination.prefix
+        let destination = try call.destination(of: path)
+        let rights = PathRights(.read, path: destination.path, in: try destination.call.session)
+        let prefix = destination.prefix
         return (prefix + rights.path, rights.meaning.seenFromAbove(prefix: prefix), rights.hasOtherPaths)
       }.map { finding -> JSONValue in
         [

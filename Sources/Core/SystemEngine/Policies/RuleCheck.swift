@@ -39,8 +39,8 @@ struct RuleCheck {
 
   private init(_ rules: [RuleOutline], prefix: String, until deadline: Deadline, _ call: Call) throws {
     let (session, state): (Session, ActiveState) = try call.active
-    guard let token: TokenEntry = session.token else { throw EngineError.denied }
-    let acl: CompiledACL? = token.isRoot ? nil : try state.acl(for: token, in: call.namespace)
+    guard let token = session.token else { throw EngineError.denied }
+    let acl = token.isRoot ? nil : try state.acl(for: token, in: call.namespace)
     let listed: [MountClass] = [.secret, .auth].filter {
       acl?.decide(.read, path: $0 == .auth ? "sys/auth" : "sys/mounts", parameters: [:], wrapTTL: nil).isAllowed ?? true
     }
@@ -65,7 +65,7 @@ struct RuleCheck {
         return found + [finding(.unchecked, rule, "and the later rules were not checked: there are too many.")]
       }
       do {
-        if let finding: JSONValue = try check(rule, below: &below) { found.append(finding) }
+        if let finding = try check(rule, below: &below) { found.append(finding) }
       } catch is OutOfTime {
         return found + [finding(.unchecked, rule, "and the later rules were not checked: it took too long.")]
       }
@@ -77,13 +77,13 @@ struct RuleCheck {
   /// - Parameter below: the checks of the descendants so far, by their prefix.
   private func check(_ rule: RuleOutline, below: inout StringMap<RuleCheck>) throws -> JSONValue? {
     if deadline.hasPassed { throw OutOfTime() }
-    let destination: Call.Destination = try call.destination(of: rule.path)
-    let way: String = destination.prefix
-    guard !way.isEmpty, !rule.isMalformed, let relative: RuleOutline = rule.relative(to: way) else {
+    let destination = try call.destination(of: rule.path)
+    let way = destination.prefix
+    guard !way.isEmpty, !rule.isMalformed, let relative = rule.relative(to: way) else {
       return try check(rule)
     }
     if below[way] == nil {
-      let there: [RuleOutline] = rules.prefix(Self.maxRules).compactMap { $0.relative(to: way) }
+      let there = rules.prefix(Self.maxRules).compactMap { $0.relative(to: way) }
       below[way] = try RuleCheck(there, prefix: way, until: deadline, destination.call)
     }
     return try below[way]?.check(relative)
@@ -94,14 +94,14 @@ struct RuleCheck {
       return finding(.unchecked, rule, "was not checked: it is too long.")
     }
     if rule.isMalformed { return nil }
-    let home: Mount? = mounts.first { (rule.path + "/").hasPrefix($0.entry.requestPath) }
+    let home = mounts.first { (rule.path + "/").hasPrefix($0.entry.requestPath) }
     // Nobody means `secret/{{…}}/*` for an entity with the name "data".
-    let shape: PathShape = home?.isVersionedKV == true ? rule.sampleShape : rule.shape
-    let reached: [Mount] =
+    let shape = home?.isVersionedKV == true ? rule.sampleShape : rule.shape
+    let reached =
       home.map { [$0] }
       ?? mounts.filter { (shape + PathShape("/")).overlaps(PathShape($0.entry.requestPath) + .anyText) }
-    let offered: Set<Operation> = try operations(at: shape, in: reached)
-    let unused: [Operation] = unusedOperations(of: rule, offered: offered, in: home)
+    let offered = try operations(at: shape, in: reached)
+    let unused = unusedOperations(of: rule, offered: offered, in: home)
     if !offered.isEmpty, unused.isEmpty { return nil }
     guard home != nil || seesAllMounts(for: rule) else {
       return finding(.unchecked, rule, "was not checked: you may not see all mounts.")
@@ -113,13 +113,13 @@ struct RuleCheck {
     }
     if reached.isEmpty { return finding(.noMount, rule, "matches nothing: nothing is mounted there.") }
     if offered.isEmpty {
-      guard let hint: VersionedPathHint = VersionedPathHint(rule.path, in: namespace, prefix: prefix) else {
+      guard let hint = VersionedPathHint(rule.path, in: namespace, prefix: prefix) else {
         return finding(.noRoute, rule, "matches nothing: the engine has no such path.")
       }
       return finding(.missingData, rule, "matches nothing. " + hint.advice, suggestion: hint.dataPath)
     }
-    var text: String = "has no use for \(Self.names(Set(unused))). It supports \(Self.names(offered))."
-    if unused.contains(.list), let path: String = listPath(for: rule, in: home) {
+    var text = "has no use for \(Self.names(Set(unused))). It supports \(Self.names(offered))."
+    if unused.contains(.list), let path = listPath(for: rule, in: home) {
       text += " Lists need \"\(prefix)\(path)\"."
     }
     return finding(.unusedCapability, rule, text)
@@ -135,7 +135,7 @@ struct RuleCheck {
     for mount in mounts {
       if deadline.hasPassed { throw OutOfTime() }
       for route in namespace.routes(of: mount) {
-        let operations: Set<Operation> = mount.operations(of: route)
+        let operations = mount.operations(of: route)
         if !found.isSuperset(of: operations), mount.shapes(of: route.pattern).contains(where: shape.overlaps) {
           found.formUnion(operations)
         }
@@ -145,7 +145,7 @@ struct RuleCheck {
   }
 
   private func unusedOperations(of rule: RuleOutline, offered: Set<Operation>, in mount: Mount?) -> [Operation] {
-    let granted: [Operation] = rule.capabilities.compactMap { Operation(rawValue: $0) }
+    let granted = rule.capabilities.compactMap { Operation(rawValue: $0) }
     return granted.filter { operation in
       if offered.contains(operation) { return false }
       // The two are written as a pair, which does what its author means.
@@ -153,7 +153,7 @@ struct RuleCheck {
       guard operation == .list else { return true }
       // Subscriptions to events need `list` on the path of the object.
       if rule.capabilities.contains("subscribe") { return false }
-      guard let path: String = listPath(for: rule, in: mount) else { return true }
+      guard let path = listPath(for: rule, in: mount) else { return true }
       return !rules.prefix(Self.maxRules).contains { $0.path == path && $0.capabilities.contains("list") }
     }
   }
@@ -161,7 +161,7 @@ struct RuleCheck {
   /// Where KV version 2 lists the secrets of a rule for `data/`.
   private func listPath(for rule: RuleOutline, in mount: Mount?) -> String? {
     guard let mount, mount.isVersionedKV else { return nil }
-    let point: String = mount.entry.requestPath
+    let point = mount.entry.requestPath
     return rule.path.after(prefix: point + "data/").map { "\(point)metadata/\($0)" }
   }
 

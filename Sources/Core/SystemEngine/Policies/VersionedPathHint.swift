@@ -44,12 +44,12 @@ struct VersionedPathHint {
   /// - Parameter prefix: the way from the namespace of the policies to that of the mount.
   private func text(forRulesOf policies: [Policy], prefix: String) -> String? {
     let point: String = prefix + mount.entry.requestPath
-    guard let area: String = ["data/", "metadata/"].first(where: { rest.hasPrefix($0) }),
-      let key: Substring = rest.after(prefix: area)
+    guard let area = ["data/", "metadata/"].first(where: { rest.hasPrefix($0) }),
+      let key = rest.after(prefix: area)
     else { return nil }
     for policy in policies {
       for rule in policy.outlines where !rule.capabilities.contains("deny") {
-        guard let written: Substring = rule.path.after(prefix: point),
+        guard let written = rule.path.after(prefix: point),
           rule.canMatch(point + key, value: { _ in nil }),
           !rule.sampleShape.overlaps(PathShape(point + area) + .anyText)
         else { continue }

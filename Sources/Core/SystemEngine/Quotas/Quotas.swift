@@ -42,7 +42,7 @@ extension SystemEngine {
 
   private static func setRateLimit(_ call: Call) throws -> Reply {
     let state = try call.active.state
-    var rule: RateLimit = try RateLimit(from: call)
+    var rule = try RateLimit(from: call)
     try setScope(of: &rule, replacing: state.quotas.rule(rule.name), call)
     try state.quotas.set(rule)
     return .none
@@ -58,7 +58,7 @@ extension SystemEngine {
       rule.isInheritable = true
       return
     }
-    guard let mount: MountEntry = try call.active.state.locate(&rule, at: MountPath.normalized(rule.path)) else {
+    guard let mount = try call.active.state.locate(&rule, at: MountPath.normalized(rule.path)) else {
       guard rule.role.isEmpty else { throw roleWithoutMount }
       // A new rate alone must not free the descendants.
       if !call.has(ScopeFields.inheritable), let former, former.path == rule.path {
@@ -91,7 +91,7 @@ extension SystemEngine {
   }
 
   private static func setLeaseCount(_ call: Call) throws -> Reply {
-    var rule: LeaseCount = try LeaseCount(from: call)
+    var rule = try LeaseCount(from: call)
     try setScope(of: &rule, replacing: try call.active.state.leaseCounts.rule(rule.name)?.rule, call)
     try call.active.state.leaseCounts.set(rule)
     return .none
@@ -109,8 +109,9 @@ extension SystemEngine {
 
   private static func configureQuotas(_ call: Call) throws -> Reply {
     // A write replaces all settings. Fields that the request does not contain become empty or false.
-    var configuration: Quotas.Configuration = Quotas.Configuration()
-    (configuration.exemptPaths, configuration.absoluteExemptPaths) = ([], [])
+    var configuration = Quotas.Configuration()
+    configuration.exemptPaths = []
+    configuration.absoluteExemptPaths = []
     try configuration.update(from: call)
     try call.active.state.quotas.configure { $0 = configuration }
     return .none

@@ -18,8 +18,8 @@ extension SystemEngine {
   ]
 
   private static func dataState(_ call: Call) throws -> Reply {
-    let history: DataHistory = try call.active.state.history
-    let asked: [String] = (try call[Fields.since] ?? "").split(separator: ",").map(String.init)
+    let history = try call.active.state.history
+    let asked = (try call[Fields.since] ?? "").split(separator: ",").map(String.init)
     guard asked.count <= 32 else { throw EngineError.invalid("since has more than 32 states") }
     return .data([
       "state": .string(try history.state() ?? ""), "included": .strings(try asked.filter(history.includes)),

@@ -57,7 +57,7 @@ extension SystemEngine {
       [
         .read: { try snapshotSchedule($1) }, .update: { try setSnapshotSchedule($1) },
         .delete: { _, call in
-          let state: ActiveState = try call.active.state
+          let state = try call.active.state
           try state.snapshotScheduler.delete(call.captures["name"] ?? "")
           return .none
         },
@@ -68,12 +68,12 @@ extension SystemEngine {
   ]
 
   private static func snapshotSchedules(_ call: Call) throws -> Reply {
-    let state: ActiveState = try call.active.state
+    let state = try call.active.state
     return .keys(try state.snapshotScheduler.names())
   }
 
   private static func snapshotSchedule(_ call: Call) throws -> Reply {
-    let state: ActiveState = try call.active.state
+    let state = try call.active.state
     guard let schedule = try state.snapshotScheduler.schedule(call.captures["name"] ?? "") else { return .none }
     let secrets = Fields.secrets.map(\.name)
     return .data(
@@ -81,12 +81,13 @@ extension SystemEngine {
   }
 
   private static func setSnapshotSchedule(_ call: Call) throws -> Reply {
-    let state: ActiveState = try call.active.state
+    let state = try call.active.state
     let name = call.captures["name"] ?? ""
     var settings =
       try state.snapshotScheduler.schedule(name)?.settings
       ?? ["retain": 1, "file_prefix": .string(SnapshotSchedule.defaultFilePrefix)]
-    let (interval, cron) = (try call[Fields.interval], try call[Fields.schedule])
+    let interval = try call[Fields.interval]
+    let cron = try call[Fields.schedule]
     // Each of the two replaces the other.
     if interval ?? .zero != .zero { settings["schedule"] = nil }
     if cron?.isEmpty == false { settings["interval"] = nil }

@@ -34,29 +34,29 @@ extension SystemEngine {
   }
 
   private static func sender(_ call: Call) throws -> TokenEntry {
-    guard let token: TokenEntry = try call.session.token else { throw EngineError.denied }
+    guard let token = try call.session.token else { throw EngineError.denied }
     return token
   }
 
   private static func addShare(_ call: Call) throws -> Reply {
-    let sender: TokenEntry = try sender(call)
-    let description: String = try call[Fields.description] ?? ""
+    let sender = try sender(call)
+    let description = try call[Fields.description] ?? ""
     guard description.utf8.count <= 2048 else { throw EngineError.invalid("description is longer than 2048 bytes") }
-    guard let text: String = try call[Fields.token], !text.isEmpty else { throw EngineError.invalid("missing token") }
-    let token: String = try call.wrapping.admit(field: .string(text), callerToken: "", now: call.now)
-    let id: String = try call.tokens.addShare(token, description: description, sender: sender, now: call.now)
+    guard let text = try call[Fields.token], !text.isEmpty else { throw EngineError.invalid("missing token") }
+    let token = try call.wrapping.admit(field: .string(text), callerToken: "", now: call.now)
+    let id = try call.tokens.addShare(token, description: description, sender: sender, now: call.now)
     return .data(["id": .string(id)])
   }
 
   private static func listShares(_ call: Call) throws -> Reply {
-    let shares: [Share] = try call.tokens.shares(of: try sender(call), now: call.now)
+    let shares = try call.tokens.shares(of: try sender(call), now: call.now)
     return .keys(shares.map(\.id), info: JSONObject(shares.map { ($0.id, .object($0.json)) }))
   }
 
   private static func withdrawShare(_ call: Call) throws -> Reply {
-    let sender: TokenEntry = try sender(call)
-    guard let id: String = try call[Fields.id], (1...64).contains(id.utf8.count),
-      let share: Share = try call.tokens.withdrawShare(id, of: sender, now: call.now)
+    let sender = try sender(call)
+    guard let id = try call[Fields.id], (1...64).contains(id.utf8.count),
+      let share = try call.tokens.withdrawShare(id, of: sender, now: call.now)
     else { throw EngineError.invalid("you have no share with this ID") }
     switch share.state {
     case .opened: throw EngineError.invalid("the share has already been opened")

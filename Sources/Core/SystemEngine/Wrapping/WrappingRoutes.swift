@@ -48,17 +48,17 @@ extension SystemEngine {
   }
 
   private func unwrap(_ call: Call) throws -> Reply {
-    let session: Session = try call.session
-    if let reply: Reply = try session.performHeldRequest(Self.wrappingToken(call)) { return reply }
+    let session = try call.session
+    if let reply = try session.performHeldRequest(Self.wrappingToken(call)) { return reply }
     return try call.wrapping.unwrap(try Self.wrappingToken(call), caller: session.token, now: call.now).reply
   }
 
   private func lookupWrapped(_ call: Call) throws -> Reply {
-    let session: Session = try call.session
+    let session = try call.session
     do {
       let token = try call.wrapping.admit(
         field: call.fields["token"], callerToken: session.inbound.token, now: call.now)
-      var data: JSONObject = try call.wrapping.lookup(token, now: call.now)
+      var data = try call.wrapping.lookup(token, now: call.now)
       // Any tenant can wrap a response at the same `creation_path`.
       if try !call.namespace.id.isRoot { data["namespace_path"] = try call.namespace.path.shown }
       return .data(data)
@@ -68,7 +68,7 @@ extension SystemEngine {
   }
 
   private func rewrap(_ call: Call) throws -> Reply {
-    let session: Session = try call.session
+    let session = try call.session
     let moved = try call.wrapping.rewrap(
       try Self.wrappingToken(call), ttl: call.wrapTTL, asJWT: session.inbound.wrapsAsJWT, now: call.now)
     var reply = Reply(.plain(moved.envelope))

@@ -13,7 +13,7 @@ extension TokenEntry {
 
   /// For temporary access to a namespace below the token's own: that namespace, and the policies in it.
   package var accessBelow: (namespace: NamespaceID, policies: [String])? {
-    guard purpose == .access, let id: NamespaceID = methodData["namespace"]?.stringValue.flatMap({ NamespaceID($0) })
+    guard purpose == .access, let id = methodData["namespace"]?.stringValue.flatMap({ NamespaceID($0) })
     else { return nil }
     return (id, methodData["policies"]?.arrayValue?.compactMap(\.stringValue) ?? [])
   }
@@ -24,7 +24,9 @@ extension TokenEntry {
   fileprivate mutating func restrict(to purpose: Purpose, approvalID: String, for lifetime: TimeSpan) {
     self.purpose = purpose
     methodData["approval"] = .string(approvalID)
-    (ttl, creationTTL, explicitMaxTTL) = (lifetime, lifetime, lifetime)
+    ttl = lifetime
+    creationTTL = lifetime
+    explicitMaxTTL = lifetime
     expireTime = creationTime + lifetime
   }
 }
@@ -34,7 +36,7 @@ extension TokenStore {
   package func accessTokens(below path: String, in namespace: NamespaceID, now: Timestamp) throws -> [TokenEntry] {
     var found: [TokenEntry] = []
     try eachOrigin(below: TokenPaths.origin(path, in: namespace)) { key in
-      guard let entry: TokenEntry = try read(key)?.entry, entry.purpose == .access else { return }
+      guard let entry = try read(key)?.entry, entry.purpose == .access else { return }
       if try revalidated(entry, now: now) != nil { found.append(entry) }
     }
     return found
@@ -46,7 +48,7 @@ extension TokenStore {
     _ approvalID: String, of requesterID: String, in namespace: NamespaceID, path: String, ttl: TimeSpan,
     now: Timestamp, writes: (TokenEntry) -> [WriteBatch.Write]
   ) throws -> WrapInfo {
-    var draft: TokenEntry = TokenEntry(
+    var draft = TokenEntry(
       .server, in: namespace, type: .service, path: path, policies: [TokenEntry.wrappingPolicy], now: now)
     draft.restrict(to: .approval, approvalID: approvalID, for: ttl)
     draft.methodData["requester"] = .string(requesterID)
@@ -60,8 +62,8 @@ extension TokenStore {
   /// - Parameter spends: deletes the token in the same commit.
   /// - Returns: false if the token is gone or a precondition fails; nothing was written.
   package func commit(_ batch: WriteBatch, whileHeld entry: TokenEntry, spends: Bool) throws -> Bool {
-    guard entry.purpose == .approval, let token: CachedToken = try load(entry.key) else { return false }
-    var batch: WriteBatch = batch
+    guard entry.purpose == .approval, let token = try load(entry.key) else { return false }
+    var batch = batch
     if spends { batch.writes += removal(token.entry, isOpened: true) }
     return try commit(batch, ifUnchanged: [token])
   }
@@ -70,8 +72,8 @@ extension TokenStore {
   package func identification(
     key: String, reference: String, now: Timestamp, remoteAddress: String
   ) throws -> Identification {
-    guard let earlier: TokenEntry = TokenRecord.decode(Array(reference.utf8), key: key),
-      var entry: TokenEntry = try revalidated(earlier, now: now), entry.entityID == earlier.entityID
+    guard let earlier = TokenRecord.decode(Array(reference.utf8), key: key),
+      var entry = try revalidated(earlier, now: now), entry.entityID == earlier.entityID
     else { return .unknown }
     entry.clientID = clientID(entry)
     // The cached object keeps audit data with the hash of the token's text, which is not known here.
@@ -82,7 +84,7 @@ extension TokenStore {
   /// holder: whoever may use a token role chooses among its `allowed_entity_aliases`.
   package func hasProvenEntity(_ entry: TokenEntry) throws -> Bool {
     if entry.entityID.isEmpty { return false }
-    let source: TokenEntry? = try ancestor(of: entry) {
+    let source = try ancestor(of: entry) {
       $0.entityID != entry.entityID || $0.isEntityProven || (!$0.isMadeByToken && $0.purpose == nil)
     }
     return source.map { $0.entityID == entry.entityID || $0.isRoot } ?? false
@@ -109,7 +111,7 @@ extension TokenStore {
     keeping kept: [String], ttl: TimeSpan, identityPolicies: [String], now: Timestamp
   ) throws -> IssuedToken {
     let isBelow: Bool = namespace != parent.namespaceID
-    var entry: TokenEntry = TokenEntry(
+    var entry = TokenEntry(
       .child(of: parent, role: nil), in: parent.namespaceID, type: .service, path: path,
       policies: PolicyNames.normalized(
         isBelow ? kept : kept + policies, addingDefault: parent.policies.contains("default")),
@@ -126,7 +128,7 @@ extension TokenStore {
     }
     var warnings: [String] = []
     if !kept.isEmpty { warnings.append("the token keeps its parent's policies, because they restrict your other ones") }
-    if let end: Timestamp = parent.expireTime, end < now + ttl {
+    if let end = parent.expireTime, end < now + ttl {
       warnings.append("the access ends with its parent token at \(end.rfc3339), unless that is renewed")
     }
     return try issue(entry, id: nil, parent: parent, identityPolicies: identityPolicies, warnings: warnings, now: now)

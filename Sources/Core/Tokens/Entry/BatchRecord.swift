@@ -62,7 +62,7 @@ enum BatchRecord {
       if tag == .end { break }
       switch tag {
       case .namespace:
-        guard let namespaceID: NamespaceID = reader.text().flatMap({ NamespaceID($0) }) else { return nil }
+        guard let namespaceID = reader.text().flatMap({ NamespaceID($0) }) else { return nil }
         entry.namespaceID = namespaceID
       case .parentKey:
         guard let key = reader.block() else { return nil }

@@ -86,11 +86,11 @@ enum TokenRecord {
     var entry = TokenEntry(
       type: number("b") == 1 ? .batch : .service, path: text("p"), policies: list("po"), creationTime: created)
     if members["ns"] != nil {
-      guard let namespaceID: NamespaceID = NamespaceID(text("ns")) else { return nil }
+      guard let namespaceID = NamespaceID(text("ns")) else { return nil }
       entry.namespaceID = namespaceID
     }
     if members["pu"] != nil {
-      guard let purpose: TokenEntry.Purpose = TokenEntry.Purpose(rawValue: text("pu")) else { return nil }
+      guard let purpose = TokenEntry.Purpose(rawValue: text("pu")) else { return nil }
       entry.purpose = purpose
     }
     entry.key = key

@@ -5,7 +5,7 @@ package import Primitives
 package enum PolicyNames {
   /// Lower case, trimmed, without empty names and duplicates, sorted. `root` excludes all other policies.
   package static func normalized(_ names: [String], addingDefault: Bool) -> [String] {
-    var names: [String] = names.map(normalized)
+    var names = names.map(normalized)
     names.removeAll { $0.isEmpty }
     if names.contains("root") { return ["root"] }
     if addingDefault { names.append("default") }
@@ -14,7 +14,7 @@ package enum PolicyNames {
 
   package static func normalized(_ name: String) -> String {
     // Lower-case letters, digits and the usual punctuation need no Unicode tables.
-    let isNormal: Bool = name.utf8.allSatisfy { (0x21...0x40).contains($0) || (0x5B...0x7E).contains($0) }
+    let isNormal = name.utf8.allSatisfy { (0x21...0x40).contains($0) || (0x5B...0x7E).contains($0) }
     return isNormal ? name : name.trimmingWhitespace().lowercased()
   }
 
@@ -22,7 +22,7 @@ package enum PolicyNames {
     var distinct: [String] = []
     distinct.reserveCapacity(names.count)
     for name in names.sorted() {
-      if let last: String = distinct.last, last == name { continue }
+      if let last = distinct.last, last == name { continue }
       distinct.append(name)
     }
     return distinct

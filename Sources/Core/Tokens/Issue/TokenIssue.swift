@@ -39,7 +39,9 @@ extension TokenStore {
       .server, in: .root, type: .service, path: Self.initializationPath, policies: ["root"], now: now)
     let lifetime = TimeSpan.hours(1)
     entry.displayName = "initialize"
-    (entry.ttl, entry.creationTTL, entry.explicitMaxTTL) = (lifetime, lifetime, lifetime)
+    entry.ttl = lifetime
+    entry.creationTTL = lifetime
+    entry.explicitMaxTTL = lifetime
     // Only tokens that expire can be found by their path.
     entry.expireTime = now + lifetime
     entry.renewable = false
@@ -205,10 +207,10 @@ extension TokenStore {
     var made: TokenEntry?
     defer { settle?(made) }
     // The commit refuses a duplicate in any case, so a random ID is looked up only after a conflict.
-    var mayExist: Bool = id != nil
+    var mayExist = id != nil
     while true {
-      let length: Int = draft.path == TokenEntry.rootPath ? Self.rootTokenLength : Self.tokenLength
-      let text: String = id ?? "hvs." + random.base62(length) + draft.namespaceID.suffix
+      let length = draft.path == TokenEntry.rootPath ? Self.rootTokenLength : Self.tokenLength
+      let text = id ?? "hvs." + random.base62(length) + draft.namespaceID.suffix
       var entry = draft
       entry.key = secrets.key(text)
       entry.accessor = random.base62(Self.accessorLength) + draft.namespaceID.suffix

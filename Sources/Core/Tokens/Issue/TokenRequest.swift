@@ -84,7 +84,7 @@ extension TokenRequest {
       guard role.allows(entityAlias: entityAlias) else { throw .invalid("invalid 'entity_alias' value") }
     }
 
-    var parent: TokenEntry = parent
+    var parent = parent
     if parent.namespaceID != namespace {
       guard context.hasSudo else {
         throw .invalid("root or sudo privileges required to directly generate a token in a child namespace")
@@ -222,7 +222,8 @@ extension TokenRequest {
   ) throws(EngineError) -> [String] {
     var warnings: [String] = []
     let terms = RenewalTerms(of: entry, role: role)
-    let (explicitMaxTTL, period) = (terms.explicitMaxTTL, terms.period)
+    let explicitMaxTTL = terms.explicitMaxTTL
+    let period = terms.period
     let ttl = self.ttl > .zero ? self.ttl : role?.ttl ?? .zero
     if let role, entry.type == .service {
       if entry.explicitMaxTTL > .zero && role.explicitMaxTTL.value > .zero {

@@ -66,7 +66,7 @@ extension TokenRole: Record {
 
   /// The warnings for the request that has written this role.
   package func warnings(for call: Call, mountMaxTTL: TimeSpan) throws -> [String] {
-    var warnings: [String] =
+    var warnings =
       try Self.period.warnings(call) + Self.explicitMaxTTL.warnings(call) + Self.boundCIDRs.warnings(call)
     if explicitMaxTTL.value > mountMaxTTL {
       warnings.append(

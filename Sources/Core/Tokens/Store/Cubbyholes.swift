@@ -13,10 +13,10 @@ extension TokenStore {
   package func addCubbyhole(at mount: String, to entry: TokenEntry) throws {
     if entry.cubbyholeID.isEmpty || entry.cubbyholeMounts.contains(mount) { return }
     while true {
-      guard let token: CachedToken = try load(entry.key), token.entry.accessor == entry.accessor else {
+      guard let token = try load(entry.key), token.entry.accessor == entry.accessor else {
         throw EngineError.denied
       }
-      var changed: TokenEntry = token.entry
+      var changed = token.entry
       if changed.cubbyholeMounts.contains(mount) { return }
       guard changed.cubbyholeMounts.count < Self.cubbyholesPerToken else {
         throw EngineError.invalid(
@@ -31,7 +31,7 @@ extension TokenStore {
   /// The folders in the barrier. A wrapping token has only one.
   func cubbyholes(of entry: TokenEntry) -> [String] {
     if entry.cubbyholeID.isEmpty { return [] }
-    let mounts: [String] = (entry.namespaceID.isRoot ? [cubbyholePrefix] : []) + entry.cubbyholeMounts
+    let mounts = (entry.namespaceID.isRoot ? [cubbyholePrefix] : []) + entry.cubbyholeMounts
     return mounts.map { $0 + entry.cubbyholeID + "/" }
   }
 }

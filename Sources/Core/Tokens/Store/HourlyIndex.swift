@@ -15,7 +15,7 @@ package struct HourlyIndex: Sendable {
   package func key(_ name: String, at time: Timestamp) -> String {
     let digits = String(Self.hour(of: time))
     // Leading zeros keep the hours in order.
-    let folder: String = String(repeating: "0", count: max(0, 8 - digits.utf8.count)) + digits + "/"
+    let folder = String(repeating: "0", count: max(0, 8 - digits.utf8.count)) + digits + "/"
     return prefix + folder + name
   }
 

@@ -50,7 +50,7 @@ extension TokenStore {
 
   /// The token with this `LeaseOwner.id`; nil if it no longer exists.
   package func entry(ownerID id: String) throws -> TokenEntry? {
-    guard !id.isEmpty, let stored: StoredValue = try store.get(TokenPaths.accessor(id)) else { return nil }
+    guard !id.isEmpty, let stored = try store.get(TokenPaths.accessor(id)) else { return nil }
     return try AccessorRecord(stored.bytes).flatMap { try read($0.key)?.entry }
   }
 
@@ -62,14 +62,14 @@ extension TokenStore {
   package static func isTokenLease(_ id: String) -> Bool { key(inLeaseID: id) != nil }
 
   package func leaseID(of entry: TokenEntry) -> String {
-    let folder: Substring = TokenPaths.origin(entry.path, in: .root).dropFirst(TokenPaths.origins.utf8.count)
+    let folder = TokenPaths.origin(entry.path, in: .root).dropFirst(TokenPaths.origins.utf8.count)
     return "\(folder)h\(entry.key)\(entry.namespaceID.suffix)"
   }
 
   /// The live token with this lease ID. Nil if there is none, and for tokens that do not expire, which have no lease.
   package func entry(leaseID: String, now: Timestamp) throws -> TokenEntry? {
     // Policies have seen this text, so no other spelling may find the token.
-    guard let key: String = Self.key(inLeaseID: leaseID), let entry = try live(key, now: now)?.entry,
+    guard let key = Self.key(inLeaseID: leaseID), let entry = try live(key, now: now)?.entry,
       entry.expireTime != nil, leaseID == self.leaseID(of: entry)
     else { return nil }
     return entry

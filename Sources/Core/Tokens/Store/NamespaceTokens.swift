@@ -29,7 +29,7 @@ package struct NamespaceTokens: Sendable {
 
   /// True if the text has the form of another namespace's accessors. This does not tell whether it exists.
   package func isForeign(accessor: String) -> Bool {
-    let claimed: NamespaceID = NamespaceID(suffixOf: accessor)
+    let claimed = NamespaceID(suffixOf: accessor)
     return claimed != namespace && accessor.utf8.count == TokenStore.accessorLength + claimed.suffix.utf8.count
   }
 
@@ -59,7 +59,7 @@ package struct NamespaceTokens: Sendable {
   /// The unexpired ones of one page of the stored tokens, read past the cache, and the `after` of the next page.
   package func unexpiredTokens(after: String?, limit: Int) throws -> (found: [TokenEntry], next: String?) {
     let (found, next): ([TokenEntry], String?) = try tokens.storedTokens(in: namespace, after: after, limit: limit)
-    let now: Timestamp = tokens.clock.now()
+    let now = tokens.clock.now()
     return (found.filter { $0.isAlive(now) }, next)
   }
 
@@ -108,7 +108,7 @@ package struct NamespaceTokens: Sendable {
 
   /// Also for a token that is no longer valid. Returns false if it does not exist.
   package func revoke(tokenText: String) throws -> Bool {
-    guard let entry: TokenEntry = own(try tokens.read(tokens.secrets().key(tokenText))?.entry) else { return false }
+    guard let entry = own(try tokens.read(tokens.secrets().key(tokenText))?.entry) else { return false }
     try tokens.revoke(key: entry.key)
     return true
   }
@@ -130,7 +130,7 @@ package struct NamespaceTokens: Sendable {
 
   /// Those of one page for which `mayHaveMakersEntity` is true.
   package func orphansWithEntity(after: String?, limit: Int) throws -> (found: [TokenEntry], next: String?) {
-    let page: (found: [TokenEntry], next: String?) = try unexpiredTokens(after: after, limit: limit)
+    let page = try unexpiredTokens(after: after, limit: limit)
     return (try page.found.filter(mayHaveMakersEntity), page.next)
   }
 

@@ -15,20 +15,20 @@ package final class TidyQueue: Sendable {
 
   /// Returns false if the namespace is already waiting or being tidied.
   package func add(_ namespace: NamespaceID, _ run: @escaping @Sendable () -> Void) -> Bool {
-    let place: Int? = jobs.withLock { jobs -> Int? in
+    let place = jobs.withLock { jobs -> Int? in
       if jobs.contains(where: { $0.namespace == namespace }) { return nil }
       jobs.append(Job(namespace: namespace, run: run))
       return jobs.count
     }
     guard place == 1 else { return place != nil }
-    let thread: BackgroundThread? = BackgroundThread { [self] in drain() }
+    let thread = BackgroundThread { [self] in drain() }
     if let thread { thread.detach() } else { jobs.withLock { $0 = [] } }
     return true
   }
 
   private func drain() {
-    var next: Job? = jobs.withLock { $0.first }
-    while let job: Job = next {
+    var next = jobs.withLock { $0.first }
+    while let job = next {
       job.run()
       next = jobs.withLock { jobs -> Job? in
         jobs.removeFirst()

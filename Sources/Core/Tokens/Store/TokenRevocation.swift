@@ -20,7 +20,7 @@ extension TokenStore {
     entry.inheritedLoginTime = try loginTime(of: entry)
     entry.keepsEntity = try ancestor(of: entry) { $0.keepsEntity || !$0.isMadeByToken } != nil
     // The policies of ancestors restrict what a token may request, and an orphan has only its own.
-    let losesNothing: Bool = try ancestors(withEntityOf: entry).allSatisfy(entry.hasAllPolicies)
+    let losesNothing = try ancestors(withEntityOf: entry).allSatisfy(entry.hasAllPolicies)
     entry.isEntityProven = try hasProvenEntity(entry) && losesNothing
     try orphanChildren(of: entry)
     while let token = try read(entry.key), token.entry.accessor == entry.accessor {

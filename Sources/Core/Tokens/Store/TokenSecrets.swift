@@ -47,14 +47,14 @@ final class TokenSecrets: Sendable {
 
   /// Nil if the text is not a batch token of this server.
   func open(_ text: String) -> TokenEntry? {
-    let claimed: NamespaceID = NamespaceID(suffixOf: text)
-    let sealed: String = claimed.isRoot ? text : String(Substring(text.utf8.dropLast(claimed.suffix.utf8.count)))
+    let claimed = NamespaceID(suffixOf: text)
+    let sealed = claimed.isRoot ? text : String(Substring(text.utf8.dropLast(claimed.suffix.utf8.count)))
     return decrypt(sealed).flatMap { $0.namespaceID == claimed ? $0 : nil }
   }
 
   private func decrypt(_ text: String) -> TokenEntry? {
-    if let older: Substring = text.after(prefix: Self.olderBatchPrefix) {
-      guard let bytes: [UInt8] = try? Base64.decode(String(older), alphabet: .url, padded: false) else { return nil }
+    if let older = text.after(prefix: Self.olderBatchPrefix) {
+      guard let bytes = try? Base64.decode(String(older), alphabet: .url, padded: false) else { return nil }
       return vaultBatch?.open(bytes) { key($0) }
     }
     guard Self.isBatch(text),

@@ -102,7 +102,7 @@ package final class TokenStore: Sendable {
 
   /// The namespace in the token's own record, also if the token is no longer valid. Nil if there is no record.
   package func namespaceID(ofToken text: String) throws -> NamespaceID? {
-    let secrets: TokenSecrets = try secrets()
+    let secrets = try secrets()
     return try (TokenSecrets.isBatch(text) ? secrets.open(text) : load(secrets.key(text))?.entry)?.namespaceID
   }
 
@@ -162,16 +162,16 @@ package final class TokenStore: Sendable {
     in namespace: NamespaceID, after: String?, limit: Int
   ) throws -> (found: [TokenEntry], next: String?) {
     // The root saves the second read for each token.
-    let folder: String = namespace.isRoot ? TokenPaths.tokens : TokenPaths.accessors(in: namespace)
-    let names: [String] = try store.list(folder, after: after, limit: limit)
-    let found: [TokenEntry] = try names.compactMap { try namespace.isRoot ? read($0)?.entry : entry(ownerID: $0) }
+    let folder = namespace.isRoot ? TokenPaths.tokens : TokenPaths.accessors(in: namespace)
+    let names = try store.list(folder, after: after, limit: limit)
+    let found = try names.compactMap { try namespace.isRoot ? read($0)?.entry : entry(ownerID: $0) }
     return (found.filter { $0.namespaceID == namespace }, names.count == limit ? names.last : nil)
   }
 
   func forEachAccessor(in namespace: NamespaceID, _ body: (AccessorRecord) throws -> Void) throws {
-    let folder: String = TokenPaths.accessors(in: namespace)
+    let folder = TokenPaths.accessors(in: namespace)
     try store.forEachName(below: folder) { name in
-      if let record: AccessorRecord = try store.get(folder + name).flatMap({ AccessorRecord($0.bytes) }) {
+      if let record = try store.get(folder + name).flatMap({ AccessorRecord($0.bytes) }) {
         try body(record)
       }
     }

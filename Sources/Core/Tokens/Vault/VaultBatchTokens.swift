@@ -17,7 +17,7 @@ struct VaultBatchTokens: Sendable {
   func open(_ token: [UInt8], key: (String) -> String) -> TokenEntry? {
     guard let record = keys.open(token), let message = try? ProtobufMessage(record),
       let metadata = try? message.map(6), message.int(18) == 2,
-      let namespaceID: NamespaceID = message.text(16).isEmpty ? .root : NamespaceID(message.text(16))
+      let namespaceID = message.text(16).isEmpty ? .root : NamespaceID(message.text(16))
     else { return nil }
     var entry = TokenEntry(
       type: .batch, path: message.text(5), policies: message.texts(4).sorted(),

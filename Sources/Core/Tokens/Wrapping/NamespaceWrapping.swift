@@ -33,7 +33,7 @@ package struct NamespaceWrapping: Sendable {
 
   /// Returns the token without its JWT, so that the signature is not verified again.
   private func own(_ text: String) throws -> String {
-    let token: String = try wrapping.signer.token(text)
+    let token = try wrapping.signer.token(text)
     guard try wrapping.namespaceID(ofToken: token) == namespace else { throw Wrapping.invalidToken }
     return token
   }

@@ -39,26 +39,26 @@ extension TokenStore {
   func addShare(_ text: String, description: String, sender: TokenEntry, in namespace: NamespaceID, now: Timestamp)
     throws -> String
   {
-    guard let senderFolder: String = try shareFolder(of: sender, in: namespace) else {
+    guard let senderFolder = try shareFolder(of: sender, in: namespace) else {
       throw EngineError.invalid("a batch token without an entity cannot track shares")
     }
-    guard let token: CachedToken = try live(try secrets().key(text), now: now), token.entry.isWrapping,
-      token.entry.namespaceID == namespace, token.entry.purpose == nil, let expires: Timestamp = token.entry.expireTime
+    guard let token = try live(try secrets().key(text), now: now), token.entry.isWrapping,
+      token.entry.namespaceID == namespace, token.entry.purpose == nil, let expires = token.entry.expireTime
     else { throw Wrapping.invalidToken }
     // Otherwise a recipient could hide the opening from the sender.
     guard token.entry.methodData[Self.shareMember] == nil else {
       throw EngineError.invalid("the wrapping token is already tracked")
     }
-    let id: String = random.base62(24)
+    let id = random.base62(24)
     let folder: String = senderFolder + id + "/"
-    var entry: TokenEntry = token.entry
+    var entry = token.entry
     entry.methodData[Self.shareMember] = .string(folder)
     let link: JSONObject = [
       "key": .string(entry.key), "description": .string(description),
       "created": .int(entry.creationTime.nanoseconds), "expires": .int(expires.nanoseconds),
     ]
-    let due: HourlyIndex = TokenPaths.dueShares(in: namespace)
-    var batch: WriteBatch = try roomForShare(in: senderFolder, due: due, now: now)
+    let due = TokenPaths.dueShares(in: namespace)
+    var batch = try roomForShare(in: senderFolder, due: due, now: now)
     batch.put(TokenPaths.token(entry.key), TokenRecord.encode(entry))
     batch.put(folder + "link", JSONText(link).bytes)
     batch.put(due.key(id, at: expires + Self.shareRetention), Array(folder.utf8))
@@ -74,9 +74,9 @@ extension TokenStore {
   /// Revokes the token if it is still waiting.
   /// - Returns: the share afterwards; nil if the sender has none with this ID.
   func withdrawShare(_ id: String, of sender: TokenEntry, in namespace: NamespaceID, now: Timestamp) throws -> Share? {
-    guard let folder: String = try shareFolder(of: sender, in: namespace) else { return nil }
-    while let share: Share = try share(id, in: folder, now: now) {
-      guard share.state == .waiting, let token: CachedToken = share.token else { return share }
+    guard let folder = try shareFolder(of: sender, in: namespace) else { return nil }
+    while let share = try share(id, in: folder, now: now) {
+      guard share.state == .waiting, let token = share.token else { return share }
       if try commit(WriteBatch(writes: removal(token.entry)), ifUnchanged: [token]) {
         announceRevocation([token.entry])
       }
@@ -86,11 +86,11 @@ extension TokenStore {
 
   /// Part of every removal of a token, so that no way to open a share goes unnoticed.
   func endOfShare(_ entry: TokenEntry, isOpened: Bool) -> [WriteBatch.Write] {
-    guard let folder: String = entry.methodData[Self.shareMember]?.stringValue, entry.isWrapping,
+    guard let folder = entry.methodData[Self.shareMember]?.stringValue, entry.isWrapping,
       folder.hasPrefix(TokenPaths.shares(in: entry.namespaceID))
     else { return [] }
-    let now: Timestamp = clock.now()
-    let state: Share.State = isOpened ? .opened : Self.shareState(entry, now: now)
+    let now = clock.now()
+    let state = isOpened ? .opened : Self.shareState(entry, now: now)
     let end: JSONObject = [
       "state": .string((state == .waiting ? .withdrawn : state).rawValue),
       "time": .int(min(now, entry.expireTime ?? now).nanoseconds),
@@ -104,7 +104,7 @@ extension TokenStore {
 
   /// Shares belong to the entity, so that the next login finds them.
   private func shareFolder(of sender: TokenEntry, in namespace: NamespaceID) throws -> String? {
-    let name: String = sender.entityID.isEmpty ? sender.accessor : sender.entityID
+    let name = sender.entityID.isEmpty ? sender.accessor : sender.entityID
     return name.isEmpty ? nil : TokenPaths.shares(in: namespace) + (try secrets().key(name)) + "/"
   }
 
@@ -120,15 +120,15 @@ extension TokenStore {
       try store.get(folder + id + "/" + name).map { try JSONText(trusted: $0.bytes).parsed() }
     }
     func time(_ value: JSONValue?) -> Timestamp? { value?.int64Value.map { Timestamp(nanoseconds: $0) } }
-    guard let link: JSONValue = try record("link") else { return nil }
-    guard let key: String = link["key"]?.stringValue, let created: Timestamp = time(link["created"]),
-      let expires: Timestamp = time(link["expires"])
+    guard let link = try record("link") else { return nil }
+    guard let key = link["key"]?.stringValue, let created = time(link["created"]),
+      let expires = time(link["expires"])
     else { throw StoreError.damaged("the record of a share cannot be read") }
-    let token: CachedToken? = try read(key)
-    var share: Share = Share(
+    let token = try read(key)
+    var share = Share(
       id: id, state: token.map { Self.shareState($0.entry, now: now) } ?? .unknown,
       description: link["description"]?.stringValue ?? "", created: created, expires: expires, token: token)
-    if token == nil, let end: JSONValue = try record("end") {
+    if token == nil, let end = try record("end") {
       share.state = end["state"]?.stringValue.flatMap(Share.State.init) ?? .unknown
       share.ended = time(end["time"])
     }
@@ -137,13 +137,13 @@ extension TokenStore {
 
   /// Deletes some of anybody's outdated shares, and the oldest ended one of a sender who is at the limit.
   private func roomForShare(in folder: String, due: HourlyIndex, now: Timestamp) throws -> WriteBatch {
-    var batch: WriteBatch = WriteBatch()
+    var batch = WriteBatch()
     try due.forEachEntry(in: store, through: HourlyIndex.hour(of: now) - 1) { _, _, key in
-      guard batch.writes.count < 64, let outdated: StoredValue = try store.get(key) else { return }
+      guard batch.writes.count < 64, let outdated = try store.get(key) else { return }
       batch.writes += [.deletePrefix(String(decoding: outdated.bytes, as: UTF8.self)), .delete(key: key)]
     }
     if try store.list(folder, after: nil, limit: Self.sharesPerSender).count < Self.sharesPerSender { return batch }
-    guard let oldest: Share = try shares(in: folder, now: now).last(where: { $0.token == nil }) else {
+    guard let oldest = try shares(in: folder, now: now).last(where: { $0.token == nil }) else {
       throw EngineError.invalid("\(Self.sharesPerSender) of your shares are still waiting: withdraw one")
     }
     batch.writes.append(.deletePrefix(folder + oldest.id + "/"))

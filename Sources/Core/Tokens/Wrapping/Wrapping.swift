@@ -221,7 +221,7 @@ package final class Wrapping: Sendable {
     let (wrapped, content) = try open(try signer.token(text), now: now)
     // A policy may have limited the first TTL.
     let ttl = min(ttl ?? wrapped.entry.creationTTL, wrapped.entry.creationTTL)
-    let place: Place = Place(namespaceID: wrapped.entry.namespaceID, cubbyholeMounts: wrapped.entry.cubbyholeMounts)
+    let place = Place(namespaceID: wrapped.entry.namespaceID, cubbyholeMounts: wrapped.entry.cubbyholeMounts)
     return try wrap(
       content, in: place, path: wrapped.entry.path, ttl: ttl, asJWT: asJWT, wrappedAccessor: "", now: now,
       replacing: wrapped)
@@ -273,7 +273,7 @@ package final class Wrapping: Sendable {
   }
 
   private func member(_ name: String, of key: String, in entry: TokenEntry) throws -> JSONValue? {
-    guard let folder: String = tokens.cubbyholes(of: entry).first, let stored = try store.get(folder + key) else {
+    guard let folder = tokens.cubbyholes(of: entry).first, let stored = try store.get(folder + key) else {
       return nil
     }
     return try JSONText(trusted: stored.bytes).parsed()[name]
@@ -301,7 +301,7 @@ package final class Wrapping: Sendable {
       ]
       if let type = content.contentType { information["content_type"] = .string(type) }
       if !content.creator.isEmpty { information["created_by"] = .string(content.creator) }
-      guard let folder: String = tokens.cubbyholes(of: entry).first else { throw Self.invalidToken }
+      guard let folder = tokens.cubbyholes(of: entry).first else { throw Self.invalidToken }
       let writes: [WriteBatch.Write] = [
         .put(key: folder + "response", value: response),
         .put(key: folder + "wrapinfo", value: JSONText(information).bytes),

@@ -24,7 +24,8 @@ package struct ServerCertificate: Sendable {
     guard !names.isEmpty, names.allSatisfy({ !$0.isEmpty }), let all = AlternativeNames(servers: names) else {
       throw .library
     }
-    let (authorityKey, key) = (try AsymmetricKey.generate(.ecdsa(.p256)), try AsymmetricKey.generate(.ecdsa(.p256)))
+    let authorityKey = try AsymmetricKey.generate(.ecdsa(.p256))
+    let key = try AsymmetricKey.generate(.ecdsa(.p256))
     let days = Self.validityDays
     let authority = try CertificateContent(
       commonName: "\(title) CA", publicKey: authorityKey.subjectPublicKeyInfo(), server: nil, days: days, now: now,

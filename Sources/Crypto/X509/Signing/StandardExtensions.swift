@@ -96,7 +96,7 @@ extension AlternativeNames {
   package var isEmpty: Bool { self == AlternativeNames() }
 
   fileprivate var generalNames: [[UInt8]] {
-    var names: [[UInt8]] = otherNames.map { other in
+    var names = otherNames.map { other in
       DER.implicit(0, (DER.objectIdentifier(other.type) ?? []) + DER.explicit(0, other.value), isConstructed: true)
     }
     names += dnsNames.map(GeneralName.dns)

@@ -11,12 +11,12 @@ package struct PlainTemplate: Sendable {
 
   /// Nil if the template has anything else.
   package init?(_ name: String, in templates: TemplateSet) {
-    guard let nodes: [Node] = templates[name]?.nodes else { return nil }
+    guard let nodes = templates[name]?.nodes else { return nil }
     for node in nodes {
       switch node {
       case .text(let bytes): pieces.append(.text(String(decoding: bytes, as: UTF8.self)))
       case .action(let pipeline):
-        let operands: [Operand] = pipeline.commands.flatMap(\.operands)
+        let operands = pipeline.commands.flatMap(\.operands)
         guard pipeline.variables.isEmpty, operands.count == 1, case .field(let names) = operands[0].kind,
           names.count == 1
         else { return nil }
@@ -28,12 +28,12 @@ package struct PlainTemplate: Sendable {
 
   /// Nil if a field has no value, or if the result is too long.
   package func render(maximumBytes: Int, value: (_ field: String) -> String?) -> String? {
-    var output: String = ""
+    var output = ""
     for piece in pieces {
       switch piece {
       case .text(let text): output += text
       case .field(let name):
-        guard let text: String = value(name) else { return nil }
+        guard let text = value(name) else { return nil }
         output += text
       }
       if output.utf8.count > maximumBytes { return nil }

@@ -14,7 +14,9 @@ struct KeyWork {
     var children: [Element] = []
   }
 
-  private static let (integer, octets, identifier) = (2, 4, 6)
+  private static let integer = 2
+  private static let octets = 4
+  private static let identifier = 6
   /// The identifiers of all password functions begin with one of these (RFC 8018 and RFC 7292).
   private static let schemes: [[UInt8]] = [[42, 134, 72, 134, 247, 13, 1, 5], [42, 134, 72, 134, 247, 13, 1, 12, 1]]
   private static let stepsForRound = 8
@@ -62,7 +64,7 @@ struct KeyWork {
         continue
       }
       // Encrypted parts can contain more encrypted parts. An empty password has two encodings.
-      let passwords: [String?] = password.isEmpty ? ["", nil] : [password]
+      let passwords = password.isEmpty ? ["", nil] : [password]
       try execution.spend(steps: Self.rounds(child) * Self.stepsForRound * (passwords.count + 1))
       guard index + 1 < element.children.count else { continue }
       let encrypted = try joined(element.children[index + 1])
@@ -84,7 +86,7 @@ struct KeyWork {
   /// With the padding. Empty if OpenSSL cannot use the algorithm.
   private static func decrypted(_ bytes: [UInt8], _ algorithm: [UInt8], _ password: String?) -> [UInt8] {
     defer { ERR_clear_error() }
-    let parsed: UnsafeMutablePointer<X509_ALGOR>? = algorithm.withUnsafeBufferPointer { buffer in
+    let parsed = algorithm.withUnsafeBufferPointer { buffer in
       var position = buffer.baseAddress
       return d2i_X509_ALGOR(nil, &position, buffer.count)
     }

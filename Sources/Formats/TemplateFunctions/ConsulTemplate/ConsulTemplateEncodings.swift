@@ -40,8 +40,8 @@ extension ConsulTemplate {
       }
     }
     table.define("toEnv", [.any]) { call throws(TemplateError) in
-      let text: ByteString = try JSONEncoding.text(call[0], escapesHTML: false, call)
-      guard let data: JSONObject = (try? JSONParser.parse(text.bytes))?.objectValue else {
+      let text = try JSONEncoding.text(call[0], escapesHTML: false, call)
+      guard let data = (try? JSONParser.parse(text.bytes))?.objectValue else {
         throw TemplateError("toEnv: expected the data of a secret")
       }
       do throws(SecretVariables.Refusal) {

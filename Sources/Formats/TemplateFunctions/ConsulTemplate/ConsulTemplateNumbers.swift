@@ -46,7 +46,8 @@ extension ConsulTemplate {
       uint: @escaping @Sendable (UInt64, UInt64) -> UInt64, float: @escaping @Sendable (Double, Double) -> Double
     ) {
       table.define(name, [.any, .any]) { call throws(TemplateError) in
-        let (a, b) = (try number(call, 1, isWholeOnly), try number(call, 0, isWholeOnly))
+        let a = try number(call, 1, isWholeOnly)
+        let b = try number(call, 0, isWholeOnly)
         let divides = name == "divide" || name == "modulo"
         switch (a, b) {
         case (.float, _), (_, .float): return .float(float(a.double, b.double))

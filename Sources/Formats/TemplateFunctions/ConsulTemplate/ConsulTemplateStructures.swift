@@ -67,7 +67,8 @@ extension ConsulTemplate {
         case .map(let next): target = next
         case let other?:
           let taken = try other.printed("%q", call.execution).text
-          let (path, part) = (GoQuote.quote(path.bytes), GoQuote.quote(part.bytes))
+          let path = GoQuote.quote(path.bytes)
+          let part = GoQuote.quote(part.bytes)
           throw TemplateError("explodeMap: not a map: \(path): \(part) already has value \(value: taken)")
         }
       }

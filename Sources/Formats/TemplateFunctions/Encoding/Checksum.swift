@@ -6,7 +6,8 @@ internal import Primitives
 enum Checksum {
   /// Adler-32 (RFC 1950, section 8.2).
   static func adler32(_ bytes: [UInt8]) -> UInt32 {
-    var (a, b): (UInt32, UInt32) = (1, 0)
+    var a: UInt32 = 1
+    var b: UInt32 = 0
     for byte in bytes {
       a = (a + UInt32(byte)) % 65_521
       b = (b + a) % 65_521

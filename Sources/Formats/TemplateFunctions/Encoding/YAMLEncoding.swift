@@ -101,11 +101,13 @@ struct YAMLEncoding {
 enum YAMLKeyOrder {
   static func precedes(_ a: TemplateMapKey, _ b: TemplateMapKey) -> Bool {
     guard case .string(let a) = a, case .string(let b) = b else { return a < b }
-    let (first, second) = (UTF8Decoding.scalars(a.bytes), UTF8Decoding.scalars(b.bytes))
+    let first = UTF8Decoding.scalars(a.bytes)
+    let second = UTF8Decoding.scalars(b.bytes)
     var at = 0
     while at < min(first.count, second.count), first[at] == second[at] { at += 1 }
     guard at < first.count, at < second.count else { return first.count < second.count }
-    let (x, y) = (first[at], second[at])
+    let x = first[at]
+    let y = second[at]
     if x.isLetter, y.isLetter { return x < y }
     if x.isLetter || y.isLetter { return y.isLetter }
     // Zeros after other digits belong to the same number.
@@ -118,7 +120,8 @@ enum YAMLKeyOrder {
       let start: Int64 = isInNumber ? 1 : 0
       return (digits.count, digits.reduce(start) { $0 &* 10 &+ Int64($1.properties.numericValue ?? 0) })
     }
-    let (m, n) = (number(first), number(second))
+    let m = number(first)
+    let n = number(second)
     if m.value != n.value { return m.value < n.value }
     if m.length != n.length { return m.length < n.length }
     return x < y

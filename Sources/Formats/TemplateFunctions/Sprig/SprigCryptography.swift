@@ -87,7 +87,8 @@ extension Sprig {
       guard let certificate = try? Base64.decode(call.text(0)), let key = try? Base64.decode(call.text(1)) else {
         throw TemplateError("unable to decode base64 certificate")
       }
-      let (certificatePEM, keyPEM) = (ByteString(certificate).text, ByteString(key).text)
+      let certificatePEM = ByteString(certificate).text
+      let keyPEM = ByteString(key).text
       guard PEM.first(in: certificatePEM) != nil, PEM.first(in: keyPEM) != nil else {
         throw TemplateError("unable to decode certificate")
       }

@@ -110,10 +110,15 @@ extension Sprig {
       let (start, end): (Int64, Int64)
       var step: Int64?
       switch numbers.count {
-      case 1: (start, end) = (1, numbers[0])
-      case 2: (start, end) = (numbers[0], numbers[1])
+      case 1:
+        start = 1
+        end = numbers[0]
+      case 2:
+        start = numbers[0]
+        end = numbers[1]
       case 3:
-        (start, end) = (numbers[0], numbers[2])
+        start = numbers[0]
+        end = numbers[2]
         step = numbers[1]
       default: return .string("")
       }

@@ -95,7 +95,8 @@ extension Sprig {
       .string(TextLayout.wrap(call.string(1).bytes, call.integer(0), [], breaksWords: false))
     }
     table.define("wrapWith", [.int, .string, .string]) { call throws(TemplateError) in
-      let (text, newline) = (call.string(2).bytes, call.string(1).bytes)
+      let text = call.string(2).bytes
+      let newline = call.string(1).bytes
       try call.execution.allocate(bytes: text.count.multipliedReportingOverflow(by: newline.count).partialValue)
       return .string(TextLayout.wrap(text, call.integer(0), newline, breaksWords: true))
     }

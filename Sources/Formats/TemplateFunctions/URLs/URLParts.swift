@@ -31,7 +31,7 @@ struct URLParts {
     if text.utf8.contains(where: { $0 < 0x20 || $0 == 0x7F }) {
       throw failure("net/url: invalid control character in URL")
     }
-    let url: ParsedURL = ParsedURL(text)
+    let url = ParsedURL(text)
     fragment = try decoded(url.fragment ?? "")
     if text.hasPrefix(":") { throw failure("missing protocol scheme") }
     scheme = url.scheme.lowercased()

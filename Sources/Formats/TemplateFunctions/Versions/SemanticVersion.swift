@@ -53,7 +53,8 @@ struct SemanticVersion: TemplateObject {
     if prerelease == other.prerelease { return 0 }
     // A version without a prerelease is newer.
     if prerelease.isEmpty || other.prerelease.isEmpty { return prerelease.isEmpty ? 1 : -1 }
-    let (first, second) = (prerelease.split(separator: "."), other.prerelease.split(separator: "."))
+    let first = prerelease.split(separator: ".")
+    let second = other.prerelease.split(separator: ".")
     for (a, b) in zip(first, second) where !a.elementsEqual(b) {
       switch (UInt64(a), UInt64(b)) {
       case (let a?, let b?): return a < b ? -1 : 1

@@ -65,7 +65,8 @@ extension VersionConstraint.Condition {
     // Prereleases must be asked for.
     if !other.prerelease.isEmpty, version.prerelease.isEmpty { return false }
     let order = other.compare(version)
-    let (mine, theirs) = (version.numbers, other.numbers)
+    let mine = version.numbers
+    let theirs = other.numbers
     /// Whether the numbers that count are the same.
     let isSame = mine.prefix(precision).elementsEqual(theirs.prefix(precision))
     switch operation {

@@ -29,8 +29,8 @@ package struct DNSRecord: Sendable, Equatable {
 
   /// Copies a record of c-ares. Nil for other types and classes.
   init?(parsed record: OpaquePointer) {
-    guard ares_dns_rr_get_class(record) == ARES_CLASS_IN, let value: Value = Self.value(of: record),
-      let name: DomainName = DomainName(escaped: ares_dns_rr_get_name(record))
+    guard ares_dns_rr_get_class(record) == ARES_CLASS_IN, let value = Self.value(of: record),
+      let name = DomainName(escaped: ares_dns_rr_get_name(record))
     else { return nil }
     self.init(name, value)
   }
@@ -45,8 +45,8 @@ package struct DNSRecord: Sendable, Equatable {
     case ARES_REC_TYPE_CNAME:
       return DomainName(escaped: ares_dns_rr_get_str(record, ARES_RR_CNAME_CNAME)).map(Value.alias)
     case ARES_REC_TYPE_TXT:
-      var count: Int = 0
-      let joined: UnsafePointer<UInt8>? = ares_dns_rr_get_bin(record, ARES_RR_TXT_DATA, &count)
+      var count = 0
+      let joined = ares_dns_rr_get_bin(record, ARES_RR_TXT_DATA, &count)
       return .text(bytes(joined, count) ?? [])
     default: return nil
     }

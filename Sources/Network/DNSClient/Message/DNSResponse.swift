@@ -19,9 +19,9 @@ package struct DNSResponse: Sendable, Equatable {
 
   /// Nil if the message is malformed, or not the response to this question.
   package init?(_ message: [UInt8], to question: DNSQuestion, id: UInt16) {
-    guard let parsed: OpaquePointer = Self.parse(message) else { return nil }
+    guard let parsed = Self.parse(message) else { return nil }
     defer { ares_dns_record_destroy(parsed) }
-    let flags: UInt32 = UInt32(ares_dns_record_get_flags(parsed))
+    let flags = UInt32(ares_dns_record_get_flags(parsed))
     guard ares_dns_record_get_id(parsed) == id, flags & ARES_FLAG_QR.rawValue != 0,
       Self.question(of: parsed) == question
     else { return nil }
@@ -38,12 +38,12 @@ package struct DNSResponse: Sendable, Equatable {
 
   /// The caller destroys the result.
   private static func parse(_ message: [UInt8]) -> OpaquePointer? {
-    let headerBytes: Int = 12
+    let headerBytes = 12
     guard message.count >= headerBytes else { return nil }
     // The header ends with the numbers of answers, authorities and additional records. A zero makes c-ares skip those
     // that are not needed: the last two, and the answers of a truncated message, which can end within a record.
-    let isTruncated: Bool = message[2] & 0x02 != 0
-    var message: [UInt8] = message
+    let isTruncated = message[2] & 0x02 != 0
+    var message = message
     for index in (isTruncated ? 6 : 8)..<headerBytes { message[index] = 0 }
     var parsed: OpaquePointer?
     return ares_dns_parse(message, message.count, 0, &parsed) == ARES_SUCCESS ? parsed : nil
@@ -51,11 +51,11 @@ package struct DNSResponse: Sendable, Equatable {
 
   private static func question(of parsed: OpaquePointer) -> DNSQuestion? {
     var name: UnsafePointer<CChar>?
-    var type: ares_dns_rec_type_t = ARES_REC_TYPE_ANY
-    var recordClass: ares_dns_class_t = ARES_CLASS_ANY
+    var type = ARES_REC_TYPE_ANY
+    var recordClass = ARES_CLASS_ANY
     guard ares_dns_record_query_cnt(parsed) == 1,
       ares_dns_record_query_get(parsed, 0, &name, &type, &recordClass) == ARES_SUCCESS, recordClass == ARES_CLASS_IN,
-      let known: DNSRecordType = DNSRecordType(rawValue: UInt16(truncatingIfNeeded: type.rawValue))
+      let known = DNSRecordType(rawValue: UInt16(truncatingIfNeeded: type.rawValue))
     else { return nil }
     return DomainName(escaped: name).map { DNSQuestion($0, known) }
   }

@@ -18,17 +18,17 @@ package struct DomainName: Sendable, Hashable, CustomStringConvertible {
   /// A name as c-ares writes it, with `\X` and `\DDD` for special bytes (RFC 1035, section 5.1).
   init?(escaped text: UnsafePointer<CChar>?) {
     guard let text else { return nil }
-    var rest: ArraySlice<UInt8> = ArraySlice(String(cString: text).utf8)
+    var rest = ArraySlice<UInt8>(String(cString: text).utf8)
     var labels: [[UInt8]] = []
     while !rest.isEmpty {
       var label: [UInt8] = []
-      while let byte: UInt8 = rest.popFirst(), byte != UInt8(ascii: ".") {
+      while let byte = rest.popFirst(), byte != UInt8(ascii: ".") {
         if byte != UInt8(ascii: "\\") {
           label.append(byte)
-        } else if let number: UInt8 = UInt8(String(decoding: rest.prefix(3), as: UTF8.self)) {
+        } else if let number = UInt8(String(decoding: rest.prefix(3), as: UTF8.self)) {
           label.append(number)
           rest = rest.dropFirst(3)
-        } else if let literal: UInt8 = rest.popFirst() {
+        } else if let literal = rest.popFirst() {
           label.append(literal)
         }
       }

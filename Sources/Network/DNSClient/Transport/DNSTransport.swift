@@ -17,14 +17,14 @@ package struct NetworkDNSTransport: DNSTransport {
   package func exchange(
     _ query: [UInt8], with server: SocketAddress, overTCP: Bool, within limit: TimeSpan, accepts: ([UInt8]) -> Bool
   ) throws(DNSFailure) -> [UInt8] {
-    let end: Deadline = Deadline(after: limit)
+    let end = Deadline(after: limit)
     do throws(SocketError) {
-      let socket: SocketStream = try SocketStream(overTCP ? .stream : .datagram, to: server.system, until: end)
+      let socket = try SocketStream(overTCP ? .stream : .datagram, to: server.system, until: end)
       // Over TCP, the length comes before each message (RFC 1035, section 4.2.2).
       let length: [UInt8] = [UInt8(truncatingIfNeeded: query.count >> 8), UInt8(truncatingIfNeeded: query.count)]
       try socket.write(overTCP ? length + query : query, until: end)
       repeat {
-        let message: [UInt8] = try overTCP ? framed(from: socket, until: end) : socket.read(atMost: 4096, until: end)
+        let message = try overTCP ? framed(from: socket, until: end) : socket.read(atMost: 4096, until: end)
         if accepts(message) { return message }
       } while !overTCP && !end.hasPassed
     } catch {
@@ -39,7 +39,7 @@ package struct NetworkDNSTransport: DNSTransport {
       while bytes.count < count { bytes += try socket.read(atMost: count - bytes.count, until: end) }
       return bytes
     }
-    let length: [UInt8] = try read(2)
+    let length = try read(2)
     return try read(Int(length[0]) << 8 | Int(length[1]))
   }
 }

@@ -93,7 +93,7 @@ final class EasyHandle {
   }
 
   func limitAddresses(to access: OutboundAccess) throws(HTTPClientError) {
-    let opener: SocketOpener = SocketOpener(access)
+    let opener = SocketOpener(access)
     self.opener = opener
     try check(opener.attach(to: pointer), CURLOPT_OPENSOCKETFUNCTION)
   }

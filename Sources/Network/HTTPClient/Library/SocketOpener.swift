@@ -24,7 +24,7 @@ final class SocketOpener {
   }
 
   private func open(_ target: UnsafePointer<curl_sockaddr>) -> curl_socket_t {
-    let address: SystemAddress = SystemAddress(coffer_curl_socket_address(target), count: Int(target.pointee.addrlen))
+    let address = SystemAddress(coffer_curl_socket_address(target), count: Int(target.pointee.addrlen))
     guard address.isPermitted(by: access) else {
       hasRefused = true
       return CURL_SOCKET_BAD

@@ -17,11 +17,11 @@ enum PEMFile {
     func attempt<Value>(_ step: () throws(FileFailure) -> Value) throws(HTTPClientError) -> Value {
       do throws(FileFailure) { return try step() } catch { throw failure(SystemError.goText(error.code)) }
     }
-    let file: OpenFile = try attempt { () throws(FileFailure) in try OpenFile.reading(path) }
-    guard let status: stat = try? file.status() else { throw failure("not a file") }
+    let file = try attempt { () throws(FileFailure) in try OpenFile.reading(path) }
+    guard let status = try? file.status() else { throw failure("not a file") }
     guard status.isRegularFile else { throw failure(status.isFolder ? SystemError.goText(EISDIR) : "not a file") }
     guard status.st_size <= maxBytes else { throw failure("the file is too large") }
-    let bytes: SecretBytes = try attempt { () throws(FileFailure) in try file.readSecret(upTo: Int(status.st_size)) }
+    let bytes = try attempt { () throws(FileFailure) in try file.readSecret(upTo: Int(status.st_size)) }
     guard bytes.count == status.st_size else { throw failure("the file has changed") }
     return bytes
   }

@@ -15,7 +15,8 @@ package final class UploadedFile: @unchecked Sendable {
     guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
       let stream = fdopen(fcntl(descriptor, F_DUPFD_CLOEXEC, 0), "r")
     else { return nil }
-    (self.stream, count) = (stream, Int(status.st_size))
+    self.stream = stream
+    count = Int(status.st_size)
   }
 
   deinit { fclose(stream) }

@@ -77,7 +77,7 @@ final class SlowLookups: Sendable {
     var found: [String] = []
     do throws(SocketError) {
       for address in try NameLookup.addresses(of: host) {
-        if let text: String = address.host { found.append(address.family == AF_INET6 ? "[\(text)]" : text) }
+        if let text = address.host { found.append(address.family == AF_INET6 ? "[\(text)]" : text) }
       }
     } catch {
       if error.kind == .timeout { return .failure(timeout(host)) }

@@ -169,7 +169,7 @@ final class TransferLoop: @unchecked Sendable {
       }
     }
     // Without this callback, a request that has arrived would count as never sent.
-    let code: CURLcode = coffer_curl_set_before_sending(
+    let code = coffer_curl_set_before_sending(
       easy,
       { context, _, _, _, _ in
         guard let context, Transfer.at(context).beginSending() else { return CURL_PREREQFUNC_ABORT }

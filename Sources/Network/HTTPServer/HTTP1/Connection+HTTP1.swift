@@ -71,7 +71,7 @@ extension Connection {
     }
     hasServed = true
     served += 1
-    if response.status == 101, let handler: any HTTPUpgradeHandler = reactor.handler as? any HTTPUpgradeHandler {
+    if response.status == 101, let handler = reactor.handler as? any HTTPUpgradeHandler {
       guard rest.isEmpty, outbound.isEmpty else { return refuseHTTP1(.badRequest("an upgrade in a pipeline"), worker) }
       return upgrade(request, for: handler, worker)
     }

@@ -38,7 +38,8 @@ extension Connection {
       return refuseHTTP1(.badRequest("unsupported version of WebSocket; the server supports version 13"), worker)
     case .malformed: return refuseHTTP1(.badRequest("malformed WebSocket handshake"), worker)
     }
-    let (jobs, token) = (reactor.jobs, token)
+    let jobs = reactor.jobs
+    let token = token
     let feed = MessageFeed(source, as: format, now: WallClock.monotonicNanoseconds()) {
       jobs.push(.resume(token: token))
     }

@@ -15,9 +15,9 @@ extension Connection {
   func upgrade(_ request: HTTPRequest, for handler: any HTTPUpgradeHandler, _ worker: Worker) -> Outcome {
     epoll_ctl(reactor.epoll, EPOLL_CTL_DEL, descriptor, nil)
     reactor.registry.remove(token, served: served, failed: failed)
-    let head: String =
+    let head =
       "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: \(handler.upgradeProtocol)\r\n\r\n"
-    let upgraded: UpgradedConnection = UpgradedConnection(transport)
+    let upgraded = UpgradedConnection(transport)
     upgraded.enqueue(worker.output + head.utf8, limit: .max)
     worker.output.removeAll(keepingCapacity: true)
     upgraded.flush()

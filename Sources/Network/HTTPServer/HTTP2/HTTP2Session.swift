@@ -235,7 +235,9 @@ final class HTTP2Session: @unchecked Sendable {
   }
 
   private func startMessages(_ stream: HTTP2Stream, _ source: any HTTPMessageSource) {
-    let (jobs, token, id) = (reactor.jobs, token, stream.id)
+    let jobs = reactor.jobs
+    let token = token
+    let id = stream.id
     let feed = MessageFeed(source, as: .lines, now: WallClock.monotonicNanoseconds()) { [weak self] in
       self?.deliver(.more(id))
       jobs.push(.resume(token: token))

@@ -39,7 +39,9 @@ package final class SpoolFile: Sendable {
     let descriptor = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
     let failure = descriptor < 0 ? SpoolError(errno, folder) : nil
     unlink(path)
-    (self.descriptor, self.folder, state) = (descriptor, folder, Locked((0, 0, failure)))
+    self.descriptor = descriptor
+    self.folder = folder
+    state = Locked((0, 0, failure))
   }
 
   deinit {
@@ -120,6 +122,7 @@ extension HTTPRequest {
   mutating func completeBody(in file: SpoolFile?) {
     guard let file else { return }
     file.append(body[...])
-    (body, spooledBody) = ([], file)
+    body = []
+    spooledBody = file
   }
 }

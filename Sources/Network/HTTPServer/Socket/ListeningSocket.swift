@@ -30,7 +30,7 @@ struct ListeningSocket: Sendable {
     let displayed = host.utf8.contains(UInt8(ascii: ":")) ? "[\(host)]:\(port)" : "\(host):\(port)"
     func failure(_ reason: String) -> HTTPServerError { HTTPServerError("listen tcp \(displayed): \(reason)") }
     guard (0...65535).contains(port) else { throw failure("invalid port") }
-    let name: String? = host.isEmpty ? nil : host
+    let name = host.isEmpty ? nil : host
     var candidates: [SystemAddress]
     do throws(SocketError) { candidates = try NameLookup.addresses(of: name, port: String(port)) } catch {
       throw failure(error.description)
@@ -66,7 +66,7 @@ struct ListeningSocket: Sendable {
     throws(HTTPServerError) -> ListeningSocket
   {
     func failure(_ reason: String) -> HTTPServerError { HTTPServerError("listen unix \(path): \(reason)") }
-    guard !path.isEmpty, !path.utf8.contains(0), let address: SystemAddress = SystemAddress(unixPath: path) else {
+    guard !path.isEmpty, !path.utf8.contains(0), let address = SystemAddress(unixPath: path) else {
       throw failure("the path is empty or too long for a socket")
     }
     var status = stat()

@@ -24,8 +24,8 @@ package final class UpgradedConnection: @unchecked Sendable {
 
     /// Writes one TLS record.
     mutating func write() -> Transport.Transfer {
-      let bytes: ArraySlice<UInt8> = unsent
-      let result: Transport.Transfer = bytes.withUnsafeBytes { transport.write($0) }
+      let bytes = unsent
+      let result = bytes.withUnsafeBytes { transport.write($0) }
       guard case .bytes(let count) = result else { return result }
       unsent = count < bytes.count ? bytes.dropFirst(count) : []
       records += 1
@@ -73,8 +73,8 @@ package final class UpgradedConnection: @unchecked Sendable {
   package func disconnect() { shutdown(descriptor, Int32(SHUT_RDWR)) }
 
   private func watch(_ operation: Int32, writable: Bool) {
-    let events: UInt32 = EPOLLIN.rawValue | (writable ? EPOLLOUT.rawValue : 0)
-    var event: epoll_event = epoll_event(events: events, data: epoll_data_t(u64: 0))
+    let events = EPOLLIN.rawValue | (writable ? EPOLLOUT.rawValue : 0)
+    var event = epoll_event(events: events, data: epoll_data_t(u64: 0))
     if epoll_ctl(epoll, operation, descriptor, &event) != 0 { disconnect() }
   }
 
@@ -85,7 +85,7 @@ package final class UpgradedConnection: @unchecked Sendable {
 
   /// Keeps the bytes for `flush`. Drops all of them if more than `limit` would be waiting.
   package func enqueue(_ bytes: [UInt8], limit: Int) {
-    let now: UInt64 = WallClock.monotonicNanoseconds()
+    let now = WallClock.monotonicNanoseconds()
     queue.withLock { queue in
       queue.lastUse = now
       guard queue.bytes.count + bytes.count <= limit else { return }
@@ -94,7 +94,7 @@ package final class UpgradedConnection: @unchecked Sendable {
   }
 
   package func flush() {
-    let mustWrite: Bool = queue.withLock { queue in
+    let mustWrite = queue.withLock { queue in
       if queue.isWriting || queue.bytes.isEmpty { return false }
       queue.isWriting = true
       return true
@@ -104,7 +104,7 @@ package final class UpgradedConnection: @unchecked Sendable {
 
   private func write() {
     for _ in 0..<Self.recordsPerPass {
-      let result: Transport.Transfer? = socket.withLock { socket in
+      let result = socket.withLock { socket in
         if socket.unsent.isEmpty { socket.unsent = takeQueued()[...] }
         return socket.unsent.isEmpty ? nil : socket.write()
       }
@@ -128,13 +128,13 @@ package final class UpgradedConnection: @unchecked Sendable {
   /// Blocks the thread until something happens, and passes on what has arrived.
   /// - Returns: the number of bytes, which can be zero. Nil when the connection has ended.
   package func receive(waitingAtMost limit: TimeSpan, _ consume: (UnsafeRawBufferPointer) -> Void) -> Int? {
-    var event: epoll_event = epoll_event()
-    let milliseconds: Int32 = mayHaveInput ? 0 : Int32(clamping: max(0, limit.nanoseconds) / 1_000_000 + 1)
+    var event = epoll_event()
+    let milliseconds = mayHaveInput ? 0 : Int32(clamping: max(0, limit.nanoseconds) / 1_000_000 + 1)
     if epoll_wait(epoll, &event, 1, milliseconds) == 1, event.events & EPOLLOUT.rawValue != 0 {
       watch(EPOLL_CTL_MOD, writable: false)
       write()
     }
-    var total: Int = 0
+    var total = 0
     for _ in 0..<Self.recordsPerPass {
       let (result, hasMore): (Transport.Transfer, Bool) = socket.withLock {
         ($0.transport.read(into: input), $0.transport.hasBufferedInput)

@@ -14,13 +14,13 @@ struct CertificateFingerprint: Equatable, Sendable {
   }
 
   private static func digest(of path: String) -> [UInt8]? {
-    guard let file: OpenFile = try? .reading(path) else { return nil }
+    guard let file = try? OpenFile.reading(path) else { return nil }
     guard let context = EVP_MD_CTX_new() else { return nil }
     defer { EVP_MD_CTX_free(context) }
     guard EVP_DigestInit_ex(context, EVP_sha256(), nil) == 1 else { return nil }
     while true {
       // One of the files contains the private key.
-      guard let piece: SecretBytes = try? file.readSecret(upTo: 16 << 10) else { return nil }
+      guard let piece = try? file.readSecret(upTo: 16 << 10) else { return nil }
       if piece.count == 0 { break }
       guard piece.withBytes({ EVP_DigestUpdate(context, $0.baseAddress, $0.count) }) == 1 else { return nil }
     }

@@ -31,13 +31,14 @@ enum ClientChain {
   }
 
   private static func store(of connection: OpaquePointer) -> Int32 {
-    var text: String = certificates(of: connection).dropFirst().map { Base64.encode($0) }.joined(separator: ",")
+    var text = certificates(of: connection).dropFirst().map { Base64.encode($0) }.joined(separator: ",")
     if text.utf8.count > mostBytes { text = tooLong }
     return SSL_SESSION_set1_ticket_appdata(SSL_get_session(connection), Array(text.utf8), text.utf8.count)
   }
 
   private static func stored(in session: OpaquePointer?) -> String {
-    var (bytes, count): (UnsafeMutableRawPointer?, Int) = (nil, 0)
+    var bytes: UnsafeMutableRawPointer? = nil
+    var count = 0
     guard let session, SSL_SESSION_get0_ticket_appdata(session, &bytes, &count) == 1 else { return "" }
     return String(decoding: UnsafeRawBufferPointer(start: bytes, count: count), as: UTF8.self)
   }

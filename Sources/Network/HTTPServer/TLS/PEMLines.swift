@@ -5,7 +5,7 @@ internal import Primitives
 enum PEMLines {
   /// Empty if every certificate begins on its own line.
   static func hint(_ path: String) -> String {
-    guard let bytes: [UInt8] = try? File.read(path, upTo: 1 << 20) else { return "" }
+    guard let bytes = try? File.read(path, upTo: 1 << 20) else { return "" }
     return isGlued(bytes[...]) ? ": two certificates share a line; put a line end between them" : ""
   }
 

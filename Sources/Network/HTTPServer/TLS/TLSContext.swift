@@ -40,7 +40,8 @@ final class TLSContext: @unchecked Sendable {
 
   /// Of the server's certificate.
   var validity: (start: Timestamp, end: Timestamp)? {
-    var (start, end): (tm, tm) = (tm(), tm())
+    var start = tm()
+    var end = tm()
     guard let certificate = SSL_CTX_get0_certificate(context),
       ASN1_TIME_to_tm(X509_get0_notBefore(certificate), &start) == 1,
       ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end) == 1

@@ -42,7 +42,8 @@ struct WebSocketReader {
   private var payloadBytes: Int { Int(frame[1] & 0x7F) }
 
   private var headFailure: Event? {
-    let (first, second) = (frame[0], frame[1])
+    let first = frame[0]
+    let second = frame[1]
     func violation(_ reason: String) -> Event { .failure(code: 1002, reason: reason) }
     if first & 0x70 != 0 { return violation("reserved bits are set") }
     if second & 0x80 == 0 { return violation("the frame has no mask") }

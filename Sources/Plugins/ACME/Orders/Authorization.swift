@@ -113,7 +113,10 @@ extension Authorization {
       "expires": .string(expires.rfc3339), "challenges": .array(challenges.map { .object($0.record) }),
     ]
     // Nodes of earlier releases do not know this status, and must refuse the order, too.
-    if status == .deactivated { (record["status"], record["deactivated"]) = (.string(Status.invalid.rawValue), true) }
+    if status == .deactivated {
+      record["status"] = .string(Status.invalid.rawValue)
+      record["deactivated"] = true
+    }
     return record
   }
 

@@ -39,8 +39,8 @@ package struct ChallengeValidator: Sendable {
     }
     let allowed = found.filter { !forbidden.contains($0) }
     if allowed.isEmpty {
-      let mountDecides: Bool = found.contains { forbidden.access.permits(IPAddress.text($0)) }
-      let setting: String = mountDecides ? "challenge_permitted_ip_ranges" : "namespace_allowed_networks"
+      let mountDecides = found.contains { forbidden.access.permits(IPAddress.text($0)) }
+      let setting = mountDecides ? "challenge_permitted_ip_ranges" : "namespace_allowed_networks"
       throw ACMEProblem(.connection, "this server does not connect to the address of \(host): see \(setting)")
     }
     return allowed

@@ -22,7 +22,7 @@ package struct ForbiddenTargets: Sendable {
 
   /// - Parameter address: 4 bytes or 16.
   package func contains(_ address: [UInt8]) -> Bool {
-    let text: String = IPAddress.text(address)
+    let text = IPAddress.text(address)
     return !networks.contains(text) || !access.permits(text)
   }
 }

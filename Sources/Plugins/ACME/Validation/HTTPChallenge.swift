@@ -70,17 +70,17 @@ struct HTTPTarget: Sendable, Equatable, CustomStringConvertible {
   /// Nil for URLs of other schemes and ports. Redirects may only lead to the usual ports, as at public authorities.
   func redirect(to location: String) -> HTTPTarget? {
     guard location.utf8.count <= 2048, location.utf8.allSatisfy({ $0.isASCIIGraphic }) else { return nil }
-    let url: ParsedURL = ParsedURL(location)
+    let url = ParsedURL(location)
     if location.hasPrefix("/"), !location.hasPrefix("//") {
       return HTTPTarget(isSecure: isSecure, host: host, port: port, path: url.pathAndQuery, isV6: isV6)
     }
-    let isSecure: Bool = url.scheme.lowercased() == "https"
+    let isSecure = url.scheme.lowercased() == "https"
     let usual: UInt16 = isSecure ? 443 : 80
     guard isSecure || url.scheme.lowercased() == "http",
-      let place: HostAndPort = url.authority.flatMap(HostAndPort.init),
+      let place = url.authority.flatMap(HostAndPort.init),
       Self.hasValidHost(place), place.port == nil || place.port == String(usual)
     else { return nil }
-    let path: String = (url.path.isEmpty ? "/" : "") + url.pathAndQuery
+    let path = (url.path.isEmpty ? "/" : "") + url.pathAndQuery
     return HTTPTarget(isSecure: isSecure, host: place.host, port: usual, path: path, isV6: place.hasBrackets)
   }
 

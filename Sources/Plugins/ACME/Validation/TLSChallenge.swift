@@ -47,7 +47,7 @@ extension ChallengeValidator {
 enum TLSProbe {
   private static let protocolName = "acme-tls/1"
   private static let context: TLSClientContext? = {
-    var settings: TLSClientSettings = TLSClientSettings()
+    var settings = TLSClientSettings()
     settings.skipsVerification = true
     settings.applicationProtocol = protocolName
     return try? TLSClientContext(settings)
@@ -59,7 +59,7 @@ enum TLSProbe {
     of name: String, at peer: SocketAddress, within limit: TimeSpan = .seconds(10)
   ) throws(ACMEProblem) -> [UInt8] {
     guard let context else { throw ACMEProblem(.serverInternal, "no memory for a TLS connection") }
-    let end: Deadline = Deadline(after: limit)
+    let end = Deadline(after: limit)
     let stream: SocketStream
     do throws(SocketError) { stream = try SocketStream(.stream, to: peer.system, host: name, until: end) } catch {
       throw ACMEProblem(.connection, "cannot connect to \(name) on port \(peer.port): \(reason(error))")
@@ -70,7 +70,7 @@ enum TLSProbe {
     guard stream.applicationProtocol == protocolName else {
       throw ACMEProblem(.unauthorized, "\(name) does not support the protocol \(protocolName)")
     }
-    let der: [UInt8] = stream.serverCertificate
+    let der = stream.serverCertificate
     if der.isEmpty { throw ACMEProblem(.tls, "\(name) has no certificate") }
     return der
   }

@@ -43,7 +43,7 @@ package final class Connection: Sendable {
 
   /// - Throws: if not everything was sent in time. The connection must not be used again.
   package func send(_ bytes: ArraySlice<UInt8>) throws(AuditDeviceError) {
-    let deadline: Deadline = timeout.map(Deadline.init(after:)) ?? .never
+    let deadline = timeout.map(Deadline.init(after:)) ?? .never
     var rest = bytes
     while !rest.isEmpty {
       let flags = Int32(MSG_NOSIGNAL) | Int32(MSG_DONTWAIT)

@@ -12,7 +12,7 @@ package enum Endpoint: Sendable, Equatable {
   package func connect(within timeout: TimeSpan?) throws(AuditDeviceError) -> Connection {
     switch self {
     case .unix(let path, let kind):
-      guard let address: SystemAddress = SystemAddress(unixPath: path) else {
+      guard let address = SystemAddress(unixPath: path) else {
         throw AuditDeviceError("unable to connect to \(path): the path is too long")
       }
       return try Self.connect(kind, toFirstOf: [address], name: path, within: timeout)
@@ -30,7 +30,7 @@ package enum Endpoint: Sendable, Equatable {
   private static func connect(
     _ kind: SocketKind, toFirstOf addresses: [SystemAddress], name: String, within timeout: TimeSpan?
   ) throws(AuditDeviceError) -> Connection {
-    var reason: String = "no address"
+    var reason = "no address"
     for address in addresses {
       do throws(SocketError) { return try Connection(kind, to: address, timeout: timeout) } catch {
         reason = error.kind == .timeout ? "Connection timed out" : error.description

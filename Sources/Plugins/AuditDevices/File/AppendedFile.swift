@@ -56,7 +56,8 @@ final class AppendedFile: Sendable {
 
   /// False if another program has moved the file or replaced it.
   func isAt(_ path: String) -> Bool {
-    var (this, other) = (stat(), stat())
+    var this = stat()
+    var other = stat()
     return fstat(descriptor, &this) == 0 && stat(path, &other) == 0 && this.st_dev == other.st_dev
       && this.st_ino == other.st_ino
   }

@@ -9,8 +9,8 @@ enum ChainOptions {
   /// Nil if chaining is disabled.
   static func key(_ options: StringMap<String>) throws(AuditDeviceError) -> ChainKey? {
     let keyFile = options["chain_key_file"] ?? ""
-    let chain: String = options["chain"] ?? ""
-    guard let isChained: Bool = chain.isEmpty ? false : Bool(go: chain) else {
+    let chain = options["chain"] ?? ""
+    guard let isChained = chain.isEmpty ? false : Bool(go: chain) else {
       throw .configuration("unable to parse \"chain\"")
     }
     if !isChained {

@@ -74,8 +74,8 @@ final class AppRoleMethod: Engine {
 
   func withSecretIDLock<R>(_ digest: String, _ body: () throws -> R) throws -> R {
     let index = digest.utf8.suffix(4).reduce(0) { ($0 &* 16) &+ Int($1) } % Self.secretIDLockCount
-    let lock: TurnLock<Void> = secretIDLocks.withLock { locks in
-      let lock: TurnLock<Void> = locks[index] ?? TurnLock(())
+    let lock = secretIDLocks.withLock { locks in
+      let lock = locks[index] ?? TurnLock(())
       locks[index] = lock
       return lock
     }

@@ -25,10 +25,10 @@ struct RoleFieldEndpoint: Sendable {
     self.path = path
     self.summary = summary
     fields = [field, legacy?.field].compactMap { $0?.description }
-    let names: StringSet = StringSet(fields.map(\.name))
+    let names = StringSet(fields.map(\.name))
     show = { role in JSONObject(members: role.responseFields.members.filter { names.contains($0.name) }) }
     write = { role, call in
-      var sent: Sent? = try call[field]
+      var sent = try call[field]
       if let legacy { sent = try role.token.value(call, field, legacy.field, legacy.name, legacy.name) }
       guard let sent else { return false }
       role[keyPath: property] = try parse(sent)
@@ -65,8 +65,8 @@ struct RoleFieldEndpoint: Sendable {
   /// A write sets secret_id_bound_cidrs. A read shows nothing and a delete changes nothing: a script that cleans up
   /// deprecated fields must not remove a restriction.
   private static var legacySecretIDBlocks: Self {
-    let field: Field<[String]> = AppRoleFields.secretIDBlocks.underOlderName("bound_cidr_list")
-    var endpoint: Self = Self(
+    let field = AppRoleFields.secretIDBlocks.underOlderName("bound_cidr_list")
+    var endpoint = Self(
       "bound-cidr-list", \.secretIDBlocks, field, "The old name of secret-id-bound-cidrs", parse: blocks)
     endpoint.show = { _ in [field.name: .null] }
     endpoint.reset = { _ in }
@@ -78,8 +78,8 @@ struct RoleFieldEndpoint: Sendable {
 
   /// Unlike the role, it shows an empty list as null.
   private static var tokenBlocks: Self {
-    let field: Field<[String]> = TokenFields.boundCIDRs
-    var endpoint: Self = Self(
+    let field = TokenFields.boundCIDRs
+    var endpoint = Self(
       "token-bound-cidrs", \.token.boundCIDRs, field, "The CIDR blocks of the clients that can use the tokens"
     ) { texts in
       do throws(EngineError) { return try TokenParameters.blocks(texts) } catch {

@@ -125,7 +125,7 @@ extension AppRoleMethod {
 
   /// Nil if the SecretID does not exist or is expired, even if its record is not deleted yet.
   func secretID(digest: String, of role: Role, now: Timestamp) throws -> SecretID? {
-    let secretID: SecretID? = try secretIDCache.record(Self.secretIDs(role) + digest, in: storage) { try SecretID($0) }
+    let secretID = try secretIDCache.record(Self.secretIDs(role) + digest, in: storage) { try SecretID($0) }
     return secretID?.isExpired(at: now) == true ? nil : secretID
   }
 

@@ -28,8 +28,8 @@ extension AzureMethod {
   ]
 
   private func logIn(_ call: Call) throws -> Reply {
-    let text: String = try call.required(Fields.token, "jwt is required")
-    let name: String = try call.required(Fields.role, "role is required")
+    let text = try call.required(Fields.token, "jwt is required")
+    let name = try call.required(Fields.role, "role is required")
     guard let role = try roles[name.lowercased()].get() else {
       throw EngineError.invalid("invalid role name \"\(name)\"")
     }

@@ -41,7 +41,11 @@ struct AzureResource: Sendable, Equatable {
     guard parts.count >= 9, parts[0].isEmpty, parts[1] == "subscriptions", parts[3] == "resourcegroups",
       parts[5] == "providers", !parts.dropFirst().contains("")
     else { return nil }
-    (subscription, group, provider, type, name) = (parts[2], parts[4], parts[6], parts[7], parts[8])
+    subscription = parts[2]
+    group = parts[4]
+    provider = parts[6]
+    type = parts[7]
+    name = parts[8]
   }
 
   var scaleSet: String? { provider == "microsoft.compute" && type == "virtualmachinescalesets" ? name : nil }

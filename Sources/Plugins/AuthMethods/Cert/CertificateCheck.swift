@@ -77,7 +77,7 @@ struct CertificateCheck {
   func findings() -> [Finding] {
     let certificate = client.certificate
     let name = certificate.subject.commonName
-    let verdict: StoredRevocationList.Verdict = lists.check([certificate] + client.intermediates, at: now)
+    let verdict = lists.check([certificate] + client.intermediates, at: now)
     return [
       Finding("common name", !name.isEmpty, expected: "not empty", found: name),
       Finding(

@@ -55,9 +55,9 @@ extension CertMethod {
     var problems: [String] = []
     var isGood = false
     // With a variant of the issuer's certificate, a client could spoil the question or the check of the answer.
-    let isIssuerTrusted: Bool = chain.count > 1 || settings.authorities.all.contains(issuer)
-    var outages: Int = 0
-    let deadline: Deadline = Deadline(after: Self.totalTime)
+    let isIssuerTrusted = chain.count > 1 || settings.authorities.all.contains(issuer)
+    var outages = 0
+    let deadline = Deadline(after: Self.totalTime)
     for server in servers {
       let outcome = ask(server, certificate, issuer, role, now, capacity, deadline)
       switch outcome {
@@ -103,7 +103,7 @@ extension CertMethod {
     let response: OutboundResponse
     do {
       response = try Retries.brief.repeating(atMost: role.ocsp.maxRetries).send {
-        let remaining: TimeSpan = deadline.remaining
+        let remaining = deadline.remaining
         if remaining == .zero { throw OCSPFailure(description: "no time is left") }
         request.limits.total = remaining
         return try context.http.send(request)
@@ -119,7 +119,7 @@ extension CertMethod {
       let checked = try OCSPResponse(
         der: response.body, for: certificate, issuer: issuer, responders: role.ocsp.authorities.all, at: now)
       // Otherwise a response without an end could be replayed for ever.
-      let maxAge: TimeSpan = role.ocsp.maxAge == .zero && checked.nextUpdate == nil ? .hours(24) : role.ocsp.maxAge
+      let maxAge = role.ocsp.maxAge == .zero && checked.nextUpdate == nil ? .hours(24) : role.ocsp.maxAge
       if maxAge > .zero, checked.thisUpdate < now - maxAge, checked.status != .revoked {
         return .failure(OCSPFailure(description: "the OCSP response is older than ocsp_this_update_max_age"))
       }

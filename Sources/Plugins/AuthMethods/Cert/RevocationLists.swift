@@ -103,8 +103,8 @@ extension CertMethod {
   func problems() throws -> [EngineProblem] {
     try storage.list(Self.revocationLists).compactMap { name in
       // A refresh is due at the end of a list, and takes a moment.
-      let hasEnded: Bool = try stored(name)?.hasEnded(at: context.clock.now() - Self.retryInterval) ?? false
-      let error: String? = refreshErrors.withLock { $0[name] } ?? (hasEnded ? "the CRL has expired" : nil)
+      let hasEnded = try stored(name)?.hasEnded(at: context.clock.now() - Self.retryInterval) ?? false
+      let error = refreshErrors.withLock { $0[name] } ?? (hasEnded ? "the CRL has expired" : nil)
       return error.map { EngineProblem(.connection, of: "crls/" + name, error: $0) }
     }
   }
@@ -128,8 +128,8 @@ extension CertMethod {
   private func refresh(_ name: String, _ url: String, _ now: Timestamp) throws -> Timestamp? {
     let key = Self.revocationLists + name
     do {
-      let new: RevocationList = try fetch(url, now).list
-      let known: [Certificate] = try authorities(of: new)
+      let new = try fetch(url, now).list
+      let known = try authorities(of: new)
       let next: Timestamp? = try storage.transaction { transaction in
         // Somebody may have deleted or replaced the list in the meantime.
         guard var current = try transaction.get(key).map(StoredRevocationList.init), current.url == url else {

@@ -111,7 +111,7 @@ private struct RoleSearch {
         purpose: ExtendedKeyUsage.clientAuthentication)
       foundChain = true
       verifiedAuthorities += chain.dropFirst()
-      let verdict: StoredRevocationList.Verdict = lists.check(chain, at: now)
+      let verdict = lists.check(chain, at: now)
       if verdict == .unknown { revocationProblems.append("the CRL of an issuer has expired") }
       return verdict == .passed ? chain : nil
     } catch {

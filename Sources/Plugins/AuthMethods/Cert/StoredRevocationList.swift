@@ -84,11 +84,12 @@ struct StoredRevocationList: Sendable {
     guard signer.map(new.isSigned) ?? authorities.isEmpty else { throw .invalid("the CRL is not signed by its issuer") }
     fetched = now
     if let signer {
-      (list, unproven) = (new, unproven.filter { $0.isNewer(than: new) && $0.isSigned(by: signer) })
+      list = new
+      unproven = unproven.filter { $0.isNewer(than: new) && $0.isSigned(by: signer) }
     } else if new.der != list.der {
       // A reason, a repeated number or the name of another issuer (2.5.29.29) could lift a revocation.
       let entries = Dictionary(((try? new.entries()) ?? []).map { ($0.serial, $0) }) { first, _ in first }
-      let isPlain: Bool =
+      let isPlain =
         entries.count == (try? new.serialNumbers().count)
         && !entries.values.contains { $0.extensions.contains { $0.type == "2.5.29.29" } }
       unproven.removeAll { old in

@@ -14,7 +14,7 @@ extension GitHubMethod {
   var storedConfiguration: StoredRecord<GitHubConfiguration> { StoredRecord(storage, "config") }
 
   private func configure(_ call: Call) throws -> Reply {
-    let key: String = storedConfiguration.key
+    let key = storedConfiguration.key
     let stored = try storage.get(key)
     var configuration = try stored.map { try GitHubConfiguration(encoded: $0.bytes) } ?? GitHubConfiguration()
     let previous = configuration

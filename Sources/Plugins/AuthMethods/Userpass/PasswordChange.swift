@@ -17,15 +17,15 @@ extension UserpassMethod {
   private static func caller(of call: Call) -> String? { call.principal?.metadata["username"]?.lowercased() }
 
   private func changeOwnPassword(_ call: Call) throws -> Reply {
-    let name: String = Self.caller(of: call) ?? ""
-    let current: String = try call.required(Self.currentPassword)
+    let name = Self.caller(of: call) ?? ""
+    let current = try call.required(Self.currentPassword)
     _ = try call.required(PasswordInput.password)
     var proven: User?
     try call.origin.reauthenticate(mountAccessor: context.accessor, name: name) {
       proven = try users[name].get()
       return try login(name, user: proven, password: current, call)
     }
-    let hash: PasswordHash = try PasswordInput.required(call, random: context.random)
+    let hash = try PasswordInput.required(call, random: context.random)
     try change(name) { user in
       // Otherwise, the holder of a leaked password could undo its reset.
       guard user.hash == proven?.hash else { throw EngineError.invalid("the password has changed in the meantime") }

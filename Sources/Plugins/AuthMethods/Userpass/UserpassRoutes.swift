@@ -70,7 +70,7 @@ extension UserpassMethod {
   }
 
   private func write(_ call: Call) throws -> Reply {
-    let hash: PasswordHash? = try PasswordInput.hash(call, random: context.random)
+    let hash = try PasswordInput.hash(call, random: context.random)
     try users[Self.username(call)].change { user, isNew in
       user.hash = hash ?? user.hash
       if user.hash == nil { throw PasswordInput.missing }

@@ -47,14 +47,15 @@ struct QueryService: Sendable {
   func proveKey() -> Proof {
     do throws(AccountError) {
       let answer = try call("GetUser", [], accepting: "AccessDenied", "InvalidClientTokenId", "SignatureDoesNotMatch")
-      guard let code: String = answer.text("Code"), code != "AccessDenied" else { return .works }
+      guard let code = answer.text("Code"), code != "AccessDenied" else { return .works }
       return .wrong("AWS refuses it: " + code)
     } catch { return .untried(error.message) }
   }
 
   /// The texts of an element in all pages of a list.
   func all(_ element: String, of action: String, _ parameters: Parameters) throws(AccountError) -> [String] {
-    var (found, marker): ([String], Parameters) = ([], [])
+    var found: [String] = []
+    var marker: Parameters = []
     for _ in 0..<Self.maximumPages {
       let page = try call(action, parameters + marker)
       found += page.texts(element)

@@ -95,7 +95,7 @@ struct LDAPMount: Engine {
 
   /// Deletes what an interrupted request has left.
   private func cleanUp(_ account: JSONObject) throws {
-    let isCheckOut: Bool = (try? CheckOut(storedFields: account)) != nil
+    let isCheckOut = (try? CheckOut(storedFields: account)) != nil
     try isCheckOut ? endCheckOut(account) : undoCreation(account, isBackground: true)
   }
 
@@ -104,12 +104,14 @@ struct LDAPMount: Engine {
     let name = lease.internalData[Self.roleMember]?.stringValue ?? ""
     if lease.kind == LeaseKind.checkOut {
       guard let set = try library[name].get() else { throw EngineError.invalid("unable to renew: set does not exist") }
-      (renewed.ttl, renewed.maxTTL) = (set.ttl, set.maxTTL)
+      renewed.ttl = set.ttl
+      renewed.maxTTL = set.maxTTL
     } else {
       guard let role = try dynamicRoles[name].get() else {
         throw EngineError.invalid("unable to renew: role does not exist")
       }
-      (renewed.ttl, renewed.maxTTL) = (role.defaultTTL, role.maxTTL)
+      renewed.ttl = role.defaultTTL
+      renewed.maxTTL = role.maxTTL
     }
     if increment > .zero { renewed.ttl = increment }
     return renewed

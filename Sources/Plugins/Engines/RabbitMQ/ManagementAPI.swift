@@ -71,7 +71,7 @@ struct ManagementAPI: Sendable {
       request.body = JSONText(body).bytes
       request.headers.append((name: "Content-Type", value: "application/json"))
     }
-    let remaining: TimeSpan = end.remaining
+    let remaining = end.remaining
     guard remaining > .zero else { throw AccountError("RabbitMQ is too slow", isUnavailable: true) }
     request.limits.total = min(Self.requestTimeLimit, remaining)
     request.limits.responseBytes = 1 << 20

@@ -44,7 +44,7 @@ struct KeyRequest: Record {
   }
 
   private func uri(with secret: SecretBytes) throws(EngineError) -> KeyURI {
-    let key: OneTimePasswordKey = OneTimePasswordKey(secret: secret, parameters: try settings.parameters())
+    let key = OneTimePasswordKey(secret: secret, parameters: try settings.parameters())
     return KeyURI(issuer: settings.issuer, accountName: settings.accountName, key: key)
   }
 
@@ -79,7 +79,7 @@ struct KeyRequest: Record {
 
   /// Values that the URL does not contain come from the other fields.
   private func imported(url: String) throws(EngineError) -> KeyURI {
-    let parameters: OneTimePasswordParameters = try settings.parameters()
+    let parameters = try settings.parameters()
     var key: KeyURI
     do throws(KeyURIError) { key = try KeyURI(parsing: url, defaults: parameters) } catch {
       throw Self.engineError(error)

@@ -78,7 +78,8 @@ final class HSMSession {
     attributes.add(CKA_CLASS, keyClass)
     if !configuration.keyLabel.isEmpty { attributes.add(CKA_LABEL, bytes: Array(configuration.keyLabel.utf8)) }
     if !configuration.keyID.isEmpty { attributes.add(CKA_ID, bytes: configuration.keyID) }
-    let (functions, handle) = (functions, handle)
+    let functions = functions
+    let handle = handle
     let result = attributes.withTemplate { functions.C_FindObjectsInit(handle, $0, $1) }
     try HSMLibrary.check(result, "C_FindObjectsInit")
     defer { _ = functions.C_FindObjectsFinal(handle) }
@@ -97,7 +98,8 @@ final class HSMSession {
     if !configuration.keyID.isEmpty { attributes.add(CKA_ID, bytes: configuration.keyID) }
     for name in [CKA_TOKEN, CKA_PRIVATE, CKA_SENSITIVE, CKA_ENCRYPT, CKA_DECRYPT] { attributes.add(name, bytes: [1]) }
     attributes.add(CKA_EXTRACTABLE, bytes: [0])
-    let (functions, handle) = (functions, handle)
+    let functions = functions
+    let handle = handle
     var mechanism = CK_MECHANISM(mechanism: CKM_AES_KEY_GEN, pParameter: nil, ulParameterLen: 0)
     var key: CK_OBJECT_HANDLE = 0
     let result = attributes.withTemplate { functions.C_GenerateKey(handle, &mechanism, $0, $1, &key) }

@@ -124,7 +124,8 @@ package struct PKCS11Seal: Seal {
     guard configuration.mechanism != .rsaOAEP, try session.key(CKO_SECRET_KEY, configuration) != nil else {
       return try decrypt(ciphertext, nonce: [], mechanism: .rsaOAEP, in: session)
     }
-    let (all, count) = (nonce + ciphertext, nonce.isEmpty ? HSMMechanism.aesGCM.nonceBytes : nonce.count)
+    let all = nonce + ciphertext
+    let count = nonce.isEmpty ? HSMMechanism.aesGCM.nonceBytes : nonce.count
     guard all.count > count else { throw .damaged }
     return try decrypt(Array(all[count...]), nonce: Array(all[..<count]), mechanism: .aesGCM, in: session)
   }

@@ -12,7 +12,7 @@ struct KeyServer: Sendable {
 
   /// - Parameter path: below `/v1/`, with escapes.
   func call(_ path: String, _ fields: JSONObject) throws(SealError) -> JSONValue {
-    let address: String = configuration.address.withoutTrailingSlash
+    let address = configuration.address.withoutTrailingSlash
     var request: OutboundRequest = .api(
       "PUT", "\(address)/v1/\(path)", token: configuration.token, namespace: configuration.namespace, body: fields)
     request.tls = configuration.tls
@@ -26,7 +26,7 @@ struct KeyServer: Sendable {
       throw error.kind == .invalidRequest ? .refused("\(address): \(error)") : .unavailable("\(address): \(error)")
     }
     if (200..<300).contains(response.status) { return (try? JSONParser.parse(response.body)) ?? .null }
-    let errors: String = ResponseBody(response.body).errors.joined(separator: "; ")
+    let errors = ResponseBody(response.body).errors.joined(separator: "; ")
     let text = "\(address) refused \(path): status \(response.status)" + (errors.isEmpty ? "" : ": \(errors)")
     // 429, 473 and 5xx are states of a server that can change.
     throw response.status >= 429 ? .unavailable(text) : .refused(text)

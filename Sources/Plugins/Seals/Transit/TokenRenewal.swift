@@ -42,7 +42,7 @@ final class TokenRenewal: Sendable {
     }
     let seconds = answer["auth"]?["lease_duration"]?.int64Value ?? 0
     // Only a maximum TTL makes a renewal shorter than an earlier one.
-    let longest: Int64 = longestLease.withLock { longest in
+    let longest = longestLease.withLock { longest in
       longest = max(longest, seconds)
       return longest
     }
@@ -55,7 +55,7 @@ final class TokenRenewal: Sendable {
     guard let token = (try? server.call("auth/token/lookup-self", [:]))?["data"], token["renewable"] == false else {
       return
     }
-    let end: Timestamp? = token["expire_time"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
+    let end = token["expire_time"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
     knownEnd.withLock { $0 = end }
   }
 }

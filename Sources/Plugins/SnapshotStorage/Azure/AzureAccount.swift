@@ -68,7 +68,8 @@ package struct AzureAccount: Sendable {
 
   /// RFC 9110, section 5.6.7: `Sun, 06 Nov 1994 08:49:37 GMT`.
   static func date(_ time: Timestamp) -> String {
-    let (date, seconds) = (time.date, time.secondOfDay)
+    let date = time.date
+    let seconds = time.secondOfDay
     let days = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"]
     let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
     func two(_ value: Int64) -> String { value < 10 ? "0\(value)" : "\(value)" }

@@ -26,9 +26,9 @@ package struct LocalSnapshots: SnapshotStorage {
   package func store(_ name: String, write: (_ send: ([UInt8]) throws -> Void) throws -> Void) throws {
     try Self.reporting {
       try Folder.create(folder)
-      let temporary: String = path(name) + ".incomplete"
+      let temporary = path(name) + ".incomplete"
       unlink(temporary)
-      let file: OpenFile = try OpenFile(temporary, flags: O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW)
+      let file = try OpenFile(temporary, flags: O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW)
       do {
         try write { try file.write($0) }
         try file.commit(as: path(name))
@@ -43,8 +43,8 @@ package struct LocalSnapshots: SnapshotStorage {
 
   package func read(_ name: String, receive: (ArraySlice<UInt8>) throws -> Void) throws {
     try Self.reporting {
-      let file: OpenFile = try OpenFile(path(name), flags: O_RDONLY | O_NOFOLLOW)
-      while let piece: [UInt8] = try file.nextPiece() { try receive(piece[...]) }
+      let file = try OpenFile(path(name), flags: O_RDONLY | O_NOFOLLOW)
+      while let piece = try file.nextPiece() { try receive(piece[...]) }
     }
   }
 

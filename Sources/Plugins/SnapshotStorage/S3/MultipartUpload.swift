@@ -13,7 +13,9 @@ struct MultipartUpload {
   init(_ key: String, in bucket: Bucket) throws {
     let answer = XMLDocument(try bucket.send("POST", key, query: "uploads", body: [], headers: bucket.encryption).body)
     guard let id = answer.text("UploadId") else { throw SnapshotStorageError("the bucket returned no upload ID") }
-    (self.key, self.bucket, self.id) = (key, bucket, id)
+    self.key = key
+    self.bucket = bucket
+    self.id = id
   }
 
   private var query: String { "uploadId=" + PercentEncoding.encode(id) }

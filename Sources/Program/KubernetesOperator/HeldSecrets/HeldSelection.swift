@@ -15,15 +15,15 @@ struct HeldSelection {
 
   init(_ call: Invocation) throws(CommandFailure) {
     self.call = call
-    let environment: CommandEnvironment = call.environment
+    let environment = call.environment
     do throws(KubernetesError) {
-      let access: ClusterAccess = try ClusterAccess.find(
+      let access = try ClusterAccess.find(
         kubeconfig: call[Self.kubeconfig], context: call[Self.context], variables: environment.variables)
-      let api: APIServerClient = APIServerClient(access, http: environment.http, version: environment.version)
+      let api = APIServerClient(access, http: environment.http, version: environment.version)
       if call.arguments.isEmpty { secrets = try HeldSecret.all(in: nil, api) }
       for argument in call.arguments {
-        let parts: [String] = argument.split(separator: "/", maxSplits: 1).map(String.init)
-        let found: [HeldSecret] =
+        let parts = argument.split(separator: "/", maxSplits: 1).map(String.init)
+        let found =
           try parts.first.map { (namespace) throws(KubernetesError) in
             try HeldSecret.all(in: namespace, api).filter { parts.count == 1 || $0.name.name == parts[1] }
           } ?? []
@@ -46,9 +46,9 @@ struct HeldSelection {
     var problems: [String] = []
     do throws(KubernetesError) {
       for secret in released { try secret.release() }
-      let end: Deadline = Deadline(after: .seconds(60))
+      let end = Deadline(after: .seconds(60))
       for secret in released {
-        var outcome: String? = try secret.outcome()
+        var outcome = try secret.outcome()
         while outcome == nil, !end.hasPassed {
           call.environment.sleep(.milliseconds(250))
           outcome = try secret.outcome()

@@ -25,11 +25,11 @@ struct ImportSecretsCommand: Command {
   let flags: [any AnyFlag] = [HeldSelection.force, HeldSelection.kubeconfig, HeldSelection.context]
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let selection: HeldSelection = try HeldSelection(call)
+    let selection = try HeldSelection(call)
     if selection.secrets.isEmpty { return call.print("No Secret is held.") }
     // The paths begin with their namespaces.
-    let client: APIClient = try call.client().moved(to: "").withUntrustedPaths
-    var plan: SecretImport = SecretImport(client)
+    let client = try call.client().moved(to: "").withUntrustedPaths
+    var plan = SecretImport(client)
     var accepted: [(secret: HeldSecret, paths: [String])] = []
     for secret in selection.secrets {
       do { accepted.append((secret, try plan.add(try secret.storedFields()))) } catch {
@@ -39,11 +39,11 @@ struct ImportSecretsCommand: Command {
     if accepted.isEmpty {
       throw .remote("Nothing was imported. Write the values with `coffer kv patch`, and release the Secrets.")
     }
-    let rows: [[String]] = plan.writes.map { write in
+    let rows = plan.writes.map { write in
       func names(isNew: Bool) -> String {
         write.changes.map(\.name).filter { (write.before[$0] == nil) == isNew }.joined(separator: ",")
       }
-      let sources: [String] = accepted.filter { $0.paths.contains(write.path) }.map { "\($0.secret.name)" }
+      let sources = accepted.filter { $0.paths.contains(write.path) }.map { "\($0.secret.name)" }
       return [write.path, names(isNew: true), names(isNew: false), write.time, sources.joined(separator: ",")].map(
         PlainText.oneLine)
     }
@@ -56,7 +56,7 @@ struct ImportSecretsCommand: Command {
       }
     }
     try selection.release(accepted.map(\.secret))
-    let left: Int = selection.secrets.count - accepted.count
+    let left = selection.secrets.count - accepted.count
     guard left == 0 else { throw .remote("Imported: \(accepted.count). Still held: \(left).") }
     call.print("Success! The server has the values, and the Secrets are released.")
   }

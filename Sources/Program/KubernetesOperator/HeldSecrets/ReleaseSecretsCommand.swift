@@ -19,7 +19,7 @@ struct ReleaseSecretsCommand: Command {
   let flags: [any AnyFlag] = [HeldSelection.force, HeldSelection.kubeconfig, HeldSelection.context]
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let selection: HeldSelection = try HeldSelection(call)
+    let selection = try HeldSelection(call)
     if selection.secrets.isEmpty { return call.print("No Secret is held.") }
     call.print(Table.text(header: ["Secret", "Resource"], rows: selection.secrets.map { ["\($0.name)", $0.owner] }))
     try selection.confirm("Their values may exist nowhere else. Replace them with those of the server?")

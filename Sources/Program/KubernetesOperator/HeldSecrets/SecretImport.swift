@@ -28,9 +28,10 @@ struct SecretImport {
   /// - Returns: the paths that it needs.
   /// - Throws: `StoredFields.Refusal`, and errors of the server.
   mutating func add(_ parts: [StoredFields]) throws -> [String] {
-    var (next, paths): ([Write], [String]) = (writes, [])
+    var next = writes
+    var paths: [String] = []
     for part in parts {
-      let found: Write = try place(of: part)
+      let found = try place(of: part)
       if !next.contains(where: { $0.path == found.path }) { next.append(found) }
       guard let index = next.firstIndex(where: { $0.path == found.path }) else { continue }
       for field in part.fields.members {
@@ -54,7 +55,7 @@ struct SecretImport {
 
   /// Writes, and reads the result back.
   func perform(_ write: Write) throws {
-    var fields: JSONObject = write.before
+    var fields = write.before
     for change in write.changes { fields[change.name] = change.value }
     if fields == write.before { return }
     if !write.isVersioned, try read(write.path, isVersioned: false)?.before ?? [:] != write.before {
@@ -62,7 +63,7 @@ struct SecretImport {
     }
     _ = try client.put(
       write.path, write.isVersioned ? ["options": ["cas": .int(write.version)], "data": .object(fields)] : fields)
-    let stored: JSONObject = try read(write.path, isVersioned: write.isVersioned)?.before ?? [:]
+    let stored = try read(write.path, isVersioned: write.isVersioned)?.before ?? [:]
     guard write.held.members.allSatisfy({ Self.isSame(stored[$0.name], $0.value) }) else {
       throw StoredFields.Refusal("the write was accepted, but the server returns other values")
     }

@@ -27,7 +27,7 @@ struct ClusterSurvey: Sendable {
 
   /// Never by `KUBECONFIG` or the home folder: those have the rights of the person who started the server.
   static func access(variables: StringMap<String>) throws(KubernetesError) -> ClusterAccess? {
-    guard let file: String = variables["COFFER_STATUS_KUBECONFIG"], !file.isEmpty else {
+    guard let file = variables["COFFER_STATUS_KUBECONFIG"], !file.isEmpty else {
       return ClusterAccess.inCluster(variables: variables)
     }
     return try ClusterAccess.find(kubeconfig: file, variables: variables)
@@ -36,7 +36,7 @@ struct ClusterSurvey: Sendable {
   /// The list is null unless the cluster was read, so that nobody takes ignorance for an empty list.
   func report(_ name: String, list: (ClusterStatus) throws -> [JSONValue]) rethrows -> JSONObject {
     var report: JSONObject = ["state": "no_cluster", "error": "", "forbidden": [], "read_at": .null, name: .null]
-    guard let reading: Reading = client.map(current) else { return report }
+    guard let reading = client.map(current) else { return report }
     report["read_at"] = .string(reading.time.rfc3339)
     switch reading.result {
     case .success(let status):
@@ -52,12 +52,12 @@ struct ClusterSurvey: Sendable {
 
   private func current(_ client: APIServerClient) -> Reading {
     last.withTurn { last in
-      if let last: Reading, !last.expiry.hasPassed { return last }
-      let end: Deadline = Deadline(after: Self.timeLimit)
-      let result: Result<ClusterStatus, KubernetesError> = Result { () throws(KubernetesError) in
+      if let last, !last.expiry.hasPassed { return last }
+      let end = Deadline(after: Self.timeLimit)
+      let result = Result { () throws(KubernetesError) in
         try ClusterStatus(client.limited { end.remaining }, namespace: nil)
       }
-      let reading: Reading = Reading(result: result, time: clock.now(), expiry: Deadline(after: Self.lifetime))
+      let reading = Reading(result: result, time: clock.now(), expiry: Deadline(after: Self.lifetime))
       last = reading
       return reading
     }

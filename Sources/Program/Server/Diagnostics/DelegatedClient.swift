@@ -22,9 +22,9 @@ final class DelegatedClient: HTTPClient {
 
   func send(_ request: OutboundRequest) throws(HTTPClientError) -> OutboundResponse {
     let target: Substring.UTF8View = request.url.utf8.dropFirst((InProcessClient.address + "/v1/").utf8.count)
-    let path: String = PercentEncoding.decode(target.prefix { $0 != UInt8(ascii: "?") }) ?? ""
+    let path = PercentEncoding.decode(target.prefix { $0 != UInt8(ascii: "?") }) ?? ""
     let operation: Operation = request.method != "GET" ? .update : request.url.hasSuffix("?list=true") ? .list : .read
-    let response: OutboundResponse =
+    let response =
       (try? session.wouldAllow(operation, path: path)) == false
       ? OutboundResponse(status: 403, body: Array(#"{"errors":["permission denied"]}"#.utf8)) : try node.send(request)
     if response.status == 403 { forbidden.withLock { _ = $0.insert(path) } }

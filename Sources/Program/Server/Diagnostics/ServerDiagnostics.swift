@@ -13,10 +13,10 @@ struct ServerDiagnostics: Diagnostics {
   var notifier: Notifier?
 
   func doctor(for session: Session, isQuick: Bool) throws -> JSONObject {
-    let deadline: Deadline = Deadline(after: Self.doctorTimeLimit)
-    let client: DelegatedClient = DelegatedClient(session, until: deadline)
+    let deadline = Deadline(after: Self.doctorTimeLimit)
+    let client = DelegatedClient(session, until: deadline)
     var output: [UInt8] = []
-    let environment: CommandEnvironment = CommandEnvironment(
+    let environment = CommandEnvironment(
       variables: [
         "VAULT_ADDR": InProcessClient.address, "VAULT_TOKEN": session.inbound.token, "VAULT_MAX_RETRIES": "0",
       ],
@@ -30,7 +30,7 @@ struct ServerDiagnostics: Diagnostics {
     if deadline.hasPassed || client.wasThrottled {
       throw EngineError.busy("the checks took too long or reached a rate limit; try again")
     }
-    guard var report: JSONObject = try JSONParser.parse(output).objectValue else {
+    guard var report = try JSONParser.parse(output).objectValue else {
       throw EngineError(status: 500, messages: ["internal error"])
     }
     report["forbidden"] = .strings(client.forbiddenPaths)

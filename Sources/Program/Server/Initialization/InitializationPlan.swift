@@ -37,9 +37,9 @@ struct InitializationPlan: Sendable {
     let named = settings.peers.filter { peer in !configured.contains { $0.address == peer } }.map { address in
       // The question is public, and a forged answer cannot replace the permission.
       var target = JoinTarget(address: address)
-      (target.isGuess, target.certificate, target.key) = (
-        true, configured.first?.certificate ?? "", configured.first?.key
-      )
+      target.isGuess = true
+      target.certificate = configured.first?.certificate ?? ""
+      target.key = configured.first?.key
       return target
     }
     peersExist = !(configured + named).isEmpty
@@ -51,7 +51,8 @@ struct InitializationPlan: Sendable {
       if file.isInside(raft.path) {
         throw CommandFailure.local("initialize: \(file.name) must be outside the data folder \(raft.path)")
       }
-      (permission, keys) = (file, nil)
+      permission = file
+      keys = nil
     case .kubernetes(let configMap):
       let namespace = try OwnNamespace(environment: environment, http: http)
       permission = ConfigMapPermission(namespace.api, namespace.object(configMap))

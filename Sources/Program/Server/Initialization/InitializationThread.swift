@@ -25,8 +25,10 @@ final class InitializationThread: Sendable {
   init(_ plan: InitializationPlan, node: Node, restores: Bool, http: any HTTPClient, log: Logger) {
     self.node = node
     self.log = log
-    let (local, isStopped) = (LocalFoundingNode(node, plan: plan, http: http), ConditionLocked(false))
-    (self.local, self.isStopped) = (local, isStopped)
+    let local = LocalFoundingNode(node, plan: plan, http: http)
+    let isStopped = ConditionLocked(false)
+    self.local = local
+    self.isStopped = isStopped
     traces = plan.recovery?.traces
     recovery = plan.recovery.map {
       LostCluster($0, local: local, node: node, http: http, log: log) { isStopped.withLock { $0 } }
@@ -53,9 +55,10 @@ final class InitializationThread: Sendable {
   }
 
   private func run() {
-    var (founding, unsealing) = (RepeatedTask(longestPause: .seconds(2)), RepeatedTask(longestPause: .seconds(5)))
+    var founding = RepeatedTask(longestPause: .seconds(2))
+    var unsealing = RepeatedTask(longestPause: .seconds(5))
     var configuring = RepeatedTask(longestPause: .seconds(15))
-    var recording: RepeatedTask = RepeatedTask(longestPause: .seconds(15))
+    var recording = RepeatedTask(longestPause: .seconds(15))
     var hasLoggedShares = false
     repeat {
       founding.run(log: log, now: Self.now, found)

@@ -76,15 +76,15 @@ final class LostCluster: DisasterRecovery {
   }
 
   func remains() throws -> Remains {
-    var remains: Remains = try plan.traces.remains()
+    var remains = try plan.traces.remains()
     if plan.settings.snapshots.isEmpty { return remains }
     if let last = listing.withLock({ $0 }), !last.until.hasPassed {
       remains.snapshots = last.clusters
       return remains
     }
-    let source: SnapshotSource = try source()
+    let source = try source()
     do {
-      let names: [String] = try source.folder().map { try SnapshotFolder($0).names() } ?? []
+      let names = try source.folder().map { try SnapshotFolder($0).names() } ?? []
       remains.snapshots = StringSet(names.map { SnapshotName($0)?.cluster ?? "" }).sorted(by: <)
     } catch {
       throw FoundingFailure(
@@ -98,9 +98,9 @@ final class LostCluster: DisasterRecovery {
 
   func restore() throws {
     if let last = failedRestore.withLock({ $0 }), !last.until.hasPassed { throw last.failure }
-    let start: Timestamp = InitializationThread.now()
-    var source: SnapshotSource = try source()
-    let nextReport: Locked<Deadline> = Locked(Deadline(after: .zero))
+    let start = InitializationThread.now()
+    var source = try source()
+    let nextReport = Locked(Deadline(after: .zero))
     source.progress = { [self] step in
       if isStopped() { throw SnapshotStorageError("the server stops") }
       guard nextReport.withLock({ $0.hasPassed }) else { return }
@@ -115,11 +115,11 @@ final class LostCluster: DisasterRecovery {
           in: folder, node, spool: SpoolFolder(plan.dataFolder), needsKey: true, log: log)
       }
     } catch {
-      let code: String = (try? remains().code) ?? ""
-      let failure: FoundingFailure = FoundingFailure(
+      let code = (try? remains().code) ?? ""
+      let failure = FoundingFailure(
         "the bucket has snapshots, but this node cannot restore them",
         cause: "\(error). Only to give up the earlier data, set begin_anew (in the chart: preset.beginAnew) to \(code)")
-      let spent: TimeSpan = InitializationThread.now() - start
+      let spent = InitializationThread.now() - start
       failedRestore.withLock {
         $0 = (Deadline(after: TimeSpan(nanoseconds: Self.pause.nanoseconds + 2 * spent.nanoseconds)), failure)
       }
@@ -128,7 +128,7 @@ final class LostCluster: DisasterRecovery {
   }
 
   private func source() throws -> SnapshotSource {
-    var variables: StringMap<String> = plan.environment
+    var variables = plan.environment
     if !plan.settings.credentialsSecret.isEmpty {
       for (name, value) in try credentials() { variables["COFFER_RESTORE_S3_" + name] = value }
     }
@@ -141,7 +141,8 @@ final class LostCluster: DisasterRecovery {
   /// Read through the API, because the Secret can come after the pod. A saved Secret with the seal key can have them,
   /// too, so that one Secret brings everything back.
   private func credentials() throws -> StringMap<String> {
-    let (api, name) = (plan.namespace.api, plan.namespace.object(plan.settings.credentialsSecret))
+    let api = plan.namespace.api
+    let name = plan.namespace.object(plan.settings.credentialsSecret)
     func values(_ secret: KubernetesObject?) -> StringMap<String>? {
       var values: StringMap<String> = [:]
       for key in Self.credentialNames {
@@ -159,7 +160,7 @@ final class LostCluster: DisasterRecovery {
         cause: "it needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
     }
     // The pod that applies the configuration does not start without it.
-    var secret: KubernetesObject = KubernetesObject(.secret, name)
+    var secret = KubernetesObject(.secret, name)
     secret["data"] = .object(JSONObject(saved.map { ("AWS_" + $0.key, .string(Base64.encode(Array($0.value.utf8)))) }))
     try api.createUnlessPresent(.secret, secret)
     return saved

@@ -37,9 +37,9 @@ final class Notifier: Sendable {
 
   /// Sends at most one message and one heartbeat. Call it every second, from one thread.
   func work(for node: Node) {
-    let list: ProblemList = node.problemList
+    let list = node.problemList
     if let url = settings.url, messages.withLock({ $0.isDue }), let change = list.nextMessage(delay: settings.delay) {
-      let error: String? = send(settings.format.message(change, node: node.settings.nodeName), to: url)
+      let error = send(settings.format.message(change, node: node.settings.nodeName), to: url)
       if error == nil { list.noteDelivery(of: change) }
       messages.withLock { $0.note(error: error, pause: .zero) }
     }
@@ -49,7 +49,7 @@ final class Notifier: Sendable {
         Self.isFailedHeartbeat($0) || $0.kind == .rotationUnproven || node.hasAccepted($0)
       }) == true
     {
-      let error: String? = send(nil, to: url)
+      let error = send(nil, to: url)
       heartbeats.withLock { $0.note(error: error, pause: settings.heartbeatInterval) }
     }
     // Nothing would try again after the problem has ended unsent.
@@ -62,14 +62,14 @@ final class Notifier: Sendable {
 
   func sendTest(from node: Node) throws(EngineError) {
     guard let url = settings.url else { throw .invalid("the stanza \"notifications\" has no URL") }
-    let error: String? = send(settings.format.test(node: node.settings.nodeName), to: url)
+    let error = send(settings.format.test(node: node.settings.nodeName), to: url)
     if let error { throw EngineError(status: 502, messages: ["the notification did not arrive: \(error)"]) }
     messages.withLock { $0 = Channel() }
   }
 
   private func retest(_ node: Node) {
     guard let url = settings.url else { return }
-    let error: String? = send(settings.format.test(node: node.settings.nodeName), to: url)
+    let error = send(settings.format.test(node: node.settings.nodeName), to: url)
     messages.withLock { $0.note(error: error, pause: .zero) }
   }
 
@@ -90,12 +90,13 @@ final class Notifier: Sendable {
   /// - Parameter message: nil for a heartbeat.
   /// - Returns: the error.
   private func send(_ message: NotificationFormat.Message?, to url: SecretBytes) -> String? {
-    var request: OutboundRequest = OutboundRequest(
+    var request = OutboundRequest(
       message == nil ? "GET" : "POST", url.withBytes { String(decoding: $0, as: UTF8.self) },
       headers: message?.headers ?? [], body: message?.body)
-    (request.limits.total, request.limits.responseBytes) = (.seconds(10), 1 << 20)
+    request.limits.total = .seconds(10)
+    request.limits.responseBytes = 1 << 20
     do throws(HTTPClientError) {
-      let status: Int = try http.send(request).status
+      let status = try http.send(request).status
       return (200..<300).contains(status) ? nil : "status \(status)"
     } catch { return error.kind == .invalidRequest ? "the URL is not valid" : error.description }
   }

@@ -45,7 +45,7 @@ final class ProblemWatch: Sendable {
   private func every(_ pause: TimeSpan, _ group: String, _ body: @escaping @Sendable () -> Void) {
     let note: @Sendable () -> Void = { [self] in deadlines.withLock { $0[group] = Deadline(after: Self.patience) } }
     note()
-    let thread: BackgroundThread? = BackgroundThread { [self] in
+    let thread = BackgroundThread { [self] in
       repeat {
         body()
         note()
@@ -56,7 +56,7 @@ final class ProblemWatch: Sendable {
   }
 
   private func overdueGroups() -> ProblemLedger.Finding {
-    let late: [String] = deadlines.withLock { $0 }.filter(\.value.hasPassed).map(\.key).sorted()
+    let late = deadlines.withLock { $0 }.filter(\.value.hasPassed).map(\.key).sorted()
     return late.isEmpty ? .complete([]) : .failed("the checks of \(late.joined(separator: " and ")) hang")
   }
 }

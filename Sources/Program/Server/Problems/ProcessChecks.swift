@@ -34,10 +34,10 @@ final class ProcessChecks: Sendable {
 
   func checkCertificates() {
     // A clock that has jumped ahead is another problem.
-    let now: Timestamp = node.time.settled
-    let certificates: [ServedCertificate] = server.certificates
-    let expired: [String] = certificates.filter { $0.end.hasExpired(at: now) }.map(\.listener)
-    let isCutOff: Bool = !apiListeners.isEmpty && apiListeners.allSatisfy(expired.contains)
+    let now = node.time.settled
+    let certificates = server.certificates
+    let expired = certificates.filter { $0.end.hasExpired(at: now) }.map(\.listener)
+    let isCutOff = !apiListeners.isEmpty && apiListeners.allSatisfy(expired.contains)
     let problems: [ServerProblem] = certificates.compactMap { certificate in
       let kind: ProblemKind =
         isCutOff && expired.contains(certificate.listener) ? .certificateExpired : .certificateExpiring
@@ -50,7 +50,7 @@ final class ProcessChecks: Sendable {
   func checkVolume() {
     guard let dataFolder else { return }
     node.problemList.run(.volume) {
-      var volume: statvfs = statvfs()
+      var volume = statvfs()
       guard statvfs(dataFolder, &volume) == 0 else {
         // The storage reports a folder that is gone.
         return errno == ENOENT ? .partial([]) : .failed("cannot examine \(dataFolder): \(SystemError.text(errno))")
@@ -58,8 +58,9 @@ final class ProcessChecks: Sendable {
       if volume.f_flag & UInt(ST_RDONLY) != 0 {
         return .complete([ServerProblem(.volumeReadOnly, "the volume of \(dataFolder) is mounted read-only")])
       }
-      let (free, now): (Int64, Timestamp) = (Int64(clamping: volume.f_bavail &* volume.f_frsize), node.time.settled)
-      let left: TimeSpan? = forecast.withLock { forecast in
+      let free = Int64(clamping: volume.f_bavail &* volume.f_frsize)
+      let now = node.time.settled
+      let left = forecast.withLock { forecast in
         forecast.note(freeBytes: free, at: now)
         return forecast.timeUntilFull(freeBytes: free)
       }
@@ -70,8 +71,8 @@ final class ProcessChecks: Sendable {
 
   /// A wrong file shows only at the next start otherwise, which may be a year later, and at night.
   func checkConfiguration() {
-    let isKnown: Bool = !node.problemList.problems { $0 == .configuration }.isEmpty
-    let isDue: Bool = nextReading.withLock { next in
+    let isKnown = !node.problemList.problems { $0 == .configuration }.isEmpty
+    let isDue = nextReading.withLock { next in
       guard let due = next, !due.hasPassed else {
         defer { next = Deadline(after: Self.pauseBetweenReadings) }
         return next != nil

@@ -36,7 +36,7 @@ extension ServerPlan {
   private func prepare(_ folder: String, log: Logger) throws {
     try RecoveryOrder.performPending(in: folder, now: WallClock.system.now(), log: log)
     guard rejoinsAfterRemoval, StoppedNode.wasRemoved(folder), !StoppedNode.isRunning(folder) else { return }
-    let aside: String = try StoppedNode.setDataAside(folder)
+    let aside = try StoppedNode.setDataAside(folder)
     log.warn("this pod was removed from its cluster, so it joins again as a new node", [("old_data", aside)])
   }
 

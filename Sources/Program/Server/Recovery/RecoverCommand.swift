@@ -55,10 +55,10 @@ struct RecoverCommand: Command {
       (.alone, call[Self.alone]), (.rejoin, call[Self.rejoin]), (.address, !call[Self.addresses].isEmpty),
       (.salvage, call[Self.salvage]),
     ]
-    let changes: [RecoveryOrder.Change] = asked.filter(\.1).map(\.0)
+    let changes = asked.filter(\.1).map(\.0)
     if changes.count(where: { $0 != .salvage }) > 1 { throw .local("Use only one of -alone, -rejoin and -address") }
     if changes.count > 1 { throw .local("-salvage cannot be combined with another change") }
-    let folders: [String] = call.arguments.map(call.environment.expanded)
+    let folders = call.arguments.map(call.environment.expanded)
     guard let change = changes.first else {
       var nodes: [StoppedNode] = []
       do throws(StoppedNode.Failure) { for folder in folders { nodes.append(try StoppedNode(folder: folder)) } } catch {
@@ -67,7 +67,7 @@ struct RecoverCommand: Command {
       return show(nodes, output)
     }
     guard folders.count == 1 else { throw .local("A change needs the folder of one node") }
-    let order: RecoveryOrder = RecoveryOrder(
+    let order = RecoveryOrder(
       change: change, addresses: call[Self.addresses], newest: call.given(Self.newest))
     guard StoppedNode.isRunning(folders[0]) else {
       return output.line(try order.perform(in: folders[0]).joined(separator: "\n"))

@@ -26,15 +26,15 @@ struct RecoveryOrder {
 
   /// - Returns: lines for the operator.
   func perform(in folder: String) throws(CommandFailure) -> [String] {
-    let node: StoppedNode? = try checkedNode(folder)
+    let node = try checkedNode(folder)
     do throws(StoppedNode.Failure) {
       if change == .salvage {
-        let lines: [String] = try StoppedNode.salvage(folder)
+        let lines = try StoppedNode.salvage(folder)
         _ = try StoppedNode(folder: folder)
         return lines
       }
       guard let node, change != .rejoin else {
-        let aside: String = try StoppedNode.setDataAside(folder)
+        let aside = try StoppedNode.setDataAside(folder)
         return ["The old data is in \(aside) now. Start the node, and it joins its cluster again."]
       }
       try node.replaceMembers(by: members(node))
@@ -82,16 +82,16 @@ struct RecoveryOrder {
   /// Call it before the storage is opened. An order is tried once.
   static func performPending(in folder: String, now: Timestamp, log: Logger) throws {
     guard File.exists(path(folder)), !StoppedNode.isRunning(folder) else { return }
-    let record: JSONValue? = try? JSONParser.parse(try File.read(path(folder), upTo: 64 << 10))
+    let record = try? JSONParser.parse(try File.read(path(folder), upTo: 64 << 10))
     try File.remove(path(folder))
     guard let change = record?["change"]?.stringValue.flatMap(Change.init),
       let time = record?["time"]?.stringValue.flatMap({ Timestamp(rfc3339: $0) }), time <= now, now - time <= lifetime
     else { return log.error("the order of `operator recover` is too old, and was not carried out: give it again") }
-    let order: RecoveryOrder = RecoveryOrder(
+    let order = RecoveryOrder(
       change: change, addresses: record?["addresses"]?.arrayValue?.compactMap(\.stringValue) ?? [],
       newest: record?["newest"]?.stringValue)
     do throws(CommandFailure) {
-      let result: String = try order.perform(in: folder).joined(separator: " ")
+      let result = try order.perform(in: folder).joined(separator: " ")
       log.warn("carried out the order of `operator recover`", [("change", change.rawValue), ("result", result)])
     } catch { log.error("the order of `operator recover` has failed", [("error", "\(error.message)")]) }
   }

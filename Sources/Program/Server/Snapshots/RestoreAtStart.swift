@@ -41,8 +41,8 @@ struct RestoreAtStart {
   func restoreNewest(in folder: any SnapshotStorage, _ node: Node, spool: SpoolFolder?, needsKey: Bool, log: Logger)
     throws
   {
-    let keys: SnapshotKeys = SnapshotKeys(seals: node.composition.seals)
-    let choice: SnapshotSource.Choice = try source.newest(in: folder, keys: keys, needsKey: needsKey, spool: spool) {
+    let keys = SnapshotKeys(seals: node.composition.seals)
+    let choice = try source.newest(in: folder, keys: keys, needsKey: needsKey, spool: spool) {
       log.warn("passed over a snapshot", [("reason", $0)])
     }
     log.info("restoring the newest good snapshot", [("url", choice.url)])

@@ -8,7 +8,8 @@ extension ServerPlan {
   /// passwords of databases, and delete snapshots.
   mutating func beDrill() {
     settings.isDrill = true
-    (certificate, dataFolder) = (nil, nil)
+    certificate = nil
+    dataFolder = nil
     snapshotStorages = []
     nodeSocket = nil
     settings.auditDevices = []

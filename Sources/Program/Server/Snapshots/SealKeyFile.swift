@@ -29,7 +29,7 @@ struct SealKeyFile: Seal {
     do throws(FileError) { bytes = try environment.files.read(environment.expanded(path)).get() } catch {
       throw .local("Error reading the key: \(error)")
     }
-    let manifest: JSONValue? = try? YAMLReader.read(bytes)
+    let manifest = try? YAMLReader.read(bytes)
     func value(_ name: String) -> [UInt8]? {
       manifest?["stringData"]?[name]?.stringValue.map { Array($0.utf8) }
         ?? manifest?["data"]?[name]?.stringValue.flatMap { try? Base64.decode($0) }
@@ -57,12 +57,13 @@ struct SealKeyFile: Seal {
 
   /// Shows the server that this copy exists, without sending it.
   func prove(to client: APIClient, _ call: Invocation) throws(CommandFailure) {
-    let (path, failure): (String, String) = ("sys/verify-seal/key-copy", "Error verifying the key with the server")
-    let state: JSONObject? = try call.attempt(failure) { () throws(APIError) in try client.read(path)?.data }
+    let path = "sys/verify-seal/key-copy"
+    let failure = "Error verifying the key with the server"
+    let state = try call.attempt(failure) { () throws(APIError) in try client.read(path)?.data }
     guard state?["needed"] == true, let id = state?["key_id"]?.stringValue,
       let proof = try? seal(id: id).wrap(SealKeyCopy.challenge)
     else { throw .remote("\(failure): it does not depend on the key of a static seal") }
-    let result: JSONObject? = try call.attempt(failure) { () throws(APIError) in
+    let result = try call.attempt(failure) { () throws(APIError) in
       try client.put(path, ["proof": .string(Base64.encode(proof.ciphertext))])?.data
     }
     guard result?["verified"]?.stringValue != nil else { throw .remote("\(failure): it has not recorded the copy") }

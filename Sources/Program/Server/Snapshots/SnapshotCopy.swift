@@ -19,10 +19,10 @@ struct SnapshotCopy {
   private let token: SecretBytes
 
   init(_ snapshot: VerifiedSnapshot) throws {
-    var settings: NodeSettings = NodeSettings(
+    var settings = NodeSettings(
       version: Version.number, buildDate: Version.buildDate, storageType: "inmem")
     settings.isDrill = true
-    let composition: Composition = Composition(
+    let composition = Composition(
       engineTypes: Parts.enginesForDrills, auditDeviceTypes: DiscardingAuditDevice.types, seals: SealParts.shamir,
       store: MemoryStore(), storageStatus: nil, cluster: nil, clock: .system, random: .system, log: .silent,
       metrics: MetricsRegistry(), http: UnavailableHTTPClient(), reload: { _ in })
@@ -35,20 +35,21 @@ struct SnapshotCopy {
 
   /// The mounts of the root namespace: path, type, and the number of secrets in a KV engine.
   func mounts(_ environment: CommandEnvironment) throws -> [(path: String, type: String, secrets: Int?)] {
-    var configuration: ClientConfiguration = ClientConfiguration(address: try ServerAddress(InProcessClient.address))
-    (configuration.token, configuration.retries.limit) = (tokenText, 0)
-    let client: APIClient = APIClient(
+    var configuration = ClientConfiguration(address: try ServerAddress(InProcessClient.address))
+    configuration.token = tokenText
+    configuration.retries.limit = 0
+    let client = APIClient(
       configuration, http: InProcessClient(node) { false }, random: environment.random, sleep: environment.sleep)
     func count(_ folder: String) throws -> Int {
-      let names: [String] = try client.list(folder)?.data?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
+      let names = try client.list(folder)?.data?["keys"]?.arrayValue?.compactMap(\.stringValue) ?? []
       return try names.reduce(0) { $0 + ($1.hasSuffix("/") ? try count(folder + $1) : 1) }
     }
     var found: [(path: String, type: String, secrets: Int?)] = []
     for (route, prefix) in [("sys/mounts", ""), ("sys/auth", "auth/")] {
       for mount in try client.read(route)?.data?.members ?? [] {
-        let type: String = mount.value["type"]?.stringValue ?? ""
+        let type = mount.value["type"]?.stringValue ?? ""
         if ["system", "cubbyhole", "identity", "token"].contains(type) { continue }
-        let area: String = mount.value["options"]?["version"] == "2" ? "metadata/" : ""
+        let area = mount.value["options"]?["version"] == "2" ? "metadata/" : ""
         found.append((prefix + mount.name, type, type == "kv" ? try count(mount.name + area) : nil))
       }
     }
@@ -58,20 +59,21 @@ struct SnapshotCopy {
   /// Runs a program that reaches the copy at a socket which only this user can open.
   /// - Returns: its exit status.
   func serve(_ words: [String], _ environment: CommandEnvironment) throws -> Int32 {
-    let base: String =
+    let base =
       environment.variables["TMPDIR"].flatMap { $0.hasPrefix("/") && $0.utf8.count < 64 ? $0 : nil } ?? "/tmp"
-    let folder: String = base + "/coffer-" + Hex.encode(environment.random.bytes(8))
+    let folder = base + "/coffer-" + Hex.encode(environment.random.bytes(8))
     guard mkdir(folder, 0o700) == 0 else { throw FileFailure(.write, folder) }
     defer { Folder.removeTree(folder) }
-    let server: HTTPServer = try HTTPServer(
+    let server = try HTTPServer(
       listeners: [ListenerSettings(address: .unix(path: folder + "/socket", mode: 0o600))], limits: ServerLimits(),
       handler: HTTPGateway(node: node, listeners: [ListenerBehaviour()]), log: { _, _ in })
     try server.start()
     defer { server.stop(grace: .zero) }
-    var variables: StringMap<String> = environment.variables
+    var variables = environment.variables
     // They would lead to the real server.
     for name in ["AGENT_ADDR", "PROXY_ADDR", "HTTP_PROXY"] { variables["VAULT_" + name] = nil }
-    (variables["VAULT_ADDR"], variables["VAULT_TOKEN"]) = ("unix://\(folder)/socket", tokenText)
+    variables["VAULT_ADDR"] = "unix://\(folder)/socket"
+    variables["VAULT_TOKEN"] = tokenText
     switch environment.runInteractively(words[0], Array(words.dropFirst()), variables) {
     case .success(let status): return status
     case .failure(let error): throw CommandFailure(status: error.isNotFound ? 127 : 126, "\(error)")

@@ -42,8 +42,8 @@ struct SnapshotOpenCommand: Command, ForwardsFlags {
   let flags: [any AnyFlag] = [keyFile, config, maxAge, record, SnapshotSource.region, SnapshotSource.endpoint]
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let output: Output = try call.output()
-    let rest: [String] = Array(call.arguments.dropFirst())
+    let output = try call.output()
+    let rest = Array(call.arguments.dropFirst())
     guard rest.isEmpty || rest.count > 1 && rest[0] == "--" else {
       throw .local("Put flags before SOURCE, and -- before the command")
     }
@@ -52,27 +52,27 @@ struct SnapshotOpenCommand: Command, ForwardsFlags {
       throw .local("-record needs -key-file, and no command")
     }
     ProcessMemory.forbidDumps()
-    let key: SealKeyFile? = call.isSet(Self.keyFile) ? try SealKeyFile(path: call[Self.keyFile], call.environment) : nil
-    let source: SnapshotSource = SnapshotSource(
+    let key = call.isSet(Self.keyFile) ? try SealKeyFile(path: call[Self.keyFile], call.environment) : nil
+    let source = SnapshotSource(
       url: call.environment.expanded(call.argument(0)),
       storages: SnapshotStorages(
         environment: call.environment.variables.merging(key?.variables ?? [:]) { given, _ in given },
         http: call.environment.http), region: call[SnapshotSource.region], endpoint: call[SnapshotSource.endpoint])
     var problems: [String] = []
     do {
-      let choice: SnapshotSource.Choice = try choose(source, key, call) {
+      let choice = try choose(source, key, call) {
         call.warn("Passed over \($0)")
         problems.append("a file of the folder is not a good snapshot")
       }
-      let age: TimeSpan? = choice.snapshot.time.map { call.environment.clock.now() - $0 }
+      let age = choice.snapshot.time.map { call.environment.clock.now() - $0 }
       if let limit = call.given(Self.maxAge), age.map({ $0 > limit }) ?? true {
         if !rest.isEmpty { throw CommandFailure.remote("The snapshot is older than \(limit.goDescription)") }
         problems.append("the snapshot is older than \(limit.goDescription)")
       }
-      let copy: SnapshotCopy = try SnapshotCopy(choice.snapshot)
+      let copy = try SnapshotCopy(choice.snapshot)
       defer { copy.close() }
       guard rest.isEmpty else {
-        let status: Int32 = try copy.serve(Array(rest.dropFirst()), call.environment)
+        let status = try copy.serve(Array(rest.dropFirst()), call.environment)
         if status != 0 { throw CommandFailure(status: status) }
         return
       }
@@ -90,11 +90,11 @@ struct SnapshotOpenCommand: Command, ForwardsFlags {
     _ source: SnapshotSource, _ key: SealKeyFile?, _ call: Invocation, skipped: (String) -> Void
   ) throws -> SnapshotSource.Choice {
     guard let folder = try source.folder() else {
-      let file: ByteSource = try source.copy(to: nil)
-      let keys: SnapshotKeys = try keys(key, call) { try SnapshotHead(file.read) }
+      let file = try source.copy(to: nil)
+      let keys = try keys(key, call) { try SnapshotHead(file.read) }
       return SnapshotSource.Choice(snapshot: try VerifiedSnapshot(file, keys: keys, needsKey: true), url: source.shown)
     }
-    let keys: SnapshotKeys = try keys(key, call) {
+    let keys = try keys(key, call) {
       for name in try SnapshotFolder(folder).candidates(SnapshotKeys(seals: SealParts.shamir), unreadable: { _, _ in })
       {
         do { return try SnapshotHead { try folder.read(name, receive: $0) } } catch is DamagedSnapshot {}
@@ -111,16 +111,16 @@ struct SnapshotOpenCommand: Command, ForwardsFlags {
     }
     if let file { return keys(file) }
     if call.isSet(Self.config) {
-      let variables: StringMap<String> = call.environment.variables
-      let configuration: ServerConfiguration = try ConfigurationReader(environment: variables).read(
+      let variables = call.environment.variables
+      let configuration = try ConfigurationReader(environment: variables).read(
         paths: call[Self.config])
-      let server: ConfiguredServer = ConfiguredServer(
+      let server = ConfiguredServer(
         configuration: configuration, environment: variables, http: call.environment.http
       ) { configuration }
-      let seals: ConfiguredSeals = try server.seals()
+      let seals = try server.seals()
       if seals.isAutomatic { return SnapshotKeys(seals: seals) }
     }
-    let head: SnapshotHead = try head()
+    let head = try head()
     if head.threshold == 0 {
       guard head.sealTypes.contains("static") else {
         throw CommandFailure.local(
@@ -128,7 +128,7 @@ struct SnapshotOpenCommand: Command, ForwardsFlags {
       }
       return keys(try SealKeyFile(key: SecretBytes(copying: try ask("Seal key", call).utf8)))
     }
-    var entered: SnapshotKeys = SnapshotKeys(seals: SealParts.shamir)
+    var entered = SnapshotKeys(seals: SealParts.shamir)
     while entered.shares.count < head.threshold, entered.shares.isEmpty || !head.isOpened(by: entered) {
       guard let share = KeyShare.read(try ask("Unseal key \(entered.shares.count + 1)", call)) else {
         throw CommandFailure.local("An unseal key is written in hexadecimal or base64")
@@ -139,7 +139,7 @@ struct SnapshotOpenCommand: Command, ForwardsFlags {
   }
 
   private func ask(_ name: String, _ call: Invocation) throws(CommandFailure) -> String {
-    let isPerson: Bool = call.environment.isInputTerminal
+    let isPerson = call.environment.isInputTerminal
     if isPerson { call.environment.writeErrorBytes(Array("\(name) (will be hidden): ".utf8)) }
     defer { if isPerson { call.environment.writeError("") } }
     guard let line = call.environment.readLine(true)?.trimmingWhitespace(), !line.isEmpty else {
@@ -153,8 +153,8 @@ struct SnapshotOpenCommand: Command, ForwardsFlags {
   private func show(
     _ choice: SnapshotSource.Choice, age: TimeSpan?, _ copy: SnapshotCopy, _ call: Invocation, _ output: Output
   ) throws {
-    let mounts: [(path: String, type: String, secrets: Int?)] = try copy.mounts(call.environment)
-    let time: String = choice.snapshot.time.map { Timestamp(seconds: $0.seconds).rfc3339 } ?? ""
+    let mounts = try copy.mounts(call.environment)
+    let time = choice.snapshot.time.map { Timestamp(seconds: $0.seconds).rfc3339 } ?? ""
     guard output.isTable else {
       let list: [JSONValue] = mounts.map {
         ["path": .string($0.path), "type": .string($0.type), "secrets": $0.secrets.map { .int($0) } ?? .null]
@@ -170,7 +170,7 @@ struct SnapshotOpenCommand: Command, ForwardsFlags {
         ("Age", age.map { TimeSpan.seconds($0.seconds).goDescription } ?? "n/a"),
         ("Cluster ID", copy.clusterID), ("Values", "\(choice.snapshot.values), all decrypted"),
       ]))
-    let rows: [[String]] = mounts.map { [PlainText.oneLine($0.path), $0.type, $0.secrets.map(String.init) ?? ""] }
+    let rows = mounts.map { [PlainText.oneLine($0.path), $0.type, $0.secrets.map(String.init) ?? ""] }
     if !rows.isEmpty { output.line("\n" + Table.text(header: ["Mount", "Type", "Secrets"], rows: rows)) }
   }
 }

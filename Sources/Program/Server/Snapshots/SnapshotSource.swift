@@ -45,7 +45,7 @@ struct SnapshotSource: Sendable {
   func folder() throws -> (any SnapshotStorage)? {
     if let parts = pathInS3 {
       if url.hasSuffix(SnapshotName.ending) { return nil }
-      let storage: any SnapshotStorage = try storages.folder(parts, region: region, endpoint: endpoint)
+      let storage = try storages.folder(parts, region: region, endpoint: endpoint)
       if url.hasSuffix("/") || parts.count == 1 { return storage }
       // A snapshot can have any name, and the right to read it does not include lists.
       return (try? SnapshotFolder(storage).names())?.isEmpty == false ? storage : nil
@@ -65,7 +65,7 @@ struct SnapshotSource: Sendable {
     try progress("listing \(storage.url(of: ""))")
     for name in try SnapshotFolder(storage).candidates(keys, unreadable: { skipped("\($0): \($1)") }) {
       do {
-        let file: ByteSource = try copy(name, to: spool) { try storage.read(name, receive: $0) }
+        let file = try copy(name, to: spool) { try storage.read(name, receive: $0) }
         return Choice(snapshot: try VerifiedSnapshot(file, keys: keys, needsKey: needsKey), url: storage.url(of: name))
       } catch  where error is DamagedSnapshot || error is WrongSnapshotKey {
         skipped("\(name): \(error)")
@@ -85,7 +85,7 @@ struct SnapshotSource: Sendable {
   /// - Parameter spool: nil for a server that has all its data in memory anyway.
   private func copy(_ name: String, to spool: SpoolFolder?, _ read: @escaping Read) throws -> ByteSource {
     func counted(_ receive: (ArraySlice<UInt8>) throws -> Void) throws {
-      var count: Int = 0
+      var count = 0
       try progress("downloading \(name)")
       try read { piece in
         count += piece.count
@@ -98,9 +98,9 @@ struct SnapshotSource: Sendable {
       try counted { bytes += $0 }
       return ByteSource(bytes)
     }
-    let file: SpoolFile = try Self.download(to: spool, counted)
+    let file = try Self.download(to: spool, counted)
     return ByteSource(count: file.count) { [progress] receive in
-      var count: Int = 0
+      var count = 0
       try file.read { piece in
         count += piece.count
         try progress("checking and writing \(name): \(count >> 10) of \(file.count >> 10) KiB of this pass")
@@ -110,7 +110,7 @@ struct SnapshotSource: Sendable {
   }
 
   private static func download(to spool: SpoolFolder, _ read: Read) throws -> SpoolFile {
-    let file: SpoolFile = SpoolFile(in: spool)
+    let file = SpoolFile(in: spool)
     try read { piece in
       file.append(piece)
       try file.check()
@@ -125,11 +125,11 @@ struct SnapshotSource: Sendable {
 
   private func readFile(_ take: (ArraySlice<UInt8>) -> Bool) throws {
     guard isOnWeb else { return try FileAccess.system.stream(path, take).get() }
-    var request: OutboundRequest = OutboundRequest("GET", url)
+    var request = OutboundRequest("GET", url)
     request.limits.total = nil
     request.limits.idle = .seconds(30)
     request.maxRedirects = 3
-    let response: OutboundResponse = try Retries.patient.stream(with: storages.http, receive: take) { request }
+    let response = try Retries.patient.stream(with: storages.http, receive: take) { request }
     guard (200..<300).contains(response.status) else {
       throw CommandFailure.local("the server answered with status \(response.status)")
     }

@@ -99,12 +99,12 @@ struct SnapshotStorages {
     func first(_ candidates: String?...) -> String { candidates.compactMap { $0 }.first { !$0.isEmpty } ?? "" }
     let aws = AWSAddresses(environment: environment)
     let region = first(region, environment["AWS_REGION"], environment["AWS_DEFAULT_REGION"], aws.region(), "us-east-1")
-    let custom: String = Self.withoutBucket(
+    let custom = Self.withoutBucket(
       name, first(endpoint, environment["AWS_ENDPOINT_URL_S3"], environment["AWS_ENDPOINT_URL"]))
     // The certificate of AWS does not cover bucket names with dots.
     let isInPath = isInPath || !custom.isEmpty || name.utf8.contains(UInt8(ascii: "."))
     let address = custom.isEmpty ? aws.service(isInPath ? "s3" : name + ".s3", region: region) : custom
-    let credentials: any AWSCredentialSource =
+    let credentials =
       keys.map { FixedCredentials($0) }
       ?? aws.credentials(region: region, http: http).source()
     var service = AWSService(
@@ -115,7 +115,7 @@ struct SnapshotStorages {
 
   /// Some providers show an endpoint that ends with the bucket. Objects would get its name as a folder.
   private static func withoutBucket(_ name: String, _ endpoint: String) -> String {
-    let parts: [Substring] = endpoint.split(separator: "/")
+    let parts = endpoint.split(separator: "/")
     guard parts.count > 2, parts.last.map(String.init) == name else { return endpoint }
     return parts[0] + "//" + parts.dropFirst().dropLast().joined(separator: "/")
   }
@@ -123,7 +123,8 @@ struct SnapshotStorages {
   /// The keys for a restore. AWS's own variables would also replace the keys of the seal.
   private func restoreKeys() throws -> AWSKeys? {
     func variable(_ name: String) -> String { environment["COFFER_RESTORE_S3_" + name] ?? "" }
-    let (id, secret) = (variable("ACCESS_KEY_ID"), variable("SECRET_ACCESS_KEY"))
+    let id = variable("ACCESS_KEY_ID")
+    let secret = variable("SECRET_ACCESS_KEY")
     guard id.isEmpty == secret.isEmpty else {
       throw SnapshotStorageError("set both COFFER_RESTORE_S3_ACCESS_KEY_ID and COFFER_RESTORE_S3_SECRET_ACCESS_KEY")
     }

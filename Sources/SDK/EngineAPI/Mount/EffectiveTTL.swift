@@ -29,7 +29,7 @@ package struct EffectiveTTL: Sendable, Equatable {
 
   /// When a renewal at `now` ends. The TTL has whole seconds, so it alone could pass the maximum by a fraction.
   package func end(at now: Timestamp, issued: Timestamp, within limits: Limits) -> Timestamp {
-    let lifetime: TimeSpan = limits.period > .zero ? limits.explicitMaxTTL : limits.lifetime
+    let lifetime = limits.period > .zero ? limits.explicitMaxTTL : limits.lifetime
     return lifetime > .zero ? min(now + ttl, issued + lifetime) : now + ttl
   }
 

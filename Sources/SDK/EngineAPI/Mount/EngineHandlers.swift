@@ -26,12 +26,12 @@ final class TypedHandlers<E: Engine>: EngineHandlers {
     let handlers: [Operation: Route<E>.Handler] = routes[route.index].handlers
     // If the route has one handler for both, the update handler also processes a create.
     guard
-      let handler: Route<E>.Handler = handlers[call.operation] ?? (call.operation == .create ? handlers[.update] : nil)
+      let handler = handlers[call.operation] ?? (call.operation == .create ? handlers[.update] : nil)
     else {
       throw route.traits.contains(.errorsWithoutMessage)
         ? EngineError(status: 405, messages: []) : EngineError.unsupportedOperation
     }
-    if let error: EngineError = route.typeError(in: call) { throw error }
+    if let error = route.typeError(in: call) { throw error }
     if try route.permits?(call) == false { throw EngineError.denied }
     return try handler(engine, call)
   }
@@ -39,10 +39,10 @@ final class TypedHandlers<E: Engine>: EngineHandlers {
   func keepsCase(_ route: RouteTable.Entry) throws -> Bool { try routes[route.index].keepsCase?(engine) ?? false }
 
   func exists(_ route: RouteTable.Entry) -> Function<Bool>? {
-    guard let check: Route<E>.ExistenceCheck = routes[route.index].exists else { return nil }
+    guard let check = routes[route.index].exists else { return nil }
     return { [self] call in
       // Clients match the text without the prefix here.
-      if let error: EngineError = route.typeError(in: call) { throw error.withoutFieldPrefix }
+      if let error = route.typeError(in: call) { throw error.withoutFieldPrefix }
       return try check(engine, call)
     }
   }

@@ -70,10 +70,10 @@ package final class MountedEngine: Sendable {
 
   /// - Parameter call: the request to renew the token.
   package func renewLogin(_ login: LoginGrant, for call: Call? = nil) throws -> LoginGrant {
-    let engine: any Engine = handlers.erased
+    let engine = handlers.erased
     // An auth method whose logins wait for another system asks it again for a renewal.
     guard table.hasOutboundLogin else { return try Blocking.run { try engine.renew(login, for: call) } }
-    guard let renewed: LoginGrant = try Blocking.callOut({ try engine.renew(login, for: call) }) else {
+    guard let renewed = try Blocking.callOut({ try engine.renew(login, for: call) }) else {
       throw EngineError.tooManyWaiting
     }
     return renewed

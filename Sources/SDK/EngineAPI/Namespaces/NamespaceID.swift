@@ -14,7 +14,7 @@ package struct NamespaceID: Hashable, Sendable, CustomStringConvertible {
 
   /// Accepts `root`, and five or six letters and digits. The shorter IDs come from other servers.
   package init?(_ text: String) {
-    let isAlphanumeric: Bool = text.utf8.allSatisfy { (0x30...0x39).contains($0) || (0x61...0x7A).contains($0 | 0x20) }
+    let isAlphanumeric = text.utf8.allSatisfy { (0x30...0x39).contains($0) || (0x61...0x7A).contains($0 | 0x20) }
     guard text == "root" || (isAlphanumeric && (5...6).contains(text.utf8.count)) else { return nil }
     letters = text == "root" ? "" : text
   }
@@ -22,7 +22,7 @@ package struct NamespaceID: Hashable, Sendable, CustomStringConvertible {
   /// The namespace that a token, an accessor or a lease ID claims by its end. This tells where to look for the object,
   /// and proves nothing.
   package init(suffixOf text: String) {
-    var text: String = text
+    var text = text
     let dot: Int? = text.withUTF8 { $0[max(0, $0.count - 7)...].lastIndex(of: UInt8(ascii: ".")) }
     self = dot.flatMap { NamespaceID(text.part(from: $0 + 1)) } ?? .root
   }

@@ -85,13 +85,14 @@ package final class FieldDeclaration<Value: RecordValue, Sent: Sendable>: ValueD
   }
 
   var descriptions: [FieldDescription] {
-    var current: FieldDescription = description
+    var current = description
     current.responseName = shownPresence == .never ? nil : shownName
     if !current.isSecret, !defaultValue.shown.isUnset { current.defaultValue = display(defaultValue) }
     return [current]
       + olderFields.map { field in
-        var older: FieldDescription = field.description
-        (older.isSecret, older.isFreeText) = (current.isSecret, current.isFreeText)
+        var older = field.description
+        older.isSecret = current.isSecret
+        older.isFreeText = current.isFreeText
         return older
       }
   }

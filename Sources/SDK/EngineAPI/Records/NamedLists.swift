@@ -18,7 +18,7 @@ package struct NamedLists<Name: RawRepresentable<String>>: RecordValue {
   /// Nil also if a name is unknown. To skip its list could lift a restriction.
   package static func decoded(_ json: JSONValue, _ units: StoredUnits) -> Self? {
     guard let lists = StringMap<[String]>.decoded(json, units) else { return nil }
-    var decoded: Self = Self()
+    var decoded = Self()
     for (text, list) in lists {
       guard let name = Name(rawValue: text) else { return nil }
       decoded[name] = list

@@ -32,7 +32,7 @@ extension Record {
   /// Changes the fields that the request contains, and runs the schema's rules. An error changes nothing.
   /// - Parameter isNew: only a new record accepts the fields that are `fixed`.
   package mutating func update(from call: Call, isNew: Bool = false) throws {
-    var changed: Self = self
+    var changed = self
     try Self.schema.update(&changed, from: call, isNew: isNew)
     self = changed
   }

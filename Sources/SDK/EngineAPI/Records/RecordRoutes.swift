@@ -78,8 +78,8 @@ extension Route {
 extension StoredRecord {
   fileprivate func write(_ mode: WriteMode, _ edit: (inout R, _ isNew: Bool) throws -> Reply) throws -> Reply {
     if mode == .partial { return try change(edit) }
-    var record: R = R()
-    let reply: Reply = try edit(&record, true)
+    var record = R()
+    let reply = try edit(&record, true)
     try put(record)
     return reply
   }

@@ -17,7 +17,7 @@ package final class RecordSchema<R: Record>: @unchecked Sendable {
     _ subject: String, durations: StoredUnits.Durations = .nanoseconds, times: StoredUnits.Times = .nanoseconds,
     _ declare: (SchemaBuilder<R>) -> Void
   ) {
-    let builder: SchemaBuilder<R> = SchemaBuilder(StoredUnits(durations: durations, times: times))
+    let builder = SchemaBuilder<R>(StoredUnits(durations: durations, times: times))
     declare(builder)
     parts = builder.parts
     fields = parts.flatMap { $0.fields?() ?? [] }

@@ -114,7 +114,7 @@ extension Optional: RecordValue where Wrapped: RecordValue {
 extension Array: RecordValue where Element: RecordValue {
   package static func decoded(_ json: JSONValue, _ units: StoredUnits) -> [Element]? {
     guard let items = json.arrayValue else { return nil }
-    let elements: [Element] = items.compactMap { Element.decoded($0, units) }
+    let elements = items.compactMap { Element.decoded($0, units) }
     return elements.count == items.count ? elements : nil
   }
   package func stored(_ units: StoredUnits) -> JSONValue { .array(map { $0.stored(units) }) }

@@ -30,8 +30,8 @@ package final class SchemaBuilder<R: Record> {
   package func field<Value: RecordValue, Sent>(
     _ path: WritableKeyPath<R, Value>, _ field: Field<Sent>, parse: @escaping (Sent) throws -> Value
   ) -> FieldDeclaration<Value, Sent> {
-    let declaration: FieldDeclaration<Value, Sent> = FieldDeclaration(field, defaults[keyPath: path], units, parse)
-    var part: SchemaPart<R> = Self.part(path, declaration)
+    let declaration = FieldDeclaration(field, defaults[keyPath: path], units, parse)
+    var part = Self.part(path, declaration)
     part.fields = { declaration.descriptions }
     part.update = { record, call, isNew in try declaration.update(&record[keyPath: path], from: call, isNew: isNew) }
     parts.append(part)
@@ -41,7 +41,7 @@ package final class SchemaBuilder<R: Record> {
   /// A value that only the engine sets. It is stored, and responses lack it unless it is `shown`.
   @discardableResult
   package func state<Value: RecordValue>(_ path: WritableKeyPath<R, Value>, _ name: String) -> ValueDeclaration<Value> {
-    let declaration: ValueDeclaration<Value> = ValueDeclaration(name, defaults[keyPath: path], units)
+    let declaration = ValueDeclaration(name, defaults[keyPath: path], units)
     parts.append(Self.part(path, declaration))
     return declaration.shown(.never)
   }
@@ -52,7 +52,7 @@ package final class SchemaBuilder<R: Record> {
     _ path: WritableKeyPath<R, Value>, members: @escaping (Value) -> JSONObject,
     decode: @escaping (JSONObject) -> Value?
   ) {
-    var part: SchemaPart<R> = SchemaPart(store: { record, object in object.merge(members(record[keyPath: path])) })
+    var part = SchemaPart<R>(store: { record, object in object.merge(members(record[keyPath: path])) })
     part.read = { object, record in
       guard let value = decode(object) else { return false }
       record[keyPath: path] = value
@@ -69,11 +69,11 @@ package final class SchemaBuilder<R: Record> {
     _ path: WritableKeyPath<R, Inner>, _ schema: RecordSchema<Inner> = Inner.schema, storedAs name: String? = nil,
     isEssential: Bool = true
   ) {
-    var part: SchemaPart<R> = SchemaPart(fields: { schema.fields })
+    var part = SchemaPart<R>(fields: { schema.fields })
     part.update = { record, call, isNew in try schema.update(&record[keyPath: path], from: call, isNew: isNew) }
     part.show = { record, object in object.merge(schema.shown(record[keyPath: path])) }
     part.store = { record, object in
-      let inner: JSONObject = schema.stored(record[keyPath: path])
+      let inner = schema.stored(record[keyPath: path])
       if let name { object[name] = .object(inner) } else { object.merge(inner) }
     }
     part.read = { object, record in

@@ -33,9 +33,9 @@ package struct StoredRecord<R: Record>: Sendable {
   /// Changes the record, or a new one, in a transaction. `edit` can run several times.
   package func change<Result>(_ edit: (inout R, _ isNew: Bool) throws -> Result) throws -> Result {
     try storage.transaction { transaction in
-      let stored: R? = try get(in: &transaction)
-      var record: R = stored ?? R()
-      let result: Result = try edit(&record, stored == nil)
+      let stored = try get(in: &transaction)
+      var record = stored ?? R()
+      let result = try edit(&record, stored == nil)
       put(record, in: &transaction)
       return result
     }

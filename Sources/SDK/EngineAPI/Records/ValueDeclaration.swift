@@ -39,7 +39,9 @@ package class ValueDeclaration<Value: RecordValue> {
   /// Another stored form than that of the type. `decode` returns nil for a damaged value.
   @discardableResult
   package func stored(encode: @escaping (Value) -> JSONValue, decode: @escaping (JSONValue) -> Value?) -> Self {
-    (self.encode, self.decode, storedDefault) = (encode, decode, encode(defaultValue))
+    self.encode = encode
+    self.decode = decode
+    storedDefault = encode(defaultValue)
     return self
   }
 
@@ -67,7 +69,7 @@ package class ValueDeclaration<Value: RecordValue> {
 
   /// Vault shows some empty lists and maps as null.
   @discardableResult package func nullIfEmpty() -> Self {
-    let plain: (Value) -> JSONValue = display
+    let plain = display
     display = { plain($0).isUnset ? .null : plain($0) }
     return self
   }
@@ -81,8 +83,8 @@ package class ValueDeclaration<Value: RecordValue> {
 
   func store(_ value: Value, in object: inout JSONObject) {
     if storedPresence == .never { return }
-    let json: JSONValue = encode(value)
-    let isImplied: Bool = !isEssential && valueIfNotStored == nil
+    let json = encode(value)
+    let isImplied = !isEssential && valueIfNotStored == nil
     if storedPresence == .unlessDefault || json.isNull, json == storedDefault, isImplied { return }
     object[storedName] = json
   }

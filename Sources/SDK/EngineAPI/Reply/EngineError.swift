@@ -57,13 +57,13 @@ package struct EngineError: Error, Sendable, Equatable, CustomStringConvertible 
 
   /// Names the field, unless the error already has one.
   package func concerning(_ name: String) -> EngineError {
-    var error: EngineError = self
+    var error = self
     error.field = field ?? name
     return error
   }
 
   package func because(_ reason: String) -> EngineError {
-    var error: EngineError = self
+    var error = self
     error.reason = reason
     return error
   }

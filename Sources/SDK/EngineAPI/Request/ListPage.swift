@@ -31,9 +31,10 @@ package struct ListPage {
     _ folder: String, in storage: StorageView, where keeps: (String) throws -> Bool = { _ in true }
   ) throws -> [String] {
     guard isScan else { return try names(from: { try storage.list(folder, after: $0, limit: $1) }, where: keeps) }
-    var walk: FolderWalk = try FolderWalk(storage.view(folder), after: after ?? "", filters: filter.map { [$0] } ?? [])
-    var (found, bytes): ([String], Int) = ([], 0)
-    while found.count < limit, let key: String = try walk.next() {
+    var walk = try FolderWalk(storage.view(folder), after: after ?? "", filters: filter.map { [$0] } ?? [])
+    var found: [String] = []
+    var bytes = 0
+    while found.count < limit, let key = try walk.next() {
       guard try keeps(key) else { continue }
       found.append(key)
       bytes += key.utf8.count
@@ -47,15 +48,17 @@ package struct ListPage {
     from list: (_ after: String?, _ limit: Int) throws -> [String], where keeps: (String) throws -> Bool = { _ in true }
   ) throws -> [String] {
     var found: [String] = []
-    var (last, count): (String?, Int) = (after, filter == nil ? limit : FolderWalk.namesPerRead)
+    var last = after
+    var count = filter == nil ? limit : FolderWalk.namesPerRead
     while true {
-      let listed: [String] = try list(last, count)
+      let listed = try list(last, count)
       for name in listed where try filter?.shows(name) != false && keeps(name) {
         found.append(name)
         if found.count == limit { return found }
       }
       if listed.count < count { return found }
-      (last, count) = (listed.last, FolderWalk.namesPerRead)
+      last = listed.last
+      count = FolderWalk.namesPerRead
     }
   }
 }

@@ -13,7 +13,7 @@ extension Reply {
   /// Says that the handler has applied `Call.nameFilter`, as it must before it cuts a page. The kernel filters all
   /// other lists.
   package consuming func filtered() -> Reply {
-    var reply: Reply = self
+    var reply = self
     reply.isFiltered = true
     return reply
   }

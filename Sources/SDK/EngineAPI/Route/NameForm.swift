@@ -18,7 +18,8 @@ package struct NameForm: OptionSet, Sendable {
 
   package func normalized(_ name: String) -> String {
     if self == .exact { return name }
-    let (slash, blank) = (UInt8(ascii: "/"), UInt8(ascii: " "))
+    let slash = UInt8(ascii: "/")
+    let blank = UInt8(ascii: " ")
     let text =
       contains(.withoutEmptySegments)
       ? name.utf8.split(separator: slash).map { Substring($0) }.joined(separator: "/") : name

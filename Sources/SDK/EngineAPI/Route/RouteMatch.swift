@@ -39,7 +39,8 @@ extension MountedEngine {
     // its case, so this ends.
     while let (route, found) = route(path) {
       let form = try route.keepsCase() ? route.names.subtracting(.lowercased) : route.names
-      var (normal, captures) = (path, found)
+      var normal = path
+      var captures = found
       if form != .exact, !found.isEmpty {
         for (name, value) in found { captures[name] = form.normalized(value) }
         normal = route.pattern.path(with: captures)

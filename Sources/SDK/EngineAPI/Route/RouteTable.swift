@@ -50,8 +50,8 @@ final class RouteTable: Sendable {
     func typeError(in call: Call) -> EngineError? {
       if traits.contains(.freeFields) || traits.contains(.errorsWithoutMessage) { return nil }
       for member in call.fields.members where !member.value.isNull && call.captures[member.name] == nil {
-        guard let index: Int = fields.indices.first(where: { fields[$0].name == member.name }) else { continue }
-        if let reason: String = fields[index].typeError(member.value) {
+        guard let index = fields.indices.first(where: { fields[$0].name == member.name }) else { continue }
+        if let reason = fields[index].typeError(member.value) {
           return EngineError.invalidField(reason).concerning(member.name)
         }
       }
@@ -71,8 +71,8 @@ final class RouteTable: Sendable {
   private let withoutFirstLiteral: [Entry]
 
   static func of<E: Engine>(_ type: E.Type) -> RouteTable {
-    if let table: RouteTable = tables.withLock({ $0[ObjectIdentifier(type)] }) { return table }
-    let table: RouteTable = RouteTable(E.routes.enumerated().map { Entry($1, at: $0) })
+    if let table = tables.withLock({ $0[ObjectIdentifier(type)] }) { return table }
+    let table = RouteTable(E.routes.enumerated().map { Entry($1, at: $0) })
     tables.withLock { $0[ObjectIdentifier(type)] = table }
     return table
   }
@@ -81,7 +81,7 @@ final class RouteTable: Sendable {
     var withoutFirstLiteral: [Entry] = []
     var byFirstLiteral: StringMap<[Entry]> = [:]
     for entry in entries {
-      if let literal: String = entry.pattern.firstLiteral {
+      if let literal = entry.pattern.firstLiteral {
         byFirstLiteral[literal, default: withoutFirstLiteral].append(entry)
       } else {
         withoutFirstLiteral.append(entry)
@@ -96,9 +96,9 @@ final class RouteTable: Sendable {
 
   /// The first route that matches, with the values that its pattern captured.
   func first(matching path: String) -> (entry: Entry, captures: StringMap<String>)? {
-    let first: String = path.offsetOfSlash().map { path.part(to: $0) } ?? path
+    let first = path.offsetOfSlash().map { path.part(to: $0) } ?? path
     for entry in byFirstLiteral[first] ?? withoutFirstLiteral {
-      if let captures: StringMap<String> = entry.pattern.match(path) { return (entry, captures) }
+      if let captures = entry.pattern.match(path) { return (entry, captures) }
     }
     return nil
   }

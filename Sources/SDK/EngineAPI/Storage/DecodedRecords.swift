@@ -10,7 +10,10 @@ package final class DecodedRecords<Record: Sendable>: Sendable {
     let index: CommitIndex
     let record: Record
 
-    init(_ record: Record, index: CommitIndex) { (self.record, self.index) = (record, index) }
+    init(_ record: Record, index: CommitIndex) {
+      self.record = record
+      self.index = index
+    }
   }
 
   private static var capacity: Int { 1024 }
@@ -25,7 +28,7 @@ package final class DecodedRecords<Record: Sendable>: Sendable {
       cache.withLock { $0[key] = nil }
       return nil
     }
-    if let cached: Entry = cache.withLock({ $0[key] }) as? Entry, cached.index == stored.index { return cached.record }
+    if let cached = cache.withLock({ $0[key] }) as? Entry, cached.index == stored.index { return cached.record }
     let record = try decode(stored.bytes)
     cache.withLock { cache in
       if cache.count >= Self.capacity { cache = [:] }

@@ -25,9 +25,9 @@ package struct FolderWalk {
     guard key.utf8.count <= 4096 else { throw EngineError.invalid("after is longer than any key") }
     self.storage = storage
     let segments: [Substring.UTF8View] = key.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
-    var folder: String = ""
+    var folder = ""
     for (index, segment) in segments.enumerated() {
-      let name: String = String(decoding: segment, as: UTF8.self) + (index < segments.count - 1 ? "/" : "")
+      let name = String(decoding: segment, as: UTF8.self) + (index < segments.count - 1 ? "/" : "")
       guard try enter(folder, open.last?.filters ?? filters, after: name.isEmpty ? nil : name) else { break }
       folder += name
     }
@@ -35,15 +35,15 @@ package struct FolderWalk {
 
   /// Nil at the end.
   package mutating func next() throws -> String? {
-    while var position: Position = open.popLast() {
+    while var position = open.popLast() {
       if position.names.isEmpty, position.hasMore {
         position.names = try storage.list(position.folder, after: position.last, limit: Self.namesPerRead)[...]
         position.last = position.names.last
         position.hasMore = position.names.count == Self.namesPerRead
       }
-      guard let name: String = position.names.popFirst() else { continue }
+      guard let name = position.names.popFirst() else { continue }
       open.append(position)
-      let key: String = position.folder + name
+      let key = position.folder + name
       if name.hasSuffix("/") {
         _ = try enter(key, position.filters, after: nil)
       } else if try position.filters.allSatisfy({ try $0.shows(key) }) {

@@ -23,17 +23,19 @@ package struct KeyPage {
   /// `keys` and `key_info`, and `next`, which is empty on the last page.
   /// - Parameter describe: the name and the details of a key; nil leaves it out.
   package func reply(_ describe: (String) throws -> (name: String, details: JSONObject)?) throws -> Reply {
-    var walk: FolderWalk = start
+    var walk = start
     var rows: [(name: String, details: JSONObject)] = []
-    var (count, last): (Int, String) = (0, "")
-    while count < size, let key: String = try walk.next() {
-      let row: (name: String, details: JSONObject)? = try describe(key)
+    var count = 0
+    var last = ""
+    while count < size, let key = try walk.next() {
+      let row = try describe(key)
       // A page must not end with a hidden key, because `next` would tell it.
       if let filter, try !filter.shows(row?.name ?? key) || row == nil { continue }
       if let row { rows.append(row) }
-      (count, last) = (count + 1, key)
+      count = count + 1
+      last = key
     }
-    let next: String = try walk.next() == nil ? "" : last
+    let next = try walk.next() == nil ? "" : last
     let data: JSONObject = [
       "keys": .strings(rows.map(\.name)), "key_info": .object(JSONObject(rows.map { ($0.name, .object($0.details)) })),
       "next": .string(next),

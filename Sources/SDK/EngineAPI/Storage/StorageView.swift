@@ -49,7 +49,7 @@ package struct StorageView: Sendable {
   package func transaction<R>(_ body: (inout Transaction) throws -> R) throws -> R {
     if let result = try attempt(times: 2, body) { return result }
     // Of many writers of one key, only one wins each time, and some would never win. So they take turns.
-    let result: R? = try contended.withTurn { _ in try attempt(times: 63, body) }
+    let result = try contended.withTurn { _ in try attempt(times: 63, body) }
     guard let result else { throw StoreError.conflict }
     return result
   }

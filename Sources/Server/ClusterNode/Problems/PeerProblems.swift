@@ -12,7 +12,8 @@ extension ClusterNode {
 
   /// What the contact to the other members shows about this node.
   var peerProblems: [ServerProblem] {
-    let (contacts, now) = (heartbeats.peers.withLock { $0 }, WallClock.monotonicNanoseconds())
+    let contacts = heartbeats.peers.withLock { $0 }
+    let now = WallClock.monotonicNanoseconds()
     let causes = otherMembers.compactMap { member in
       contacts.failure(of: member.id, uptime: now).map { "cannot reach \(member.name): \($0)" }
     }
@@ -21,7 +22,8 @@ extension ClusterNode {
 
   package var peerClocks: [Timestamp]? {
     let voters = otherMembers.filter { $0.role == .voter }
-    let (contacts, now) = (heartbeats.peers.withLock { $0 }, WallClock.monotonicNanoseconds())
+    let contacts = heartbeats.peers.withLock { $0 }
+    let now = WallClock.monotonicNanoseconds()
     return voters.isEmpty ? nil : voters.compactMap { contacts.clock(of: $0.id, uptime: now) }
   }
 

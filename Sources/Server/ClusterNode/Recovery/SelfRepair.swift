@@ -30,7 +30,7 @@ package struct SelfRepair: Sendable {
   /// Nil if the node has no other members to ask.
   private var membership: (members: ClusterConfiguration, identity: NodeIdentity)? {
     let own = folder + "/raft"
-    guard let members: ClusterConfiguration = Self.notedMembers(in: folder),
+    guard let members = Self.notedMembers(in: folder),
       members.members.count > 1, !RemovalMarker.exists(in: own), StoppedNode.hasIdentity(folder),
       let identity = try? NodeIdentity(folder: own, random: .system)
     else { return nil }
@@ -51,7 +51,7 @@ package struct SelfRepair: Sendable {
       log.error("this node has repaired itself before, so its disk may be failing; delete \(aside) to allow it again")
       return false
     }
-    let end: Deadline = Deadline(after: Self.patience)
+    let end = Deadline(after: Self.patience)
     while !isPossible(http: http) {
       guard !end.hasPassed else {
         log.error("this node keeps its damaged data, because too few other nodes are healthy and agree on theirs")
@@ -79,8 +79,8 @@ extension ClusterNode {
   /// Calls `restart` when this node has found damage that a start would repair.
   package func watchForDamage(repair: SelfRepair, restart: @escaping @Sendable () -> Void) {
     BackgroundThread { [weak self] in
-      var backoff: Backoff = Backoff(shortest: .seconds(1), longest: .minutes(1))
-      var pause: TimeSpan = backoff.next()
+      var backoff = Backoff(shortest: .seconds(1), longest: .minutes(1))
+      var pause = backoff.next()
       while let self, !wait(pause) {
         // The store has noted the damage for the next start when it leaves the cluster.
         guard store.damage != nil || store.deletion != nil, store.clusterStatus?.failure != nil else { continue }

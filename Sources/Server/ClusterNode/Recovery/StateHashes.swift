@@ -22,9 +22,9 @@ struct StateHashes {
 
   /// Whether a majority could have another hash than `own`, together with the voters that gave none.
   func couldOutvote(_ own: String, in members: ClusterConfiguration) -> Bool {
-    let given: [String] = members.voters.compactMap { hashes[$0] }
-    let silent: Int = members.voters.count - given.count
-    let rivals: [Int] = given.filter { $0 != own }.map { hash in given.count { $0 == hash } }
+    let given = members.voters.compactMap { hashes[$0] }
+    let silent = members.voters.count - given.count
+    let rivals = given.filter { $0 != own }.map { hash in given.count { $0 == hash } }
     return (rivals.max() ?? 0) + silent > members.voters.count / 2
   }
 }

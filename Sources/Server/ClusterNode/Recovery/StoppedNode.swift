@@ -55,7 +55,7 @@ package struct StoppedNode: Sendable {
 
   /// A server notes its members a moment after it has joined.
   private static func members(ofRunning folder: String) -> ClusterConfiguration? {
-    let end: Deadline = Deadline(after: .seconds(5))
+    let end = Deadline(after: .seconds(5))
     while hasIdentity(folder), SelfRepair.notedMembers(in: folder) == nil, !end.hasPassed { usleep(50_000) }
     return SelfRepair.notedMembers(in: folder)
   }
@@ -101,7 +101,7 @@ package struct StoppedNode: Sendable {
   /// - Returns: the lines of a report.
   package static func salvage(_ folder: String) throws(Failure) -> [String] {
     // If the damage has hit the list of members, the node would serve alone, beside its cluster.
-    if let noted: ClusterConfiguration = SelfRepair.notedMembers(in: folder), noted.members.count > 1 {
+    if let noted = SelfRepair.notedMembers(in: folder), noted.members.count > 1 {
       throw Failure("\(folder): \(StateSalvage.memberRefusal)")
     }
     let aside = newAside(in: folder)
@@ -126,7 +126,7 @@ package struct StoppedNode: Sendable {
 
   /// Operators often run the command as root, and the server as another user.
   package static func copyOwner(of folder: String, to path: String) {
-    if let status: stat = File.status(folder) { _ = chown(path, status.st_uid, status.st_gid) }
+    if let status = File.status(folder) { _ = chown(path, status.st_uid, status.st_gid) }
   }
 
   private static func failure(_ path: String) -> Failure { Failure("\(path): \(SystemError.text(errno))") }

@@ -23,11 +23,11 @@ extension ClusterNode {
     BackgroundThread { [weak self] in
       // A comparison reads all data on all nodes, so large states are compared less often: a gigabyte every four hours.
       // The start counts as a comparison without a result.
-      var undecided: Int = 1
+      var undecided = 1
       while let self {
-        let bytes: Int64 = Int64(store.stateBytes)
-        let long: TimeSpan = max(.minutes(5), TimeSpan(nanoseconds: bytes * 13_400))
-        let retries: Backoff = Backoff(shortest: TimeSpan(nanoseconds: 3_000_000_000 + bytes * 1000), longest: long)
+        let bytes = Int64(store.stateBytes)
+        let long = max(.minutes(5), TimeSpan(nanoseconds: bytes * 13_400))
+        let retries = Backoff(shortest: TimeSpan(nanoseconds: 3_000_000_000 + bytes * 1000), longest: long)
         if wait(undecided == 0 ? long : retries.pause(afterFailures: undecided)) { return }
         undecided = compareStates() ? 0 : undecided + 1
       }
@@ -65,7 +65,7 @@ extension ClusterNode {
       guard let own = found.hashes[identity.id], found.hashes.count > 1 else { return false }
       let different = status.configuration.members.filter { found.hashes[$0.id].map { $0 != own } == true }
       if !different.isEmpty {
-        let names: String = different.map(\.name).joined(separator: ", ")
+        let names = different.map(\.name).joined(separator: ", ")
         log.warn("the data of other nodes differs from this node's", [("nodes", names)])
       }
       guard let agreed = found.agreed(in: status.configuration, without: identity.id), agreed != own else {

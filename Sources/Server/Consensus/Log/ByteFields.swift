@@ -37,7 +37,7 @@ extension UnsafeRawBufferPointer {
 
   /// True if all bytes from `offset` on are zero.
   package func isZero(from offset: Int) -> Bool {
-    guard offset < count, let start: UnsafeRawPointer = baseAddress?.advanced(by: offset) else { return true }
+    guard offset < count, let start = baseAddress?.advanced(by: offset) else { return true }
     // Each byte equals the next one. A start checks megabytes, and memcmp is quick in unoptimised builds, too.
     return self[offset] == 0 && memcmp(start, start + 1, count - offset - 1) == 0
   }

@@ -37,7 +37,8 @@ struct FollowerReads {
     if requested.isEmpty {
       guard !waiting.isEmpty else { return false }
       request &+= 1
-      (requested, waiting) = (waiting, [])
+      requested = waiting
+      waiting = []
     } else if now < retry {
       return false
     }
@@ -68,7 +69,11 @@ struct FollowerReads {
   }
 
   mutating func takeAll() -> [ReadID] {
-    defer { (waiting, requested, answered) = ([], [], []) }
+    defer {
+      waiting = []
+      requested = []
+      answered = []
+    }
     return (answered.flatMap(\.reads) + requested + waiting).map(\.id)
   }
 }

@@ -54,12 +54,19 @@ struct ReadConfirmations {
   /// The confirmed reads, if a majority of the voters has answered.
   mutating func takeConfirmed(voters: [NodeID], own: NodeID) -> [ReadID] {
     guard isRunning, hasMajority(voters, own) else { return [] }
-    defer { (inRound, deadline) = ([], nil) }
+    defer {
+      inRound = []
+      deadline = nil
+    }
     return inRound
   }
 
   mutating func takeAll() -> [ReadID] {
-    defer { (waiting, inRound, deadline) = ([], [], nil) }
+    defer {
+      waiting = []
+      inRound = []
+      deadline = nil
+    }
     return inRound + waiting
   }
 }

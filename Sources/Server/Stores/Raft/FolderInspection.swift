@@ -16,8 +16,8 @@ package enum FolderInspection {
       // A start completes the replacement of state and log.
       if access(folder + "/state/next.mdb", F_OK) == 0 { return nil }
       let state = try StateFile.reading(in: folder + "/state") { file throws(StoreError) in try file.check()?.header }
-      let extent: StateExtent = (state ?? nil)?.extent ?? .start
-      let position: LogPosition = extent.position
+      let extent = (state ?? nil)?.extent ?? .start
+      let position = extent.position
       let files = UnchangedFiles()
       guard (try? files.names(in: folder + "/log"))?.contains(where: { $0.hasSuffix(".log") }) == true else {
         try SegmentLog.check(folder + "/log", endingAt: nil, completes: extent)

@@ -24,7 +24,7 @@ final class FolderLock: Sendable {
       )
     }
     // Operators often run commands as root, and the server as another user.
-    var owner: stat = stat()
+    var owner = stat()
     if geteuid() == 0, stat(folder, &owner) == 0 { _ = fchown(descriptor, owner.st_uid, owner.st_gid) }
     let text = Array("\(getpid())\n".utf8)
     // The process number is only for the error message. The lock works without it, for example on a full disk.

@@ -41,7 +41,7 @@ extension RaftStore {
 
   /// Messages about damage name this snapshot. False if the note could not be stored.
   package func noteGoodSnapshot(_ description: String) -> Bool {
-    let path: String = settings.folder + "/" + DamageAdvice.snapshotNote
+    let path = settings.folder + "/" + DamageAdvice.snapshotNote
     return (try? File.replace(path, with: Array(description.utf8))) != nil
   }
 

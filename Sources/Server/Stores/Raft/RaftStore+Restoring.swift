@@ -65,7 +65,7 @@ extension RaftStore {
 
   /// After an election or a join, the leader needs a moment to hear which versions the nodes have.
   private func mayRestoreInParts() -> Bool {
-    let end: Deadline = Deadline(after: .seconds(3))
+    let end = Deadline(after: .seconds(3))
     while !restoresInParts.withLock({ $0 }) {
       guard !end.hasPassed, let status = clusterStatus else { return false }
       _ = waitForClusterChange(from: status, atMost: .milliseconds(20))
@@ -95,7 +95,7 @@ extension RaftStore {
         followers.filter { (running.machine?.replica.matchIndex(of: $0) ?? index) + 4 < index }
       }
     }
-    let end: Deadline = Deadline(after: .seconds(2))
+    let end = Deadline(after: .seconds(2))
     while !late().isEmpty, !end.hasPassed {
       _ = runtime.waitForChange(from: runtime.status, atMost: .milliseconds(2))
     }

@@ -115,8 +115,8 @@ package final class RaftStore: PhysicalStore {
     limits.batchBytes = max(limits.batchBytes, settings.maxEntrySize)
     self.limits = limits
     do throws(StoreError) {
-      let extent: StateExtent = try disk.extent()
-      let position: LogPosition = extent.position
+      let extent = try disk.extent()
+      let position = extent.position
       let segments = try SegmentLog(
         SegmentLog.Settings(
           folder: settings.folder + "/log", segmentBytes: segmentBytes, observeSync: settings.observeSync,

@@ -67,7 +67,9 @@ final class StoreUpkeep {
 
   private func releaseSpace(_ disk: LMDBState) throws(StoreError) {
     guard let volume = store.volume else { return }
-    let (usage, start, before) = (disk.usage, WallClock.monotonicNanoseconds(), flushes)
+    let usage = disk.usage
+    let start = WallClock.monotonicNanoseconds()
+    let before = flushes
     flushes = store.flushCount.withLock { $0 }
     residue = min(residue, max(0, usage.allocated - usage.live))
     let unused = usage.allocated - usage.live - residue

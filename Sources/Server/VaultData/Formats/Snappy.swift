@@ -58,9 +58,15 @@ enum Snappy {
       }
       let (count, distance): (Int, Int?)
       switch tag & 3 {
-      case 1: (count, distance) = ((high & 7) + 4, number(1).map { Int(tag >> 5) << 8 | $0 })
-      case 2: (count, distance) = (high + 1, number(2))
-      default: (count, distance) = (high + 1, number(4))
+      case 1:
+        count = (high & 7) + 4
+        distance = number(1).map { Int(tag >> 5) << 8 | $0 }
+      case 2:
+        count = high + 1
+        distance = number(2)
+      default:
+        count = high + 1
+        distance = number(4)
       }
       guard let distance, distance > 0, distance <= out.count, out.count + count <= maximumFrameBytes else {
         return nil

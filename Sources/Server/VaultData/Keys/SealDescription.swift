@@ -20,7 +20,9 @@ package struct SealDescription: Sendable, Equatable {
       let shares = record["secret_shares"]?.int64Value, let threshold = record["secret_threshold"]?.int64Value,
       (1...255).contains(shares), (1...shares).contains(threshold)
     else { throw .damaged("the description of the seal (\(Self.path)) cannot be read") }
-    (self.type, self.shares, self.threshold) = (type, Int(shares), Int(threshold))
+    self.type = type
+    self.shares = Int(shares)
+    self.threshold = Int(threshold)
   }
 
   /// An unseal key as people enter it: in base64 or hexadecimal.

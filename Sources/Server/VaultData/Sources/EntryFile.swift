@@ -54,7 +54,8 @@ struct EntryFile: Sendable {
   }
 
   private func firstIndex(notBefore path: String) throws -> Int {
-    var (low, high) = (0, offsets.count)
+    var low = 0
+    var high = offsets.count
     while low < high {
       let middle = low + (high - low) / 2
       if try Self.head(file, Int(offsets[middle])).path < path { low = middle + 1 } else { high = middle }

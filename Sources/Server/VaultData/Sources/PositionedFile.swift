@@ -12,7 +12,7 @@ final class PositionedFile: Sendable {
   init(_ path: String) throws(VaultDataError) {
     self.path = path
     do throws(FileFailure) { file = try OpenFile(path, flags: O_RDONLY) } catch { throw .file(error.description) }
-    guard let status: stat = try? file.status(), status.isRegularFile else { throw .file("\(path) is not a file") }
+    guard let status = try? file.status(), status.isRegularFile else { throw .file("\(path) is not a file") }
     size = Int(status.st_size)
   }
 

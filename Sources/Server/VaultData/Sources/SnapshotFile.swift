@@ -102,7 +102,8 @@ private struct SnapshotUnpacker {
 
   private mutating func receiveEntry(_ bytes: ArraySlice<UInt8>) throws {
     var reader = ProtobufReader(bytes)
-    var (path, value): (ArraySlice<UInt8>, ArraySlice<UInt8>) = ([], [])
+    var path: ArraySlice<UInt8> = []
+    var value: ArraySlice<UInt8> = []
     while let (number, field) = try reader.next() {
       if case .bytes(let bytes) = field { if number == 1 { path = bytes } else if number == 2 { value = bytes } }
     }

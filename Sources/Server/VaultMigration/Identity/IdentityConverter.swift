@@ -51,7 +51,7 @@ struct IdentityConverter {
     try move(&entities, to: store)
     if count > 0 { report.count("entities", count) }
 
-    let stored: [(group: Group, parents: [String])] = try self.groups()
+    let stored = try self.groups()
     var groups: StringMap<Group> = [:]
     for var group in stored.map(\.group) {
       group.memberGroupIDs = foreignMembers[group.id] ?? []

@@ -54,7 +54,7 @@ struct MFAConverter {
     // Vault keeps the key of a destroyed second factor, so only the entities tell which ones are valid.
     try identities.forEachEnrolment { entityID, methodID, settings in
       guard methods.method(id: methodID)?.kind == .totp else { return }
-      let name: String = methodID + "/" + entityID
+      let name = methodID + "/" + entityID
       guard let key = try vault.json("sys/mfa/totpkeys/" + name)?["key"]?.stringValue,
         let secret = try? Base32.decode(key)
       else { return report.note("a person has to enrol again for a second factor: \(name)") }
@@ -71,7 +71,7 @@ extension OneTimePasswordParameters {
   /// Methods and enrolments have the same fields for these.
   fileprivate init(vault stored: ProtobufMessage?) {
     let algorithms: [Algorithm] = [.sha1, .sha256, .sha512]
-    let algorithm: Int = Int(clamping: stored?.int(3) ?? 0)
+    let algorithm = Int(clamping: stored?.int(3) ?? 0)
     self.init(
       algorithm: algorithms.indices.contains(algorithm) ? algorithms[algorithm] : .sha1,
       digits: stored?.int(4) == 8 ? .eight : .six, period: .seconds(max(1, stored?.int(2) ?? 30)),
@@ -81,7 +81,8 @@ extension OneTimePasswordParameters {
 
 extension MFAMethod {
   fileprivate init(vault message: ProtobufMessage) throws {
-    let (id, name) = (message.text(3), message.text(2))
+    let id = message.text(3)
+    let name = message.text(2)
     switch message.text(1) {
     case "totp":
       let stored = try message.message(6)

@@ -31,7 +31,8 @@ struct EngineCalls {
   private func refusal(_ path: String, _ fields: JSONObject, handler: ((Call) throws -> Void)? = nil) throws -> String?
   {
     guard let match = try? engine.match(path, isList: false) else { return "this program has no such path" }
-    let (route, captures) = (match.route, match.captures)
+    let route = match.route
+    let captures = match.captures
     func call(_ operation: Operation) -> Call {
       Call(
         id: "", operation: operation, mountPoint: context.path(), path: match.path, captures: captures, fields: fields,
@@ -40,7 +41,7 @@ struct EngineCalls {
     }
     do {
       let exists = try route.exists?(call(.update)) ?? true
-      let write: Call = call(exists ? .update : .create)
+      let write = call(exists ? .update : .create)
       if let handler { try handler(write) } else { _ = try route.run(write) }
       // A write warns of unknown fields, too.
       for field in fields.members where !route.fieldNames.contains(field.name) && !APIFields.isEmpty(field.value) {

@@ -36,8 +36,8 @@ enum EngineSettings {
 
   static func ssh(_ folder: VaultFolder, _ calls: EngineCalls, _ converted: ConvertedData) throws {
     // OpenBao has several issuers in a mount. It keeps the older entries, also after their key was deleted.
-    let hasIssuers: Bool = try folder.value("config/migrationLog") != nil
-    let defaultID: String = try folder.json("config/issuers")?["default"]?.stringValue ?? ""
+    let hasIssuers = try folder.value("config/migrationLog") != nil
+    let defaultID = try folder.json("config/issuers")?["default"]?.stringValue ?? ""
     var issuer: JSONObject?
     try folder.folder("config/issuer/").forEachObject { id, record in
       if id == defaultID {
@@ -53,7 +53,7 @@ enum EngineSettings {
       converted.count("SSH authorities")
     }
     try folder.folder("roles/").forEachObject { name, record in
-      let signer: String = record["issuer_ref"]?.stringValue ?? ""
+      let signer = record["issuer_ref"]?.stringValue ?? ""
       guard ["", "default", defaultID, issuer?["name"]?.stringValue ?? ""].contains(signer) else {
         return converted.note("the role \(name) was left out: it does not sign with the default issuer")
       }
@@ -118,7 +118,7 @@ enum EngineSettings {
       try calls.write("config/acme", acme.fields) { try PKI.migrateACMESettings($0, into: converted) }
     }
     if let record = try folder.json("config/auto-tidy") {
-      var tidy: APIFields = APIFields(record)
+      var tidy = APIFields(record)
       // All numbers are durations, and 0 stands for the default.
       for member in record.members where member.value != 0 {
         if member.value.int64Value == nil { tidy.copy(member.name) } else { tidy.copyDurations(member.name) }

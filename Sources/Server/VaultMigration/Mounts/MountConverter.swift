@@ -32,7 +32,9 @@ struct MountConverter {
   }
 
   private static func convertSecretsEngine(_ input: Input) throws {
-    let (folder, calls, converted) = (input.folder, input.calls, input.converted)
+    let folder = input.folder
+    let calls = input.calls
+    let converted = input.converted
     switch input.mount.entry.type {
     case "kv": try convertKV(input)
     case "transit": try EngineSettings.transit(folder, calls, converted)
@@ -58,7 +60,9 @@ struct MountConverter {
   }
 
   private static func convertAuthMethod(_ input: Input) throws {
-    let (folder, calls, converted) = (input.folder, input.calls, input.converted)
+    let folder = input.folder
+    let calls = input.calls
+    let converted = input.converted
     switch input.mount.entry.type {
     case "userpass": try LoginSettings.userpass(folder, calls, converted)
     case "approle":

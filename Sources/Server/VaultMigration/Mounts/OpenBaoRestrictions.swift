@@ -20,9 +20,9 @@ extension VaultMount {
     for prefix in records {
       try vault.forEach(below: folder + prefix) { name, bytes in
         // The records of a plugin can have any format.
-        let record: JSONValue? = try? VaultJSON.parse(bytes, name)
+        let record = try? VaultJSON.parse(bytes, name)
         for setting in settings {
-          guard let value: JSONValue = record?[setting], !APIFields.isEmpty(value), value != "permit" else { continue }
+          guard let value = record?[setting], !APIFields.isEmpty(value), value != "permit" else { continue }
           names.append("\(path)\(prefix)\(name)/\(setting)")
         }
       }

@@ -34,7 +34,7 @@ package struct VaultMount: Sendable {
       ("core/mounts", MountClass.secret), ("core/local-mounts", .secret), ("core/auth", .auth),
       ("core/local-auth", .auth),
     ] {
-      var records: [JSONValue] = try vault.json(table)?["entries"]?.arrayValue ?? []
+      var records = try vault.json(table)?["entries"]?.arrayValue ?? []
       // OpenBao has an entry for each mount, if its storage has transactions.
       try vault.forEach(below: table + "/") { name, _ in records.append(try vault.json("\(table)/\(name)") ?? .null) }
       for record in records {
@@ -48,10 +48,10 @@ package struct VaultMount: Sendable {
   }
 
   private init?(_ record: JSONValue, _ mountClass: MountClass) {
-    let namespace: String = record["namespace_id"]?.stringValue ?? ""
+    let namespace = record["namespace_id"]?.stringValue ?? ""
     guard let path = record["path"]?.stringValue, let type = record["type"]?.stringValue,
       let accessor = record["accessor"]?.stringValue, let uuid = record["uuid"]?.stringValue,
-      let namespaceID: NamespaceID = namespace.isEmpty ? .root : NamespaceID(namespace)
+      let namespaceID = namespace.isEmpty ? .root : NamespaceID(namespace)
     else { return nil }
     self.namespaceID = namespaceID
     var entry = MountEntry(

@@ -24,7 +24,7 @@ struct NamespaceConverter {
     try SettingsConverter(vault: source.vault, state: state).convert(of: target, into: report)
 
     progress("\(source.path)identities")
-    let identities: IdentityConverter = IdentityConverter(source)
+    let identities = IdentityConverter(source)
     try identities.convert(to: target.identity, foreignMembers: links.memberGroups, into: report)
     try MFAConverter(
       vault: source.vault, identities: identities, methods: target.secondFactors.configuration,
@@ -42,7 +42,7 @@ struct NamespaceConverter {
   }
 
   private func convert(_ mount: VaultMount) throws {
-    let folder: VaultFolder = VaultFolder(source.vault, path: mount.folder)
+    let folder = VaultFolder(source.vault, path: mount.folder)
     guard !MountConverter.lacks(mount, engines: engines),
       let type = engines.first(where: { $0.name == mount.entry.type && $0.mountClass == mount.entry.mountClass })
     else {
@@ -52,10 +52,10 @@ struct NamespaceConverter {
         report.count("entries that are kept for a later version")
       }
     }
-    let context: MountContext = context(mount.entry)
-    let engine: MountedEngine = try type.make(context)
+    let context = context(mount.entry)
+    let engine = try type.make(context)
     defer { engine.close() }
-    let converted: ConvertedData = collector(mount)
+    let converted = collector(mount)
     try MountConverter.convert(
       MountConverter.Input(
         mount: mount, folder: folder, calls: EngineCalls(engine: engine, context: context, note: converted.note),
@@ -63,11 +63,11 @@ struct NamespaceConverter {
     if ["jwt", "oidc", "pki"].contains(mount.entry.type) {
       try folder.folder("cel/role/").forEach { name, _ in converted.note("the CEL role \(name) was left out") }
     }
-    if let note: String = mount.outboundNote { report.note(note) }
+    if let note = mount.outboundNote { report.note(note) }
   }
 
   private func convertTokenRoles() throws {
-    guard let mount: VaultMount = source.mounts.first(where: { $0.entry.engineName == "token" }) else { return }
+    guard let mount = source.mounts.first(where: { $0.entry.engineName == "token" }) else { return }
     try VaultFolder(source.vault, path: "sys/token/roles/").forEachObject { name, record in
       try record.checkVaultLimits(of: "sys/token/roles/" + name)
       let (key, value): (String, [UInt8]) = TokenMethod.record(of: TokenRole(vault: record, name: name))

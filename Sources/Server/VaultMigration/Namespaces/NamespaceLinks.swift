@@ -19,7 +19,7 @@ struct NamespaceLinks: Sendable {
     var groups: [(group: Group, home: NamespacePath)] = []
     var members: StringMap<[String]> = [:]
     for namespace in namespaces {
-      let identities: IdentityConverter = IdentityConverter(namespace)
+      let identities = IdentityConverter(namespace)
       for id in try identities.entityIDs() + namespace.mounts.map(\.entry.accessor) { homes[id] = namespace.path }
       for (group, parents) in try identities.groups() {
         homes[group.id] = namespace.path
@@ -28,9 +28,9 @@ struct NamespaceLinks: Sendable {
       }
     }
     for (group, home) in groups {
-      let foreign: [String] = (members[group.id] ?? []).filter { homes[$0] != home }
+      let foreign = (members[group.id] ?? []).filter { homes[$0] != home }
       memberGroups[group.id] = foreign
-      let others: [NamespacePath] = (foreign + group.memberEntityIDs).compactMap { homes[$0] }
+      let others = (foreign + group.memberEntityIDs).compactMap { homes[$0] }
       for other in StringSet(others.filter { !$0.contains(home) }.map(\.description)).sorted() {
         obstacles.append("the group \(home)\(group.name) has members from \(other), which is not above it")
       }
@@ -38,8 +38,8 @@ struct NamespaceLinks: Sendable {
     for namespace in namespaces {
       func isBelow(_ path: NamespacePath) -> Bool { path != namespace.path && namespace.path.contains(path) }
       for rule in try MFAConverter.enforcements(in: namespace.vault) {
-        let named: [NamespacePath] = (rule.mountAccessors + rule.groupIDs + rule.entityIDs).compactMap { homes[$0] }
-        let coversType: Bool = namespaces.filter { isBelow($0.path) }.flatMap(\.mounts).contains {
+        let named = (rule.mountAccessors + rule.groupIDs + rule.entityIDs).compactMap { homes[$0] }
+        let coversType = namespaces.filter { isBelow($0.path) }.flatMap(\.mounts).contains {
           $0.entry.mountClass == .auth && rule.mountTypes.contains($0.entry.type)
         }
         if coversType || named.contains(where: isBelow) {

@@ -12,7 +12,7 @@ extension VaultMount {
 
   /// What the mount could do on the old server, and cannot do here because it is a tenant's. Nil if nothing.
   var outboundNote: String? {
-    guard !namespace.isRoot, let resources: String = Self.serverResources[entry.type] else { return nil }
+    guard !namespace.isRoot, let resources = Self.serverResources[entry.type] else { return nil }
     return "\(entry.requestPath) can call only addresses in namespace_allowed_networks, by default no loopback or "
       + "link-local ones" + (resources.isEmpty ? "" : ". It cannot use the server's \(resources)")
   }

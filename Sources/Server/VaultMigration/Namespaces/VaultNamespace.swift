@@ -25,15 +25,17 @@ struct VaultNamespace: Sendable {
   private init(_ record: NamespaceRecord, _ vault: OpenedVault, mounts found: [VaultMount]) throws {
     self.record = record
     self.vault = vault
-    var (all, seen): ([VaultMount], StringSet) = ([], [])
+    var all: [VaultMount] = []
+    var seen: StringSet = []
     for var mount in found where seen.insert(mount.entry.uuid).inserted {
-      (mount.namespaceID, mount.namespace) = (record.id, record.path)
+      mount.namespaceID = record.id
+      mount.namespace = record.path
       all.append(mount)
     }
     mounts = all.filter { $0.entry.type != VaultMount.agentRegistry }.sorted { $0.path < $1.path }
     agentRegistries = all.filter { $0.entry.type == VaultMount.agentRegistry }
-    guard let cubbyhole: VaultMount = all.first(where: { $0.entry.engineName == "cubbyhole" }),
-      let identity: VaultMount = all.first(where: { $0.entry.engineName == "identity" })
+    guard let cubbyhole = all.first(where: { $0.entry.engineName == "cubbyhole" }),
+      let identity = all.first(where: { $0.entry.engineName == "identity" })
     else { throw VaultDataError.damaged("the mount \(record.path)cubbyhole/ or \(record.path)identity/ is missing") }
     self.cubbyhole = cubbyhole
     self.identity = identity
@@ -46,12 +48,12 @@ struct VaultNamespace: Sendable {
       throw VaultDataError.unsupported(
         "this Vault has namespaces of Vault Enterprise: copy them from the running server, with its URL as the source")
     }
-    let shared: [NamespaceID: [VaultMount]] = Dictionary(grouping: try VaultMount.all(vault), by: \.namespaceID)
+    let shared = Dictionary(grouping: try VaultMount.all(vault), by: \.namespaceID)
     var found: [VaultNamespace] = [try VaultNamespace(NamespaceRecord(), vault, mounts: shared[.root] ?? [])]
-    var parents: [VaultNamespace] = found
-    while let parent: VaultNamespace = parents.popLast() {
+    var parents = found
+    while let parent = parents.popLast() {
       for record in try parent.children() {
-        let folder: String = "namespaces/\(record.uuid)/"
+        let folder = "namespaces/\(record.uuid)/"
         if try vault.source.value(folder + "core/seal-config") != nil {
           obstacles.append("the namespace \(record.path) has a seal of its own")
         } else if record.isTainted {
@@ -59,8 +61,8 @@ struct VaultNamespace: Sendable {
         } else if (try? NamespaceName(record.name)) == nil {
           obstacles.append("the namespace \(record.path) has a name that is not allowed here")
         } else {
-          let own: OpenedVault = vault.below(folder)
-          let child: VaultNamespace = try VaultNamespace(
+          let own = vault.below(folder)
+          let child = try VaultNamespace(
             record, own, mounts: try VaultMount.all(own) + (shared[record.id] ?? []))
           found.append(child)
           parents.append(child)
@@ -73,14 +75,16 @@ struct VaultNamespace: Sendable {
   private func children() throws -> [NamespaceRecord] {
     var children: [NamespaceRecord] = []
     try VaultFolder(vault, path: Self.records).forEachObject { uuid, stored in
-      guard let id: NamespaceID = stored["id"]?.stringValue.flatMap({ NamespaceID($0) }),
-        let path: NamespacePath = stored["path"]?.stringValue.flatMap({ NamespacePath($0) }), path.parent == self.path
+      guard let id = stored["id"]?.stringValue.flatMap({ NamespaceID($0) }),
+        let path = stored["path"]?.stringValue.flatMap({ NamespacePath($0) }), path.parent == self.path
       else { throw VaultDataError.damaged("the record of the namespace \(uuid) cannot be read") }
-      var child: NamespaceRecord = NamespaceRecord()
-      (child.id, child.uuid, child.path) = (id, uuid, path)
+      var child = NamespaceRecord()
+      child.id = id
+      child.uuid = uuid
+      child.path = path
       child.customMetadata = stored["custom_metadata"]?.stringMap ?? [:]
       child.isTainted = stored["tainted"] == true
-      if let key: String = stored["unlock_key"]?.stringValue, !key.isEmpty { child.lock(key: key) }
+      if let key = stored["unlock_key"]?.stringValue, !key.isEmpty { child.lock(key: key) }
       children.append(child)
     }
     return children

@@ -28,7 +28,7 @@ package final class MigrationReport {
 
   /// The same note can occur many times, but is reported once.
   package func note(_ text: String) {
-    let note: String = namespace.isRoot ? text : "in the namespace \(namespace), \(text)"
+    let note = namespace.isRoot ? text : "in the namespace \(namespace), \(text)"
     if noted.insert(note).inserted { notes.append(note) }
   }
 }

@@ -16,7 +16,7 @@ struct PolicyConverter {
       let record = try VaultJSON.parse(value, "sys/policy/" + name)
       guard !PolicyStore.immutable.contains(name) else { return }
       // OpenBao deletes an expired policy only when it is used.
-      if let end: Timestamp = record["Expiration"]?.vaultTime, end <= now { return }
+      if let end = record["Expiration"]?.vaultTime, end <= now { return }
       try store.put(try policy(name, record, into: report))
       report.count("policies")
     }
@@ -29,7 +29,7 @@ struct PolicyConverter {
       report.note("the policy \(name) is written for Sentinel. It denies everything until you replace it")
       return try Policy(name: name, text: Self.denyAll)
     }
-    if let end: Timestamp = record["Expiration"]?.vaultTime {
+    if let end = record["Expiration"]?.vaultTime {
       report.note(
         "the policy \(name) was to expire at \(end.rfc3339), which policies cannot do here. It denies everything "
           + "until you replace it")

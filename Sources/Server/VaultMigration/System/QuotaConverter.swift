@@ -15,8 +15,8 @@ struct QuotaConverter {
     try vault.forEach(below: "sys/quotas/rate-limit/") { name, value in
       let record = try VaultJSON.parse(value, "sys/quotas/rate-limit/" + name)
       func text(_ name: String) -> String { record[name]?.stringValue ?? "" }
-      let scope: String = text("namespace_path")
-      guard let namespace: NamespacePath = ["", "root"].contains(scope) ? .root : NamespacePath(scope) else {
+      let scope = text("namespace_path")
+      guard let namespace = ["", "root"].contains(scope) ? .root : NamespacePath(scope) else {
         throw VaultDataError.damaged("the namespace of the quota \(name) cannot be read")
       }
       var rule = RateLimit(
@@ -31,7 +31,7 @@ struct QuotaConverter {
       rule.isInheritable = record["inheritable"] == true
       rule.grouping = RateLimit.Grouping(rawValue: text("group_by")) ?? .address
       // When a mount moves, Vault changes its quotas only in memory.
-      let mounts: [VaultMount] = namespaces.first { $0.path == namespace }?.mounts ?? []
+      let mounts = namespaces.first { $0.path == namespace }?.mounts ?? []
       if !rule.mount.isEmpty, !mounts.contains(where: { $0.entry.requestPath == rule.mount }) {
         report.note("the rate limit \(name) has no effect: there is no mount \(namespace)\(rule.mount)")
       }

@@ -82,7 +82,7 @@ struct SettingsConverter {
     let folder = "core/login/lockedUsers/"
     try vault.forEach(below: folder) { key, _ in
       // Vault has a folder for the namespace here, and OpenBao has none.
-      let name: String = key.after(prefix: "root/").map { String($0) } ?? key
+      let name = key.after(prefix: "root/").map { String($0) } ?? key
       guard let slash = name.firstIndex(of: "/"), let start = try vault.json(folder + key)?.int64Value else { return }
       let accessor = String(name[..<slash])
       guard let mount = namespace.mounts.mount(accessor: accessor)?.entry else { return }

@@ -20,7 +20,7 @@ struct TokenConverter {
   mutating func convertCubbyholes(of source: VaultNamespace) throws {
     try source.vault.forEach(below: source.cubbyhole.folder) { name, value in
       try writer.put(source.cubbyhole.storagePrefix + name, value)
-      let id: String = String(decoding: name.utf8.prefix { $0 != UInt8(ascii: "/") }, as: UTF8.self)
+      let id = String(decoding: name.utf8.prefix { $0 != UInt8(ascii: "/") }, as: UTF8.self)
       if !source.id.isRoot { cubbyholeMounts[id, default: []].insert(source.cubbyhole.storagePrefix) }
     }
   }

@@ -23,7 +23,7 @@ struct VaultTokens {
     }
     self.salt = salt
     for namespace in namespaces {
-      guard let own: String = try namespace.vault.text("sys/token/salt") else { continue }
+      guard let own = try namespace.vault.text("sys/token/salt") else { continue }
       homes[namespace.id] = (namespace.vault, HMACKey(SecretBytes(copying: own.utf8)))
     }
   }
@@ -31,7 +31,7 @@ struct VaultTokens {
   func accessor(of token: String) throws -> String? {
     guard let (vault, key) = homes[NamespaceID(suffixOf: token)] ?? homes[.root] else { return nil }
     // Tokens that people have chosen by hand have no dot, and Vault hashes them as it did in its first versions.
-    let hash: String =
+    let hash =
       token.utf8.contains(UInt8(ascii: "."))
       ? "h" + Hex.encode(key.authenticate(token)) : Hex.encode(HashFunction.sha1.digest(of: Array((salt + token).utf8)))
     return try vault.json(Self.folder + hash)?["accessor"]?.stringValue

@@ -59,12 +59,14 @@ enum AddressFunctions {
       return value(Array(try addresses(call).prefix(Int(clamping: call.integer(0)))))
     }
     table.define("offset", [.int, .any]) { call throws(TemplateError) in
-      let (list, count) = (try addresses(call), Int(clamping: call.integer(0).magnitude))
+      let list = try addresses(call)
+      let count = Int(clamping: call.integer(0).magnitude)
       guard count <= list.count else { throw TemplateError("the offset exceeds the number of addresses") }
       return value(Array(call.integer(0) < 0 ? list.suffix(count) : list.dropFirst(count)))
     }
     table.define("unique", [.string, .any]) { call throws(TemplateError) in
-      let (list, keys) = (try addresses(call), try attributes(call))
+      let list = try addresses(call)
+      let keys = try attributes(call)
       return value(list.indices.filter { $0 == 0 || keys[$0] != keys[$0 - 1] }.map { list[$0] })
     }
     table.define("attr", [.string, .any]) { call throws(TemplateError) in

@@ -61,7 +61,8 @@ extension InterfaceAddress {
 
   /// The interface must have all of its flags, or the address one of its properties.
   private func hasFlags(_ words: [String]) throws(TemplateError) -> Bool {
-    let (loopback, linkLocal) = ("127.0.0.0/8 ::1", "169.254.0.0/16 fe80::/10")
+    let loopback = "127.0.0.0/8 ::1"
+    let linkLocal = "169.254.0.0/16 fe80::/10"
     var ofInterface: [Bool] = []
     var hasProperty = false
     for word in words {

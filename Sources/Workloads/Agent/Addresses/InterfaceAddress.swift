@@ -32,7 +32,7 @@ struct InterfaceAddress: TemplateObject {
 
   func attribute(_ attribute: String) throws(TemplateError) -> String {
     let mask = bytes.indices.map { (index: Int) -> UInt8 in
-      let bits: Int = maskBits - index * 8
+      let bits = maskBits - index * 8
       return bits <= 0 ? 0 : ~(UInt8.max >> bits)
     }
     switch attribute.lowercased() {
@@ -94,7 +94,7 @@ struct InterfaceAddress: TemplateObject {
           name: name, bytes: bytes, maskBits: mask.reduce(0) { $0 + $1.nonzeroBitCount },
           flags: flagNames.filter { entry.ifa_flags & $0.bit != 0 }.map(\.name), isDefault: name == route))
     }
-    let numbers: [UInt32] = found.map { if_nametoindex($0.name) }
+    let numbers = found.map { if_nametoindex($0.name) }
     let order: [Int] = found.indices.sorted { numbers[$0] < numbers[$1] }
     return order.map { found[$0] }
   }

@@ -89,7 +89,8 @@ enum TemplateReader {
       guard (1...2).contains(parts.count), let first = parts[0], parts.allSatisfy({ $0 != nil }) else {
         throw stanza.error("\"wait\" must be MIN or MIN:MAX, such as 2s:10s, not \"\(text)\"", at: "wait")
       }
-      (minimum, maximum) = (first, parts.count > 1 ? parts[1] : nil)
+      minimum = first
+      maximum = parts.count > 1 ? parts[1] : nil
     } else {
       guard let wait = try stanza.stanzas("wait", labels: 0).last else { return nil }
       if try wait.bool("enabled") == false { return nil }

@@ -53,7 +53,7 @@ package final class ExecSession: Sendable {
     }
     let token = try currentToken()
     defer { finish(leases) }
-    let monitor: SecretMonitor = SecretMonitor(environment)
+    let monitor = SecretMonitor(environment)
     defer { monitor.end() }
     let (values, secrets) = try readSecrets(token, leases, monitor)
     leases.start()
@@ -68,7 +68,8 @@ package final class ExecSession: Sendable {
     var method = LoginMethodConfiguration(source: .given(settings.login))
     method.mountPath = settings.mountPath
     method.exitsOnError = isNew
-    let (token, login) = (token, login)
+    let token = token
+    let login = login
     return TokenKeeper(
       AutoAuthConfiguration(method: method), server: environment.server, log: environment.log.logger("exec"),
       clock: environment.clock, random: environment.random,
@@ -101,12 +102,12 @@ package final class ExecSession: Sendable {
     return try settings.variables.resolve { query throws(ExecError) in
       if answers[query] == nil {
         do throws(SecretError) {
-          let fetched: FetchedSecret = try reader.fetchWithPath(query, token: token, findsCause: false)
+          let fetched = try reader.fetchWithPath(query, token: token, findsCause: false)
           answers[query] = fetched.secret
           leases.add(fetched.secret, from: query.path)
           monitor.add(fetched, for: query)
         } catch {
-          let advice: String = "\nThis command does not wait. Use \"coffer agent\", or \"coffer access request\" first."
+          let advice = "\nThis command does not wait. Use \"coffer agent\", or \"coffer access request\" first."
           throw ExecError(error.description + (error.needsApproval ? advice : ""))
         }
       }

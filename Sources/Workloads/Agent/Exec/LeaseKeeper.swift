@@ -62,7 +62,7 @@ final class LeaseKeeper: Sendable {
 
   /// The token cannot be renewed any longer, and its leases end with it.
   func tokenEnds(at end: Timestamp) {
-    let leases: [Lease] = state.withLock { state in
+    let leases = state.withLock { state in
       defer { state.hasLostToken = true }
       return state.isEnding || state.hasLostToken ? [] : state.leases
     }
@@ -82,13 +82,13 @@ final class LeaseKeeper: Sendable {
     let now = environment.clock.now()
     for (index, lease) in state.withLock({ $0.leases }).enumerated() {
       guard let due = lease.plan.time, due <= now else { continue }
-      let next: Lease = renewed(lease, at: now)
+      let next = renewed(lease, at: now)
       state.withLock { $0.leases[index] = next }
     }
   }
 
   private func renewed(_ old: Lease, at now: Timestamp) -> Lease {
-    var lease: Lease = old
+    var lease = old
     if case .renew = lease.plan {
       do throws(APIError) {
         let (ttl, isRenewable) = try SecretReader(environment.server).renew(lease: lease.id, token: token())

@@ -31,8 +31,9 @@ package struct ProgramVariables: Sendable {
     let file: EnvironmentFile
     do { file = try EnvironmentFile(text) } catch { throw ExecError("\(path), \(error)") }
     for member in file.values.members {
-      let (name, value): (String, String) = (member.name, member.value.stringValue ?? "")
-      let place: String = "\(path), line \(file.lines[name] ?? 0): "
+      let name = member.name
+      let value = member.value.stringValue ?? ""
+      let place = "\(path), line \(file.lines[name] ?? 0): "
       if value.utf8.contains(0) { throw ExecError(place + "the value contains a zero byte") }
       if let reference = value.after(prefix: Self.referencePrefix), !Self.isOtherText(reference) {
         guard let source = try? VariableSource("\(name)=\(reference)") else {
@@ -63,7 +64,8 @@ package struct ProgramVariables: Sendable {
   func resolve(_ read: (SecretQuery) throws(ExecError) -> JSONObject) throws(ExecError)
     -> (values: StringMap<String>, secrets: [String])
   {
-    var (values, secrets): (StringMap<String>, [String]) = ([:], [])
+    var values: StringMap<String> = [:]
+    var secrets: [String] = []
     for entry in entries {
       var found: [(name: String, value: String)] = []
       switch entry {
@@ -82,7 +84,7 @@ package struct ProgramVariables: Sendable {
 
   private func variables(of query: SecretQuery, _ data: JSONObject) throws(ExecError) -> [(name: String, value: String)]
   {
-    var fields: JSONObject = SecretVariables.fields(in: data)
+    var fields = SecretVariables.fields(in: data)
     if fields.isEmpty { throw ExecError("\(query.path) has no fields") }
     for case .field(let source, _) in entries where source.query == query {
       // The command has named it, so it need not fit as it is.

@@ -32,7 +32,7 @@ final class SecretMonitor: Sendable {
   }
 
   func end() {
-    let watch: OpenWatch? = state.update { state in
+    let watch = state.update { state in
       state.isEnding = true
       return state.watch
     }
@@ -40,14 +40,14 @@ final class SecretMonitor: Sendable {
   }
 
   private func run(_ currentToken: @Sendable () -> AgentToken?, _ keeper: TokenKeeper) {
-    var retry: WatchRetry = WatchRetry()
-    var pause: TimeSpan = Self.delay
+    var retry = WatchRetry()
+    var pause = Self.delay
     while state.wait(atMost: pause, until: { $0.isEnding || $0.secrets.isEmpty ? true : nil }) == nil {
       guard let token = currentToken(), !token.hasLimitedUses else { return }
-      let paths: [String] = state.withLock { StringSet($0.secrets.compactMap(\.fetched.changingPath)) }.sorted(by: <)
-      let request: WatchRequest = WatchRequest(paths: Array(paths.prefix(OpenWatch.mostPaths)), environment)
+      let paths = state.withLock { StringSet($0.secrets.compactMap(\.fetched.changingPath)) }.sorted(by: <)
+      let request = WatchRequest(paths: Array(paths.prefix(OpenWatch.mostPaths)), environment)
       state.withLock { $0.watch = request.watch }
-      let end: WatchRetry.End = request.run(token: token.token) { [self] notice in
+      let end = request.run(token: token.token) { [self] notice in
         if notice == .started { retry.started(at: environment.clock.now()) }
         handle(notice, token.token)
       }
@@ -65,7 +65,7 @@ final class SecretMonitor: Sendable {
       case .started: guard isOutdated(fetched, query, token) else { continue }
       case .confirmed: continue
       }
-      let isEnding: Bool = state.withLock { state in
+      let isEnding = state.withLock { state in
         state.secrets.removeAll { $0.query == query }
         return state.isEnding
       }
@@ -77,7 +77,7 @@ final class SecretMonitor: Sendable {
   }
 
   private func isOutdated(_ old: FetchedSecret, _ query: SecretQuery, _ token: SecretBytes?) -> Bool {
-    let reader: SecretReader = SecretReader(environment.server)
+    let reader = SecretReader(environment.server)
     guard old.secret.leaseID.isEmpty else {
       return (try? reader.hasEnded(IssuedCredential(lease: old.secret.leaseID), token: token)) == true
     }

@@ -76,8 +76,10 @@ struct AtomicFile {
     guard fstat(descriptor, &old) == 0, old.isRegularFile, old.st_nlink <= 1 else {
       throw LocalFileError("write \(path): the file cannot be replaced, and it has a second name")
     }
-    let (user, group) = (owner ?? old.st_uid, group ?? old.st_gid)
-    let (oldMode, newMode) = (old.st_mode & 0o7777, mode ?? old.st_mode & 0o777)
+    let user = owner ?? old.st_uid
+    let group = group ?? old.st_gid
+    let oldMode = old.st_mode & 0o7777
+    let newMode = mode ?? old.st_mode & 0o777
     // Permissions are removed before the content changes, and added afterwards.
     if oldMode != newMode, fchmod(descriptor, oldMode & newMode) != 0 { throw LocalFileError("chmod", path) }
     if (user, group) != (old.st_uid, old.st_gid), fchown(descriptor, user, group) != 0 {

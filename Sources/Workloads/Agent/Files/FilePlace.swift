@@ -52,7 +52,8 @@ final class FilePlace {
       }
       var processes = stat()
       if rest.isEmpty, stat("/proc/self", &processes) == 0, processes.st_dev == status.st_dev {
-        (isDescriptor, isBehindLink) = (true, true)
+        isDescriptor = true
+        isBehindLink = true
         return
       }
       links += 1

@@ -42,7 +42,7 @@ enum LocalFile {
 
   /// When the file was last changed. Nil if it does not exist.
   static func version(_ path: String) -> FileVersion? {
-    guard let status: stat = File.status(path) else { return nil }
+    guard let status = File.status(path) else { return nil }
     return FileVersion(
       inode: UInt64(status.st_ino), seconds: Int64(status.st_mtim.tv_sec), nanoseconds: Int64(status.st_mtim.tv_nsec),
       size: Int64(status.st_size))

@@ -117,9 +117,9 @@ final class CredentialReader {
       found = try server.client(token: nil).put("sys/wrapping/lookup", body)?.data
     } catch { throw CredentialError("error looking up wrapped secret ID: \(error.line)") }
     // Any tenant can reproduce a relative path. No namespace means the root, or a server that does not tell.
-    let tenant: String = NamespaceHeader.prefix(found?["namespace_path"]?.stringValue ?? "")
-    let own: String = tenant.isEmpty ? "" : NamespaceHeader.prefix(server.configuration.namespace)
-    let path: String? = found?["creation_path"]?.stringValue.map { tenant + $0 }
+    let tenant = NamespaceHeader.prefix(found?["namespace_path"]?.stringValue ?? "")
+    let own = tenant.isEmpty ? "" : NamespaceHeader.prefix(server.configuration.namespace)
+    let path = found?["creation_path"]?.stringValue.map { tenant + $0 }
     guard path == own + expected else {
       throw CredentialError("unable to validate wrapping token creation path: it was made at \(path ?? "?")")
     }

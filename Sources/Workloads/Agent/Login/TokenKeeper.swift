@@ -107,13 +107,13 @@ package final class TokenKeeper: Sendable {
   // MARK: The thread
 
   private func run() {
-    var progress: Progress = begin()
+    var progress = begin()
     while step(&progress, waits: true) {}
   }
 
   func begin() -> Progress {
     let method = configuration.method
-    let backoff: Backoff = Backoff(shortest: method.minBackoff, longest: method.maxBackoff)
+    let backoff = Backoff(shortest: method.minBackoff, longest: method.maxBackoff)
     return Progress(
       reader: CredentialReader(method.source, server: server, log: log),
       life: TokenLifecycle(backoff: backoff, random: random, start: clock.now()))
@@ -161,7 +161,7 @@ package final class TokenKeeper: Sendable {
   private func logIn(_ progress: inout Progress) -> Bool {
     let method = configuration.method
     do throws(LoginError) {
-      let previousEnd: Timestamp? =
+      let previousEnd =
         progress.current == nil ? nil : progress.life.isLoggedIn(at: clock.now()) ? progress.life.expiry : clock.now()
       let (value, validity) = try logIn(progress.reader)
       progress.life.loggedIn(validity, at: clock.now())

@@ -42,12 +42,12 @@ enum Revocation {
     let body = (try? JSONParser.parse(request.body)) ?? .null
     func value(_ name: String) -> String { body[name]?.stringValue ?? "" }
     // No namespace has one of these names, so the route begins at the first of them.
-    let names: [Substring] = request.path.split(separator: "/", omittingEmptySubsequences: false)
+    let names = request.path.split(separator: "/", omittingEmptySubsequences: false)
     guard request.path.hasPrefix("/v1/"), let start = names.firstIndex(where: { $0 == "sys" || $0 == "auth" }) else {
       return nil
     }
-    let path: String = "/v1/" + names[start...].joined(separator: "/")
-    let namespace: String = NamespaceHeader.prefix(namespace) + names[..<start].dropFirst(2).map { $0 + "/" }.joined()
+    let path = "/v1/" + names[start...].joined(separator: "/")
+    let namespace = NamespaceHeader.prefix(namespace) + names[..<start].dropFirst(2).map { $0 + "/" }.joined()
     switch path {
     case "/v1/sys/leases/revoke", "/v1/sys/revoke": self = .lease(value("lease_id"))
     case "/v1/auth/token/revoke-self": self = .token(token)
@@ -56,7 +56,7 @@ enum Revocation {
     default:
       for prefix in ["/v1/sys/leases/revoke-prefix/", "/v1/sys/leases/revoke-force/", "/v1/sys/leases/revoke/"]
       where path.hasPrefix(prefix) {
-        let isOfTenant: Bool = start > 2 || token.split(separator: ".").count == 3
+        let isOfTenant = start > 2 || token.split(separator: ".").count == 3
         self = .leases(prefix: String(path.dropFirst(prefix.utf8.count)), namespace: namespace, isOfTenant: isOfTenant)
         return
       }
@@ -67,9 +67,9 @@ enum Revocation {
   /// Lease IDs begin with their mount, and those of tenants end in `.ID`. Others can come from a server that ignores
   /// the header.
   private static func mayBe(_ entry: LeaseCache.Entry, in namespace: String, isOfTenant: Bool) -> Bool {
-    let names: [Substring] = entry.lease.split(separator: "/")
+    let names = entry.lease.split(separator: "/")
     guard let mount = names.first, names.last?.contains(".") == true else { return !isOfTenant }
-    let path: String = NamespaceHeader.prefix(entry.namespace) + (entry.path.after(prefix: "/v1/") ?? "")
+    let path = NamespaceHeader.prefix(entry.namespace) + (entry.path.after(prefix: "/v1/") ?? "")
     return path.hasPrefix(namespace + mount + "/")
   }
 

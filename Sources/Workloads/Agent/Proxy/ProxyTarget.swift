@@ -12,7 +12,8 @@ struct ProxyTarget {
 
   /// Nil for anything but a path that stays below the server's address.
   init?(_ request: HTTPRequest) {
-    let (slash, fragment) = (UInt8(ascii: "/"), UInt8(ascii: "#"))
+    let slash = UInt8(ascii: "/")
+    let fragment = UInt8(ascii: "#")
     // The response to TRACE is the request, with its token.
     guard !["CONNECT", "TRACE"].contains(request.method.uppercased()), request.path.utf8.first == slash,
       !request.path.utf8.contains(fragment), !request.query.utf8.contains(fragment)

@@ -16,12 +16,13 @@ extension AgentLoop {
 
   private func open(_ stream: Int, _ paths: [String]) {
     watch?.stop()
-    let request: WatchRequest = WatchRequest(paths: paths, environment)
+    let request = WatchRequest(paths: paths, environment)
     watch = request.watch
-    let (events, token) = (events, token)
+    let events = events
+    let token = token
     // It has a thread of its own, because it would take one from the requests for ever.
-    let isStarted: Bool = environment.background.startStream {
-      let end: WatchRetry.End = request.run(token: token) { events.post(.changes(.notice(stream: stream, $0))) }
+    let isStarted = environment.background.startStream {
+      let end = request.run(token: token) { events.post(.changes(.notice(stream: stream, $0))) }
       events.post(.changes(.ended(stream: stream, end)))
     }
     if !isStarted { events.post(.changes(.ended(stream: stream, .interrupted))) }

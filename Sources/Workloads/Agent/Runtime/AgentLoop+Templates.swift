@@ -49,15 +49,19 @@ extension AgentLoop {
   // MARK: Secrets
 
   private func fetch(_ query: SecretQuery) {
-    let (events, token, login, findsCause) = (events, token, login, !hasLimitedUses)
-    let (reader, calendar) = (SecretReader(environment.server), environment.calendar)
+    let events = events
+    let token = token
+    let login = login
+    let findsCause = !hasLimitedUses
+    let reader = SecretReader(environment.server)
+    let calendar = environment.calendar
     let searches =
       query.kind == .certificate && !query.destination.isEmpty && searchedCertificates.insert(query).inserted
     requests.run {
       if searches, let kept = CertificateFile.secret(in: query.destination, for: query, at: calendar.now()) {
-        let found: FetchedSecret = FetchedSecret(kept, path: query.path)
+        let found = FetchedSecret(kept, path: query.path)
         // Without an answer it stays, and the first report of the server leads to another check.
-        let credential: IssuedCredential = IssuedCredential(certificatePath: found.certificatePath)
+        let credential = IssuedCredential(certificatePath: found.certificatePath)
         if !findsCause || (try? reader.hasEnded(credential, token: token)) != true {
           return events.post(.foundCertificate(query, found))
         }
@@ -103,14 +107,16 @@ extension AgentLoop {
   func store(_ fetched: FetchedSecret, for query: SecretQuery, isFromFile: Bool) {
     guard runner.needs(query) else { return }
     secrets[query] = StoredSecret(fetched.secret, isFromFile: isFromFile)
-    let validity: SecretValidity = SecretValidity(fetched.secret, at: environment.calendar.now())
+    let validity = SecretValidity(fetched.secret, at: environment.calendar.now())
     runner.fetched(query, validity, certificatePath: fetched.certificatePath, at: now)
     subscription.follow(query, at: fetched.changingPath)
   }
 
   private func check(_ query: SecretQuery, _ credential: IssuedCredential) {
     if hasLimitedUses { return runner.checked(query, hasEnded: false, at: now) }
-    let (events, token, reader) = (events, token, SecretReader(environment.server))
+    let events = events
+    let token = token
+    let reader = SecretReader(environment.server)
     requests.run {
       events.post(.checked(query, Result { () throws(APIError) in try reader.hasEnded(credential, token: token) }))
     }
@@ -129,7 +135,8 @@ extension AgentLoop {
   }
 
   private func renew(_ query: SecretQuery, lease: String) {
-    let (events, token) = (events, token)
+    let events = events
+    let token = token
     let reader = SecretReader(environment.server)
     requests.run {
       let result: Result<(ttl: TimeSpan, isRenewable: Bool), APIError>
@@ -156,13 +163,17 @@ extension AgentLoop {
     let template = configuration.templates.indices.contains(index) ? configuration.templates[index] : nil
     let renderer = TemplateRenderer(
       text: texts[index], destination: template?.destination ?? "", variables: environment.variables)
-    let (events, secrets, random, problems, log) = (events, secrets, environment.random, problems, log)
+    let events = events
+    let secrets = secrets
+    let random = environment.random
+    let problems = problems
+    let log = log
     rendering.run {
       var result = renderer.render(secrets)
       if template == nil, case .complete(let content) = result.outcome,
         String(validating: content, as: UTF8.self) == nil
       {
-        let reason: String = "a variable cannot have binary data: encode it with base64Encode"
+        let reason = "a variable cannot have binary data: encode it with base64Encode"
         result = TemplateRenderer.Result(outcome: .failed(reason), requests: result.requests)
       }
       // Before the file exists, so that the startup probe of a pod sees it.
@@ -225,12 +236,14 @@ extension AgentLoop {
     let commands: [(index: Int, command: CommandLineConfiguration)] = changed.compactMap { index in
       configuration.templates[index].command.map { (index, $0) }
     }
-    let (events, log, environment) = (events, log, environment)
+    let events = events
+    let log = log
+    let environment = environment
     rendering.run {
       var results: [(command: CommandLineConfiguration, isDone: Bool)] = []
       var failed: [Int] = []
       for (index, command) in commands {
-        let isDone: Bool =
+        let isDone =
           results.first { $0.command == command }?.isDone
           ?? environment.runCommand(TemplateCommand(configuration: command, variables: environment.variables, log: log))
         results.append((command, isDone))

@@ -81,7 +81,7 @@ final class AgentLoop {
     let times = [performTemplates(), performSubscription(), performProgram(), performSinks(), nextFileCheck()]
     if status != nil { return false }
     let timeout = times.compactMap { $0 }.min().map { environment.clock.timeout(until: $0) }
-    let next: [AgentEvent] = events.take(atMost: waits ? timeout : .zero)
+    let next = events.take(atMost: waits ? timeout : .zero)
     for event in next { handle(event) }
     checkFiles()
     return !next.isEmpty
@@ -144,7 +144,8 @@ final class AgentLoop {
     guard let due = sinksDue, let token = lastToken else { return nil }
     if due > now { return due }
     sinksDue = nil
-    let (sinks, events) = (sinks, events)
+    let sinks = sinks
+    let events = events
     requests.run { events.post(.sinksWritten(isComplete: sinks.write(token))) }
     return nil
   }

@@ -43,7 +43,7 @@ final class ProblemFile: Sendable {
   /// In place, because the file is a mount. The log has the same texts, so errors don't matter.
   private func write(_ text: String) {
     guard let path else { return }
-    let file: OpenFile? = try? OpenFile(path, flags: O_WRONLY | O_TRUNC | O_NONBLOCK | O_NOFOLLOW)
+    let file = try? OpenFile(path, flags: O_WRONLY | O_TRUNC | O_NONBLOCK | O_NOFOLLOW)
     try? file?.write(Array(text.utf8.prefix(Self.maxBytes)))
   }
 }

@@ -46,7 +46,8 @@ enum CertificateFile {
     var chain = [certificate]
     var index = 0
     while index < chain.count {
-      let (last, known) = (chain[index], chain)
+      let last = chain[index]
+      let known = chain
       chain += all.filter {
         $0.isAuthority && !known.contains($0) && last.issuer == $0.subject && last.hasSignature(of: $0)
       }

@@ -85,7 +85,7 @@ struct ChangeSubscription: Sendable {
       return outdated(covered.contains)
     case .ended(stream, let end) where !covered.isEmpty:
       covered = []
-      let isDoubtful: Bool = retry.doubtsToken(after: end, mayLookUp: mayLookUp)
+      let isDoubtful = retry.doubtsToken(after: end, mayLookUp: mayLookUp)
       due = now + retry.pause(after: end, at: now, random: random)
       return isDoubtful ? [.checkToken] : []
     case .notice, .ended: return []

@@ -56,7 +56,7 @@ package struct SecretReader: Sendable {
 
   /// - Parameter findsCause: allows further requests after an error.
   func fetchWithPath(_ query: SecretQuery, token: SecretBytes?, findsCause: Bool) throws(SecretError) -> FetchedSecret {
-    var client: APIClient = server.client(token: token)
+    var client = server.client(token: token)
     if server.listedMounts.withLock({ $0.contains { query.path.hasPrefix($0) } }) { client = client.withUntrustedPaths }
     var place = APIPath(query.path, area: "", mount: nil)
     do throws(APIError) {
@@ -67,10 +67,10 @@ package struct SecretReader: Sendable {
         place = APIPath(path, area: "data", mount: mount)
         let secret = try read(place, parameters, client)
         // A numbered version never changes.
-        let isRepeatable: Bool = mount?.type == "kv" ? parameters.isEmpty : CredentialPaths.isStaticRole(place.text)
+        let isRepeatable = mount?.type == "kv" ? parameters.isEmpty : CredentialPaths.isStaticRole(place.text)
         return FetchedSecret(secret, path: place.text, isRepeatable: isRepeatable)
       case .list:
-        let mount: MountLookup? = try Self.mount(of: query.path, client)
+        let mount = try Self.mount(of: query.path, client)
         if let mount, mount.type == "kv" { server.listedMounts.withLock { _ = $0.insert(mount.path) } }
         place = APIPath(query.path, area: "metadata", mount: mount)
         return FetchedSecret(try list(place.text, client), path: place.text)
@@ -96,7 +96,8 @@ package struct SecretReader: Sendable {
 
   /// Only Coffer lets every token end its own leases.
   package func revoke(lease: String, token: SecretBytes?) throws(APIError) {
-    let (client, body): (APIClient, JSONObject) = (server.client(token: token), ["lease_id": .string(lease)])
+    let client = server.client(token: token)
+    let body: JSONObject = ["lease_id": .string(lease)]
     do throws(APIError) { _ = try client.put("sys/leases/revoke-self", body) } catch {
       guard error.isRefusal else { throw error }
       _ = try client.put("sys/leases/revoke", body)
@@ -105,7 +106,7 @@ package struct SecretReader: Sendable {
 
   /// Whether the server has revoked a credential. It keeps no record of some certificates.
   func hasEnded(_ credential: IssuedCredential, token: SecretBytes?) throws(APIError) -> Bool {
-    let client: APIClient = server.client(token: token)
+    let client = server.client(token: token)
     if let path = credential.certificatePath, try client.read(path)?.data?["revocation_time"]?.int64Value ?? 0 > 0 {
       return true
     }
@@ -195,12 +196,14 @@ struct APIPath: Sendable, Equatable {
 
   init(_ path: String, area: String, mount: MountLookup?) {
     guard let mount, mount.isVersioned, mount.type.isEmpty || mount.type == "kv" else {
-      (text, isVersioned) = (path, false)
+      text = path
+      isVersioned = false
       return
     }
     let mountPath = mount.path.hasSuffix("/") ? mount.path : mount.path + "/"
     guard (path + "/").hasPrefix(mountPath) else {
-      (text, isVersioned) = (path, false)
+      text = path
+      isVersioned = false
       return
     }
     let key = String(decoding: path.utf8.dropFirst(mountPath.utf8.count), as: UTF8.self)

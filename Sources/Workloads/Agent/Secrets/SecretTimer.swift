@@ -111,7 +111,9 @@ package struct SecretTimer: Sendable {
   }
 
   private mutating func end(at now: Timestamp) {
-    (credential, checkDue, tokenEnd) = (IssuedCredential(), nil, nil)
+    credential = IssuedCredential()
+    checkDue = nil
+    tokenEnd = nil
     plan = .replace(at: now)
   }
 
@@ -172,7 +174,7 @@ package struct SecretTimer: Sendable {
     }
     tokenEnd = end
     let rest = max(0, (min(end, schedule.expiry ?? end) - now).nanoseconds)
-    let time: Timestamp = now + TimeSpan(nanoseconds: Int64(clamping: random.below(UInt64(rest / 2) + 1)))
+    let time = now + TimeSpan(nanoseconds: Int64(clamping: random.below(UInt64(rest / 2) + 1)))
     if case .replace(let planned) = plan, planned < time { return }
     plan = .replace(at: time)
   }

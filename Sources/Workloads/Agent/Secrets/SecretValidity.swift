@@ -44,7 +44,7 @@ package enum SecretValidity: Sendable, Equatable {
     let der = PEM.all(in: text)?.first { $0.label == "CERTIFICATE" }?.bytes ?? (try? Base64.decode(text))
     guard let certificate = der.flatMap({ try? Certificate(der: $0) }) else { return nil }
     // One of the clocks is wrong. The server's may be right again soon, and then nobody accepts this certificate.
-    let isValid: Bool = certificate.notBefore <= now + .minutes(5) && now < certificate.notAfter
+    let isValid = certificate.notBefore <= now + .minutes(5) && now < certificate.notAfter
     return isValid ? certificate.notAfter : now + .minutes(1)
   }
 }

@@ -23,7 +23,7 @@ struct WatchRequest: Sendable {
 
   /// Returns when the stream ends.
   func run(token: SecretBytes?, report: @escaping (OpenWatch.Notice) -> Void) -> WatchRetry.End {
-    var request: APIRequest = APIRequest("GET", OpenWatch.path, query: watch.query)
+    var request = APIRequest("GET", OpenWatch.path, query: watch.query)
     request.isObsolete = { [watch] in watch.isOver }
     do throws(APIError) {
       _ = try server.client(token: token).raw(request) { [watch] bytes in

@@ -23,7 +23,7 @@ enum CapturedCommand {
       command.hasInput = false
       child = try ChildProcess(command)
     }
-    let deadline: Deadline = Deadline(after: timeout)
+    let deadline = Deadline(after: timeout)
     let output = read(ends[0], until: deadline)
     guard let output, let status = child.wait(atMost: max(deadline.remaining, .milliseconds(10))) else {
       child.signal(SIGKILL)
@@ -37,10 +37,10 @@ enum CapturedCommand {
   /// Nil if the program does not close its output in time, or if it prints too much.
   private static func read(_ descriptor: Int32, until deadline: Deadline) -> [UInt8]? {
     var output: [UInt8] = []
-    let pipe: OpenFile = OpenFile(borrowing: descriptor)
+    let pipe = OpenFile(borrowing: descriptor)
     while output.count <= maxBytes, deadline.wait(for: POLLIN, on: descriptor) {
       do {
-        guard let piece: [UInt8] = try pipe.nextPiece(upTo: 16 << 10) else { return output }
+        guard let piece = try pipe.nextPiece(upTo: 16 << 10) else { return output }
         output += piece
       } catch { return nil }
     }

@@ -30,7 +30,7 @@ package final class ChildProcess: Sendable {
 
   package init(_ command: Command) throws(ChildProcessError) {
     guard let program = command.words.first, !program.isEmpty else { throw ChildProcessError("there is no command") }
-    var launch: ProgramLaunch = ProgramLaunch(command.words, variables: command.variables)
+    var launch = ProgramLaunch(command.words, variables: command.variables)
     // The agent blocks and ignores signals that the program needs.
     launch.unblocksSignals = true
     launch.restoredSignals = ProgramLaunch.allSignals
@@ -65,8 +65,8 @@ package final class ChildProcess: Sendable {
 
   /// Waits for a limited time and then kills the program. Returns nil if that was necessary.
   package func wait(atMost timeout: TimeSpan) -> Int32? {
-    let end: Deadline = Deadline(after: timeout)
-    var backoff: Backoff = Backoff(shortest: .milliseconds(1), longest: .milliseconds(50))
+    let end = Deadline(after: timeout)
+    var backoff = Backoff(shortest: .milliseconds(1), longest: .milliseconds(50))
     while !end.hasPassed {
       if let status = reap(options: WNOHANG) { return status }
       WallClock.blockThread(for: backoff.next())

@@ -9,7 +9,8 @@ struct TemplateCommand: Sendable {
 
   /// Returns false if it has failed, as far as the agent waits for it.
   func run() -> Bool {
-    let (log, name) = (log, configuration.words[0])
+    let log = log
+    let name = configuration.words[0]
     var program = ChildProcess.Command(configuration.words, variables: variables)
     program.hasInput = false
     let child: ChildProcess

@@ -50,7 +50,8 @@ struct TemplateWriter: Sendable {
         content = existing.bytes.contains(addition) ? existing.bytes : existing.bytes + addition
       }
       if let status, file.owner == nil, file.group == nil, !place.mayBePlanted(status) {
-        (file.owner, file.group) = (status.st_uid, status.st_gid)
+        file.owner = status.st_uid
+        file.group = status.st_gid
       }
       if !file.isCurrent(content) { try update(file, content, at: place) }
     }
@@ -72,7 +73,8 @@ struct TemplateWriter: Sendable {
     guard (file.owner ?? target.st_uid) == target.st_uid, (file.group ?? target.st_gid) == target.st_gid else {
       throw LocalFileError("cannot append to \(file.path): the file has another owner or group")
     }
-    (file.owner, file.group) = (target.st_uid, target.st_gid)
+    file.owner = target.st_uid
+    file.group = target.st_gid
     file.mode = (file.mode ?? 0o777) & target.st_mode & 0o777
   }
 }

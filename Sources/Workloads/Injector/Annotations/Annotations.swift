@@ -60,7 +60,7 @@ struct Annotations {
 /// Parses the texts of annotations and settings.
 enum Parsed {
   static func flag(_ text: String, name: String) throws(InjectionError) -> Bool {
-    if let flag: Bool = text.isEmpty ? false : Bool(go: text) { return flag }
+    if let flag = text.isEmpty ? false : Bool(go: text) { return flag }
     throw .invalid(name, text, "\"true\" or \"false\"")
   }
 

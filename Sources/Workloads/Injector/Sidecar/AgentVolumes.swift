@@ -44,7 +44,7 @@ struct AgentVolumes {
 
   /// All mounts except the home folder.
   var mounts: [JSONObject] {
-    var mounts: [JSONObject] = secrets.map { Self.readOnly($0.volume, $0.path) }
+    var mounts = secrets.map { Self.readOnly($0.volume, $0.path) }
     if !configMap.isEmpty { mounts.append(Self.readOnly("vault-config", Self.configurationFolder)) }
     if hasPersistentCache { mounts.append(["name": "vault-agent-cache", "mountPath": .string(AgentCache.folder)]) }
     return mounts

@@ -7,7 +7,9 @@ struct SecurityContext {
   let json: JSONValue?
 
   init(_ annotations: Annotations, _ settings: InjectorSettings, pod: Pod) throws(InjectionError) {
-    let (userName, groupName, sameName) = ("agent-run-as-user", "agent-run-as-group", "agent-run-as-same-user")
+    let userName = "agent-run-as-user"
+    let groupName = "agent-run-as-group"
+    let sameName = "agent-run-as-same-user"
     var user = try annotations.integer(userName, default: settings.runAsUser)
     let group = try annotations.integer(groupName, default: settings.runAsGroup)
     // A user that the pod names goes before a setting of the installation.

@@ -70,7 +70,8 @@ package final class CertificateKeeper: Sendable {
         log.info("updated the authorities of the webhook", [("configuration", configurationName)])
       }
     }
-    let (list, now) = (certificates.list, clock.now())
+    let list = certificates.list
+    let now = clock.now()
     let new = state.withLock { $0.rotation.update(stored: list, trusted: trusted, at: now) }
     if let new { serve(new) }
   }

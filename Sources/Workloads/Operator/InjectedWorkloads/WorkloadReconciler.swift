@@ -66,7 +66,7 @@ package struct WorkloadReconciler: Reconciler {
     var connection = try VaultResources.defaultConnection(settings, attempt)
     if !pod.address.isEmpty, pod.address != connection?.address { connection = ServerConnection(address: pod.address) }
     guard let connection = connection ?? address.map({ ServerConnection(address: $0) }) else { return nil }
-    var login: LoginSettings = LoginSettings(
+    var login = LoginSettings(
       connection: connection, mount: pod.mount,
       method: .jwt(
         role: pod.role, .account(name, uid: account.uid, audiences: pod.audiences, lifetime: .seconds(600))))

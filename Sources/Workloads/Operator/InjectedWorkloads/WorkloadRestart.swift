@@ -87,7 +87,7 @@ struct WorkloadRestart {
   }
 
   private func reading(_ path: String) -> ServerRequest {
-    var request: ServerRequest = ServerRequest(login, "GET", path)
+    var request = ServerRequest(login, "GET", path)
     request.namespace = namespace
     return request
   }

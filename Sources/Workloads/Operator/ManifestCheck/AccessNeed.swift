@@ -79,8 +79,8 @@ struct NeedsReader {
       if uses.isEmpty { return nil }
       var found = ObjectNeeds()
       for use in uses {
-        guard let way: Substring = Self.way(from: use.login.namespace, to: use.namespace) else {
-          let finding: ManifestFinding = ManifestFinding(
+        guard let way = Self.way(from: use.login.namespace, to: use.namespace) else {
+          let finding = ManifestFinding(
             .failed, "logs in to the server's namespace \(use.login.namespace), and the secret is outside of it")
           if !found.findings.contains(finding) { found.findings.append(finding) }
           continue
@@ -102,7 +102,7 @@ struct NeedsReader {
       if let missing = cluster.missing.first, missing.type == .secretStore,
         let other = cluster.otherNamespace(of: missing)
       {
-        let text: String =
+        let text =
           "the manifests have no \(missing). The one in the namespace \(other) serves only that: "
           + "use a ClusterSecretStore, or add one here"
         return ObjectNeeds(findings: [ManifestFinding(.failed, text)])
@@ -123,7 +123,7 @@ struct NeedsReader {
   }
 
   private static func login(for use: SecretUse) -> AccountLogin? {
-    let login: LoginSettings = use.login
+    let login = use.login
     guard case .jwt(let role, .account(let account, _, let audiences, _)) = login.method else { return nil }
     return AccountLogin(
       mount: login.mount, role: role, account: account, audiences: audiences,

@@ -48,7 +48,7 @@ struct LoginAnswers {
   init(_ login: AccountLogin) { self.login = login }
 
   mutating func add(_ data: JSONObject?, to questions: [AccessQuestion]) {
-    guard let data: JSONObject else {
+    guard let data else {
       isForbidden = true
       return
     }

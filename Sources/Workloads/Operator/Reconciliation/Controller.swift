@@ -163,7 +163,7 @@ package struct Controller: Sendable {
   package mutating func end(
     _ key: ObjectKey, _ attempt: Attempt, _ outcome: Outcome, now: Timestamp, random: UInt64
   ) {
-    let reports: [SubscriptionReport] = missed.removeValue(forKey: key) ?? []
+    let reports = missed.removeValue(forKey: key) ?? []
     guard cache[key] != nil else {
       queue.finish(key, next: nil, now: now)
       queue.remove(key)
@@ -173,15 +173,15 @@ package struct Controller: Sendable {
     memories[key] = attempt.memory
     outOfSync.record(key, outcome.next, now: now)
     record(key, uses: attempt.uses)
-    let triggers: Triggers = attempt.triggers
-    let deadline: Timestamp? = triggers.deadline.map { now + $0 }
+    let triggers = attempt.triggers
+    let deadline = triggers.deadline.map { now + $0 }
     forgetServers(of: key)
     for login in triggers.followedLogins.map(\.id) {
       followers[login, default: []].insert(key)
       followed[key, default: []].append(login)
     }
     var refresh: Subscriptions.Refresh?
-    var hasFailed: Bool = false
+    var hasFailed = false
     switch outcome.next {
     case .never: queue.finish(key, next: nil, now: now)
     case .after(let span): queue.finish(key, next: now + span, now: now)
@@ -194,7 +194,7 @@ package struct Controller: Sendable {
       waiting[address, default: []].insert(key)
       queue.wait(key, now: now)
     case .refresh(let interval):
-      let verification: Timestamp = now + Subscriptions.verification(of: key)
+      let verification = now + Subscriptions.verification(of: key)
       refresh = .init(interval: interval, due: now + interval, latest: min(deadline ?? verification, verification))
       queue.finish(key, next: now + interval, now: now)
     }
@@ -202,7 +202,7 @@ package struct Controller: Sendable {
     subscriptions.follow(
       triggers.topics, for: key, refresh: triggers.isComplete ? refresh : nil,
       keeping: hasFailed ? triggers.usedLogins : nil)
-    let affected: [ObjectKey] = reports.flatMap { subscriptions.handle($0, only: key) }
+    let affected = reports.flatMap { subscriptions.handle($0, only: key) }
     if !affected.isEmpty || reports.count >= Self.mostMissedReports { queue.add(key, at: now) }
   }
 

@@ -128,7 +128,7 @@ package struct ClusterStatus {
   /// A VaultAuth does not log in, so its own conditions do not tell that its role is wrong. It is not ready while a
   /// resource fails with the cause that the operator has reported at it.
   private mutating func addRefusedLogins() throws(KubernetesError) {
-    let failing: [StatusEntry] = entries.filter { $0.state == .notReady && $0.target != nil && !$0.cause.isEmpty }
+    let failing = entries.filter { $0.state == .notReady && $0.target != nil && !$0.cause.isEmpty }
     let ready: [Int] = entries.indices.filter {
       entries[$0].kind == VaultResources.auth.kind && entries[$0].state == .ready
     }
@@ -136,12 +136,13 @@ package struct ClusterStatus {
     let events = try list(.event) { $0["type"] == "Warning" && $0["involvedObject"]?["kind"] == "VaultAuth" }
     for index in ready {
       for event in events where event["involvedObject"]?["uid"] == .string(entries[index].uid) {
-        let message: String = event["message"]?.stringValue ?? ""
-        let namespace: String = entries[index].name.namespace
+        let message = event["message"]?.stringValue ?? ""
+        let namespace = entries[index].name.namespace
         guard failing.contains(where: { $0.name.namespace == namespace && message.hasSuffix($0.cause) }) else {
           continue
         }
-        (entries[index].state, entries[index].cause) = (.notReady, message)
+        entries[index].state = .notReady
+        entries[index].cause = message
       }
     }
   }

@@ -26,8 +26,8 @@ package struct HeldSecret {
         if !error.isNotFound { throw error }
       }
       for resource in resources {
-        let target: String? = resource.spec[type == .externalSecret ? "target" : "destination"]?["name"]?.stringValue
-        let name: ObjectName = ObjectName(
+        let target = resource.spec[type == .externalSecret ? "target" : "destination"]?["name"]?.stringValue
+        let name = ObjectName(
           namespace: resource.name.namespace, name: target.flatMap { $0.isEmpty ? nil : $0 } ?? resource.name.name)
         guard let secret = try api.get(.secret, name) else { continue }
         found.append(HeldSecret(name: name, type: type, resource: resource, secret: secret, api: api))
@@ -53,7 +53,7 @@ package struct HeldSecret {
 
   /// Lets the operator overwrite it. Fails if its data is no longer what the person has decided about.
   package func release() throws(KubernetesError) {
-    let annotation: String =
+    let annotation =
       type == .externalSecret
       ? ExternalSecret.originAnnotation(of: resource.name.name) : VaultResources.originAnnotation
     // After an import, the operator can find by itself that the server has the values.

@@ -17,7 +17,8 @@ package struct UsedSecrets: Sendable, Equatable {
   /// as it is for commands and templates.
   /// - Parameter wanted: a folder ends with `/`.
   func place(of wanted: String) -> String? {
-    let (isFolder, asked) = (wanted.hasSuffix("/"), Self.segments(wanted))
+    let isFolder = wanted.hasSuffix("/")
+    let asked = Self.segments(wanted)
     return places.joined().first { place in
       let isSearch = place.hasSuffix("/*")
       let used = Array(Self.segments(place).dropLast(isSearch ? 1 : 0))
@@ -30,9 +31,9 @@ package struct UsedSecrets: Sendable, Equatable {
 
   /// The place that is one of these paths, or a search that includes one.
   func place(among paths: [String]) -> String? {
-    let asked: [[[UInt8]]] = paths.map(Self.segments)
+    let asked = paths.map(Self.segments)
     return places.joined().first { place in
-      let used: [[UInt8]] = Self.segments(place)
+      let used = Self.segments(place)
       return asked.contains { place.hasSuffix("/*") ? $0.starts(with: used.dropLast()) : $0 == used }
     }
   }
@@ -57,7 +58,7 @@ extension UsedSecrets {
         isComplete = false
         return
       }
-      let paths: [String] = pod.calls.map { ServerRequest.completePath($0.path, in: pod.namespace) }
+      let paths = pod.calls.map { ServerRequest.completePath($0.path, in: pod.namespace) }
       for path in paths where !places.contains([path]) { places.append([path]) }
       isComplete = pod.templates.allSatisfy { $0.gap == nil && $0.mistake == nil }
     } catch { isComplete = false }

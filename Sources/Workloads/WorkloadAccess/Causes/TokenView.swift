@@ -98,7 +98,8 @@ private struct TokenRule: Sendable {
 
   func matches(_ path: String) -> Bool {
     let isOpen = pattern.utf8.last == UInt8(ascii: "*")
-    let (wanted, given) = (Self.split(pattern.utf8.dropLast(isOpen ? 1 : 0)), Self.split(path.utf8))
+    let wanted = Self.split(pattern.utf8.dropLast(isOpen ? 1 : 0))
+    let given = Self.split(path.utf8)
     guard isOpen ? given.count >= wanted.count : given.count == wanted.count else { return false }
     return zip(wanted, given).enumerated().allSatisfy { index, pair in
       if isOpen, index == wanted.count - 1 { return pair.1.starts(with: pair.0) }

@@ -50,12 +50,12 @@ package final class OpenWatch: Sendable {
 
   /// Whether it was stopped, or has lost its connection without an error.
   package var isOver: Bool {
-    let since: Timestamp = clock.now() - interval - interval - .seconds(3)
+    let since = clock.now() - interval - interval - .seconds(3)
     return state.withLock { $0.isStopped || $0.lastReport.map { $0 < since } == true }
   }
 
   package func receive(_ bytes: ArraySlice<UInt8>) -> [Notice] {
-    let now: Timestamp = clock.now()
+    let now = clock.now()
     return state.withLock { state in
       var notices: [Notice] = state.isStarted ? [] : [.started]
       state.isStarted = true
@@ -87,7 +87,7 @@ package final class OpenWatch: Sendable {
 
   private func changedPath(_ event: JSONValue) -> String? {
     guard let metadata = event["data"]?["event"]?["metadata"], metadata["modified"] == "true" else { return nil }
-    let below: String = event["data"]?["namespace"]?.stringValue?.after(prefix: namespace).map { String($0) } ?? ""
+    let below = event["data"]?["namespace"]?.stringValue?.after(prefix: namespace).map { String($0) } ?? ""
     return (metadata["data_path"]?.stringValue ?? metadata["path"]?.stringValue).map { below + $0 }
   }
 }

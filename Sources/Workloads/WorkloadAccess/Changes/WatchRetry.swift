@@ -35,7 +35,11 @@ package struct WatchRetry: Sendable {
 
   package init() {}
 
-  package mutating func started(at now: Timestamp) { (start, refusals, wasAccepted) = (now, 0, true) }
+  package mutating func started(at now: Timestamp) {
+    start = now
+    refusals = 0
+    wasAccepted = true
+  }
 
   package mutating func tokenChanged() { wasAccepted = false }
 
@@ -54,7 +58,7 @@ package struct WatchRetry: Sendable {
       return .zero
     }
     interruptions += 1
-    let backoff: Backoff = interruptions <= Self.quickTries ? Self.afterInterruption : Self.inOutage
+    let backoff = interruptions <= Self.quickTries ? Self.afterInterruption : Self.inOutage
     return backoff.pause(afterFailures: interruptions, random: random)
   }
 }

@@ -20,7 +20,9 @@ final class JournalLock {
   /// Nil if the server keeps no journals, as Vault, or not for this token.
   /// - Parameter force: stops another run at its next step.
   init?(_ call: Invocation, _ client: APIClient, _ target: KVPath, force: Bool) throws(CommandFailure) {
-    (self.call, self.client, path) = (call, client, target.api("rotation-journal"))
+    self.call = call
+    self.client = client
+    path = target.api("rotation-journal")
     runner = call.environment.random.uuid()
     var seen: JSONValue?
     for _ in 0..<Self.longestWait {
@@ -57,7 +59,7 @@ final class JournalLock {
     for attempt in 0...Self.longestWait {
       let answer: JSONObject
       do throws(APIError) { answer = try send(fields) } catch {
-        let isTransient: Bool = error.status.map { $0 >= 500 || $0 == 429 } ?? true
+        let isTransient = error.status.map { $0 >= 500 || $0 == 429 } ?? true
         guard isTransient, attempt < Self.longestWait else { throw .remote("Error writing \(path): \(error)") }
         call.environment.sleep(.seconds(1))
         continue
@@ -80,7 +82,7 @@ final class JournalLock {
 
   private func keepAlive() {
     // The thread only reads constants, and ends before the lock does.
-    nonisolated(unsafe) let lock: JournalLock = self
+    nonisolated(unsafe) let lock = self
     heartbeat = BackgroundThread {
       while lock.isOver.wait(atMost: Self.pauseBetweenSigns, until: { $0 ? true : nil }) == nil {
         _ = try? lock.send([:])

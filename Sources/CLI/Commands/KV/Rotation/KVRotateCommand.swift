@@ -29,15 +29,15 @@ struct KVRotateCommand: Command {
   func run(_ call: Invocation) throws(CommandFailure) {
     let output = try call.output()
     let client = try call.client()
-    let vendor: ProgramVendor = try ProgramVendor(call)
+    let vendor = try ProgramVendor(call)
     guard (.zero ... .hours(720)).contains(call[grace]) else { throw .local("-grace must be from 0s to 30d") }
-    let target: KVPath = try KVPath(rotating: call.argument(0), mount: call[mount], call, client)
+    let target = try KVPath(rotating: call.argument(0), mount: call[mount], call, client)
     try call.showPolicy { policy in
       policy.allow(.create, .read, .update, path: target.api("data"))
     }
     var rotation = SecretRotation(target: target, client: client, call: call)
     rotation.grace = call[grace]
-    let versions: SecretRotation.Versions = try rotation.rotate(with: vendor)
+    let versions = try rotation.rotate(with: vendor)
     output.data(["path": .string(target.api("data")), "version": .int(versions.new)])
   }
 }

@@ -28,13 +28,14 @@ struct KVRotationStatusCommand: Command {
   }
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let (output, client): (Output, APIClient) = (try call.output(), try call.client())
+    let output = try call.output()
+    let client = try call.client()
     let target = try KVPath(rotating: call.argument(0), mount: call[KVFlags.mount], call, client)
     try call.showPolicy { policy in
       policy.allow(.read, path: target.api("data"))
       if call[values] { policy.allow(.update, path: target.api("data")) }
     }
-    var status: JSONObject = try Self.status(of: target, call, client)
+    var status = try Self.status(of: target, call, client)
     if status["rotated"] == nil, status["last_attempt"]?.isNull != false, status["stage"] == "" {
       throw .remote("No value found at \(target.api("data"))")
     }
@@ -64,7 +65,7 @@ struct KVRotationForgetCommand: Command {
   var flags: [any AnyFlag] { [KVFlags.mount, force] }
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    let client: APIClient = try call.client()
+    let client = try call.client()
     let target = try KVPath(rotating: call.argument(0), mount: call[KVFlags.mount], call, client)
     try call.showPolicy { $0.allow(.read, .update, path: target.api("data")) }
     guard let lock = try JournalLock(call, client, target, force: false) else {

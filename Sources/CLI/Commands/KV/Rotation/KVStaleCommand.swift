@@ -60,7 +60,7 @@ struct KVStaleCommand: Command {
         isComplete = false
       }
       for member in list?.data?["expiring"]?.objectValue?.members ?? [] {
-        let text: String = member.value["expires"]?.stringValue ?? ""
+        let text = member.value["expires"]?.stringValue ?? ""
         call.warn(
           Timestamp(rfc3339: text) != nil
             ? "\(mount)/\(member.name) expires at \(text)"

@@ -42,7 +42,7 @@ package struct ProgramVendor: Vendor {
     case .success(let text): output = text.trimmingWhitespace()
     }
     if output.isEmpty { return .failed(.refused("The command printed nothing, so the secret was not changed")) }
-    if let field: String = fields.first { return .made([field: .string(output)]) }
+    if let field = fields.first { return .made([field: .string(output)]) }
     guard let object = (try? JSONParser.parse(Array(output.utf8)))?.objectValue, !object.isEmpty else {
       return .unreadable(
         reason: "The command did not print a JSON object. Use -field to store its output in a field", answer: output)
@@ -69,7 +69,7 @@ package struct ProgramVendor: Vendor {
     else {
       return true
     }
-    let values: [String] = data.members.compactMap(\.value.stringValue).filter { $0.utf8.count >= 8 }
+    let values = data.members.compactMap(\.value.stringValue).filter { $0.utf8.count >= 8 }
     call.warn(values.reduce(error.description) { $0.replacing($1, with: "***") })
     return false
   }

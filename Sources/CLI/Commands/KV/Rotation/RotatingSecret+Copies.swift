@@ -22,16 +22,16 @@ extension RotatingSecret {
   /// Nil if no copy has the old value any more.
   func lagOfCopies() -> String? {
     if settings.ignoresCopies { return nil }
-    if let failure: String = settings.updateCopies().first { return "The new value is published. " + failure }
+    if let failure = settings.updateCopies().first { return "The new value is published. " + failure }
     if copies.isEmpty { return nil }
     let client: APIClient
     do throws(APIError) { client = try settings.target.inOwnNamespace(settings.client).client } catch {
       return "The new value is published, but its copies cannot be checked: \(error.summary)"
     }
-    let lagging: [FieldCopy] = CopiedSecret.lagging(copies, client, sleep: settings.call.environment.sleep) {
+    let lagging = CopiedSecret.lagging(copies, client, sleep: settings.call.environment.sleep) {
       $1.fields?[$0.target.field]?.sortedByName == replaced[$0.source.field]?.sortedByName
     }
-    guard let first: FieldCopy = lagging.first else { return nil }
+    guard let first = lagging.first else { return nil }
     return "The new value is published, but these copies have the old one or the token may not read them: "
       + lagging.map(\.target.description).joined(separator: ", ")
       + ". Run \"coffer config apply\". If one is not in use, remove its mark at the source: "

@@ -27,7 +27,9 @@ struct RotatingSecret: RotationTarget {
   private var hasRevoked: Bool = false
 
   init(_ settings: SecretRotation, _ vendor: any Vendor, _ lock: JournalLock?) throws(CommandFailure) {
-    (self.settings, self.vendor, self.lock) = (settings, vendor, lock)
+    self.settings = settings
+    self.vendor = vendor
+    self.lock = lock
     journal = try lock?.read() ?? RotationJournal()
     try refresh()
   }
@@ -45,19 +47,19 @@ struct RotatingSecret: RotationTarget {
 
   func save() throws(CommandFailure) {
     var fields: JSONObject = ["journal": .object(journal.json), "leftover": .string(journal.leftover)]
-    let names: [String] = vendor.fields.isEmpty ? journal.new.names : vendor.fields
+    let names = vendor.fields.isEmpty ? journal.new.names : vendor.fields
     if !names.isEmpty { fields["fields"] = .strings(names.sorted()) }
-    if let interval: String = settings.interval { fields["interval"] = .string(interval) }
+    if let interval = settings.interval { fields["interval"] = .string(interval) }
     try lock?.write(fields)
   }
 
   mutating func record(_ stage: Rotation.Stage) throws {
-    let isOnlyCopy: Bool = journal.stage == .creating && stage == .recorded
+    let isOnlyCopy = journal.stage == .creating && stage == .recorded
     if journal.stage == nil { journal.needsCheck = vendor.checks }
     journal.stage = stage
     do throws(CommandFailure) { try save() } catch {
       guard isOnlyCopy else { throw error }
-      let isRevoked: Bool = vendor.revokes && vendor.revoke(data.with(journal.new), secret: data) == .accepted
+      let isRevoked = vendor.revokes && vendor.revoke(data.with(journal.new), secret: data) == .accepted
       throw CommandFailure.remote(
         error.message + "\nThe new key could not be recorded. " + (isRevoked ? "It is revoked." : "Revoke it yourself.")
       )
@@ -76,11 +78,13 @@ struct RotatingSecret: RotationTarget {
         for name in data.names where value[name] == nil { value[name] = JSONValue.null }
       }
       if data.holds(value) { return .refused("The new value is the old value, so the secret was not changed") }
-      if let objection: String = objection(to: value) {
+      if let objection = objection(to: value) {
         if vendor.kind != .password { noteLoss(["answer": .string(JSONText(value).string)]) }
         return .refused(objection)
       }
-      (journal.new, journal.old, hasNoValue) = (value, data.counterpart(of: value), false)
+      journal.new = value
+      journal.old = data.counterpart(of: value)
+      hasNoValue = false
       if journal.old.hasOnlyNulls, !data.isEmpty {
         settings.warn("This replaces no field: the secret has only \(data.names.joined(separator: ", ")).")
       }
@@ -102,7 +106,7 @@ struct RotatingSecret: RotationTarget {
 
   mutating func chooseAgain() throws {
     journal.keep(journal.new)
-    let result: ChangeResult = create()
+    let result = create()
     if result != .accepted { throw CommandFailure.remote(result.reason) }
   }
 
@@ -117,7 +121,7 @@ struct RotatingSecret: RotationTarget {
   }
 
   mutating func apply() -> ChangeResult {
-    let result: ChangeResult = vendor.apply(data.with(journal.new), secret: data)
+    let result = vendor.apply(data.with(journal.new), secret: data)
     if case .unknown = result { hasLostAnswer = true }
     return result
   }
@@ -131,7 +135,7 @@ struct RotatingSecret: RotationTarget {
 
   /// Merges into the newest version, and reads it back. Then a write whose answer was lost counts, too.
   mutating func publish(doubt: String?) throws {
-    var failure: String = "it does not have the new value, although that was written"
+    var failure = "it does not have the new value, although that was written"
     for _ in 0..<Self.attemptsToPublish {
       try refresh()
       if data.holds(journal.new) { return try notePublication(doubt: doubt) }
@@ -154,7 +158,8 @@ struct RotatingSecret: RotationTarget {
     replaced = journal.old
     if vendor.revokes, !journal.old.hasOnlyNulls {
       // The grace period begins when the copies have the value, too.
-      (journal.stage, journal.graceEnd) = (.published, copies.isEmpty ? now + settings.grace : nil)
+      journal.stage = .published
+      journal.graceEnd = copies.isEmpty ? now + settings.grace : nil
     } else {
       // Such a system has one value, so all others are dead.
       if vendor.kind == .password, !vendor.revokes, doubt == nil { journal.kept.removeAll(where: isOwn) }
@@ -168,14 +173,14 @@ struct RotatingSecret: RotationTarget {
     if settings.isUrgent {
       _ = settings.updateCopies()
     } else {
-      let lag: String? = lagOfCopies()
+      let lag = lagOfCopies()
       if lag != nil || journal.graceEnd == nil {
         journal.graceEnd = lag == nil ? now + settings.grace : nil
         try save()
       }
       if let lag { throw CommandFailure.remote(lag + "\nThe old value was not revoked.") }
     }
-    guard !settings.isUrgent, let end: Timestamp = journal.graceEnd, end > now else { return true }
+    guard !settings.isUrgent, let end = journal.graceEnd, end > now else { return true }
     if settings.isUnattended { return false }
     if call.environment.isErrorTerminal {
       settings.warn("The new value is published. The old one is revoked at \(end.rfc3339).")
@@ -208,13 +213,13 @@ struct RotatingSecret: RotationTarget {
   mutating func provePublished() throws(CommandFailure) {
     guard hasRevoked else { return }
     hasRevoked = false
-    guard let doubt: String = doubtOfPublished() else { return }
+    guard let doubt = doubtOfPublished() else { return }
     throw .remote(
       "The published value fails the check since the revocation (\(doubt)). Correct that step, and rotate again")
   }
 
   private mutating func doubtOfPublished() -> String? {
-    let proof: Proof = vendor.check(data, secret: data, isCandidate: true)
+    let proof = vendor.check(data, secret: data, isCandidate: true)
     return proof == .works ? nil : proof.reason
   }
 
@@ -226,7 +231,7 @@ struct RotatingSecret: RotationTarget {
 
   /// Several rotations can replace different fields of one secret.
   var isOwn: (JSONObject) -> Bool {
-    let names: [String] = vendor.fields
+    let names = vendor.fields
     return { value in names.isEmpty || value.names.sorted() == names.sorted() }
   }
 
@@ -239,7 +244,7 @@ struct RotatingSecret: RotationTarget {
 
   mutating func revokeKept() throws(CommandFailure) {
     for value in journal.kept.filter(isOwn) where vendor.revokes {
-      let result: ChangeResult = try revoke(fields: value)
+      let result = try revoke(fields: value)
       guard result.confirmsRevocation(vendor.check(data.with(value), secret: data, isCandidate: false)) else {
         continue
       }

@@ -25,24 +25,28 @@ struct RotationJournal {
     if stage == nil, json["stage"] != nil {
       throw .remote("The journal of the rotation is from a later version of Coffer")
     }
-    (new, old) = (json["new"]?.objectValue ?? [:], json["old"]?.objectValue ?? [:])
+    new = json["new"]?.objectValue ?? [:]
+    old = json["old"]?.objectValue ?? [:]
     needsCheck = json["needs_check"] == true
     graceEnd = json["grace_end"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
-    (kept, lost) = (objects("kept"), objects("lost"))
+    kept = objects("kept")
+    lost = objects("lost")
   }
 
   var json: JSONObject {
     var object: JSONObject = ["kept": .array(kept.map { .object($0) }), "lost": .array(lost.map { .object($0) })]
     guard let stage else { return object }
-    (object["stage"], object["needs_check"]) = (.string(stage.rawValue), .bool(needsCheck))
-    (object["new"], object["old"]) = (.object(new), .object(old))
+    object["stage"] = .string(stage.rawValue)
+    object["needs_check"] = .bool(needsCheck)
+    object["new"] = .object(new)
+    object["old"] = .object(old)
     if let graceEnd { object["grace_end"] = .string(graceEnd.rfc3339) }
     return object
   }
 
   /// For the list of problems. Empty if there is none.
   var leftover: String {
-    let times: String = lost.compactMap { $0["time"]?.stringValue }.joined(separator: ", ")
+    let times = lost.compactMap { $0["time"]?.stringValue }.joined(separator: ", ")
     let parts: [String?] = [
       kept.isEmpty ? nil : "\(kept.count) unused value\(kept.count == 1 ? " is" : "s are") not revoked",
       lost.isEmpty ? nil : "the answer with a new key was lost before \(times)",
@@ -54,7 +58,12 @@ struct RotationJournal {
     if !value.hasOnlyNulls, !kept.contains(where: { $0.holds(value) }) { kept.append(value) }
   }
 
-  mutating func finish() { (stage, new, old, graceEnd) = (nil, [:], [:], nil) }
+  mutating func finish() {
+    stage = nil
+    new = [:]
+    old = [:]
+    graceEnd = nil
+  }
 }
 
 extension JSONObject {
@@ -68,7 +77,7 @@ extension JSONObject {
   }
 
   func with(_ value: JSONObject) -> JSONObject {
-    var data: JSONObject = self
+    var data = self
     for member in value.members { data[member.name] = member.value.isNull ? .none : .some(member.value) }
     return data
   }

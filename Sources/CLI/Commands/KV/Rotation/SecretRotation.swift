@@ -34,7 +34,9 @@ package struct SecretRotation {
   private(set) var isUnattended: Bool = false
 
   package init(target: KVPath, client: APIClient, call: Invocation) {
-    (self.target, self.client, self.call) = (target, client, call)
+    self.target = target
+    self.client = client
+    self.call = call
     warn = { call.warn($0) }
   }
 
@@ -42,7 +44,7 @@ package struct SecretRotation {
 
   package func rotate(with vendor: any Vendor) throws(CommandFailure) -> Versions {
     try session(vendor) { secret throws(CommandFailure) in
-      if let outcome: Rotation.Outcome = try resume(&secret) {
+      if let outcome = try resume(&secret) {
         warn(outcome.failure.map { "An earlier rotation has failed: \($0)" } ?? "Finished an earlier rotation.")
         if outcome.isUnfinished { try secret.setAside() }
         if outcome == .rotated { try secret.lock?.write(["error": ""]) }
@@ -52,7 +54,7 @@ package struct SecretRotation {
           return Versions(old: secret.version - 1, new: secret.version)
         }
         // The interrupted request may still arrive, and would undo a further change.
-        if outcome == .rotated, vendor.kind == .password, !isUrgent, let versions: Versions = secret.published {
+        if outcome == .rotated, vendor.kind == .password, !isUrgent, let versions = secret.published {
           try conclude(outcome, &secret)
           return versions
         }
@@ -65,13 +67,13 @@ package struct SecretRotation {
   /// Does what is due, without waiting. It begins nothing while an earlier rotation is unfinished.
   /// - Returns: when to come back, and what was published.
   package func attend(with vendor: any Vendor) throws(CommandFailure) -> (next: Timestamp, published: Versions?) {
-    var unattended: SecretRotation = self
+    var unattended = self
     unattended.isUnattended = true
-    let now: Timestamp = call.environment.clock.now()
+    let now = call.environment.clock.now()
     do throws(CommandFailure) {
       return try unattended.session(vendor) { secret throws(CommandFailure) in
         try secret.save()
-        if let outcome: Rotation.Outcome = try resume(&secret) {
+        if let outcome = try resume(&secret) {
           try conclude(outcome, &secret)
         } else if try due() ?? now <= now || vendor.fields.allSatisfy({ secret.data[$0] == nil }) {
           if secret.version > 0, secret.data.isEmpty { throw .remote("The newest version of \(title) is deleted") }
@@ -80,8 +82,8 @@ package struct SecretRotation {
           }
           try conclude(begin(&secret), &secret)
         }
-        if let end: Timestamp = secret.journal.graceEnd { return (end, secret.published) }
-        let next: Timestamp = try due() ?? now
+        if let end = secret.journal.graceEnd { return (end, secret.published) }
+        let next = try due() ?? now
         if secret.published != nil, next <= now {
           throw .remote("\(title) is still due. Check rotation_field and rotation_due_version in its custom metadata")
         }
@@ -95,7 +97,7 @@ package struct SecretRotation {
 
   /// Nil if the secret has no value.
   private func due() throws(CommandFailure) -> Timestamp? {
-    let status: JSONObject = try KVRotationStatusCommand.status(of: target, call, client)
+    let status = try KVRotationStatusCommand.status(of: target, call, client)
     if status["due"]?.isNull == true { throw .remote("The rotation_interval of \(title) is not a time such as 90d") }
     return status["due"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
   }
@@ -103,12 +105,12 @@ package struct SecretRotation {
   private func session<R>(
     _ vendor: any Vendor, _ body: (inout RotatingSecret) throws(CommandFailure) -> R
   ) throws(CommandFailure) -> R {
-    let lock: JournalLock? = try JournalLock(call, client, target, force: isUrgent)
+    let lock = try JournalLock(call, client, target, force: isUrgent)
     defer { lock?.release() }
-    var secret: RotatingSecret = try RotatingSecret(self, vendor, lock)
-    if let refusal: String = secret.refusal(ofCopyAmong: vendor.fields) { throw .remote(refusal) }
+    var secret = try RotatingSecret(self, vendor, lock)
+    if let refusal = secret.refusal(ofCopyAmong: vendor.fields) { throw .remote(refusal) }
     if lock == nil {
-      let cause: String = "This server keeps no journal of rotations, or the token may not read and update \(title)"
+      let cause = "This server keeps no journal of rotations, or the token may not read and update \(title)"
       if interval != nil { throw .remote(cause) }
       warn(cause + ". After an interruption or a failed check, the new value is lost.")
     }
@@ -124,7 +126,7 @@ package struct SecretRotation {
         didRecordError()
       }
       if secret.journal.stage == nil { throw error }
-      let advice: String =
+      let advice =
         "The next run goes on with the recorded values. See: coffer kv rotation-status -values \(title)"
       throw CommandFailure(status: error.status, error.message + "\n" + advice)
     }
@@ -132,7 +134,7 @@ package struct SecretRotation {
 
   /// Nil if nothing is unfinished.
   private func resume(_ secret: inout RotatingSecret) throws(CommandFailure) -> Rotation.Outcome? {
-    guard let stage: Rotation.Stage = secret.journal.stage else { return nil }
+    guard let stage = secret.journal.stage else { return nil }
     if stage != .creating, !secret.isOwn(secret.journal.new) {
       return .unfinished("the rotation of \(secret.journal.new.names.joined(separator: ", ")) is not finished")
     }
@@ -150,7 +152,7 @@ package struct SecretRotation {
     if secret.vendor.kind == .password, case let result = secret.create(), result != .accepted {
       return .undone(result.reason)
     }
-    let outcome: Rotation.Outcome = try run(&secret)
+    let outcome = try run(&secret)
     // Reports a lost answer at once.
     if secret.journal.stage == .creating { _ = try run(&secret) }
     // The old value may be dead, so consumers cannot wait for the next run.
@@ -163,16 +165,16 @@ package struct SecretRotation {
   }
 
   private func conclude(_ outcome: Rotation.Outcome, _ secret: inout RotatingSecret) throws(CommandFailure) {
-    if let reason: String = outcome.failure {
+    if let reason = outcome.failure {
       if secret.hasNoValue, interval == nil { throw .local(reason) }
-      let isPublished: Bool = secret.journal.stage == .published
+      let isPublished = secret.journal.stage == .published
       throw .remote(isPublished ? "The new value is published, but \(reason)" : "No new value was published: \(reason)")
     }
     if case .unproven(let reason) = outcome {
       throw .remote("The new value was accepted and is published, but it is unproven: \(reason)")
     }
     if outcome == .rotated {
-      if let lag: String = secret.lagOfCopies() { throw .remote(lag) }
+      if let lag = secret.lagOfCopies() { throw .remote(lag) }
       try secret.revokeKept()
       try secret.provePublished()
     }

@@ -30,8 +30,8 @@ struct ContainerRole: Sendable {
   /// Without TLS, the token may only go to the addresses that AWS reserves for these services, and to this machine.
   static func isAllowed(_ url: String) -> Bool {
     if url.hasPrefix("https://") { return true }
-    let parts: ParsedURL = ParsedURL(url)
-    guard parts.isHTTP, parts.userInfo == nil, let host: String = HostAndPort(parts.hostAndPort)?.host else {
+    let parts = ParsedURL(url)
+    guard parts.isHTTP, parts.userInfo == nil, let host = HostAndPort(parts.hostAndPort)?.host else {
       return false
     }
     return host == "localhost"

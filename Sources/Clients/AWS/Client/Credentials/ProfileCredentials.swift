@@ -36,7 +36,8 @@ extension CredentialChain {
 
   /// Nil if the profile says nothing about credentials.
   func profileLease(_ settings: CredentialSettings) throws(AWSError) -> Lease? {
-    let (name, profiles) = (profileName(settings), try profiles(settings))
+    let name = profileName(settings)
+    let profiles = try profiles(settings)
     if name == "default", settings.file.isEmpty, profiles[name] == nil { return nil }
     return try lease(of: name, in: profiles, after: [])
   }
@@ -45,7 +46,8 @@ extension CredentialChain {
   private func lease(of name: String, in profiles: SharedProfiles, after visited: [String]) throws(AWSError) -> Lease? {
     func refusal(_ reason: String) -> AWSError { AWSError(.refused, "the AWS profile \"\(name)\" \(reason)") }
     guard let profile = profiles[name] else { throw refusal("does not exist") }
-    let (id, secret) = (profile["aws_access_key_id"], profile["aws_secret_access_key"])
+    let id = profile["aws_access_key_id"]
+    let secret = profile["aws_secret_access_key"]
     // The keys of a source come before its role. So a profile can be its own source.
     if let role = profile["role_arn"], visited.isEmpty || id == nil {
       if visited.contains(name) || visited.count >= 8 { throw refusal("is in a loop of source_profile") }

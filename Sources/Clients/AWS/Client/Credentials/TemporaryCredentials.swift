@@ -27,7 +27,8 @@ package final class TemporaryCredentials: AWSCredentialSource {
   }
 
   package func keys() throws(AWSError) -> AWSKeys {
-    let (now, known) = (clock.now(), current.withLock { $0 })
+    let now = clock.now()
+    let known = current.withLock { $0 }
     func isValid(for span: TimeSpan) -> Bool {
       known.map { lease in lease.expires.map { now + span < $0 } ?? true } ?? false
     }

@@ -24,7 +24,8 @@ struct UnsealKeyRecord: Sendable {
 
   init(shares: ShareConfiguration, pair: UnsealKeyPair, tags: ShareTags, countsFrom: Timestamp?) {
     self.shares = shares
-    (publicKey, privateKey) = (pair.publicKey, pair.privateKey)
+    publicKey = pair.publicKey
+    privateKey = pair.privateKey
     self.tags = tags
     self.countsFrom = countsFrom
   }
@@ -36,7 +37,9 @@ struct UnsealKeyRecord: Sendable {
       let tags = ShareTags(json: record["share_tags"])
     else { throw StoreError.damaged("a set of unseal keys cannot be read: remove it and add another") }
     self.shares = shares
-    (self.publicKey, self.privateKey, self.tags) = (publicKey, privateKey, tags)
+    self.publicKey = publicKey
+    self.privateKey = privateKey
+    self.tags = tags
     countsFrom = record["counts_from"]?.int64Value.map { Timestamp(nanoseconds: $0) }
   }
 }

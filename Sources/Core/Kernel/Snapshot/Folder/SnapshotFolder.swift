@@ -34,13 +34,13 @@ package struct SnapshotFolder {
       newest.append(entry)
     }
     guard newest.count <= 1 else {
-      let list: String = newest.map { "\($0.cluster ?? "") (the last is \($0.name))" }.joined(separator: ", ")
+      let list = newest.map { "\($0.cluster ?? "") (the last is \($0.name))" }.joined(separator: ", ")
       throw SnapshotStorageError(
         "the folder has snapshots of several clusters: \(list). Name one snapshot, or move the others away")
     }
     if entries.isEmpty { throw SnapshotStorageError("\(storage.url(of: "")) has no readable snapshot") }
     // Those of a clock that was ahead are older than their names say.
-    let tomorrow: Timestamp = WallClock.system.now() + .hours(24)
+    let tomorrow = WallClock.system.now() + .hours(24)
     return (entries.filter { $0.time <= tomorrow } + entries.filter { $0.time > tomorrow }).map(\.name)
   }
 
@@ -48,7 +48,7 @@ package struct SnapshotFolder {
     if let parsed = SnapshotName(name), parsed.cluster != nil {
       return Entry(name: name, time: parsed.time, cluster: parsed.cluster)
     }
-    let head: SnapshotHead = try SnapshotHead { try storage.read(name, receive: $0) }
+    let head = try SnapshotHead { try storage.read(name, receive: $0) }
     return Entry(
       name: name, time: head.time ?? Timestamp(seconds: 0), cluster: try head.clusterID(keys).map(SnapshotName.tag))
   }

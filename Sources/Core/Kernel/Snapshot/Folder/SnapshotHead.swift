@@ -15,7 +15,7 @@ package struct SnapshotHead: Sendable {
   /// - Throws: `DamagedSnapshot`, and the errors of `read`.
   package init(_ read: (_ receive: (ArraySlice<UInt8>) throws -> Void) throws -> Void) throws {
     let wanted: StringSet = [StoragePaths.cluster, CopyCheck.keyringKey, StoragePaths.sealConfiguration]
-    var reader: SnapshotReader = SnapshotReader(fileBytes: Self.mostBytes) { wanted.contains($0) && $1 <= 16 << 20 }
+    var reader = SnapshotReader(fileBytes: Self.mostBytes) { wanted.contains($0) && $1 <= 16 << 20 }
     var records: StringMap<[UInt8]> = [:]
     do {
       try read { piece in
@@ -24,7 +24,8 @@ package struct SnapshotHead: Sendable {
       }
       throw DamagedSnapshot()
     } catch is Enough {}
-    (meta, self.records) = (reader.uncheckedMeta, records)
+    meta = reader.uncheckedMeta
+    self.records = records
   }
 
   var time: Timestamp? { meta["Time"]?.stringValue.flatMap { Timestamp(rfc3339: $0) } }
@@ -51,7 +52,7 @@ package struct SnapshotHead: Sendable {
     if let id = meta["ClusterID"]?.stringValue { return id }
     do {
       guard let configuration = sealConfiguration, let rootKey = try keys.rootKey(of: configuration) else { return nil }
-      let check: CopyCheck? = CopyCheck(sealedKeyring: records[CopyCheck.keyringKey] ?? [], rootKey: rootKey)
+      let check = CopyCheck(sealedKeyring: records[CopyCheck.keyringKey] ?? [], rootKey: rootKey)
       return check.flatMap(identity).flatMap { try? ClusterIdentity(record: $0).id }
     } catch is WrongSnapshotKey { return nil }
   }

@@ -21,13 +21,13 @@ package struct SnapshotName: Sendable {
   package init?(_ text: String) {
     guard text.hasSuffix(Self.ending) else { return nil }
     var rest: ArraySlice<UInt8> = Array(text.utf8).dropLast(Self.ending.utf8.count)
-    let end: String = String(decoding: rest.suffix(Self.tagLength), as: UTF8.self)
-    let tag: String? = Self.isTag(end) ? end : nil
+    let end = String(decoding: rest.suffix(Self.tagLength), as: UTF8.self)
+    let tag = Self.isTag(end) ? end : nil
     if tag != nil { rest = rest.dropLast(Self.tagLength) }
     let digits: [UInt8] = Array(rest.suffix(Self.timeLength))
     guard rest.count > Self.timeLength else { return nil }
     func part(_ range: Range<Int>) -> String { String(decoding: digits[range], as: UTF8.self) }
-    let spelled: String = "\(part(0..<4))-\(part(4..<6))-\(part(6..<11)):\(part(11..<13)):\(part(13..<16))"
+    let spelled = "\(part(0..<4))-\(part(4..<6))-\(part(6..<11)):\(part(11..<13)):\(part(13..<16))"
     guard let time = Timestamp(rfc3339: spelled) else { return nil }
     self.init(prefix: String(decoding: rest.dropLast(Self.timeLength + 1), as: UTF8.self), time: time, cluster: tag)
     guard self.text == text else { return nil }
@@ -40,7 +40,7 @@ package struct SnapshotName: Sendable {
 
   /// The beginning of a cluster's ID. A migrated ID can be any text.
   package static func tag(ofCluster id: String) -> String {
-    let start: String = String(decoding: id.utf8.prefix(tagLength), as: UTF8.self)
+    let start = String(decoding: id.utf8.prefix(tagLength), as: UTF8.self)
     return isTag(start) ? start : Hex.encode(HashFunction.sha256.digest(of: id.utf8).prefix(tagLength / 2))
   }
 

@@ -12,15 +12,15 @@ extension SnapshotScheduler {
   func problems(now: Timestamp) throws -> [ServerProblem] {
     try names().flatMap { name -> [ServerProblem] in
       guard let schedule = try schedule(name) else { return [] }
-      let status: SnapshotScheduleStatus = try status(name)
-      var problems: [ServerProblem] = try folderTroubles(name, schedule, status).map {
+      let status = try status(name)
+      var problems = try folderTroubles(name, schedule, status).map {
         ServerProblem(.snapshotFolder, "the schedule \(name): \($0)", of: name)
       }
-      let due: Timestamp = status.last.map { $0.start + schedule.pause(after: $0.start) } ?? status.created ?? started
+      let due = status.last.map { $0.start + schedule.pause(after: $0.start) } ?? status.created ?? started
       if status.consecutiveErrors > 0 {
         problems.append(ServerProblem(.snapshotFailed, "the schedule \(name) fails: \(status.error)", of: name))
       } else if now - max(due, started) > Self.patience {
-        let cause: String = "the snapshot of the schedule \(name) has been due since \(due.rfc3339)"
+        let cause = "the snapshot of the schedule \(name) has been due since \(due.rfc3339)"
         problems.append(ServerProblem(.snapshotLate, cause, of: name))
       }
       return problems
@@ -58,12 +58,12 @@ extension SnapshotScheduler {
   /// one.
   func lookForLastSnapshot(_ name: String, _ schedule: SnapshotSchedule, _ status: SnapshotScheduleStatus) {
     guard let last = status.last, status.consecutiveErrors == 0 else { return }
-    let now: Timestamp = composition.clock.now()
-    let known: Look? = looks.withLock { $0[name] }.flatMap { $0.url == last.url ? $0 : nil }
+    let now = composition.clock.now()
+    let known = looks.withLock { $0[name] }.flatMap { $0.url == last.url ? $0 : nil }
     guard known?.trouble != nil || now - (known?.time ?? last.end) >= Self.pauseBetweenLooks else { return }
-    var look: Look = Look(url: last.url, time: now)
+    var look = Look(url: last.url, time: now)
     do {
-      let storage: any SnapshotStorage = try storage(schedule)
+      let storage = try storage(schedule)
       if try !storage.names(beginningWith: schedule.filePrefix).contains(where: { storage.url(of: $0) == last.url }) {
         look.trouble = "its last snapshot is not in its folder: \(last.url)"
       }

@@ -17,7 +17,8 @@ struct SnapshotRetention {
     _ names: [String], newest: SnapshotName, retain: Int, previous: SnapshotScheduleStatus = SnapshotScheduleStatus(),
     isOwn: (String) throws -> Bool?
   ) rethrows {
-    var (own, others): ([SnapshotName], StringSet) = ([], [])
+    var own: [SnapshotName] = []
+    var others: StringSet = []
     for name in names.compactMap({ SnapshotName($0) }) where name.text != newest.text {
       if let cluster = name.cluster {
         if cluster != newest.cluster {
@@ -35,13 +36,13 @@ struct SnapshotRetention {
     func files(after start: Timestamp, before end: Timestamp) -> [SnapshotName] {
       own.filter { $0.time > start && $0.time < end && $0.time.seconds != previous.begun?.seconds }
     }
-    var unknown: [SnapshotName] = previous.knownUntil.map { files(after: $0, before: newest.time) } ?? []
+    var unknown = previous.knownUntil.map { files(after: $0, before: newest.time) } ?? []
     if previous.begun == nil { unknown = Array(unknown.dropFirst()) }
     if let pause = previous.uncheckedPause { unknown += files(after: pause.start, before: pause.end) }
-    let kept: StringSet = StringSet(previous.passedOver + unknown.map(\.text))
+    let kept = StringSet(previous.passedOver + unknown.map(\.text))
     passedOver = own.map(\.text).filter { kept.contains($0) }
     own.removeAll { kept.contains($0.text) }
-    let ordered: [SnapshotName] = own.filter { $0.time > newest.time } + own.filter { $0.time <= newest.time }
+    let ordered = own.filter { $0.time > newest.time } + own.filter { $0.time <= newest.time }
     expired = ordered.dropLast(retain - 1).map(\.text)
     otherClusters = others.sorted(by: <)
   }

@@ -62,7 +62,7 @@ package final class SnapshotScheduler: NodePart {
     batch.put(StoragePaths.snapshotSchedules + name, JSONText(schedule.settings).bytes)
     var status = try status(name)
     // Whoever corrects a schedule that fails wants to know at once whether it works now.
-    let isNew: Bool = status == SnapshotScheduleStatus()
+    let isNew = status == SnapshotScheduleStatus()
     if isNew { status.created = composition.clock.now() }
     if isNew || status.consecutiveErrors > 0 {
       status.lastAttempt = nil
@@ -102,7 +102,7 @@ package final class SnapshotScheduler: NodePart {
 
   func start() {
     guard composition.storageStatus != nil else { return }
-    let isStarted: Bool = timer.start { [weak self] in self?.takeDueSnapshots() }
+    let isStarted = timer.start { [weak self] in self?.takeDueSnapshots() }
     if !isStarted { log.error("the system cannot create a thread for scheduled snapshots; restart the server") }
   }
 
@@ -111,7 +111,8 @@ package final class SnapshotScheduler: NodePart {
   func takeDueSnapshots() -> Timestamp? {
     timer.turn.withTurn { _ in
       do {
-        var (next, newest) = (Timestamp?.none, Timestamp?.none)
+        var next = Timestamp?.none
+        var newest = Timestamp?.none
         for name in try names() where !timer.isStopping {
           guard let schedule = try schedule(name) else { continue }
           var status = try status(name)
@@ -119,7 +120,7 @@ package final class SnapshotScheduler: NodePart {
           // The first attempt can hang.
           setGauges(name, status)
           // Whoever replaces a key soon throws the old one away.
-          let hasNewKeys: Bool = try status.consecutiveErrors == 0 && status.needsFormerKeys(seal: sealDigest())
+          let hasNewKeys = try status.consecutiveErrors == 0 && status.needsFormerKeys(seal: sealDigest())
           if hasNewKeys || status.next(schedule, now: now).map({ $0 <= now }) ?? true {
             status = try takeSnapshot(name, schedule, status)
           }
@@ -139,7 +140,7 @@ package final class SnapshotScheduler: NodePart {
 
   /// A schedule that has never succeeded is late from its creation on.
   private func setGauges(_ name: String, _ status: SnapshotScheduleStatus) {
-    let age: TimeSpan = composition.clock.now() - (status.last?.start ?? status.created ?? started)
+    let age = composition.clock.now() - (status.last?.start ?? status.created ?? started)
     for (gauge, value) in zip(Self.snapshotGauges, [status.last?.start.seconds ?? 0, age.seconds]) {
       composition.metrics.gauge(gauge, [("name", name)]).set(Double(value))
     }
@@ -155,21 +156,22 @@ package final class SnapshotScheduler: NodePart {
     // A server that cannot write needs its snapshot all the more.
     try? save(status, of: name)
     status.lastAttempt = start
-    if status.uncheckedPause == nil, let known: Timestamp = previous.knownUntil {
+    if status.uncheckedPause == nil, let known = previous.knownUntil {
       status.uncheckedPause = SnapshotScheduleStatus.Pause(
         start: max(known, previous.begun ?? known), end: Timestamp(seconds: start.seconds))
     }
     do {
       let storage = try storage(schedule)
-      let newest: SnapshotName = SnapshotName(prefix: schedule.filePrefix, time: start, cluster: tag)
-      let file: String = newest.text
+      let newest = SnapshotName(prefix: schedule.filePrefix, time: start, cluster: tag)
+      let file = newest.text
       if previous.consecutiveErrors > 0 { try checkReading(schedule, at: start, in: storage) }
-      let seal: String = try sealDigest()
+      let seal = try sealDigest()
       let (bytes, sha256) = try store(file, in: storage)
       status.last = SnapshotScheduleStatus.Success(
         start: start, end: composition.clock.now(), url: storage.url(of: file), bytes: bytes, sha256: sha256, seal: seal
       )
-      (status.error, status.consecutiveErrors) = ("", 0)
+      status.error = ""
+      status.consecutiveErrors = 0
       composition.metrics.gauge("vault.autosnapshots.snapshot.size", [("name", name)]).set(Double(bytes))
       log.info("stored and verified a snapshot", [("schedule", name), ("url", storage.url(of: file))])
       if !time.isAhead { deleteExpired(schedule, newest: newest, after: previous, in: storage, &status) }
@@ -188,7 +190,7 @@ package final class SnapshotScheduler: NodePart {
   }
 
   private func save(_ status: SnapshotScheduleStatus, of name: String) throws {
-    let key: String = StoragePaths.snapshotSchedules + name
+    let key = StoragePaths.snapshotSchedules + name
     // A schedule that was changed in the meantime keeps its status. A deleted one must not get it back.
     for _ in 0..<100 {
       guard let stored = try barrier.get(key) else { return }
@@ -203,7 +205,7 @@ package final class SnapshotScheduler: NodePart {
   }
 
   func sealDigest() throws -> String {
-    let digest: IncrementalDigest = IncrementalDigest(.sha256)
+    let digest = IncrementalDigest(.sha256)
     digest.update(try composition.store.get(StoragePaths.sealConfiguration)?.bytes ?? [])
     return Hex.encode(digest.finish())
   }
@@ -217,8 +219,8 @@ package final class SnapshotScheduler: NodePart {
   ) {
     var failures: [String] = []
     do {
-      let names: [String] = try storage.names(beginningWith: schedule.filePrefix)
-      let retention: SnapshotRetention = SnapshotRetention(
+      let names = try storage.names(beginningWith: schedule.filePrefix)
+      let retention = SnapshotRetention(
         names, newest: newest, retain: schedule.retain, previous: previous
       ) { name in
         // One file that cannot be read must not keep the others.
@@ -227,7 +229,8 @@ package final class SnapshotScheduler: NodePart {
           return nil
         }
       }
-      (status.otherClusters, status.passedOver) = (retention.otherClusters, retention.passedOver)
+      status.otherClusters = retention.otherClusters
+      status.passedOver = retention.passedOver
       status.uncheckedPause = nil
       // Nor must a locked one, but a storage that is away must not be asked for each of them.
       for name in retention.expired where failures.count < 3 {
@@ -245,7 +248,7 @@ package final class SnapshotScheduler: NodePart {
   }
 
   private func isOwn(_ name: String, in storage: any SnapshotStorage) throws -> Bool? {
-    let url: String = storage.url(of: name)
+    let url = storage.url(of: name)
     if let known = ownership.withLock({ $0[url] }) { return known }
     if timer.isStopping { return nil }
     var result: Bool?
@@ -261,10 +264,10 @@ package final class SnapshotScheduler: NodePart {
   private func checkReading(_ schedule: SnapshotSchedule, at now: Timestamp, in storage: any SnapshotStorage) throws {
     struct Enough: Error {}
     let period = schedule.pause(after: now + schedule.pause(after: now))
-    let names: [SnapshotName] = ((try? storage.names(beginningWith: schedule.filePrefix)) ?? []).compactMap {
+    let names = ((try? storage.names(beginningWith: schedule.filePrefix)) ?? []).compactMap {
       SnapshotName($0)
     }
-    let own: [SnapshotName] = names.filter { $0.cluster == tag && $0.time > now - period && $0.time <= now }
+    let own = names.filter { $0.cluster == tag && $0.time > now - period && $0.time <= now }
     guard let recent = own.map(\.text).max() else { return }
     do { try storage.read(recent) { _ in throw Enough() } } catch is Enough {} catch { throw Self.untested(error) }
   }

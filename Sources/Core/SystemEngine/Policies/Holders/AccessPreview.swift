@@ -32,10 +32,10 @@ enum AccessPreview {
   ]
 
   private static func preview(_ call: Call) throws -> Reply {
-    let name: String = (try call[Fields.name] ?? "").trimmingWhitespace().lowercased()
-    let directory: HolderDirectory = try HolderDirectory(call)
-    let report: HolderReport = try HolderReport(directory, call)
-    let rows: [JSONValue] =
+    let name = (try call[Fields.name] ?? "").trimmingWhitespace().lowercased()
+    let directory = try HolderDirectory(call)
+    let report = try HolderReport(directory, call)
+    let rows =
       try name.isEmpty ? ofGroup(directory, report, call) : ofPolicy(name, directory, report, call)
     return report.reply(["holders": .array(rows)], caveats: caveats)
   }
@@ -44,17 +44,17 @@ enum AccessPreview {
     throws
     -> [JSONValue]
   {
-    let text: String = try call[Fields.policy] ?? ""
+    let text = try call[Fields.policy] ?? ""
     let policy: Policy
     do { policy = try Policy(new: name, text: PolicyText.decoded(text)) } catch {
       throw EngineError.invalid(error.description).concerning(Fields.policy.name)
     }
     var comparison = CapabilityComparison(try call.namespace.policies, replacing: policy)
     return try report.rows(directory.all) { holder in
-      let logins: [PolicyCombination] = directory.combinations(of: holder).filter { $0.doubtful == nil }
-      let sources: [PolicyHolder] = logins.flatMap(\.sources).filter { $0.policies.contains(name) }
+      let logins = directory.combinations(of: holder).filter { $0.doubtful == nil }
+      let sources = logins.flatMap(\.sources).filter { $0.policies.contains(name) }
       if sources.isEmpty { return nil }
-      let held: Set<StringSet> = Set(logins.map { StringSet($0.sources.flatMap(\.policies)) })
+      let held = Set(logins.map { StringSet($0.sources.flatMap(\.policies)) })
       return JSONObject(
         members: try comparison.difference(from: held, to: held).members
           + report.sources(sources.filter { $0 !== holder }).members)
@@ -63,8 +63,8 @@ enum AccessPreview {
 
   private static func ofGroup(_ directory: HolderDirectory, _ report: HolderReport, _ call: Call) throws -> [JSONValue]
   {
-    let identity: IdentityStore = try call.namespace.identity
-    let id: String = try call[Fields.group] ?? ""
+    let identity = try call.namespace.identity
+    let id = try call[Fields.group] ?? ""
     guard var group = id.isEmpty ? Group(id: id, name: "", kind: .internal, now: call.now) : identity.group(id: id)
     else {
       throw EngineError.invalid("there is no such group").concerning(Fields.group.name)
@@ -72,15 +72,16 @@ enum AccessPreview {
     group.policies = try call[Fields.policies] ?? group.policies
     group.memberEntityIDs = try call[Fields.members] ?? group.memberEntityIDs
     group.memberGroupIDs = try call[Fields.subgroups] ?? group.memberGroupIDs
-    let groupsAfter: (String) -> [Group] = identity.groups(after: group)
+    let groupsAfter = identity.groups(after: group)
     var comparison = CapabilityComparison(try call.namespace.policies)
     return try report.rows(directory.all.filter { $0.kind == .entity }) { holder in
-      let (before, after): ([Group], [Group]) = (identity.groups(of: holder.id), groupsAfter(holder.id))
+      let before = identity.groups(of: holder.id)
+      let after = groupsAfter(holder.id)
       if before.map(\.policies) == after.map(\.policies) { return nil }
-      let own: [[String]] = directory.combinations(of: holder).filter { $0.doubtful == nil }
+      let own = directory.combinations(of: holder).filter { $0.doubtful == nil }
         .map { $0.sources.filter { $0.kind != .group }.flatMap(\.policies) }
       func held(with groups: [Group]) -> Set<StringSet> {
-        let names: [String] = groups.flatMap { PolicyHolder($0, mount: nil).policies }
+        let names = groups.flatMap { PolicyHolder($0, mount: nil).policies }
         return Set(own.map { StringSet($0 + names) })
       }
       return try comparison.difference(from: held(with: before), to: held(with: after))

@@ -12,13 +12,13 @@ extension AuthMethodHolders {
 
   /// The logins that lead to the alias.
   func logins(of alias: Alias) -> [PolicyCombination] {
-    let own: PolicyHolder? = byAlias[key(alias.name)]
+    let own = byAlias[key(alias.name)]
     switch layout {
     case .userpass, .appRole: return own.map { [Self.login($0, isCertain: true)] } ?? []
     case .kubernetes: return all.compactMap { Self.login(ofServiceAccount: alias, role: $0) }
     case .ldap, .github:
       // LDAP can look up the name that the user has typed, which need not be that of the alias.
-      let typed: PolicyHolder? = alias.metadata?["name"].flatMap { byAlias[key($0)] }
+      let typed = alias.metadata?["name"].flatMap { byAlias[key($0)] }
       let users: [PolicyHolder] = [own, typed].compactMap { $0 }.distinct
       return (users.isEmpty ? [common] : users.map { sources(with: $0) }).flatMap { known -> [PolicyCombination] in
         [PolicyCombination(sources: known)]
@@ -26,13 +26,13 @@ extension AuthMethodHolders {
       }
     case .token:
       return all.filter { holder in
-        var role: TokenRole = TokenRole(name: holder.name)
+        var role = TokenRole(name: holder.name)
         role.allowedEntityAliases = holder.details.texts("allowed_entity_aliases")
         return role.allows(entityAlias: PolicyNames.normalized(alias.name))
       }.map { Self.login($0, isCertain: false) }
     case .roles(_, let metadataKey):
       if let own { return [Self.login(own, isCertain: true)] }
-      let last: String = key(alias.metadata?[metadataKey] ?? "")
+      let last = key(alias.metadata?[metadataKey] ?? "")
       return all.map { Self.login($0, isCertain: key($0.name) == last) }
     }
   }
@@ -42,12 +42,12 @@ extension AuthMethodHolders {
   }
 
   private static func login(ofServiceAccount alias: Alias, role: PolicyHolder) -> PolicyCombination? {
-    let bounds: ServiceAccountBounds = ServiceAccountBounds(role)
-    let parts: [String] = alias.name.split(separator: "/").map(String.init)
+    let bounds = ServiceAccountBounds(role)
+    let parts = alias.name.split(separator: "/").map(String.init)
     // With the other kind of alias, the same ServiceAccount is another entity.
     guard bounds.hasNamedAliases == (parts.count == 2) else { return nil }
-    guard let namespace: String = parts.count == 2 ? parts.first : alias.metadata?["service_account_namespace"],
-      let name: String = parts.count == 2 ? parts.last : alias.metadata?["service_account_name"]
+    guard let namespace = parts.count == 2 ? parts.first : alias.metadata?["service_account_namespace"],
+      let name = parts.count == 2 ? parts.last : alias.metadata?["service_account_name"]
     else { return login(role, isCertain: false) }
     guard bounds.names.contains(where: { Glob.matches($0, name) }) else { return nil }
     if bounds.namespaces.contains(where: { Glob.matches($0, namespace) }) { return login(role, isCertain: true) }

@@ -53,22 +53,21 @@ struct AuthMethodHolders {
   /// Nil for an unknown type.
   /// - Parameter policyNames: those that the patterns of token roles are compared with.
   init?(_ mount: Mount, policyNames: [String], until deadline: Deadline, _ call: Call) {
-    guard mount.hasEngine, let layout: Layout = Layout(type: mount.type.name) else { return nil }
+    guard mount.hasEngine, let layout = Layout(type: mount.type.name) else { return nil }
     self.layout = layout
     self.mount = mount
-    if layout.folders.contains(where: { $0.kind == .groupMapping }), let fields: JSONObject = ask(.read, "config", call)
-    {
+    if layout.folders.contains(where: { $0.kind == .groupMapping }), let fields = ask(.read, "config", call) {
       isCaseSensitive = fields["case_sensitive_names"] == true
       common = [holder(.authMethod, mount.entry.path, at: "config", fields, policyNames)]
       all = common
     }
     for (folder, kind) in layout.folders {
       for name in ask(.list, folder, call)?.texts("keys") ?? [] {
-        guard !deadline.hasPassed, let fields: JSONObject = ask(.read, folder + name, call) else {
+        guard !deadline.hasPassed, let fields = ask(.read, folder + name, call) else {
           isComplete = false
           continue
         }
-        var roleID: JSONValue? = fields["role_id"]
+        var roleID = fields["role_id"]
         if case .appRole = layout { roleID = ask(.read, folder + name + "/role-id", call)?["role_id"] }
         add(holder(kind, name, at: folder + name, fields, policyNames), roleID: roleID?.stringValue)
       }
@@ -83,7 +82,7 @@ struct AuthMethodHolders {
       common.append(holder)
     } else if holder.kind == .groupMapping {
       groupMappings[key(holder.name)] = holder
-    } else if let alias: String = holder.kind == .user ? holder.name : roleID {
+    } else if let alias = holder.kind == .user ? holder.name : roleID {
       // Role IDs can differ only in their case. Then it is open which role an alias belongs to.
       if byAlias[key(alias)] != nil { isComplete = false }
       byAlias[key(alias)] = holder
@@ -93,7 +92,7 @@ struct AuthMethodHolders {
   /// One damaged record must not hide all others.
   private mutating func ask(_ operation: Operation, _ path: String, _ call: Call) -> JSONObject? {
     do {
-      let namespace: Namespace = try call.namespace
+      let namespace = try call.namespace
       if namespace.mounts.resolve(mount.entry.requestPath)?.mount !== mount { isComplete = false }
       return try namespace.ask(operation, mount.entry.requestPath + path, for: call)
     } catch {
@@ -108,7 +107,7 @@ struct AuthMethodHolders {
     let policies: [String]
     if kind == .tokenRole {
       policies = TokenRole(name: name, fields).grantablePolicies(among: policyNames)
-    } else if let withoutDefault: JSONValue = fields["token_no_default_policy"] {
+    } else if let withoutDefault = fields["token_no_default_policy"] {
       policies = PolicyNames.normalized(fields.texts("token_policies"), addingDefault: withoutDefault != true)
     } else {
       policies = PolicyNames.normalized(fields.texts("policies") + fields.texts("value"), addingDefault: false)
@@ -119,7 +118,7 @@ struct AuthMethodHolders {
   }
 
   private static func tellsWhoLogsIn(_ field: JSONObject.Member) -> Bool {
-    let value: JSONValue = field.value
+    let value = field.value
     if value.stringValue?.isEmpty ?? value.arrayValue?.isEmpty ?? value.objectValue?.isEmpty ?? true { return false }
     return (field.name.hasPrefix("bound_") && field.name != "bound_claims_type")
       || ["alias_name_source", "allowed_common_names", "allowed_entity_aliases", "groups"].contains(field.name)

@@ -25,13 +25,17 @@ struct CapabilityComparison {
   /// The fields `gains` and `loses`, each a list of paths with capabilities.
   mutating func difference(from before: Held, to after: Held) throws -> JSONObject {
     if let result = known[[before, after]] { return result }
-    let (old, new) = try (before.map { try policies($0, with: nil) }, after.map { try policies($0, with: replacement) })
-    let rules: [RuleOutline] = (old + new).flatMap { $0 }.flatMap(\.outlines)
+    let old = try before.map { try policies($0, with: nil) }
+    let new = try after.map { try policies($0, with: replacement) }
+    let rules = (old + new).flatMap { $0 }.flatMap(\.outlines)
     let templates = StringSet(rules.filter { !$0.selectors.isEmpty }.map(\.path))
-    let (had, has) = (Self.capabilities(of: old, templates), Self.capabilities(of: new, templates))
-    var (gains, losses): ([JSONValue], [JSONValue]) = ([], [])
+    let had = Self.capabilities(of: old, templates)
+    let has = Self.capabilities(of: new, templates)
+    var gains: [JSONValue] = []
+    var losses: [JSONValue] = []
     for path in StringSet(rules.map(\.path)).sorted() {
-      let (first, second): (StringSet, StringSet) = (had(path), has(path))
+      let first = had(path)
+      let second = has(path)
       gains += Self.row(path, second.subtracting(first))
       losses += Self.row(path, first.subtracting(second))
     }
@@ -57,7 +61,7 @@ struct CapabilityComparison {
         compiled.flatMap { login -> [String] in
           let written: [String] =
             templates.contains(path) ? login.templates.filter { $0.path == path }.flatMap(\.capabilities) : []
-          let names: [String] = written.isEmpty ? login.acl.capabilities(path) : written
+          let names = written.isEmpty ? login.acl.capabilities(path) : written
           return names.contains("deny") ? [] : names
         })
     }

@@ -9,17 +9,20 @@ struct CopyLinks {
   private let call: Call
   private let namespace: Namespace
 
-  init(_ call: Call) throws { (self.call, namespace) = (call, try call.namespace) }
+  init(_ call: Call) throws {
+    self.call = call
+    namespace = try call.namespace
+  }
 
   func rows(at path: String) throws -> [JSONValue] {
     guard let mount = namespace.mounts.resolve(path)?.mount, mount.isVersionedKV,
-      let key: Substring = path.after(prefix: mount.entry.requestPath + "data/")
+      let key = path.after(prefix: mount.entry.requestPath + "data/")
     else { return [] }
-    let secret: String = mount.entry.requestPath + key
-    let own: JSONValue? = try metadata(secret)
+    let secret = mount.entry.requestPath + key
+    let own = try metadata(secret)
     var links: [(FieldCopy, other: FieldAddress)] = FieldCopy.from(secret, metadata: own).map { ($0, $0.target) }
     for link in FieldCopy.into(secret, metadata: own) {
-      let all: [FieldCopy] = FieldCopy.from(link.source.secret, metadata: try metadata(link.source.secret))
+      let all = FieldCopy.from(link.source.secret, metadata: try metadata(link.source.secret))
       links.append((link, link.source))
       if all.contains(link) { links += all.filter { $0.source == link.source && $0 != link }.map { ($0, $0.target) } }
     }
@@ -31,7 +34,7 @@ struct CopyLinks {
   }
 
   private func metadata(_ secret: String) throws -> JSONValue? {
-    guard FieldAddress(secret + "#field") != nil, let path: String = apiPath(secret, "metadata") else { return nil }
+    guard FieldAddress(secret + "#field") != nil, let path = apiPath(secret, "metadata") else { return nil }
     return try namespace.ask(.read, path, for: call).map { .object($0) }
   }
 

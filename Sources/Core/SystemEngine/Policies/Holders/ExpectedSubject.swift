@@ -15,17 +15,17 @@ struct ExpectedSubject {
 
   /// One for each ServiceAccount that a Kubernetes role names, and else one.
   static func all(of holder: PolicyHolder, in mount: Mount) -> [ExpectedSubject] {
-    let bounds: ServiceAccountBounds = ServiceAccountBounds(holder)
-    let names: [String] = bounds.names.map { $0.contains("*") ? unknown : $0 }
-    let namespaces: [String] =
+    let bounds = ServiceAccountBounds(holder)
+    let names = bounds.names.map { $0.contains("*") ? unknown : $0 }
+    let namespaces =
       bounds.namespaces.map { $0.contains("*") ? unknown : $0 } + (bounds.hasSelector ? [unknown] : [])
     guard (1...maxServiceAccounts).contains(names.count * namespaces.count) else {
-      let isAlias: Bool = holder.kind == .user && mount.type.name == "userpass"
+      let isAlias = holder.kind == .user && mount.type.name == "userpass"
       return [ExpectedSubject(mount, alias: isAlias ? holder.name : unknown, metadata: [:])]
     }
     return namespaces.flatMap { namespace in
       names.map { name in
-        let isKnown: Bool = bounds.hasNamedAliases && name != unknown && namespace != unknown
+        let isKnown = bounds.hasNamedAliases && name != unknown && namespace != unknown
         return ExpectedSubject(
           mount, alias: isKnown ? namespace + "/" + name : unknown,
           metadata: ["service_account_name": name, "service_account_namespace": namespace])
@@ -42,7 +42,7 @@ struct ExpectedSubject {
 
   /// Whether the values that the login brings decide if the rule matches the path.
   func leavesOpen(_ rule: RuleOutline, for path: String) -> Bool {
-    let open: [String] = rule.selectors.filter { value(of: $0) == nil }
+    let open = rule.selectors.filter { value(of: $0) == nil }
     // A new entity has a random name, no metadata and no other alias.
     return !open.isEmpty
       && open.allSatisfy { $0.hasPrefix("identity.entity.aliases.\(accessor).") || $0.hasPrefix("identity.groups.") }

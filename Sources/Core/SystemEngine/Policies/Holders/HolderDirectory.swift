@@ -27,16 +27,16 @@ struct HolderDirectory {
   ///   - entity: reads only what concerns it.
   ///   - policy: a name that counts even if no such policy is stored.
   init(for entity: Entity? = nil, policy: String? = nil, _ call: Call) throws {
-    let namespace: Namespace = try call.namespace
+    let namespace = try call.namespace
     identity = namespace.identity
     accessRoles = try Self.accessRoles(of: namespace)
-    let mounts: [Mount] = namespace.mounts.all(.auth)
+    let mounts = namespace.mounts.all(.auth)
     readMethods(
       mounts.filter { mount in entity?.aliases.contains { $0.mountAccessor == mount.entry.accessor } ?? true },
       policyNames: try namespace.policies.names() + (policy.map { [$0] } ?? []), call)
     for group in entity.map({ namespace.identity.groups(of: $0.id) }) ?? namespace.identity.groups {
-      let mount: Mount? = group.alias.flatMap { alias in mounts.first { $0.entry.accessor == alias.mountAccessor } }
-      let holder: PolicyHolder = PolicyHolder(group, mount: mount)
+      let mount = group.alias.flatMap { alias in mounts.first { $0.entry.accessor == alias.mountAccessor } }
+      let holder = PolicyHolder(group, mount: mount)
       groups[group.id] = holder
       all.append(holder)
     }
@@ -52,7 +52,7 @@ struct HolderDirectory {
     switch holder.kind {
     case .entity:
       let inherited: [PolicyHolder] = [holder] + groups(ofEntity: holder.id)
-      var logins: [PolicyCombination] = (holder.entity?.aliases ?? []).flatMap {
+      var logins = (holder.entity?.aliases ?? []).flatMap {
         methods[$0.mountAccessor]?.logins(of: $0) ?? []
       }
       if logins.allSatisfy({ $0.doubtful != nil }) { logins.append(PolicyCombination(sources: [])) }
@@ -63,11 +63,11 @@ struct HolderDirectory {
       }.map { PolicyCombination(sources: [], doubtful: $0) }
       return logins.map { PolicyCombination(sources: inherited + $0.sources, doubtful: $0.doubtful) }
     case .token:
-      let inherited: [PolicyHolder] = holder.entity.map { [PolicyHolder($0)] + groups(ofEntity: $0.id) } ?? []
+      let inherited = holder.entity.map { [PolicyHolder($0)] + groups(ofEntity: $0.id) } ?? []
       return [PolicyCombination(sources: [holder] + inherited)]
     case .group: return [PolicyCombination(sources: lineage(ofGroup: holder.id))]
     case .role, .user, .groupMapping, .authMethod, .tokenRole, .emergencyAccess, .accessRole:
-      let method: AuthMethodHolders? = holder.mount.flatMap { methods[$0.entry.accessor] }
+      let method = holder.mount.flatMap { methods[$0.entry.accessor] }
       return [PolicyCombination(sources: method?.sources(with: holder) ?? [holder])]
     }
   }
@@ -78,16 +78,16 @@ struct HolderDirectory {
   private func lineage(ofGroup id: String) -> [PolicyHolder] {
     var found: StringSet = [id]
     var open: [String] = [id]
-    while let next: String = open.popLast() {
+    while let next = open.popLast() {
       open += identity.parentIDs(of: next).filter { found.insert($0).inserted }
     }
     return found.sorted().compactMap { groups[$0] }
   }
 
   private mutating func readMethods(_ mounts: [Mount], policyNames: [String], _ call: Call) {
-    let deadline: Deadline = Deadline(after: Self.timeLimit)
+    let deadline = Deadline(after: Self.timeLimit)
     for mount in mounts {
-      let method: AuthMethodHolders? = AuthMethodHolders(mount, policyNames: policyNames, until: deadline, call)
+      let method = AuthMethodHolders(mount, policyNames: policyNames, until: deadline, call)
       methods[mount.entry.accessor] = method
       all += method?.all ?? []
       if method?.isComplete != true {
@@ -98,9 +98,9 @@ struct HolderDirectory {
 
   private static func emergencyAccesses(_ call: Call) throws -> [PolicyHolder] {
     guard try call.namespace.id.isRoot else { return [] }
-    let store: EmergencyAccess = try call.active.state.emergencyAccess
+    let store = try call.active.state.emergencyAccess
     return store.names.compactMap { name in
-      guard let fields: JSONObject = store.properties(name, now: call.now), fields["state"] == "ready" else {
+      guard let fields = store.properties(name, now: call.now), fields["state"] == "ready" else {
         return nil
       }
       return PolicyHolder(
@@ -110,7 +110,7 @@ struct HolderDirectory {
 
   private static func accessRoles(of namespace: Namespace) throws -> [PolicyHolder] {
     try namespace.accessRoles.names().compactMap { name in
-      guard let fields: JSONObject = try namespace.accessRoles[name].get()?.responseFields else { return nil }
+      guard let fields = try namespace.accessRoles[name].get()?.responseFields else { return nil }
       return PolicyHolder(
         .accessRole, name: name, path: "sys/access/roles/" + name, policies: fields.texts("policies"),
         details: [
@@ -121,14 +121,14 @@ struct HolderDirectory {
 
   private mutating func readTokens(of wanted: Entity?, _ call: Call) throws {
     struct LimitReached: Error {}
-    let tokens: NamespaceTokens = try call.tokens
-    let namespace: Namespace = try call.namespace
-    let deadline: Deadline = Deadline(after: Self.timeLimit)
+    let tokens = try call.tokens
+    let namespace = try call.namespace
+    let deadline = Deadline(after: Self.timeLimit)
     var found: [PolicyHolder] = []
     do {
       try tokens.forEachStored { token in
         if found.count == Self.maxTokens || deadline.hasPassed { throw LimitReached() }
-        let entity: Entity? = namespace.identity.entity(ofTokens: token.entityID)
+        let entity = namespace.identity.entity(ofTokens: token.entityID)
         if let wanted, wanted.id != entity?.id ?? "" { return }
         guard !token.isWrapping, token.entityID.isEmpty || entity != nil,
           token.isAlive(call.now), token.numberOfUses >= 0,
@@ -144,7 +144,7 @@ struct HolderDirectory {
     }
     all += found
     for token in found {
-      if let id: String = token.entity?.id { tokensByEntity[id, default: []].append(token) }
+      if let id = token.entity?.id { tokensByEntity[id, default: []].append(token) }
     }
   }
 }

@@ -30,7 +30,7 @@ final class HolderReport {
   init(_ directory: HolderDirectory, _ call: Call) throws {
     session = try call.session
     namespace = try call.namespace.path
-    let acl: CompiledACL? = try session.token.flatMap {
+    let acl = try session.token.flatMap {
       $0.isRoot ? nil : try call.active.state.acl(for: $0, in: call.namespace)
     }
     denials = acl?.hasDenials == true ? acl : nil
@@ -40,7 +40,7 @@ final class HolderReport {
 
   /// - Parameter fields: what the row says about the holder; nil to leave it out.
   func rows(_ holders: [PolicyHolder], fields: (PolicyHolder) throws -> JSONObject?) rethrows -> [JSONValue] {
-    let deadline: Deadline = Deadline(after: HolderDirectory.timeLimit)
+    let deadline = Deadline(after: HolderDirectory.timeLimit)
     var rows: [JSONValue] = []
     var counts: [PolicyHolder.Kind: Int] = [:]
     for (index, holder) in holders.enumerated() {
@@ -48,7 +48,7 @@ final class HolderReport {
         gaps.append("\(holders.count - index) of \(holders.count) holders were not examined in time.")
         break
       }
-      guard let more: JSONObject = try fields(holder) else { continue }
+      guard let more = try fields(holder) else { continue }
       counts[holder.kind, default: 0] += 1
       if counts[holder.kind, default: 0] > Self.maxRowsOfKind { continue }
       rows.append(.object(JSONObject(members: description(of: holder).members + more.members)))
@@ -63,15 +63,15 @@ final class HolderReport {
   func rowsAbove(
     _ call: Call, rows: (_ above: Call, HolderDirectory, HolderReport) throws -> [JSONValue]
   ) throws -> [JSONValue] {
-    let questions: [Call?] = try call.repeatedAbove()
+    let questions = try call.repeatedAbove()
     omitsAbove = questions.contains { $0 == nil }
     return try questions.compactMap { $0 }.flatMap { above -> [JSONValue] in
-      let directory: HolderDirectory = try HolderDirectory(above)
-      let report: HolderReport = try HolderReport(directory, above)
-      let found: [JSONValue] = try rows(above, directory, report)
-      let place: String = report.namespace.isRoot ? "Root namespace" : "Namespace \(report.namespace)"
+      let directory = try HolderDirectory(above)
+      let report = try HolderReport(directory, above)
+      let found = try rows(above, directory, report)
+      let place = report.namespace.isRoot ? "Root namespace" : "Namespace \(report.namespace)"
       gaps += report.gaps.map { "\(place): \($0)" }
-      let name: JSONObject.Member = JSONObject.Member(name: "namespace", value: report.namespace.shown)
+      let name = JSONObject.Member(name: "namespace", value: report.namespace.shown)
       return found.compactMap(\.objectValue).map { .object(JSONObject(members: $0.members + [name])) }
     }
   }
@@ -79,14 +79,14 @@ final class HolderReport {
   /// Temporary access that this namespace has granted to tokens which `rowsAbove` leaves out.
   func rowsOfGrants(_ call: Call, fields: (PolicyHolder, _ home: Namespace) throws -> JSONObject?) throws -> [JSONValue]
   {
-    let state: ActiveState = try call.active.state
-    let tokens: [TokenEntry] = try call.accessGrants().map(\.token).filter {
+    let state = try call.active.state
+    let tokens = try call.accessGrants().map(\.token).filter {
       try call.repeated(in: $0.namespaceID) == nil && state.hasUsableEntity($0)
     }
     return try tokens.flatMap { token in
-      let home: Namespace = try state.namespace(of: token)
+      let home = try state.namespace(of: token)
       return try rows([PolicyHolder(token, entity: home.identity.entity(ofTokens: token.entityID))]) { holder in
-        var row: JSONObject? = try fields(holder, home)
+        var row = try fields(holder, home)
         row?["namespace"] = home.path.shown
         return row
       }
@@ -95,7 +95,7 @@ final class HolderReport {
 
   /// The fields `sources` and `more_sources`. Tokens come last, because there can be thousands.
   func sources(_ holders: [PolicyHolder]) -> JSONObject {
-    let all: [PolicyHolder] = (holders.filter { $0.kind != .token } + holders.filter { $0.kind == .token }).distinct
+    let all = (holders.filter { $0.kind != .token } + holders.filter { $0.kind == .token }).distinct
     return [
       "sources": .array(all.prefix(Self.maxSources).map { .object(description(of: $0)) }),
       "more_sources": .int(max(0, all.count - Self.maxSources)),
@@ -103,7 +103,7 @@ final class HolderReport {
   }
 
   func reply(_ fields: JSONObject, caveats more: [String] = []) -> Reply {
-    var data: JSONObject = fields
+    var data = fields
     data["complete"] = .bool(gaps.isEmpty)
     data["gaps"] = .strings(gaps)
     data["caveats"] = .strings(more + Self.caveats + (omitsAbove ? [Self.caveatAbove] : []))
@@ -115,18 +115,18 @@ final class HolderReport {
   func hides(_ holder: PolicyHolder) -> Bool {
     if isFiltered(holder.path) { return true }
     guard let denials else { return false }
-    let isList: Bool = holder.kind == .token
-    let rights: PathRights = PathRights(isList ? .list : .read, path: holder.path, acl: denials, in: session)
-    let own: RequestMeaning.OtherPath = RequestMeaning.OtherPath(rights.path, meaning: rights.meaning)
+    let isList = holder.kind == .token
+    let rights = PathRights(isList ? .list : .read, path: holder.path, acl: denials, in: session)
+    let own = RequestMeaning.OtherPath(rights.path, meaning: rights.meaning)
     return ([own] + rights.meaning.otherNames + rights.meaning.otherPaths).contains {
       denials.denies(isList ? .list : .read, $0.path, meaning: $0.meaning)
     }
   }
 
   private func isFiltered(_ path: String) -> Bool {
-    guard let slash: String.Index = path.utf8.lastIndex(of: UInt8(ascii: "/")) else { return false }
-    let folder: String = String(decoding: path.utf8[...slash], as: UTF8.self)
-    let name: String = String(decoding: path.utf8[slash...].dropFirst(), as: UTF8.self)
+    guard let slash = path.utf8.lastIndex(of: UInt8(ascii: "/")) else { return false }
+    let folder = String(decoding: path.utf8[...slash], as: UTF8.self)
+    let name = String(decoding: path.utf8[slash...].dropFirst(), as: UTF8.self)
     do { return try session.nameFilter(.list, folder)?.shows(name) == false } catch { return true }
   }
 

@@ -32,13 +32,13 @@ extension SystemEngine {
   ]
 
   private static func effectivePolicies(_ call: Call) throws -> Reply {
-    let namespace: Namespace = try call.namespace
-    guard let entity: Entity = namespace.identity.entity(id: call.capture("entity_id")) else { return .none }
-    let directory: HolderDirectory = try HolderDirectory(for: entity, call)
-    let report: HolderReport = try HolderReport(directory, call)
-    let holder: PolicyHolder = PolicyHolder(entity)
+    let namespace = try call.namespace
+    guard let entity = namespace.identity.entity(id: call.capture("entity_id")) else { return .none }
+    let directory = try HolderDirectory(for: entity, call)
+    let report = try HolderReport(directory, call)
+    let holder = PolicyHolder(entity)
     if report.hides(holder) { throw EngineError.denied }
-    let combinations: [PolicyCombination] = directory.combinations(of: holder)
+    let combinations = directory.combinations(of: holder)
 
     func policies(of sources: [PolicyHolder], except known: StringSet = []) throws -> JSONValue {
       var byPolicy: StringMap<[PolicyHolder]> = [:]
@@ -47,14 +47,14 @@ extension SystemEngine {
       }
       return .array(
         try byPolicy.keys.sorted().map { name in
-          var row: JSONObject = report.sources(byPolicy[name] ?? [])
+          var row = report.sources(byPolicy[name] ?? [])
           row["name"] = .string(name)
           row["exists"] = .bool(try namespace.policies.exists(name))
           return .object(row)
         })
     }
-    let certain: [PolicyHolder] = combinations.flatMap(\.sources).distinct
-    let tokens: [JSONValue] = report.rows(directory.tokensByEntity[entity.id] ?? []) {
+    let certain = combinations.flatMap(\.sources).distinct
+    let tokens = report.rows(directory.tokensByEntity[entity.id] ?? []) {
       ["policies": .strings($0.policies)]
     }
     var data: JSONObject = [
@@ -64,10 +64,10 @@ extension SystemEngine {
         of: combinations.compactMap(\.doubtful), except: StringSet(certain.flatMap(\.policies))),
       "inherited_group_ids": .strings(namespace.identity.inheritedGroupIDs(of: entity.id)), "tokens": .array(tokens),
     ]
-    var below: [PolicyName] = try call.active.state.membershipsBelow(ofEntity: entity.id, from: namespace)
+    var below = try call.active.state.membershipsBelow(ofEntity: entity.id, from: namespace)
       .flatMap { membership in membership.policies.map { PolicyName($0, in: membership.namespace.path.description) } }
     for (id, names) in certain.compactMap({ $0.token?.accessBelow }) {
-      guard let path: NamespacePath = try call.active.state.namespaces.path(of: id) else { continue }
+      guard let path = try call.active.state.namespaces.path(of: id) else { continue }
       below += names.map { PolicyName($0, in: path.description) }
     }
     if !below.isEmpty { data["policies_below"] = listed(Set(below)) }
@@ -81,31 +81,31 @@ extension SystemEngine {
   }
 
   private static func policyHolders(_ call: Call) throws -> Reply {
-    let name: String = call.capture("name")
-    let directory: HolderDirectory = try HolderDirectory(policy: name, call)
-    let report: HolderReport = try HolderReport(directory, call)
-    var holders: [JSONValue] = report.rows(directory.all) { holder in
-      let sources: [PolicyHolder] = directory.combinations(of: holder).flatMap(\.sources).filter {
+    let name = call.capture("name")
+    let directory = try HolderDirectory(policy: name, call)
+    let report = try HolderReport(directory, call)
+    var holders = report.rows(directory.all) { holder in
+      let sources = directory.combinations(of: holder).flatMap(\.sources).filter {
         $0.policies.contains(name)
       }
       if sources.isEmpty { return nil }
-      var row: JSONObject = report.sources(sources.filter { $0 !== holder })
+      var row = report.sources(sources.filter { $0 !== holder })
       row["direct"] = .bool(holder.policies.contains(name))
       return row
     }
-    let namespace: Namespace = try call.namespace
+    let namespace = try call.namespace
     holders += try report.rowsAbove(call) { above, directoryAbove, reportAbove in
-      let home: NamespaceID = try above.namespace.id
+      let home = try above.namespace.id
       return reportAbove.rows(directoryAbove.all) { holder in
-        let own: [PolicyHolder] = directoryAbove.combinations(of: holder).flatMap(\.sources).distinct
-        let tokens: [PolicyHolder] = own.filter { $0.temporaryPolicies(in: namespace).contains(name) }
-        let groups: [Group] =
+        let own = directoryAbove.combinations(of: holder).flatMap(\.sources).distinct
+        let tokens = own.filter { $0.temporaryPolicies(in: namespace).contains(name) }
+        let groups =
           namespace.memberships(below: home, entity: holder.entity, groupIDs: own.groupIDs).last?.groups ?? []
-        let sources: [PolicyHolder] = groups.compactMap { directory.groups[$0.id] }.filter {
+        let sources = groups.compactMap { directory.groups[$0.id] }.filter {
           $0.policies.contains(name)
         }
         if sources.isEmpty, tokens.isEmpty { return nil }
-        var row: JSONObject = report.sources(sources + tokens.filter { $0 !== holder })
+        var row = report.sources(sources + tokens.filter { $0 !== holder })
         row["direct"] = .bool(tokens.contains { $0 === holder })
         return row
       }
@@ -119,12 +119,12 @@ extension SystemEngine {
   }
 
   private static func whoCan(_ call: Call) throws -> Reply {
-    let path: String = String(
+    let path = String(
       decoding: try call.required(Fields.path).utf8.drop { $0 == UInt8(ascii: "/") }, as: UTF8.self)
     guard path.utf8.count <= maxQuestionBytes, !path.containsByte(where: { $0 < 0x20 || $0 == 0x7F }) else {
       throw EngineError.invalid("the path can have at most \(maxQuestionBytes) bytes, and no control characters")
     }
-    let destination: Call.Destination = try call.authorisedDestination(of: path)
+    let destination = try call.authorisedDestination(of: path)
     return try whoCan(at: destination.path, destination.call)
   }
 
@@ -142,9 +142,9 @@ extension SystemEngine {
   private static func row(
     of holder: PolicyHolder, _ verdict: PathAccess.Verdict, _ access: PathAccess, _ report: HolderReport
   ) -> JSONObject? {
-    let names: [String] = access.actions.map(\.name)
+    let names = access.actions.map(\.name)
     if verdict.isEmpty { return nil }
-    var row: JSONObject = report.sources(verdict.sources.filter { $0 !== holder })
+    var row = report.sources(verdict.sources.filter { $0 !== holder })
     row["direct"] = .bool(verdict.sources.contains { $0 === holder })
     row["allowed"] = .strings(names.filter { verdict.allowed.contains($0) })
     row["possible"] = .strings(names.filter { verdict.possible.contains($0) })
@@ -155,25 +155,25 @@ extension SystemEngine {
   }
 
   private static func whoCan(at path: String, _ call: Call) throws -> Reply {
-    var access: PathAccess = try PathAccess(path, call, holdersOf: call.namespace)
-    let names: [String] = access.actions.map(\.name)
-    let directory: HolderDirectory = try HolderDirectory(call)
-    let report: HolderReport = try HolderReport(directory, call)
-    var holders: [JSONValue] = try rows(with: &access, directory, report)
+    var access = try PathAccess(path, call, holdersOf: call.namespace)
+    let names = access.actions.map(\.name)
+    let directory = try HolderDirectory(call)
+    let report = try HolderReport(directory, call)
+    var holders = try rows(with: &access, directory, report)
     holders += try report.rowsAbove(call) { above, directory, report in
-      var access: PathAccess = try PathAccess(path, call, holdersOf: above.namespace)
+      var access = try PathAccess(path, call, holdersOf: above.namespace)
       return try rows(with: &access, directory, report)
     }
     holders += try report.rowsOfGrants(call) { holder, home in
-      var access: PathAccess = try PathAccess(path, call, holdersOf: home)
-      var verdict: PathAccess.Verdict = try access.verdict(of: holder, [PolicyCombination(sources: [holder])])
+      var access = try PathAccess(path, call, holdersOf: home)
+      var verdict = try access.verdict(of: holder, [PolicyCombination(sources: [holder])])
       // The policies above are not for this caller.
       verdict.policies = []
       verdict.policiesBelow = try verdict.policiesBelow.filter { try $0.namespace == call.namespace.path.description }
       return row(of: holder, verdict, access, report)
     }
-    let rights: [PathRights] = access.actions.map(\.rights)
-    let openTo: String =
+    let rights = access.actions.map(\.rights)
+    let openTo =
       rights.contains(where: \.isOpen) ? "everybody" : rights.contains(where: \.isForAnyToken) ? "any_token" : ""
     var caveats: [String] = [
       "The row of a role, user or group leaves out what an entity adds or denies. Entities have their own rows."
@@ -191,7 +191,7 @@ extension SystemEngine {
       "path": .string(rights.first?.path ?? path), "actions": .strings(names), "open_to": .string(openTo),
       "holders": .array(holders),
     ]
-    let copies: [JSONValue] = try CopyLinks(call).rows(at: path)
+    let copies = try CopyLinks(call).rows(at: path)
     if !copies.isEmpty { data["copies"] = .array(copies) }
     return report.reply(data, caveats: caveats)
   }

@@ -91,25 +91,26 @@ struct PathAccess {
   init(_ path: String, _ call: Call, holdersOf home: Namespace) throws {
     actions = try PathAction.all(at: path, call)
     session = try call.session
-    (self.home, self.call) = (home, call)
-    let isBelow: Bool = try call.namespace.id != home.id
+    self.home = home
+    self.call = call
+    let isBelow = try call.namespace.id != home.id
     needsTokens = actions.contains { $0.rights.hasOwnCheck || $0.rights.followsObject && isBelow }
     target = try call.namespace
-    let point: String = target.mounts.resolve(path)?.mount.entry.requestPath ?? ""
+    let point = target.mounts.resolve(path)?.mount.entry.requestPath ?? ""
     mountShape = PathShape(String(point.dropLast())) + .anyText
   }
 
   mutating func verdict(of holder: PolicyHolder, _ combinations: [PolicyCombination]) throws -> Verdict {
-    var result: Verdict = Verdict()
+    var result = Verdict()
     if holder.entity?.isDisabled == true { return result }
     for combination in combinations where combination.doubtful == nil {
       result.add(try verdict(of: holder, sources: combination.sources))
     }
     for combination in combinations {
-      guard let role: PolicyHolder = combination.doubtful else { continue }
-      var found: Verdict = try verdict(of: holder, sources: combination.all)
+      guard let role = combination.doubtful else { continue }
+      var found = try verdict(of: holder, sources: combination.all)
       // The role has its own row. Repeating that for each entity of its auth method would bury the real holders.
-      let general: StringSet = try verdict(of: role, sources: [role]).allowed
+      let general = try verdict(of: role, sources: [role]).allowed
       found.possible = found.allowed.subtracting(general).subtracting(result.allowed)
       found.allowed = []
       if role.kind != .accessRole { found.conditions.insert(.login) }
@@ -120,19 +121,19 @@ struct PathAccess {
   }
 
   private mutating func verdict(of holder: PolicyHolder, sources: [PolicyHolder]) throws -> Verdict {
-    let token: TokenEntry? = sources.compactMap(\.token).first
+    let token = sources.compactMap(\.token).first
     if needsTokens {
       guard let token else { return Verdict() }
-      let allowed: [String] = try actions.filter { try $0.passes(with: token, call) }.map(\.name)
+      let allowed = try actions.filter { try $0.passes(with: token, call) }.map(\.name)
       return Verdict(allowed: StringSet(allowed), sources: allowed.isEmpty ? [] : sources.filter { $0.kind == .token })
     }
-    let fixed: [String] = sources.filter { $0.kind != .tokenRole }.flatMap(\.policies)
-    let choices: [String] = sources.filter { $0.kind == .tokenRole }.flatMap(\.policies)
-    let below: [Membership] = target.memberships(below: home.id, entity: holder.entity, groupIDs: sources.groupIDs)
-    var result: Verdict = try verdict(of: holder, policies: fixed + choices, below: below, token: token)
+    let fixed = sources.filter { $0.kind != .tokenRole }.flatMap(\.policies)
+    let choices = sources.filter { $0.kind == .tokenRole }.flatMap(\.policies)
+    let below = target.memberships(below: home.id, entity: holder.entity, groupIDs: sources.groupIDs)
+    var result = try verdict(of: holder, policies: fixed + choices, below: below, token: token)
     // A request to a token role can leave out the policies that deny.
     for choice in choices { result.add(try verdict(of: holder, policies: fixed + [choice], below: below)) }
-    let granting: StringSet = result.policies
+    let granting = result.policies
     result.sources = sources.filter { $0.policies.contains { granting.contains($0) } }
     if token?.accessBelow != nil, !result.policiesBelow.isEmpty {
       result.sources += sources.filter { $0.kind == .token }
@@ -146,30 +147,30 @@ struct PathAccess {
   private mutating func verdict(
     of holder: PolicyHolder, policies: [String], below: [Membership], token: TokenEntry? = nil
   ) throws -> Verdict {
-    let names: [String] = policies.contains(Policy.rootName) ? [Policy.rootName] : StringSet(policies).sorted()
-    let held: Held = Held(names: names, below: below, token: token)
-    let isTemplated: Bool = try !templates(of: held).isEmpty
-    let key: CacheKey = CacheKey(
+    let names = policies.contains(Policy.rootName) ? [Policy.rootName] : StringSet(policies).sorted()
+    let held = Held(names: names, below: below, token: token)
+    let isTemplated = try !templates(of: held).isEmpty
+    let key = CacheKey(
       policies: names.map(ByteKey.init), groupsBelow: below.flatMap(\.groups).map { ByteKey($0.id) },
       subject: isTemplated ? ByteKey(holder.entity?.id ?? holder.path) : nil,
       approvalID: token.map { ByteKey($0.approvalID) })
-    if let known: Verdict = verdicts[key] { return known }
-    let result: Verdict = isTemplated ? try evaluate(held, for: holder) : try evaluate(held, subject: nil)
+    if let known = verdicts[key] { return known }
+    let result = isTemplated ? try evaluate(held, for: holder) : try evaluate(held, subject: nil)
     verdicts[key] = result
     return result
   }
 
   private mutating func evaluate(_ held: Held, for holder: PolicyHolder) throws -> Verdict {
-    guard let mount: Mount = holder.mount else {
+    guard let mount = holder.mount else {
       if holder.kind == .accessRole {
         return try evaluate(held, subject: nil) { rule, path in rule.canMatch(path) { _ in nil } }
       }
       return try evaluate(held, subject: holder.entity.flatMap { home.templateSubject($0.id) })
     }
-    let each: [Verdict] = try ExpectedSubject.all(of: holder, in: mount).map {
+    let each = try ExpectedSubject.all(of: holder, in: mount).map {
       try evaluate(held, subject: $0.subject, leavesOpen: $0.leavesOpen)
     }
-    var result: Verdict = each.reduce(into: Verdict()) { $0.add($1) }
+    var result = each.reduce(into: Verdict()) { $0.add($1) }
     if each.contains(where: { $0.allowed != result.allowed }) { result.conditions.insert(.template) }
     return result
   }
@@ -177,7 +178,7 @@ struct PathAccess {
   private mutating func evaluate(
     _ held: Held, subject: TemplateSubject?, leavesOpen: (RuleOutline, _ path: String) -> Bool
   ) throws -> Verdict {
-    var result: Verdict = try evaluate(held, subject: subject)
+    var result = try evaluate(held, subject: subject)
     for template in try templates(of: held) {
       for action in actions where leavesOpen(template.rule, template.prefix + action.rights.path) {
         result.conditions.insert(.template)
@@ -191,15 +192,15 @@ struct PathAccess {
 
   private func evaluate(_ held: Held, subject: TemplateSubject?) throws -> Verdict {
     let levels: [PolicyLevel] =
-      if let token: TokenEntry = held.token, !token.isRoot {
+      if let token = held.token, !token.isRoot {
         try call.active.state.levels(of: token, from: home, downTo: target)
       } else {
         try home.levels(held.names, subject: subject, below: held.below)
       }
-    let acl: CompiledACL = CompiledACL(levels, target: target.path.description)
-    var result: Verdict = Verdict()
+    let acl = CompiledACL(levels, target: target.path.description)
+    var result = Verdict()
     for action in actions {
-      guard let grant: Grant = action.grant(by: acl, in: session) else { continue }
+      guard let grant = action.grant(by: acl, in: session) else { continue }
       result.allowed.insert(action.name)
       for policy in grant.policies { result.add(policy, home: home) }
       if grant.isLimited { result.conditions.insert(.parameters) }
@@ -216,10 +217,10 @@ struct PathAccess {
   }
 
   private mutating func templates(of name: String, in namespace: Namespace) throws -> [Template] {
-    let policy: PolicyName = PolicyName(name, in: namespace.path.description)
-    if let known: [Template] = templatesByPolicy[policy] { return known }
-    let prefix: String = target.path.relative(to: namespace.path)?.description ?? ""
-    let found: [Template] = (try namespace.policies.policy(name)?.outlines ?? [])
+    let policy = PolicyName(name, in: namespace.path.description)
+    if let known = templatesByPolicy[policy] { return known }
+    let prefix = target.path.relative(to: namespace.path)?.description ?? ""
+    let found = (try namespace.policies.policy(name)?.outlines ?? [])
       .filter { !$0.selectors.isEmpty && $0.shape.overlaps(PathShape(prefix) + mountShape) }
       .map { Template(policy: policy, prefix: prefix, rule: $0) }
     templatesByPolicy[policy] = found

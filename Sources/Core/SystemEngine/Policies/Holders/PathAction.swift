@@ -25,18 +25,18 @@ struct PathAction {
 
   /// - Throws: if no request to the path does anything. An empty answer would look like a well protected secret.
   static func all(at path: String, _ call: Call) throws -> [PathAction] {
-    let namespace: Namespace = try call.namespace
-    let session: Session = try call.session
+    let namespace = try call.namespace
+    let session = try call.session
     guard let (mount, rest) = namespace.mounts.resolve(path) else {
       throw EngineError.invalid("nothing is mounted at this path")
     }
-    let actions: [PathAction] = try operations.filter { try mount.supports($0.route, at: rest) }.map {
+    let actions = try operations.filter { try mount.supports($0.route, at: rest) }.map {
       PathAction($0.route.rawValue, $0.route, $0.access, at: path, session)
     }.filter { !$0.rights.isForRootNamespace }
     guard !actions.isEmpty else {
       throw EngineError.invalid(VersionedPathHint(path, in: namespace)?.advice ?? "the engine has no such path")
     }
-    guard mount.isVersionedKV, let key: Substring = rest.after(prefix: "data/") else { return actions }
+    guard mount.isVersionedKV, let key = rest.after(prefix: "data/") else { return actions }
     return actions
       + versionActions.map {
         PathAction($0.name, $0.route, $0.access, at: "\(mount.entry.requestPath)\($0.area)\(key)", session)

@@ -18,9 +18,9 @@ struct LastChainedEntry {
     var last = LastChainedEntry()
     let reader = GzipReader()
     do {
-      let file: OpenFile = try OpenFile(path, flags: O_RDONLY | O_NOFOLLOW)
-      while let piece: [UInt8] = try file.nextPiece() {
-        let isIntact: Bool = try reader.read(piece[...]) { last.add($0) }
+      let file = try OpenFile(path, flags: O_RDONLY | O_NOFOLLOW)
+      while let piece = try file.nextPiece() {
+        let isIntact = try reader.read(piece[...]) { last.add($0) }
         if !isIntact { return nil }
       }
     } catch { return nil }

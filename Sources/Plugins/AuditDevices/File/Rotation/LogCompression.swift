@@ -13,7 +13,7 @@ enum LogCompression {
     let compressed = path + RotationSeries.compressedSuffix
     // The server stopped before it could delete the file.
     if File.exists(compressed) { return unlink(path) == 0 }
-    guard let status: stat = File.status(path), Int64(status.st_size) <= maxBytes else { return false }
+    guard let status = File.status(path), Int64(status.st_size) <= maxBytes else { return false }
     let folder = LogFolder(log: path)
     // Hidden, so that `audit.log*` does not match it.
     let partial = folder.folder + "." + folder.name + ".part"
@@ -26,9 +26,9 @@ enum LogCompression {
 
   private static func compress(_ path: String, to partial: String, like status: stat) throws(FileFailure) -> OpenFile {
     let output: OpenFile = try .creating(partial, followsLink: false)
-    let input: OpenFile = try OpenFile(path, flags: O_RDONLY | O_NOFOLLOW)
+    let input = try OpenFile(path, flags: O_RDONLY | O_NOFOLLOW)
     let writer = GzipWriter()
-    while let piece: [UInt8] = try input.nextPiece() { try output.write(writer.write(piece)) }
+    while let piece = try input.nextPiece() { try output.write(writer.write(piece)) }
     try output.write(writer.finish())
     // Only root can give files away.
     _ = fchown(output.descriptor, status.st_uid, status.st_gid)

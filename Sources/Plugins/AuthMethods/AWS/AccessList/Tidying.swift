@@ -85,7 +85,7 @@ extension AWSMethod {
   func tidyIfDue(now: Timestamp) throws -> Timestamp? {
     var hasEntries = false
     for list in ExpiringList.allCases {
-      let settings: TidySettings = try tidySettings(list).get() ?? TidySettings()
+      let settings = try tidySettings(list).get() ?? TidySettings()
       if !settings.isDisabled { try deleteExpired(list, now: now, buffer: settings.buffer ?? list.standardBuffer) }
       if try !storage.list(list.folder, limit: 1).isEmpty { hasEntries = true }
     }

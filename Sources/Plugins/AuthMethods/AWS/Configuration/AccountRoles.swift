@@ -9,7 +9,7 @@ struct AccountRole: Record {
   var externalID = ""
 
   static let schema: RecordSchema<Self> = RecordSchema("a role in config/sts") { role in
-    let noARN: String = "sts_role must be the ARN of a role"
+    let noARN = "sts_role must be the ARN of a role"
     role.field(
       \.arn, "sts_role",
       "The ARN of a role in that account that the server may assume to look at machines, users and roles."

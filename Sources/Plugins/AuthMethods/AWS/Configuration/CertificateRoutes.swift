@@ -51,7 +51,7 @@ struct CertificateRecord: Record {
 extension AWSMethod {
   /// The published certificates and the added ones of this kind.
   func certificates(_ kind: CertificateRecord.Kind) throws -> [Certificate] {
-    let added: [CertificateRecord] = try addedCertificates.names().compactMap { try addedCertificates[$0].get() }
+    let added = try addedCertificates.names().compactMap { try addedCertificates[$0].get() }
     return added.filter { $0.kind == kind }.compactMap(\.certificate) + PublishedCertificates.all
   }
 

@@ -65,7 +65,7 @@ struct ClientConfiguration: Record {
   }
 
   private static func headerNames(_ sent: [String]) throws(EngineError) -> [String] {
-    let names: [String] = sent.filter { !$0.isEmpty }.map { $0.lowercased() }
+    let names = sent.filter { !$0.isEmpty }.map { $0.lowercased() }
     for name in names where !HeaderField.isName(name) || HeaderField.isFraming(name) {
       throw .invalid("allowed_sts_header_values contains \"\(name)\", which is not allowed")
     }

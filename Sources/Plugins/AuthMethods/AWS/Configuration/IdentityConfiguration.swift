@@ -56,7 +56,7 @@ struct IdentityConfiguration: Record {
 
   private static func alias<Value: Choice>(_ sent: String, of field: String) throws(EngineError) -> Value {
     if let alias = Value(rawValue: sent) { return alias }
-    let allowed: String = Value.allCases.map(\.rawValue).joined(separator: " ")
+    let allowed = Value.allCases.map(\.rawValue).joined(separator: " ")
     throw .invalid("\(field) of \"\(sent)\" not in set of allowed values: [\(allowed)]")
   }
 

@@ -75,7 +75,7 @@ extension AWSMethod {
     // No token lives longer, so the entry outlives all of them.
     let lifetime = max(context.settings().maxTTL, role.token.maxTTL, role.token.explicitMaxTTL)
     // Of two first logins at the same time, one counts as the second.
-    let isLast: Bool = try accessList[document.machine].change { entry, isNew in
+    let isLast = try accessList[document.machine].change { entry, isNew in
       let secret = SecretBytes(copying: nonce.utf8)
       if isNew {
         entry = AccessEntry(role: name.lowercased(), nonce: secret, created: call.now, started: document.started)

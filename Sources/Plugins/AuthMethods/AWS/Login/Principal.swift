@@ -25,8 +25,12 @@ struct AWSPrincipal: Sendable, Equatable {
       .map { String(decoding: $0, as: UTF8.self) }
     guard !resource.contains("") else { return nil }
     switch (parts[2], resource[0]) {
-    case ("sts", "assumed-role") where resource.count == 3: (kind, name) = (.role, resource[1])
-    case ("iam", "user") where resource.count >= 2: (kind, name) = (.user, resource[resource.count - 1])
+    case ("sts", "assumed-role") where resource.count == 3:
+      kind = .role
+      name = resource[1]
+    case ("iam", "user") where resource.count >= 2:
+      kind = .user
+      name = resource[resource.count - 1]
     default: return nil
     }
     partition = parts[1]

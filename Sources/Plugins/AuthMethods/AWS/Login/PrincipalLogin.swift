@@ -52,7 +52,8 @@ extension AWSMethod {
         "error making upstream request: received error code \(response.status) from STS: \(body.text("Code") ?? "")")
     }
     let result = "GetCallerIdentityResult"
-    let (arns, ids) = (body.texts("Arn", in: result), body.texts("UserId", in: result))
+    let arns = body.texts("Arn", in: result)
+    let ids = body.texts("UserId", in: result)
     guard arns.count == 1, ids.count == 1, let principal = AWSPrincipal(arn: arns[0], userID: ids[0]),
       body.texts("Account", in: result) == [principal.account]
     else { throw .invalid("the caller is neither a user nor a role of IAM") }
@@ -128,7 +129,8 @@ extension AWSMethod {
 
   func renewPrincipal(_ login: LoginGrant, _ role: AWSRole, named name: String) throws -> LoginGrant {
     func text(_ key: String) -> String { login.internalData[key]?.stringValue ?? "" }
-    let (arn, id) = (text(Self.arnKey), text(Self.idKey))
+    let arn = text(Self.arnKey)
+    let id = text(Self.idKey)
     let account =
       arn.utf8.split(separator: UInt8(ascii: ":")).dropFirst(3).first
       .map { String(decoding: $0, as: UTF8.self) } ?? ""

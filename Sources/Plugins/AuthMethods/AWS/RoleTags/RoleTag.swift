@@ -38,7 +38,7 @@ struct RoleTag: Sendable, Equatable {
 
   /// People deny a tag by its value in a path, which cannot contain "//". Base64 has that in about one of 80 values.
   func value(secret: SecretBytes, random: RandomSource) -> String {
-    var text: String = ""
+    var text = ""
     // If the name of a policy has "//", no nonce helps.
     for _ in 0..<16 {
       text = value(nonce: Base64.encode(random.bytes(Self.nonceBytes)), secret: secret)

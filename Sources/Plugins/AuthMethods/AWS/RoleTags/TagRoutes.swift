@@ -81,7 +81,7 @@ extension AWSMethod {
     if (tag.policies + [tag.machine]).contains(where: { $0.contains(":") || $0.contains(",") }) {
       throw EngineError.invalid("policies and instance_id of a tag cannot contain \":\" or \",\"")
     }
-    let value: String = tag.value(secret: settings.secret, random: context.random)
+    let value = tag.value(secret: settings.secret, random: context.random)
     guard value.utf8.count <= RoleTag.maximumBytes else {
       throw EngineError.invalid("role tag 'value' exceeding the limit of \(RoleTag.maximumBytes) characters")
     }

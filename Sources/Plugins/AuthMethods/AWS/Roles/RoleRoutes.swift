@@ -15,10 +15,10 @@ extension AWSMethod {
   ]
 
   private func writeRole(_ call: Call) throws -> Reply {
-    let key: String = roles[call.capture("name")].key
+    let key = roles[call.capture("name")].key
     let stored = try storage.get(key)
-    let previous: AWSRole = try stored.map { try AWSRole(encoded: $0.bytes) } ?? AWSRole()
-    var role: AWSRole = previous
+    let previous = try stored.map { try AWSRole(encoded: $0.bytes) } ?? AWSRole()
+    var role = previous
     try role.update(from: call, isNew: stored == nil)
     if stored == nil { role.id = context.random.uuid() }
     if previous.tag == nil { role.tag?.secret = SecretBytes(copying: context.random.uuid().utf8) }

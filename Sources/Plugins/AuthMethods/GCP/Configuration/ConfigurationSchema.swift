@@ -29,7 +29,7 @@ extension GCPConfiguration: Record {
     ).stored(as: "machine_metadata")
       .adjusted { try metadata($0, "gce_metadata", machineMetadataNames, default: machineMetadataNames) }
 
-    let services: String = names(GoogleCloud.Service.allCases.map(\.rawValue))
+    let services = names(GoogleCloud.Service.allCases.map(\.rawValue))
     config.field(
       \.endpoints, "custom_endpoint", "URLs instead of Google's, for private networks, by the names \(services)."
     ).adjusted { try endpoints($0) }.shown(.unlessDefault).stored(.never)

@@ -23,10 +23,10 @@ extension GCPMethod {
   ]
 
   private func logIn(_ call: Call) throws -> Reply {
-    let name: String = try call.required(Fields.role, "role is required")
+    let name = try call.required(Fields.role, "role is required")
     guard let role = try roles[name.lowercased()].get() else { throw EngineError.invalid("role \"\(name)\" not found") }
     guard role.token.admits(call.remoteAddress) else { throw EngineError.denied }
-    let text: String = try call.required(Fields.token, "jwt argument is required")
+    let text = try call.required(Fields.token, "jwt argument is required")
     var identity = try identity(in: text, role, named: name, now: call.now)
     try check(&identity, role, named: name)
     return Reply(.login(try grant(identity, role, named: name)))

@@ -13,7 +13,8 @@ struct ServiceAccountName: Sendable, Equatable {
     let parts = email.utf8.split(separator: UInt8(ascii: "@"), omittingEmptySubsequences: false)
     guard email.utf8.count <= 256, parts.count == 2, parts.allSatisfy({ !$0.isEmpty && $0.allSatisfy(Self.isAllowed) })
     else { return nil }
-    let (name, host) = (String(decoding: parts[0], as: UTF8.self), String(decoding: parts[1], as: UTF8.self))
+    let name = String(decoding: parts[0], as: UTF8.self)
+    let host = String(decoding: parts[1], as: UTF8.self)
     guard host.hasSuffix(".gserviceaccount.com") else { return nil }
     self.email = email
     if host == "appspot.gserviceaccount.com" {

@@ -27,7 +27,7 @@ struct MachineBounds: Record {
       "For gce: the instance groups, one of which must contain the machine. Needs bound_zones or bound_regions, and an "
         + "account of the server that may read them."
     ).stored(.unlessDefault, as: "instance_groups")
-    let labels: Field<StringMap<String>> = labelsField(
+    let labels = labelsField(
       "bound_labels",
       "For gce: the labels that the machine must have, as KEY:VALUE. Needs an account of the server that may read "
         + "machines.")

@@ -29,7 +29,8 @@ extension GCPMethod {
       otherPaths: { _, call in ["role/" + call.capture("name")] },
       [
         .update: { engine, call in
-          let (added, removed) = (try call[Fields.addedAccounts] ?? [], try call[Fields.removedAccounts] ?? [])
+          let added = try call[Fields.addedAccounts] ?? []
+          let removed = try call[Fields.removedAccounts] ?? []
           if (added + removed).allSatisfy(\.isEmpty) { throw noChange }
           return try engine.edit(call, .iam) { role in
             role.accounts = StringSet(role.accounts + added).subtracting(StringSet(removed + [""])).sorted()
@@ -43,7 +44,8 @@ extension GCPMethod {
       otherPaths: { _, call in ["role/" + call.capture("name")] },
       [
         .update: { engine, call in
-          let (added, removed) = (try call[Fields.addedLabels] ?? [:], try call[Fields.removedLabels] ?? [])
+          let added = try call[Fields.addedLabels] ?? [:]
+          let removed = try call[Fields.removedLabels] ?? []
           if added.isEmpty, removed.allSatisfy(\.isEmpty) { throw noChange }
           return try engine.edit(call, .gce) { role in
             for label in added { role.machines.labels[label.key] = label.value }

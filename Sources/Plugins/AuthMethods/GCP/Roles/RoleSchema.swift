@@ -55,7 +55,7 @@ extension GCPRole: Record {
 
   /// A restriction that nothing enforces is an error.
   private func refuseFieldsOfOtherKind(_ call: Call) throws(EngineError) {
-    let others: [String] =
+    let others =
       kind == .iam ? machines.fieldNames : Self.fieldsOfAccounts.filter { call.fields[$0] != .none }
     if !others.isEmpty {
       throw .invalid("invalid args found for role of type \(kind.rawValue): \(others.joined(separator: ","))")
@@ -95,10 +95,10 @@ extension SchemaBuilder {
   ) -> FieldDeclaration<[String], [String]> {
     func distinct(_ values: [String]) -> [String] { StringSet(values.filter { !$0.isEmpty }).sorted() }
     let current: Field<[String]> = .commaStrings(name, help)
-    let older: Field<[String]> = current.underOlderName(olderName)
-    let declaration: FieldDeclaration<[String], [String]> = field(path, current, parse: distinct)
+    let older = current.underOlderName(olderName)
+    let declaration = field(path, current, parse: distinct)
     rule(reading: [older.description]) { record, call in
-      let values: [String] = distinct(try call[older] ?? [])
+      let values = distinct(try call[older] ?? [])
       if values.isEmpty { return }
       if !call.has(current) || record[keyPath: path].isEmpty { record[keyPath: path] = values }
       guard StringSet(values).subtracting(StringSet(record[keyPath: path])).isEmpty else {

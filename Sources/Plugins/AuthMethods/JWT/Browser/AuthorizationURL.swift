@@ -39,8 +39,8 @@ extension JWTMethod {
       throw EngineError.invalid("OIDC login is not configured for this mount")
     }
     if try roleName(call, Fields.role).isEmpty { throw EngineError.invalid("missing role") }
-    let requested: String = try call[Fields.redirectURI] ?? ""
-    let redirectURI: String =
+    let requested = try call[Fields.redirectURI] ?? ""
+    let redirectURI =
       configuration.settings.hasNamespaceInState ? namespace.removed(from: requested) : requested
     let clientNonce = try call[Fields.clientNonce] ?? ""
     let role = try loginRole(call, Fields.role)
@@ -94,14 +94,14 @@ extension JWTMethod {
   /// comes from a command line whose own URL the role does not allow.
   private func directCallback(_ role: JWTRole, requested: String, _ call: Call) throws -> String? {
     guard role.callback == .direct else { return nil }
-    let path: String = namespace.apiPrefix + call.mountPoint + "oidc/callback"
+    let path = namespace.apiPrefix + call.mountPoint + "oidc/callback"
     let allowed = role.redirectURIs ?? []
     if requested.hasSuffix(path), RedirectRules.allow(requested, allowed) { return requested }
     guard RedirectRules.isLoopback(requested), !RedirectRules.allow(requested, allowed) else { return nil }
     // Providers that were set up for Vault often know only the callback of the web interface.
-    let pagePath: String = namespace.pagePrefix + call.mountPoint + "oidc/callback"
-    let hasShortForm: Bool = context.namespacePath.isRoot && call.mountPoint == "auth/oidc/"
-    let short: String? = hasShortForm ? allowed.first(where: RedirectRules.isShortCallback) : nil
+    let pagePath = namespace.pagePrefix + call.mountPoint + "oidc/callback"
+    let hasShortForm = context.namespacePath.isRoot && call.mountPoint == "auth/oidc/"
+    let short = hasShortForm ? allowed.first(where: RedirectRules.isShortCallback) : nil
     let own = allowed.first { $0.hasSuffix(path) } ?? allowed.first { $0.hasSuffix(pagePath) } ?? short
     guard let own else {
       throw EngineError.invalid(

@@ -67,7 +67,7 @@ extension JWTMethod {
       throw EngineError.invalid("invalid client_nonce")
     }
     let role = try role(of: login, call)
-    let code: String = try call[CallbackFields.code] ?? ""
+    let code = try call[CallbackFields.code] ?? ""
     if let form, !constantTimeEqual(form.receipt, code) {
       throw Self.failed("Only the browser that has received the provider's response can complete this login.")
     }

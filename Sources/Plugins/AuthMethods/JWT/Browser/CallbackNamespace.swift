@@ -15,15 +15,15 @@ struct CallbackNamespace {
 
   init(_ path: NamespacePath) {
     name = path.names.joined(separator: "/")
-    let encoded: String = PercentEncoding.encode(path.description, keeping: "/")
+    let encoded = PercentEncoding.encode(path.description, keeping: "/")
     apiPrefix = "/v1/" + encoded
     pagePrefix = "/ui/vault/" + encoded
   }
 
   /// The URL without the parameter `namespace`. Many providers refuse callbacks with a query.
   func removed(from uri: String) -> String {
-    guard !name.isEmpty, let mark: String.Index = uri.utf8.firstIndex(of: UInt8(ascii: "?")) else { return uri }
-    let others: [String] = uri.utf8[mark...].dropFirst()
+    guard !name.isEmpty, let mark = uri.utf8.firstIndex(of: UInt8(ascii: "?")) else { return uri }
+    let others = uri.utf8[mark...].dropFirst()
       .split(separator: UInt8(ascii: "&"), omittingEmptySubsequences: false)
       .filter { !$0.starts(with: "namespace=".utf8) }.map { String(decoding: $0, as: UTF8.self) }
     return String(uri[..<mark]) + (others.isEmpty ? "" : "?" + others.joined(separator: "&"))

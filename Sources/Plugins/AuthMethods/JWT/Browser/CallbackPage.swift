@@ -10,7 +10,7 @@ enum CallbackPage {
     let nonce = random.base62(22)
     let message =
       "{source: \"oidc-callback\", path: \(script(mount)), code: \(script(code)), state: \(script(state))}"
-    let start: String = script(pagePrefix + "auth/")
+    let start = script(pagePrefix + "auth/")
     let script = """
       const login = \(message);
       if (window.opener) window.opener.postMessage(login, window.origin);

@@ -31,11 +31,11 @@ struct ClaimIdentity: Sendable, Equatable {
 
   /// Nil if the claims do not say in which groups a user is.
   static func statedGroups(_ claims: Claims, _ role: JWTRole) -> (name: String, groups: [String])? {
-    let user: JSONValue? = role.userClaimIsPointer ? claims[role.userClaim] : claims.object[role.userClaim]
-    guard !role.groupsClaim.isEmpty, let name: String = user?.stringValue else { return nil }
+    let user = role.userClaimIsPointer ? claims[role.userClaim] : claims.object[role.userClaim]
+    guard !role.groupsClaim.isEmpty, let name = user?.stringValue else { return nil }
     if claims[role.groupsClaim] != nil { return (try? groups(claims, role.groupsClaim)).map { (name, $0) } }
     // Providers refer to another source if there are too many (OpenID Connect Core 1.0, section 5.6.2).
-    let isElsewhere: Bool =
+    let isElsewhere =
       Claims(claims["_claim_names"]?.objectValue ?? [:])[role.groupsClaim] != nil
       || [true, "true"].contains(claims["hasgroups"] ?? false)
     return isElsewhere || claims.isPartial ? nil : (name, [])

@@ -62,7 +62,7 @@ final class ActiveConfiguration: Sendable {
     for set in keySets {
       do { _ = try set.current(now: now) } catch {
         log("\(error)")
-        let url: String = set.location.url
+        let url = set.location.url
         throw EngineError.invalid("error checking jwks URL " + ParsedURL(url).removingUserInfo(from: url))
           .because("\(error)").concerning(settings.keySet.url.isEmpty ? "jwks_pairs" : "jwks_url")
       }

@@ -25,7 +25,7 @@ extension JWTMethod {
       return .accepted
     } catch let error as TokenEndpoint.Failure {
       // The description comes from the body of the response.
-      let reason: String = "the provider responded with status \(error.status)"
+      let reason = "the provider responded with status \(error.status)"
       if error.refusesClient { return .refused("the provider reported \(error.code)") }
       return error.code.isEmpty ? .unknown(error.status == 0 ? "\(error)" : reason) : .accepted
     } catch { return .unknown("\(error)") }

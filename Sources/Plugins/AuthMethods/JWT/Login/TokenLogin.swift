@@ -49,7 +49,7 @@ extension JWTMethod {
     guard let configuration = try configuration() else { throw EngineError.invalid("could not load configuration") }
     let role = try loginRole(call, Fields.role)
     if role.kind == .oidc { throw EngineError.invalid("role with oidc role_type is not allowed") }
-    let text: String = try call.required(Fields.token, "missing token")
+    let text = try call.required(Fields.token, "missing token")
     var claims = try verifiedClaims(text, configuration, role, now: call.now)
     if let dialect = configuration.settings.dialect, let provider = configuration.provider {
       claims = try dialect.normalize(

@@ -13,7 +13,7 @@ extension JWT {
   ) throws {
     guard var record = try folder.json("config") else { return }
     // Vault writes empty lists as null.
-    let defaults: JSONObject = Configuration().storedFields
+    let defaults = Configuration().storedFields
     for member in defaults.members where record[member.name]?.isNull ?? true { record[member.name] = member.value }
     let configuration = try Configuration(storedFields: record)
     if configuration.dialect == nil, let provider = record["provider_config"]?["provider"]?.stringValue {

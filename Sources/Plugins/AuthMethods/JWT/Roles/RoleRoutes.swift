@@ -16,7 +16,7 @@ extension JWTMethod {
   ]
 
   private func review(_ role: JWTRole) throws -> Reply {
-    let maxPeriod: TimeSpan = context.settings().maxTTL
+    let maxPeriod = context.settings().maxTTL
     if role.token.period > maxPeriod {
       throw EngineError.invalid(
         "'period' of '\"\(role.token.period.goDescription)\"' is greater than the backend's maximum lease TTL of "

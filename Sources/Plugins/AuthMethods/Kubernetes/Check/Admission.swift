@@ -22,8 +22,8 @@ extension KubernetesMethod {
   ]
 
   private func admission(_ call: Call) throws -> Reply {
-    let name: String = try call.required(Self.account)
-    let account: ServiceAccount = ServiceAccount(namespace: try call.required(Self.namespace), name: name, uid: "")
+    let name = try call.required(Self.account)
+    let account = ServiceAccount(namespace: try call.required(Self.namespace), name: name, uid: "")
     guard let role = try roles[call.capture("name")].get() else { return .none }
     let objection = try objection(to: account, audiences: call[Self.audiences] ?? [], role)
     let aliasName = role.aliasSource == .uid ? "" : account.namespace + "/" + account.name

@@ -41,7 +41,7 @@ extension APIServer {
   /// respond or refuses: many installations grant only the review of tokens, and an outage must not end all tokens.
   func hasDeleted(_ account: String, in namespace: String, uid: String) -> Bool {
     // Without the right, each renewal would add a line to the log.
-    var quiet: APIServer = self
+    var quiet = self
     quiet.log = { _, _ in }
     guard objectCredential != nil, let response = try? quiet.getObject(Self.path(ofAccount: account, in: namespace)),
       let object = try? JSONParser.parse(response.body)

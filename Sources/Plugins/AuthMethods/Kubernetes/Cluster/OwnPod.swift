@@ -5,10 +5,10 @@ internal import Primitives
 struct OwnPod: Sendable {
   /// The URLs of the pod's API server.
   private static let clusterURLs: [String] = {
-    guard let host: String = ProcessEnvironment.variable("KUBERNETES_SERVICE_HOST"), !host.isEmpty else { return [] }
-    let port: String = ProcessEnvironment.variable("KUBERNETES_SERVICE_PORT") ?? "443"
+    guard let host = ProcessEnvironment.variable("KUBERNETES_SERVICE_HOST"), !host.isEmpty else { return [] }
+    let port = ProcessEnvironment.variable("KUBERNETES_SERVICE_PORT") ?? "443"
     let names: [String] = ["", ".default", ".default.svc", ".default.svc.cluster.local"].map { "kubernetes" + $0 }
-    let origins: [String] = (names + [host.contains(":") ? "[\(host)]" : host]).map { "https://" + $0 }
+    let origins = (names + [host.contains(":") ? "[\(host)]" : host]).map { "https://" + $0 }
     return origins.map { "\($0):\(port)" } + (port == "443" ? origins : [])
   }()
 
@@ -24,7 +24,7 @@ struct OwnPod: Sendable {
   func folder(for configuration: Configuration) -> PodFolder? {
     if configuration.ignoresPod { return nil }
     guard access.isTenant else { return folder }
-    let isOwnCluster: Bool = Self.clusterURLs.contains(ClusterAccess.serverURL(configuration.host) ?? "")
+    let isOwnCluster = Self.clusterURLs.contains(ClusterAccess.serverURL(configuration.host) ?? "")
     return isOwnCluster && !folder.authorities().isEmpty ? folder : nil
   }
 }

@@ -23,8 +23,8 @@ extension KubernetesMethod {
   ]
 
   private func login(_ call: Call) throws -> Reply {
-    let roleName: String = try call.required(Self.roleField)
-    let text: String = try call.required(Self.token)
+    let roleName = try call.required(Self.roleField)
+    let text = try call.required(Self.token)
     guard let role = try roles[roleName.lowercased()].get() else {
       throw EngineError.invalid("invalid role name \"\(roleName)\"")
     }
@@ -64,7 +64,7 @@ extension KubernetesMethod {
   }
 
   private static func statedName(_ call: Call) throws(EngineError) -> String {
-    let name: String = try call.required(username, "missing username: people share the ServiceAccount of this role")
+    let name = try call.required(username, "missing username: people share the ServiceAccount of this role")
     guard name.utf8.count <= maxUsernameBytes, name.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else {
       throw .invalid("username must have at most \(maxUsernameBytes) bytes, and no control characters")
     }

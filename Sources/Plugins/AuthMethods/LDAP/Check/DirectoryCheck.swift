@@ -58,7 +58,7 @@ extension LDAPMethod {
       return entry
     }
     if user.result == .failed { return [account, user] }
-    var found: DirectoryUser = DirectoryUser(name: username, loginNames: [username], groups: [])
+    var found = DirectoryUser(name: username, loginNames: [username], groups: [])
     let groups = Finding("groups", expected: "those below \(configuration.groupBase)") {
       () throws(DirectoryLoginError) in
       found = try login.user(at: entry, typed: username)
@@ -80,8 +80,8 @@ extension LDAPMethod {
     }
     var faults: [String] = []
     do throws(LDAPError) {
-      guard let stored: Int64 = try number("userAccountControl") else { return [] }
-      let flags: Int64 = stored | (try number("msDS-User-Account-Control-Computed") ?? 0)
+      guard let stored = try number("userAccountControl") else { return [] }
+      let flags = stored | (try number("msDS-User-Account-Control-Computed") ?? 0)
       let names: [(Int64, String)] = [(0x2, "disabled"), (0x10, "locked"), (0x80_0000, "password expired")]
       faults = names.filter { flags & $0.0 != 0 }.map(\.1)
       // In tenths of microseconds since 1601.

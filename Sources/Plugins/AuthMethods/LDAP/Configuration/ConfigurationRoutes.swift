@@ -30,7 +30,7 @@ extension LDAPMethod {
 
   private func configure(_ call: Call) throws -> Reply {
     try storage.transaction { transaction in
-      var configuration: MethodConfiguration = try storedConfiguration.get(in: &transaction) ?? MethodConfiguration()
+      var configuration = try storedConfiguration.get(in: &transaction) ?? MethodConfiguration()
       try configuration.update(from: call)
       storedConfiguration.put(configuration, in: &transaction)
       // It belongs to the password before.
@@ -40,7 +40,7 @@ extension LDAPMethod {
   }
 
   private func rotatePassword(_ call: Call) throws -> Reply {
-    let policy: String = try configuration().passwordPolicy
+    let policy = try configuration().passwordPolicy
     let outcome: Rotation.Outcome
     do {
       outcome = try account.rotate {
@@ -53,7 +53,7 @@ extension LDAPMethod {
       throw error.kind == .invalidCredentials
         ? EngineError.invalid("the directory refuses the current password of binddn") : Self.unavailable
     }
-    guard let reason: String = outcome.failure else { return .none }
+    guard let reason = outcome.failure else { return .none }
     throw EngineError.list(status: 500, ["the password of binddn could not be rotated: " + reason])
   }
 
@@ -68,7 +68,7 @@ extension LDAPMethod {
     guard let account = configuration.account else {
       throw EngineError.invalid("auth is not using authenticated search, no root to rotate")
     }
-    let name: String = configuration.passwordSchema
+    let name = configuration.passwordSchema
     guard let schema = PasswordSchema(rawValue: name.isEmpty ? "openldap" : name), schema != .racf else {
       throw EngineError.invalid("unsupported schema type for password rotation: \(name)")
     }

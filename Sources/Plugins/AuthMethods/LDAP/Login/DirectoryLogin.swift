@@ -75,7 +75,7 @@ struct DirectoryLogin {
     let name = try search(DirectorySearch(entry, .entry, attribute: attribute(configuration.userAttribute)))
       .first?.texts.first
     guard let name, !name.isEmpty else { throw .nameless }
-    let names: [String] = try otherNames(at: entry, stored: name, typed: username) + [username]
+    let names = try otherNames(at: entry, stored: name, typed: username) + [username]
     return DirectoryUser(name: name, loginNames: names, groups: try groups(of: entry, names))
   }
 
@@ -115,7 +115,7 @@ struct DirectoryLogin {
 
   /// Users can often edit their own entry, so a name counts only if a login with it would lead there.
   private func otherNames(at entry: String, stored: String, typed: String) throws(DirectoryLoginError) -> [String] {
-    let plain: String = LDAPMethod.normalized(typed)
+    let plain = LDAPMethod.normalized(typed)
     guard searchesBeforeBind || !configuration.principalDomain.isEmpty else {
       // The directory has compared the typed name with `userattr` itself.
       return LDAPMethod.normalized(stored) == plain ? [stored] : []
@@ -163,7 +163,7 @@ struct DirectoryLogin {
   }
 
   private func foundGroups(of entry: String, _ usernames: [String]) throws(DirectoryLoginError) -> [DirectoryEntry] {
-    let filters: [String] = try usernames.map { (name: String) throws(DirectoryLoginError) in
+    let filters = try usernames.map { (name: String) throws(DirectoryLoginError) in
       try render(configuration.effectiveGroupFilter, ["UserDN": entry, "Username": name])
     }
     var entries: [DirectoryEntry] = []

@@ -38,12 +38,12 @@ extension LDAPMethod {
         [
           .read: { engine, call in
             guard let mapping = try engine.mapping(kind, call.capture(name.name)).get() else { return .none }
-            var data: JSONObject = mapping.responseFields
+            var data = mapping.responseFields
             if isUser { data["groups"] = .string(mapping.groups.joined(separator: ",")) }
             return .data(data)
           },
           .update: { engine, call in
-            var mapping: Mapping = try Mapping(from: call)
+            var mapping = try Mapping(from: call)
             if isUser { mapping.groups = try engine.groups(call) }
             try engine.mapping(kind, call.capture(name.name)).put(mapping)
             return .none
@@ -76,12 +76,12 @@ extension LDAPMethod {
     of user: DirectoryUser, _ configuration: MethodConfiguration
   ) throws -> (policies: [String], groups: [String]) {
     func stored(_ name: String) -> String { configuration.isCaseSensitive ? name : name.lowercased() }
-    let names: [String] = configuration.usesUsernameAsAlias ? [user.name] : user.loginNames
-    let own: [Mapping] = try names.map { stored($0.trimmingWhitespace()) }.distinctItems.compactMap {
+    let names = configuration.usesUsernameAsAlias ? [user.name] : user.loginNames
+    let own = try names.map { stored($0.trimmingWhitespace()) }.distinctItems.compactMap {
       try mapping(.users, $0).get()
     }
-    let allGroups: [String] = (user.groups + own.flatMap(\.groups)).distinctItems
-    var policies: [String] = own.flatMap(\.policies)
+    let allGroups = (user.groups + own.flatMap(\.groups)).distinctItems
+    var policies = own.flatMap(\.policies)
     for name in StringSet(allGroups.map(stored)).sorted() {
       policies += try mapping(.groups, name).get()?.policies ?? []
     }

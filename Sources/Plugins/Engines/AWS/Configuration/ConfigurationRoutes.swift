@@ -9,8 +9,8 @@ extension AWSMount {
       "config/root", summary: "The credentials of the engine",
       help: "A write changes only the fields that it contains, and username_template."
     ).storing(one: \.rootConfiguration, [.read, .update]) { mount, configuration, _ in
-      let key: String = configuration.accessKeyID
-      if try key != mount.rootConfiguration.get()?.accessKeyID, let name: String = try mount.staticRole(withKey: key) {
+      let key = configuration.accessKeyID
+      if try key != mount.rootConfiguration.get()?.accessKeyID, let name = try mount.staticRole(withKey: key) {
         throw EngineError.invalid("the static role \"\(name)\" has this key, and would lock the engine out")
       }
       mount.rotations.conflicts.invalidate()

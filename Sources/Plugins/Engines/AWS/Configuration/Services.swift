@@ -17,8 +17,8 @@ extension AWSMount {
     let keys = configuration.secretKey.map { AWSKeys(accessKeyID: configuration.accessKeyID, secretKey: $0) }
     let ownRegion = keys == nil && configuration.region.isEmpty ? aws.ownRegion() : nil
     let region = text(configuration.region, or: ownRegion ?? AWSPartition.standard.usersRegion)
-    let signing: AWSKeys? = key.map { AWSKeys(accessKeyID: $0.id, secretKey: $0.secret) } ?? keys
-    let credentials: any AWSCredentialSource = signing.map { FixedCredentials($0) } ?? ownCredentials(region: region)
+    let signing = key.map { AWSKeys(accessKeyID: $0.id, secretKey: $0.secret) } ?? keys
+    let credentials = signing.map { FixedCredentials($0) } ?? ownCredentials(region: region)
     func service(_ endpoint: String?, _ region: String) -> AWSService {
       var service = AWSService(
         kind.rawValue, region: region, endpoint: text(endpoint, or: aws.address(kind.rawValue, region)),
@@ -28,7 +28,8 @@ extension AWSMount {
     }
     if kind == .users { return QueryService(kind, service(configuration.usersEndpoint, region)) }
     let tokensRegion = text(configuration.tokensRegion, or: region)
-    let (endpoints, regions) = (configuration.fallbackEndpoints, configuration.fallbackRegions)
+    let endpoints = configuration.fallbackEndpoints
+    let regions = configuration.fallbackRegions
     let fallbacks = (0..<max(endpoints.count, regions.count)).map { index in
       service(endpoints.dropFirst(index).first, text(regions.dropFirst(index).first, or: tokensRegion))
     }
@@ -37,7 +38,7 @@ extension AWSMount {
 
   /// The key that has signed the engine's last request.
   func ownKeyID() throws -> String? {
-    if let id: String = try rootConfiguration.get()?.accessKeyID, !id.isEmpty { return id }
+    if let id = try rootConfiguration.get()?.accessKeyID, !id.isEmpty { return id }
     return try? ownSources.withLock { $0.values.first { _ in true } }?.keys().accessKeyID
   }
 

@@ -7,7 +7,8 @@ internal import XMLText
 extension AWSMount {
   /// The parameters that limit temporary credentials to the policies of a role and of its groups.
   func sessionPolicies(_ role: RoleRecord) throws -> QueryService.Parameters {
-    var (arns, document) = (role.policies, role.policyDocument)
+    var arns = role.policies
+    var document = role.policyDocument
     if !role.groups.isEmpty {
       let users = try service(.users)
       var documents: [String] = []

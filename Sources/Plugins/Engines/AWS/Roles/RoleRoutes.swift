@@ -36,7 +36,8 @@ extension AWSMount {
 extension RoleRecord {
   /// The role that `arn` or `policy` describes. It replaces an existing one. Nil if the request has neither.
   fileprivate init?(olderFieldsOf call: Call) throws(EngineError) {
-    let (arn, policy) = (try call[Fields.olderARN] ?? "", try call[Fields.olderPolicy] ?? "")
+    let arn = try call[Fields.olderARN] ?? ""
+    let policy = try call[Fields.olderPolicy] ?? ""
     if arn.isEmpty && policy.isEmpty { return nil }
     guard arn.isEmpty || policy.isEmpty else { throw .invalid("only one of policy or arn should be provided") }
     guard (try call[Self.typeField] ?? "").isEmpty else {

@@ -42,7 +42,10 @@ struct KeyRotation: RotationTarget {
   private var isUnavailable: Bool = false
 
   init(_ mount: AWSMount, _ name: String, _ journal: KeyJournal, isBackground: Bool) throws {
-    (self.mount, self.name, self.journal, self.isBackground) = (mount, name, journal, isBackground)
+    self.mount = mount
+    self.name = name
+    self.journal = journal
+    self.isBackground = isBackground
     users = try mount.service(.users)
   }
 
@@ -59,7 +62,7 @@ struct KeyRotation: RotationTarget {
     let outcome: Rotation.Outcome = try rotation.run(&self)
     if isPropagating, isBackground { return .waiting }
     try report.note(outcome)
-    guard let reason: String = outcome.failure, outcome.isUnfinished || !isResumed else { return outcome }
+    guard let reason = outcome.failure, outcome.isUnfinished || !isResumed else { return outcome }
     throw AccountError(reason, isUnavailable: isUnavailable || isPropagating)
   }
 
@@ -71,13 +74,14 @@ struct KeyRotation: RotationTarget {
   mutating func create() -> ChangeResult {
     do throws(AccountError) {
       let key: QueryService.AccessKey = try users.newKey(user)
-      (journal.keyID, journal.secret) = (key.id, key.secret)
+      journal.keyID = key.id
+      journal.secret = key.secret
       return .accepted
     } catch { return failed(error) }
   }
 
   mutating func sweep() throws -> ChangeResult {
-    guard let earlier: [String] = journal.earlierKeys else {
+    guard let earlier = journal.earlierKeys else {
       try mount.reportLeftover(of: name, "a key from \(journal.began.rfc3339), which the engine may not list")
       return .accepted
     }
@@ -103,7 +107,8 @@ struct KeyRotation: RotationTarget {
       WallClock.sleep(.seconds(1))
       proof = signed.proveKey()
     }
-    (isPropagating, isUnavailable) = (proof.isWrong, proof != .works)
+    isPropagating = proof.isWrong
+    isUnavailable = proof != .works
     return isPropagating ? .untried(proof.reason) : proof
   }
 
@@ -111,9 +116,11 @@ struct KeyRotation: RotationTarget {
     journal.stage = .published
     try mount.storage.transaction { transaction in
       try report.set([.rotation: nil, .leftover: nil], in: &transaction)
-      guard let initial: StaticRole = journal.role else { return try publishRoot(&transaction) }
+      guard let initial = journal.role else { return try publishRoot(&transaction) }
       var role: StaticRole = try mount.staticRoles[name].get(in: &transaction) ?? initial
-      (role.previousKeyID, role.keyID, role.secret) = (role.keyID, journal.keyID, journal.secret)
+      role.previousKeyID = role.keyID
+      role.keyID = journal.keyID
+      role.secret = journal.secret
       role.due = mount.context.clock.now() + role.period
       mount.staticRoles[name].put(role, in: &transaction)
       transaction.delete(mount.journals[name].key)
@@ -127,7 +134,8 @@ struct KeyRotation: RotationTarget {
     else {
       throw AccountError("another request has changed config/root")
     }
-    (current.accessKeyID, current.secretKey) = (journal.keyID, journal.secret)
+    current.accessKeyID = journal.keyID
+    current.secretKey = journal.secret
     mount.rootConfiguration.put(current, in: &transaction)
     mount.journals[name].put(journal, in: &transaction)
   }

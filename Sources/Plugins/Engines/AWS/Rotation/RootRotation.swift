@@ -27,7 +27,7 @@ extension AWSMount {
 
   /// Goes on with an unfinished rotation of that key or of a role. Nil if there is none.
   func resume(_ name: String, isBackground: Bool) throws -> Rotation.Outcome? {
-    guard let journal: KeyJournal = try journals[name].get() else { return nil }
+    guard let journal = try journals[name].get() else { return nil }
     var rotation = try KeyRotation(self, name, journal, isBackground: isBackground)
     let expected: String = journal.stage == .published ? journal.keyID : journal.oldKeyID
     if try journal.role != nil || rootConfiguration.get()?.accessKeyID == expected {

@@ -104,7 +104,7 @@ extension AWSMount {
   }
 
   private func discardRotation(_ name: String) throws {
-    guard var journal: KeyJournal = try journals[name].get() else { return }
+    guard var journal = try journals[name].get() else { return }
     if journal.stage == .recorded { journal.stage = .discarding }
     try journals[name].put(journal)
     _ = try resume(name, isBackground: false)
@@ -143,7 +143,7 @@ extension AWSMount {
     let user: QueryService.Parameters = [("UserName", role.username)]
     let list = try users.call("ListAccessKeys", user)
     let keys = list.texts("AccessKeyId")
-    if let own: String = try ownKeyID(), keys.contains(own) { throw AccountError(Self.ownUser) }
+    if let own = try ownKeyID(), keys.contains(own) { throw AccountError(Self.ownUser) }
     let others = keys.filter { $0 != role.keyID }
     // A user can have two keys.
     if keys.contains(role.previousKeyID) {
@@ -156,7 +156,8 @@ extension AWSMount {
 
   /// IAM lists keys in no particular order.
   private static func oldest(of candidates: [String], in list: XMLDocument) throws(AccountError) -> String {
-    let (keys, dates) = (list.texts("AccessKeyId"), list.texts("CreateDate").compactMap { Timestamp(rfc3339: $0) })
+    let keys = list.texts("AccessKeyId")
+    let dates = list.texts("CreateDate").compactMap { Timestamp(rfc3339: $0) }
     guard keys.count == dates.count,
       let oldest = zip(keys, dates).filter({ candidates.contains($0.0) }).min(by: { $0.1 < $1.1 })
     else { throw AccountError("IAM does not say which access key of the user is older: delete one of them") }
@@ -191,20 +192,20 @@ extension AWSMount {
   private func rotateIfDue(_ name: String, _ now: Timestamp) {
     do {
       var outcome: Rotation.Outcome? = try resume(name, isBackground: true)
-      if let reason: String = outcome?.failure { throw AccountError(reason) }
+      if let reason = outcome?.failure { throw AccountError(reason) }
       if outcome == nil, let role = try staticRoles[name].get(), role.due(at: now) <= now {
         var rotation = try KeyRotation(self, name, makeRoom(role), isBackground: true)
         outcome = try rotation.run(isResumed: false)
       }
       if outcome == .waiting { return rotations.queue.withLock { $0.postpone(name, until: now + .seconds(5)) } }
-      guard let due: Timestamp = try staticRoles[name].get()?.due else {
+      guard let due = try staticRoles[name].get()?.due else {
         return rotations.queue.withLock { $0.cancel(name) }
       }
       rotations.queue.withLock { $0.schedule(name, at: due) }
     } catch {
       let reason: String = (error as? AccountError)?.message ?? "internal error"
       context.log("an access key could not be rotated; the rotation will be retried", ["role": name, "error": reason])
-      let problem: EngineProblem = EngineProblem(.rotation, of: report(of: name).name, error: reason)
+      let problem = EngineProblem(.rotation, of: report(of: name).name, error: reason)
       rotations.queue.withLock { $0.failed(name, at: now, problem: problem) }
     }
   }

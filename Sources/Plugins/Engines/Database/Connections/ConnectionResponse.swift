@@ -7,7 +7,7 @@ extension ConnectionRecord {
   func responseData(_ format: ConnectionURLFormat) -> JSONObject {
     var masked = details
     if let url = details["connection_url"]?.stringValue { masked["connection_url"] = .string(format.masked(url)) }
-    var fields: JSONObject = responseFields
+    var fields = responseFields
     fields["connection_details"] = .object(masked)
     return fields
   }

@@ -64,7 +64,7 @@ extension DatabaseMount {
   private func writeConnection(_ call: Call) throws -> Reply {
     let name = call.capture("name")
     let existing = try connection(name)
-    var record: ConnectionRecord = existing?.record ?? ConnectionRecord()
+    var record = existing?.record ?? ConnectionRecord()
     try record.update(from: call)
 
     let account: DatabaseAccount
@@ -75,7 +75,7 @@ extension DatabaseMount {
       if call.fields["username_template"] != nil { try database.checkUsernameTemplate() }
       if record.isVerified {
         do throws(DatabaseError) { try database.verify() } catch {
-          let step: String = type(record)?.verificationError ?? "error verifying connection"
+          let step = type(record)?.verificationError ?? "error verifying connection"
           throw EngineError.invalid("error creating database object: \(step): \(error.message)")
             .because(error.message).concerning(error.field ?? "connection_url")
         }
@@ -111,7 +111,7 @@ extension DatabaseMount {
   /// A connection that has the account already can still be repaired.
   private func checkIsFree(_ account: DatabaseAccount, forConnection name: String) throws {
     guard try !staticRoles.names(limit: 1).isEmpty, (try? database(name))?.ownAccount.overlaps(account) != true,
-      let text: String = try AccountOwners(self).rival(for: account)
+      let text = try AccountOwners(self).rival(for: account)
     else { return }
     throw EngineError.invalid(text + ", whose next rotation would lock this connection out")
   }

@@ -34,7 +34,7 @@ extension ConnectionRecord: Record {
 
   /// All fields that the schema does not declare belong to the plugin.
   private mutating func takePluginFields(from call: Call) throws(EngineError) {
-    let own: StringSet = StringSet(["name"] + Self.fields.map(\.name))
+    let own = StringSet(["name"] + Self.fields.map(\.name))
     for member in call.fields.members where !own.contains(member.name) {
       if Self.secretNames.contains(member.name) {
         guard let text = try? Coercion.string(member.value) else {

@@ -26,7 +26,7 @@ extension DatabaseMount {
   }
 
   func retryFailedConnections(now: Timestamp) throws -> Timestamp? {
-    let failed: StringSet = StringSet(try storage.list(Folder.failures))
+    let failed = StringSet(try storage.list(Folder.failures))
     let (doubted, last): (StringSet, Timestamp?) = doubts.withLock { ($0.names, $0.lastAttempt) }
     if failed.isEmpty, doubted.isEmpty { return nil }
     if let last, last <= now, now < last + Self.pauseBetweenAttempts { return last + Self.pauseBetweenAttempts }
@@ -37,12 +37,12 @@ extension DatabaseMount {
         if failed.contains(name) { try storage.delete(Folder.failures + name) }
       } catch let error as DatabaseError {
         if failed.contains(name) { continue }
-        var batch: WriteBatch = WriteBatch()
+        var batch = WriteBatch()
         batch.put(Folder.failures + name, Array(error.message.utf8))
         _ = try storage.commit(batch)
       }
     }
-    let end: Timestamp = context.clock.now()
+    let end = context.clock.now()
     doubts.withLock { $0.lastAttempt = end }
     return end + Self.pauseBetweenAttempts
   }

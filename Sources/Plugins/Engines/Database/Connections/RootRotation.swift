@@ -26,7 +26,7 @@ extension DatabaseMount {
       throw EngineError.list(status: 503, ["this connection is being rotated by another request"])
     }
     defer { rotating.withLock { _ = $0.remove(name) } }
-    if let reason: String = try finishRootRotation(name) {
+    if let reason = try finishRootRotation(name) {
       throw EngineError.list(status: 503, ["an earlier rotation was interrupted, and is not finished yet: " + reason])
     }
     guard let (record, stored) = try connection(name) else {
@@ -46,9 +46,9 @@ extension DatabaseMount {
     var target = RootPassword(mount: self, name: name, connection: record, index: stored.index, password: password)
     // Also if the storage fails in between.
     defer { context.requestWork(context.clock.now()) }
-    let outcome: Rotation.Outcome = try Rotation(.ownPassword, resuming: nil).run(&target)
+    let outcome = try Rotation(.ownPassword, resuming: nil).run(&target)
     try report(ofConnection: name).note(outcome)
-    if let reason: String = outcome.failure {
+    if let reason = outcome.failure {
       context.report(Self.event("root-rotate-fail", "rotate-root/", name, dataFolder: "config/", isModified: false))
       throw DatabaseError("failed to update user: " + reason).response
     }
@@ -90,14 +90,14 @@ extension DatabaseMount {
     }
     var target = RootPassword(
       mount: self, name: name, connection: record, index: stored.index, password: SecretBytes(copying: intent.bytes))
-    let outcome: Rotation.Outcome = try Rotation(.ownPassword, resuming: .recorded).run(&target)
+    let outcome = try Rotation(.ownPassword, resuming: .recorded).run(&target)
     try report(ofConnection: name).note(outcome)
     return outcome.isUnfinished ? outcome.failure : nil
   }
 
   /// Whether the connection works with another login. Nil keeps that part of its own.
   func proveLogin(_ connection: ConnectionRecord, username: String? = nil, password: SecretBytes?) -> Proof {
-    var record: ConnectionRecord = connection
+    var record = connection
     if let password { record.setLogin(username: username, password: password, urlFormat(record)) }
     do throws(DatabaseError) {
       let database = try open(record)
@@ -116,7 +116,7 @@ private struct RootPassword: RotationTarget {
   let password: SecretBytes
 
   func record(_ stage: Rotation.Stage) throws {
-    let key: String = DatabaseMount.Folder.rootRotations + name
+    let key = DatabaseMount.Folder.rootRotations + name
     var batch = WriteBatch()
     batch.put(key, password.withBytes { Array($0) })
     batch.preconditions = [.absent(key: key), .unchanged(key: mount.connections[name].key, since: index)]
@@ -138,7 +138,7 @@ private struct RootPassword: RotationTarget {
 
   /// Connections to several databases of a server often share a login, so all of them get its new password.
   func publish(doubt: String?) throws {
-    let names: [String] = try mount.connections.names().filter { $0 == name || sharesLogin($0) }
+    let names = try mount.connections.names().filter { $0 == name || sharesLogin($0) }
     try mount.storage.transaction { transaction in
       for name in names {
         guard var record = try mount.connections[name].get(in: &transaction),
@@ -154,10 +154,10 @@ private struct RootPassword: RotationTarget {
 
   /// The address is compared first, so that the password never goes to another server.
   private func sharesLogin(_ other: String) -> Bool {
-    guard let record: ConnectionRecord = try? mount.connections[other].get(), record.usesStoredPassword,
+    guard let record = try? mount.connections[other].get(), record.usesStoredPassword,
       record.secrets["password"] == connection.secrets["password"],
-      let own: DatabaseAccount = try? mount.database(name).ownAccount,
-      let theirs: DatabaseAccount = try? mount.database(other).ownAccount
+      let own = try? mount.database(name).ownAccount,
+      let theirs = try? mount.database(other).ownAccount
     else { return false }
     return own.overlaps(theirs) && own.servers == theirs.servers
       && mount.proveLogin(record, password: password) == .works

@@ -18,7 +18,7 @@ extension DatabaseMount {
   private func issue(_ call: Call) throws -> Reply {
     let name = call.capture("name")
     guard let role = try roles[name].get() else { throw EngineError.invalid("unknown role: \(name)") }
-    let connection: ConnectionRecord = try connection(role.connection, forRole: name)
+    let connection = try connection(role.connection, forRole: name)
     let type = type(connection)
     guard type?.credentialTypes.contains(role.credential.type) == true else {
       throw EngineError.invalid("unsupported credential_type: \"\(role.credential.type.rawValue)\"")
@@ -56,9 +56,9 @@ extension DatabaseMount {
     _ user: NewUser, role: RoleRecord, named name: String, in database: any DatabasePlugin,
     credential: IssuedCredential, now: Timestamp
   ) throws -> Reply {
-    let leased: LeasedUser = LeasedUser(
+    let leased = LeasedUser(
       username: user.name, role: name, connection: role.connection, revocationStatements: role.revocationStatements)
-    let account: JSONObject = LeasedUser.creationSchema.stored(leased)
+    let account = LeasedUser.creationSchema.stored(leased)
     return try creations.create(account, leaseData: leased.storedFields, now: now, delete: deleteNewUser) {
       try database.createUser(user)
       try checkTime(since: now, user, role, database)

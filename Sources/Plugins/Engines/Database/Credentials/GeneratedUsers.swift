@@ -20,9 +20,9 @@ extension DatabaseMount {
     // Before the leases, so that a user who is created in between does not seem to lack one.
     do { users = try database(name).generatedUsers() } catch let error as DatabaseError { throw error.response }
     guard let users else { return .data(["supported": false, "leased": [], "unleased": []]) }
-    let leased: StringSet = StringSet(try context.leaseData().compactMap { $0["username"]?.stringValue })
+    let leased = StringSet(try context.leaseData().compactMap { $0["username"]?.stringValue })
     // PostgreSQL cuts long names.
-    let known: StringSet = leased.union(leased.map(PostgreSQLUsername.truncated))
+    let known = leased.union(leased.map(PostgreSQLUsername.truncated))
     return .data([
       "supported": true, "leased": .strings(users.filter(known.contains)),
       "unleased": .strings(users.filter { !known.contains($0) }),

@@ -31,7 +31,7 @@ extension DatabaseMount {
   static let leaseKind = "creds"
 
   func revoke(_ lease: LeaseRequest) throws {
-    let user: LeasedUser = try user(of: lease)
+    let user = try user(of: lease)
     // Use the role's current statements. If the role was deleted, use those of the lease.
     let role = try roles[user.role].get()
     try creations.revoke(lease) { _ in
@@ -47,7 +47,7 @@ extension DatabaseMount {
   }
 
   func deleteNewUser(_ account: JSONObject) throws {
-    var user: LeasedUser = LeasedUser()
+    var user = LeasedUser()
     guard LeasedUser.creationSchema.read(account, into: &user) else {
       throw StoreError.damaged("the record of a new database user cannot be read; restore a snapshot")
     }
@@ -61,7 +61,7 @@ extension DatabaseMount {
   }
 
   func renew(_ lease: LeaseRequest, increment: TimeSpan) throws -> LeaseRequest {
-    let user: LeasedUser = try user(of: lease)
+    let user = try user(of: lease)
     guard let role = try roles[user.role].get() else {
       throw EngineError.invalid("error during renew: could not find role with name \"\(user.role)\"")
     }

@@ -58,10 +58,10 @@ struct MongoDBDetails: Sendable {
   func settings(for name: String, _ password: SecretBytes) -> MongoDBSettings {
     let login: String = [name, password.withBytes { String(decoding: $0, as: UTF8.self) }]
       .map { PercentEncoding.encode($0) }.joined(separator: ":")
-    let options: [String] =
+    let options =
       (url.query ?? "").split(separator: "&").map(String.init).filter { !$0.lowercased().hasPrefix("auth") }
       + ["authSource=" + PercentEncoding.encode(database)]
-    var other: MongoDBSettings = settings
+    var other = settings
     other.url = SecretBytes(
       copying: "\(url.scheme)://\(login)@\(url.hostAndPort)/?\(options.joined(separator: "&"))".utf8)
     return other

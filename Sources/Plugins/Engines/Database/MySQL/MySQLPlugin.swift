@@ -57,7 +57,7 @@ struct MySQLPlugin: DatabasePlugin {
 
   func generatedUsers() throws(DatabaseError) -> [String]? {
     var rows: MySQLConnection.Rows = []
-    let query: String =
+    let query =
       "SELECT DISTINCT User FROM mysql.user WHERE User LIKE '\(DatabaseMount.usernamePrefix)%' ORDER BY 1"
     try session { (session) throws(DatabaseError) in
       do throws(MySQLError) { rows = try session.run(query) } catch { throw error.databaseError(hasChanged: false) }
@@ -112,7 +112,9 @@ struct MySQLPlugin: DatabasePlugin {
 
   func prove(_ password: SecretBytes, of name: String) -> Proof {
     guard case .success(var settings) = details.connecting else { return .untried("connection_url is invalid") }
-    (settings.server.username, settings.server.password, settings.server.database) = (name, password, "")
+    settings.server.username = name
+    settings.server.password = password
+    settings.server.database = ""
     do throws(MySQLError) { _ = try MySQLConnection(settings.server, timeout: settings.connectTimeout) } catch {
       // An account for other hosts gets the same error as a wrong password.
       return error.code == 1045 ? .denied(error.description) : .untried(error.description)
@@ -121,14 +123,14 @@ struct MySQLPlugin: DatabasePlugin {
   }
 
   func account(_ name: String, statements: [String]) -> DatabaseAccount {
-    let hosts: [String] = Self.statements(statements).flatMap { $0.split(separator: "@").dropFirst() }.map { rest in
+    let hosts = Self.statements(statements).flatMap { $0.split(separator: "@").dropFirst() }.map { rest in
       String(Substring(rest.utf8.drop { "'\"`".utf8.contains($0) }.prefix { !"'\"` ".utf8.contains($0) })).lowercased()
     }
     return DatabaseAccount(servers: ownAccount.servers, name: name, scopes: hosts.isEmpty ? ["%"] : hosts)
   }
 
   var ownAccount: DatabaseAccount {
-    let server: MySQLServer? = try? details.connecting.get().server
+    let server = try? details.connecting.get().server
     let servers: [DatabaseAccount.Server] =
       switch server?.address {
       case .tcp(let host, let port): [.init(host: host, port: String(port))]

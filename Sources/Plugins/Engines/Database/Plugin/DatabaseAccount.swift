@@ -7,7 +7,7 @@ struct DatabaseAccount: Sendable {
     private let port: String
 
     init(host: String, port: String) {
-      let host: String = host.lowercased()
+      let host = host.lowercased()
       self.host = ["127.0.0.1", "::1"].contains(host) ? "localhost" : host
       self.port = port
     }

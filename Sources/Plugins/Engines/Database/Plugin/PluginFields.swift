@@ -16,7 +16,7 @@ enum PluginFields {
 
   private static var connectionURL: FieldDescription {
     // Some URLs list several servers with commas, so they are no free text.
-    var field: FieldDescription = fields(.string, ["connection_url"], secret: true)[0]
+    var field = fields(.string, ["connection_url"], secret: true)[0]
     // All or nothing: the mask of a password could also cover the name of a server.
     field.holdsNoSecret = { $0.contains("{{password}}") && MaskedURL.text($0) == $0 }
     return field
@@ -53,7 +53,7 @@ enum PluginFields {
     _ kind: FieldKind, _ names: [String], secret: Bool = false, isFreeText: Bool = false
   ) -> [FieldDescription] {
     names.map { name in
-      let help: String = helpTexts[name] ?? "A setting of the plugin."
+      let help = helpTexts[name] ?? "A setting of the plugin."
       let field = Field<JSONValue>(name, kind: kind, help: help, secret: secret) {
         (raw) throws(FieldMismatch) in raw
       }

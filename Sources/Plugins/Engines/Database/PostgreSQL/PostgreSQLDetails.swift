@@ -23,12 +23,12 @@ struct PostgreSQLDetails: Sendable {
     usernameTemplate = try details.text("username_template")
     let password = dependencies.secrets["password"].flatMap { $0.count > 0 ? $0 : nil }
     try Self.checkSelfManaged(details, hasUser: !username.isEmpty || password != nil)
-    let lacksPassword: Bool = url.contains("{{password}}") && password == nil
+    let lacksPassword = url.contains("{{password}}") && password == nil
     // The URL can name the file of a certificate, too.
-    let hasCertificate: Bool =
+    let hasCertificate =
       try !details.text("tls_certificate").isEmpty
       || (try? ConnectionSettings(text: url, access: dependencies.access))?["sslcert"]?.isEmpty == false
-    let logsInByCertificate: Bool = hasCertificate && !username.isEmpty
+    let logsInByCertificate = hasCertificate && !username.isEmpty
     if url.contains("{{username}}") && username.isEmpty || lacksPassword && !logsInByCertificate {
       throw DatabaseError("must either provide username/password or set self-managed to 'true'")
     }

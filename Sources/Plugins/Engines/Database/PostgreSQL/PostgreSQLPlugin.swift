@@ -106,9 +106,10 @@ struct PostgreSQLPlugin: DatabasePlugin {
   func checkUsernameTemplate() throws(DatabaseError) { try naming.check() }
 
   func prove(_ password: SecretBytes, of name: String) -> Proof {
-    var settings: ConnectionSettings = details.settings
+    var settings = details.settings
     settings["dbname"] = settings["dbname"] ?? settings["user"]
-    (settings["user"], settings.password) = (name, password)
+    settings["user"] = name
+    settings.password = password
     switch LoginAttempt(settings, timeout: settings.connectTimeout) {
     case .accepted: return .works
     case .wrongPassword: return .wrong("the password is wrong or has expired (SQLSTATE 28P01)")
@@ -122,8 +123,8 @@ struct PostgreSQLPlugin: DatabasePlugin {
     func items(_ text: String?) -> [String] {
       (text ?? "").split(separator: ",", omittingEmptySubsequences: false).map(String.init)
     }
-    let ports: [String] = items(details.settings["port"]).map { $0.isEmpty ? "5432" : $0 }
-    let hosts: [String] = items(details.settings["hostaddr"] ?? details.settings["host"])
+    let ports = items(details.settings["port"]).map { $0.isEmpty ? "5432" : $0 }
+    let hosts = items(details.settings["hostaddr"] ?? details.settings["host"])
     return DatabaseAccount(
       servers: hosts.enumerated().map { .init(host: $1, port: ports.dropFirst($0).first ?? ports.first ?? "") },
       name: PostgreSQLUsername.truncated(name))

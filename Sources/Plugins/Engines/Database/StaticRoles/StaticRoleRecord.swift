@@ -33,7 +33,7 @@ struct StaticRoleRecord: Sendable, Equatable {
 
   /// The `data` of a response to a read of the credentials.
   func credentials(now: Timestamp) -> JSONObject {
-    var object: JSONObject = timing.responseFields
+    var object = timing.responseFields
     object["username"] = .string(username)
     object["password"] = .string(password?.withBytes { String(decoding: $0, as: UTF8.self) } ?? "")
     if let previousPassword {
@@ -62,7 +62,7 @@ extension StaticRoleRecord: Record {
     role.include(\.credential)
     role.rule { role, call in
       // No supported database can rotate other types of credentials.
-      let type: CredentialType = role.credential.type
+      let type = role.credential.type
       if CredentialSettings.areSet(by: call), type != .password { throw CredentialType.unsupported(type) }
     }
     // The creation of the role sets these two. Later writes ignore their fields.

@@ -29,7 +29,7 @@ extension DatabaseMount {
     if try storage.get(Folder.roles + name) != nil {
       throw EngineError.invalid("Role and Static Role names must be unique")
     }
-    var role: StaticRoleRecord = try StaticRoleRecord(from: call)
+    var role = try StaticRoleRecord(from: call)
     role.due = role.timing.next(after: context.clock.now())
     let connection = try connection(role.connection, forRole: name)
     if role.isSelfManaged && !connection.usesStoredPassword {
@@ -53,7 +53,7 @@ extension DatabaseMount {
 
   /// Commits only if the role's name and its account are free.
   func commit(_ batch: WriteBatch, creating role: StaticRoleRecord, named name: String) throws {
-    var batch: WriteBatch = batch
+    var batch = batch
     batch.preconditions = [.absent(key: Folder.staticRoles + name), .absent(key: Folder.roles + name)]
     try rotations.claiming {
       try AccountOwners(self).checkIsFree(role, named: name)

@@ -28,7 +28,7 @@ extension DatabaseMount {
   /// - Throws: `RotationFailure` if the database failed, `EngineError` if the rotation did not start.
   @discardableResult
   func rotate(_ name: String, creating newRole: StaticRoleRecord? = nil) throws -> [String] {
-    var pending: RotationIntent? = try rotationIntents[name].get()
+    var pending = try rotationIntents[name].get()
     guard let role = try newRole ?? staticRoles[name].get() ?? pending?.role else {
       rotations.queue.withLock { $0.cancel(name) }
       return []
@@ -44,15 +44,15 @@ extension DatabaseMount {
       mount: self, name: name, connection: connection, isNew: newRole != nil,
       intent: RotationIntent(password: try pending?.password ?? newPassword(for: role, connection), role: role))
     let kind: Rotation.Kind = role.isSelfManaged ? .ownPassword : .password
-    let outcome: Rotation.Outcome = try Rotation(kind, resuming: pending == nil ? nil : .recorded).run(&target)
+    let outcome = try Rotation(kind, resuming: pending == nil ? nil : .recorded).run(&target)
     try report(ofRole: name).note(outcome)
-    guard let reason: String = outcome.failure else {
+    guard let reason = outcome.failure else {
       context.report(Self.event("rotate", "rotate-role/", name, dataFolder: "static-creds/"))
       return outcome.warnings
     }
     if pending != nil, !outcome.isUnfinished { return try rotate(name, creating: newRole) }
     context.report(Self.event("rotate-fail", "rotate-role/", name, dataFolder: "static-creds/", isModified: false))
-    let isListed: Bool = type(connection)?.listsRotationErrors == true
+    let isListed = type(connection)?.listsRotationErrors == true
     throw RotationFailure(
       error: DatabaseError(reason, isUnavailable: target.isUnavailable),
       message: isListed ? EngineError.list(status: 500, [reason]).messages.joined() : reason,
@@ -128,8 +128,8 @@ private struct StaticPassword: RotationTarget {
   }
 
   func prove(_ value: Rotation.Value) throws -> Proof {
-    let role: StaticRoleRecord = intent.role
-    guard let password: SecretBytes = value == .new ? intent.password : role.password else { return .impossible }
+    let role = intent.role
+    guard let password = value == .new ? intent.password : role.password else { return .impossible }
     if role.isSelfManaged { return mount.proveLogin(connection, username: role.username, password: password) }
     do { return try mount.database(role.connection).prove(password, of: role.username) } catch let error
       as DatabaseError
@@ -141,8 +141,8 @@ private struct StaticPassword: RotationTarget {
   mutating func chooseAgain() throws { intent.password = try mount.newPassword(for: intent.role, connection) }
 
   func publish(doubt: String?) throws {
-    let due: Timestamp = try mount.storage.transaction { transaction in
-      var role: StaticRoleRecord = try mount.staticRoles[name].get(in: &transaction) ?? intent.role
+    let due = try mount.storage.transaction { transaction in
+      var role = try mount.staticRoles[name].get(in: &transaction) ?? intent.role
       role.previousPassword = doubt == nil ? nil : role.password
       role.rotated(to: intent.password, at: mount.context.clock.now())
       mount.staticRoles[name].put(role, in: &transaction)

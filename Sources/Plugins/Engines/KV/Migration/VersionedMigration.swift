@@ -21,7 +21,7 @@ extension KV {
         VersionedSecrets.configurationKey, try MountConfiguration(vault: ProtobufMessage(settings)).encoded)
     }
     let salt = try folder.text("salt") ?? ""
-    var unclaimed: Int = try folder.folder("versions/").count()
+    var unclaimed = try folder.folder("versions/").count()
     if salt.isEmpty && unclaimed > 0 {
       throw VaultDataError.damaged("\(folder.path)salt is missing, so the values of its secrets cannot be found")
     }

@@ -55,7 +55,7 @@ struct PlainSecrets: Engine {
   }
 
   private func list(_ call: Call) throws -> Reply {
-    let names: [String] = try ListPage(call).names(KV.folder(try Self.key(call)), in: values)
+    let names = try ListPage(call).names(KV.folder(try Self.key(call)), in: values)
     if names.isEmpty { try failAfterUpgrade() }
     return .keys(names).filtered()
   }

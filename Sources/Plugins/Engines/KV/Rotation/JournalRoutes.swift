@@ -42,16 +42,16 @@ extension VersionedSecrets {
     ])
 
   private static func may(_ operation: Operation, _ folder: String, _ call: Call) throws -> Bool {
-    let path: String = call.mountPoint + folder + call.capture("path")
+    let path = call.mountPoint + folder + call.capture("path")
     return try call.origin.grants(operation, path) && !call.origin.denies(operation, path)
       && !call.origin.denies(call.operation, call.mountPoint + call.path)
   }
 
   private func readStatus(_ call: Call) throws -> Reply {
-    let key: String = try Self.key(call)
-    let state: RotationState = try rotationState(key).get() ?? RotationState()
-    let metadata: KeyMetadata? = try storage.get(Self.metadataKey(key)).map { try Self.metadata($0.bytes) }
-    var status: JSONObject =
+    let key = try Self.key(call)
+    let state = try rotationState(key).get() ?? RotationState()
+    let metadata = try storage.get(Self.metadataKey(key)).map { try Self.metadata($0.bytes) }
+    var status =
       try metadata.flatMap { try schedule(of: key, $0, now: call.now, state: state) }?.json ?? [:]
     status["stage"] = .string(state.stage)
     status["last_attempt"] = state.lastAttempt.map { .string($0.rfc3339) } ?? JSONValue.null
@@ -61,29 +61,31 @@ extension VersionedSecrets {
   }
 
   private func writeJournal(_ call: Call) throws -> Reply {
-    let key: String = try Self.key(call)
-    let (runner, lock): (String, String) = (try call[JournalFields.runner] ?? "", try call[JournalFields.lock] ?? "")
+    let key = try Self.key(call)
+    let runner = try call[JournalFields.runner] ?? ""
+    let lock = try call[JournalFields.lock] ?? ""
     guard (1...64).contains(runner.utf8.count) else { throw EngineError.invalid("runner must have 1 to 64 characters") }
     guard ["", "take", "force", "release"].contains(lock) else {
       throw EngineError.invalid("lock must be take, force or release")
     }
-    let report: RotationReport = rotationReport(key)
-    var wasReleased: Bool = false
+    let report = rotationReport(key)
+    var wasReleased = false
     var news: [EngineProblem.Kind] = []
-    let state: RotationState = try storage.transaction { transaction in
-      var state: RotationState = try rotationState(key).get(in: &transaction) ?? RotationState()
+    let state = try storage.transaction { transaction in
+      var state = try rotationState(key).get(in: &transaction) ?? RotationState()
       news = []
       // A lock that ends much later is from a clock that was ahead.
-      let isHeld: Bool = state.heldUntil.map { $0 > call.now && !$0.isAhead(of: call.now + Self.lockTime) } ?? false
+      let isHeld = state.heldUntil.map { $0 > call.now && !$0.isAhead(of: call.now + Self.lockTime) } ?? false
       guard state.runner == runner || lock == "force" || lock == "take" && !isHeld else { return state }
       wasReleased = state.heldUntil == nil
-      (state.runner, state.heldUntil) = (runner, lock == "release" ? nil : call.now + Self.lockTime)
+      state.runner = runner
+      state.heldUntil = lock == "release" ? nil : call.now + Self.lockTime
       state.journal = try call[JournalFields.journal] ?? state.journal
       state.fields = try call[JournalFields.fields] ?? state.fields
       state.interval = try call[JournalFields.interval] ?? state.interval
       for (field, kind) in [(JournalFields.error, EngineProblem.Kind.rotation), (JournalFields.leftover, .leftover)] {
-        guard let sent: String = try call[field] else { continue }
-        let text: String = String(decoding: sent.utf8.prefix(Self.longestReason).map { max($0, 0x20) }, as: UTF8.self)
+        guard let sent = try call[field] else { continue }
+        let text = String(decoding: sent.utf8.prefix(Self.longestReason).map { max($0, 0x20) }, as: UTF8.self)
         if kind == .rotation { state.lastAttempt = call.now }
         if try !text.isEmpty && (kind == .rotation || report.reason(kind) != text) { news.append(kind) }
         try report.set([kind: text.isEmpty ? nil : text], in: &transaction)

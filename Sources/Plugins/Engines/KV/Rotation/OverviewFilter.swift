@@ -12,7 +12,7 @@ struct OverviewFilter: NameFilter {
   /// - Parameter needsGrant: shows only secrets that a rule with `list` covers below `rotation/`. A rule for a single
   ///   level, such as `secret/+/`, lets the request pass, but is not meant for all folders.
   static func all(for call: Call, below folder: String, needsGrant: Bool) throws -> [any NameFilter] {
-    let own: OverviewFilter = OverviewFilter(
+    let own = OverviewFilter(
       origin: call.origin, rotation: call.mountPoint + "rotation/" + folder,
       metadata: call.mountPoint + "metadata/" + folder, needsGrant: needsGrant)
     return try [own] + [own.rotation, own.metadata].compactMap { try call.origin.nameFilter(.scan, $0) }

@@ -24,16 +24,18 @@ struct RotationSchedule {
   let expires: DateTime?
 
   init(_ metadata: KeyMetadata, interval declared: String, _ origin: ValueOrigin) throws {
-    let custom: JSONValue = try JSONText(trusted: metadata.customMetadata).parsed()
-    let text: String? = custom["rotation_interval"]?.stringValue ?? (declared.isEmpty ? nil : declared)
-    let interval: TimeSpan? = text.flatMap { TimeSpan(api: $0) }.flatMap { $0 > .zero ? $0 : nil }
-    let dueVersion: Int64 = custom["rotation_due_version"]?.stringValue.flatMap { Int64($0) } ?? 0
+    let custom = try JSONText(trusted: metadata.customMetadata).parsed()
+    let text = custom["rotation_interval"]?.stringValue ?? (declared.isEmpty ? nil : declared)
+    let interval = text.flatMap { TimeSpan(api: $0) }.flatMap { $0 > .zero ? $0 : nil }
+    let dueVersion = custom["rotation_due_version"]?.stringValue.flatMap { Int64($0) } ?? 0
     owner = custom["owner"]?.stringValue ?? ""
-    (intervalText, isUnreadable) = (text ?? "", text != nil && interval == nil)
+    intervalText = text ?? ""
+    isUnreadable = text != nil && interval == nil
     rotated = origin.created
     due = dueVersion >= origin.firstVersion ? origin.created : interval.map { origin.created + $0 }
-    let end: String = custom[Self.expiresName]?.stringValue ?? ""
-    (expiresText, expires) = (end, DateTime(rfc3339: end) ?? DateTime(rfc3339: end + "T00:00:00Z"))
+    let end = custom[Self.expiresName]?.stringValue ?? ""
+    expiresText = end
+    expires = DateTime(rfc3339: end) ?? DateTime(rfc3339: end + "T00:00:00Z")
   }
 
   /// Also if the date cannot be read, because nobody knows then.
@@ -62,7 +64,7 @@ extension VersionedSecrets {
       return try RotationSchedule(
         metadata, interval: "", ValueOrigin(firstVersion: metadata.current, created: current.created))
     }
-    let state: RotationState = try known ?? rotationState(key).get() ?? RotationState()
+    let state = try known ?? rotationState(key).get() ?? RotationState()
     return try RotationSchedule(metadata, interval: state.interval, origin(of: key, metadata, state))
   }
 
@@ -71,14 +73,14 @@ extension VersionedSecrets {
   /// knows whether these secrets are due. `has_hidden` says that policies have kept secrets out of the list.
   func listRotations(_ call: Call) throws -> Reply {
     let listsAll = try call[Fields.all] ?? false
-    let folder: String = KV.folder(try Self.key(call))
+    let folder = KV.folder(try Self.key(call))
     var found: [(key: String, due: Timestamp, schedule: RotationSchedule)] = []
     var expiring: [(String, JSONValue)] = []
     var unreadable: [(String, JSONValue)] = []
     var count: Int64 = 0
     let filters: [any NameFilter] = try OverviewFilter.all(for: call, below: folder, needsGrant: true)
-    var walk: FolderWalk = try FolderWalk(storage.view(Self.metadataKey(folder)), filters: filters)
-    while let name: String = try walk.next() {
+    var walk = try FolderWalk(storage.view(Self.metadataKey(folder)), filters: filters)
+    while let name = try walk.next() {
       count += 1
       guard let stored = try storage.get(Self.metadataKey(folder + name)),
         // Most secrets have no such setting, so their records need not be decoded.

@@ -31,13 +31,13 @@ struct RotationState: Record {
 
   /// A watch releases the lock for the grace period.
   var nextStep: Timestamp? {
-    let graceEnd: Timestamp? = journal["grace_end"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
+    let graceEnd = journal["grace_end"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
     return stage.isEmpty ? nil : heldUntil ?? graceEnd.map { $0 + .minutes(10) }
   }
 
   /// Those whose change is a rotation. Empty for all.
   func countedFields(_ metadata: KeyMetadata) -> [String] {
-    let named: String? = (try? JSONText(trusted: metadata.customMetadata).parsed())?["rotation_field"]?.stringValue
+    let named = (try? JSONText(trusted: metadata.customMetadata).parsed())?["rotation_field"]?.stringValue
     return named.flatMap { $0.isEmpty ? nil : [$0] } ?? fields
   }
 }

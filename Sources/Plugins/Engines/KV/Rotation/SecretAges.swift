@@ -7,9 +7,9 @@ extension VersionedSecrets {
   /// Lists the secrets that have a current value, with or without a rotation interval.
   func listAges(_ call: Call) throws -> Reply {
     let filters: [any NameFilter] = try OverviewFilter.all(for: call, below: "", needsGrant: false)
-    let page: KeyPage = try KeyPage(call, below: Self.metadataKey(""), in: storage, filters: filters)
+    let page = try KeyPage(call, below: Self.metadataKey(""), in: storage, filters: filters)
     return try page.reply { key in
-      guard let stored: StoredValue = try storage.get(Self.metadataKey(key)) else { return nil }
+      guard let stored = try storage.get(Self.metadataKey(key)) else { return nil }
       return try schedule(of: key, Self.metadata(stored.bytes), now: call.now).map { (key, $0.json) }
     }
   }

@@ -26,7 +26,7 @@ extension VersionedSecrets {
 
   /// Of the current value.
   func origin(of key: String, _ metadata: KeyMetadata, _ state: RotationState) throws -> ValueOrigin {
-    let fields: [String] = state.countedFields(metadata)
+    let fields = state.countedFields(metadata)
     if let known = state.origins.last, known.version == metadata.current, known.fields == fields { return known }
     let own = ValueOrigin(
       fields: fields, version: metadata.current, firstVersion: metadata.current,
@@ -38,10 +38,10 @@ extension VersionedSecrets {
   func noteOrigin(
     ofNext json: [UInt8], key: String, _ metadata: inout KeyMetadata, now: Timestamp, _ transaction: inout Transaction
   ) throws {
-    var state: RotationState = try rotationState(key).get(in: &transaction) ?? RotationState()
-    let next: Int64 = metadata.current + 1
+    var state = try rotationState(key).get(in: &transaction) ?? RotationState()
+    let next = metadata.current + 1
     let own = ValueOrigin(fields: state.countedFields(metadata), version: next, firstVersion: next, created: now)
-    let origin: ValueOrigin = try earliest(own, json, key, metadata, state.origins)
+    let origin = try earliest(own, json, key, metadata, state.origins)
     state.origins = (state.origins.filter { $0.firstVersion != origin.firstVersion } + [origin]).suffix(
       Self.comparedVersions)
     // Somebody has replaced the value by hand.
@@ -56,11 +56,11 @@ extension VersionedSecrets {
     _ own: ValueOrigin, _ value: [UInt8], _ key: String, _ metadata: KeyMetadata, _ origins: [ValueOrigin]
   ) throws -> ValueOrigin {
     func counted(_ json: [UInt8]) throws -> JSONValue {
-      let data: JSONValue = try JSONText(trusted: json).parsed()
+      let data = try JSONText(trusted: json).parsed()
       return own.fields.isEmpty ? data : .array(own.fields.map { data[$0] ?? .null })
     }
-    let wanted: JSONValue = try counted(value)
-    var origin: ValueOrigin = own
+    let wanted = try counted(value)
+    var origin = own
     for (number, version) in zip(metadata.numbers, metadata.versions).suffix(Self.comparedVersions) {
       guard let other = try json(key, number, metadata), try counted(other) == wanted else { continue }
       var first: (version: Int64, created: Timestamp) = (number, version.created)

@@ -8,7 +8,10 @@ final class Attribution: Hashable, Sendable {
   let operation: String
 
   init(actor: String, clientID: String, entityID: String, operation: String) {
-    (self.actor, self.clientID, self.entityID, self.operation) = (actor, clientID, entityID, operation)
+    self.actor = actor
+    self.clientID = clientID
+    self.entityID = entityID
+    self.operation = operation
   }
 
   static func == (a: Attribution, b: Attribution) -> Bool {

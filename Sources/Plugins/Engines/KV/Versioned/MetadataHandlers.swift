@@ -130,7 +130,7 @@ extension VersionedSecrets {
   func listKeys(_ call: Call) throws -> Reply {
     let folder = Self.metadataKey(KV.folder(try Self.key(call)))
     let excludesDeleted = try call[Fields.excludeDeleted] ?? false
-    let names: [String] = try ListPage(call).names(folder, in: storage) { name in
+    let names = try ListPage(call).names(folder, in: storage) { name in
       if !excludesDeleted || name.utf8.last == UInt8(ascii: "/") { return true }
       guard let stored = try storage.get(folder + name) else { return false }
       do { return try KeyMetadata.summary(stored.bytes, version: 0)?.state.deletion == nil } catch {

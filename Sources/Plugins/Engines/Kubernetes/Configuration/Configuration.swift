@@ -41,7 +41,7 @@ struct Configuration: Record {
   }
 
   static func credential(_ text: String) -> SecretBytes? {
-    let token: String = text.trimmingWhitespace()
+    let token = text.trimmingWhitespace()
     return token.isEmpty ? nil : SecretBytes(copying: token.utf8)
   }
 
@@ -54,14 +54,14 @@ struct Configuration: Record {
   func client(
     pod: PodEnvironment, http: any HTTPClient
   ) throws(AccountError) -> APIServerClient {
-    if let refusal: String = pod.refusal, host.isEmpty || token == nil && !ignoresPod { throw AccountError(refusal) }
+    if let refusal = pod.refusal, host.isEmpty || token == nil && !ignoresPod { throw AccountError(refusal) }
     guard let server = host.isEmpty ? pod.server : host else {
       throw AccountError("kubernetes_host is not set, and the server does not run in a pod", isUnavailable: true)
     }
     var access = ClusterAccess(
       server: server, credential: StoredCredential(token: token ?? (ignoresPod ? nil : pod.folder?.token())))
     access.tls.authorities = authorities.isEmpty && !ignoresPod ? pod.folder?.authorities() ?? "" : authorities
-    let end: Deadline = Deadline(after: Self.timeLimit)
+    let end = Deadline(after: Self.timeLimit)
     // A request for a token stores nothing in the cluster.
     let retrying = RetryingClient(http) { $0.method != "POST" || $0.url.hasSuffix("/token") }
     return APIServerClient(access, http: retrying, version: "kubernetes-secrets").limited { end.remaining }

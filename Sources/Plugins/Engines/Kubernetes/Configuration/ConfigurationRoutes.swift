@@ -23,12 +23,12 @@ extension KubernetesMount {
       "check", summary: "Check whether the server runs in a pod and can use its ServiceAccount",
       [
         .read: { mount, _ in
-          if let refusal: String = mount.pod.refusal { throw EngineError.invalid(refusal) }
+          if let refusal = mount.pod.refusal { throw EngineError.invalid(refusal) }
           let missing = mount.pod.missingVariables
           if !missing.isEmpty {
             throw EngineError.invalid("Missing environment variables: " + missing.joined(separator: ", "))
           }
-          guard let folder: PodFolder = mount.pod.folder, folder.token() != nil, !folder.authorities().isEmpty else {
+          guard let folder = mount.pod.folder, folder.token() != nil, !folder.authorities().isEmpty else {
             throw EngineError.invalid("cannot read the token and ca.crt of the pod's ServiceAccount")
           }
           return Reply(.none, status: 204)

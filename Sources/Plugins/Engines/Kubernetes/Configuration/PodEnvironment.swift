@@ -21,7 +21,7 @@ struct PodEnvironment: Sendable {
   /// Empty for a tenant, who could otherwise create accounts with the server's rights.
   func limited(to access: OutboundAccess) -> PodEnvironment {
     guard access.isTenant else { return self }
-    let subject: String = "the server's pod: set kubernetes_host, kubernetes_ca_cert and service_account_jwt"
+    let subject = "the server's pod: set kubernetes_host, kubernetes_ca_cert and service_account_jwt"
     return PodEnvironment(folder: nil, refusal: server == nil ? nil : OutboundAccess.refusal(of: subject))
   }
 

@@ -28,7 +28,8 @@ extension KubernetesSecrets {
       let owner = AccountObjects.owner(type, name: name, namespace: text("service_account_namespace"))
       return (KubernetesMount.createdAccountKind, owner)
     }
-    let (role, binding) = (text("created_role"), text("created_role_binding"))
+    let role = text("created_role")
+    let binding = text("created_role_binding")
     if !role.isEmpty {
       return owned(by: text("created_role_type") == ResourceType.clusterRole.kind ? .clusterRole : .role, role)
     }

@@ -15,7 +15,7 @@ extension KubernetesMount {
         """,
       [
         .read: { mount, call in
-          let name: String = call.capture(name.name)
+          let name = call.capture(name.name)
           guard var fields = try mount.roles[name].get()?.responseFields else { return .none }
           fields["name"] = .string(name)
           return .data(fields.sorted)

@@ -17,7 +17,7 @@ extension LDAPMount {
   }
 
   func conflicts() throws -> [EngineProblem] {
-    let all: [ManagedAccount] = try allAccounts()
+    let all = try allAccounts()
     let owners = EntryOwners(all, engine: try configuration()?.ownEntry)
     return all.compactMap { account in
       owners.conflict(of: account).map { EngineProblem(.conflict, of: account.title, error: $0) }
@@ -28,9 +28,9 @@ extension LDAPMount {
   /// - Parameter released: the usernames that `store` deletes.
   func claim(_ new: [ManagedAccount], releasing released: StringSet = [], store: () throws -> Void) throws {
     try rotations.claiming {
-      let kept: [ManagedAccount] = try allAccounts().filter { !released.contains($0.username) }
+      let kept = try allAccounts().filter { !released.contains($0.username) }
       let owners = EntryOwners(kept + new, engine: try configuration()?.ownEntry)
-      if let text: String = new.lazy.compactMap(owners.conflict).first { throw EngineError.invalid(text) }
+      if let text = new.lazy.compactMap(owners.conflict).first { throw EngineError.invalid(text) }
       try store()
     }
   }
@@ -40,7 +40,7 @@ extension LDAPMount {
   func identify(
     _ account: inout ManagedAccount, _ session: any DirectorySession, _ configuration: Configuration
   ) throws -> String {
-    let entry: String = account.entry.isEmpty ? try find(account.username, session, configuration) : account.entry
+    let entry = account.entry.isEmpty ? try find(account.username, session, configuration) : account.entry
     do throws(LDAPError) { account.identity = try EntryIdentity(entry, in: session) } catch {
       throw AccountError(error.description, isUnavailable: true)
     }
@@ -50,7 +50,7 @@ extension LDAPMount {
   /// Nil if the entry of `binddn` cannot be found, as when it is in another domain.
   @discardableResult
   func identifyEngine(_ session: any DirectorySession, _ configuration: Configuration) throws -> EntryIdentity? {
-    guard let own: DirectoryAccount = configuration.directory.account else { return nil }
+    guard let own = configuration.directory.account else { return nil }
     let identity: EntryIdentity
     do throws(LDAPError) { identity = try EntryIdentity(session.entry(of: own), in: session) } catch {
       if error.isUnanswered { throw AccountError(error.description, isUnavailable: true) }
@@ -75,12 +75,12 @@ extension LDAPMount {
 
   /// Finds the entries of accounts that were stored without a look into the directory. Returns when to try again.
   func identifyStoredAccounts(now: Timestamp) throws -> Timestamp? {
-    guard let due: Timestamp = nextIdentification.withLock({ $0 }) else { return nil }
+    guard let due = nextIdentification.withLock({ $0 }) else { return nil }
     if due > now { return due }
     nextIdentification.withLock { $0 = nil }
     do {
-      let all: [ManagedAccount] = try allAccounts()
-      let unknown: [ManagedAccount] = all.filter { $0.identity == nil }
+      let all = try allAccounts()
+      let unknown = all.filter { $0.identity == nil }
       if try all.isEmpty || unknown.isEmpty && configuration()?.bindIdentity != nil { return nil }
       defer { rotations.conflicts.invalidate() }
       try withSession(isBackground: true) { session, configuration in

@@ -17,31 +17,34 @@ struct AccountPassword: RotationTarget {
   var isUnavailable: Bool = false
 
   func record(_ stage: Rotation.Stage) throws {
-    try mount.update(account.id) { stored, _ in (stored.newPassword, stored.identity) = (password, account.identity) }
+    try mount.update(account.id) { stored, _ in
+      stored.newPassword = password
+      stored.identity = account.identity
+    }
   }
 
   mutating func apply() throws -> ChangeResult {
-    guard let own: DirectoryAccount = configuration.directory.account else { throw LDAPMount.notConfigured }
+    guard let own = configuration.directory.account else { throw LDAPMount.notConfigured }
     isUnavailable = true
     do throws(LDAPError) { try mount.bindAccount.bind(session, as: own) } catch {
       return .unavailable(error.description)
     }
-    let result: ChangeResult = session.setPassword(
+    let result = session.setPassword(
       password, of: entry, try configuration.passwordSchema(), isPhrase: configuration.credentialType == .phrase)
     isUnavailable = ![.accepted, .refused(result.reason)].contains(result)
     return result
   }
 
   func prove(_ value: Rotation.Value) -> Proof {
-    guard let password: SecretBytes = value == .new ? password : account.password else { return .impossible }
+    guard let password = value == .new ? password : account.password else { return .impossible }
     return session.prove(DirectoryAccount(name: entry, password: password))
   }
 
   mutating func chooseAgain() throws { password = try mount.newPassword(configuration) }
 
   func publish(doubt: String?) throws {
-    let now: Timestamp = mount.context.clock.now()
-    let due: Timestamp? = try mount.update(account.id) { stored, transaction in
+    let now = mount.context.clock.now()
+    let due = try mount.update(account.id) { stored, transaction in
       stored.newPassword = password
       stored.rotated(at: now)
       if endsCheckOut { stored.checkOut = nil }

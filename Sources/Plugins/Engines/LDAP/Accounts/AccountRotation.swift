@@ -31,15 +31,15 @@ extension LDAPMount {
   func rotate(_ id: String, isBackground: Bool = false, endsCheckOut: Bool = false) throws -> [String] {
     guard var account = try account(id) else { return [] }
     guard let configuration = try configuration() else { throw Self.notConfigured }
-    let isResumed: Bool = account.newPassword != nil
-    let password: SecretBytes = try account.newPassword ?? newPassword(configuration)
+    let isResumed = account.newPassword != nil
+    let password = try account.newPassword ?? newPassword(configuration)
     defer {
       if !isBackground, (try? self.account(id))?.newPassword != nil { rotations.scheduleRetry(id, context) }
     }
     let (outcome, isUnavailable): (Rotation.Outcome, Bool) = try withSession(isBackground: isBackground) {
       session, configuration in
-      let known: EntryIdentity? = account.identity
-      let entry: String = try identify(&account, session, configuration)
+      let known = account.identity
+      let entry = try identify(&account, session, configuration)
       defer { if known != account.identity { rotations.conflicts.invalidate() } }
       if let text = EntryOwners([], engine: try identifyEngine(session, configuration)).conflict(of: account) {
         throw AccountError(text)
@@ -50,7 +50,7 @@ extension LDAPMount {
       return (try Rotation(.password, resuming: isResumed ? .recorded : nil).run(&target), target.isUnavailable)
     }
     try report(of: account).note(outcome)
-    if let reason: String = outcome.failure {
+    if let reason = outcome.failure {
       if isResumed, !outcome.isUnfinished {
         return try rotate(id, isBackground: isBackground, endsCheckOut: endsCheckOut)
       }
@@ -139,7 +139,7 @@ extension LDAPMount {
       isUnavailable = (error as? AccountError)?.isUnavailable ?? false
       context.log(
         "a password could not be rotated; the rotation will be retried", ["username": username, "error": reason])
-      let problem: EngineProblem = EngineProblem(.rotation, of: username.isEmpty ? id : username, error: reason)
+      let problem = EngineProblem(.rotation, of: username.isEmpty ? id : username, error: reason)
       rotations.queue.withLock { $0.failed(id, at: now, problem: problem) }
     }
   }

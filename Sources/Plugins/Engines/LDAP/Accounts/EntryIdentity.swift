@@ -18,12 +18,12 @@ struct EntryIdentity: Record, Equatable {
 
 extension EntryIdentity {
   init?(typed text: String) {
-    guard let name: DistinguishedName = DistinguishedName(text) else { return nil }
+    guard let name = DistinguishedName(text) else { return nil }
     self.init(name: name.normalized)
   }
 
   init(_ text: String, in session: any DirectorySession) throws(LDAPError) {
-    var entry: DirectoryEntry? = try session.entry(text, attribute: "objectGUID")
+    var entry = try session.entry(text, attribute: "objectGUID")
     if entry?.values.isEmpty != false { entry = try session.entry(text, attribute: "entryUUID") ?? entry }
     self.init(
       name: DistinguishedName(entry?.name ?? text)?.normalized ?? text, id: Hex.encode(entry?.values.first ?? []))
@@ -41,7 +41,7 @@ struct EntryOwners {
   init(_ accounts: [ManagedAccount], engine: EntryIdentity?) {
     self.engine = engine
     for account in accounts {
-      guard let entry: EntryIdentity = account.knownEntry else { continue }
+      guard let entry = account.knownEntry else { continue }
       byName[entry.name, default: []].append(account)
       if !entry.id.isEmpty { byID[entry.id, default: []].append(account) }
     }
@@ -52,7 +52,7 @@ struct EntryOwners {
   }
 
   func conflict(of account: ManagedAccount) -> String? {
-    guard let entry: EntryIdentity = account.knownEntry else { return nil }
+    guard let entry = account.knownEntry else { return nil }
     if engine?.isSame(as: entry) == true {
       return "\"\(account.username)\" is the account of binddn, so only rotate-root can change its password"
     }

@@ -46,7 +46,7 @@ struct Configuration: Record {
   private func checkPasswordSchema() throws(EngineError) {
     if directory.passwordSchema.isEmpty { throw .invalid("schema is required") }
     if PasswordSchema(rawValue: directory.passwordSchema) == nil {
-      let names: String = PasswordSchema.allCases.map(\.rawValue).joined(separator: " ")
+      let names = PasswordSchema.allCases.map(\.rawValue).joined(separator: " ")
       throw .invalid("unsupported schema type \"\(directory.passwordSchema)\": must be one of [\(names)]")
     }
   }

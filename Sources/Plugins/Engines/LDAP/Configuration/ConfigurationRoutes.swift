@@ -35,7 +35,7 @@ extension LDAPMount {
 
   private func configure(_ call: Call) throws -> Reply {
     try storage.transaction { transaction in
-      let stored: Configuration? = try storedConfiguration.get(in: &transaction)
+      let stored = try storedConfiguration.get(in: &transaction)
       var configuration = stored ?? Configuration()
       try configuration.update(from: call)
       if stored == nil, !call.has(LDAPConfiguration.userAttributeField) {
@@ -70,7 +70,7 @@ extension LDAPMount {
     } catch let error as LDAPError {
       throw AccountError(error).response
     }
-    if let reason: String = outcome.failure { throw AccountError(reason, isUnavailable: outcome.isUnfinished).response }
+    if let reason = outcome.failure { throw AccountError(reason, isUnavailable: outcome.isUnfinished).response }
     return .none
   }
 
@@ -78,7 +78,7 @@ extension LDAPMount {
     guard let configuration = try configuration(), let account = configuration.directory.account else {
       throw EngineError.invalid("the config is currently unset")
     }
-    let directory: LDAPConfiguration = configuration.directory
+    let directory = configuration.directory
     return BindAccount.Setup(
       account, try configuration.passwordSchema(), isPhrase: configuration.credentialType == .phrase,
       session: try connect(directory.connectionSettings(urls: directory.rotationURL, isBackground: isBackground)))

@@ -51,7 +51,7 @@ extension LDAPMount {
 
   private func lend(_ username: String, to checkOut: CheckOut) throws -> SecretBytes {
     try storage.transaction { transaction in
-      let stored: StoredRecord<ManagedAccount> = accounts[ManagedAccount.id(username)]
+      let stored = accounts[ManagedAccount.id(username)]
       guard var account = try stored.get(in: &transaction), account.isAvailable, let password = account.password
       else { throw AlreadyLent() }
       account.checkOut = checkOut
@@ -77,7 +77,7 @@ extension LDAPMount {
     return try exclusively(id) {
       guard try account(id)?.checkOut?.id == checkOut.id else { return [] }
       // The borrower still knows the old password, and Active Directory accepts the previous one for an hour.
-      let keepsPrevious: Bool = try withSession { session, _ in
+      let keepsPrevious = try withSession { session, _ in
         do throws(LDAPError) { return try ActiveDirectory(session) != nil } catch { throw AccountError(error) }
       }
       if keepsPrevious { try rotate(id) }
@@ -107,7 +107,7 @@ extension LDAPMount {
         "when multiple service accounts are checked out, the \"service_account_names\" to check in must be provided")
     }
     do {
-      let warnings: [String] = try accounts.flatMap { try takeBack($0.username, $0.checkOut) }
+      let warnings = try accounts.flatMap { try takeBack($0.username, $0.checkOut) }
       return .data(["check_ins": .strings(accounts.map(\.username))], warnings: warnings)
     } catch let error as AccountError { throw error.response }
   }

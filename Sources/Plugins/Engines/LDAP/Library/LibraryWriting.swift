@@ -6,14 +6,14 @@ extension LDAPMount {
   func writeLibrarySet(_ name: String, _ call: Call) throws -> Reply {
     _ = try requiredConfiguration("config must exist to create a library")
     let existing = try library[name].get()
-    var set: LibrarySet = existing ?? LibrarySet()
+    var set = existing ?? LibrarySet()
     try set.update(from: call)
     let added = set.usernames.filter { existing?.usernames.contains($0) != true }
     for username in added where try account(ManagedAccount.id(username)) != nil {
       throw Self.alreadyManaged(username)
     }
-    var new: [ManagedAccount] = added.map { ManagedAccount(username: $0, librarySet: name) }
-    let released: StringSet = StringSet((existing?.usernames ?? []).filter { !set.usernames.contains($0) })
+    var new = added.map { ManagedAccount(username: $0, librarySet: name) }
+    let released = StringSet((existing?.usernames ?? []).filter { !set.usernames.contains($0) })
     // An unknown name must not leave half of a set.
     if !added.isEmpty {
       do {
@@ -68,7 +68,7 @@ extension LDAPMount {
   }
 
   private func deleteUnlessLent(_ username: String, _ transaction: inout Transaction) throws {
-    let stored: StoredRecord<ManagedAccount> = accounts[ManagedAccount.id(username)]
+    let stored = accounts[ManagedAccount.id(username)]
     if try stored.get(in: &transaction)?.checkOut != nil {
       throw EngineError.invalid("\"\(username)\" can't be deleted because it is currently checked out")
     }

@@ -9,7 +9,7 @@ extension LDAPMount {
   }
 
   func createStaticRole(_ name: String, _ call: Call) throws -> Reply {
-    var account: ManagedAccount = try ManagedAccount(from: call)
+    var account = try ManagedAccount(from: call)
     account.staticRole = name
     account.due = account.period.map { call.now + $0 }
     let id = account.id
@@ -63,7 +63,7 @@ extension LDAPMount {
 
   func updateStaticRole(_ name: String, _ call: Call) throws -> Reply {
     guard let existing = try staticRole(name) else { throw EngineError.invalid("unknown role: \(name)") }
-    var changed: ManagedAccount = existing
+    var changed = existing
     try changed.update(from: call)
     if changed.username != existing.username { throw EngineError.invalid("cannot update static account username") }
     let entry = try call[ManagedAccount.entryField]
@@ -80,7 +80,10 @@ extension LDAPMount {
     try exclusively(existing.id) {
       let due = try storage.transaction { transaction -> Timestamp? in
         guard var account = try accounts[existing.id].get(in: &transaction) else { return nil }
-        if let entry, entry != account.entry { (account.entry, account.identity) = (entry, nil) }
+        if let entry, entry != account.entry {
+          account.entry = entry
+          account.identity = nil
+        }
         if let period {
           account.period = period
           account.due = (account.lastRotation ?? call.now) + period

@@ -111,8 +111,8 @@ extension PKIMount {
   @discardableResult
   func changeAuthorities<R>(_ body: (inout Authorities, inout Transaction) throws -> R) throws -> R {
     try storage.transaction { transaction in
-      let stored: Authorities? = try transaction.get(Self.authoritiesKey).map { try Authorities(encoded: $0) }
-      var authorities: Authorities = stored ?? Authorities()
+      let stored = try transaction.get(Self.authoritiesKey).map { try Authorities(encoded: $0) }
+      var authorities = stored ?? Authorities()
       let result = try body(&authorities, &transaction)
       // Other versions store the members in another order, so the stored bytes would always differ.
       if authorities.encoded != stored?.encoded {

@@ -87,7 +87,7 @@ private struct ImportSummary {
 
   /// Gives issuers without a key the one that belongs to them. It may have been imported later.
   mutating func attach(_ authorities: inout Authorities) {
-    var named: StringSet = StringSet(importedIssuers + existingIssuers)
+    var named = StringSet(importedIssuers + existingIssuers)
     for index in authorities.issuers.indices where authorities.issuers[index].keyID.isEmpty {
       let issuer = authorities.issuers[index]
       guard let key = authorities.keys.first(where: { $0.publicKey == issuer.certificate.publicKey }) else { continue }

@@ -24,7 +24,7 @@ extension PKIMount {
     let path = name.isEmpty ? action : action + "/" + name
     if let reference = call.captures["issuer_ref"] { return try paths(ofIssuer: reference, "/" + path) + [path] }
     let issuer = name.isEmpty ? nil : try roles[name].get()?.issuer
-    let others: [String] = try paths(ofIssuer: issuer ?? "default", "/" + path)
+    let others = try paths(ofIssuer: issuer ?? "default", "/" + path)
     // Policies often deny all issuers, so that only roles choose them. No issuer can be reached by the name `-`.
     if !name.isEmpty, try call.origin.denies(.update, call.mountPoint + "issuer/-/" + path) {
       return try call.withFactors(others) + [path]
@@ -34,10 +34,10 @@ extension PKIMount {
 
   /// With a role, `sign-verbatim` signs the same names as without one.
   func pathsOfVerbatimSigning(_ call: Call) throws -> [String] {
-    let paths: [String] = try pathsOfRole(call, "sign-verbatim")
-    let role: String = call.capture("role")
+    let paths = try pathsOfRole(call, "sign-verbatim")
+    let role = call.capture("role")
     if role.isEmpty { return paths }
-    let issuer: String = try call.captures["issuer_ref"] ?? roles[role].get()?.issuer ?? "default"
+    let issuer = try call.captures["issuer_ref"] ?? roles[role].get()?.issuer ?? "default"
     return try paths + call.withFactors(self.paths(ofIssuer: issuer, "/sign-verbatim") + ["sign-verbatim"])
   }
 

@@ -16,23 +16,23 @@ extension PKIMount {
   ]
 
   private func describeCertificates(_ call: Call) throws -> Reply {
-    let issuers: [Issuer] = try authorities().issuers
+    let issuers = try authorities().issuers
     return try KeyPage(call, below: Self.certificatesFolder, in: storage).reply { key in
-      guard let serial: SerialNumber = SerialNumber(hex: key),
-        let certificate: Certificate = try storedCertificate(serial)
+      guard let serial = SerialNumber(hex: key),
+        let certificate = try storedCertificate(serial)
       else { return nil }
-      let own: Issuer? = issuers.first { $0.certificate == certificate }
-      var details: JSONObject = Self.details(certificate, revoked: try own?.revoked ?? revocation(of: serial)?.time)
+      let own = issuers.first { $0.certificate == certificate }
+      var details = Self.details(certificate, revoked: try own?.revoked ?? revocation(of: serial)?.time)
       details["is_issuer"] = .bool(own != nil)
       return (serial.colonHex, details)
     }
   }
 
   private func describeIssuers() throws -> Reply {
-    let authorities: Authorities = try authorities()
+    let authorities = try authorities()
     var info: JSONObject = [:]
     for issuer in authorities.issuers {
-      var details: JSONObject = Self.details(issuer.certificate, revoked: issuer.revoked)
+      var details = Self.details(issuer.certificate, revoked: issuer.revoked)
       details["issuer_name"] = .string(issuer.name)
       details["is_default"] = .bool(issuer.id == authorities.defaultIssuer)
       details["has_key"] = .bool(!issuer.keyID.isEmpty)
@@ -43,8 +43,8 @@ extension PKIMount {
   }
 
   private static func details(_ certificate: Certificate, revoked: Timestamp?) -> JSONObject {
-    let names: AlternativeNames = certificate.alternativeNames
-    let addresses: [String] = names.ipAddresses.map(IPAddress.text)
+    let names = certificate.alternativeNames
+    let addresses = names.ipAddresses.map(IPAddress.text)
     return [
       "serial_number": .string(certificate.serialNumber.colonHex),
       "common_name": .string(certificate.subject.commonName),

@@ -60,7 +60,8 @@ extension PKIMount {
     },
     issuerRead("issuer/{issuer_ref}/pem", "An issuer's certificate in PEM", [IssuerFields.issuer.description]) {
       engine, call in
-      let (authorities, reference) = (try engine.authorities(), call.capture("issuer_ref"))
+      let authorities = try engine.authorities()
+      let reference = call.capture("issuer_ref")
       // Terraform's provider asks here whether the issuer with an ID was deleted.
       let isID = reference.utf8.count == 36 && PKIMount.isID(reference)
       let issuer = isID ? try authorities.issuerForRead(reference) : try authorities.issuer(reference)

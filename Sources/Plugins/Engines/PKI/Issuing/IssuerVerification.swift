@@ -43,7 +43,7 @@ extension Signer {
   /// These are no errors: clients may know a newer root than the mount, or need only one of the purposes.
   func warnings(purposes: [String], now: Timestamp) -> [String] {
     func fault(_ authority: Certificate) -> String? {
-      let name: String = "clients may refuse the certificate, because its authority \"\(authority.subject.commonName)\""
+      let name = "clients may refuse the certificate, because its authority \"\(authority.subject.commonName)\""
       if authority.notAfter < now { return "\(name) expired at \(authority.end.rfc3339)" }
       return purposes.first { !authority.allows($0) }.map { "\(name) lacks the extended key usage \($0)" }
     }

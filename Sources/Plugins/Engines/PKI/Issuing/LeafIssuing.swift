@@ -25,7 +25,8 @@ extension PKIMount {
     var names = LeafRequest()
     names.take(from: request, role: role)
     // Whatever the role takes from requests, the client must get the names that it has proved.
-    (names.names, names.excludesCommonName) = (validated, true)
+    names.names = validated
+    names.excludesCommonName = true
     if names.commonName.isEmpty, role.requiresCommonName {
       names.commonName = role.commonName(among: validated) ?? ""
       role.requiresCommonName = false

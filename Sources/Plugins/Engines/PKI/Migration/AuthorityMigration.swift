@@ -34,7 +34,7 @@ extension Authorities {
     defaultFollowsLatest = defaults?["default_follows_latest_issuer"] == true
     defaultKey = try folder.json("config/keys")?["default"]?.stringValue ?? ""
     if let urls = try folder.json("urls") { addresses = try AuthorityAddresses(storedFields: urls) }
-    let paths: JSONObject? = try folder.json("config/cluster")
+    let paths = try folder.json("config/cluster")
     cluster.path = paths?["path"]?.stringValue ?? ""
     cluster.aiaPath = paths?["aia_path"]?.stringValue ?? ""
   }

@@ -50,10 +50,10 @@ extension PKI {
     _ folder: VaultFolder, _ authorities: Authorities, into converted: ConvertedData
   ) throws {
     for issuer in authorities.issuers {
-      let certificate: Certificate = issuer.certificate
-      guard let time: Timestamp = issuer.revoked, !certificate.isSelfIssued,
+      let certificate = issuer.certificate
+      guard let time = issuer.revoked, !certificate.isSelfIssued,
         try folder.value("revoked/" + certificate.serialNumber.hyphenHex) == nil,
-        let parent: Issuer = authorities.issuer(of: certificate, verifies: true)
+        let parent = authorities.issuer(of: certificate, verifies: true)
       else { continue }
       for (key, value) in PKIMount.revocationRecords(of: certificate, issuer: parent, at: time) {
         try converted.put(key, value)
@@ -90,7 +90,7 @@ extension PKI {
       try converted.put(ACMEKeys.external + id, JSONText(external).bytes)
       converted.count("external ACME accounts")
     }
-    let hasAccounts: Bool = try folder.folder("acme/accounts/").count() > 0
+    let hasAccounts = try folder.folder("acme/accounts/").count() > 0
     if hasAccounts { converted.note("ACME clients create a new account when they next renew their certificate") }
   }
 

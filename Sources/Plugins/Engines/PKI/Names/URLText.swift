@@ -4,7 +4,7 @@ internal import Primitives
 enum URLText {
   /// Whether the text has a scheme and something after it (RFC 3986, section 3), such as `urn:shop:1`.
   static func isURI(_ text: String) -> Bool {
-    let url: ParsedURL = ParsedURL(text)
+    let url = ParsedURL(text)
     guard let host = HostAndPort(url.hostAndPort), (host.port ?? "").utf8.allSatisfy(\.isASCIIDigit),
       !host.host.contains(".."), PercentEncoding.decodeBytes(text.utf8) != nil
     else { return false }

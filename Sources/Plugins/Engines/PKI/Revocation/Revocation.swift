@@ -56,10 +56,10 @@ extension PKIMount {
     let revocation = Revocation(of: certificate, issuer: issuer, at: now)
     let stored = try storage.transaction { transaction in
       if let earlier = try transaction.get(Self.revokedKey(serial)) {
-        let first: Revocation = try Revocation(encoded: earlier)
+        let first = try Revocation(encoded: earlier)
         if first.folder == revocation.folder || first.issuerID.isEmpty || issuer == nil { return first }
-        let second: StoredRecord<Revocation> = furtherRevocation(of: serial, in: revocation.folder)
-        if let known: Revocation = try second.get(in: &transaction) { return known }
+        let second = furtherRevocation(of: serial, in: revocation.folder)
+        if let known = try second.get(in: &transaction) { return known }
         for (key, value) in Self.records(of: revocation, certificate) {
           transaction.put(key == Self.revokedKey(serial) ? second.key : key, value)
         }

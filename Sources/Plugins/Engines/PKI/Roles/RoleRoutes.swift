@@ -38,7 +38,7 @@ extension PKIMount {
   }
 
   private func check(_ role: inout Role, _ call: Call) throws -> Reply {
-    var warnings: [String] = try role.check()
+    var warnings = try role.check()
     warnings += issuerWarnings(&role, try authorities(), setsSignatureBits: call.fields["signature_bits"] != nil)
     return .data(role.responseFields, warnings: warnings)
   }

@@ -19,7 +19,7 @@ struct AutomaticTidy: Record {
     tidy.field(
       \.countsCertificates, "maintain_stored_certificate_counts", "Whether tidy-status has the number of certificates.")
     tidy.field(\.publishesCounts, "publish_stored_certificate_count_metrics", "Accepted, and does nothing.")
-    let options: RecordSchema<TidyOptions> = TidyOptions.schema(
+    let options = TidyOptions.schema(
       bufferError: { name, seconds in "given \(name) must be at least one second; got: \(seconds)" },
       pauseError: "unable to parse given pause_duration")
     tidy.include(\.options, options)

@@ -15,7 +15,7 @@ extension PKIMount {
       [
         .read: { engine, _ in .data(try engine.automaticTidy().responseFields) },
         .update: { engine, call in
-          let fields: JSONObject = try engine.storedAutomaticTidy.change { settings, _ in
+          let fields = try engine.storedAutomaticTidy.change { settings, _ in
             try settings.update(from: call)
             return settings.responseFields
           }
@@ -26,7 +26,7 @@ extension PKIMount {
   ]
 
   private func tidy(_ call: Call) throws -> Reply {
-    let options: TidyOptions = try TidyOptions(from: call)
+    let options = try TidyOptions(from: call)
     if options.operations.isEmpty {
       return .warning("Manual tidy requested but no tidy operations were set. \(TidyOptions.hint)", status: 202)
     }

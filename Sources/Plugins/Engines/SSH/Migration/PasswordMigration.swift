@@ -15,7 +15,7 @@ extension SSH {
   ) throws -> JSONObject {
     let digest = OneTimePassword.digest(password)
     let lease: JSONObject = ["digest": .string(digest)]
-    let salted: [UInt8] = try (folder.value("salt") ?? []) + password.utf8
+    let salted = try (folder.value("salt") ?? []) + password.utf8
     guard try folder.value("otp/" + Hex.encode(HashFunction.sha256.digest(of: salted))) != nil else { return lease }
     let record = OneTimePassword(
       username: answer["username"]?.stringValue ?? "", address: answer["ip"]?.stringValue ?? "",

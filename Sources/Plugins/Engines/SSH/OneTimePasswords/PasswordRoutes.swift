@@ -101,7 +101,7 @@ extension SSHMount {
   }
 
   private static func address(_ call: Call) throws(EngineError) -> String {
-    let text: String = try call.required(Fields.address, "Missing ip")
+    let text = try call.required(Fields.address, "Missing ip")
     guard !text.contains("/"), AddressBlock(text) != nil else { throw .invalid("Invalid IP \"\(text)\"") }
     return text
   }

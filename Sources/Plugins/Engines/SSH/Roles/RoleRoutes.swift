@@ -37,7 +37,7 @@ extension SSHMount {
   }
 
   private func listRoles(_ call: Call) throws -> Reply {
-    let names: [String] = try ListPage(call).names(Self.roles, in: storage)
+    let names = try ListPage(call).names(Self.roles, in: storage)
     let info = try names.compactMap { name in
       try role(named: name).map { (name, ["key_type": .string($0.kind)] as JSONValue) }
     }

@@ -28,7 +28,7 @@ extension SSHMount {
 
   private func sign(_ call: Call) throws -> Reply {
     let (name, role) = try certificateRole(call)
-    let text: String = try call.required(Fields.publicKey)
+    let text = try call.required(Fields.publicKey)
     let key: PublicKey
     do throws(SSHKeyError) { key = try PublicKey(line: text) } catch {
       throw EngineError.invalid("failed to parse public_key as SSH key: \(error)")
@@ -49,11 +49,16 @@ extension SSHMount {
     let algorithm: KeyAlgorithm
     let bits: Int
     switch kind {
-    case .rsa(let length): (algorithm, bits) = (.rsa, length)
+    case .rsa(let length):
+      algorithm = .rsa
+      bits = length
     case .ecdsa(let curve):
       guard let named = KeyAlgorithm(curve) else { throw CryptographyError.unsuitableKey }
-      (algorithm, bits) = (named, curve == .p521 ? 521 : curve.fieldBytes * 8)
-    case .ed25519: (algorithm, bits) = (.ed25519, 256)
+      algorithm = named
+      bits = curve == .p521 ? 521 : curve.fieldBytes * 8
+    case .ed25519:
+      algorithm = .ed25519
+      bits = 256
     case .mlDSA, .mlKEM: throw CryptographyError.unsuitableKey
     }
     do { try role.allowedKeyLengths.check(algorithm, bits: bits) } catch { throw error.errorForGeneratedKey }

@@ -69,7 +69,7 @@ extension ClusterRuntime {
   }
 
   private func submit(_ read: Confirmation, asLeader: Bool) {
-    let isAccepted: Bool = running.withLock { running in
+    let isAccepted = running.withLock { running in
       running.openReads[asLeader] !== read || Self.submitOpenReads(asLeader: asLeader, &running)
     }
     if isAccepted { perform { _, _ in } } else { read.done.open() }
@@ -78,8 +78,8 @@ extension ClusterRuntime {
   /// Later reads need another confirmation.
   /// - Returns: false if no reads wait, or if this node does not have the role that they rely on.
   private static func submitOpenReads(asLeader: Bool, _ running: inout Running) -> Bool {
-    guard let read: Confirmation = running.openReads.removeValue(forKey: asLeader),
-      let replica: Replica = running.machine?.replica, replica.isLeading == asLeader
+    guard let read = running.openReads.removeValue(forKey: asLeader),
+      let replica = running.machine?.replica, replica.isLeading == asLeader
     else { return false }
     running.calls += 1
     running.reads[running.calls] = read
@@ -135,7 +135,8 @@ extension ClusterRuntime {
 
   /// Changes the members. Returns them when they are committed.
   func change(_ body: (inout ClusterConfiguration) -> Void) throws(StoreError) -> ClusterConfiguration {
-    let (outcomes, done) = (Locked<[CommitQueue.Outcome]>([]), Latch())
+    let outcomes = Locked<[CommitQueue.Outcome]>([])
+    let done = Latch()
     let answer: CommitQueue.Completion = { answer in
       outcomes.withLock { $0 = answer }
       done.open()

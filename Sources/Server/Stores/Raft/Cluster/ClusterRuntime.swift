@@ -276,7 +276,10 @@ final class ClusterRuntime: Sendable {
   private func end() {
     let (commits, reads) = running.withLock { running -> ([CommitQueue.Completion], [Confirmation]) in
       running.machine = nil
-      defer { (running.commits, running.reads) = ([:], [:]) }
+      defer {
+        running.commits = [:]
+        running.reads = [:]
+      }
       return (Array(running.commits.values), Array(running.reads.values))
     }
     for complete in commits { complete([]) }

@@ -18,23 +18,24 @@ package struct DataFolderState: Sendable {
     let files = (try? LocalFileSystem().names(in: log)) ?? []
     guard !files.isEmpty else {
       // A damaged state database can be salvaged without a log.
-      let hasState: Bool = try FolderInspection.check(folder) != nil
+      let hasState = try FolderInspection.check(folder) != nil
       throw .unavailable(folder + (hasState ? " has data in its state database, but no log" : " contains no data"))
     }
     lastChange = files.map { Self.modified(log + "/" + $0) }.max() ?? Timestamp(seconds: 0)
     let store = try RaftStore.open(RaftStoreSettings(folder: folder, nodeID: "")) { _, _ in }
     defer { store.close() }
     members = try store.newestMembers
-    let (logged, committed) = (store.log.segments.last, store.state.committed)
+    let logged = store.log.segments.last
+    let committed = store.state.committed
     last = Self.isOlder(logged, than: committed) ? committed : logged
   }
 
   /// Beside a running server, whose log stands still while its cluster has no majority.
   package init(inUse folder: String, members: ClusterConfiguration?) throws(StoreError) {
-    let log: String = folder + "/log"
+    let log = folder + "/log"
     let header = try StateFile.reading(in: folder + "/state") { file throws(StoreError) in try file.check()?.header }
-    let extent: StateExtent = (header ?? nil)?.extent ?? .start
-    let logged: LogPosition = try SegmentLog(inspecting: log, state: extent).last
+    let extent = (header ?? nil)?.extent ?? .start
+    let logged = try SegmentLog(inspecting: log, state: extent).last
     self.members = members
     last = Self.isOlder(logged, than: extent.position) ? extent.position : logged
     lastChange =

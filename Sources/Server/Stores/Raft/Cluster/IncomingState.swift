@@ -62,7 +62,8 @@ struct IncomingState {
 
   /// Completes a replacement that a crash has interrupted. Call it before the state and the log are opened.
   static func completeAdoption(folder: String, files: any FileSystem = LocalFileSystem()) throws(StoreError) {
-    let (state, log) = (folder + "/state", folder + "/log")
+    let state = folder + "/state"
+    let log = folder + "/log"
     do throws(FileError) {
       guard try files.names(in: folder).contains("state"), try files.names(in: state).contains("next.mdb") else {
         return

@@ -43,7 +43,8 @@ enum StagedContents {
       let digits = String(parts.count + 1)
       let key = folder + String(repeating: "0", count: max(0, 8 - digits.utf8.count)) + digits
       let value = BatchCodec.encode(part)
-      (part, bytes) = ([], 0)
+      part = []
+      bytes = 0
       parts.append((key, try commit(WriteBatch(writes: [.put(key: key, value: value)]))))
     }
     try contents.read { (key, value) throws(StoreError) in

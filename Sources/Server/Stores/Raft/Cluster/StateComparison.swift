@@ -19,7 +19,10 @@ final class StateComparison: Sendable {
     let index: CommitIndex
     let began = WallClock.monotonicNanoseconds()
 
-    init(_ layers: LayeredView, _ index: CommitIndex) { (self.layers, self.index) = (layers, index) }
+    init(_ layers: LayeredView, _ index: CommitIndex) {
+      self.layers = layers
+      self.index = index
+    }
     deinit { layers.state.end() }
   }
 

@@ -79,7 +79,7 @@ final class ElectionFile {
     var bytes = [UInt8](repeating: 0, count: Self.slotOffsets[1] + Self.slotSize)
     bytes.replaceSubrange(Self.slotOffsets[1]..., with: Self.encode(record, writes: 1))
     bytes.replaceSubrange(..<Self.slotSize, with: Self.encode(record, writes: 2))
-    let file: any StoredFile = try files.replace(path, with: bytes)
+    let file = try files.replace(path, with: bytes)
     try files.syncFolder(folder)
     return file
   }

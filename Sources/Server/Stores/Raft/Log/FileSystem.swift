@@ -23,7 +23,7 @@ extension FileSystem {
   /// Creates or replaces a file. A crash leaves the old contents or the new ones; `syncFolder` makes the new ones stay.
   @discardableResult
   func replace(_ path: String, with bytes: [UInt8]) throws(FileError) -> any StoredFile {
-    let file: any StoredFile = try open(path + ".tmp", creating: true)
+    let file = try open(path + ".tmp", creating: true)
     try file.write(bytes, at: 0)
     try file.sync()
     try rename(path + ".tmp", to: path)

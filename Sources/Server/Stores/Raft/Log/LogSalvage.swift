@@ -18,7 +18,7 @@ struct LogSalvage {
   private var lastIndex: UInt64 { entries.last?.index ?? state.index }
 
   var summary: String {
-    let loss: String =
+    let loss =
       lastSeen > lastIndex
       ? "Entries \(lastIndex + 1) to \(lastSeen) are lost." : "Entries after \(lastIndex) are lost, if there were any."
     return "the log was damaged. Kept \(entries.count) entries that follow the state database. \(loss)"
@@ -29,7 +29,7 @@ struct LogSalvage {
   init?(folder: String, after state: LogPosition) throws(StoreError) {
     self.folder = folder
     self.state = state
-    let log: String = folder + "/log"
+    let log = folder + "/log"
     let segments: [String]
     do throws(FileError) {
       segments = try files.names(in: folder).contains("log") ? files.names(in: log).filter { $0.hasSuffix(".log") } : []
@@ -42,7 +42,7 @@ struct LogSalvage {
     }
     do throws(FileError) {
       for name in segments.sorted() {
-        let file: any StoredFile = try files.open(log + "/" + name, creating: false)
+        let file = try files.open(log + "/" + name, creating: false)
         try file.read(at: 0, count: file.size()).withUnsafeBytes { collect($0) }
       }
     } catch { throw error.storeError }
@@ -50,27 +50,27 @@ struct LogSalvage {
 
   private mutating func collect(_ segment: UnsafeRawBufferPointer) {
     // The checksums of the frames tell if the salt is intact.
-    guard let header: SegmentHeader = SegmentHeader(unchecked: segment) else { return }
+    guard let header = SegmentHeader(unchecked: segment) else { return }
     if header.version == SegmentHeader.clusterVersion { hasClusterFormat = true }
-    let stored: UInt64 = state.index
-    var offset: Int = SegmentHeader.size
+    let stored = state.index
+    var offset = SegmentHeader.size
     while offset < segment.count {
-      let frame: LogFrame.ParsedFrame? = LogFrame.frame(at: offset, in: segment, salt: header.salt)
+      let frame = LogFrame.frame(at: offset, in: segment, salt: header.salt)
       offset += frame?.size ?? 8
       guard let frame else { continue }
       lastSeen = frame.firstIndex - 1 + UInt64(frame.count)
-      guard frame.firstIndex - 1 <= lastIndex, let found: [LogEntry] = frame.entries() else { continue }
-      while let last: LogEntry = entries.last, last.index >= frame.firstIndex { entries.removeLast() }
+      guard frame.firstIndex - 1 <= lastIndex, let found = frame.entries() else { continue }
+      while let last = entries.last, last.index >= frame.firstIndex { entries.removeLast() }
       entries += found.filter { $0.index > stored }
     }
   }
 
   /// Puts a log with these entries in the place of the damaged one, which moves to the folder `aside`.
   func replaceLog(aside: String, owner: stat) throws(StoreError) {
-    let new: String = aside + "/new-log"
+    let new = aside + "/new-log"
     // Small segments also fit on small volumes.
     let settings: SegmentLog.Settings = .init(folder: new, segmentBytes: 64 << 10)
-    let log: SegmentLog = try SegmentLog(settings, files: files, random: .system, state: StateExtent(state))
+    let log = try SegmentLog(settings, files: files, random: .system, state: StateExtent(state))
     if hasClusterFormat { try log.markAsCluster() }
     for start in stride(from: 0, to: entries.count, by: Self.entriesPerFrame) {
       try log.append(Array(entries[start...].prefix(Self.entriesPerFrame)))

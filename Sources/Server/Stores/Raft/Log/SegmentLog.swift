@@ -92,7 +92,7 @@ final class SegmentLog {
       try scan(number, isLast: index == numbers.count - 1, state: state)
     }
     try makeDurable()
-    let stored: UInt64 = state.position.index
+    let stored = state.position.index
     if let first = frames.first?.firstIndex, first > stored + 1 {
       throw .damaged(
         "the data folder is damaged: the log in \(settings.folder) begins with entry \(first), but the state database"
@@ -109,8 +109,8 @@ final class SegmentLog {
   /// Refuses a log that lacks entries of an interrupted step, because reads would see parts of commits.
   /// - Parameter last: nil if the log has no files.
   static func check(_ folder: String, endingAt last: UInt64?, completes state: StateExtent) throws(StoreError) {
-    guard let partial: UInt64 = state.partialIndex, partial > last ?? 0 else { return }
-    let end: String = last.map { "ends with entry \($0)" } ?? "is missing"
+    guard let partial = state.partialIndex, partial > last ?? 0 else { return }
+    let end = last.map { "ends with entry \($0)" } ?? "is missing"
     throw .damaged(
       "the data folder is damaged: the log in \(folder) \(end), and the state database has only parts of the entries"
         + " after \(state.position.index), up to \(partial).")
@@ -239,7 +239,8 @@ final class SegmentLog {
     else { return nil }
     let header = SegmentHeader(number: segment.number + 1, salt: salt(), version: version)
     let path = settings.folder + "/next.tmp"
-    let (files, capacity) = (files, settings.segmentBytes)
+    let files = files
+    let capacity = settings.segmentBytes
     return { () throws(FileError) -> PreparedSegment in
       try Self.prepare(header, path: path, capacity: capacity, files: files, syncsEachBlock: true)
     }
@@ -526,7 +527,7 @@ final class SegmentLog {
   }
 
   private func damage(_ path: String, _ offset: Int, _ what: String, _ state: StateExtent) -> StoreError {
-    let stored: String =
+    let stored =
       state.partialIndex.map { "needs the log up to entry \($0)" }
       ?? "contains all entries up to \(state.position.index)"
     return .damaged(

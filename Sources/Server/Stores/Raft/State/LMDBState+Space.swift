@@ -31,7 +31,8 @@ extension LMDBState {
   /// Opens the state, and first replaces a file that is mostly unused by a compact copy.
   static func openCompact(folder: String, checkTime: TimeSpan?) throws(StoreError) -> LMDBState {
     let state = try LMDBState(folder: folder, checkTime: checkTime)
-    let (usage, copy) = (state.usage, folder + "/compact")
+    let usage = state.usage
+    let copy = folder + "/compact"
     defer {
       unlink(copy + "/data.mdb")
       rmdir(copy)

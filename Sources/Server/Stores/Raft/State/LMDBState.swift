@@ -410,7 +410,8 @@ final class LMDBState: StateStorage, @unchecked Sendable {
   var usage: Usage {
     guard let reading = try? waitToBegin() else { return Usage() }
     defer { reading.end() }
-    var (tree, file) = (MDB_stat(), stat())
+    var tree = MDB_stat()
+    var file = stat()
     guard mdb_stat(reading.keys.transaction, table, &tree) == 0, fstat(descriptor, &file) == 0 else { return Usage() }
     // LMDB does not check these counts.
     let pages = Int(clamping: tree.ms_branch_pages &+ tree.ms_leaf_pages &+ tree.ms_overflow_pages)

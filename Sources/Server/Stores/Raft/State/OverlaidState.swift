@@ -52,8 +52,8 @@ final class OverlaidState: Sendable {
 
     /// Nil if the key is not in memory, and the state on disk cannot be read at the moment.
     func find(_ key: [UInt8]) throws(StoreError) -> LookupResult? {
-      var found: Changes.LookupResult = active.find(key)
-      if case .notFound = found, let older: Changes = frozen?.changes { found = older.find(key) }
+      var found = active.find(key)
+      if case .notFound = found, let older = frozen?.changes { found = older.find(key) }
       switch found {
       case .value(let value): return .value(value)
       case .deleted: return .value(nil)
@@ -106,7 +106,7 @@ final class OverlaidState: Sendable {
   private static func replay(
     _ log: SegmentLog, onto disk: any StateStorage, from position: LogPosition
   ) throws(StoreError) -> Memory {
-    let memory: Memory = Memory(disk: disk, at: position)
+    let memory = Memory(disk: disk, at: position)
     var limit = stepBytes
     while memory.committed.index < log.last.index {
       let entries = try log.read(from: memory.committed.index + 1, atMost: 256)
@@ -345,7 +345,8 @@ final class OverlaidState: Sendable {
   private func adopt(
     _ successor: any SuccessorState, at position: LogPosition, _ forget: (inout Memory) -> Void
   ) throws(StoreError) {
-    let (old, new) = (disk, try successor.adopt())
+    let old = disk
+    let new = try successor.adopt()
     memory.update { memory in
       forget(&memory)
       memory.disk = new

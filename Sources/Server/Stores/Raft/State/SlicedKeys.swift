@@ -190,7 +190,7 @@ struct SlicedKeys {
   func store(_ record: [UInt8], count: Int, _ fill: (UnsafeMutableRawBufferPointer) -> Void) throws(StoreError) {
     var data = MDB_val(mv_size: count, mv_data: nil)
     // A new key needs only this search. For an existing one, it returns the old value.
-    var code: Int32 = withKey(record) { mdb_put(transaction, table, $0, &data, UInt32(MDB_RESERVE | MDB_NOOVERWRITE)) }
+    var code = withKey(record) { mdb_put(transaction, table, $0, &data, UInt32(MDB_RESERVE | MDB_NOOVERWRITE)) }
     if code == MDB_KEYEXIST {
       added?.checksum.subtract(record.withUnsafeBytes { StateChecksum(key: $0, value: Self.bytes(data)) })
       data = MDB_val(mv_size: count, mv_data: nil)
@@ -248,7 +248,8 @@ struct SlicedKeys {
 
   private func move(_ cursor: OpaquePointer, _ how: MDB_cursor_op, _ target: [UInt8] = []) throws(StoreError) -> Record?
   {
-    var (found, data) = (MDB_val(), MDB_val())
+    var found = MDB_val()
+    var data = MDB_val()
     let code = withKey(target) { key in
       defer { found = key.pointee }
       return mdb_cursor_get(cursor, key, &data, how)

@@ -21,6 +21,6 @@ struct StateExtent: Equatable, Sendable {
   /// After a restart, it can take several shorter steps to complete an interrupted one.
   mutating func completeStep(at position: LogPosition) {
     self.position = position
-    if let index: CommitIndex = partialIndex, index <= position.index { partialIndex = nil }
+    if let index = partialIndex, index <= position.index { partialIndex = nil }
   }
 }

@@ -60,7 +60,7 @@ extension StateFile {
 
   /// Makes `check` return nil after this time.
   func limit(to time: TimeSpan) {
-    let end: Deadline = Deadline(after: time)
+    let end = Deadline(after: time)
     shouldContinue = { _ in !end.hasPassed }
   }
 }

@@ -51,7 +51,9 @@ final class StateFile {
 
   private static let headerSize = 16
   private static let metaSize = 152
-  private static let (branch, leaf, overflow): (UInt16, UInt16, UInt16) = (1, 2, 4)
+  private static let branch: UInt16 = 1
+  private static let leaf: UInt16 = 2
+  private static let overflow: UInt16 = 4
 
   /// Nil if the file is empty, or if it has the format of another LMDB than 0.9.
   static func read(_ descriptor: Int32, path: String) throws(StoreError) -> StateFile? {
@@ -109,7 +111,8 @@ final class StateFile {
 
   /// Visits the records in order, and checks the pages, the order and the count.
   func forEachRecord(onlyLast: Bool = false, _ visit: Visitor) throws(StoreError) {
-    (used, previousKey) = (PageSet(), [])
+    used = PageSet()
+    previousKey = []
     var count: UInt64 = 0
     try walk(records.root, depth: records.depth, isOrdered: true, onlyLast: onlyLast) { key, value throws(StoreError) in
       count += 1
@@ -170,7 +173,8 @@ final class StateFile {
   private func withValue(
     _ head: UInt64, in page: Bytes, at offset: Int, _ number: UInt64, _ body: (Bytes) throws(StoreError) -> Void
   ) throws(StoreError) {
-    let (size, flags) = (Int(head & 0xFFFF_FFFF), head >> 32 & 0xFFFF)
+    let size = Int(head & 0xFFFF_FFFF)
+    let flags = head >> 32 & 0xFFFF
     if flags == 0, let value = page.bytes(at: offset, count: size) { return try body(value) }
     // A large value has pages of its own.
     guard flags == 1, let first = page.field(UInt64.self, at: offset) else { throw invalid(number) }
@@ -257,7 +261,8 @@ struct PageSet {
 
   /// False if the set already contains the page.
   mutating func insert(_ page: UInt64) -> Bool {
-    let (word, bit) = (Int(page / 64), UInt64(1) << (page % 64))
+    let word = Int(page / 64)
+    let bit = UInt64(1) << (page % 64)
     if word >= words.count { words += repeatElement(0, count: word + 1 - words.count) }
     defer { words[word] |= bit }
     return words[word] & bit == 0

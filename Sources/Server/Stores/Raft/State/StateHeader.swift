@@ -28,7 +28,9 @@ struct StateHeader {
     layers = number(2)
     if record.count == 24 { return }
     var sums = StateChecksum()
-    (sums.keys, sums.values, sums.products) = (number(3), number(4), number(5))
+    sums.keys = number(3)
+    sums.values = number(4)
+    sums.products = number(5)
     checksum = sums
     if record.count == 60 { extent.beginStep(to: number(6)) }
     guard encoded.elementsEqual(record) else { return nil }
@@ -39,7 +41,7 @@ struct StateHeader {
     for number in [extent.position.index, extent.position.term, layers] { record.appendField(number) }
     guard let checksum else { return record }
     for number in [checksum.keys, checksum.values, checksum.products] { record.appendField(number) }
-    if let index: CommitIndex = extent.partialIndex { record.appendField(index) }
+    if let index = extent.partialIndex { record.appendField(index) }
     record.appendField(CRC32C.checksum(record))
     return record
   }

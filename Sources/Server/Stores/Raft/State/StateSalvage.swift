@@ -13,7 +13,7 @@ package enum StateSalvage {
     let lock = try FolderLock(folder: folder)
     defer { withExtendedLifetime(lock) {} }
     // A damaged term has another remedy.
-    let election: ElectionFile = try ElectionFile(folder: folder, files: LocalFileSystem())
+    let election = try ElectionFile(folder: folder, files: LocalFileSystem())
     let incoming = try IncomingState(folder: folder)
     defer { incoming.discard() }
     let result = try StateFile.reading(in: folder + "/state") { file throws(StoreError) in
@@ -21,18 +21,19 @@ package enum StateSalvage {
     }
     guard var result else { throw .unavailable("the state database is empty") }
     incoming.close()
-    let (path, new) = (folder + "/state/data.mdb", folder + "/incoming/data.mdb")
+    let path = folder + "/state/data.mdb"
+    let new = folder + "/incoming/data.mdb"
     // Operators often run the command as root, and the server as another user.
     var owner = stat()
     if stat(path, &owner) == 0 { _ = chown(new, owner.st_uid, owner.st_gid) }
     // The log comes first, because the new state does not tell of an interrupted step.
-    if let log: LogSalvage = try LogSalvage(folder: folder, after: result.position) {
+    if let log = try LogSalvage(folder: folder, after: result.position) {
       try log.replaceLog(aside: aside, owner: owner)
       result.damage.append(log.summary)
     }
     // The last member of a cluster needs a term to start. It cannot have voted for another node.
     if !election.exists {
-      let log: SegmentLog = try SegmentLog(inspecting: folder + "/log", state: StateExtent(result.position))
+      let log = try SegmentLog(inspecting: folder + "/log", state: StateExtent(result.position))
       try election.save(ElectionRecord(term: max(log.last.term, result.position.term)))
       _ = chown(election.path, owner.st_uid, owner.st_gid)
     }
@@ -55,12 +56,13 @@ package enum StateSalvage {
       changed = try file.damagedRecord(contents.checksum, insteadOf: stored)
       damage.append(changed.map { "the key \(SlicedKeys.name(of: $0)) is lost." } ?? "keys are lost or have changed.")
     }
-    if let partial: CommitIndex = header.extent.partialIndex {
+    if let partial = header.extent.partialIndex {
       damage.append(
         "the entries after \(header.extent.position.index), up to \(partial), were written in part."
           + " Those that the log has lost stay incomplete.")
     }
-    var (changes, kept) = (Changes(), 0)
+    var changes = Changes()
+    var kept = 0
     // The beginning of the keys in each layer of `SlicedKeys`. A link comes before its layer.
     var prefixes: [[UInt8]: [UInt8]] = [[0]: []]
     try file.forEachRecord { record, value throws(StoreError) in

@@ -60,7 +60,8 @@ final class LMDBSuccessor: SuccessorState {
   }
 
   func adopt() throws(StoreError) -> any StateStorage {
-    let (files, folder) = (LocalFileSystem(), present.folder)
+    let files = LocalFileSystem()
+    let folder = present.folder
     state.close()
     do throws(FileError) {
       // Readers of the old state go on with its deleted files. Two databases must not share a table of readers, and

@@ -22,7 +22,12 @@ enum BatchPurpose: Equatable {
   /// - Parameter storedSize: the size of a key's value; nil if there is none.
   init(_ batch: WriteBatch, storedSize: (String) throws(StoreError) -> Int?) throws(StoreError) {
     let bytes = Self.addedBytes(batch)
-    var (growth, deletes, changes, creates, isOwn, revokes) = (0, false, false, false, true, false)
+    var growth = 0
+    var deletes = false
+    var changes = false
+    var creates = false
+    var isOwn = true
+    var revokes = false
     for write in batch.writes where bytes > 0 {
       switch write {
       case .deletePrefix: deletes = true
@@ -40,7 +45,8 @@ enum BatchPurpose: Equatable {
         if Self.revocationFolders.contains(where: { folder == $0[...] }) { revokes = true }
       }
     }
-    let (isSmall, growsLittle) = (bytes <= Self.smallBytes, growth <= Self.growthPerWrite * batch.writes.count)
+    let isSmall = bytes <= Self.smallBytes
+    let growsLittle = growth <= Self.growthPerWrite * batch.writes.count
     if (isOwn && isSmall) || (deletes && growsLittle && (isSmall || !creates)) {
       self = .essential
     } else {

@@ -56,7 +56,8 @@ final class DataVolume: Sendable {
     guard let space = Self.space(of: folder) else { return }
     let now = WallClock.monotonicNanoseconds()
     accounts.withLock { accounts in
-      (accounts.space, accounts.measured) = (space, now)
+      accounts.space = space
+      accounts.measured = now
       if room(accounts) < 0 { accounts.lastFull = now }
     }
   }
@@ -142,7 +143,10 @@ final class DataVolume: Sendable {
     let held = fstat(descriptor, &status) == 0 ? Int(status.st_blocks) * 512 : 0
     let space = Self.space(of: folder)
     // Both at once, because their sum decides whether the volume is full.
-    accounts.withLock { ($0.held, $0.space) = (held, space ?? $0.space) }
+    accounts.withLock {
+      $0.held = held
+      $0.space = space ?? $0.space
+    }
     measure()
   }
 }

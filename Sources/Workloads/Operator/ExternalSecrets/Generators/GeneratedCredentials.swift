@@ -11,11 +11,11 @@ struct GeneratedCredentials {
   /// Whether a credential has ended or ends soon, or the Secret lacks what it should have.
   /// - Parameter isIntact: nobody has changed the Secret.
   func needReplacement(isIntact: Bool) throws(Interruption) -> Bool {
-    let generators: GeneratorReader = GeneratorReader(attempt: attempt, resolver: resolver)
-    let references: [GeneratorReference] = resource.generators.filter(\.isForVault)
-    let namespace: String = resource.name.namespace
-    let name: ObjectName = ObjectName(namespace: namespace, name: resource.target.name)
-    let secret: KubernetesObject? = isIntact ? attempt.object(.secret, name) : try attempt.get(.secret, name)
+    let generators = GeneratorReader(attempt: attempt, resolver: resolver)
+    let references = resource.generators.filter(\.isForVault)
+    let namespace = resource.name.namespace
+    let name = ObjectName(namespace: namespace, name: resource.target.name)
+    let secret = isIntact ? attempt.object(.secret, name) : try attempt.get(.secret, name)
     guard let secret, let record = GenerationRecord(in: secret, of: resource),
       record.credentials.count == references.count
     else {
@@ -25,7 +25,7 @@ struct GeneratedCredentials {
     }
     if !isIntact, !record.isIntact(in: secret) { return true }
     for (reference, credential) in zip(references, record.credentials) where !credential.isIrreplaceable {
-      let request: ServerRequest = try generators.request(reference, namespace: namespace)
+      let request = try generators.request(reference, namespace: namespace)
       guard case .valid(let remaining) = try attempt.inspect(credential, of: request) else { return true }
       // The time in the record is wrong after a restore, or a step of the clock.
       if let remaining { attempt.lookAgain(after: remaining) }
@@ -36,7 +36,7 @@ struct GeneratedCredentials {
       attempt.lookAgain(at: renewal)
     }
     guard resource.followsStores, !resource.stores.isEmpty else { return false }
-    let stored: SecretData = try SourceReader(resource, attempt, resolver).read(callsGenerators: false).stored
+    let stored = try SourceReader(resource, attempt, resolver).read(callsGenerators: false).stored
     return DataHash.ofData(stored) != record.stored
   }
 }

@@ -24,7 +24,7 @@ struct GeneratorReader {
   func read(
     _ reference: GeneratorReference, namespace: String
   ) throws(Interruption) -> (data: SecretData, credential: HeldCredential?) {
-    let reference: GeneratorReference = try reference.resolved(for: namespace, attempt)
+    let reference = try reference.resolved(for: namespace, attempt)
     if reference.isLocal { return (try generate(reference, namespace), nil) }
     let (generator, access) = try find(reference, namespace)
     do throws(Interruption) {
@@ -78,7 +78,7 @@ struct GeneratorReader {
   private func object(
     _ type: ResourceType, _ reference: GeneratorReference, _ namespace: String
   ) throws(Interruption) -> KubernetesObject {
-    if let embedded: KubernetesObject = reference.embedded { return embedded }
+    if let embedded = reference.embedded { return embedded }
     guard let object = try attempt.get(type, ObjectName(namespace: namespace, name: reference.name)) else {
       throw .failed(.reading, "\(type.kind) \"\(reference.name)\" does not exist in the namespace \(namespace)")
     }

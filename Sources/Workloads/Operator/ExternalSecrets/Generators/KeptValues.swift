@@ -14,21 +14,21 @@ struct KeptValues {
 
   /// Nil if the Secret has no generated value.
   func contents(hasTemplate: Bool) throws(Interruption) -> SecretContents? {
-    let generated: [String] = sources.irreplaceable.sorted(by: <)
-    let present: [String] = generated.filter { live[$0] != nil }
-    var values: SecretData = sources.data
+    let generated = sources.irreplaceable.sorted(by: <)
+    let present = generated.filter { live[$0] != nil }
+    var values = sources.data
     for key in present { values[key] = live[key] }
-    var contents: SecretContents = try render(values)
+    var contents = try render(values)
     // The Secret has the values themselves, so all that depends on them can be made again.
-    let isRecovered: Bool = present.count == generated.count && present.allSatisfy { contents.data[$0] == live[$0] }
+    let isRecovered = present.count == generated.count && present.allSatisfy { contents.data[$0] == live[$0] }
     if isRecovered || !hasTemplate { return present.isEmpty ? nil : contents }
 
     // Other values show which keys of the template depend on them.
     for key in generated { values[key] = SecretBytes(copying: (values[key]?.bytes ?? []) + [UInt8(ascii: "x")]) }
-    let other: SecretData = try render(values).data
-    let dependent: [String] = contents.data.keys.filter { contents.data[$0] != other[$0] }.sorted(by: <)
+    let other = try render(values).data
+    let dependent = contents.data.keys.filter { contents.data[$0] != other[$0] }.sorted(by: <)
     guard dependent.contains(where: { live[$0] != nil }) else { return nil }
-    let inputs: StringMap<String> = try Self.inputs(sources, render)
+    let inputs = try Self.inputs(sources, render)
     for key in dependent {
       if let last = lastInputs[key], let input = inputs[key], input != last {
         throw .failed(
@@ -54,14 +54,16 @@ struct KeptValues {
   ) throws(Interruption) -> StringMap<String> {
     guard !sources.irreplaceable.isEmpty, sources.data.count > sources.irreplaceable.count else { return [:] }
     func rendered(with text: String) throws(Interruption) -> SecretData {
-      var values: SecretData = sources.data
+      var values = sources.data
       for key in sources.irreplaceable { values[key] = SecretBytes(copying: text.utf8) }
       do throws(Interruption) { return try render(values).data } catch {
         guard case .failed = error else { throw error }
         return [:]
       }
     }
-    let (first, second, other) = (try rendered(with: "AAAA"), try rendered(with: "AAAA"), try rendered(with: "BBBB"))
+    let first = try rendered(with: "AAAA")
+    let second = try rendered(with: "AAAA")
+    let other = try rendered(with: "BBBB")
     return first.filter { second[$0.key] == $0.value && other[$0.key] != $0.value }
       .mapValues { String(DataHash.ofData(["value": $0]).prefix(16)) }
   }

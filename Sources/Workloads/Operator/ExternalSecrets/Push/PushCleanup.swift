@@ -51,7 +51,7 @@ struct PushCleanup {
   /// A whole secret includes its properties.
   private func isDeclared(_ old: Declared, in declared: [Declared]) throws(Interruption) -> Bool {
     for new in declared {
-      let overlaps: Bool =
+      let overlaps =
         old.entry.property == nil || new.entry.property == nil || old.entry.property == new.entry.property
       if overlaps, try old.writer.isSame(old.entry.remoteKey, as: new.entry.remoteKey, of: new.writer) { return true }
     }
@@ -64,7 +64,7 @@ struct PushCleanup {
     where other.uid != object.uid && !other.isBeingDeleted {
       for store in other.status.object("syncedPushSecrets")?.members ?? [] {
         do throws(Interruption) {
-          let same: [Declared] = try entries(of: store).filter { $0.entry.property == old.entry.property }
+          let same = try entries(of: store).filter { $0.entry.property == old.entry.property }
           if try isDeclared(old, in: same) { return true }
         } catch { guard case .failed = error else { throw error } }
       }

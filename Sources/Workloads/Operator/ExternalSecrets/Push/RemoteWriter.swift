@@ -64,14 +64,14 @@ struct RemoteWriter {
       if onlyIfAbsent && remote.fields[property] != nil { continue }
       fields[property] = .string(try text(entry, data))
     }
-    let isPresent: Bool = remote.exists && fields == remote.fields
+    let isPresent = remote.exists && fields == remote.fields
     if remote.isForeign, !(onlyIfAbsent && isPresent) { throw refusal(key) }
     if !isPresent { try write(fields, place, remote) }
   }
 
   func delete(_ entry: PushEntry) throws(Interruption) {
     let place = try place(of: entry.remoteKey)
-    let remote: Remote = try read(place)
+    let remote = try read(place)
     guard remote.exists, !remote.isForeign else { return }
     if let property = entry.property {
       var fields = remote.fields
@@ -93,7 +93,8 @@ struct RemoteWriter {
   func isSame(_ key: String, as otherKey: String, of other: RemoteWriter) throws(Interruption) -> Bool {
     guard try completePath(of: key) == other.completePath(of: otherKey) else { return false }
     if store.login.connection.address == other.store.login.connection.address { return true }
-    let (own, theirs) = (try read(try place(of: key)), try other.read(try other.place(of: otherKey)))
+    let own = try read(try place(of: key))
+    let theirs = try other.read(try other.place(of: otherKey))
     return own.created == theirs.created && own.fields == theirs.fields
   }
 
@@ -142,7 +143,7 @@ struct RemoteWriter {
   private func read(_ place: SecretPlace) throws(Interruption) -> Remote {
     guard isVersioned else {
       guard var fields = try get(place.data) else { return Remote(fields: [:], exists: false, version: 0) }
-      let isForeign: Bool = Self.isForeign(fields[Self.markField])
+      let isForeign = Self.isForeign(fields[Self.markField])
       fields[Self.markField] = nil
       return Remote(fields: fields, exists: true, version: 0, isForeign: isForeign)
     }

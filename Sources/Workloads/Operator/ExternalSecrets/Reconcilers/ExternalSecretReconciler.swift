@@ -9,7 +9,10 @@ package struct ExternalSecretReconciler: Reconciler {
   private let selection: StoreSelection
   private let key: ContentDigestKey
 
-  package init(_ selection: StoreSelection, key: ContentDigestKey) { (self.selection, self.key) = (selection, key) }
+  package init(_ selection: StoreSelection, key: ContentDigestKey) {
+    self.selection = selection
+    self.key = key
+  }
 
   package func reconcile(_ object: KubernetesObject, _ attempt: Attempt) throws(Interruption) -> Outcome {
     if object.isBeingDeleted {
@@ -22,8 +25,8 @@ package struct ExternalSecretReconciler: Reconciler {
       return try fail(error, object, attempt)
     }
     guard serves(resource, attempt) else { return Outcome(.never) }
-    let restart: ExternalSecretRestart = ExternalSecretRestart(resource, object, key: key, attempt)
-    let outcome: Outcome = try sync(resource, object, attempt)
+    let restart = ExternalSecretRestart(resource, object, key: key, attempt)
+    let outcome = try sync(resource, object, attempt)
     do throws(Interruption) { try restart.follow() } catch {
       return try ResourceStatus.outcomeWithoutStatus(error) ?? ResourceStatus.outcome(error)
     }
@@ -34,7 +37,7 @@ package struct ExternalSecretReconciler: Reconciler {
     -> Outcome
   {
     do throws(Interruption) {
-      let resource: ExternalSecret = try resource.resolved { reference throws(Interruption) in
+      let resource = try resource.resolved { reference throws(Interruption) in
         try reference.resolved(for: object.name.namespace, attempt)
       }
       if let other = resource.generators.first(where: { !$0.isLocal && !$0.isForVault }) {

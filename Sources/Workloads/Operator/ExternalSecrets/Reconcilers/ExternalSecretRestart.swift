@@ -18,7 +18,9 @@ final class ExternalSecretRestart: RestartRecord {
 
   /// Call it before the sync.
   init(_ resource: ExternalSecret, _ object: KubernetesObject, key: ContentDigestKey, _ attempt: Attempt) {
-    (self.resource, self.key, self.attempt) = (resource, key, attempt)
+    self.resource = resource
+    self.key = key
+    self.attempt = attempt
     secret = ObjectName(namespace: resource.name.namespace, name: resource.target.name)
     hashBeforeSync =
       resource.restartTargets.isEmpty ? nil : attempt.object(.secret, secret)?.annotations[SecretNames.hashAnnotation]
@@ -28,8 +30,8 @@ final class ExternalSecretRestart: RestartRecord {
   static func targets(of object: KubernetesObject) throws(SyncFailure) -> [RestartTarget] {
     try (object.annotations[targetsAnnotation] ?? "").split { $0 == "," || $0.isWhitespace }.map {
       text throws(SyncFailure) in
-      let parts: [String] = text.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
-      let name: String = parts.count == 2 ? parts[1] : ""
+      let parts = text.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
+      let name = parts.count == 2 ? parts[1] : ""
       let target = RestartTarget(kind: parts[0], name: ObjectName(namespace: object.name.namespace, name: name))
       guard target.type != nil, name.first != ".", !name.isEmpty,
         name.utf8.allSatisfy({ "abcdefghijklmnopqrstuvwxyz0123456789-.".utf8.contains($0) })
@@ -51,12 +53,13 @@ final class ExternalSecretRestart: RestartRecord {
   /// Call it after the sync, also after one that has failed: a restart can still be owed.
   func follow() throws(Interruption) {
     if resource.restartTargets.isEmpty { return state.isEmpty ? () : try write(.null) }
-    guard let hash: String = try attempt.get(.secret, secret)?.annotations[SecretNames.hashAnnotation] else { return }
-    let restart: RolloutRestart = RolloutRestart(resource.restartTargets, record: self, delay: Self.delay, attempt)
-    let (stored, current): (String, String) = (state.text("data") ?? "", digest(hash))
+    guard let hash = try attempt.get(.secret, secret)?.annotations[SecretNames.hashAnnotation] else { return }
+    let restart = RolloutRestart(resource.restartTargets, record: self, delay: Self.delay, attempt)
+    let stored = state.text("data") ?? ""
+    let current = digest(hash)
     if stored == current { return try restart.performIfDue() }
     state["data"] = .string(current)
-    let hasChanged: Bool = key.hasMarked(stored) || (hashBeforeSync ?? hash) != hash
+    let hasChanged = key.hasMarked(stored) || (hashBeforeSync ?? hash) != hash
     try store(restart: hasChanged ? restart.announce() : nil)
   }
 

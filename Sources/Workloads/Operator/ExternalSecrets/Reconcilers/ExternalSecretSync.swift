@@ -71,7 +71,7 @@ struct ExternalSecretSync {
   // MARK: Generators
 
   private func generate(isIntact: Bool) throws(Interruption) -> Outcome {
-    var last: Timestamp? = last
+    var last = last
     var changes: JSONObject = [:]
     if let time = last, time > attempt.now + .minutes(1) {
       // The clock was set back. The interval begins anew.
@@ -79,8 +79,8 @@ struct ExternalSecretSync {
       changes["refreshTime"] = refreshTime
     }
     // Another name deletes the former Secret, which has the only copy.
-    let isRenamed: Bool = !binding.isEmpty && binding != resource.target.name
-    let isAsked: Bool = last != nil && decide(since: last, isUnchanged: isUnchanged || isRenamed) == .refresh
+    let isRenamed = !binding.isEmpty && binding != resource.target.name
+    let isAsked = last != nil && decide(since: last, isUnchanged: isUnchanged || isRenamed) == .refresh
     let needsRefresh: Bool
     if isAsked || last == nil || object.condition("Ready")?.reason == Self.missingReason {
       needsRefresh = true
@@ -91,7 +91,7 @@ struct ExternalSecretSync {
       needsRefresh = !isIntact || !isSynced || (resource.followsStores && !resource.stores.isEmpty)
     }
     if needsRefresh {
-      let delivery: Delivery = try refresh(keepsGenerated: !isAsked, isIntact: isIntact, status: changes)
+      let delivery = try refresh(keepsGenerated: !isAsked, isIntact: isIntact, status: changes)
       if delivery.awaitsSecret { return awaitingSecret }
       if !delivery.hasKeptValues || last == nil { last = attempt.now }
     } else {
@@ -125,7 +125,7 @@ struct ExternalSecretSync {
 
   private func refresh(keepsGenerated: Bool, isIntact: Bool, status: JSONObject = [:]) throws(Interruption) -> Delivery
   {
-    let result: Delivery = try attempt.revokingOnFailure { () throws(Interruption) in
+    let result = try attempt.revokingOnFailure { () throws(Interruption) in
       do throws(Interruption) {
         return try deliver(try SourceReader(resource, attempt, resolver).read(), keepsGenerated: keepsGenerated)
       } catch {
@@ -139,12 +139,12 @@ struct ExternalSecretSync {
     GeneratorReader(attempt: attempt, resolver: resolver).forgetTokens()
     try writer.deleteFormer(binding)
     if !isIntact, isUnchanged, result.hasChanged { attempt.reportRepairedDrift() }
-    var status: JSONObject = status
+    var status = status
     status["binding"] = ["name": .string(result.binding)]
     status["syncedResourceVersion"] = .string(token)
-    let isRecent: Bool = last.map { attempt.now - $0 < Self.statusInterval && $0 <= attempt.now } ?? false
+    let isRecent = last.map { attempt.now - $0 < Self.statusInterval && $0 <= attempt.now } ?? false
     // For generators it is the start of the interval.
-    let isNews: Bool =
+    let isNews =
       resource.generatesSecrets ? !result.hasKeptValues : !isRecent || !isUnchanged || result.hasChanged
     if isNews || last == nil { status["refreshTime"] = refreshTime }
     try self.status.write(result.condition, status)
@@ -173,12 +173,12 @@ struct ExternalSecretSync {
       kept = try values.contents(hasTemplate: target.template != nil)
     }
     var contents: SecretContents = if let kept { kept } else { try render(sources.data) }
-    var record: GenerationRecord = GenerationRecord(sources, written: contents.data, now: attempt.now)
+    var record = GenerationRecord(sources, written: contents.data, now: attempt.now)
     if target.template != nil { record.inputs = try KeptValues.inputs(sources, render) }
     if !record.credentials.isEmpty || !record.inputs.isEmpty {
       contents.annotations[GenerationRecord.annotation(of: resource)] = record.text
     }
-    var delivery: Delivery = Delivery("SecretSynced", "secret synced", binding: target.name)
+    var delivery = Delivery("SecretSynced", "secret synced", binding: target.name)
     delivery.hasKeptValues = kept != nil
     switch try writer.write(contents, stored: record.credentials.isEmpty ? nil : record.stored) {
     case .ignore: delivery.binding = ""

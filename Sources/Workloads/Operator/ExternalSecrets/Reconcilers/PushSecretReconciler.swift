@@ -50,14 +50,14 @@ package struct PushSecretReconciler: Reconciler {
     }
     let resolver = StoreResolver(attempt: attempt, selection: selection)
     if let pause = try pauseOfGenerator(push, object, attempt, resolver) { return pause }
-    var source: PushedData = PushedData(push: push, attempt: attempt, resolver: resolver)
+    var source = PushedData(push: push, attempt: attempt, resolver: resolver)
     let data = try attempt.revokingOnFailure { () throws(Interruption) in try source.read() }
     var synced = JSONObject()
-    let record: JSONValue? = push.onlyIfAbsent ? nil : record(source.credential, attempt)
+    let record = push.onlyIfAbsent ? nil : record(source.credential, attempt)
     var declared: [PushCleanup.Declared] = []
     for store in stores {
       let writer = RemoteWriter(attempt: attempt, store: try resolver.access(store, for: push.name.namespace))
-      let entries: [PushEntry] = try attempt.revokingOnFailure { () throws(Interruption) in
+      let entries = try attempt.revokingOnFailure { () throws(Interruption) in
         try write(data, of: push, to: store, writer, resolver)
       }
       // A store can have the credential from now on.
@@ -66,7 +66,7 @@ package struct PushSecretReconciler: Reconciler {
       synced[store.statusKey] = .object(
         JSONObject(
           entries.map { entry in
-            var status: JSONObject = entry.status
+            var status = entry.status
             status["metadata"] = record
             return (entry.statusKey, JSONValue.object(status))
           }))
@@ -159,7 +159,7 @@ package struct PushSecretReconciler: Reconciler {
       guard last + push.refreshInterval > attempt.now else { return nil }
       attempt.lookAgain(at: last + push.refreshInterval)
     }
-    let generator: GeneratorReference = try reference.resolved(for: object.name.namespace, attempt)
+    let generator = try reference.resolved(for: object.name.namespace, attempt)
     if generator.isForVault, !push.onlyIfAbsent, try hasEnded(generator, object, attempt, resolver) { return nil }
     // A failure is no reason for another value.
     try ResourceStatus(type: type, object: object, attempt: attempt).write(
@@ -170,7 +170,7 @@ package struct PushSecretReconciler: Reconciler {
   /// What the status tells about a credential, as `metadata` of each entry. No other member takes it.
   private func record(_ credential: HeldCredential?, _ attempt: Attempt) -> JSONValue? {
     guard let credential else { return nil }
-    let renewal: Timestamp? = GenerationRecord.renewal(of: [credential], now: attempt.now)
+    let renewal = GenerationRecord.renewal(of: [credential], now: attempt.now)
     if let renewal { attempt.lookAgain(at: renewal) }
     return ["credential": .string(JSONText(credential.json).string), "renewal": .string(renewal?.rfc3339 ?? "")]
   }
@@ -178,9 +178,9 @@ package struct PushSecretReconciler: Reconciler {
   private func hasEnded(
     _ reference: GeneratorReference, _ object: KubernetesObject, _ attempt: Attempt, _ resolver: StoreResolver
   ) throws(Interruption) -> Bool {
-    let request: ServerRequest = try GeneratorReader(attempt: attempt, resolver: resolver).request(
+    let request = try GeneratorReader(attempt: attempt, resolver: resolver).request(
       reference, namespace: object.name.namespace)
-    let record: JSONValue? = synced(object).members.first?.value.objectValue?.members.first?.value["metadata"]
+    let record = synced(object).members.first?.value.objectValue?.members.first?.value["metadata"]
     guard let known = record?["credential"]?.stringValue.flatMap({ try? JSONParser.parse($0) }) else {
       // An earlier operator has pushed it. It may have a lease that ends with the login.
       _ = try attempt.logIn(request.login)

@@ -48,13 +48,13 @@ final class SecretReader {
   }
 
   private func list(_ folder: SecretPlace, _ store: StoreAccess) throws(Interruption) -> [SecretPlace]? {
-    if try mayScan(folder, store), let names: [String] = try scan(folder, store) {
+    if try mayScan(folder, store), let names = try scan(folder, store) {
       return names.isEmpty ? nil : names.map { folder.appending($0) }.sorted { $0.name < $1.name }
     }
     var folders = [folder]
     var secrets: [SecretPlace] = []
     while let next = folders.popLast() {
-      guard let names: [String] = try names(in: next, store, method: "LIST") else {
+      guard let names = try names(in: next, store, method: "LIST") else {
         // The last secret of an inner folder can be deleted in the meantime.
         if next == folder { return nil }
         continue
@@ -68,7 +68,7 @@ final class SecretReader {
   /// The question needs no policy, so a login without `scan` causes no refusal. A scan that can leave out denied
   /// folders will not do: their keys would vanish from the Secret without an error.
   private func mayScan(_ folder: SecretPlace, _ store: StoreAccess) throws(Interruption) -> Bool {
-    var question: ServerRequest = store.request("GET", "sys/internal/ui/mounts/" + folder.nameWithMount)
+    var question = store.request("GET", "sys/internal/ui/mounts/" + folder.nameWithMount)
     question.isOptional = true
     do throws(Interruption) { return try attempt.sendUnexplained(question).data?["scan"] == "complete" } catch {
       guard case .server = error else { throw error }
@@ -78,7 +78,7 @@ final class SecretReader {
 
   /// Nil if the scan is refused where lists may work: by a slow filter, a proxy or an older node.
   private func scan(_ folder: SecretPlace, _ store: StoreAccess) throws(Interruption) -> [String]? {
-    let pageSize: Int = 1000
+    let pageSize = 1000
     var found: [String] = []
     while true {
       let query: [(name: String, value: String)] = [("after", found.last ?? ""), ("limit", String(pageSize))]
@@ -95,8 +95,8 @@ final class SecretReader {
   private func names(
     in folder: SecretPlace, _ store: StoreAccess, method: String, query: [(name: String, value: String)] = []
   ) throws(Interruption) -> [String]? {
-    guard let data: JSONObject = try read(folder.metadata, store, method: method, query: query) else { return nil }
-    guard let keys: [JSONValue] = data["keys"]?.arrayValue else {
+    guard let data = try read(folder.metadata, store, method: method, query: query) else { return nil }
+    guard let keys = data["keys"]?.arrayValue else {
       throw .failed(.reading, "\(store.name): the response for \(folder.metadata) is not a list")
     }
     hasListed = true

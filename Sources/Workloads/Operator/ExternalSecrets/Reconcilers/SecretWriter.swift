@@ -34,7 +34,7 @@ struct SecretWriter {
   func written(binding: String) throws(Interruption) -> (data: SecretData, record: GenerationRecord?) {
     var live: KubernetesObject?
     if !binding.isEmpty { live = try attempt.get(.secret, ObjectName(namespace: name.namespace, name: binding)) }
-    let isBound: Bool = live != nil
+    let isBound = live != nil
     if !isBound { live = try attempt.get(.secret, name) }
     guard let live else { return ([:], nil) }
     return (isBound ? live.secretData : ownData(of: live), GenerationRecord(in: live, of: resource))
@@ -44,14 +44,14 @@ struct SecretWriter {
     guard live.annotations[SecretNames.hashAnnotation] != nil else { return [:] }
     guard [.merge, .createOrMerge].contains(resource.target.creationPolicy) else { return live.secretData }
     // The other keys can be placeholders.
-    let written: WrittenFields = WrittenFields(live, manager: SecretNames.fieldManager(of: resource.name.name))
+    let written = WrittenFields(live, manager: SecretNames.fieldManager(of: resource.name.name))
     return live.secretData.filter { written.data.contains($0.key) }
   }
 
   /// - Parameter stored: the hash of what has come from stores, if generators have made the rest.
   func write(_ contents: SecretContents, stored: String?) throws(Interruption) -> SecretChange {
     let digest = Self.digest(contents, resource)
-    var contents: SecretContents = contents
+    var contents = contents
     if let watched = attempt.object(.secret, name), attempt.memory[Self.memoryKey] == Self.version(watched) + digest {
       return .keep
     }
@@ -83,14 +83,14 @@ struct SecretWriter {
   private func note(for contents: SecretContents, live: KubernetesObject?, stored: String?) throws(Interruption)
     -> String?
   {
-    let before: SecretData = live?.secretData ?? [:]
-    var after: SecretData = before
+    let before = live?.secretData ?? [:]
+    var after = before
     switch try plan(contents, live: live) {
     case .create(let secret), .replace(let secret): after = secret.secretData
     case .keep: break
     case .ignore, .awaitCreation: return nil
     }
-    let replacesOnlyLogins: Bool =
+    let replacesOnlyLogins =
       stored != nil && live.flatMap { GenerationRecord(in: $0, of: resource) }?.stored == stored
     return try origin.next(
       for: live, isChanged: after != before,
@@ -103,7 +103,7 @@ struct SecretWriter {
     }
     // A resource with `immutable` asks for the first data only.
     guard live.isImmutable, !resource.target.isImmutable else { return }
-    let data: SecretData = live.secretData
+    let data = live.secretData
     if contents.data.contains(where: { data[$0.key] != $0.value }) {
       throw .failed(.writing, "the Secret \(live.name) is immutable; delete it to get the new data")
     }

@@ -33,7 +33,7 @@ struct SourceReader {
 
   /// First `dataFrom`, then `data`. Later keys replace earlier ones.
   func read(callsGenerators: Bool = true) throws(Interruption) -> Result {
-    var result: Result = Result()
+    var result = Result()
     // Many entries can copy one response.
     var bytes = 0
     func count(_ added: Int) throws(Interruption) {
@@ -74,12 +74,13 @@ struct SourceReader {
         try missing(entry.reference.key, store)
         continue
       }
-      let value: SecretBytes = try checked { () throws(SyncFailure) in
+      let value = try checked { () throws(SyncFailure) in
         try entry.reference.values.applied(
           to: try secret.value(entry.reference, resolver.budget), of: "\(entry.secretKey), \(entry.reference.name),")
       }
       try count(value.count)
-      (result.data[entry.secretKey], result.stored[entry.secretKey]) = (value, value)
+      result.data[entry.secretKey] = value
+      result.stored[entry.secretKey] = value
       result.irreplaceable.remove(entry.secretKey)
     }
     return result

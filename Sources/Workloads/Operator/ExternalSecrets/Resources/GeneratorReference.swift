@@ -39,7 +39,7 @@ package struct GeneratorReference: Sendable, Equatable {
       (.dynamicSecretGenerator, "vaultDynamicSecretSpec"),
     ]
     for (type, member) in members where type.kind == reference.kind {
-      guard let spec: JSONObject = object.spec.object("generator")?.object(member) else {
+      guard let spec = object.spec.object("generator")?.object(member) else {
         throw SyncFailure("ClusterGenerator \"\(name)\" needs generator.\(member)")
       }
       reference.embedded = KubernetesObject(type, ObjectName(namespace: namespace, name: name))

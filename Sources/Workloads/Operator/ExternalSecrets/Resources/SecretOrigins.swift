@@ -31,7 +31,7 @@ package struct SecretOrigins {
   }
 
   private mutating func add(_ resource: ExternalSecret) throws(SyncFailure) {
-    let resource: ExternalSecret = try resource.resolved { [find, namespace] reference throws(SyncFailure) in
+    let resource = try resource.resolved { [find, namespace] reference throws(SyncFailure) in
       guard reference.isOfCluster, let object = find(.clusterGenerator, ObjectName(name: reference.name)) else {
         return reference
       }
@@ -50,7 +50,7 @@ package struct SecretOrigins {
         let generator =
           reference.embedded ?? find(.dynamicSecretGenerator, ObjectName(namespace: namespace, name: reference.name))
         if let generator {
-          let settings: DynamicSecretGenerator = try DynamicSecretGenerator(generator)
+          let settings = try DynamicSecretGenerator(generator)
           add([settings.path], namespace: settings.provider.namespace)
         } else {
           isComplete = false
@@ -74,7 +74,7 @@ package struct SecretOrigins {
   }
 
   private mutating func add(_ paths: [String], namespace: String) {
-    let paths: [String] = paths.map { ServerRequest.completePath($0, in: namespace) }
+    let paths = paths.map { ServerRequest.completePath($0, in: namespace) }
     if !places.contains(paths) { places.append(paths) }
   }
 

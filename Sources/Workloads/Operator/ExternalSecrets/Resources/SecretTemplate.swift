@@ -63,8 +63,8 @@ extension SecretTemplate.Source {
     } else {
       throw SyncFailure(.writing, "each entry of templateFrom needs configMap, secret or literal")
     }
-    let name: String? = fields.text("target")?.lowercased()
-    let known: SecretTemplate.Target? = SecretTemplate.Target.allCases.first { $0.rawValue.lowercased() == name }
+    let name = fields.text("target")?.lowercased()
+    let known = SecretTemplate.Target.allCases.first { $0.rawValue.lowercased() == name }
     target = if let known { known } else { try fields.choice("target", default: .data) }
     decoding = try fields.choice("valuesDecodingStrategy", default: .none)
   }

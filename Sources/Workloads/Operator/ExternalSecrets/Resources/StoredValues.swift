@@ -15,15 +15,15 @@ extension ExternalSecret {
   package static func storedFields(
     of object: KubernetesObject, in secret: KubernetesObject, find: (ResourceType, ObjectName) -> KubernetesObject?
   ) throws(StoredFields.Refusal) -> [StoredFields] {
-    let template: JSONValue? = object.spec["target"]?["template"]
+    let template = object.spec["target"]?["template"]
     guard template?["data"]?.objectValue?.isEmpty != false, template?["templateFrom"]?.arrayValue?.isEmpty != false
     else {
       throw .init("it has a template")
     }
     guard let resource = try? ExternalSecret(object) else { throw .init("it is not valid") }
-    var data: StringMap<[UInt8]> = secret.secretData.mapValues(\.bytes)
+    var data = secret.secretData.mapValues(\.bytes)
     if [.merge, .createOrMerge].contains(resource.target.creationPolicy) {
-      let written: WrittenFields = WrittenFields(secret, manager: SecretNames.fieldManager(of: resource.name.name))
+      let written = WrittenFields(secret, manager: SecretNames.fieldManager(of: resource.name.name))
       data = data.filter { written.data.contains($0.key) }
     }
     var found: [StoredFields] = []

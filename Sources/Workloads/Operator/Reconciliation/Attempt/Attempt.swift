@@ -261,7 +261,7 @@ package final class Attempt {
 
   /// Between 85 and 95 per cent of an interval, so that a change is there in time, and objects don't ask all at once.
   package func within(_ interval: TimeSpan) -> TimeSpan {
-    let percent: Int64 = max(0, interval.nanoseconds / 100)
+    let percent = max(0, interval.nanoseconds / 100)
     return TimeSpan(nanoseconds: percent * 85 + Int64(jitterSeed % UInt64(percent * 10 + 1)))
   }
 }

@@ -32,7 +32,10 @@ struct Triggers {
 
   mutating func follow(_ request: ServerRequest, path: String, lease: String = "") {
     use(request.login)
-    guard topics.count < Self.mostTopics else { return isComplete = false }
+    guard topics.count < Self.mostTopics else {
+      isComplete = false
+      return
+    }
     topics.append(Topic(login: request.login, namespace: request.namespace, path: path, lease: lease))
   }
 }

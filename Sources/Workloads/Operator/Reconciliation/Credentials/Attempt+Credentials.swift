@@ -20,12 +20,12 @@ extension Attempt {
   package func requestCredentials(
     _ request: ServerRequest
   ) throws(Interruption) -> (response: ServerResponse, credential: HeldCredential) {
-    let response: ServerResponse = try send(request)
-    let isRepeatable: Bool = response.endsWithToken ? false : try self.isRepeatable(request)
-    let credential: HeldCredential = HeldCredential(response, isRepeatable: isRepeatable, now: now)
-    let earlier: Int = triggers.topics.count
+    let response = try send(request)
+    let isRepeatable = response.endsWithToken ? false : try self.isRepeatable(request)
+    let credential = HeldCredential(response, isRepeatable: isRepeatable, now: now)
+    let earlier = triggers.topics.count
     follow(credential, of: request)
-    let topics: [Topic] = credential.value.isEmpty ? Array(triggers.topics[earlier...]) : []
+    let topics = credential.value.isEmpty ? Array(triggers.topics[earlier...]) : []
     undelivered.append(NewCredential(request: request, lease: credential.lease, topics: topics))
     if !credential.serial.isEmpty, credential.end.map({ $0 <= now }) == true || beginsLater(response) {
       try revokeUndelivered()
@@ -40,10 +40,10 @@ extension Attempt {
   package func isRepeatable(_ request: ServerRequest) throws(Interruption) -> Bool {
     guard request.method == "GET", !request.path.hasPrefix("sys/") else { return false }
     if CredentialPaths.isStaticRole(request.path) { return true }
-    let key: String = CompoundKey.of(["repeatable", request.namespace, request.path])
+    let key = CompoundKey.of(["repeatable", request.namespace, request.path])
     if let known = memory[key] { return known == "yes" }
-    let question: ServerRequest = ServerRequest(request.login, "GET", "sys/internal/ui/mounts/" + request.path)
-    var isKV: Bool = false
+    let question = ServerRequest(request.login, "GET", "sys/internal/ui/mounts/" + request.path)
+    var isKV = false
     do throws(Interruption) { isKV = try check(question, like: request).data?["type"] == "kv" } catch {
       guard case .server(let failure) = error, failure.tellsNothing else { throw error }
     }
@@ -64,7 +64,7 @@ extension Attempt {
     do throws(Interruption) { state = try ask(about: credential, of: request) } catch {
       guard case .server(let failure) = error, failure.tellsNothing, credential.value.isEmpty else { throw error }
       if memory["unchecked"] == nil {
-        let message: String = "a revocation may go unnoticed until the credential is renewed: \(failure)"
+        let message = "a revocation may go unnoticed until the credential is renewed: \(failure)"
         try report(ObjectEvent(isWarning: true, reason: "CredentialCheckFailed", message: message))
       }
       memory["unchecked"] = "reported"
@@ -80,12 +80,12 @@ extension Attempt {
   private func ask(about credential: HeldCredential, of request: ServerRequest) throws(Interruption) -> CredentialState
   {
     if !credential.value.isEmpty {
-      let data: JSONObject = try send(request).requiredData(of: request.path)
+      let data = try send(request).requiredData(of: request.path)
       return HeldCredential.digest(data) == credential.value ? .valid(remaining: nil) : .ended(reason: "SecretChanged")
     }
     if let path = CredentialPaths.certificate(serial: credential.serial, issuedAt: request.path) {
       do throws(Interruption) {
-        let response: ServerResponse = try check(ServerRequest(request.login, "GET", path), like: request)
+        let response = try check(ServerRequest(request.login, "GET", path), like: request)
         if response.data?["revocation_time"]?.int64Value ?? 0 > 0 { return .ended(reason: "CertificateRevoked") }
         if beginsLater(response) { return .ended(reason: "CertificateNotYetValid") }
       } catch {
@@ -106,7 +106,7 @@ extension Attempt {
   }
 
   private func check(_ question: ServerRequest, like request: ServerRequest) throws(Interruption) -> ServerResponse {
-    var question: ServerRequest = question
+    var question = question
     question.namespace = request.namespace
     question.isCheck = true
     return try sendUnexplained(question)
@@ -169,7 +169,7 @@ extension Attempt {
   }
 
   package func reportUnrevoked(_ name: String, _ error: Interruption) throws(Interruption) {
-    let message: String = "\(name) was not revoked, and ends by itself: \(error.description)"
+    let message = "\(name) was not revoked, and ends by itself: \(error.description)"
     try report(ObjectEvent(isWarning: true, reason: "SecretLeaseRevoke", message: message))
   }
 }

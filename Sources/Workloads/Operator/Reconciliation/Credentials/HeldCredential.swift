@@ -22,11 +22,11 @@ package struct HeldCredential: Sendable, Equatable {
   }
 
   init(_ response: ServerResponse, isRepeatable: Bool, now: Timestamp) {
-    let data: JSONObject = response.data ?? [:]
+    let data = response.data ?? [:]
     self.init(
       token: response.endsWithToken ? response.tokenID : "", lease: response.json["lease_id"]?.stringValue ?? "",
       serial: data["certificate"] == nil ? "" : data["serial_number"]?.stringValue ?? "")
-    let seconds: Int64? = (lease.isEmpty ? response.json["auth"] : .object(response.json))?["lease_duration"]?
+    let seconds = (lease.isEmpty ? response.json["auth"] : .object(response.json))?["lease_duration"]?
       .int64Value
     if response.endsWithToken, let seconds, seconds > 0 {
       end = now + .seconds(seconds)

@@ -9,7 +9,10 @@ package struct RestartTarget: Sendable, Equatable {
   let kind: String
   let name: ObjectName
 
-  package init(kind: String, name: ObjectName) { (self.kind, self.name) = (kind, name) }
+  package init(kind: String, name: ObjectName) {
+    self.kind = kind
+    self.name = name
+  }
 
   var title: String { "\(kind) \(name.name)" }
 
@@ -28,7 +31,7 @@ package struct RestartTarget: Sendable, Equatable {
   private var isArgo: Bool { kind == "argo.Rollout" }
 
   func lastRestart(of workload: KubernetesObject) -> Timestamp? {
-    let time: JSONValue? =
+    let time =
       isArgo ? workload.spec["restartAt"] : workload.spec["template"]?["metadata"]?["annotations"]?[Self.annotation]
     return time?.stringValue.flatMap { Timestamp(rfc3339: $0) }
   }
@@ -43,14 +46,14 @@ package struct RestartTarget: Sendable, Equatable {
 
   /// Whether all pods are those of the last restart, and available.
   func isRolledOut(_ workload: KubernetesObject) -> Bool {
-    let status: JSONObject = workload.status
+    let status = workload.status
     if isArgo { return status["phase"] == "Healthy" && status["restartedAt"] == workload.spec["restartAt"] }
     func count(_ name: String) -> Int64 { status[name]?.int64Value ?? 0 }
     guard count("observedGeneration") >= workload.generation else { return false }
     if kind == "DaemonSet" {
       return ["updatedNumberScheduled", "numberAvailable"].allSatisfy { count($0) == count("desiredNumberScheduled") }
     }
-    let wanted: Int64 = workload.spec["replicas"]?.int64Value ?? 1
+    let wanted = workload.spec["replicas"]?.int64Value ?? 1
     return count("terminatingReplicas") == 0
       && ["replicas", "updatedReplicas", "availableReplicas"].allSatisfy { count($0) == wanted }
   }

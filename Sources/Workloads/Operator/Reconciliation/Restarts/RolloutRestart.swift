@@ -29,7 +29,10 @@ package struct RolloutRestart {
   private let delay: TimeSpan
 
   package init(_ targets: [RestartTarget], record: any RestartRecord, delay: TimeSpan, _ attempt: Attempt) {
-    (self.targets, self.record, self.delay, self.attempt) = (targets, record, delay, attempt)
+    self.targets = targets
+    self.record = record
+    self.delay = delay
+    self.attempt = attempt
   }
 
   package var hasTargets: Bool { !targets.isEmpty }
@@ -37,8 +40,8 @@ package struct RolloutRestart {
   /// The condition to store after the Secret has changed; nil without targets.
   package func announce() throws(Interruption) -> Condition? {
     guard hasTargets else { return nil }
-    let now: Timestamp = try attempt.currentTime()
-    let time: Timestamp = Timestamp(seconds: (now + delay).seconds + 1)
+    let now = try attempt.currentTime()
+    let time = Timestamp(seconds: (now + delay).seconds + 1)
     attempt.lookAgain(after: time - now)
     return Condition(Self.conditionType, .unknown, reason: "RolloutRestartTriggered", Self.announcement + time.rfc3339)
   }
@@ -53,7 +56,7 @@ package struct RolloutRestart {
 
   /// All targets at the first try, and then those that the message lists.
   private var owedTargets: [RestartTarget] {
-    let message: String = record.restartMessage
+    let message = record.restartMessage
     guard let start = message.firstIndex(of: "["), let end = message[start...].firstIndex(of: "]"),
       let names = (try? JSONParser.parse(String(message[start...end])))?.arrayValue
     else { return targets }
@@ -79,7 +82,7 @@ package struct RolloutRestart {
         stillOwed.append(target.title)
       }
       guard let failure else { continue }
-      let text: String = "\(target.title): \(failure)"
+      let text = "\(target.title): \(failure)"
       failures.append(text)
       try attempt.report(
         ObjectEvent(isWarning: true, reason: "RolloutRestartFailed", message: "cannot restart \(text)"))
@@ -87,7 +90,7 @@ package struct RolloutRestart {
     if !stillOwed.isEmpty { attempt.lookAgain(after: Self.retryInterval) }
     try record.store(restart: result(time, failures, stillOwed: stillOwed))
     guard failures.isEmpty else { return }
-    let message: String = "Rollout restart triggered for \(targets.count) workload(s)"
+    let message = "Rollout restart triggered for \(targets.count) workload(s)"
     try attempt.report(ObjectEvent(reason: "RolloutRestartTriggered", message: message))
   }
 
@@ -95,8 +98,8 @@ package struct RolloutRestart {
     if failures.isEmpty {
       return Condition(Self.conditionType, true, reason: "RolloutRestartTriggered", "restarted at \(time.rfc3339)")
     }
-    let list: String = JSONText(.strings(stillOwed)).string
-    let start: String =
+    let list = JSONText(.strings(stillOwed)).string
+    let start =
       stillOwed.isEmpty ? "not restarted" : "\(Self.announcement)\(time.rfc3339), still owed for \(list)"
     return Condition(
       Self.conditionType, false, reason: "RolloutRestartTriggeredFailed",

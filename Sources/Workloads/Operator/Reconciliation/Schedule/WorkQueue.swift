@@ -46,7 +46,7 @@ package struct WorkQueue: Sendable {
 
   /// Puts off the attempt that is planned for `old`, unless something has asked for an earlier one.
   mutating func postpone(_ key: ObjectKey, from old: Timestamp, to new: Timestamp) {
-    let text: String = Self.text(key)
+    let text = Self.text(key)
     if due.time(of: text) == old { due.schedule(text, at: new) }
   }
 
@@ -132,7 +132,7 @@ package struct WorkQueue: Sendable {
 
   /// The backoff's pause, plus or minus half of it.
   private func delay(failures: Int, random: UInt64) -> TimeSpan {
-    let pause: Double = Double(backoff.pause(afterFailures: failures).nanoseconds)
+    let pause = Double(backoff.pause(afterFailures: failures).nanoseconds)
     return TimeSpan(nanoseconds: Int64(pause * (0.5 + Double(random % 1000) / 1000)))
   }
 }

@@ -27,7 +27,7 @@ package enum SecretClaims {
 
     func precedes(_ other: Claim) -> Bool {
       if isHeld != other.isHeld { return isHeld }
-      let epoch: Timestamp = Timestamp(seconds: 0)
+      let epoch = Timestamp(seconds: 0)
       return (object.creationTime ?? epoch, object.uid) < (other.object.creationTime ?? epoch, other.object.uid)
     }
   }
@@ -44,19 +44,19 @@ package enum SecretClaims {
   package static func rival(
     of object: KubernetesObject, _ type: ResourceType, for secret: KubernetesObject, _ attempt: Attempt
   ) -> String? {
-    let types: [ResourceType] = writers.filter { $0.kind != externalSecret.kind || $0.kind != type.kind }
-    let owners: [JSONObject] = secret.owners.filter { owner in types.contains { owner["kind"] == .string($0.kind) } }
+    let types = writers.filter { $0.kind != externalSecret.kind || $0.kind != type.kind }
+    let owners = secret.owners.filter { owner in types.contains { owner["kind"] == .string($0.kind) } }
     // An ExternalSecret also takes over Secrets whose owner is no controller, so its reference proves nothing.
-    let isOwn: Bool = secret.owners.contains { $0["uid"] == .string(object.uid) }
+    let isOwn = secret.owners.contains { $0["uid"] == .string(object.uid) }
     if isOwn, type.kind != externalSecret.kind || owners.isEmpty { return nil }
     if let owner = owners.first {
       return "\(owner["kind"]?.stringValue ?? "") \(owner["name"]?.stringValue ?? "")"
     }
     guard let own = Claim(type, object) else { return nil }
-    let others: [Claim] = types.flatMap { other in
+    let others = types.flatMap { other in
       attempt.objects(other, namespace: object.name.namespace).compactMap { Claim(other, $0) }
     }
-    let earlier: [Claim] = others.filter { $0.object.uid != object.uid && $0.secret == own.secret && $0.precedes(own) }
+    let earlier = others.filter { $0.object.uid != object.uid && $0.secret == own.secret && $0.precedes(own) }
     return earlier.min { $0.precedes($1) }.map { "\($0.kind) \($0.object.name.name)" }
   }
 }

@@ -30,7 +30,7 @@ package struct SecretOrigin {
   ///   - losesValues: it replaces or removes a value.
   /// - Throws: if the Secret is held.
   package func next(for live: KubernetesObject?, isChanged: Bool, losesValues: Bool) throws(Interruption) -> String? {
-    let next: String? = try next(after: live?.annotations[annotation], isChanged: isChanged) {
+    let next = try next(after: live?.annotations[annotation], isChanged: isChanged) {
       () throws(Interruption) in
       guard losesValues, let live else { return }
       // No watch shows the release of a Secret that others have created.
@@ -50,15 +50,15 @@ package struct SecretOrigin {
     guard !attempt.triggers.storedReads.isEmpty, attempt.memory[annotation] != "",
       let live = try attempt.get(.secret, name), live.annotations[annotation] != nil
     else { return }
-    let remembered: String? = attempt.memory[annotation]
+    let remembered = attempt.memory[annotation]
     _ = try next(for: live, isChanged: true, losesValues: true)
     attempt.memory[annotation] = remembered
   }
 
   package func mayDelete(_ live: KubernetesObject) throws(Interruption) -> Bool {
     guard let note = live.annotations[annotation], !attempt.triggers.storedReads.isEmpty else { return true }
-    let states: [String] = Self.states(note)
-    let answer: Answer = try ask(states)
+    let states = Self.states(note)
+    let answer = try ask(states)
     return states.allSatisfy(answer.included.contains)
   }
 
@@ -70,7 +70,7 @@ package struct SecretOrigin {
       if try next(after: known.isEmpty ? nil : known, isChanged: false, isLost: {}) ?? "" == known { return }
     }
     guard var live = try attempt.get(.secret, name) else { return }
-    let note: String? = try next(for: live, isChanged: false, losesValues: false)
+    let note = try next(for: live, isChanged: false, losesValues: false)
     guard note != live.annotations[annotation] else { return }
     attempt.memory[annotation] = nil
     live.annotations[annotation] = note
@@ -81,13 +81,13 @@ package struct SecretOrigin {
     after note: String?, isChanged: Bool, isLost: () throws(Interruption) -> Void
   ) throws(Interruption) -> String? {
     if attempt.triggers.storedReads.isEmpty { return note }
-    let old: [String] = Self.states(note ?? "")
+    let old = Self.states(note ?? "")
     let answer: Answer
     do throws(Interruption) { answer = try ask(old) } catch {
       guard case .server = error, !isChanged else { throw error }
       return note
     }
-    let isIncluded: Bool = old.allSatisfy(answer.included.contains)
+    let isIncluded = old.allSatisfy(answer.included.contains)
     if !isIncluded { try isLost() }
     if !isChanged, isIncluded && !old.isEmpty || answer.states.isEmpty { return note }
     return answer.states.isEmpty ? nil : answer.states.joined(separator: ",")
@@ -97,16 +97,17 @@ package struct SecretOrigin {
 
   /// Asks each server that this attempt has read from.
   private func ask(_ old: [String]) throws(Interruption) -> Answer {
-    var answer: Answer = Answer()
+    var answer = Answer()
     for read in attempt.triggers.storedReads {
-      let key: String = CompoundKey.of(["no data state", read.login.connection.address])
+      let key = CompoundKey.of(["no data state", read.login.connection.address])
       if old.isEmpty, let time = attempt.memory[key].flatMap({ Timestamp(rfc3339: $0) }), time <= attempt.now,
         attempt.now - time < Self.pauseAfterRefusal
       {
         continue
       }
-      var question: ServerRequest = ServerRequest(read.login, "GET", "sys/data-state").inNamespace(read.namespace)
-      (question.query, question.isOptional) = ([("since", old.joined(separator: ","))], true)
+      var question = ServerRequest(read.login, "GET", "sys/data-state").inNamespace(read.namespace)
+      question.query = [("since", old.joined(separator: ","))]
+      question.isOptional = true
       var data: JSONObject?
       do throws(Interruption) { data = try attempt.sendUnexplained(question).data } catch {
         guard case .server(let failure) = error else { throw error }
@@ -116,7 +117,7 @@ package struct SecretOrigin {
         default: throw error
         }
       }
-      let state: String = data?["state"]?.stringValue ?? ""
+      let state = data?["state"]?.stringValue ?? ""
       if state.isEmpty { attempt.memory[key] = attempt.now.rfc3339 } else { answer.states.append(state) }
       answer.included.formUnion(data?["included"]?.arrayValue?.compactMap(\.stringValue) ?? [])
     }

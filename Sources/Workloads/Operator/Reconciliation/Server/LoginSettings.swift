@@ -39,7 +39,7 @@ package enum Credential: Sendable, Equatable {
   /// - Parameter companion: a further key that the login uses.
   package init(_ secret: KubernetesObject, key: String, companion: String? = nil) {
     let values: [String] = [key, companion].compactMap { $0.flatMap { secret["data"]?[$0]?.stringValue } }
-    let digest: [UInt8] = HashFunction.sha256.digest(of: Array(CompoundKey.of([secret.uid] + values).utf8))
+    let digest = HashFunction.sha256.digest(of: Array(CompoundKey.of([secret.uid] + values).utf8))
     self = .secret(secret.name, key: key, uid: secret.uid, digest: Hex.encode(digest))
   }
 }

@@ -30,7 +30,7 @@ package struct ServerRequest: Sendable {
 
   /// The same request in the namespace that a resource names. Without one, it stays in that of the login.
   package func inNamespace(_ name: String) -> ServerRequest {
-    var request: ServerRequest = self
+    var request = self
     if !name.isEmpty { request.namespace = name }
     return request
   }

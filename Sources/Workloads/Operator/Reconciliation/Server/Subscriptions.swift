@@ -98,13 +98,13 @@ struct Subscriptions: Sendable {
   /// Replaces the topics of an object.
   /// - Parameter kept: after a failure, the logins whose earlier topics stay. The attempt may not have reached them.
   mutating func follow(_ new: [Topic], for key: ObjectKey, refresh: Refresh?, keeping kept: [LoginSettings]?) {
-    let old: Reader? = readers[key]
+    let old = readers[key]
     var entries: [Entry] = []
     var last: (login: LoginSettings, id: String)?
     for topic in new {
-      let loginID: String = last.flatMap { $0.login == topic.login ? $0.id : nil } ?? topic.login.id
+      let loginID = last.flatMap { $0.login == topic.login ? $0.id : nil } ?? topic.login.id
       last = (topic.login, loginID)
-      let id: String = topic.namespace == topic.login.namespace ? loginID : CompoundKey.of([loginID, topic.namespace])
+      let id = topic.namespace == topic.login.namespace ? loginID : CompoundKey.of([loginID, topic.namespace])
       sources[id] = Source(login: topic.login, loginID: loginID, namespace: topic.namespace)
       entries.append(Entry(source: id, path: topic.path, lease: topic.lease))
     }
@@ -118,10 +118,13 @@ struct Subscriptions: Sendable {
     }
     for entry in old?.entries ?? [] where topics[entry.source]?[entry.path]?.isEmpty == true {
       topics[entry.source]?[entry.path] = nil
-      if topics[entry.source]?.isEmpty == true { (topics[entry.source], sources[entry.source]) = (nil, nil) }
+      if topics[entry.source]?.isEmpty == true {
+        topics[entry.source] = nil
+        sources[entry.source] = nil
+      }
       version += 1
     }
-    let ended: StringSet = StringSet(entries.map(\.lease).filter { old?.endedLeases.contains($0) == true })
+    let ended = StringSet(entries.map(\.lease).filter { old?.endedLeases.contains($0) == true })
     readers[key] =
       entries.isEmpty ? nil : Reader(entries: entries, endedLeases: ended, refresh: refresh, hasFailed: kept != nil)
   }
@@ -133,7 +136,7 @@ struct Subscriptions: Sendable {
     case .started: return outdated(report.id, report.paths, only)
     case .changed(let paths): return outdated(report.id, paths, only)
     case .leaseEnded(let lease):
-      let holders: [ObjectKey] = followers(report.id, report.paths, only).filter { key in
+      let holders = followers(report.id, report.paths, only).filter { key in
         !lease.isEmpty && readers[key]?.entries.contains { $0.lease == lease } == true
       }
       for key in holders { readers[key]?.endedLeases.insert(lease) }
@@ -162,7 +165,8 @@ struct Subscriptions: Sendable {
     _ report: SubscriptionReport, now: Timestamp
   ) -> [(key: ObjectKey, from: Timestamp, to: Timestamp)] {
     guard case .confirmed(let paths, let coversLeases) = report.notice else { return [] }
-    let (covered, named): (StringSet, StringSet) = (StringSet(paths), StringSet(report.paths))
+    let covered = StringSet(paths)
+    let named = StringSet(report.paths)
     return followers(report.id, report.paths, nil).compactMap { key in
       // An attempt that is due already may stand for a change, too.
       guard var reader = readers[key], let refresh = reader.refresh, refresh.due > now, refresh.due - now <= Self.lead
@@ -171,9 +175,9 @@ struct Subscriptions: Sendable {
       for (index, entry) in reader.entries.enumerated() where entry.source == report.id && named.contains(entry.path) {
         if entry.lease.isEmpty ? covered.contains(entry.path) : coversLeases { reader.entries[index].confirmed = now }
       }
-      let times: [Timestamp] = reader.entries.compactMap(\.confirmed)
+      let times = reader.entries.compactMap(\.confirmed)
       guard times.count == reader.entries.count, let oldest = times.min() else { return nil }
-      let due: Timestamp = min(oldest + refresh.interval, refresh.latest)
+      let due = min(oldest + refresh.interval, refresh.latest)
       guard due > refresh.due else { return nil }
       reader.refresh?.due = due
       return (key, refresh.due, due)

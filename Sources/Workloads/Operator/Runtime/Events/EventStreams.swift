@@ -65,8 +65,8 @@ final class EventStreams: Sendable {
 
   /// Plans and ends streams, so that there is one for each of these paths. `openDue` opens them.
   func update(_ wanted: [SubscriptionRequest]) {
-    let ended: [Stream] = streams.withLock { all in
-      let old: [Stream] = all.values.flatMap(\.self)
+    let ended = streams.withLock { all in
+      let old = all.values.flatMap(\.self)
       all = StringMap(uniqueKeysWithValues: wanted.map { ($0.id, Self.plan($0, all[$0.id] ?? [])) })
       return old.filter { stream in all[stream.id]?.contains { $0 === stream } != true }
     }
@@ -74,10 +74,10 @@ final class EventStreams: Sendable {
   }
 
   private static func plan(_ request: SubscriptionRequest, _ present: [Stream]) -> [Stream] {
-    let needed: StringSet = StringSet(request.paths)
-    var streams: [Stream] = present.filter { $0.paths.contains(where: needed.contains) }
-    let covered: StringSet = StringSet(streams.flatMap(\.paths))
-    var missing: [String] = request.paths.filter { !covered.contains($0) }
+    let needed = StringSet(request.paths)
+    var streams = present.filter { $0.paths.contains(where: needed.contains) }
+    let covered = StringSet(streams.flatMap(\.paths))
+    var missing = request.paths.filter { !covered.contains($0) }
     if missing.isEmpty { return streams }
     let firstPartial: Int = streams.partition { $0.paths.count(where: needed.contains) < OpenWatch.mostPaths }
     if streams.count - firstPartial >= partialStreamsPerLogin {
@@ -91,9 +91,9 @@ final class EventStreams: Sendable {
   }
 
   func openDue() {
-    let now: Timestamp = clock.now()
+    let now = clock.now()
     for stream in streams.withLock({ $0 }).sorted(by: { $0.key < $1.key }).flatMap(\.value) {
-      let isDue: Bool = stream.progress.withLock { progress in
+      let isDue = stream.progress.withLock { progress in
         guard let due = progress.due, due <= now else { return false }
         progress.due = nil
         return true
@@ -110,7 +110,7 @@ final class EventStreams: Sendable {
     var pause: TimeSpan = .zero
     for _ in 0..<Self.mostTriesWithoutPause where pause == .zero && !stream.isStopped {
       var end: WatchRetry.End = .interrupted
-      var hasNextToken: Bool = false
+      var hasNextToken = false
       if let (session, token) = try? sessions.token(stream.login) {
         // A stream would spend a use, and be refused.
         end = token.hasLimitedUses ? .declined : receive(stream, session, token)
@@ -118,16 +118,17 @@ final class EventStreams: Sendable {
           session.accessLost(with: token)
         }
         if session.current?.id != token.id {
-          (end, hasNextToken) = (.interrupted, session.current != nil)
+          end = .interrupted
+          hasNextToken = session.current != nil
           // Without a login, nothing is reported any more. The resources must find that out, and say so.
           if !hasNextToken { report(SubscriptionReport(id: stream.id, paths: stream.paths, .started)) }
         }
       }
-      let now: Timestamp = clock.now()
+      let now = clock.now()
       pause = stream.progress.withLock { $0.retry.pause(after: end, at: now, random: random) }
       if hasNextToken, pause < .seconds(1) { pause = .zero }
     }
-    let due: Timestamp = clock.now() + pause
+    let due = clock.now() + pause
     stream.progress.withLock { $0.due = due }
   }
 
@@ -137,7 +138,7 @@ final class EventStreams: Sendable {
       if progress.token != token.id { progress.retry.tokenChanged() }
       progress.token = token.id
     }
-    let watch: OpenWatch = OpenWatch(
+    let watch = OpenWatch(
       paths: stream.paths, namespace: NamespaceHeader.prefix(stream.namespace), every: Self.interval, clock: clock)
     var call = session.call("GET", OpenWatch.path, token: token.secret)
     call.namespace = stream.namespace
@@ -149,9 +150,9 @@ final class EventStreams: Sendable {
     let isOver: @Sendable () -> Bool = { stream.isStopped || watch.isOver || session.current?.id != token.id }
     request.isObsolete = isOver
     for _ in 0..<2 {
-      let response: OutboundResponse? = try? http.stream(request) { bytes in
+      let response = try? http.stream(request) { bytes in
         for notice in watch.receive(bytes) {
-          let now: Timestamp = clock.now()
+          let now = clock.now()
           if notice == .started { stream.progress.withLock { $0.retry.started(at: now) } }
           report(SubscriptionReport(id: stream.id, paths: stream.paths, notice))
         }

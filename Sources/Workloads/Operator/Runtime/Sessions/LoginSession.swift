@@ -100,7 +100,7 @@ final class LoginSession: Sendable {
     turn.withTurn { _ in
       // All streams of a login end together.
       guard current?.id == token.id else { return }
-      let now: Timestamp = clock.now()
+      let now = clock.now()
       state.withLock { $0.lifecycle.accessLost(at: now) }
       advance(nil)
     }

@@ -21,7 +21,8 @@ struct Outage: Sendable {
   /// - Parameter status: of the failed check; 0 without a response.
   mutating func checkFailed(status: Int, at now: Timestamp) -> Bool {
     guard now - lastRetry >= (status == lastStatus ? Self.longestPause : Self.shortestPause) else { return false }
-    (lastRetry, lastStatus) = (now, status)
+    lastRetry = now
+    lastStatus = status
     return true
   }
 }

@@ -123,7 +123,10 @@ final class SessionPool: Sendable {
   func logOut(id: String) throws(ServerError) {
     guard let session = state.withLock({ $0.sessions[id] }) else { throw .configuration("the login is gone") }
     try session.revoke()
-    state.withLock { ($0.stored[id], $0.sessions[id]) = (nil, nil) }
+    state.withLock {
+      $0.stored[id] = nil
+      $0.sessions[id] = nil
+    }
     tokens.remove(id)
   }
 
@@ -182,8 +185,8 @@ final class SessionPool: Sendable {
 
   /// Checks a server that objects wait for.
   func checkHealth(_ address: String) -> Health {
-    let failure: ServerError? = healthFailure(address)
-    let now: Timestamp = clock.now()
+    let failure = healthFailure(address)
+    let now = clock.now()
     let health: Health = state.withLock { state in
       guard let failure else {
         state.outages[address] = nil

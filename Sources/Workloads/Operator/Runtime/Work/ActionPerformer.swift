@@ -19,7 +19,7 @@ struct ActionPerformer: Sendable {
       switch action {
       case .get(let type, let name): return .object(try api.get(type, name))
       case .create(let type, let object):
-        let created: KubernetesObject = try api.create(type, object)
+        let created = try api.create(type, object)
         return object.isDryRun ? .object(created) : written(type, created)
       case .replace(let type, let object, let subresource):
         return written(type, try api.replace(type, object, subresource: subresource))

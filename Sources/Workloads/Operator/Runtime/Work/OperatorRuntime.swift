@@ -99,7 +99,7 @@ package final class OperatorRuntime: Sendable {
 
   /// Serves the resources until `stop` is called.
   package func run() throws(KubernetesError) {
-    let running: [any RunningWatch] = try start()
+    let running = try start()
     defer { for watch in running { watch.stop() } }
     let threads = (0..<settings.workers).compactMap { _ in BackgroundThread { self.work() } }
     while state.wait(atMost: .seconds(1), until: { $0.isStopped ? true : nil }) == nil { maintain() }
@@ -159,7 +159,7 @@ package final class OperatorRuntime: Sendable {
 
   /// Makes one attempt on the caller's thread. Returns false if none is due.
   func performDue() -> Bool {
-    let now: Timestamp = clock.now()
+    let now = clock.now()
     guard let work = state.withLock({ $0.controller.begin(now: now) }) else { return false }
     perform(work, attempt(work))
     return true
@@ -271,7 +271,7 @@ package final class OperatorRuntime: Sendable {
 
   private func checkServer(_ address: String) {
     let check: @Sendable () -> Void = { [state, sessions, clock, log, random] in
-      let health: SessionPool.Health = sessions.checkHealth(address)
+      let health = sessions.checkHealth(address)
       let now = clock.now()
       switch health {
       case .available:

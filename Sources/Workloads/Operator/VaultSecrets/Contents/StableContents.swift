@@ -6,7 +6,7 @@ internal import WorkloadAccess
 enum StableContents {
   /// - Parameter isStaticRole: also leaves out the keys about the rotation.
   static func of(_ contents: StringMap<[UInt8]>, isStaticRole: Bool = false) -> StringMap<[UInt8]> {
-    var stable: StringMap<[UInt8]> = contents.filter { !isStaticRole || !SecretValue.rotationFields.contains($0.key) }
+    var stable = contents.filter { !isStaticRole || !SecretValue.rotationFields.contains($0.key) }
     if let raw = contents["_raw"].flatMap({ try? JSONParser.parse($0) })?.objectValue {
       stable["_raw"] = JSONText(sorting: .object(SecretValue.of(raw))).bytes
     }

@@ -64,7 +64,7 @@ struct DestinationWriter {
   private func remember(_ secret: KubernetesObject, digest: String) {
     attempt.memory["intact"] = Self.memory(secret, digest)
     guard !OwnerLabels.isOwned(secret, by: owner) else { return }
-    let interval: TimeSpan = resource.spec.duration("refreshAfter").flatMap { $0 > .zero ? $0 : nil } ?? .hours(1)
+    let interval = resource.spec.duration("refreshAfter").flatMap { $0 > .zero ? $0 : nil } ?? .hours(1)
     attempt.lookAgain(after: attempt.within(min(interval, Self.checkInterval)))
   }
 
@@ -134,7 +134,7 @@ struct DestinationWriter {
     _ data: StringMap<[UInt8]>, _ beforeChange: (StringMap<[UInt8]>) throws(Interruption) -> Void
   ) throws(Interruption) -> (KubernetesObject, Change) {
     try Self.checkType(destination.type)
-    var fresh: KubernetesObject = secret(KubernetesObject(.secret, destination.name), data)
+    var fresh = secret(KubernetesObject(.secret, destination.name), data)
     func create() throws(Interruption) -> (KubernetesObject, Change) {
       fresh.annotations[VaultResources.originAnnotation] = try origin.next(
         for: nil, isChanged: true, losesValues: false)
@@ -151,17 +151,17 @@ struct DestinationWriter {
       return try create()
     }
     try check(live)
-    var new: KubernetesObject = destination.isCreated ? secret(live, data) : filled(live, data)
+    var new = destination.isCreated ? secret(live, data) : filled(live, data)
     let hasSameData = (live["data"] ?? [:]) == (new["data"] ?? [:])
-    let (before, after) = (StableContents.of(Self.decoded(live)), StableContents.of(data))
-    let note: String? = try origin.next(
+    let before = StableContents.of(Self.decoded(live))
+    let after = StableContents.of(data)
+    let note = try origin.next(
       for: live, isChanged: !hasSameData, losesValues: before.contains { after[$0.key] != $0.value })
-    (new.annotations[VaultResources.originAnnotation], fresh.annotations[VaultResources.originAnnotation]) = (
-      note, note
-    )
+    new.annotations[VaultResources.originAnnotation] = note
+    fresh.annotations[VaultResources.originAnnotation] = note
     if hasSameData && hasExpectedMetadata(live, new) {
       guard note != live.annotations[VaultResources.originAnnotation] else { return (live, .none) }
-      var noted: KubernetesObject = live
+      var noted = live
       noted.annotations[VaultResources.originAnnotation] = note
       return (try attempt.writeSecret(noted, isNew: false), .none)
     }
@@ -177,7 +177,7 @@ struct DestinationWriter {
 
   /// The type of a Secret cannot change. The old one goes only if the API server accepts the new one.
   private func recreate(_ live: KubernetesObject, as new: KubernetesObject) throws(Interruption) -> KubernetesObject {
-    var trial: KubernetesObject = new
+    var trial = new
     trial.isDryRun = true
     do throws(Interruption) { _ = try attempt.create(.secret, trial) } catch {
       // The name is checked last.
@@ -186,7 +186,7 @@ struct DestinationWriter {
     try attempt.delete(.secret, live.name, uid: live.uid, resourceVersion: live.resourceVersion)
     do throws(Interruption) { return try attempt.writeSecret(new, isNew: true) } catch {
       if case .suspended = error { throw error }
-      var old: KubernetesObject = live
+      var old = live
       for name in ["uid", "resourceVersion", "creationTimestamp", "managedFields"] { old.metadata[name] = nil }
       do throws(Interruption) { _ = try attempt.create(.secret, old) } catch {
         if case .suspended = error { throw error }

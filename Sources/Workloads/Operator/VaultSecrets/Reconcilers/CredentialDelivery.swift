@@ -35,14 +35,14 @@ struct CredentialDelivery {
   /// Keeps the data that another operator delivered. Its digest cannot be verified, so the Secret counts as intact.
   func adopt(_ more: JSONObject = [:], if isRight: (StringMap<[UInt8]>) -> Bool = { _ in true }) throws(Interruption) {
     guard !isFirst, stored == nil, let data = try writer.liveData(), isRight(data) else { return }
-    var status: JSONObject = more
+    var status = more
     status["secretMAC"] = DeliveryDigest(stable(data, nil), spec: resource.isEdited ? nil : resource.spec, key).text
     try resource.update(status)
   }
 
   /// Why the Secret needs new data, whatever the state of its credential is. Otherwise an edit is applied.
   func reasonInCluster() throws(Interruption) -> String? {
-    let isForced: Bool = hasNewLabels
+    let isForced = hasNewLabels
     if isFirst { return "InitialSync" }
     guard let stored else { return Self.drift }
     if resource.isEdited, !stored.isFor(resource.spec, key) { return "ResourceUpdated" }
@@ -55,9 +55,9 @@ struct CredentialDelivery {
   /// Looks at the credential also if it is to be replaced: the workload needs it until that has worked.
   /// - Returns: the reason for a new one, if there is any.
   func reason(inspect: () throws(Interruption) -> String?) throws(Interruption) -> String? {
-    let reason: String? = try reasonInCluster()
+    let reason = try reasonInCluster()
     do throws(Interruption) {
-      let end: String? = try isFirst ? nil : inspect()
+      let end = try isFirst ? nil : inspect()
       return reason == nil || reason == Self.drift ? end ?? reason : reason
     } catch {
       guard reason != nil, case .server = error else { throw error }
@@ -69,7 +69,7 @@ struct CredentialDelivery {
   /// - Parameter member: of the status, which names the credential.
   /// - Returns: nil if the resource is as this attempt knows it.
   func outcomeIfOutdated(_ member: String) throws(Interruption) -> Outcome? {
-    let object: KubernetesObject = resource.object
+    let object = resource.object
     guard let live = try attempt.get(resource.type, object.name), live.uid == object.uid else { return Outcome(.never) }
     let isSame: Bool = [member, "secretMAC"].allSatisfy { live.status[$0] == object.status[$0] }
     return isSame && live.generation == object.generation ? nil : Outcome(.after(.seconds(1)))
@@ -80,8 +80,8 @@ struct CredentialDelivery {
   func record(
     _ status: JSONObject, _ conditions: [Condition?], removing removed: String = "", hasChanged: Bool
   ) throws(Interruption) {
-    let restart: Condition? = hasChanged ? try RolloutRestart(resource).announce() : nil
-    let wasEdited: Bool = resource.isEdited
+    let restart = hasChanged ? try RolloutRestart(resource).announce() : nil
+    let wasEdited = resource.isEdited
     try resource.succeed(status, conditions + [restart], removing: removed, isDelivery: true)
     attempt.memory["metadata"] = labels
     if wasEdited { try writer.deleteFormer() }
@@ -90,10 +90,10 @@ struct CredentialDelivery {
   /// Runs a revocation with the login that has made the credential. The account may be gone, so it logs in only if the
   /// operator has not done so since its start.
   func withHeldLogin(_ revoke: (_ login: String) throws(Interruption) -> Void) throws(Interruption) {
-    let login: String = resource.status.object("vaultClientMeta").text("cacheKey")
+    let login = resource.status.object("vaultClientMeta").text("cacheKey")
     do throws(Interruption) { try revoke(login) } catch {
       guard case .server(.configuration) = error else { throw error }
-      let current: LoginSettings = try resource.login()
+      let current = try resource.login()
       _ = try attempt.logIn(current, isFollowed: false)
       try revoke(current.id)
     }

@@ -26,8 +26,8 @@ struct DynamicSecretSync {
 
   func run() throws(Interruption) -> Outcome {
     try delivery.adopt()
-    let request: ServerRequest = Self.request(spec, try resource.login())
-    let reason: String? = try delivery.reason { () throws(Interruption) in
+    let request = Self.request(spec, try resource.login())
+    let reason = try delivery.reason { () throws(Interruption) in
       try lease.id.isEmpty ? checkValue(request) : keepLease(request)
     }
     if let reason {
@@ -53,7 +53,7 @@ struct DynamicSecretSync {
 
   /// Returns why the secret must be delivered again.
   private func checkValue(_ request: ServerRequest) throws(Interruption) -> String? {
-    let lastRotation: JSONValue? = resource.status["staticCredsMetaData"]?["lastVaultRotation"]
+    let lastRotation = resource.status["staticCredsMetaData"]?["lastVaultRotation"]
     guard lastRotation != nil && request.method == "GET" ? true : try attempt.isRepeatable(request) else {
       guard let due else { return nil }
       if due <= attempt.now { return Self.dueReason }
@@ -61,10 +61,10 @@ struct DynamicSecretSync {
       return nil
     }
     attempt.followReads(every: refreshAfter ?? Attempt.defaultInterval)
-    let data: JSONObject = try attempt.send(request).requiredData(of: request.path)
-    let rotation: StaticRotation? = StaticRotation(data)
+    let data = try attempt.send(request).requiredData(of: request.path)
+    let rotation = StaticRotation(data)
     // Templates can show the remaining time, so the Secret's data would always differ.
-    let isSame: Bool =
+    let isSame =
       attempt.memory["value"].map { $0 == digest(of: data) }
       ?? (rotation != nil && rotation?.status["lastVaultRotation"] == lastRotation)
     guard isSame else { return Self.changedReason }
@@ -85,7 +85,7 @@ struct DynamicSecretSync {
 
   /// Renews the lease if that is due. Returns why it must be replaced.
   private func keepLease(_ request: ServerRequest) throws(Interruption) -> String? {
-    let client: JSONObject = resource.status.object("vaultClientMeta")
+    let client = resource.status.object("vaultClientMeta")
     if client.text("cacheKey") != request.login.id { return "VaultClientConfigChanged" }
     switch try attempt.inspect(HeldCredential(token: client.text("id"), lease: lease.id), of: request) {
     case .ended(let reason): return reason
@@ -93,7 +93,7 @@ struct DynamicSecretSync {
       guard var due else { return nil }
       // After a restore, or a step of the clock, the server's time counts. It has whole seconds.
       if let remaining {
-        let reserve: TimeSpan = lease.time + .seconds(lease.duration) - due
+        let reserve = lease.time + .seconds(lease.duration) - due
         due = min(due, attempt.now + remaining - max(.zero, reserve) + .seconds(2))
       }
       if due <= attempt.now {
@@ -145,9 +145,9 @@ struct DynamicSecretSync {
 
   private func replace(_ request: ServerRequest, reason: String) throws(Interruption) {
     let transformation = try resource.transformation()
-    let isKnown: Bool = !delivery.isFirst || delivery.writer.isOwned
+    let isKnown = !delivery.isFirst || delivery.writer.isOwned
     // With `create: false`, the Secret can have the data of others before the first sync.
-    let delivered: StringMap<[UInt8]>? = try delivery.writer.check().flatMap { isKnown ? $0 : nil }
+    let delivered = try delivery.writer.check().flatMap { isKnown ? $0 : nil }
     let (response, credential) = try attempt.requestCredentials(request)
     let (fields, digest) = try attempt.revokingOnFailure { () throws(Interruption) in
       guard let fields = response.data else {
@@ -158,8 +158,8 @@ struct DynamicSecretSync {
       if credential.isIrreplaceable, reason == CredentialDelivery.drift || delivery.isFirst, let delivered {
         contents = try keeping(delivered, insteadOf: contents)
       }
-      let isStatic: Bool = StaticRotation(fields) != nil
-      let digest: DeliveryDigest = delivery.digest(contents, isStaticRole: isStatic)
+      let isStatic = StaticRotation(fields) != nil
+      let digest = delivery.digest(contents, isStaticRole: isStatic)
       // The data of a static role always differs in its remaining time.
       if isStatic, reason == Self.changedReason,
         delivered.map({ delivery.digest($0, isStaticRole: true).data }) == digest.data
@@ -176,13 +176,13 @@ struct DynamicSecretSync {
     }
     if reason == CredentialDelivery.drift { attempt.reportRepairedDrift() }
 
-    let rotation: StaticRotation? = StaticRotation(fields)
-    var status: JSONObject = StoredLease(response.json, refreshAfter: refreshAfter, now: attempt.now).status
+    let rotation = StaticRotation(fields)
+    var status = StoredLease(response.json, refreshAfter: refreshAfter, now: attempt.now).status
     status["secretMAC"] = digest.text
     status["vaultClientMeta"] = ["cacheKey": .string(request.login.id), "id": .string(response.tokenID)]
     status["staticCredsMetaData"] = rotation?.status ?? .null
     // Without restarts, nobody knows when the pods have let go of the old lease. That of another token ends with it.
-    let isRetired: Bool =
+    let isRetired =
       RolloutRestart(resource).hasTargets && reason != "LeaseEnded"
       && resource.status["vaultClientMeta"]?["id"] == .string(response.tokenID)
     try delivery.record(
@@ -195,7 +195,7 @@ struct DynamicSecretSync {
   }
 
   private func hasChanged(_ digest: DeliveryDigest, from delivered: StringMap<[UInt8]>?, isStaticRole: Bool) -> Bool {
-    let isDelivered: Bool = delivered.map { delivery.digest($0, isStaticRole: isStaticRole).data } == digest.data
+    let isDelivered = delivered.map { delivery.digest($0, isStaticRole: isStaticRole).data } == digest.data
     if delivery.isFirst { return delivered != nil && !isDelivered }
     // The status of another operator does not always tell whether the role is static, so the Secret decides.
     if isDelivered, delivered.map({ delivery.digest($0).data }) == delivery.stored?.data { return false }
@@ -206,7 +206,7 @@ struct DynamicSecretSync {
   private func keeping(
     _ delivered: StringMap<[UInt8]>, insteadOf contents: StringMap<[UInt8]>
   ) throws(Interruption) -> StringMap<[UInt8]> {
-    let own: StringMap<[UInt8]> = delivered.filter { contents[$0.key] != nil }
+    let own = delivered.filter { contents[$0.key] != nil }
     if own.isEmpty { return contents }
     guard let missing = contents.keys.sorted(by: <).first(where: { own[$0] == nil }) else { return own }
     throw .failed(
@@ -233,7 +233,7 @@ struct DynamicSecretSync {
     do throws(Interruption) { try revokeOrThrow(lease.id) } catch {
       if case .suspended = error { throw error }
       // Without the right to revoke a lease, its token can still go.
-      let login: String = resource.status.object("vaultClientMeta").text("cacheKey")
+      let login = resource.status.object("vaultClientMeta").text("cacheKey")
       if case .server(.refused(403, _)) = error, try attempt.logOut(id: login) { return }
       try attempt.reportUnrevoked("the lease", error)
     }

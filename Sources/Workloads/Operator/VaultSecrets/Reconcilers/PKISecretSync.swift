@@ -24,7 +24,7 @@ struct PKISecretSync {
   private var retirement: Retirement { Retirement(resource: resource, revoke: revoke) }
 
   func run() throws(Interruption) -> Outcome {
-    let request: ServerRequest = CertificateRequest.request(spec, try resource.login())
+    let request = CertificateRequest.request(spec, try resource.login())
     // The login is for the revocation.
     try delivery.adopt(["vaultClientMeta": ["cacheKey": .string(request.login.id)]]) { data in
       !serial.isEmpty && data["serial_number"].map { $0.elementsEqual(serial.utf8) } ?? true
@@ -42,8 +42,8 @@ struct PKISecretSync {
 
   /// Returns why the certificate must be replaced.
   private func inspect(_ request: ServerRequest) throws(Interruption) -> String? {
-    let hasLease: Bool = resource.object.condition(Self.leased.type) != nil
-    let token: String = hasLease ? resource.status.object("vaultClientMeta").text("id") : ""
+    let hasLease = resource.object.condition(Self.leased.type) != nil
+    let token = hasLease ? resource.status.object("vaultClientMeta").text("id") : ""
     if case .ended(let reason) = try attempt.inspect(HeldCredential(token: token, serial: serial), of: request) {
       return reason
     }
@@ -53,8 +53,8 @@ struct PKISecretSync {
   /// `expiryOffset` before the end. Without it, or if the certificate lives no longer than that, after nine tenths of
   /// the time.
   private var due: Timestamp {
-    let end: Timestamp = Timestamp(seconds: resource.status["expiration"]?.int64Value ?? 0)
-    let start: Timestamp = Timestamp(seconds: resource.status["lastRotation"]?.int64Value ?? 0)
+    let end = Timestamp(seconds: resource.status["expiration"]?.int64Value ?? 0)
+    let start = Timestamp(seconds: resource.status["lastRotation"]?.int64Value ?? 0)
     // It was issued while the clocks were ahead.
     if start > attempt.now + .minutes(5) { return attempt.now }
     if let offset = spec.duration("expiryOffset"), offset > .zero, offset < end - start { return end - offset }
@@ -63,7 +63,7 @@ struct PKISecretSync {
 
   private func replace(_ request: ServerRequest, reason: String) throws(Interruption) {
     let transformation = try resource.transformation()
-    let isFirst: Bool = delivery.isFirst && !delivery.writer.isOwned
+    let isFirst = delivery.isFirst && !delivery.writer.isOwned
     _ = try delivery.writer.check()
     let (response, credential) = try attempt.requestCredentials(request)
     let (expiration, digest) = try attempt.revokingOnFailure { () throws(Interruption) in
@@ -76,7 +76,7 @@ struct PKISecretSync {
       if delivery.writer.destination.type == "kubernetes.io/tls", !hasTemplates {
         contents.merge(CertificateRequest.tlsFields(fields)) { $1 }
       }
-      let digest: DeliveryDigest = delivery.digest(contents)
+      let digest = delivery.digest(contents)
       _ = try delivery.writer.write(contents, digest: digest.data)
       return (expiration, digest)
     }
@@ -84,7 +84,7 @@ struct PKISecretSync {
     try attempt.report(
       ObjectEvent(
         reason: isFirst ? "SecretSynced" : "SecretRotated", message: "Secret synced, serial \(credential.serial)"))
-    let hasLease: Bool = !credential.lease.isEmpty
+    let hasLease = !credential.lease.isEmpty
     try delivery.record(
       [
         "serialNumber": .string(credential.serial), "expiration": .int(expiration),

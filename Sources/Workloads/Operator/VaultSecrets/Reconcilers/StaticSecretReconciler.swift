@@ -23,9 +23,10 @@ package struct StaticSecretReconciler: Reconciler {
   }
 
   private func sync(_ resource: SyncedResource, _ attempt: Attempt) throws(Interruption) -> Outcome {
-    let (spec, key) = (resource.spec, settings.digestKey)
+    let spec = resource.spec
+    let key = settings.digestKey
     let keepsDigest = spec["hmacSecretData"]?.boolValue ?? true
-    let interval: TimeSpan? =
+    let interval =
       spec.duration("refreshAfter").flatMap { $0 > .zero ? $0 : nil } ?? (keepsDigest ? Attempt.defaultInterval : nil)
     if let interval { attempt.followReads(every: interval) }
     let login = try resource.login()
@@ -35,12 +36,12 @@ package struct StaticSecretReconciler: Reconciler {
       fields: data.fields, raw: data.raw, metadata: data.metadata, of: resource.object, attempt)
 
     let digest = key.markedDigest(StableContents.of(contents))
-    let known: String = resource.status.text("secretMAC")
+    let known = resource.status.text("secretMAC")
     let writer = DestinationWriter(resource)
     let restart = RolloutRestart(resource)
-    var wasEdited: Bool = false
+    var wasEdited = false
     let change = try writer.write(contents, digest: digest) { (live) throws(Interruption) in
-      let seen: String = key.markedDigest(StableContents.of(live))
+      let seen = key.markedDigest(StableContents.of(live))
       wasEdited = seen != known
       // Pods can have seen data that the status does not tell. It must tell it before the Secret no longer does.
       guard keepsDigest, restart.hasTargets, !known.isEmpty || writer.isOwned, seen != digest,
@@ -52,9 +53,9 @@ package struct StaticSecretReconciler: Reconciler {
     if change == .created || wasEdited, !resource.isEdited, known == digest { attempt.reportRepairedDrift() }
     if change != .none { try attempt.report(ObjectEvent(reason: "SecretSynced", message: "Secret synced")) }
 
-    let last: String = resource.status.text("secretMAC")
+    let last = resource.status.text("secretMAC")
     // An unmarked digest is of all data, and perhaps with another operator's key.
-    let hasChanged: Bool =
+    let hasChanged =
       key.hasMarked(last) ? last != digest : change == .created && !last.isEmpty && last != key.digest(contents)
     try resource.succeed(
       ["secretMAC": keepsDigest ? .string(digest) : .null, "vaultClientMeta": ["cacheKey": .string(login.id)]],

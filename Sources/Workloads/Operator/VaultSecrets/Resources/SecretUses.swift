@@ -33,16 +33,16 @@ extension VaultResources {
     of object: KubernetesObject, find: (ResourceType, ObjectName) -> KubernetesObject?
   ) -> String {
     var login = LoginSettings(connection: ServerConnection(address: ""), mount: "", method: .certificate(role: ""))
-    let reference: String = object.spec.text("vaultAuthRef")
+    let reference = object.spec.text("vaultAuthRef")
     if !reference.isEmpty, let found = find(auth, ObjectName(reference: reference, namespace: object.name.namespace)) {
-      let global: JSONObject = found.spec.object("vaultAuthGlobalRef")
-      let name: ObjectName = ObjectName(
+      let global = found.spec.object("vaultAuthGlobalRef")
+      let name = ObjectName(
         namespace: global.text("namespace").isEmpty ? found.name.namespace : global.text("namespace"),
         name: global.text("name").isEmpty && global.flag("allowDefault") ? "default" : global.text("name"))
       login.namespace =
         AuthSettings(found.spec, global: name.name.isEmpty ? nil : find(authGlobal, name)?.spec).namespace
     }
-    let request: ServerRequest = request(of: object, login)
+    let request = request(of: object, login)
     return ServerRequest.completePath(request.path, in: request.namespace)
   }
 

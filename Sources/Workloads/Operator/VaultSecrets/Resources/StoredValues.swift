@@ -14,14 +14,14 @@ extension VaultResources {
   ) throws(StoredFields.Refusal) -> StoredFields {
     guard object.kind == staticSecret.kind else { throw .init("a \(object.kind) does not say how to write its path") }
     guard object.spec["version"]?.int64Value ?? 0 == 0 else { throw .init("it reads a fixed version") }
-    let isVersioned: Bool = object.spec.text("type") == "kv-v2"
-    let data: StringMap<[UInt8]> = DestinationWriter.decoded(secret)
+    let isVersioned = object.spec.text("type") == "kv-v2"
+    let data = DestinationWriter.decoded(secret)
     if let bytes = data["_raw"] {
-      let raw: JSONValue? = try? JSONParser.parse(bytes)
+      let raw = try? JSONParser.parse(bytes)
       guard let fields = (isVersioned ? raw?["data"] : raw)?.objectValue else { throw .init("its key _raw is damaged") }
       return StoredFields(paths: [path], isVersioned: isVersioned, fields: fields)
     }
-    let transformation: JSONObject = object.spec.object("destination").object("transformation")
+    let transformation = object.spec.object("destination").object("transformation")
     guard transformation.object("templates").isEmpty, transformation.objects("transformationRefs").isEmpty else {
       throw .init("it has templates, and no key _raw")
     }

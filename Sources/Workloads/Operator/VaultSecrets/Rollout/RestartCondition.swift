@@ -13,8 +13,8 @@ extension SyncedResource: RestartRecord {
 
 extension RolloutRestart {
   init(_ resource: SyncedResource) {
-    let namespace: String = resource.object.name.namespace
-    let targets: [RestartTarget] = resource.spec.objects("rolloutRestartTargets").map {
+    let namespace = resource.object.name.namespace
+    let targets = resource.spec.objects("rolloutRestartTargets").map {
       RestartTarget(kind: $0.text("kind"), name: ObjectName(namespace: namespace, name: $0.text("name")))
     }
     self.init(targets, record: resource, delay: resource.settings.restartDelay, resource.attempt)

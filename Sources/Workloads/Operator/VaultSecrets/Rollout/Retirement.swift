@@ -24,7 +24,7 @@ struct Retirement {
   /// The condition to store with the successor of a credential; nil if the credential expires.
   func adding(_ id: String) -> Condition? {
     guard !id.isEmpty, resource.spec.flag("revoke") else { return nil }
-    let list: String = JSONText(.strings(Array((pending + [id]).suffix(Self.most)))).string
+    let list = JSONText(.strings(Array((pending + [id]).suffix(Self.most)))).string
     return Condition(Self.conditionType, .unknown, reason: "RolloutRunning", Self.start + list)
   }
 

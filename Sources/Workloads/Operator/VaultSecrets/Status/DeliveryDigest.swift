@@ -42,8 +42,8 @@ struct DeliveryDigest {
   func isFor(_ spec: JSONObject, _ key: ContentDigestKey) -> Bool { request == Self.request(spec, key) }
 
   private static func request(_ spec: JSONObject, _ key: ContentDigestKey) -> String {
-    var asked: JSONObject = JSONObject(members: spec.members.filter { !bookkeeping.contains($0.name) })
-    var destination: JSONObject = spec.object("destination")
+    var asked = JSONObject(members: spec.members.filter { !bookkeeping.contains($0.name) })
+    var destination = spec.object("destination")
     for name in ["annotations", "labels", "overwrite"] { destination[name] = nil }
     asked["destination"] = .object(destination)
     return String(key.digest(["spec": JSONText(sorting: .object(asked)).bytes]).prefix(requestLength))

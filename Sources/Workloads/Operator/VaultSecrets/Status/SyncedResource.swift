@@ -64,7 +64,7 @@ final class SyncedResource {
     case .server(let failure): guard case .absent = failure else { return error }
     case .failed: break
     }
-    let writer: DestinationWriter = DestinationWriter(self)
+    let writer = DestinationWriter(self)
     do throws(Interruption) { try writer.origin.checkAfterFailure(writer.destination.name) } catch let other {
       if case .suspended = other { throw other }
       if case .failed(SecretOrigin.heldReason, _) = other { return other }
@@ -85,7 +85,7 @@ final class SyncedResource {
       complete[member.name] = member.value
     }
     if !changed.isEmpty || !removed.isEmpty {
-      let conditions: [Condition] = Self.conditionTypes.filter { $0 != removed }.compactMap { type in
+      let conditions = Self.conditionTypes.filter { $0 != removed }.compactMap { type in
         changed.compactMap(\.self).first { $0.type == type } ?? object.condition(type)
       }
       complete["conditions"] = object.conditionList(conditions, now: attempt.now)
@@ -97,7 +97,7 @@ final class SyncedResource {
   func succeed(
     _ status: JSONObject = [:], _ changed: [Condition?] = [], removing removed: String = "", isDelivery: Bool = false
   ) throws(Interruption) {
-    var status: JSONObject = status
+    var status = status
     status["lastGeneration"] = .int(object.generation)
     let ready: [Condition?] = [
       Condition("SecretSynced", true, reason: "Synced", "Secret synced"),
@@ -117,7 +117,7 @@ final class SyncedResource {
     let message = error.description
     try attempt.report(ObjectEvent(isWarning: true, reason: Self.reason(error), message: message))
     if Self.reason(error) == Self.loginReason { try reportAtAuth(message) }
-    let reason: String = Self.reason(error) == SecretOrigin.heldReason ? SecretOrigin.heldReason : "Ready"
+    let reason = Self.reason(error) == SecretOrigin.heldReason ? SecretOrigin.heldReason : "Ready"
     let conditions: [Condition] = [
       Condition("SecretSynced", false, reason: "Synced", message),
       Condition("Healthy", false, reason: "Unhealthy", message), Condition("Ready", false, reason: reason, message),

@@ -9,7 +9,10 @@ struct ACMEBudget: Sendable {
   private var used = 0
 
   mutating func spend(_ bytes: Int, now: Timestamp) -> Bool {
-    if now >= end { (end, used) = (now + .hours(1), 0) }
+    if now >= end {
+      end = now + .hours(1)
+      used = 0
+    }
     guard bytes <= Self.bytesPerHour - used else { return false }
     used += bytes
     return true

@@ -33,8 +33,12 @@ extension PKIMount {
 
     var role = try acmeRole(roleName, settings)
     if !settings.usesRoleExtendedKeyUsage {
-      (role.isForServers, role.isForClients, role.isForCode, role.isForEmail) = (true, false, false, false)
-      (role.extendedKeyUsage, role.extendedKeyUsageIDs) = ([], [])
+      role.isForServers = true
+      role.isForClients = false
+      role.isForCode = false
+      role.isForEmail = false
+      role.extendedKeyUsage = []
+      role.extendedKeyUsageIDs = []
     }
     let reference = issuer.isEmpty ? role.issuer : issuer
     guard let found = authorities.findIssuer(reference) else {
@@ -57,7 +61,8 @@ extension PKIMount {
       case .unrestricted:
         var role = Role.anyNames
         // No challenge proves these.
-        (role.allowedUserIDs, role.allowedSerialNumbers) = ([], [])
+        role.allowedUserIDs = []
+        role.allowedSerialNumbers = []
         return role
       case .role(let role): name = role
       }

@@ -88,7 +88,7 @@ extension PKIMount {
     }) {
       return reply
     }
-    let namespace: String = context.namespacePath.isRoot ? "" : "-namespace=\(context.namespacePath) "
+    let namespace = context.namespacePath.isRoot ? "" : "-namespace=\(context.namespacePath) "
     context.log(
       "ACME clients fail, because the mount does not pass on the headers that they need: tune it",
       [

@@ -134,7 +134,7 @@ extension ACMESettings: Record {
   /// Nil for the system's name servers.
   func ownNameServer(_ access: OutboundAccess) throws(EngineError) -> SocketAddress? {
     if nameServer.isEmpty { return nil }
-    let address: SocketAddress = try Self.address(ofNameServer: nameServer)
+    let address = try Self.address(ofNameServer: nameServer)
     guard access.permits(address.host) else { throw .invalid("dns_resolver: " + OutboundAccess.addressRefusal) }
     return address
   }

@@ -104,7 +104,7 @@ extension PKIMount {
 
   private func validator() throws -> ChallengeValidator {
     let settings = try acmeSettings()
-    let servers: [SocketAddress] = try settings.ownNameServer(context.access).map { [$0] } ?? network.nameServers()
+    let servers = try settings.ownNameServer(context.access).map { [$0] } ?? network.nameServers()
     return ChallengeValidator(
       resolver: DNSResolver(servers: servers, transport: network.dns, random: context.random), http: context.http,
       forbidden: ForbiddenTargets(

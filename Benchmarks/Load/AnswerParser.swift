@@ -1,5 +1,5 @@
 /// Finds the end of HTTP/1.1 answers that come one at a time and say their length, or come in chunks.
-struct AnswerParser {
+struct ResponseParser {
   private enum Place {
     case head
     case body(Int)

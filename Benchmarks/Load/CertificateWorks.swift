@@ -57,7 +57,7 @@ extension Bench {
           serials.append(serial)
         }
       }
-      _ = try load.run(against: server, expecting: 200, answered: keep) { _ in issue }
+      _ = try load.run(against: server, expecting: 200, responded: keep) { _ in issue }
       // What is not needed goes back to the system every ten seconds.
       sleep(12)
     }

@@ -2,7 +2,7 @@ internal import Glibc
 
 /// A keep-alive HTTP/1.1 connection for what is done before and between the measurements, one request after the other.
 final class Client {
-  struct Answer {
+  struct Response {
     let status: Int
     let body: String
 
@@ -21,7 +21,7 @@ final class Client {
 
   private let descriptor: Int32
   private var received: [UInt8] = []
-  private var parser = AnswerParser(keepsBody: true)
+  private var parser = ResponseParser(keepsBody: true)
   var token: String?
 
   init(port: Int, token: String? = nil) throws {
@@ -31,27 +31,27 @@ final class Client {
 
   deinit { close(descriptor) }
 
-  func send(_ method: String, _ path: String, _ body: String? = nil) throws -> Answer {
+  func send(_ method: String, _ path: String, _ body: String? = nil) throws -> Response {
     try write(request(method, path, token: token, body: body))
     var buffer = [UInt8](repeating: 0, count: 1 << 16)
-    parser = AnswerParser(keepsBody: true)
+    parser = ResponseParser(keepsBody: true)
     while true {
       let count = recv(descriptor, &buffer, buffer.count, 0)
       guard count > 0 else { throw Problem("\(method) \(path): the connection ended") }
       if try parser.take(buffer[..<count]) {
-        return Answer(status: parser.status, body: String(decoding: parser.body, as: UTF8.self))
+        return Response(status: parser.status, body: String(decoding: parser.body, as: UTF8.self))
       }
     }
   }
 
   /// - Throws: unless the answer is of the class 2xx.
   @discardableResult
-  func done(_ method: String, _ path: String, _ body: String? = nil) throws -> Answer {
-    let answer = try send(method, path, body)
-    guard answer.status / 100 == 2 else {
-      throw Problem("\(method) \(path): \(answer.status) \(answer.body.prefix(300))")
+  func done(_ method: String, _ path: String, _ body: String? = nil) throws -> Response {
+    let response = try send(method, path, body)
+    guard response.status / 100 == 2 else {
+      throw Problem("\(method) \(path): \(response.status) \(response.body.prefix(300))")
     }
-    return answer
+    return response
   }
 
   private func write(_ bytes: [UInt8]) throws {

@@ -176,8 +176,8 @@ extension Bench {
       try nodes[place].awaitHealth([501, 503])
     }
     let client = try Client(port: ports[0].api)
-    let answer = try client.done("PUT", "/v1/sys/init", "{\"recovery_shares\":1,\"recovery_threshold\":1}")
-    client.token = answer.text("root_token")
+    let response = try client.done("PUT", "/v1/sys/init", "{\"recovery_shares\":1,\"recovery_threshold\":1}")
+    client.token = response.text("root_token")
     try nodes[0].awaitHealth()
     try client.done(
       "PUT", "/v1/sys/audit/file", "{\"type\":\"file\",\"options\":{\"file_path\":\"\(folder)/audit.log\"}}")

@@ -84,17 +84,17 @@ extension Bench {
     let file = folder + "/snapshot"
     defer { unlink(file) }
     let before = server.ownMegabytes
-    var most = before
+    var maximum = before
     let began = now()
     let command = try ServedProcess(
       [
         "env", "VAULT_ADDR=http://127.0.0.1:\(server.port)", "VAULT_TOKEN=\(token ?? "")", binary, "operator", "raft",
         "snapshot", "save", file,
       ], port: 0, log: folder + "/snapshot.log")
-    let status = command.awaitEnd { most = max(most, server.ownMegabytes) }
+    let status = command.awaitEnd { maximum = max(maximum, server.ownMegabytes) }
     guard status == 0 else { throw Problem("the snapshot failed: \(readFile(folder + "/snapshot.log"))") }
     print(
-      "snapshot: \(text(now() - began, 1)) s, \(text(most - before, 1)) MB more own memory"
+      "snapshot: \(text(now() - began, 1)) s, \(text(maximum - before, 1)) MB more own memory"
         + " (goals for a million: 6 s, 10 MB)")
   }
 }

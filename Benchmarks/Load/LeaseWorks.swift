@@ -57,7 +57,7 @@ extension Bench {
       let generator = LoadGenerator(connections: connections, seconds: 600, limit: count)
       let made = try generator.run(
         against: server, expecting: 200,
-        answered: { body in if let token = Client.text(self.member, in: body) { self.tokens.append(token) } }
+        responded: { body in if let token = Client.text(self.member, in: body) { self.tokens.append(token) } }
       ) { _ in self.request }
       guard made.unexpected.isEmpty, tokens.count == count else { throw Problem("tokens were not made") }
     }

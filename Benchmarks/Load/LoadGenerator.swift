@@ -34,7 +34,7 @@ struct LoadGenerator {
 
   private struct Slot {
     let descriptor: Int32
-    var parser: AnswerParser
+    var parser: ResponseParser
     var began = 0.0
     var unsent: ArraySlice<UInt8> = []
     /// Until the socket takes more.
@@ -44,7 +44,7 @@ struct LoadGenerator {
   /// - Parameter answered: is given the body of each answer, where anybody wants to see it.
   func run(
     against server: ServedProcess, expecting status: Int,
-    answered: (([UInt8]) -> Void)? = nil, _ source: Source
+    responded: (([UInt8]) -> Void)? = nil, _ source: Source
   ) throws -> Measurement {
     let poll = epoll_create1(0)
     defer { close(poll) }
@@ -53,7 +53,7 @@ struct LoadGenerator {
     for number in 0..<connections {
       let descriptor = try connectedSocket(port: server.port)
       _ = fcntl(descriptor, F_SETFL, fcntl(descriptor, F_GETFL) | O_NONBLOCK)
-      slots.append(Slot(descriptor: descriptor, parser: AnswerParser(keepsBody: answered != nil)))
+      slots.append(Slot(descriptor: descriptor, parser: ResponseParser(keepsBody: responded != nil)))
       try watch(poll, descriptor, number, EPOLL_CTL_ADD, writing: false)
     }
     var result = Measurement()
@@ -85,7 +85,7 @@ struct LoadGenerator {
         guard try slots[number].parser.take(buffer[..<received]) else { continue }
         let time = now()
         result.requests += 1
-        answered?(slots[number].parser.body)
+        responded?(slots[number].parser.body)
         result.latencies.append(Float(time - slots[number].began))
         if slots[number].parser.status != status { result.unexpected[slots[number].parser.status, default: 0] += 1 }
         if time < end && sent < limit {

@@ -14,7 +14,7 @@ struct Nginx {
   /// - Parameter bytes: the length of its answer.
   init(folder: String, answering bytes: Int) throws {
     let port = freePort()
-    let answer = "{\"a\":\"\(String(repeating: "a", count: max(0, bytes - 8)))\"}"
+    let response = "{\"a\":\"\(String(repeating: "a", count: max(0, bytes - 8)))\"}"
     try writeFile(
       """
       worker_processes auto;
@@ -33,7 +33,7 @@ struct Nginx {
         server {
           listen 127.0.0.1:\(port) reuseport;
           default_type application/json;
-          location / { return 200 '\(answer)'; }
+          location / { return 200 '\(response)'; }
         }
       }
 

@@ -54,8 +54,8 @@ final class ServedProcess {
   func awaitHealth(_ statuses: Set<Int> = [200], atMost seconds: Double = 60) throws {
     let end = now() + seconds
     while true {
-      if let connection = try? Client(port: port), let answer = try? connection.send("GET", "/v1/sys/health"),
-        statuses.contains(answer.status)
+      if let connection = try? Client(port: port), let response = try? connection.send("GET", "/v1/sys/health"),
+        statuses.contains(response.status)
       {
         return
       }

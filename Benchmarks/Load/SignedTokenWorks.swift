@@ -59,11 +59,11 @@ extension Bench {
   /// A JSON Web Token, signed by the server's own transit engine.
   private func sign(_ claims: String, _ algorithm: String, _ kind: String, _ client: Client) throws -> String {
     let message = base64("{\"alg\":\"\(algorithm)\"}", isURL: true) + "." + base64(claims, isURL: true)
-    let answer = try client.done(
+    let response = try client.done(
       "POST", "/v1/transit/sign/\(kind)",
       "{\"input\":\"\(base64(message))\",\"marshaling_algorithm\":\"jws\","
         + "\"signature_algorithm\":\"pkcs1v15\"}")
-    guard let signature = answer.text("signature")?.split(separator: ":").last else {
+    guard let signature = response.text("signature")?.split(separator: ":").last else {
       throw Problem("transit gave no signature")
     }
     return message + "." + signature
@@ -92,9 +92,9 @@ extension Bench {
   /// How the other logins compare with AppRole's, which need no signature.
   func compareLogins(_ works: [Work], _ results: [[Measurement]]) {
     func rate(_ place: Int) -> Double { median(results[place].map(\.throughput)) }
-    guard let standard = works.firstIndex(where: { $0.name == Self.appRoleLogin }), rate(standard) > 0 else { return }
+    guard let fallback = works.firstIndex(where: { $0.name == Self.appRoleLogin }), rate(fallback) > 0 else { return }
     for (place, work) in works.enumerated() where work.name.hasPrefix("JWT") || work.name.hasPrefix("Kubernetes") {
-      print("\(work.name): \(text(rate(place) / rate(standard) * 100, 0)) % of the rate of AppRole logins (goal 80 %)")
+      print("\(work.name): \(text(rate(place) / rate(fallback) * 100, 0)) % of the rate of AppRole logins (goal 80 %)")
     }
   }
 }

@@ -6,7 +6,7 @@ internal import Primitives
 extension CommandTree {
   /// All commands of the program.
   static var program: CommandTree {
-    .standard(
+    .client(
       additional: [
         ServerCommand(), DiagnoseCommand(), SnapshotInspectCommand(), RecoverCommand(), MigrateVaultCommand(),
         DoctorCommand(), OperatorCommand(), TakeOverCommand(), CheckCommand(),

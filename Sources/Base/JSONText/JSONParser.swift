@@ -17,7 +17,7 @@ package struct JSONLimits: Sendable, Equatable {
   }
 
   /// The listener's defaults.
-  package static let standard = JSONLimits(
+  package static let `default` = JSONLimits(
     depth: 300, stringBytes: 1 << 20, objectEntries: 10_000, arrayElements: 10_000, tokens: 500_000)
 
   /// For JSON that this program wrote. The depth is still limited, because the parser is recursive.
@@ -82,17 +82,17 @@ package struct JSONError: Error, Sendable, Equatable, CustomStringConvertible {
 /// Parses exactly one JSON value (RFC 8259). It is strict: UTF-8 must be valid, surrogates must be paired, and names
 /// must be unique. A byte order mark at the start is ignored, as section 8.1 allows.
 package enum JSONParser {
-  package static func parse(_ bytes: [UInt8], limits: JSONLimits = .standard) throws(JSONError) -> JSONValue {
+  package static func parse(_ bytes: [UInt8], limits: JSONLimits = .default) throws(JSONError) -> JSONValue {
     try run(bytes, limits) { (reader: inout JSONReader) throws(JSONError) in try reader.value(depth: 1) }
   }
 
-  package static func parse(_ text: String, limits: JSONLimits = .standard) throws(JSONError) -> JSONValue {
+  package static func parse(_ text: String, limits: JSONLimits = .default) throws(JSONError) -> JSONValue {
     try parse(Array(text.utf8), limits: limits)
   }
 
   /// Returns the decoded name and the validated source text of each member of the top-level object, in order.
   package static func rawMembers(
-    _ bytes: [UInt8], limits: JSONLimits = .standard
+    _ bytes: [UInt8], limits: JSONLimits = .default
   ) throws(JSONError) -> [(name: String, text: JSONText)] {
     try run(bytes, limits) { (reader: inout JSONReader) throws(JSONError) in try reader.rawMembers() }
   }

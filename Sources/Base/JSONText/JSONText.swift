@@ -16,7 +16,7 @@ package struct JSONText: Sendable, Equatable {
   package init(_ object: JSONObject) { self.init(.object(object)) }
 
   /// Validates the bytes and stores them without a byte order mark.
-  package init(checking bytes: [UInt8], limits: JSONLimits = .standard) throws(JSONError) {
+  package init(checking bytes: [UInt8], limits: JSONLimits = .default) throws(JSONError) {
     _ = try JSONParser.parse(bytes, limits: limits)
     self.bytes = bytes.starts(with: InputText.byteOrderMark) ? Array(bytes.dropFirst(3)) : bytes
   }

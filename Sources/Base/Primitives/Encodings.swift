@@ -75,7 +75,7 @@ package enum Base64 {
   }
 
   package static func encode(_ bytes: [UInt8], alphabet: Alphabet = .standard, padded: Bool = true) -> String {
-    let letters = alphabet == .standard ? standard : url
+    let letters = alphabet == .standard ? standardAlphabet : url
     return String(unsafeUninitializedCapacity: (bytes.count + 2) / 3 * 4) { out in
       var at = 0
       var filled = 0
@@ -89,11 +89,11 @@ package enum Base64 {
         put(UInt32(bytes[at]) << 16 | UInt32(bytes[at &+ 1]) << 8 | UInt32(bytes[at &+ 2]), 4)
         at &+= 3
       }
-      let held = bytes.count &- at
-      if held == 0 { return filled }
-      put(UInt32(bytes[at]) << 16 | (held == 2 ? UInt32(bytes[at &+ 1]) << 8 : 0), held &+ 1)
+      let pending = bytes.count &- at
+      if pending == 0 { return filled }
+      put(UInt32(bytes[at]) << 16 | (pending == 2 ? UInt32(bytes[at &+ 1]) << 8 : 0), pending &+ 1)
       guard padded else { return filled }
-      for _ in held..<3 {
+      for _ in pending..<3 {
         out[filled] = UInt8(ascii: "=")
         filled &+= 1
       }
@@ -109,11 +109,11 @@ package enum Base64 {
   package static func decode(
     _ text: String, alphabet: Alphabet = .standard, padded: Bool = true, strayBits: Bool = false
   ) throws(Corrupt) -> [UInt8] {
-    let values = alphabet == .standard ? standardValues : urlValues
+    let values = alphabet == .standard ? standardAlphabetValues : urlValues
     let input = Array(text.utf8)
     var out = leadingGroups(input, values)
     var group: UInt32 = 0
-    var held = 0
+    var pending = 0
     var at = out.count / 3 * 4
     while at < input.count {
       let c = input[at]
@@ -125,14 +125,14 @@ package enum Base64 {
       let v = values[Int(c)]
       if v == 255 { throw Corrupt(offset: at) }
       group = group << 6 | UInt32(v)
-      held += 1
+      pending += 1
       at += 1
-      if held == 4 {
+      if pending == 4 {
         out.append(UInt8(truncatingIfNeeded: group >> 16))
         out.append(UInt8(truncatingIfNeeded: group >> 8))
         out.append(UInt8(truncatingIfNeeded: group))
         group = 0
-        held = 0
+        pending = 0
       }
     }
     var padding = 0
@@ -145,7 +145,7 @@ package enum Base64 {
       }
       at += 1
     }
-    switch held {
+    switch pending {
     case 0 where padding == 0: break
     case 2 where padding == (padded ? 2 : 0):
       if group & 15 != 0 && !strayBits { throw Corrupt(offset: firstPad) }
@@ -155,7 +155,7 @@ package enum Base64 {
       out.append(UInt8(truncatingIfNeeded: group >> 10))
       out.append(UInt8(truncatingIfNeeded: group >> 2))
     // Without padding, the error is at the start of the last group.
-    default: throw Corrupt(offset: padding > 0 ? firstPad : input.count - held)
+    default: throw Corrupt(offset: padding > 0 ? firstPad : input.count - pending)
     }
     return out
   }
@@ -177,9 +177,9 @@ package enum Base64 {
     }
   }
 
-  private static let standard = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
+  private static let standardAlphabet = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
   private static let url = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)
-  private static let standardValues = table(standard)
+  private static let standardAlphabetValues = table(standardAlphabet)
   private static let urlValues = table(url)
   private static func table(_ letters: [UInt8]) -> [UInt8] {
     var values = [UInt8](repeating: 255, count: 256)

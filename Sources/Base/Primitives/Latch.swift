@@ -21,7 +21,7 @@ package final class Latch: @unchecked Sendable {
 
   /// Returns when the latch is open. Everything that was written before `open` is visible then.
   package func wait() {
-    HeldLocks.mustBeNone()
+    LockedSection.mustBeOutside()
     guard let fiber = Fiber.current else { return coffer_latch_wait(word) }
     let mustWait = parked.withLock { parked in
       if !parked.isOpen { parked.fibers.append(fiber) }

@@ -1,4 +1,4 @@
-public import CHeldLocks
+public import CLockedSection
 public import Glibc
 
 @usableFromInline
@@ -33,7 +33,7 @@ enum Mutex {
   }
 }
 
-/// A value behind a mutex, shared by reference. Never call out, log or wait while you hold the lock (`HeldLocks`).
+/// A value behind a mutex, shared by reference. Never call out, log or wait while you hold the lock (`LockedSection`).
 ///
 /// This type is public, like `ConditionLocked` and `ByteBuffer`, although no other package uses it: the compiler
 /// specialises only public generic code for other modules, and every request uses dozens of these locks.

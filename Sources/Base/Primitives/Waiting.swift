@@ -53,7 +53,7 @@ public final class ConditionLocked<Value>: @unchecked Sendable {
   /// Waits until `ready` returns a value. `ready` is called at once and after each `update`. Returns nil after
   /// `timeout`.
   package func wait<R>(atMost timeout: TimeSpan? = nil, until ready: (inout Value) -> R?) -> R? {
-    HeldLocks.mustBeNone()
+    LockedSection.mustBeOutside()
     if let result = withLock(ready) { return result }
     let end = timeout.map { WallClock.monotonicNanoseconds() &+ UInt64(max(0, $0.nanoseconds)) }
     guard let fiber = Fiber.current else { return waitOnThread(until: end, ready) }

@@ -25,12 +25,12 @@ package struct LogLine: Sendable {
   /// The line with its line feed.
   package func bytes(_ format: LogFormat) -> [UInt8] {
     switch format {
-    case .standard: standard
+    case .standard: plainText
     case .json: json
     }
   }
 
-  private var standard: [UInt8] {
+  private var plainText: [UInt8] {
     var out: [UInt8] = []
     out.reserveCapacity(160)
     out.append(contentsOf: timestamp(fractionDigits: 3).utf8)

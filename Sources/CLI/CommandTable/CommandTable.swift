@@ -11,7 +11,7 @@ extension CommandTree {
   /// The commands that need none of the server's code.
   ///
   /// - Parameter additional: the others, such as `server`.
-  package static func standard(additional: [any Command] = []) -> CommandTree {
+  package static func client(additional: [any Command] = []) -> CommandTree {
     CommandTree(
       topics: [
         .read, .write, .delete, .list, .patch, .login, .status, .unwrap, .kv, .transit, .pki, .kubernetes, .ssh,

@@ -17,8 +17,8 @@ struct SkippedNamespaces {
 
   /// - Throws: the error, unless the server has refused or held a request to a descendant.
   mutating func add(_ path: String, after error: APIError) throws(APIError) {
-    let isHeld: Bool = if case .needsApproval = error { true } else { false }
-    guard !path.isEmpty, error.isFromServer || isHeld else { throw error }
+    let isPending: Bool = if case .needsApproval = error { true } else { false }
+    guard !path.isEmpty, error.isFromServer || isPending else { throw error }
     skipped.append((path, PlainText.oneLine(error.summary)))
   }
 }

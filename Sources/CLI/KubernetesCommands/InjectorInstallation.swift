@@ -5,13 +5,13 @@ internal import Primitives
 struct InjectorInstallation {
   private static let name = FixedNames.installation
   /// The API server of private clusters on Google Cloud may connect to this port of pods. Kubelets use it on nodes.
-  static let standardPort = 10250
+  static let defaultPort = 10250
 
   var namespace: String
   var image: String
   /// The address of the server for the agents.
   var address: String
-  var port = standardPort
+  var port = defaultPort
   /// For clusters whose API server cannot reach the addresses of pods, such as EKS with an overlay network.
   var usesHostNetwork = false
   /// Whether pods with the annotation wait for the webhook. It needs match conditions, so Kubernetes 1.30 or later.

@@ -28,7 +28,7 @@ struct ManifestsCommand: Command {
   private static let injector = Flag<Bool>(
     "injector", "Print the agent injector instead of the operator. The agents use the first -address.")
   private static let port = Flag<Int64>(
-    "port", default: Int64(InjectorInstallation.standardPort), "Port of the injector in its pods.")
+    "port", default: Int64(InjectorInstallation.defaultPort), "Port of the injector in its pods.")
   private static let hostNetwork = Flag<Bool>(
     "host-network", "Run the injector in the network of its nodes, if the API server cannot reach pods. Needs -port.")
   private static let kubernetesVersion = Flag<String>(
@@ -100,7 +100,7 @@ struct ManifestsCommand: Command {
     guard (1...65535).contains(call[port]) else { throw .local("Invalid -port: \(call[port])") }
     installation.port = Int(call[port])
     installation.usesHostNetwork = call[hostNetwork]
-    if installation.usesHostNetwork && installation.port == InjectorInstallation.standardPort {
+    if installation.usesHostNetwork && installation.port == InjectorInstallation.defaultPort {
       throw .local("-host-network needs another -port, such as 8443: kubelets use \(installation.port)")
     }
     let version = call[kubernetesVersion].drop { $0 == "v" }.split(separator: ".").map { Int($0) }

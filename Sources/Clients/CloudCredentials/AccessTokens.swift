@@ -33,14 +33,14 @@ package final class AccessTokens: Sendable {
 
   /// - Parameters:
   ///   - issuer: its name in messages.
-  ///   - passing: further statuses with which this issuer says that it is not ready yet.
+  ///   - transient: further statuses with which this issuer says that it is not ready yet.
   ///   - request: makes the request for a new token.
   convenience init(
-    issuer: String, passing: [Int] = [], http: any HTTPClient, clock: WallClock,
+    issuer: String, transient: [Int] = [], http: any HTTPClient, clock: WallClock,
     request: @escaping @Sendable (Timestamp) throws(AccessTokenError) -> OutboundRequest
   ) {
     self.init(clock: clock) { now throws(AccessTokenError) in
-      let bytes = try Self.send(try request(now), to: issuer, passing: passing, http: http)
+      let bytes = try Self.send(try request(now), to: issuer, transient: transient, http: http)
       let body = try? JSONParser.parse(bytes)
       // Azure's machines send numbers as text, and its App Service names only the end.
       func number(_ name: String) -> Int64? {
@@ -77,14 +77,14 @@ package final class AccessTokens: Sendable {
 
   /// Returns the body of a successful response.
   static func send(
-    _ request: OutboundRequest, to issuer: String, passing: [Int] = [], http: any HTTPClient
+    _ request: OutboundRequest, to issuer: String, transient: [Int] = [], http: any HTTPClient
   ) throws(AccessTokenError) -> [UInt8] {
     var request = request
     request.limits.connect = .seconds(3)
     request.limits.total = .seconds(5)
     request.limits.responseBytes = 256 << 10
     func failure(_ response: OutboundResponse) -> Retries.Failure? {
-      passing.contains(response.status) ? .notBegun : Retries.Failure(status: response.status)
+      transient.contains(response.status) ? .notBegun : Retries.Failure(status: response.status)
     }
     let response: OutboundResponse
     do throws(HTTPClientError) { response = try Retries.brief.send(request, with: http, failure: failure) } catch {

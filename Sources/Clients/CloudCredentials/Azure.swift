@@ -8,7 +8,7 @@ package import SecretMemory
 extension AccessTokens {
   /// An application in Microsoft Entra ID.
   package struct AzureApplication: Sendable {
-    package enum Proof: Sendable {
+    package enum Credential: Sendable {
       case secret(SecretBytes)
       /// Reads the token of the pod's service account, which changes from time to time.
       case federatedToken(@Sendable () -> String?)
@@ -18,12 +18,12 @@ extension AccessTokens {
 
     package var tenantID: String
     package var clientID: String
-    package var proof: Proof
+    package var credential: Credential
 
-    package init(tenantID: String, clientID: String, proof: Proof) {
+    package init(tenantID: String, clientID: String, credential: Credential) {
       self.tenantID = tenantID
       self.clientID = clientID
-      self.proof = proof
+      self.credential = credential
     }
   }
 
@@ -38,7 +38,7 @@ extension AccessTokens {
       var fields = [
         ("grant_type", "client_credentials"), ("client_id", application.clientID), ("scope", resource + "/.default"),
       ]
-      switch application.proof {
+      switch application.credential {
       case .secret(let secret):
         fields.append(("client_secret", secret.withBytes { String(decoding: $0, as: UTF8.self) }))
       case .federatedToken(let read):
@@ -79,8 +79,9 @@ extension AccessTokens {
     endpoint: String, header: SecretBytes, clientID: String, resource: String, http: any HTTPClient, clock: WallClock
   ) -> AccessTokens {
     AccessTokens(issuer: "Azure", http: http, clock: clock) { _ throws(AccessTokenError) in
-      let proof = header.withBytes { String(decoding: $0, as: UTF8.self) }
-      return identityRequest(endpoint + "?api-version=2019-08-01", ("X-IDENTITY-HEADER", proof), clientID, resource)
+      let credential = header.withBytes { String(decoding: $0, as: UTF8.self) }
+      return identityRequest(
+        endpoint + "?api-version=2019-08-01", ("X-IDENTITY-HEADER", credential), clientID, resource)
     }
   }
 
@@ -102,7 +103,7 @@ extension AccessTokens {
     metadata: String, clientID: String, resource: String, http: any HTTPClient, clock: WallClock
   ) -> AccessTokens {
     // The service answers with these statuses while it is updated.
-    AccessTokens(issuer: "Azure", passing: [404, 410], http: http, clock: clock) { _ throws(AccessTokenError) in
+    AccessTokens(issuer: "Azure", transient: [404, 410], http: http, clock: clock) { _ throws(AccessTokenError) in
       identityRequest(
         metadata + "/metadata/identity/oauth2/token?api-version=2018-02-01", ("Metadata", "true"), clientID, resource)
     }

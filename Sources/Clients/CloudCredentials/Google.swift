@@ -12,10 +12,10 @@ extension AccessTokens {
   ///   - scope: what the token may be used for, such as `https://www.googleapis.com/auth/cloudkms`.
   ///   - tokenURL: where to get tokens if the key file does not say it.
   package static func google(
-    accountKey: String, scope: String, tokenURL standardURL: String? = nil, http: any HTTPClient, clock: WallClock
+    accountKey: String, scope: String, tokenURL defaultURL: String? = nil, http: any HTTPClient, clock: WallClock
   ) throws(AccessTokenError) -> AccessTokens {
     guard let file = try? JSONParser.parse(accountKey), (file["type"] ?? "service_account") == "service_account",
-      let email = file["client_email"]?.stringValue, let tokenURL = file["token_uri"]?.stringValue ?? standardURL
+      let email = file["client_email"]?.stringValue, let tokenURL = file["token_uri"]?.stringValue ?? defaultURL
     else { throw AccessTokenError("the Google credentials are not the key file of a service account") }
     guard let pem = file["private_key"]?.stringValue, let key = try? AsymmetricKey(pem: SecretBytes(copying: pem.utf8))
     else { throw AccessTokenError("the private_key in the key file of the Google service account cannot be read") }

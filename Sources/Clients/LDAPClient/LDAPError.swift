@@ -29,7 +29,7 @@ package struct LDAPError: Error, Sendable, Equatable, CustomStringConvertible {
   package let description: String
 
   /// The request may have taken effect.
-  package var isUnanswered: Bool { kind == .timeout || kind == .unreachable }
+  package var isWithoutResponse: Bool { kind == .timeout || kind == .unreachable }
 
   /// Why Active Directory has refused a bind. The protocol has no field for it, so it follows `data` in the diagnosis.
   package var windowsCode: Int? {

@@ -24,7 +24,7 @@ package struct AuditConfigurationError: Error, Sendable, Equatable {
 /// device is enabled, every request passes.
 package final class AuditBroker: Sendable {
   /// Headers that are recorded by default, in lower case. The value says whether the header is hashed.
-  package static let standardHeaders: StringMap<Bool> = [
+  package static let defaultHeaders: StringMap<Bool> = [
     "correlation-id": false, "user-agent": false, "x-correlation-id": false,
   ]
 
@@ -83,7 +83,7 @@ package final class AuditBroker: Sendable {
       requestFailures: metrics.counter("vault.audit.log_request_failure"),
       responseFailures: metrics.counter("vault.audit.log_response_failure"))
     delivery = AuditDelivery(waitLimit: waitLimit, clock: clock, log: log, metrics: entryMetrics)
-    setHeaders(Self.standardHeaders)
+    setHeaders(Self.defaultHeaders)
   }
 
   /// False if no device is enabled, so callers need not prepare entries.
@@ -245,7 +245,7 @@ package final class AuditBroker: Sendable {
       }
       guard last == .none ? alsoUntried.contains(handle.path) : last != .succeeded else { continue }
       // The rest of a file's last block can take a test entry, but not those of requests.
-      if let free, free < Self.leastFreeBytes { continue }
+      if let free, free < Self.minFreeBytes { continue }
       do throws(AuditDeviceError) {
         try handle.writer.write(testLine(handle))
         delivery.report(handle, nil)
@@ -253,7 +253,7 @@ package final class AuditBroker: Sendable {
     }
   }
 
-  private static let leastFreeBytes: Int64 = 64 << 10
+  private static let minFreeBytes: Int64 = 64 << 10
 
   /// The hash of the value in the device's entries. Nil if there is no device at that path.
   package func hash(path: String, input: String) -> String? {
@@ -351,7 +351,7 @@ package final class AuditBroker: Sendable {
     writer.request(request, data: sharedData.data, headers: sharedData.headers)
     return AuditReceipt.Part(
       device: device, auth: auth?.json ?? [], request: writer.bytes, hashedTexts: cachedHashes,
-      isFromStranger: request.isFromStranger)
+      isUnauthenticated: request.isUnauthenticated)
   }
 
   private func testLine(_ handle: AuditDeviceHandle) -> [UInt8] {

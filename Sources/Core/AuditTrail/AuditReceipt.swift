@@ -10,10 +10,11 @@ package final class AuditReceipt: Sendable {
     let request: [UInt8]
     /// Values of the request that the device has hashed.
     let hashedTexts: [HashedText]
-    let isFromStranger: Bool
+    let isUnauthenticated: Bool
 
-    init(device: AuditDeviceHandle, auth: [UInt8], request: [UInt8], hashedTexts: [HashedText], isFromStranger: Bool) {
-      self.isFromStranger = isFromStranger
+    init(device: AuditDeviceHandle, auth: [UInt8], request: [UInt8], hashedTexts: [HashedText], isUnauthenticated: Bool)
+    {
+      self.isUnauthenticated = isUnauthenticated
       self.device = device
       self.auth = auth
       self.request = request
@@ -24,7 +25,7 @@ package final class AuditReceipt: Sendable {
     func by(_ caller: AuditCaller) -> Part {
       Part(
         device: device, auth: caller.serialized(for: device).json, request: request, hashedTexts: hashedTexts,
-        isFromStranger: isFromStranger)
+        isUnauthenticated: isUnauthenticated)
     }
 
     /// - Parameter error: why the server refuses the request. Empty if it does not.

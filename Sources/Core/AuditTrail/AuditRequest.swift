@@ -80,8 +80,8 @@ package struct AuditRequest: Sendable {
   package var requestURI = ""
   package var replicationCluster = ""
   package var clientCertificateSerialNumber = ""
-  /// True if the caller has no valid token. `StrangerLimits` then applies to both entries.
-  package var isFromStranger = false
+  /// True if the caller has no valid token. `UnauthenticatedLimits` then applies to both entries.
+  package var isUnauthenticated = false
   /// True if a stranger's request is refused. Its data is then never recorded.
   package var omitsData = false
   /// For a stranger: the body as it was sent. Its size and hash replace data that is not recorded.

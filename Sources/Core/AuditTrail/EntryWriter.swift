@@ -13,7 +13,7 @@ struct EntryWriter: ~Copyable {
   private var json: JSONWriter
   /// Tokens and accessors occur more than once, but are hashed only once.
   private var hashed: [HashedText]
-  /// True while `StrangerLimits` applies. The functions for texts and data apply it, so every member is covered.
+  /// True while `UnauthenticatedLimits` applies. The functions for texts and data apply it, so every member is covered.
   private var isLimited = false
 
   init(_ device: AuditDeviceHandle, cachedHashes hashed: [HashedText] = [], reserving capacity: Int) {
@@ -39,7 +39,7 @@ struct EntryWriter: ~Copyable {
   }
 
   mutating func entry(_ entry: AuditEntry) {
-    isLimited = entry.part.isFromStranger
+    isLimited = entry.part.isUnauthenticated
     json.beginObject()
     if !entry.part.auth.isEmpty {
       json.name("auth")
@@ -106,7 +106,7 @@ struct EntryWriter: ~Copyable {
   mutating func request(
     _ request: AuditRequest, data: JSONText?, headers: [(name: String, values: [String], isHashed: Bool)]
   ) {
-    isLimited = request.isFromStranger
+    isLimited = request.isUnauthenticated
     json.beginObject()
     string("approval_id", request.approvalID)
     string("client_certificate_serial_number", request.clientCertificateSerialNumber)
@@ -231,8 +231,8 @@ struct EntryWriter: ~Copyable {
       return true
     }
     var redacted = ByteBuffer(reserving: 512)
-    RedactedJSON.copy(data, rules, to: &redacted, stoppingAfter: StrangerLimits.dataBytes)
-    if redacted.count > StrangerLimits.dataBytes { return false }
+    RedactedJSON.copy(data, rules, to: &redacted, stoppingAfter: UnauthenticatedLimits.dataBytes)
+    if redacted.count > UnauthenticatedLimits.dataBytes { return false }
     json.name("data")
     json.raw(redacted.bytes)
     return true
@@ -246,10 +246,10 @@ struct EntryWriter: ~Copyable {
     number("data_size", Int64(data.count))
   }
 
-  private func limited(_ value: String) -> String { isLimited ? StrangerLimits.cut(value) : value }
+  private func limited(_ value: String) -> String { isLimited ? UnauthenticatedLimits.cut(value) : value }
 
   private func limited(_ values: [String]) -> [String] {
-    isLimited ? values.prefix(StrangerLimits.listCount).map(StrangerLimits.cut) : values
+    isLimited ? values.prefix(UnauthenticatedLimits.listCount).map(UnauthenticatedLimits.cut) : values
   }
 
   private mutating func string(_ name: StaticString, _ value: String) {

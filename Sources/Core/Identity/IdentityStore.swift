@@ -14,7 +14,7 @@ package final class IdentityStore: Sendable {
   private let store: any LogicalStore
   private let random: RandomSource
   private let index = Locked(IdentityIndex())
-  private let changing = TurnLock(())
+  private let changing = FiberMutex(())
   private let changes = Locked<UInt64>(0)
   /// Storage keys that another node has changed, with the number of the change.
   private let invalidated = Locked<StringMap<UInt64>>([:])
@@ -69,7 +69,7 @@ package final class IdentityStore: Sendable {
   /// Reads the records that other nodes have changed.
   package func reloadInvalidated() throws {
     if invalidated.withLock({ $0.isEmpty }) { return }
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       let keys = invalidated.withLock { $0 }
       var entities: [Entity] = []
       var groups: [Group] = []
@@ -199,7 +199,7 @@ package final class IdentityStore: Sendable {
     {
       return Login(entity: existing, isNew: false)
     }
-    return try changing.withTurn { (_) throws in
+    return try changing.withLock { (_) throws in
       var changes = Changes()
       var entity: Entity
       let existing = self.entity(mountAccessor: mountAccessor, alias: name)
@@ -235,7 +235,7 @@ package final class IdentityStore: Sendable {
     of entityID: String, mountAccessor: String, groupAliases: [String], now: Timestamp
   ) throws {
     if groupAliases.isEmpty, !isInExternalGroup(entityID, of: mountAccessor) { return }
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       var changes = Changes()
       changes.groups = externalGroupChanges(entityID, mountAccessor: mountAccessor, groupAliases, now: now)
       if !changes.groups.isEmpty { try commit(changes) }
@@ -247,7 +247,7 @@ package final class IdentityStore: Sendable {
     _ entityID: String, mountAccessor: String, except groupAliases: [String]?, now: Timestamp
   ) throws {
     guard isInExternalGroup(entityID, of: mountAccessor) else { return }
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       var changes = Changes()
       changes.groups = externalGroupChanges(entityID, mountAccessor: mountAccessor, groupAliases ?? [], now: now).filter
       {
@@ -310,7 +310,7 @@ package final class IdentityStore: Sendable {
 
   /// Runs `body` with exclusive access, and commits its changes.
   package func change<R>(_ body: (inout Changes) throws -> R) throws -> R {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       var changes = Changes()
       let result = try body(&changes)
       try commit(changes)

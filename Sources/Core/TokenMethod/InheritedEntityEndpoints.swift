@@ -34,7 +34,7 @@ extension TokenEndpoints {
       tokens.append([
         "accessor": .string(entry.accessor), "display_name": .string(entry.displayName), "path": .string(entry.path),
         "entity_id": .string(entry.entityID), "identity_policies": .strings(try state.identityPolicies(of: entry)),
-        "doubt": .string(try doubt(about: entry, state)),
+        "doubt": .string(try uncertainty(about: entry, state)),
       ])
     }
     return .data(["tokens": .array(tokens), "next": .string(page.next ?? "")])
@@ -76,7 +76,7 @@ extension TokenEndpoints {
   }
 
   /// Why removing the entity could be wrong; empty if nothing speaks against it.
-  private func doubt(about entry: TokenEntry, _ state: ActiveState) throws -> String {
+  private func uncertainty(about entry: TokenEntry, _ state: ActiveState) throws -> String {
     if try state.namespace(of: entry).identity.entity(ofTokens: entry.entityID)?.isDisabled != false {
       return "its entity is disabled or deleted; without it, the token would work again"
     }

@@ -24,7 +24,7 @@ package struct PasswordHash: Sendable, Equatable {
   /// The binary logarithm of the number of rounds.
   package let cost: Int
 
-  package static let standardCost = 10
+  package static let defaultCost = 10
   package static let maximumPasswordBytes = 72
 
   /// An existing hash; nil if the format is wrong.
@@ -41,7 +41,7 @@ package struct PasswordHash: Sendable, Equatable {
   }
 
   package init(
-    of password: SecretBytes, cost: Int = standardCost, random: RandomSource
+    of password: SecretBytes, cost: Int = defaultCost, random: RandomSource
   ) throws(PasswordHashError) {
     if password.count > Self.maximumPasswordBytes { throw .tooLong }
     if password.withBytes({ $0.contains(0) }) { throw .containsZeroByte }

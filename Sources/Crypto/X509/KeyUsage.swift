@@ -12,7 +12,7 @@ package struct KeyUsage: OptionSet, Sendable, Hashable {
   package static let dataEncipherment = KeyUsage(rawValue: 0x10)
   package static let keyAgreement = KeyUsage(rawValue: 0x08)
   package static let certificateSigning = KeyUsage(rawValue: 0x04)
-  package static let revocationListSigning = KeyUsage(rawValue: 0x02)
+  package static let crlSigning = KeyUsage(rawValue: 0x02)
   package static let encipherOnly = KeyUsage(rawValue: 0x01)
   package static let decipherOnly = KeyUsage(rawValue: 0x8000)
 }

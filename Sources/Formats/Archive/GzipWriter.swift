@@ -4,7 +4,7 @@ internal import Primitives
 /// Writes a gzip file (RFC 1952) piece by piece.
 package final class GzipWriter {
   package enum Compression: Sendable {
-    case standard
+    case balanced
     /// For ciphertext, which cannot be compressed.
     case none
   }
@@ -12,7 +12,7 @@ package final class GzipWriter {
   private var stream = z_stream()
   private var isOpen: Bool
 
-  package init(_ compression: Compression = .standard) {
+  package init(_ compression: Compression = .balanced) {
     isOpen = coffer_gzip_write(&stream, compression == .none ? Z_NO_COMPRESSION : Z_DEFAULT_COMPRESSION) == Z_OK
   }
 

@@ -96,7 +96,7 @@ package struct EnvironmentFile {
     private var insertableBytes = 1 << 20
     /// Those of the variable that is being read.
     private var value: [UInt8] = []
-    private var doubts: [Note.Kind] = []
+    private var ambiguities: [Note.Kind] = []
     /// The last value without quotes, which its next line could continue.
     private var lastUnquoted: (nextLine: Int, value: [UInt8]) = (-1, [])
 
@@ -129,7 +129,9 @@ package struct EnvironmentFile {
       position += 1
     }
 
-    private mutating func doubt(_ kind: Note.Kind) { if !doubts.contains(kind) { doubts.append(kind) } }
+    private mutating func noteAmbiguity(_ kind: Note.Kind) {
+      if !ambiguities.contains(kind) { ambiguities.append(kind) }
+    }
 
     mutating func read() throws(Malformed) {
       while true {
@@ -152,7 +154,7 @@ package struct EnvironmentFile {
       take(while: Self.isBlank)
       guard !name.isEmpty, take("=") else { throw failure(.noAssignment) }
       value = []
-      doubts = []
+      ambiguities = []
       lines[name] = line
       let isSpaced = !take(while: Self.isBlank).isEmpty
       if sees("'") || sees("\"") {
@@ -171,11 +173,11 @@ package struct EnvironmentFile {
       let text = String(decoding: value, as: UTF8.self)
       // As in a shell, the last value counts.
       if let earlier = values.updateValue(text, forKey: name) {
-        if !earlier.hasSameBytes(as: text) { doubt(.repeated) }
+        if !earlier.hasSameBytes(as: text) { noteAmbiguity(.repeated) }
       } else {
         names.append(name)
       }
-      notes += doubts.map { Note(name: name, kind: $0) }
+      notes += ambiguities.map { Note(name: name, kind: $0) }
     }
 
     /// It ends with its line, or at a `#` after a blank.
@@ -186,7 +188,7 @@ package struct EnvironmentFile {
       var isAfterBlank = isSpaced
       while let byte, byte != 10 {
         if isAfterBlank, sees("#") {
-          if let next = bytes[position...].dropFirst().first, next > 32 { doubt(.comment) }
+          if let next = bytes[position...].dropFirst().first, next > 32 { noteAmbiguity(.comment) }
           return
         }
         if Self.isBlank(byte) {
@@ -200,7 +202,7 @@ package struct EnvironmentFile {
         if byte < 32 { throw failure(.control) }
         if sees("\\\n") { throw failure(.continuation) }
         // After a blank, a shell would begin the next assignment.
-        if sees("\\") || sees("`") || hasBlank && sees("=") { doubt(.asWritten) }
+        if sees("\\") || sees("`") || hasBlank && sees("=") { noteAmbiguity(.asWritten) }
         if take("\\$") {
           value += "\\$".utf8
         } else if sees("$") {
@@ -236,7 +238,7 @@ package struct EnvironmentFile {
       while let byte {
         if take("\"") { return }
         if sees("\\\n") { throw failure(.continuation) }
-        if sees("`") { doubt(.asWritten) }
+        if sees("`") { noteAmbiguity(.asWritten) }
         if sees("$") {
           try reference()
         } else if sees("\\"), let escaped = bytes[position...].dropFirst().first.flatMap(Self.unescaped) {
@@ -262,7 +264,7 @@ package struct EnvironmentFile {
     private mutating func reference() throws(Malformed) {
       if take("$$") {
         value += "$$".utf8
-        return doubt(.doubledDollar)
+        return noteAmbiguity(.doubledDollar)
       }
       if sees("$(") { throw failure(.substitution) }
       position += 1
@@ -273,13 +275,13 @@ package struct EnvironmentFile {
       guard let known else {
         // Passwords and their hashes often contain a `$`.
         value += [UInt8(ascii: "$")] + name
-        if !name.isEmpty { doubt(.asWritten) }
+        if !name.isEmpty { noteAmbiguity(.asWritten) }
         return
       }
       insertableBytes -= known.utf8.count
       guard insertableBytes >= 0 else { throw failure(.tooLarge) }
       value += known.utf8
-      doubt(.expanded)
+      noteAmbiguity(.expanded)
     }
   }
 }

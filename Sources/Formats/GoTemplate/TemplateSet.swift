@@ -46,7 +46,7 @@ package struct TemplateSet: Sendable {
 
   /// - Parameter data: what the template sees as `.` and `$`.
   package func render(
-    _ name: String, _ data: TemplateValue, limits: TemplateLimits = .standard
+    _ name: String, _ data: TemplateValue, limits: TemplateLimits = .default
   ) throws(TemplateError) -> ByteString { try TemplateExecution(self, limits).render(name, data) }
 
   /// Renders one of several templates that share a budget.

@@ -32,5 +32,5 @@ package struct HCLLimits: Sendable, Equatable {
     self.items = items
   }
 
-  package static let standard = HCLLimits(bytes: 4 << 20, depth: 64, items: 200_000)
+  package static let `default` = HCLLimits(bytes: 4 << 20, depth: 64, items: 200_000)
 }

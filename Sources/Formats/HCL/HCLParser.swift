@@ -4,21 +4,21 @@ internal import Primitives
 /// Parses HCL 1 and its JSON syntax.
 package enum HCLParser {
   /// Parses both syntaxes: JSON if the first character other than white space is `{`, otherwise HCL.
-  package static func parse(_ text: String, limits: HCLLimits = .standard) throws(HCLError) -> HCLBody {
+  package static func parse(_ text: String, limits: HCLLimits = .default) throws(HCLError) -> HCLBody {
     let text = InputText.withoutByteOrderMark(text)
     let first = text.utf8.first { $0 != 0x20 && !(9...13).contains($0) }
     return first == UInt8(ascii: "{") ? try parse(json: text, limits: limits) : try parse(hcl: text, limits: limits)
   }
 
   /// Parses HCL syntax.
-  package static func parse(hcl text: String, limits: HCLLimits = .standard) throws(HCLError) -> HCLBody {
+  package static func parse(hcl text: String, limits: HCLLimits = .default) throws(HCLError) -> HCLBody {
     try checkSize(text, limits)
     var reader = HCLReader(text, limits: limits)
     return HCLBody(items: try reader.items(until: .endOfText, depth: 1))
   }
 
   /// Parses a JSON object.
-  package static func parse(json text: String, limits: HCLLimits = .standard) throws(HCLError) -> HCLBody {
+  package static func parse(json text: String, limits: HCLLimits = .default) throws(HCLError) -> HCLBody {
     try checkSize(text, limits)
     var reader = HCLJSONReader(text, limits: limits)
     return try reader.document()

@@ -109,7 +109,7 @@ struct PatternParser {
 
   private mutating func repetitions(_ atom: Syntax, from start: Int) throws(RegularExpressionError) -> Syntax {
     let operatorStart = at
-    guard let (least, most) = try repetition(start) else { return atom }
+    guard let (minimum, maximum) = try repetition(start) else { return atom }
     var isGreedy = !flags.isLazy
     if accept("?") { isGreedy.toggle() }
     let end = at
@@ -117,7 +117,7 @@ struct PatternParser {
       _ = accept("?")
       throw RegularExpressionError("invalid nested repetition operator", text(operatorStart..<max(at, end)))
     }
-    return .repetition(atom, least: least, most: most, isGreedy: isGreedy)
+    return .repetition(atom, minimum: minimum, maximum: maximum, isGreedy: isGreedy)
   }
 
   private mutating func repetition(_ start: Int) throws(RegularExpressionError) -> (Int, Int?)? {
@@ -126,21 +126,21 @@ struct PatternParser {
     if accept("?") { return (0, 1) }
     let before = at
     guard accept("{") else { return nil }
-    guard let least = number() else {
+    guard let minimum = number() else {
       at = before
       return nil
     }
-    var most: Int? = least
-    if accept(",") { most = next == "}" ? nil : number() ?? -1 }
-    guard accept("}"), most != -1 else {
+    var maximum: Int? = minimum
+    if accept(",") { maximum = next == "}" ? nil : number() ?? -1 }
+    guard accept("}"), maximum != -1 else {
       // Braces without numbers are text.
       at = before
       return nil
     }
-    guard least <= Self.maxRepetition, most ?? 0 <= Self.maxRepetition, most ?? .max >= least else {
+    guard minimum <= Self.maxRepetition, maximum ?? 0 <= Self.maxRepetition, maximum ?? .max >= minimum else {
       throw RegularExpressionError("invalid repeat count", text(before..<at))
     }
-    return (least, most)
+    return (minimum, maximum)
   }
 
   private mutating func number() -> Int? {

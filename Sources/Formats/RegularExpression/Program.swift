@@ -63,22 +63,22 @@ struct Program: Sendable {
         instructions[fork] = .fork(fork + 1, instructions.count)
       }
       for end in ends { instructions[end] = .jump(instructions.count) }
-    case .repetition(let content, let least, let most, let isGreedy):
-      try compile(content, least, most, isGreedy)
+    case .repetition(let content, let minimum, let maximum, let isGreedy):
+      try compile(content, minimum, maximum, isGreedy)
     }
   }
 
   private mutating func compile(
-    _ content: Syntax, _ least: Int, _ most: Int?, _ isGreedy: Bool
+    _ content: Syntax, _ minimum: Int, _ maximum: Int?, _ isGreedy: Bool
   ) throws(RegularExpressionError) {
-    guard let most else {
+    guard let maximum else {
       // `x*` for an x that can be empty is `(x+)?`, so that an empty round counts once.
-      if least == 0, content.matchesEmpty {
+      if minimum == 0, content.matchesEmpty {
         return try optional(isGreedy) { (program: inout Program) throws(RegularExpressionError) in
           try program.compile(content, 1, nil, isGreedy)
         }
       }
-      if least == 0 {
+      if minimum == 0 {
         let fork = instructions.count
         try emit(.match)
         try compile(content)
@@ -86,16 +86,16 @@ struct Program: Sendable {
         instructions[fork] = Self.fork(fork + 1, instructions.count, isGreedy)
         return
       }
-      for _ in 1..<least { try compile(content) }
+      for _ in 1..<minimum { try compile(content) }
       let start = instructions.count
       try compile(content)
       try emit(Self.fork(start, instructions.count + 1, isGreedy))
       return
     }
-    for _ in 0..<least { try compile(content) }
+    for _ in 0..<minimum { try compile(content) }
     // The optional rest: x{0,2} is (x(x)?)?
     var forks: [Int] = []
-    for _ in least..<max(least, most) {
+    for _ in minimum..<max(minimum, maximum) {
       forks.append(instructions.count)
       try emit(.match)
       try compile(content)

@@ -9,8 +9,8 @@ indirect enum Syntax {
   case group(Int, Syntax)
   case sequence([Syntax])
   case alternatives([Syntax])
-  /// - Parameter most: nil for any number.
-  case repetition(Syntax, least: Int, most: Int?, isGreedy: Bool)
+  /// - Parameter maximum: nil for any number.
+  case repetition(Syntax, minimum: Int, maximum: Int?, isGreedy: Bool)
 
   enum Assertion {
     case textStart, textEnd, lineStart, lineEnd, wordBoundary, noWordBoundary
@@ -23,7 +23,7 @@ indirect enum Syntax {
     case .group(_, let content): content.matchesEmpty
     case .sequence(let parts): parts.allSatisfy(\.matchesEmpty)
     case .alternatives(let choices): choices.contains(where: \.matchesEmpty)
-    case .repetition(let content, let least, _, _): least == 0 || content.matchesEmpty
+    case .repetition(let content, let minimum, _, _): minimum == 0 || content.matchesEmpty
     }
   }
 
@@ -33,8 +33,8 @@ indirect enum Syntax {
     case .empty, .character, .set, .assertion: return true
     case .group(_, let content): return content.hasValidRepetitions(allowed)
     case .sequence(let parts), .alternatives(let parts): return parts.allSatisfy { $0.hasValidRepetitions(allowed) }
-    case .repetition(let content, let least, let most, _):
-      let count = most ?? least
+    case .repetition(let content, let minimum, let maximum, _):
+      let count = maximum ?? minimum
       if count > allowed { return false }
       return content.hasValidRepetitions(count > 1 ? allowed / count : allowed)
     }

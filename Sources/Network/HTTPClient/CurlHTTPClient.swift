@@ -60,7 +60,7 @@ package final class CurlHTTPClient: HTTPClient {
   private func perform(
     _ request: OutboundRequest, receive: ((ArraySlice<UInt8>) -> Bool)?
   ) throws(HTTPClientError) -> OutboundResponse {
-    HeldLocks.mustBeNone()
+    LockedSection.mustBeOutside()
     try CurlLibrary.load()
     let url = try TargetURL(request.url)
     let named = hostWithOwnLookupTime(request, url)

@@ -4,27 +4,27 @@ package import Primitives
 /// Repeats requests that failed for a reason that passes, with growing pauses.
 package struct Retries: Sendable {
   /// For a request that a client waits for.
-  package static let brief = Retries(attempts: 3, firstPause: .milliseconds(100), patience: .seconds(3))
+  package static let brief = Retries(attempts: 3, firstPause: .milliseconds(100), timeout: .seconds(3))
   /// For transfers of files, which would otherwise begin anew.
-  package static let patient = Retries(attempts: 5, firstPause: .milliseconds(250), patience: .minutes(15))
+  package static let persistent = Retries(attempts: 5, firstPause: .milliseconds(250), timeout: .minutes(15))
 
   private var attempts: Int
   private let firstPause: TimeSpan
   /// No attempt begins later than this after the first one.
-  private var patience: TimeSpan
+  private var timeout: TimeSpan
   private var repeatsTimeouts = true
   package var random = RandomSource.system
   package var pause: @Sendable (TimeSpan) -> Void = { WallClock.sleep($0) }
 
-  private static let mostRepetitions: Int64 = 10
+  private static let maxRepetitions: Int64 = 10
   private static let longestPause = TimeSpan.seconds(20)
 
   /// The policy for a setting such as `max_retries`. A negative number changes nothing.
   package func repeating(atMost repetitions: Int64) -> Retries {
     guard repetitions >= 0 else { return self }
     var changed = self
-    changed.attempts = Int(min(repetitions, Self.mostRepetitions)) + 1
-    if changed.attempts > attempts { changed.patience = max(patience, Self.longestPause) }
+    changed.attempts = Int(min(repetitions, Self.maxRepetitions)) + 1
+    if changed.attempts > attempts { changed.timeout = max(timeout, Self.longestPause) }
     return changed
   }
 
@@ -60,7 +60,7 @@ package struct Retries: Sendable {
     isIdempotent: Bool = true, failure: (OutboundResponse) -> Failure? = { Failure(status: $0.status) },
     _ attempt: () throws -> OutboundResponse
   ) throws -> OutboundResponse {
-    let end = Deadline(after: patience)
+    let end = Deadline(after: timeout)
     var backoff = Backoff(shortest: firstPause, longest: Self.longestPause, jitter: .upToHalfShorter)
     for _ in 1..<attempts {
       let result = Result { try attempt() }

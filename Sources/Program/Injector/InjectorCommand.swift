@@ -72,7 +72,7 @@ struct InjectorCommand: Command {
 
   func run(_ call: Invocation) throws(CommandFailure) {
     do {
-      let settings = try InjectorSettings(image: Self.standardImage) { name in
+      let settings = try InjectorSettings(image: Self.defaultImage) { name in
         if name.isSwitch { return call[Self.switchFlag(name)].text }
         // An empty flag removes a default, such as a limit. An empty variable is not set.
         let flag = Self.textFlag(name)
@@ -83,7 +83,7 @@ struct InjectorCommand: Command {
   }
 
   /// The image that `make image` creates.
-  private static var standardImage: String {
+  private static var defaultImage: String {
     "localhost/coffer:" + (Version.number.split(separator: "+coffer.").last ?? "latest")
   }
 

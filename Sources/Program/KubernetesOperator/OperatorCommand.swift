@@ -88,8 +88,8 @@ struct OperatorCommand: Command {
       let access = try ClusterAccess.find(
         kubeconfig: call[Self.kubeconfig], context: call[Self.context], variables: variables)
       // Outside of a pod, the namespace of the printed manifests, so that never two operators work.
-      let standard = isInPod ? access.namespace : "coffer"
-      let ownNamespace = call[Self.operatorNamespace].isEmpty ? standard : call[Self.operatorNamespace]
+      let defaultNamespace = isInPod ? access.namespace : "coffer"
+      let ownNamespace = call[Self.operatorNamespace].isEmpty ? defaultNamespace : call[Self.operatorNamespace]
       let process = OperatorProcess(
         client: APIServerClient(
           access, http: CurlHTTPClient(variables: variables), version: call.environment.version),

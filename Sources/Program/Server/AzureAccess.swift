@@ -17,7 +17,7 @@ struct AzureAccess {
 
   static func keyVaultDomain(_ cloud: Cloud) -> String {
     switch cloud {
-    case .standard: "vault.azure.net"
+    case .publicCloud: "vault.azure.net"
     case .china: "vault.azure.cn"
     case .usGovernment: "vault.usgovcloudapi.net"
     }
@@ -25,7 +25,7 @@ struct AzureAccess {
 
   private static func login(_ cloud: Cloud) -> String {
     switch cloud {
-    case .standard: "https://login.microsoftonline.com"
+    case .publicCloud: "https://login.microsoftonline.com"
     case .china: "https://login.chinacloudapi.cn"
     case .usGovernment: "https://login.microsoftonline.us"
     }
@@ -33,7 +33,7 @@ struct AzureAccess {
 
   /// Who signs the tokens of managed identities. Nil for an unknown cloud.
   static func tokenAuthority(environment: String, tenantID: String) -> AzureLogins.Authority? {
-    guard let cloud = environment.isEmpty ? .standard : Cloud(rawValue: environment.uppercased()) else { return nil }
+    guard let cloud = environment.isEmpty ? .publicCloud : Cloud(rawValue: environment.uppercased()) else { return nil }
     let tenant = tenantID.lowercased()
     let issuer = cloud == .china ? "https://sts.chinacloudapi.cn" : "https://sts.windows.net"
     return AzureLogins.Authority(keys: "\(login(cloud))/\(tenant)/discovery/keys", issuer: "\(issuer)/\(tenant)/")
@@ -50,13 +50,13 @@ struct AzureAccess {
   func tokens(
     tenantID: String, clientID: String, clientSecret: String, cloud: Cloud, resource: String
   ) -> AccessTokens {
-    let proof: AccessTokens.AzureApplication.Proof
+    let credential: AccessTokens.AzureApplication.Credential
     if !clientSecret.isEmpty {
-      proof = .secret(SecretBytes(copying: clientSecret.utf8))
+      credential = .secret(SecretBytes(copying: clientSecret.utf8))
     } else if let path = variable("AZURE_CLIENT_CERTIFICATE_PATH"), !tenantID.isEmpty, !clientID.isEmpty {
-      proof = .certificate({ Self.read(path) }, .system)
+      credential = .certificate({ Self.read(path) }, .system)
     } else if let path = variable("AZURE_FEDERATED_TOKEN_FILE"), !tenantID.isEmpty, !clientID.isEmpty {
-      proof = .federatedToken { Self.read(path) }
+      credential = .federatedToken { Self.read(path) }
     } else if let endpoint = variable("IDENTITY_ENDPOINT"), let header = variable("IDENTITY_HEADER") {
       return .azure(
         endpoint: endpoint, header: SecretBytes(copying: header.utf8), clientID: clientID, resource: resource,
@@ -66,7 +66,8 @@ struct AzureAccess {
       return .azure(metadata: metadata, clientID: clientID, resource: resource, http: http, clock: .system)
     }
     return .azure(
-      AccessTokens.AzureApplication(tenantID: tenantID, clientID: clientID, proof: proof), authority: authority(cloud),
+      AccessTokens.AzureApplication(tenantID: tenantID, clientID: clientID, credential: credential),
+      authority: authority(cloud),
       resource: resource, http: http, clock: .system)
   }
 

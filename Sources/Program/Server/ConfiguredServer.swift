@@ -133,7 +133,7 @@ struct ConfiguredServer {
     settings.clusterName = configuration.clusterName ?? ""
     settings.defaultLeaseTTL = configuration.defaultLeaseTTL
     settings.maxLeaseTTL = configuration.maxLeaseTTL
-    settings.namespaceNetworks = configuration.namespaceNetworks ?? .standard
+    settings.namespaceNetworks = configuration.namespaceNetworks ?? .default
     settings.rawStorageEndpoint = configuration.rawStorageEndpoint
     settings.introspectionEndpoint = configuration.introspectionEndpoint
     if let limit = configuration.maxNamespaces { settings.namespaceLimits.count = Int(clamping: limit) }

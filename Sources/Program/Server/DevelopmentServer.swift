@@ -39,7 +39,7 @@ struct DevelopmentServer {
     settings.allowsUnauthenticatedRootGeneration = true
     var shown = configuration(host, port, settings, certificate)
     shown.namespaceNetworks = namespaceNetworks()
-    settings.namespaceNetworks = shown.namespaceNetworks ?? .standard
+    settings.namespaceNetworks = shown.namespaceNetworks ?? .default
     settings.sanitizedConfiguration = shown.sanitized
     let tls = certificate.map { TLSSettings(certificateFile: $0.certificateFile, keyFile: $0.keyFile) }
     var plan = ServerPlan(

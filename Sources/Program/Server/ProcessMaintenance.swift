@@ -34,7 +34,7 @@ final class ProcessMaintenance: Sendable {
         ProcessMemory.trim()
         while stopped.wait(atMost: Self.interval, until: { $0 ? true : nil }) == nil {
           update()
-          reportHeldLocks()
+          reportWaitsWhileLocked()
           node.maintain()
           store.trim()
           ProcessMemory.trim()
@@ -62,8 +62,8 @@ final class ProcessMaintenance: Sendable {
   }
 
   /// A request that waits while it holds a lock can block all others. This is a bug in Coffer.
-  private func reportHeldLocks() {
-    for stack in HeldLocks.takeReports() {
+  private func reportWaitsWhileLocked() {
+    for stack in LockedSection.takeReports() {
       node.log.error("a request waited while it held a lock; please report this", [("stack", stack)])
     }
   }

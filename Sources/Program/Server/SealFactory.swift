@@ -130,7 +130,7 @@ struct SealFactory {
     settings.session = stanza.sessionName
     settings.tokenFile = stanza.tokenFile
     let aws = AWSAddresses(environment: environment)
-    let region = stanza.region ?? aws.region(settings) ?? AWSPartition.standard.usersRegion
+    let region = stanza.region ?? aws.region(settings) ?? AWSPartition.commercial.usersRegion
     let service = AWSService(
       "kms", region: region, endpoint: stanza.endpoint ?? aws.service("kms", region: region),
       credentials: aws.credentials(region: region, http: http).source(settings), http: http, clock: .system)

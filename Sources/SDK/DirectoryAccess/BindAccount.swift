@@ -20,7 +20,7 @@ package final class BindAccount: Sendable {
   /// The storage key of the configuration. The record has the members of `LDAPConfiguration`.
   private let configurationKey: String
   /// Allows one rotation at a time.
-  private let rotation = TurnLock(())
+  private let rotation = FiberMutex(())
 
   package init(context: MountContext, configurationKey: String) {
     self.context = context
@@ -50,7 +50,7 @@ package final class BindAccount: Sendable {
   /// Finishes an interrupted rotation first, because its password may be the only one that works.
   /// - Throws: `LDAPError` if the directory cannot be reached, or refuses the current password.
   package func rotate(_ setup: () throws -> Setup, to password: () throws -> SecretBytes) throws -> Rotation.Outcome {
-    try rotation.withTurn { (_) throws in
+    try rotation.withLock { (_) throws in
       defer { context.requestWork(context.clock.now() + .seconds(1)) }
       if let earlier = try resume(setup), earlier.isUnfinished { return earlier }
       let setup = try setup()
@@ -63,7 +63,7 @@ package final class BindAccount: Sendable {
   /// For background work. Returns when to try again.
   package func finishRotation(now: Timestamp, _ setup: () throws -> Setup) throws -> Timestamp? {
     guard try pendingPassword() != nil else { return nil }
-    return try rotation.withTurn { (_) throws in
+    return try rotation.withLock { (_) throws in
       do { if try resume(setup)?.isUnfinished != true { return nil } } catch let error as LDAPError {
         try report.note(.unfinished(error.description))
       }
@@ -108,13 +108,13 @@ package final class BindAccount: Sendable {
       } catch { return .unavailable(error.description) }
     }
 
-    func prove(_ value: Rotation.Value) -> Proof {
+    func verify(_ value: Rotation.Value) -> Verification {
       var account = setup.account
       if value == .new { account.password = password }
-      return setup.session.prove(account)
+      return setup.session.verify(account)
     }
 
-    func publish(doubt: String?) throws { try owner.promote(password, for: setup.account) }
+    func publish(unverifiedReason: String?) throws { try owner.promote(password, for: setup.account) }
     func forget() throws { try owner.context.storage.transaction { try owner.forgetRotation(in: &$0) } }
   }
 

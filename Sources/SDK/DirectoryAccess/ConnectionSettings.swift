@@ -6,8 +6,8 @@ extension LDAPConfiguration {
   /// - Parameter urls: other servers than the configured ones; empty for those.
   /// - Parameter isBackground: shortens the time limits, because one thread does that work for all mounts.
   package func connectionSettings(urls: String = "", isBackground: Bool = false) throws(EngineError) -> LDAPSettings {
-    let standard = LDAPConfiguration()
-    let list = [urls, url, standard.url].first { !$0.isEmpty } ?? ""
+    let defaults = LDAPConfiguration()
+    let list = [urls, url, defaults.url].first { !$0.isEmpty } ?? ""
     var servers: [LDAPServer] = []
     for url in list.split(separator: ",") {
       guard let server = LDAPServer(url.trimmingWhitespace()) else {
@@ -24,8 +24,8 @@ extension LDAPConfiguration {
     settings.tls.maxVersion = LDAPTLS.Version(rawValue: maxTLSVersion) ?? .tls12
     settings.tls.skipsVerification = skipsVerification
     // Zero means the default, because there is always a limit.
-    settings.connectTimeout = connectTimeout > .zero ? connectTimeout : standard.connectTimeout
-    settings.operationTimeout = requestTimeout > .zero ? requestTimeout : standard.requestTimeout
+    settings.connectTimeout = connectTimeout > .zero ? connectTimeout : defaults.connectTimeout
+    settings.operationTimeout = requestTimeout > .zero ? requestTimeout : defaults.requestTimeout
     if isBackground {
       settings.connectTimeout = min(settings.connectTimeout, .seconds(5))
       settings.operationTimeout = min(settings.operationTimeout, .seconds(5))

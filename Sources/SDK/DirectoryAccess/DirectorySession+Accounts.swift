@@ -7,7 +7,7 @@ extension DirectorySession {
   /// Nil if the entry does not exist, or may not be read.
   package func entry(_ name: String, attribute: String) throws(LDAPError) -> DirectoryEntry? {
     do throws(LDAPError) { return try search(DirectorySearch(name, .entry, attribute: attribute)).first } catch {
-      if error.isUnanswered { throw error }
+      if error.isWithoutResponse { throw error }
       return nil
     }
   }
@@ -30,7 +30,7 @@ extension DirectorySession {
   }
 
   /// Proves a password at the server that has set it, since others may not know it yet. Ends the session's own login.
-  package func prove(_ account: DirectoryAccount) -> Proof {
+  package func verify(_ account: DirectoryAccount) -> Verification {
     do throws(LDAPError) { try bind(account, password: account.password) } catch {
       guard error.kind == .invalidCredentials, !error.isAboutAccount else { return .untried(error.description) }
       return error.windowsCode == nil ? .denied(error.description) : .wrong(error.description)
@@ -47,7 +47,7 @@ extension DirectorySession {
       return .unavailable(error.description)
     }
     do throws(LDAPError) { try modify(entry, schema.changes(to: password, isPhrase: isPhrase)) } catch {
-      return error.isUnanswered ? .unknown(error.description) : .refused(error.description)
+      return error.isWithoutResponse ? .unknown(error.description) : .refused(error.description)
     }
     return .accepted
   }

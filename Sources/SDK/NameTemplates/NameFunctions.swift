@@ -62,7 +62,7 @@ enum NameFunctions {
     table.define("uuid") { call throws(GoTemplate.TemplateError) in .string(call.context.random.uuid()) }
     // Go would write an error message into the name.
     table.define("printf", [.string], rest: .any) { call throws(GoTemplate.TemplateError) in
-      .string(try call.string(0).formatted(Array(call.arguments.dropFirst()), call.execution, refusesMistakes: true))
+      .string(try call.string(0).formatted(Array(call.arguments.dropFirst()), call.execution, isStrict: true))
     }
     return table
   }()

@@ -9,7 +9,7 @@ package struct NameTemplate: Sendable {
   private static let name = "name"
   /// What can only be a mistake in a name.
   private static let refused: TemplateFeatures = [
-    .blocks, .wholeData, .structures, .fractions, .binaryText, .mistakes,
+    .blocks, .wholeData, .structures, .fractions, .binaryText, .likelyErrors,
   ]
 
   /// What the template generates.

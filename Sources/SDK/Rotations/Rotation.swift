@@ -30,8 +30,8 @@ package struct Rotation: Sendable {
   package enum Step: Sendable, Equatable {
     case record(Stage)
     case create, sweep, apply, chooseAgain, awaitGrace, forget
-    case prove(Value)
-    case publish(doubt: String?)
+    case verify(Value)
+    case publish(unverifiedReason: String?)
     case revoke(Value)
     case end(Outcome)
   }
@@ -39,7 +39,7 @@ package struct Rotation: Sendable {
   package enum Outcome: Sendable, Equatable {
     case rotated
     /// The other system has accepted the new value, and consumers get it. It could not be tried.
-    case unproven(String)
+    case unverified(String)
     /// For the end of the grace period.
     case waiting
     /// The old value stays, and the journal is empty.
@@ -55,7 +55,7 @@ package struct Rotation: Sendable {
   private let isResumed: Bool
   private var hasChosenAgain: Bool = false
   private var change: ChangeResult?
-  private var proofOfNew: Proof?
+  private var verificationOfNew: Verification?
   private var revocation: ChangeResult?
   /// What the run ends with once the journal is empty.
   private var result: Outcome = .rotated
@@ -70,7 +70,7 @@ package struct Rotation: Sendable {
     case .creating:
       step = .sweep
       result = .undone("the answer with the new key was lost")
-    case .recorded: step = .prove(.new)
+    case .recorded: step = .verify(.new)
     case .discarding:
       step = .revoke(.new)
       result = .undone("the new key did not work, and is revoked")
@@ -83,13 +83,13 @@ package struct Rotation: Sendable {
     switch (step, kind) {
     case (.record(.creating), _): step = .create
     case (.record(.discarding), _): step = .revoke(.new)
-    case (.record, .key): step = .prove(.new)
+    case (.record, .key): step = .verify(.new)
     case (.record, _): step = .apply
     case (.chooseAgain, _):
       step = .record(.recorded)
       hasChosenAgain = true
-    case (.publish(let doubt), _):
-      result = doubt.map(Outcome.unproven) ?? .rotated
+    case (.publish(let unverifiedReason), _):
+      result = unverifiedReason.map(Outcome.unverified) ?? .rotated
       step = revokesOld ? .awaitGrace : .end(result)
     default: step = .end(result)
     }
@@ -97,77 +97,79 @@ package struct Rotation: Sendable {
 
   package mutating func waited(isOver: Bool) { step = isOver ? .revoke(.old) : .end(.waiting) }
 
-  package mutating func answered(_ answer: ChangeResult) {
-    switch (step, answer) {
+  package mutating func received(_ response: ChangeResult) {
+    switch (step, response) {
     case (.revoke(let value), .accepted), (.revoke(let value), .notFound):
-      revocation = answer
-      step = .prove(value)
-    case (.revoke(let value), _): stop(revoking: value, answer.reason)
+      revocation = response
+      step = .verify(value)
+    case (.revoke(let value), _): stop(revoking: value, response.reason)
     case (.sweep, .accepted): step = .forget
     case (.create, .accepted): step = .record(.recorded)
-    case (.sweep, _), (.create, .unknown): step = .end(.unfinished(answer.reason))
-    case (.create, _): undo(answer.reason)
-    default: applied(answer)
+    case (.sweep, _), (.create, .unknown): step = .end(.unfinished(response.reason))
+    case (.create, _): undo(response.reason)
+    default: applied(response)
     }
   }
 
-  private mutating func applied(_ answer: ChangeResult) {
-    change = answer
-    if proofOfNew == .works {
-      step = .publish(doubt: nil)
+  private mutating func applied(_ response: ChangeResult) {
+    change = response
+    if verificationOfNew == .works {
+      step = .publish(unverifiedReason: nil)
       return
     }
-    switch answer {
-    case .accepted: step = .prove(.new)
-    case .unknown: step = .end(.unfinished(answer.reason))
-    case _ where !isResumed: undo(answer.reason)
-    case .refused where !hasChosenAgain, .notFound where !hasChosenAgain: step = .prove(.old)
-    default: step = .end(.unfinished(answer.reason))
+    switch response {
+    case .accepted: step = .verify(.new)
+    case .unknown: step = .end(.unfinished(response.reason))
+    case _ where !isResumed: undo(response.reason)
+    case .refused where !hasChosenAgain, .notFound where !hasChosenAgain: step = .verify(.old)
+    default: step = .end(.unfinished(response.reason))
     }
   }
 
-  package mutating func proved(_ proof: Proof) {
-    guard case .prove(let value) = step else { return }
-    if let revocation { return confirm(revocation, of: value, proof) }
-    if value == .old { return decide(oldWorks: proof == .works) }
-    proofOfNew = proof
-    switch (kind, proof) {
+  package mutating func verified(_ verification: Verification) {
+    guard case .verify(let value) = step else { return }
+    if let revocation { return confirm(revocation, of: value, verification) }
+    if value == .old { return decide(oldWorks: verification == .works) }
+    verificationOfNew = verification
+    switch (kind, verification) {
     // The interrupted change may have had several statements.
     case (.password, .works) where change == nil: step = .apply
-    case (_, .works): step = .publish(doubt: nil)
+    case (_, .works): step = .publish(unverifiedReason: nil)
     case (.key(canRevoke: true), .wrong(let reason)):
       step = .record(.discarding)
       result = .undone("the new key did not work, and is revoked: \(reason)")
-    case (.key, _): step = .end(.unfinished("the new value is not proven to work: \(proof.reason)"))
+    case (.key, _): step = .end(.unfinished("the new value is not proven to work: \(verification.reason)"))
     // The other system may still execute the interrupted request, so the same value is set again.
-    default: step = change == nil ? .apply : .prove(.old)
+    default: step = change == nil ? .apply : .verify(.old)
     }
   }
 
   /// The new password has not worked.
   private mutating func decide(oldWorks: Bool) {
-    guard let change, let proof = proofOfNew else { return }
+    guard let change, let verification = verificationOfNew else { return }
     guard change == .accepted else {
-      if oldWorks, proof.isRefusal { return undo(change.reason) }
+      if oldWorks, verification.isRefusal { return undo(change.reason) }
       // Systems with a history refuse the password that they have. Only another one then leaves no doubt.
       step = kind == .password ? .chooseAgain : .end(.unfinished(change.reason))
       return
     }
-    if kind == .password, !revokesOld, !oldWorks, !proof.isWrong {
-      step = .publish(doubt: proof.reason)
+    if kind == .password, !revokesOld, !oldWorks, !verification.isWrong {
+      step = .publish(unverifiedReason: verification.reason)
       return
     }
     let old = oldWorks ? "the old one works and stays in use" : "both are kept"
-    step = .end(.unfinished("the change was accepted, but a login with the new value fails; \(old): \(proof.reason)"))
+    step = .end(
+      .unfinished("the change was accepted, but a login with the new value fails; \(old): \(verification.reason)"))
   }
 
-  private mutating func confirm(_ revocation: ChangeResult, of value: Value, _ proof: Proof) {
-    if revocation.confirmsRevocation(proof) {
+  private mutating func confirm(_ revocation: ChangeResult, of value: Value, _ verification: Verification) {
+    if revocation.confirmsRevocation(verification) {
       step = .forget
       return
     }
     stop(
-      revoking: value, revocation != .accepted ? revocation.reason : proof == .works ? "it still works" : proof.reason)
+      revoking: value,
+      revocation != .accepted ? revocation.reason : verification == .works ? "it still works" : verification.reason)
   }
 
   private mutating func stop(revoking value: Value, _ reason: String) {

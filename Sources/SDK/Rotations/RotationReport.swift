@@ -28,7 +28,7 @@ package struct RotationReport: Sendable {
 
   private static let folder: String = "rotation-reports/"
   /// The list of problems shows fewer.
-  private static let mostListed: Int = 100
+  private static let maxListed: Int = 100
 
   private let context: MountContext
   package let name: String
@@ -47,7 +47,7 @@ package struct RotationReport: Sendable {
 
   package static func problems(in storage: StorageView, now: Timestamp? = nil) throws -> [EngineProblem] {
     let reports = StoredCollection<Stored>(storage, folder)
-    return try reports.names(limit: mostListed).compactMap { try reports[$0].get() }.flatMap { report in
+    return try reports.names(limit: maxListed).compactMap { try reports[$0].get() }.flatMap { report in
       EngineProblem.Kind.allCases.compactMap { kind in
         report.reason(kind, now: now).map { EngineProblem(kind, of: report.name, error: $0) }
       }
@@ -86,7 +86,7 @@ package struct RotationReport: Sendable {
   package func note(_ outcome: Rotation.Outcome) throws {
     switch outcome {
     case .rotated, .waiting: break
-    case .unproven: announce(.unproven)
+    case .unverified: announce(.unverified)
     case .undone: announce(.rotation)
     case .unfinished(let text):
       let isNew = try reason(.rotation) == nil
@@ -99,14 +99,14 @@ package struct RotationReport: Sendable {
 extension Rotation.Outcome {
   /// For the response.
   package var warnings: [String] {
-    guard case .unproven(let reason) = self else { return [] }
+    guard case .unverified(let reason) = self else { return [] }
     return ["The new password is unproven: it was accepted, but the server cannot log in with it: \(reason)"]
   }
 
   package var failure: String? {
     switch self {
     case .undone(let reason), .unfinished(let reason): reason
-    case .rotated, .unproven, .waiting: nil
+    case .rotated, .unverified, .waiting: nil
     }
   }
 

@@ -4,10 +4,10 @@ internal import Primitives
 package protocol RotationTarget {
   /// Writes the stage and the new value durably.
   mutating func record(_ stage: Rotation.Stage) throws
-  mutating func prove(_ value: Rotation.Value) throws -> Proof
+  mutating func verify(_ value: Rotation.Value) throws -> Verification
   /// Gives consumers the new value. In the same write, the journal becomes empty, or `published` if the old value is to
   /// be revoked.
-  mutating func publish(doubt: String?) throws
+  mutating func publish(unverifiedReason: String?) throws
   /// Empties the journal.
   mutating func forget() throws
 
@@ -47,15 +47,15 @@ extension Rotation {
   private mutating func performStep(_ target: inout some RotationTarget) throws {
     switch step {
     case .end: return
-    case .create: return answered(try target.create())
-    case .sweep: return answered(try target.sweep())
-    case .apply: return answered(try target.apply())
-    case .revoke(let value): return answered(try target.revoke(value))
-    case .prove(let value): return proved(try target.prove(value))
+    case .create: return received(try target.create())
+    case .sweep: return received(try target.sweep())
+    case .apply: return received(try target.apply())
+    case .revoke(let value): return received(try target.revoke(value))
+    case .verify(let value): return verified(try target.verify(value))
     case .awaitGrace: return waited(isOver: try target.awaitGrace())
     case .record(let stage): try target.record(stage)
     case .chooseAgain: try target.chooseAgain()
-    case .publish(let doubt): try target.publish(doubt: doubt)
+    case .publish(let unverifiedReason): try target.publish(unverifiedReason: unverifiedReason)
     case .forget: try target.forget()
     }
     stored()

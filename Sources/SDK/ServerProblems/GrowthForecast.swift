@@ -5,8 +5,8 @@ package struct GrowthForecast: Sendable {
   /// Time enough to notice the warning and to order a disk.
   package static let warningTime: TimeSpan = .hours(30 * 24)
   private static let step: Int64 = 3600
-  private static let fewestSamples: Int = 7
-  private static let mostSamples: Int = 7 * 24
+  private static let minSamples: Int = 7
+  private static let maxSamples: Int = 7 * 24
 
   private var samples: [(seconds: Int64, free: Int64)] = []
 
@@ -15,12 +15,12 @@ package struct GrowthForecast: Sendable {
   package mutating func note(freeBytes: Int64, at now: Timestamp) {
     if let last = samples.last, now.seconds < last.seconds { samples = [] }
     guard samples.last.map({ now.seconds - $0.seconds >= Self.step }) ?? true else { return }
-    samples = samples.suffix(Self.mostSamples - 1) + [(now.seconds, freeBytes)]
+    samples = samples.suffix(Self.maxSamples - 1) + [(now.seconds, freeBytes)]
   }
 
   /// Nil unless both halves of the time show growth. The slower one counts, because one large file is no trend.
   package func timeUntilFull(freeBytes: Int64) -> TimeSpan? {
-    guard samples.count >= Self.fewestSamples else { return nil }
+    guard samples.count >= Self.minSamples else { return nil }
     func rate(_ from: Int, _ to: Int) -> Double {
       Double(samples[from].free - samples[to].free) / Double(samples[to].seconds - samples[from].seconds)
     }

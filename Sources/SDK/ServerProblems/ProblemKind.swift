@@ -37,7 +37,7 @@ package enum ProblemKind: String, Sendable, CaseIterable {
   case issuerExpiring = "issuer_expiring"
   case secretsOverdue = "secrets_overdue"
   case rotationFailed = "rotation_failed"
-  case rotationUnproven = "rotation_unproven"
+  case rotationUnverified = "rotation_unproven"
   case rotationLeftover = "rotation_leftover"
   case accountConflict = "account_conflict"
   case secretsExpiring = "secrets_expiring"

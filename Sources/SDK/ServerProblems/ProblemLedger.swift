@@ -35,7 +35,7 @@ package struct ProblemLedger: Sendable {
   }
 
   /// For each check. It bounds heartbeats, records and the flood of messages.
-  private static let mostProblems: Int = 20
+  private static let maxProblems: Int = 20
   private static let longestCause: Int = 1000
   /// Shorter problems are not worth a write, except for one that only a request would find again.
   private static let timeUntilStored: TimeSpan = .minutes(1)
@@ -99,7 +99,7 @@ package struct ProblemLedger: Sendable {
     for problem in found.filter({ $0.kind.severity == .failure }) + found.filter({ $0.kind.severity != .failure }) {
       if let index = merged.firstIndex(where: problem.isSame) {
         merged[index].cause += "; " + problem.cause
-      } else if merged.count < mostProblems {
+      } else if merged.count < maxProblems {
         merged.append(problem)
       }
     }

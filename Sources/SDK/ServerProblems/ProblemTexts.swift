@@ -146,7 +146,7 @@ extension ProblemKind {
         .failure, "the rotation of a password or key has failed", "start the other system, or correct the account",
         "a-rotation-that-fails"
       )
-    case .rotationUnproven:
+    case .rotationUnverified:
       (
         .warning, "a new password is unproven", "let the account log in from the server's address, and rotate again",
         "a-rotation-that-fails"

@@ -36,7 +36,7 @@ package final class RemoteDocument<Value: Sendable>: Sendable {
   private let http: any HTTPClient
   private let read: Reader
   private let state: Locked<State>
-  private let turn = TurnLock(())
+  private let mutex = FiberMutex(())
 
   package init(_ location: RemoteLocation, http: any HTTPClient, now: Timestamp, read: @escaping Reader) {
     self.location = location
@@ -78,7 +78,7 @@ package final class RemoteDocument<Value: Sendable>: Sendable {
     }
     defer { state.withLock { $0.waiting -= 1 } }
     guard isAdmitted else { throw EngineError.busy("too many logins are waiting for \(location.url); try again") }
-    return try turn.withTurn { _ in
+    return try mutex.withLock { _ in
       let (latest, failure, isAllowed) = state.withLock { state in
         let isNewer = state.version != version
         return (

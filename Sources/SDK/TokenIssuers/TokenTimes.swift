@@ -19,8 +19,8 @@ package struct Leeways: Sendable, Equatable {
     self.clockSkew = clockSkew
   }
 
-  package static func effective(_ setting: TimeSpan, default standard: TimeSpan) -> TimeSpan {
-    setting == .zero ? standard : max(.zero, setting)
+  package static func effective(_ setting: TimeSpan, default fallback: TimeSpan) -> TimeSpan {
+    setting == .zero ? fallback : max(.zero, setting)
   }
 }
 

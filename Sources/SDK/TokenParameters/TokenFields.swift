@@ -32,7 +32,7 @@ extension TokenParameters {
   static func kind(_ text: String, adjusting: Bool) throws(EngineError) -> Kind {
     if adjusting, let kind = adjusted(text) { return kind }
     switch text {
-    case "", "default": return .standard
+    case "", "default": return .default
     case "service": return .service
     case "batch": return .batch
     default: throw .invalid("invalid 'token_type' value \"\(text)\"")

@@ -6,7 +6,7 @@ package import Primitives
 package struct TokenParameters: Sendable, Equatable {
   /// The value of `token_type`.
   package enum Kind: String, Choice {
-    case standard = "default"
+    case `default` = "default"
     case service, batch
     case defaultService = "default-service"
     case defaultBatch = "default-batch"
@@ -21,7 +21,7 @@ package struct TokenParameters: Sendable, Equatable {
   package var noDefaultPolicy = false
   /// The clients that can log in and use the tokens. Empty means all clients.
   package var boundCIDRs: [AddressBlock] = []
-  package var kind = Kind.standard
+  package var kind = Kind.default
   package var aliasMetadata: StringMap<String> = [:]
   /// The Kubernetes roles about which the holders of the tokens may ask, as `MOUNT/ROLE`.
   package var checkedRoles: [String] = []
@@ -44,7 +44,7 @@ package struct TokenParameters: Sendable, Equatable {
     grant.boundCIDRs = boundCIDRs.map(\.description)
     grant.customAliasMetadata = aliasMetadata
     switch kind {
-    case .standard: grant.tokenType = nil
+    case .default: grant.tokenType = nil
     case .service, .defaultService: grant.tokenType = .service
     case .batch, .defaultBatch: grant.tokenType = .batch
     }

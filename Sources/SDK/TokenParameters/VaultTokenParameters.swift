@@ -32,7 +32,7 @@ extension TokenParameters {
     numberOfUses = value("num_uses")?.int64Value ?? 0
     noDefaultPolicy = role["token_no_default_policy"] == true
     do { boundCIDRs = try Self.blocks(try texts("bound_cidrs")) } catch { throw Damaged() }
-    let kinds = [Kind.standard, .service, .batch, .defaultService, .defaultBatch]
+    let kinds = [Kind.default, .service, .batch, .defaultService, .defaultBatch]
     let number = Int(clamping: role["token_type"]?.int64Value ?? 0)
     guard kinds.indices.contains(number) else { throw Damaged() }
     kind = kinds[number]

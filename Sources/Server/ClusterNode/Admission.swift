@@ -24,8 +24,8 @@ extension ClusterNode {
     guard let offered = ClusterConfiguration(encoded: try Self.bytes("member", request)), offered.members.count == 1,
       var member = offered.members.first
     else { throw .invalid("the node that joins is not described correctly") }
-    let proof = JoinProof(rootKey: rootKey, member: member, nodeNonce: nodeNonce, leaderNonce: nonce)
-    guard isCurrent(nonce, for: nodeNonce, rootKey), JoinProof.isEqual(try Self.bytes("proof", request), proof.ofNode)
+    let mac = JoinMAC(rootKey: rootKey, member: member, nodeNonce: nodeNonce, leaderNonce: nonce)
+    guard isCurrent(nonce, for: nodeNonce, rootKey), JoinMAC.isEqual(try Self.bytes("proof", request), mac.ofNode)
     else { throw EngineError(status: 403, messages: ["the node that joins does not know the root key"]) }
     let version = request["protocol"]?.int64Value.map { Int(clamping: $0) } ?? ProtocolVersion.lastUnannounced
     guard version >= format else {
@@ -43,7 +43,7 @@ extension ClusterNode {
     }
     let current = ClusterConfiguration(members)
     return [
-      "members": .string(Base64.encode(current.encoded)), "proof": .string(Base64.encode(proof.ofLeader(current))),
+      "members": .string(Base64.encode(current.encoded)), "proof": .string(Base64.encode(mac.ofLeader(current))),
     ]
   }
 
@@ -55,15 +55,15 @@ extension ClusterNode {
     var bytes: [UInt8] = []
     bytes.appendField(UInt64(bitPattern: time.nanoseconds))
     let key = HMACKey(HKDF.derive(from: rootKey, info: "coffer: challenge of a node, version 1", count: 32))
-    return bytes + key.authenticate(bytes + nodeNonce).prefix(JoinProof.nonceSize - bytes.count)
+    return bytes + key.authenticate(bytes + nodeNonce).prefix(JoinMAC.nonceSize - bytes.count)
   }
 
   private func isCurrent(_ nonce: [UInt8], for nodeNonce: [UInt8], _ rootKey: SecretBytes) -> Bool {
-    guard nonce.count == JoinProof.nonceSize, let time = nonce.withUnsafeBytes({ $0.field(UInt64.self, at: 0) }) else {
+    guard nonce.count == JoinMAC.nonceSize, let time = nonce.withUnsafeBytes({ $0.field(UInt64.self, at: 0) }) else {
       return false
     }
     let issued = Timestamp(nanoseconds: Int64(bitPattern: time))
-    guard JoinProof.isEqual(nonce, Self.nonce(for: nodeNonce, at: issued, rootKey)) else { return false }
+    guard JoinMAC.isEqual(nonce, Self.nonce(for: nodeNonce, at: issued, rootKey)) else { return false }
     return clock.now() - issued < Self.validity
   }
 

@@ -40,7 +40,7 @@ package final class ClusterNode: ClusterControl {
   private let removed: Locked<Bool>
   private let isStopped = ConditionLocked(false)
   /// One thread at a time connects this node, or changes the members.
-  let membership = TurnLock(())
+  let membership = FiberMutex(())
 
   /// How long changes of the members and of the leader may take.
   static let changeTimeout = TimeSpan.seconds(10)

@@ -14,7 +14,7 @@ final class ForwardedUploads: Sendable {
   /// Where a piece begins. In the request itself, where the body ends.
   fileprivate static let offsetField = "coffer-peer-upload-offset"
   private static let limit = 16
-  private static let patience: UInt64 = 60_000_000_000
+  private static let idleTimeout: UInt64 = 60_000_000_000
 
   private let spool: SpoolFolder
   private let files = Locked<StringMap<(file: SpoolFile, used: UInt64)>>([:])
@@ -46,7 +46,8 @@ final class ForwardedUploads: Sendable {
 
   /// Deletes the uploads of standbys that have failed.
   func removeAbandoned() {
-    for (name, upload) in files.withLock({ $0 }) where upload.used + Self.patience < WallClock.monotonicNanoseconds() {
+    for (name, upload) in files.withLock({ $0 }) where upload.used + Self.idleTimeout < WallClock.monotonicNanoseconds()
+    {
       _ = files.withLock { $0.removeValue(forKey: name) }
     }
   }
@@ -86,11 +87,11 @@ extension ClusterNode {
     } catch let refused as Refused {
       guard refused.response?[header: ForwardedRequest.refusal] != nil else { return .repeatable }
     } catch {
-      return .answer(.error((error as? SpoolError)?.isFull == true ? 507 : 500, "\(error)"))
+      return .response(.error((error as? SpoolError)?.isFull == true ? 507 : 500, "\(error)"))
     }
     // A leader of an older version knows no uploads, and takes the body in one piece.
     guard file.count <= StandbyGateway.longestForwardedBody else {
-      return .answer(.redirect(request, toLeader: status.leader?.apiAddress ?? ""))
+      return .response(.redirect(request, toLeader: status.leader?.apiAddress ?? ""))
     }
     var body: [UInt8] = []
     guard (try? file.read { body += $0 }) != nil else { return .repeatable }

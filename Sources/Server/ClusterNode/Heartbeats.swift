@@ -21,7 +21,7 @@ struct Heartbeats: Sendable {
   static let interval = TimeSpan.milliseconds(500)
   /// The interval while a new leader is not ready yet. Clients wait for its first answer.
   static let shortInterval: TimeSpan = .milliseconds(20)
-  static let answerTimeout: TimeSpan = .seconds(2)
+  static let responseTimeout: TimeSpan = .seconds(2)
   /// After this time without an answer, the connection to the leader counts as broken.
   static let timeout = TimeSpan.seconds(5)
   static let longestSkew = TimeSpan.seconds(1)
@@ -82,7 +82,7 @@ extension ClusterNode {
       var request = PeerNetwork.request("POST", "/heartbeat", to: member, links.identity)
       request.body = heartbeat
       request.limits.connect = .seconds(1)
-      request.limits.total = Heartbeats.answerTimeout
+      request.limits.total = Heartbeats.responseTimeout
       // A slow name server must not keep this node from reporting to a new leader.
       request.isObsolete = { [store] in store.clusterStatus?.leader != status.leader }
       let sent = WallClock.monotonicNanoseconds()
@@ -100,20 +100,20 @@ extension ClusterNode {
         break
       }
       if response.status == 421, leader != nil { return Heartbeats.shortInterval }
-      guard response.status == 200, let answer = try? JSONParser.parse(response.body) else { continue }
-      noteClocks(in: answer, of: member.id)
+      guard response.status == 200, let reply = try? JSONParser.parse(response.body) else { continue }
+      noteClocks(in: reply, of: member.id)
       let now = WallClock.monotonicNanoseconds()
       var contact = ClusterView.Contact()
-      contact.apiAddress = answer["api_address"]?.stringValue ?? ""
-      contact.clusterAddress = answer["cluster_address"]?.stringValue ?? ""
-      contact.sharedProblems = (answer["shared_problems"]?.arrayValue ?? []).compactMap {
+      contact.apiAddress = reply["api_address"]?.stringValue ?? ""
+      contact.clusterAddress = reply["cluster_address"]?.stringValue ?? ""
+      contact.sharedProblems = (reply["shared_problems"]?.arrayValue ?? []).compactMap {
         $0.stringValue.flatMap(ProblemKind.init)
       }
       contact.duration = TimeSpan(nanoseconds: Int64(clamping: now - sent))
       let halfway = clock.now() - TimeSpan(nanoseconds: contact.duration.nanoseconds / 2)
-      contact.clockSkew = Timestamp(nanoseconds: answer["time"]?.int64Value ?? halfway.nanoseconds) - halfway
+      contact.clockSkew = Timestamp(nanoseconds: reply["time"]?.int64Value ?? halfway.nanoseconds) - halfway
       heartbeats.contact.withLock { $0 = (member.id, now, contact) }
-      updateAgreedVersion(told: answer["agreed_protocol"]?.int64Value)
+      updateAgreedVersion(told: reply["agreed_protocol"]?.int64Value)
     }
     return Heartbeats.interval
   }
@@ -133,7 +133,7 @@ extension ClusterNode {
     return contact
   }
 
-  func answerHeartbeat(_ body: [UInt8], from member: Consensus.Member) -> HTTPResponse {
+  func respondToHeartbeat(_ body: [UInt8], from member: Consensus.Member) -> HTTPResponse {
     guard store.clusterStatus?.isLeading == true else { return HTTPResponse(status: 421) }
     guard let report = try? JSONParser.parse(body) else { return HTTPResponse(status: 400) }
     noteClocks(in: report, of: member.id)

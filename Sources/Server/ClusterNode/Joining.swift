@@ -22,7 +22,7 @@ struct JoiningState: Sendable {
 }
 
 /// A new node joins with two calls to the API of any node of the cluster. The first returns the seal configuration and
-/// a nonce. When people or a seal have opened the root key, the second proves it (`JoinProof`), and returns the
+/// a nonce. When people or a seal have opened the root key, the second proves it (`JoinMAC`), and returns the
 /// members. Then the node gets the data over the cluster address.
 extension ClusterNode {
   private static let retryInterval = TimeSpan.milliseconds(500)
@@ -39,8 +39,8 @@ extension ClusterNode {
   package func join(_ target: JoinTarget) throws(EngineError) {
     if isRemoved { throw Self.removal }
     try requireClustering()
-    let (_, answer) = try challenge(target)
-    guard let configuration = (answer["seal_configuration"]?.stringValue).flatMap({ try? Base64.decode($0) }) else {
+    let (_, reply) = try challenge(target)
+    guard let configuration = (reply["seal_configuration"]?.stringValue).flatMap({ try? Base64.decode($0) }) else {
       throw .challengeFailed
     }
     // This node was initialised meanwhile, and its own cluster has answered.
@@ -110,19 +110,19 @@ extension ClusterNode {
       throw .challengeFailed
     }
     let member = asMember(links.identity, .learner)
-    let proof = JoinProof(rootKey: rootKey, member: member, nodeNonce: nonce, leaderNonce: leaderNonce)
-    let answer = try call(
+    let mac = JoinMAC(rootKey: rootKey, member: member, nodeNonce: nonce, leaderNonce: leaderNonce)
+    let reply = try call(
       target, "answer",
       [
         "node_nonce": .string(Base64.encode(nonce)), "nonce": .string(Base64.encode(leaderNonce)),
         "member": .string(Base64.encode(ClusterConfiguration([member]).encoded)),
-        "proof": .string(Base64.encode(proof.ofNode)), "protocol": .int(settings.protocolVersion),
+        "proof": .string(Base64.encode(mac.ofNode)), "protocol": .int(settings.protocolVersion),
         "reads": .int(ProtocolVersion.newest),
       ])
-    guard let encoded = (answer["members"]?.stringValue).flatMap({ try? Base64.decode($0) }),
+    guard let encoded = (reply["members"]?.stringValue).flatMap({ try? Base64.decode($0) }),
       let members = ClusterConfiguration(encoded: encoded),
-      let leaderProof = (answer["proof"]?.stringValue).flatMap({ try? Base64.decode($0) }),
-      JoinProof.isEqual(leaderProof, proof.ofLeader(members))
+      let leaderMAC = (reply["proof"]?.stringValue).flatMap({ try? Base64.decode($0) }),
+      JoinMAC.isEqual(leaderMAC, mac.ofLeader(members))
     else { throw EngineError(status: 500, messages: ["the other node does not know the root key of its cluster"]) }
     joining.withLock { joining in
       joining.introduced = members.members
@@ -142,7 +142,7 @@ extension ClusterNode {
 
   /// A node that has lost its data but kept its identity would still count as the voter that it was.
   private func connectAsNewNode() throws -> Links {
-    try membership.withTurn { (_) throws(StoreError) in
+    try membership.withLock { (_) throws(StoreError) in
       if connected == nil, store.appliedIndex == 0 { try writeLocalFile("node.pem", nil) }
     }
     return try connect()
@@ -174,7 +174,7 @@ extension ClusterNode {
   // MARK: Calls to the cluster's API
 
   private func challenge(_ target: JoinTarget) throws(EngineError) -> (nonce: [UInt8], JSONValue) {
-    let nonce = random.bytes(JoinProof.nonceSize)
+    let nonce = random.bytes(JoinMAC.nonceSize)
     do throws(EngineError) {
       return (nonce, try call(target, "challenge", ["node_nonce": .string(Base64.encode(nonce))]))
     } catch {
@@ -205,9 +205,9 @@ extension ClusterNode {
     do throws(HTTPClientError) { response = try http.send(request) } catch {
       throw EngineError(status: 500, messages: ["\(error)"])
     }
-    let answer = try? JSONParser.parse(response.body)
-    guard response.status == 200, let data = answer?["data"] else {
-      let messages = (answer?["errors"]?.arrayValue ?? []).compactMap(\.stringValue)
+    let reply = try? JSONParser.parse(response.body)
+    guard response.status == 200, let data = reply?["data"] else {
+      let messages = (reply?["errors"]?.arrayValue ?? []).compactMap(\.stringValue)
       throw EngineError(status: 500, messages: messages.isEmpty ? ["status \(response.status)"] : messages)
     }
     return data

@@ -11,7 +11,7 @@ internal import StorageAPI
 /// Connects a node with the others of its cluster, and answers them.
 extension ClusterNode {
   func takePart() throws(EngineError) {
-    try membership.withTurn { (_) throws(EngineError) in
+    try membership.withLock { (_) throws(EngineError) in
       guard !isRemoved, store.clusterStatus == nil else { return }
       do {
         guard try store.clusterMembers != nil else { return }
@@ -24,12 +24,12 @@ extension ClusterNode {
   }
 
   /// Opens the listener for the other nodes. Does nothing later.
-  func connect() throws -> Links { try membership.withTurn { (_) throws in try openLinks() } }
+  func connect() throws -> Links { try membership.withLock { (_) throws in try openLinks() } }
 
   /// Makes a node that was alone the first member of a cluster.
   func beginCluster() throws(EngineError) {
     do {
-      try membership.withTurn { (_) throws in
+      try membership.withLock { (_) throws in
         guard store.clusterStatus == nil else { return }
         let links = try openLinks()
         try store.beginCluster(as: asMember(links.identity, .voter), network: links.network, settings: settings.replica)
@@ -66,7 +66,7 @@ extension ClusterNode {
   private var events: PeerNetwork.Events {
     var events = PeerNetwork.Events(
       members: { [weak self] in self?.peers ?? [] }, receive: { [weak self] in self?.store.receive($0) })
-    events.answer = { [weak self] in self?.answerRateLimitCall($0) ?? [] }
+    events.response = { [weak self] in self?.respondToRateLimitCall($0) ?? [] }
     events.lost = { [weak self] in self?.store.lost($0) }
     events.reached = { [weak self] member, failure in
       // Otherwise, `report` judges the member. Two opinions could alternate in the log.
@@ -82,17 +82,17 @@ extension ClusterNode {
       guard let self, store.clusterStatus?.isLeading == true else { return false }
       return (try? store.confirmReads()) != nil
     }
-    calls.answer = { [weak self] request, member in
-      self?.answer(request, from: member) ?? HTTPResponse(status: 503)
+    calls.response = { [weak self] request, member in
+      self?.respond(request, from: member) ?? HTTPResponse(status: 503)
     }
     return calls
   }
 
-  private func answer(_ request: HTTPRequest, from member: Consensus.Member) -> HTTPResponse {
+  private func respond(_ request: HTTPRequest, from member: Consensus.Member) -> HTTPResponse {
     switch (request.method, request.path) {
-    case ("POST", "/heartbeat"): return answerHeartbeat(request.body, from: member)
+    case ("POST", "/heartbeat"): return respondToHeartbeat(request.body, from: member)
     case ("GET", "/leader"): return describeLeader()
-    case ("POST", StateHashes.path): return answerStateHash(request.body, from: member)
+    case ("POST", StateHashes.path): return respondToStateHash(request.body, from: member)
     case ("POST", ForwardedUploads.path): return uploads.receive(request)
     case ("POST", "/leave"):
       // The old leader asks as soon as it knows the new one, which must first commit an entry of its own term.

@@ -25,7 +25,7 @@ extension ClusterNode {
     }
   }
 
-  func answerRateLimitCall(_ body: [UInt8]) -> [UInt8] {
+  func respondToRateLimitCall(_ body: [UInt8]) -> [UInt8] {
     let decision: RateLimit.Decision? = body.withUnsafeBytes { body in
       guard body.first == Self.rateLimitCall, let length = body.field(UInt32.self, at: 1),
         let name = body.bytes(at: 5, count: Int(length)), isLeading

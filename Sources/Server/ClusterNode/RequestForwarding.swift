@@ -9,20 +9,20 @@ internal import Primitives
 /// Passes clients' requests on to the leader.
 extension ClusterNode: RequestForwarder {
   /// How long a request waits while there is no leader. An election takes less time.
-  private static let patience = TimeSpan.seconds(5)
+  private static let leaderTimeout = TimeSpan.seconds(5)
   /// Longer than the leader works on a request by default.
-  private static let answerTimeout = TimeSpan.seconds(100)
+  private static let responseTimeout = TimeSpan.seconds(100)
   /// How long a former leader may take to respond. After a step-down it does so at once, but a frozen one never does.
   private static let formerLeaderTimeout = TimeSpan.seconds(2)
   private static let crowd: Int = 32
 
   package func forward(_ request: HTTPRequest) -> HTTPResponse? {
-    let end = Deadline(after: Self.patience)
+    let end = Deadline(after: Self.leaderTimeout)
     while let status = store.clusterStatus, let links = connected {
       if node?.state != nil { return nil }
       if let leader = status.configuration[status.leader ?? 0], leader.id != links.identity.id {
         switch send(request, to: leader, links) {
-        case .answer(let response): return response
+        case .response(let response): return response
         case .unknown:
           return .error(503, "the connection to the leader broke: the request may have been processed or not")
         case .repeatable: break
@@ -40,12 +40,12 @@ extension ClusterNode: RequestForwarder {
 
   package func awaitLeaderContact() {
     guard lacksLeaderContact else { return }
-    let end = Deadline(after: Heartbeats.answerTimeout)
+    let end = Deadline(after: Heartbeats.responseTimeout)
     _ = Blocking.callOut { while lacksLeaderContact, !end.hasPassed, !wait(.milliseconds(2)) {} }
   }
 
   enum ForwardingOutcome {
-    case answer(HTTPResponse)
+    case response(HTTPResponse)
     /// The leader certainly did not begin to process the request, or it is a read. So another node can.
     case repeatable
     case unknown
@@ -63,14 +63,14 @@ extension ClusterNode: RequestForwarder {
     defer { forwardedRequests.withLock { $0 -= 1 } }
     // A crowd's handshakes share the processor. With one short limit, all would fail and begin again.
     outbound.limits.connect = others < Self.crowd ? .seconds(1) : .seconds(20)
-    outbound.limits.total = Self.answerTimeout
+    outbound.limits.total = Self.responseTimeout
     outbound.limits.responseBytes = 256 << 20
     outbound.isObsolete = hasBeenReplaced(leader.id)
     if let outcome = upload(request, for: &outbound, to: leader, links) { return outcome }
     do throws(HTTPClientError) {
       let response = try http.send(outbound)
       return response[header: ForwardedRequest.refusal] == nil
-        ? .answer(ForwardedRequest.response(response)) : .repeatable
+        ? .response(ForwardedRequest.response(response)) : .repeatable
     } catch {
       let isLeaderGone = error.kind == .unreachable || error.kind == .tls
       return !error.mayHaveArrived || (outbound.isIdempotent && isLeaderGone) ? .repeatable : .unknown

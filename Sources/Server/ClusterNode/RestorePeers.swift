@@ -20,7 +20,7 @@ package struct RestorePeers: Sendable {
   private var required: [JoinTarget] = []
   /// Nodes that may not exist.
   private var possible: [JoinTarget]
-  private var patience = TimeSpan.zero
+  private var timeout = TimeSpan.zero
 
   /// - Parameters:
   ///   - configured: the nodes in `retry_join`.
@@ -43,12 +43,12 @@ package struct RestorePeers: Sendable {
         target.key = configured.first?.key
         return target
       }
-      patience = required.isEmpty ? .zero : .seconds(60)
+      timeout = required.isEmpty ? .zero : .seconds(60)
     } else if let statefulSet {
       if statefulSet.firstPod != hostname { firstPod = statefulSet.firstPod }
       possible += statefulSet.targets(apiAddress: apiAddress)
       // Pods that start at the same time need a moment until they have their names and listen.
-      patience = .seconds(10)
+      timeout = .seconds(10)
     }
   }
 
@@ -56,8 +56,8 @@ package struct RestorePeers: Sendable {
   package func decide(http: any HTTPClient, pause: (TimeSpan) -> Void) -> Decision {
     if let firstPod { return .join("only the pod \(firstPod) restores") }
     let step = TimeSpan.milliseconds(250)
-    let end = Deadline(after: patience)
-    var rounds = patience.nanoseconds / step.nanoseconds
+    let end = Deadline(after: timeout)
+    var rounds = timeout.nanoseconds / step.nanoseconds
     var silent = required
     var others = possible
     while true {

@@ -93,8 +93,8 @@ final class PeerConnection: Sendable {
     while true {
       // Measured before the read, which finds what has arrived while this process stood still.
       let silence = WallClock.elapsed(since: lastInput).nanoseconds
-      let patience = isSilent ? timeout : TimeSpan(nanoseconds: timeout.nanoseconds - silence)
-      guard let count = socket.receive(waitingAtMost: min(patience, keepAlive()), { reader.add($0) }),
+      let remaining = isSilent ? timeout : TimeSpan(nanoseconds: timeout.nanoseconds - silence)
+      guard let count = socket.receive(waitingAtMost: min(remaining, keepAlive()), { reader.add($0) }),
         count > 0 || silence / Self.timeoutsUntilClose < timeout.nanoseconds, let frames = reader.takeFrames(),
         events.members().contains(where: { $0.id == member.id && $0.certificate == member.certificate })
       else { return }
@@ -121,7 +121,7 @@ final class PeerConnection: Sendable {
   private func process(_ frames: [Frame], _ events: PeerNetwork.Events) {
     for frame in frames {
       switch frame {
-      case .call(let number, let body): enqueue(Frame.reply(number: number, body: events.answer(body)).encoded)
+      case .call(let number, let body): enqueue(Frame.reply(number: number, body: events.respond(body)).encoded)
       case .reply(let number, let body): finishCall(number, reply: body)
       case .message, .keepAlive: break
       }

@@ -22,7 +22,7 @@ package final class PeerNetwork: ClusterNetwork {
     package var members: @Sendable () -> [Member]
     package var receive: @Sendable ([Envelope]) -> Void
     /// Replies to a `call` of a member.
-    package var answer: @Sendable ([UInt8]) -> [UInt8] = { _ in [] }
+    package var respond: @Sendable ([UInt8]) -> [UInt8] = { _ in [] }
     /// Gets each failure to reach a member, and nil a few times a second while there is contact.
     package var reached: @Sendable (Member, _ failure: String?) -> Void = { _, _ in }
     /// Gets the nodes whose process has ended.
@@ -64,7 +64,7 @@ package final class PeerNetwork: ClusterNetwork {
     for peer in peers.withLock({ $0 ?? [:] }).values { peer.connection?.flush() }
   }
 
-  /// Waits for what the member's `Events.answer` returns. Nil without a connection, or if no reply comes in time.
+  /// Waits for what the member's `Events.respond` returns. Nil without a connection, or if no reply comes in time.
   package func call(_ member: NodeID, _ body: [UInt8]) -> [UInt8]? { peer(member)?.connection?.call(body) }
 
   package func fetchState(from member: Member, receive: (ArraySlice<UInt8>) -> Bool) {

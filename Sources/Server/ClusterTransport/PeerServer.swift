@@ -9,7 +9,7 @@ package struct PeerServer: HTTPUpgradeHandler {
     /// True if this node is certainly the leader, so that all others are no members.
     package var knowsAllMembers: @Sendable () -> Bool = { false }
     /// Answers all other requests of members.
-    package var answer: @Sendable (HTTPRequest, Member) -> HTTPResponse = { _, _ in HTTPResponse(status: 404) }
+    package var respond: @Sendable (HTTPRequest, Member) -> HTTPResponse = { _, _ in HTTPResponse(status: 404) }
 
     package init(sendState: @escaping @Sendable (_ output: ([UInt8]) throws -> Void) throws -> Void) {
       self.sendState = sendState
@@ -45,7 +45,7 @@ package struct PeerServer: HTTPUpgradeHandler {
     case ("POST", "/raft"): return receive(request.body, from: member)
     case ("GET", "/state"):
       return HTTPResponse(status: 200, body: .stream { [calls] writer in try calls.sendState { try writer.write($0) } })
-    default: return calls.answer(request, member)
+    default: return calls.respond(request, member)
     }
   }
 

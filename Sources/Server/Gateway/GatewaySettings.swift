@@ -27,7 +27,7 @@ package struct ForwardingSettings: Sendable {
 /// Settings that can differ between listeners.
 package struct ListenerBehaviour: Sendable {
   package var forwarding = ForwardingSettings()
-  package var jsonLimits = JSONLimits.standard
+  package var jsonLimits = JSONLimits.default
   /// From the first byte of a request until its response is ready. Zero means no limit.
   package var maxRequestDuration = TimeSpan.seconds(90)
   /// In bytes.

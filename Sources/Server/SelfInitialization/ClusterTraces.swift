@@ -22,15 +22,15 @@ package struct ClusterTraces: Sendable {
     self.nodes = nodes
   }
 
-  package func remains() throws(KubernetesError) -> Remains {
-    var remains = Remains()
+  package func earlierClusters() throws(KubernetesError) -> EarlierClusters {
+    var earlierClusters = EarlierClusters()
     if let record, let found = try api.get(.configMap, record) {
-      remains.recordedCluster = found["data"]?["cluster_id"]?.stringValue ?? ""
+      earlierClusters.recordedCluster = found["data"]?["cluster_id"]?.stringValue ?? ""
     }
     if claims != nil {
-      remains.volumes = try api.list(Self.volume, namespace: nil, where: survives).map(\.name.name).sorted()
+      earlierClusters.volumes = try api.list(Self.volume, namespace: nil, where: survives).map(\.name.name).sorted()
     }
-    return remains
+    return earlierClusters
   }
 
   /// The running nodes tell by themselves what their volumes have.

@@ -17,14 +17,14 @@ package struct GCPCKMSSealStanza: Sendable, Equatable {
 package struct AzureKeyVaultSealStanza: Sendable, Equatable {
   /// The parts of Azure that have their own addresses.
   package enum Cloud: String, Sendable, CaseIterable {
-    case standard = "AZUREPUBLICCLOUD"
+    case publicCloud = "AZUREPUBLICCLOUD"
     case china = "AZURECHINACLOUD"
     case usGovernment = "AZUREUSGOVERNMENTCLOUD"
   }
 
   package var vaultName: String
   package var keyName: String
-  package var cloud = Cloud.standard
+  package var cloud = Cloud.publicCloud
   /// The domain of key vaults; nil for that of the cloud.
   package var resource: String?
   /// The application that may use the key. Empty for the identity of the machine or the pod.

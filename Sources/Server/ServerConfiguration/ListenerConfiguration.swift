@@ -20,7 +20,7 @@ package struct ListenerConfiguration: Sendable, Equatable {
   package var maxRequestSize: Int64? = 32 << 20
   package var maxRequestDuration: TimeSpan
   package var maxTokenHeaderSize: Int64 = 8192
-  package var jsonLimits = JSONLimits.standard
+  package var jsonLimits = JSONLimits.default
   package var readTimeout = TimeSpan.seconds(30)
   package var readHeaderTimeout = TimeSpan.seconds(10)
   /// Zero for the default of the HTTP server.

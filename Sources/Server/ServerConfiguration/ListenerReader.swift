@@ -192,7 +192,7 @@ package struct ListenerReader {
   // MARK: Limits and timeouts
 
   private mutating func jsonLimits(_ stanza: Stanza) throws(ConfigurationError) -> JSONLimits {
-    var limits = JSONLimits.standard
+    var limits = JSONLimits.default
     func limit(_ key: String, _ defaultValue: Int) throws(ConfigurationError) -> Int {
       guard let value = try stanza.int(key, in: 0 ... .max), value > 0 else { return defaultValue }
       return Int(clamping: value)

@@ -17,10 +17,10 @@ struct WebFile: Sendable {
     "svg": "image/svg+xml",
   ]
   /// Smaller files fit into one packet anyway.
-  private static let leastCompressed = 1024
+  private static let minCompressed = 1024
 
   func response(headers: [(name: String, value: String)], acceptsGzip: Bool) -> WebResponse {
-    guard content.count >= Self.leastCompressed else {
+    guard content.count >= Self.minCompressed else {
       return WebResponse(status: 200, contentType: type, headers: headers, body: content)
     }
     let headers = headers + [(name: "Vary", value: "Accept-Encoding")]

@@ -53,8 +53,7 @@ package final class CertificateFolder: Sendable {
   }
 
   /// Revokes certificates and returns the authority's list of them, in PEM.
-  package func revocationList(of authority: String, revoking names: [String], extensions: String = "") throws -> String
-  {
+  package func crl(of authority: String, revoking names: [String], extensions: String = "") throws -> String {
     try write(
       "ca.cnf",
       "[ca]\ndefault_ca=c\n[c]\ndatabase=index\ncrlnumber=number\ndefault_md=sha256\ncrl_extensions=e\n[e]\n\(extensions)\n"

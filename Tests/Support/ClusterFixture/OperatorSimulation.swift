@@ -153,7 +153,7 @@ package final class OperatorSimulation {
       switch action {
       case .request(let request): return .response(try vault.send(request, now: now))
       case .logIn(let login): return .response(ServerResponse(status: 200, json: [:], tokenID: try vault.logIn(login)))
-      case .requestWithHeldLogin(_, _, let body, _): vault.revoke(body["lease_id"]?.stringValue ?? "")
+      case .requestWithCurrentLogin(_, _, let body, _): vault.revoke(body["lease_id"]?.stringValue ?? "")
       default: break
       }
       return .done

@@ -61,7 +61,7 @@ package final class SimulatedVault: @unchecked Sendable {
 
   package func send(_ request: ServerRequest, now: Timestamp) throws(ServerError) -> ServerResponse {
     let token = try logIn(request.login)
-    if let answer = proxy(request) { return try answer.get() }
+    if let response = proxy(request) { return try response.get() }
     if isForbidden { throw .refused(status: 403, "GET \(request.path), Code: 403, Errors: permission denied") }
     switch request.path {
     case "sys/leases/renew":

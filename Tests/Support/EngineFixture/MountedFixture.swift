@@ -53,9 +53,9 @@ package final class MountedFixture<E: Engine>: Sendable {
     _ operation: Operation, _ path: String, _ fields: JSONObject = [:], from address: String = "127.0.0.1",
     certificates: [[UInt8]]? = nil, principal: Principal? = nil,
     identity: @escaping @Sendable (String) -> String? = { _ in nil }
-  ) throws -> Answer {
+  ) throws -> TestResponse {
     guard let match = try engine.match(path, isList: operation == .list) else {
-      return Answer(status: 404, error: "unsupported path")
+      return TestResponse(status: 404, error: "unsupported path")
     }
     let route = match.route
     func made(_ operation: Operation) -> Call {
@@ -68,9 +68,9 @@ package final class MountedFixture<E: Engine>: Sendable {
     do {
       var operation = operation
       if operation == .update, let exists = route.exists, try !exists(made(.update)) { operation = .create }
-      return try Answer(route.run(made(operation)), to: operation)
+      return try TestResponse(route.run(made(operation)), to: operation)
     } catch let error as EngineError {
-      return Answer(error)
+      return TestResponse(error)
     }
   }
 

@@ -3,8 +3,8 @@ package import HTTPServer
 internal import Primitives
 
 private struct ClosureHandler: HTTPHandler {
-  let answer: @Sendable (HTTPRequest) -> HTTPResponse
-  func handle(_ request: HTTPRequest) -> HTTPResponse { answer(request) }
+  let respond: @Sendable (HTTPRequest) -> HTTPResponse
+  func handle(_ request: HTTPRequest) -> HTTPResponse { respond(request) }
   func failure(_ failure: HTTPFailure, listener: Int) -> HTTPResponse { HTTPResponse(status: failure.status) }
 }
 
@@ -15,13 +15,13 @@ package final class LiveServer: Sendable {
 
   package init(
     tls: TLSSettings? = nil, limits: ServerLimits = ServerLimits(),
-    answer: @escaping @Sendable (HTTPRequest) -> HTTPResponse
+    respond: @escaping @Sendable (HTTPRequest) -> HTTPResponse
   ) throws {
     // The program ignores it, too. Otherwise, a closed connection could end the process of all tests.
     signal(SIGPIPE, SIG_IGN)
     server = try HTTPServer(
       listeners: [ListenerSettings(address: .tcp(host: "127.0.0.1", port: 0), tls: tls)], limits: limits,
-      handler: ClosureHandler(answer: answer))
+      handler: ClosureHandler(respond: respond))
     try server.start()
     port = server.boundPorts.first.flatMap { $0 } ?? 0
   }

@@ -1,7 +1,7 @@
 import Glibc
 import Primitives
 
-/// A server on a free port of the loopback interface. Without `answer` it accepts connections and never sends anything.
+/// A server on a free port of the loopback interface. Without `respond` it accepts connections and never sends anything.
 public final class LoopbackServer: Sendable {
   private let descriptor: Int32
   private let hasThread: Bool
@@ -9,11 +9,11 @@ public final class LoopbackServer: Sendable {
 
   /// - Parameters:
   ///   - greeting: what the server sends first.
-  ///   - answer: the response to the received bytes. An empty one ends the connection.
-  public init(greeting: [UInt8] = [], answer: (@Sendable ([UInt8]) -> [UInt8])? = nil) throws {
+  ///   - respond: the response to the received bytes. An empty one ends the connection.
+  public init(greeting: [UInt8] = [], respond: (@Sendable ([UInt8]) -> [UInt8])? = nil) throws {
     let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
     self.descriptor = descriptor
-    hasThread = answer != nil
+    hasThread = respond != nil
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)
     address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
@@ -27,8 +27,8 @@ public final class LoopbackServer: Sendable {
     port = UInt16(bigEndian: address.sin_port)
     struct NoPort: Error {}
     guard isListening else { throw NoPort() }
-    guard let answer else { return }
-    BackgroundThread { Self.serve(descriptor, greeting, answer) }?.detach()
+    guard let respond else { return }
+    BackgroundThread { Self.serve(descriptor, greeting, respond) }?.detach()
   }
 
   deinit {
@@ -38,7 +38,7 @@ public final class LoopbackServer: Sendable {
     if !hasThread { close(descriptor) }
   }
 
-  private static func serve(_ descriptor: Int32, _ greeting: [UInt8], _ answer: ([UInt8]) -> [UInt8]) {
+  private static func serve(_ descriptor: Int32, _ greeting: [UInt8], _ respond: ([UInt8]) -> [UInt8]) {
     defer { close(descriptor) }
     while true {
       let connection = accept(descriptor, nil, nil)
@@ -50,7 +50,7 @@ public final class LoopbackServer: Sendable {
         var buffer = [UInt8](repeating: 0, count: 4096)
         let count = recv(connection, &buffer, buffer.count, 0)
         if count <= 0 { break }
-        response = answer(Array(buffer.prefix(count)))
+        response = respond(Array(buffer.prefix(count)))
         if response.isEmpty { break }
       }
     }

@@ -11,8 +11,8 @@ import Testing
 
   @Test func allAreAccepted() {
     let all = ["Sources", "Deploy", "Web"].flatMap(NamedCommand.all(below:))
-    for (suffix, least) in [(".swift", 200), (".js", 10), (".tpl", 2), (".yaml", 2)] {
-      #expect(all.count { $0.file.hasSuffix(suffix) } >= least, "the search misses commands in \(suffix)")
+    for (suffix, minimum) in [(".swift", 200), (".js", 10), (".tpl", 2), (".yaml", 2)] {
+      #expect(all.count { $0.file.hasSuffix(suffix) } >= minimum, "the search misses commands in \(suffix)")
     }
     for named in all {
       guard !Self.otherTexts.contains(where: { named.words.starts(with: $0) }), let problem = problem(named) else {

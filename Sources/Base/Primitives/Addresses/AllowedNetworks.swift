@@ -2,7 +2,8 @@
 /// talk to services that trust the server.
 package struct AllowedNetworks: Sendable, Hashable {
   /// All but the protected addresses. Private networks are allowed, because databases and directories are there.
-  package static let standard: AllowedNetworks = AllowedNetworks(["0.0.0.0/0", "::/0"].compactMap { AddressBlock($0) })
+  package static let `default`: AllowedNetworks = AllowedNetworks(
+    ["0.0.0.0/0", "::/0"].compactMap { AddressBlock($0) })
 
   /// This machine, its links, and the metadata services of clouds that are not link-local.
   private static let alwaysProtected: [AddressBlock] = [

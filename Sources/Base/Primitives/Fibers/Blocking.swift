@@ -4,7 +4,7 @@ package enum Blocking {
   /// On a fiber, runs the body on another thread, while the carrier runs other fibers. On any other thread, runs it
   /// directly.
   package static func run<R, E: Error>(_ body: () throws(E) -> R) throws(E) -> R {
-    HeldLocks.mustBeNone()
+    LockedSection.mustBeOutside()
     guard let fiber = Fiber.current else { return try body() }
     if let result = try onThread(of: fiber, body) { return result }
     // No thread is available, so the carrier's other fibers have to wait.
@@ -14,7 +14,7 @@ package enum Blocking {
   /// Like `run`, for a body that waits for another system, which may respond late or never.
   /// - Returns: nil if too many fibers wait for other systems, or if no thread is available. The body has not run then.
   package static func callOut<R, E: Error>(_ body: () throws(E) -> R) throws(E) -> R? {
-    HeldLocks.mustBeNone()
+    LockedSection.mustBeOutside()
     guard let fiber = Fiber.current else { return try body() }
     guard fiber.carrier.beginCallingOut() else { return nil }
     defer { fiber.carrier.endCallingOut() }

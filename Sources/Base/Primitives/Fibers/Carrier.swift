@@ -54,7 +54,7 @@ package final class Carrier: @unchecked Sendable {
   private var free: [Fiber] = []
   private var all: [ObjectIdentifier: Fiber] = [:]
   /// The minimum of free fibers since the last `shrink`.
-  private var leastFree = 0
+  private var minFree = 0
 
   /// Fibers that other threads have resumed.
   private let inbox = Locked<[Fiber]>([])
@@ -237,7 +237,7 @@ package final class Carrier: @unchecked Sendable {
       postponed = event
       return
     }
-    leastFree = min(leastFree, free.count)
+    minFree = min(minFree, free.count)
     busy.add(1, ordering: .relaxed)
     fiber.enter(with: event)
   }
@@ -251,8 +251,8 @@ package final class Carrier: @unchecked Sendable {
   }
 
   private func releaseHalf() {
-    release(max(0, leastFree - Self.spareFibers + 1) / 2)
-    leastFree = free.count
+    release(max(0, minFree - Self.spareFibers + 1) / 2)
+    minFree = free.count
   }
 
   /// Ends the fibers that have been free for the longest time.

@@ -43,7 +43,7 @@ package final class Fiber: @unchecked Sendable {
 
   /// Suspends the calling fiber until `resume` is called, once for each call of `park`. The carrier runs other fibers.
   package func park() {
-    HeldLocks.mustBeNone()
+    LockedSection.mustBeOutside()
     coffer_fiber_switch(stack, carrier.mainContext)
   }
 

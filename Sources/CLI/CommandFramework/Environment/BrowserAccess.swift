@@ -4,7 +4,7 @@ package import Primitives
 package struct BrowserAccess {
   /// Opens a URL. False if there is no browser.
   package var open: (_ url: String) -> Bool
-  /// Passes the browser's requests to `answer` until it returns a page that expects no more of them.
+  /// Passes the browser's requests to `response` until it returns a page that expects no more of them.
   ///
   /// - Parameter port: 0 for any free one.
   /// - Parameter timeout: for all requests together.
@@ -14,7 +14,7 @@ package struct BrowserAccess {
 
   package typealias Listen = (
     _ host: String, _ port: UInt16, _ timeout: TimeSpan, _ ready: (_ port: UInt16) -> Bool,
-    _ answer: (BrowserRequest) -> BrowserPage
+    _ response: (BrowserRequest) -> BrowserPage
   ) -> Result<Void, FileError>
 
   package init(open: @escaping (_ url: String) -> Bool, listen: @escaping Listen) {

@@ -10,10 +10,10 @@ extension BrowserAccess {
         let hasDisplay = ["DISPLAY", "WAYLAND_DISPLAY"].contains { variables[$0]?.isEmpty == false }
         return hasDisplay && start("xdg-open", url)
       },
-      listen: { host, port, timeout, ready, answer in
+      listen: { host, port, timeout, ready, respond in
         do throws(FileError) {
           let listener = try LocalListener(host: host, port: port)
-          if ready(listener.port) { try BrowserListener(listener: listener).serve(timeout, answer) }
+          if ready(listener.port) { try BrowserListener(listener: listener).serve(timeout, respond) }
           return .success(())
         } catch { return .failure(error) }
       })
@@ -34,7 +34,7 @@ private struct BrowserListener {
 
   let listener: LocalListener
 
-  func serve(_ timeout: TimeSpan, _ answer: (BrowserRequest) -> BrowserPage) throws(FileError) {
+  func serve(_ timeout: TimeSpan, _ respond: (BrowserRequest) -> BrowserPage) throws(FileError) {
     let end = Deadline(after: timeout)
     while true {
       guard end.wait(for: POLLIN, on: listener.descriptor) else {
@@ -44,7 +44,7 @@ private struct BrowserListener {
       defer { close(connection) }
       guard var request = Self.read(connection) else { continue }
       request.isFromThisUser = listener.isFromThisUser(connection)
-      let page = answer(request)
+      let page = respond(request)
       Self.write(connection, page)
       if !page.continues { return }
     }

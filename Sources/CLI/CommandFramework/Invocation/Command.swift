@@ -40,27 +40,27 @@ package enum Arity: Sendable {
   case custom(ClosedRange<Int>, few: String, many: String)
 
   func check(_ count: Int) throws(CommandFailure) {
-    let (least, most): (Int, Int)
+    let (minimum, maximum): (Int, Int)
     var expected: String
     switch self {
     case .exactly(let n):
-      least = n
-      most = n
+      minimum = n
+      maximum = n
       expected = "\(n)"
     case .between(let a, let b):
-      least = a
-      most = b
+      minimum = a
+      maximum = b
       expected = "\(a)-\(b)"
     case .atLeast(let n):
-      least = n
-      most = .max
+      minimum = n
+      maximum = .max
       expected = "\(n)"
     case .custom(let range, let few, let many):
       if range.contains(count) { return }
       throw .local((count < range.lowerBound ? few : many).split(separator: "%").joined(separator: String(count)))
     }
-    if count > most { throw .local("Too many arguments (expected \(expected), got \(count))") }
-    if count < least {
+    if count > maximum { throw .local("Too many arguments (expected \(expected), got \(count))") }
+    if count < minimum {
       if case .between(let a, _) = self { expected = "at least \(a)" }
       throw .local("Not enough arguments (expected \(expected), got \(count))")
     }

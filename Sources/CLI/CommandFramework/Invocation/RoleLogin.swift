@@ -60,7 +60,7 @@ package struct RoleLogin {
     let login = LoginCredentials.kubernetes(role: call[Self.role], serviceAccountToken: SecretBytes(copying: jwt.utf8))
       .request(mountPath: call[Self.mount])
     let request = APIRequest("PUT", login.path, body: login.body)
-    guard let token = try client.answered(request).auth?.clientToken, !token.isEmpty else {
+    guard let token = try client.sendVerified(request).auth?.clientToken, !token.isEmpty else {
       throw .malformed("the response contains no token")
     }
     var client = client

@@ -47,7 +47,7 @@ package enum ClientFlags {
   package static var address: Flag<String> {
     Flag(
       "address", variable: "VAULT_ADDR",
-      "Address of the server. Default: \(ClientConfiguration.standardAddress).")
+      "Address of the server. Default: \(ClientConfiguration.defaultAddress).")
   }
   package static var agentAddress: Flag<String> {
     Flag("agent-address", variable: "VAULT_AGENT_ADDR", "Address of an agent that forwards requests to the server.")

@@ -10,16 +10,16 @@ enum Paragraph {
     var best = [(cost: Int, next: Int)](repeating: (0, words.count), count: words.count + 1)
     for start in words.indices.reversed() {
       var length = -1
-      var least = (cost: Int.max, next: words.count)
+      var cheapest = (cost: Int.max, next: words.count)
       for next in (start + 1)...words.count {
         length += lengths[next - 1] + 1
         // A word that is longer than a line gets its own line.
         if length > width && next > start + 1 { break }
         let gap = next == words.count ? 0 : max(0, width - length)
         let cost = gap * gap + best[next].cost
-        if cost < least.cost { least = (cost, next) }
+        if cost < cheapest.cost { cheapest = (cost, next) }
       }
-      best[start] = least
+      best[start] = cheapest
     }
     var lines: [String] = []
     var at = 0

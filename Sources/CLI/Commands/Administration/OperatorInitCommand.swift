@@ -43,19 +43,19 @@ struct OperatorInitCommand: Command {
     let client = try call.client()
     if call[status] { return try showStatus(call, client, output) }
     let body = try self.body(call, client)
-    let answer = try call.attempt("Error initializing") { () throws(APIError) in
+    let response = try call.attempt("Error initializing") { () throws(APIError) in
       try client.state(APIRequest("PUT", "sys/init", body: body))
     }
-    if output.isTable { show(answer, call, output) } else { output.structured(.object(structure(answer, call))) }
+    if output.isTable { show(response, call, output) } else { output.structured(.object(structure(response, call))) }
   }
 
   private func showStatus(_ call: Invocation, _ client: APIClient, _ output: Output) throws(CommandFailure) {
     let isInitialized: Bool
     do throws(CommandFailure) {
-      let answer = try call.attempt("Error checking init status") { () throws(APIError) in
+      let response = try call.attempt("Error checking init status") { () throws(APIError) in
         try client.object(APIRequest("GET", "sys/init"))
       }
-      isInitialized = answer["initialized"]?.boolValue ?? false
+      isInitialized = response["initialized"]?.boolValue ?? false
     } catch {
       throw CommandFailure(status: error.status == 0 ? 0 : 1, error.message)
     }
@@ -90,13 +90,13 @@ struct OperatorInitCommand: Command {
     return body
   }
 
-  private func show(_ answer: JSONObject, _ call: Invocation, _ output: Output) {
-    func list(_ name: String) -> [String] { answer[name]?.arrayValue?.compactMap(\.stringValue) ?? [] }
+  private func show(_ response: JSONObject, _ call: Invocation, _ output: Output) {
+    func list(_ name: String) -> [String] { response[name]?.arrayValue?.compactMap(\.stringValue) ?? [] }
     let keys = list("keys_base64")
     let recovery = list("recovery_keys_base64")
     for (i, key) in keys.enumerated() { output.line("Unseal Key \(i + 1): \(key)") }
     for (i, key) in recovery.enumerated() { output.line("Recovery Key \(i + 1): \(key)") }
-    output.line("\nInitial Root Token: \(answer["root_token"]?.stringValue ?? "")\n")
+    output.line("\nInitial Root Token: \(response["root_token"]?.stringValue ?? "")\n")
     if keys.isEmpty {
       output.line("Success! Vault is initialized")
       if recovery.isEmpty { return }
@@ -120,8 +120,8 @@ struct OperatorInitCommand: Command {
       """)
   }
 
-  private func structure(_ answer: JSONObject, _ call: Invocation) -> JSONObject {
-    func list(_ name: String) -> JSONValue { answer[name].map { $0.isNull ? [] : $0 } ?? [] }
+  private func structure(_ response: JSONObject, _ call: Invocation) -> JSONObject {
+    func list(_ name: String) -> JSONValue { response[name].map { $0.isNull ? [] : $0 } ?? [] }
     let hasKeys = list("keys_base64") != []
     return [
       "unseal_keys_b64": list("keys_base64"), "unseal_keys_hex": list("keys"),
@@ -129,7 +129,7 @@ struct OperatorInitCommand: Command {
       "recovery_keys_b64": list("recovery_keys_base64"), "recovery_keys_hex": list("recovery_keys"),
       "recovery_keys_shares": .int(hasKeys ? 0 : call[recoveryShares]),
       "recovery_keys_threshold": .int(hasKeys ? 0 : call[recoveryThreshold]),
-      "root_token": answer["root_token"] ?? .null,
+      "root_token": response["root_token"] ?? .null,
     ]
   }
 }

@@ -82,8 +82,8 @@ struct OperatorRekeyCommand: Command {
     let share = try KeyShare(call, nonce: call[nonce], currentNonce: currentNonce)
     let path = area == "verify" ? "\(base)/verify" : "\(base)/update"
     let body: JSONObject = ["key": .string(share.key), "nonce": .string(share.nonce)]
-    let answer = try attempt("Error posting unseal key", APIRequest("PUT", path, body: body))
-    finish(answer, output, isVerification: area == "verify")
+    let response = try attempt("Error posting unseal key", APIRequest("PUT", path, body: body))
+    finish(response, output, isVerification: area == "verify")
   }
 
   private func backupPath(_ base: String) -> String {
@@ -136,24 +136,24 @@ struct OperatorRekeyCommand: Command {
     output.line(Table.keyValue(rows))
   }
 
-  private func finish(_ answer: JSONObject, _ output: Output, isVerification: Bool) {
-    guard answer["complete"]?.boolValue == true else { return show(answer, output) }
-    if !output.isTable { return output.structured(.object(answer)) }
+  private func finish(_ response: JSONObject, _ output: Output, isVerification: Bool) {
+    guard response["complete"]?.boolValue == true else { return show(response, output) }
+    if !output.isTable { return output.structured(.object(response)) }
     if isVerification { return output.line("Success! The new keys are verified and valid from now on.") }
-    let keys = answer["keys_base64"]?.arrayValue ?? []
+    let keys = response["keys_base64"]?.arrayValue ?? []
     if keys.isEmpty {
       return output.line(
         "Success! The root key was replaced for all configured seals. The recovery keys stay the same.")
     }
-    let prints = answer["pgp_fingerprints"]?.arrayValue ?? []
+    let prints = response["pgp_fingerprints"]?.arrayValue ?? []
     for (i, key) in keys.enumerated() {
       let fingerprint = i < prints.count ? " fingerprint: \(prints[i].plainText); value" : ""
       output.line("Key \(i + 1)\(fingerprint): \(key.plainText)")
     }
-    output.line("\nOperation nonce: \(answer["nonce"]?.plainText ?? "")\n")
-    if answer["verification_required"]?.boolValue == true {
+    output.line("\nOperation nonce: \(response["nonce"]?.plainText ?? "")\n")
+    if response["verification_required"]?.boolValue == true {
       output.line("The new keys are not valid yet. Enter enough of them with -verify and this nonce:")
-      output.line("Verification nonce: \(answer["verification_nonce"]?.plainText ?? "")")
+      output.line("Verification nonce: \(response["verification_nonce"]?.plainText ?? "")")
     } else {
       output.line("Success! The new keys are valid from now on. The old keys are no longer valid.")
     }

@@ -135,18 +135,18 @@ private struct UnsealKeyChange {
 
   func send(_ step: String, _ body: JSONObject) throws(CommandFailure) {
     let request = APIRequest("PUT", "sys/unseal-keys/\(call.argument(0))\(step)", body: body)
-    let answer = try call.attempt("Error changing unseal keys") { () throws(APIError) in try client.state(request) }
-    if !output.isTable { return output.structured(.object(answer)) }
-    guard answer["complete"]?.boolValue == true else {
+    let response = try call.attempt("Error changing unseal keys") { () throws(APIError) in try client.state(request) }
+    if !output.isTable { return output.structured(.object(response)) }
+    guard response["complete"]?.boolValue == true else {
       return output.line(
         Table.keyValue([
-          ("Nonce", answer["nonce"].cell),
-          ("Approval Progress", "\(answer["progress"].cell)/\(answer["required"].cell)"),
+          ("Nonce", response["nonce"].cell),
+          ("Approval Progress", "\(response["progress"].cell)/\(response["required"].cell)"),
         ]))
     }
-    let keys = answer["keys_base64"]?.arrayValue?.compactMap(\.stringValue) ?? []
+    let keys = response["keys_base64"]?.arrayValue?.compactMap(\.stringValue) ?? []
     for (i, key) in keys.enumerated() { output.line("Unseal Key \(i + 1): \(key)") }
-    if let countsFrom = answer["counts_from"]?.stringValue {
+    if let countsFrom = response["counts_from"]?.stringValue {
       output.line(
         "\nThe new keys become valid at \(countsFrom), unless a holder of an existing key stops the operation.")
     } else {

@@ -25,16 +25,16 @@ struct OperatorVerifySealCommand: Command {
     var key = call.argument(0).trimmingWhitespace()
     if key == "-" { key = String(decoding: call.environment.readInput(), as: UTF8.self).trimmingWhitespace() }
     let body: JSONObject = key.isEmpty ? [:] : ["key": .string(key)]
-    let answer = try call.attempt("Error verifying seals") { () throws(APIError) in
+    let response = try call.attempt("Error verifying seals") { () throws(APIError) in
       try client.state(APIRequest("PUT", "sys/verify-seal", body: body))
     }
-    let seals = answer["seals"]?.arrayValue ?? []
+    let seals = response["seals"]?.arrayValue ?? []
     let isUsable = seals.allSatisfy { $0["usable"]?.boolValue == true }
-    if output.isTable { show(answer, seals, output) } else { output.structured(.object(answer)) }
+    if output.isTable { show(response, seals, output) } else { output.structured(.object(response)) }
     if !isUsable { throw CommandFailure(status: 2) }
   }
 
-  private func show(_ answer: JSONObject, _ seals: [JSONValue], _ output: Output) {
+  private func show(_ response: JSONObject, _ seals: [JSONValue], _ output: Output) {
     if !seals.isEmpty {
       output.line(
         Table.text(
@@ -48,10 +48,10 @@ struct OperatorVerifySealCommand: Command {
     output.line(
       Table.text(
         header: ["Keys", "Shares", "Threshold", "Verified"],
-        rows: (answer["key_sets"]?.arrayValue ?? []).map { set in
+        rows: (response["key_sets"]?.arrayValue ?? []).map { set in
           ["name", "shares", "threshold", "verified"].map { set[$0].cell }
         }))
-    if let name = answer["key_belongs_to"]?.stringValue {
+    if let name = response["key_belongs_to"]?.stringValue {
       output.line("\nThe key is valid. It belongs to \"\(name)\".")
     }
   }

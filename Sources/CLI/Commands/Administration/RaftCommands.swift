@@ -98,11 +98,11 @@ struct RaftJoinCommand: Command {
     if call[retry] { body["retry"] = true }
     if call[nonVoter] { body["non_voter"] = true }
     let client = try call.client()
-    let answer = try call.attempt("Error joining the node to the Raft cluster") { () throws(APIError) in
+    let response = try call.attempt("Error joining the node to the Raft cluster") { () throws(APIError) in
       try client.state(APIRequest("POST", "sys/storage/raft/join", body: body))
     }
-    if !output.isTable { return output.structured(.object(answer)) }
-    output.line(Table.keyValue([("Joined", answer["joined"]?.plainText ?? "false")]))
+    if !output.isTable { return output.structured(.object(response)) }
+    output.line(Table.keyValue([("Joined", response["joined"]?.plainText ?? "false")]))
   }
 
   private func content(_ text: String, _ title: String, _ call: Invocation) throws(CommandFailure) -> String {

@@ -30,11 +30,11 @@ struct RecoveryKeysCreateCommand: Command {
     client.configuration.retries.limit = 0
     var body: JSONObject = ["secret_shares": .int(call[keyShares]), "secret_threshold": .int(call[keyThreshold])]
     if call.isSet(pgpKeys) { body["pgp_keys"] = .array(try OperatorFlags.keys(call[pgpKeys], call)) }
-    let answer = try call.attempt("Error creating recovery keys") { () throws(APIError) in
+    let response = try call.attempt("Error creating recovery keys") { () throws(APIError) in
       try client.state(APIRequest("PUT", "sys/recovery-keys", body: body))
     }
-    guard output.isTable, let keys = answer["keys_base64"]?.arrayValue else {
-      return output.structured(.object(answer))
+    guard output.isTable, let keys = response["keys_base64"]?.arrayValue else {
+      return output.structured(.object(response))
     }
     for (index, key) in keys.enumerated() { output.line("Recovery Key \(index + 1): \(key.plainText)") }
     output.line(

@@ -64,7 +64,7 @@ struct AccessRequestCommand: Command {
     try Self.awaitApproval(pending, client, call)
     client.configuration.token = pending.wrapping.token
     let secret = try call.attempt("Error getting the token") { () throws(APIError) in
-      try client.answered(APIRequest("PUT", "sys/wrapping/unwrap"))
+      try client.sendVerified(APIRequest("PUT", "sys/wrapping/unwrap"))
     }
     try output.secret(secret)
   }

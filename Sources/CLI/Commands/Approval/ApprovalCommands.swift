@@ -48,7 +48,8 @@ struct ApprovalApproveCommand: Command {
     let output = try call.output()
     let client = try call.client()
     let secret = try call.attempt("Error approving the request") { () throws(APIError) in
-      try client.answered(APIRequest("POST", "sys/control-group/authorize", body: ["accessor": .string(call.path())]))
+      try client.sendVerified(
+        APIRequest("POST", "sys/control-group/authorize", body: ["accessor": .string(call.path())]))
     }
     guard output.isTable, let isComplete = secret.data?["approved"]?.boolValue else { return try output.secret(secret) }
     output.line(isComplete ? "Success! The request is approved." : "Success! The request needs further approvals.")

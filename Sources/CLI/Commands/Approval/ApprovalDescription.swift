@@ -11,7 +11,7 @@ struct ApprovalDescription {
   let data: JSONObject
 
   static func read(_ accessor: String, _ client: APIClient) throws(APIError) -> Secret {
-    try client.answered(APIRequest("POST", "sys/control-group/request", body: ["accessor": .string(accessor)]))
+    try client.sendVerified(APIRequest("POST", "sys/control-group/request", body: ["accessor": .string(accessor)]))
   }
 
   /// Other servers only say whether it is approved.

@@ -14,7 +14,7 @@ struct ClusterChecks {
 
   let cluster: any KubernetesAPI
 
-  func findings() -> [DoctorFinding] { check("placement", placement) + check("held secrets", heldSecrets) }
+  func findings() -> [DoctorFinding] { check("placement", placement) + check("held secrets", frozenSecrets) }
 
   private func check(_ name: String, _ body: () throws(KubernetesError) -> [DoctorFinding]) -> [DoctorFinding] {
     do throws(KubernetesError) { return try body() } catch { return [DoctorFinding(.skipped, name, "\(error)")] }
@@ -37,15 +37,15 @@ struct ClusterChecks {
     }
   }
 
-  private func heldSecrets() throws(KubernetesError) -> [DoctorFinding] {
-    func isHeld(_ object: KubernetesObject) -> Bool {
+  private func frozenSecrets() throws(KubernetesError) -> [DoctorFinding] {
+    func isFrozen(_ object: KubernetesObject) -> Bool {
       object.status["conditions"]?.arrayValue?.contains { $0["type"] == "Ready" && $0["reason"] == "SecretHeld" }
         == true
     }
     var names: [String] = []
     for type in Self.resources {
       do throws(KubernetesError) {
-        names += try cluster.list(type, namespace: nil, where: isHeld).map { "\(type.kind) \($0.name)" }
+        names += try cluster.list(type, namespace: nil, where: isFrozen).map { "\(type.kind) \($0.name)" }
       } catch { if !error.isNotFound { throw error } }
     }
     if names.isEmpty { return [] }

@@ -30,12 +30,12 @@ package struct DoctorCommand: Command {
   package let sharedFlags: SharedFlags = [.client, .format]
   private let config = Flag<[String]>(
     "config",
-    "Configuration file or folder of the server. By default \(DoctorCommand.standardConfiguration), if it exists.")
+    "Configuration file or folder of the server. By default \(DoctorCommand.defaultConfiguration), if it exists.")
   private let all = Flag<Bool>("all", "Show passed checks, too.")
   private let quick: Flag<Bool> = Flag("quick", "Leave out the checks that read each certificate or token.")
   package var flags: [any AnyFlag] { [config, all, quick] }
 
-  private static let standardConfiguration = "/etc/coffer/coffer.hcl"
+  private static let defaultConfiguration = "/etc/coffer/coffer.hcl"
   /// The cluster of a workstation's kubeconfig may be gone.
   private static let clusterTimeout = TimeSpan.seconds(10)
   /// A server that works reports its status at once.
@@ -58,7 +58,8 @@ package struct DoctorCommand: Command {
     let ofNode = ListedProblems.ofNode(probe).filter { own in !ofServer.contains { $0.kind == own.kind } }
     let ofAddress = status?["storage_type"] == "raft" ? SeveralLeaders.findings(probe) : []
     let findings =
-      (configuration(call, other, isRunning: status != nil || silence?.isAnswer == true) + ofNode + ofAddress + ofServer
+      (configuration(call, other, isRunning: status != nil || silence?.isResponse == true) + ofNode + ofAddress
+      + ofServer
       + services(call))
       .enumerated().sorted {
         ($0.element.severity.rawValue, $0.offset) < ($1.element.severity.rawValue, $1.offset)
@@ -95,8 +96,8 @@ package struct DoctorCommand: Command {
   private func configuration(_ call: Invocation, _ other: OtherDiagnoses, isRunning: Bool) -> [DoctorFinding] {
     var paths = call[config]
     if paths.isEmpty {
-      guard case .success = call.environment.files.read(Self.standardConfiguration) else { return [] }
-      paths = [Self.standardConfiguration]
+      guard case .success = call.environment.files.read(Self.defaultConfiguration) else { return [] }
+      paths = [Self.defaultConfiguration]
     }
     let result = other.run(["operator", "diagnose"], paths.map { "-config=" + $0 })
     guard let checks = result.json?["children"]?.arrayValue else {
@@ -123,7 +124,7 @@ package struct DoctorCommand: Command {
 
   private func noStatus(_ call: Invocation, _ error: APIError?) -> DoctorFinding {
     let address = (try? call.configuration())?.address.origin ?? ""
-    if let error, error.isAnswer {
+    if let error, error.isResponse {
       return DoctorFinding(
         .outage, "server", PlainText.oneLine("the server at \(address) cannot be used: \(error.summary)"),
         advice: error.status == nil
@@ -179,7 +180,7 @@ package struct DoctorCommand: Command {
 
 extension APIError {
   /// Something listens at the address.
-  fileprivate var isAnswer: Bool {
+  fileprivate var isResponse: Bool {
     if case .unreachable(_, _, let error) = self { error.kind == .tls } else { true }
   }
 }

@@ -166,11 +166,11 @@ struct ServerChecks {
 
   private func orphans() -> [DoctorFinding] {
     // 100,000 tokens take seconds. They are in random order, so they are a fair sample of a larger store.
-    let answer: InheritedEntities?
-    do throws(APIError) { answer = try InheritedEntities(client, pages: 20) } catch {
+    let response: InheritedEntities?
+    do throws(APIError) { response = try InheritedEntities(client, pages: 20) } catch {
       return [DoctorFinding(unread: InheritedEntities.path, for: "tokens", error)]
     }
-    guard let found = answer else {
+    guard let found = response else {
       return [DoctorFinding(.skipped, "tokens", "the server has no \(InheritedEntities.path)")]
     }
     let advice = "coffer token detach-entity -dry-run"

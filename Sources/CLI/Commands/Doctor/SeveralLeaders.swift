@@ -14,8 +14,8 @@ enum SeveralLeaders {
     client.configuration.closesConnections = true
     var leaders: [String] = []
     for _ in 0..<questions {
-      guard let answer = try? client.object(APIRequest("GET", "sys/leader")) else { break }
-      guard let leader = answer["leader_cluster_address"]?.stringValue, !leader.isEmpty else { continue }
+      guard let response = try? client.object(APIRequest("GET", "sys/leader")) else { break }
+      guard let leader = response["leader_cluster_address"]?.stringValue, !leader.isEmpty else { continue }
       if leaders.last != leader { leaders.append(leader) }
     }
     // After an election, the answer changes once, and does not change back.

@@ -89,7 +89,7 @@ package struct KVCopier {
       let options: JSONObject = last.map { ["cas": .int($0)] } ?? [:]
       let body: JSONObject = ["data": .object(data), "options": .object(options)]
       let written = try call.attempt("Error writing data to \(path)") { () throws(APIError) -> Secret? in
-        do throws(APIError) { return try client.answered(APIRequest("PUT", path, body: body)) } catch {
+        do throws(APIError) { return try client.sendVerified(APIRequest("PUT", path, body: body)) } catch {
           guard index == 0, !overwrites, error.code == .checkAndSetMismatch else { throw error }
           return nil
         }

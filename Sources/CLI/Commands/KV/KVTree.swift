@@ -67,12 +67,12 @@ package struct KVTree {
       // An older node would take `GET` with `scan=true` for the read of a secret.
       let request = APIRequest(
         "SCAN", path, query: [("after", names.last ?? ""), ("limit", "\(pageSize)")])
-      let answer: Secret?
-      do throws(APIError) { answer = try client.secret(request, absentIsNil: true) } catch {
+      let response: Secret?
+      do throws(APIError) { response = try client.secret(request, absentIsNil: true) } catch {
         if [400, 403, 405, 501].contains(error.status) { return nil }
         throw error
       }
-      let page = (answer?.data?["keys"]?.arrayValue ?? []).compactMap(\.stringValue)
+      let page = (response?.data?["keys"]?.arrayValue ?? []).compactMap(\.stringValue)
       names += page
       if page.count != pageSize { return names }
     }

@@ -6,59 +6,60 @@ internal import Primitives
 enum HolderText {
   /// - Throws: after printing, if the answer is incomplete. A script must not take it for the whole truth.
   static func print(
-    _ answer: JSONObject, as paragraphs: (JSONObject) -> [String], to output: Output
+    _ response: JSONObject, as paragraphs: (JSONObject) -> [String], to output: Output
   ) throws(CommandFailure) {
     if output.isTable {
-      let caveats = (["Not covered"] + texts(answer["caveats"])).joined(separator: "\n  ")
-      output.line((paragraphs(answer) + [caveats]).joined(separator: "\n\n"))
+      let caveats = (["Not covered"] + texts(response["caveats"])).joined(separator: "\n  ")
+      output.line((paragraphs(response) + [caveats]).joined(separator: "\n\n"))
     } else {
-      output.structured(.object(answer))
+      output.structured(.object(response))
     }
-    guard answer["complete"] == true else {
-      throw .remote((["The answer is incomplete."] + texts(answer["gaps"])).joined(separator: " "))
+    guard response["complete"] == true else {
+      throw .remote((["The answer is incomplete."] + texts(response["gaps"])).joined(separator: " "))
     }
   }
 
-  static func effective(_ answer: JSONObject) -> [String] {
+  static func effective(_ response: JSONObject) -> [String] {
     func policy(_ row: JSONValue) -> [String] {
       [text(row["name"]) + (row["exists"] == false ? " (does not exist)" : ""), sources(row)]
     }
     return [
-      answer["disabled"] == true ? "The entity is disabled, so its tokens are refused." : nil,
-      table(["Policy", "From"], answer["policies"], policy) ?? "The entity has no policies.",
-      table(["Possible policy", "If admitted to"], answer["possible_policies"], policy),
-      table(["Live token", "Expires", "Policies"], answer["tokens"]) {
+      response["disabled"] == true ? "The entity is disabled, so its tokens are refused." : nil,
+      table(["Policy", "From"], response["policies"], policy) ?? "The entity has no policies.",
+      table(["Possible policy", "If admitted to"], response["possible_policies"], policy),
+      table(["Live token", "Expires", "Policies"], response["tokens"]) {
         [name($0), $0["details"]?["expire_time"]?.stringValue ?? "", texts($0["policies"]).joined(separator: ", ")]
       } ?? "The entity has no live tokens.",
     ].compactMap { $0 }
   }
 
-  static func holders(_ answer: JSONObject) -> [String] {
+  static func holders(_ response: JSONObject) -> [String] {
     [
-      answer["exists"] == false ? "No policy with this name exists." : nil,
-      table(["Kind", "Holder", "From", "Bound to"], oneRowForEachPerson(answer["holders"])) {
+      response["exists"] == false ? "No policy with this name exists." : nil,
+      table(["Kind", "Holder", "From", "Bound to"], oneRowForEachPerson(response["holders"])) {
         [text($0["kind"]), name($0), sources($0), bounds($0)]
       } ?? "No holder was found.",
     ].compactMap { $0 }
   }
 
-  static func access(_ answer: JSONObject) -> [String] {
-    accessToPath(answer)
-      + (answer["copies"]?.arrayValue ?? []).flatMap { copy in
+  static func access(_ response: JSONObject) -> [String] {
+    accessToPath(response)
+      + (response["copies"]?.arrayValue ?? []).flatMap { copy in
         [PlainText.oneLine("\(text(copy["to"])) is a copy of \(text(copy["from"])). Access to \(text(copy["path"])):")]
           + accessToPath(copy.objectValue ?? [:])
       }
   }
 
-  private static func accessToPath(_ answer: JSONObject) -> [String] {
+  private static func accessToPath(_ response: JSONObject) -> [String] {
     [
-      answer["open_to"] == "everybody" ? "Everybody can use this path, also without a token." : nil,
-      answer["open_to"] == "any_token" ? "Every token can use this path, whatever its policies are." : nil,
+      response["open_to"] == "everybody" ? "Everybody can use this path, also without a token." : nil,
+      response["open_to"] == "any_token" ? "Every token can use this path, whatever its policies are." : nil,
       table(
-        ["Kind", "Holder", "Can", "Depends on", "Policies", "Bound to", "From"], oneRowForEachPerson(answer["holders"])
+        ["Kind", "Holder", "Can", "Depends on", "Policies", "Bound to", "From"],
+        oneRowForEachPerson(response["holders"])
       ) { row in
         let actions = texts(row["allowed"]) + texts(row["possible"]).map { $0 + "?" }
-        let isAll = actions.count > 1 && row["allowed"] == answer["actions"]
+        let isAll = actions.count > 1 && row["allowed"] == response["actions"]
         let lists: [[String]] = [isAll ? ["everything"] : actions, texts(row["conditions"]), texts(row["policies"])]
         return [text(row["kind"]), name(row)] + lists.map { $0.joined(separator: ", ") } + [bounds(row), sources(row)]
       } ?? "No holder was found.",

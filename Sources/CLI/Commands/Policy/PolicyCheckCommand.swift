@@ -23,16 +23,16 @@ struct PolicyCheckCommand: Command {
     let output = try call.output()
     let rules = try call.policyText(inFile: call.argument(0))
     let client = try call.client()
-    let answer = try call.attempt("Error checking policy") { () throws(APIError) in
+    let response = try call.attempt("Error checking policy") { () throws(APIError) in
       try client.post("sys/policies/check", ["policy": .string(rules), "check_paths": true])?.data ?? [:]
     }
-    if !output.isTable { output.structured(.object(answer)) }
-    guard answer["valid"] == true else { throw .remote(answer["error"]?.stringValue ?? "The policy is invalid") }
-    guard let findings = answer["findings"]?.arrayValue else {
+    if !output.isTable { output.structured(.object(response)) }
+    guard response["valid"] == true else { throw .remote(response["error"]?.stringValue ?? "The policy is invalid") }
+    guard let findings = response["findings"]?.arrayValue else {
       throw .remote("This server is too old to check paths")
     }
     let lines =
-      (answer["warnings"]?.arrayValue ?? []).compactMap(\.stringValue)
+      (response["warnings"]?.arrayValue ?? []).compactMap(\.stringValue)
       + findings.map { "Line \($0["line"]?.int64Value ?? 0): \($0["text"]?.stringValue ?? "")" }
     if output.isTable { output.line(lines.isEmpty ? "Success! Every rule can match." : lines.joined(separator: "\n")) }
     if !lines.isEmpty { throw .remote("Rules that need attention: \(lines.count)") }

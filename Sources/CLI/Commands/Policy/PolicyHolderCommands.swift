@@ -21,13 +21,13 @@ struct PolicyEffectiveCommand: Command {
     let output = try call.output()
     let client = try call.client()
     let entity = call.argument(0).trimmingWhitespace()
-    let answer: JSONObject? = try call.attempt("Error reading the policies of \(entity)") { () throws(APIError) in
+    let response: JSONObject? = try call.attempt("Error reading the policies of \(entity)") { () throws(APIError) in
       if let data = try client.read("sys/policies/effective/\(entity)")?.data { return data }
       guard let id = try Self.entityID(named: entity, client) else { return nil }
       return try client.read("sys/policies/effective/\(id)")?.data
     }
-    guard let answer else { throw .remote("No entity with the ID or name: \(entity)") }
-    try HolderText.print(answer, as: HolderText.effective, to: output)
+    guard let response else { throw .remote("No entity with the ID or name: \(entity)") }
+    try HolderText.print(response, as: HolderText.effective, to: output)
   }
 
   private static func entityID(named name: String, _ client: APIClient) throws(APIError) -> String? {
@@ -85,20 +85,20 @@ struct PolicyWhoCanCommand: Command {
         try client.secret(APIRequest("GET", "sys/policies/who-can", query: [("path", path)]))
       }?.data ?? [:]
     }
-    var answer = try ask(call.path(0))
+    var response = try ask(call.path(0))
     // The paths of an answer are relative to the secret's namespace.
-    let own = answer["path"]?.stringValue ?? ""
+    let own = response["path"]?.stringValue ?? ""
     let namespace = call.path(0).hasSuffix(own) ? String(call.path(0).dropLast(own.count)) : ""
-    var copies = answer["copies"]?.arrayValue?.compactMap(\.objectValue) ?? []
+    var copies = response["copies"]?.arrayValue?.compactMap(\.objectValue) ?? []
     for index in copies.indices {
       let other = try ask(namespace + (copies[index]["path"]?.stringValue ?? ""))
       for name in ["holders", "actions"] { copies[index][name] = other[name] }
       if other["complete"] != true {
-        answer["complete"] = false
-        answer["gaps"] = other["gaps"]
+        response["complete"] = false
+        response["gaps"] = other["gaps"]
       }
     }
-    if !copies.isEmpty { answer["copies"] = .array(copies.map { .object($0) }) }
-    try HolderText.print(answer, as: HolderText.access, to: output)
+    if !copies.isEmpty { response["copies"] = .array(copies.map { .object($0) }) }
+    try HolderText.print(response, as: HolderText.access, to: output)
   }
 }

@@ -9,8 +9,8 @@ struct SimulationReport {
 
   var lines: [String] {
     let notEvaluated = simulation.notEvaluated.values.reduce(0, +)
-    let held = Self.total(simulation.needingApproval)
-    let third = held == 0 ? "" : "\(held) now need approval, "
+    let pending = Self.total(simulation.needingApproval)
+    let third = pending == 0 ? "" : "\(pending) now need approval, "
     var lines = [
       "\(simulation.requests) requests: \(simulation.unchanged) unchanged, "
         + "\(Self.total(simulation.denied)) now denied, \(Self.total(simulation.allowed)) now allowed, "

@@ -94,23 +94,23 @@ struct SSHSession {
     let withoutExtensions = request
     request["extensions"] = Self.extensions
     let withExtensions = request
-    let answer = try call.attempt("failed to sign public key \(path)") { () throws(APIError) -> Secret? in
+    let response = try call.attempt("failed to sign public key \(path)") { () throws(APIError) -> Secret? in
       do throws(APIError) { return try client.put(path, withExtensions) } catch {
         guard error.code == .extensionsNotAllowed else { throw error }
         return try client.put(path, withoutExtensions)
       }
     }
-    guard let answer else { throw .remote("failed to sign public key \(path): the response is empty") }
-    return answer
+    guard let response else { throw .remote("failed to sign public key \(path): the response is empty") }
+    return response
   }
 
   /// A line for `known_hosts` that trusts host keys signed by the engine.
   private func authorityLine(_ client: APIClient) throws(CommandFailure) -> String {
     let path = Invocation.trimmed(call[command.hostKeyMountPoint]) + "/public_key"
-    let answer = try call.attempt("failed to get host signing key") { () throws(APIError) in
+    let response = try call.attempt("failed to get host signing key") { () throws(APIError) in
       try client.raw(APIRequest("GET", path))
     }
-    let key = String(decoding: answer.body, as: UTF8.self).split(whereSeparator: \.isNewline).first ?? ""
+    let key = String(decoding: response.body, as: UTF8.self).split(whereSeparator: \.isNewline).first ?? ""
     let names = call[command.hostKeyHostnames]
     guard !key.isEmpty else { throw .remote("failed to get host signing key: the response is empty") }
     guard !names.contains(where: \.isWhitespace) else {

@@ -36,10 +36,10 @@ struct SSHVerifyCommand: Command {
     if password.isEmpty { throw .local("There is no password on standard input: pam_exec needs expose_authtok.") }
 
     let client = try call.client(withToken: false)
-    let answer = try call.attempt("the password is not valid") { () throws(APIError) in
+    let response = try call.attempt("the password is not valid") { () throws(APIError) in
       try client.put("\(Invocation.trimmed(call[mountPoint]))/verify", ["otp": .string(password)])
     }
-    guard let data = answer?.data, let owner = data["username"]?.stringValue,
+    guard let data = response?.data, let owner = data["username"]?.stringValue,
       let address = data["ip"]?.stringValue, let role = data["role_name"]?.stringValue
     else { throw .remote("the response contains no user, address and role") }
     guard owner == user else { throw .remote("the password was issued for another user than \(user)") }

@@ -23,11 +23,11 @@ struct AWSLogin {
   /// The body of the login.
   func body() throws(CommandFailure) -> JSONObject {
     // The global address belongs to this region.
-    let standard = AWSPartition.standard.usersRegion
+    let defaultRegion = AWSPartition.commercial.usersRegion
     var region = text("region", "")
-    if region == "auto" { region = chain(region: standard).configuredRegion() ?? "" }
-    if region.isEmpty { region = standard }
-    let url = "https://\(AWSPartition.host(of: "sts", region: region == standard ? "" : region))/"
+    if region == "auto" { region = chain(region: defaultRegion).configuredRegion() ?? "" }
+    if region.isEmpty { region = defaultRegion }
+    let url = "https://\(AWSPartition.host(of: "sts", region: region == defaultRegion ? "" : region))/"
     var request = OutboundRequest(
       "POST", url, headers: [("Content-Type", "application/x-www-form-urlencoded; charset=utf-8")],
       body: Array("Action=GetCallerIdentity&Version=2011-06-15".utf8))

@@ -37,8 +37,8 @@ struct BrowserLogin {
   init(
     _ call: Invocation, _ client: APIClient, mount: String, settings: JSONObject
   ) throws(CommandFailure) {
-    func text(_ name: String, _ standard: String) -> String {
-      guard let value = settings[name], let text = try? Coercion.string(value), !text.isEmpty else { return standard }
+    func text(_ name: String, _ fallback: String) -> String {
+      guard let value = settings[name], let text = try? Coercion.string(value), !text.isEmpty else { return fallback }
       return text
     }
     func bool(_ name: String) throws(CommandFailure) -> Bool {

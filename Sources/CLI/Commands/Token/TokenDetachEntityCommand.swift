@@ -77,10 +77,10 @@ struct TokenDetachEntityCommand: Command {
     var changed: Int64 = 0
     for first in stride(from: 0, to: accessors.count, by: Self.accessorsPerRequest) {
       let some = Array(accessors[first...].prefix(Self.accessorsPerRequest))
-      let answer = try call.attempt("Error removing the entities") { () throws(APIError) in
+      let response = try call.attempt("Error removing the entities") { () throws(APIError) in
         try client.post(InheritedEntities.path, ["accessors": .strings(some)])
       }
-      changed &+= answer?.data?["changed"]?.int64Value ?? 0
+      changed &+= response?.data?["changed"]?.int64Value ?? 0
     }
     guard output.isTable else { return output.structured(["tokens": .array(tokens), "changed": .int(changed)]) }
     if tokens.isEmpty, call.arguments.isEmpty { return output.line("No orphan has the entity of its creator.") }

@@ -62,10 +62,10 @@ private struct TransitImport {
       policy.allow(.create, .update, path: "\(mount)/keys/\(name)/\(operation)")
     }
     call.print("Retrieving wrapping key.")
-    let answer = try call.attempt("failed to fetch wrapping key") { () throws(APIError) in
+    let response = try call.attempt("failed to fetch wrapping key") { () throws(APIError) in
       try client.read("\(mount)/wrapping_key")
     }
-    let text = answer?.data?["public_key"]?.stringValue ?? ""
+    let text = response?.data?["public_key"]?.stringValue ?? ""
     guard let block = PEM.first(in: text), let wrapping = try? AsymmetricKey(subjectPublicKeyInfo: block.bytes) else {
       throw .remote("failed to fetch wrapping key: the response contains no public key")
     }

@@ -42,7 +42,7 @@ struct ApplicationReader {
       }
       try located(item, position) { () throws(ConfigurationFileError) in try add(item, to: &app) }
     }
-    if let mistake = app.mistake { throw ConfigurationFileError(mistake, at: position) }
+    if let validationError = app.validationError { throw ConfigurationFileError(validationError, at: position) }
     return app
   }
 

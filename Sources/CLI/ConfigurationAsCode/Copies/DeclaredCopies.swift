@@ -25,14 +25,14 @@ extension DeclaredConfiguration {
   func checkCopies() throws(ConfigurationFileError) {
     for secret in secrets {
       for copy in secret.copies {
-        guard let mistake = mistake(of: copy) else { continue }
+        guard let validationError = validationError(of: copy) else { continue }
         throw ConfigurationFileError(
-          "\(copy.source) cannot be copied to \(copy.target): \(mistake)", at: secret.position)
+          "\(copy.source) cannot be copied to \(copy.target): \(validationError)", at: secret.position)
       }
     }
   }
 
-  private func mistake(of copy: FieldCopy) -> String? {
+  private func validationError(of copy: FieldCopy) -> String? {
     if let first = secrets.lazy.flatMap(\.copies).first(where: { $0.target == copy.source }) {
       return "it is a copy itself, of \(first.source)"
     }

@@ -252,7 +252,7 @@ package enum ObjectKinds {
   // MARK: Secrets engines
 
   private static let engineKinds: [ObjectKind] = [
-    databaseConnection, databaseRole, databaseStaticRole, pkiCluster, pkiURLs, pkiRevocationLists, pkiIssuer,
+    databaseConnection, databaseRole, databaseStaticRole, pkiCluster, pkiURLs, pkiCRLConfig, pkiIssuer,
     pkiDefaultIssuer, pkiRole, pkiACME, sshRole, transitKey,
   ]
 
@@ -305,7 +305,7 @@ package enum ObjectKinds {
     declared issuing_certificates crl_distribution_points delta_crl_distribution_points ocsp_servers enable_templating
     """)
 
-  private static let pkiRevocationLists = ObjectKind(
+  private static let pkiCRLConfig = ObjectKind(
     "pki_crl", at: "{mount}/config/crl", of: .secretsEngine(["pki"]),
     """
     declared expiry auto_rebuild_grace_period delta_rebuild_interval ocsp_expiry disable auto_rebuild enable_delta

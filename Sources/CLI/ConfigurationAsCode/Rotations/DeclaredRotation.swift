@@ -26,7 +26,7 @@ package struct DeclaredRotation: Sendable {
   package var fields: [String] { generated + (steps[.create]?.taken.map(\.name) ?? []) }
 
   /// Why it cannot work.
-  var mistake: String? {
+  var validationError: String? {
     if host.isEmpty || interval.isEmpty || secret.isEmpty && app.isEmpty {
       return "a rotation needs \"secret\", \"host\" and \"interval\""
     }
@@ -35,10 +35,10 @@ package struct DeclaredRotation: Sendable {
     }
     if fields.isEmpty { return "create needs \"take\", which says where the response has the new key" }
     if steps[.check] == nil { return "a rotation needs a block check, which uses the new value" }
-    return Step.allCases.lazy.compactMap { step in steps[step].flatMap { mistake(in: $0, step) } }.first
+    return Step.allCases.lazy.compactMap { step in steps[step].flatMap { validationError(in: $0, step) } }.first
   }
 
-  private func mistake(in request: RequestTemplate, _ step: Step) -> String? {
+  private func validationError(in request: RequestTemplate, _ step: Step) -> String? {
     let hasValue = ![.login, .create].contains(step)
     if hasValue, !request.taken.isEmpty { return "only login and create can have \"take\"" }
     if hasValue, request.names(in: .value).isEmpty { return "\(step) must use a field as {{value.NAME}}" }

@@ -55,10 +55,10 @@ package struct RequestTemplate: Sendable {
       return text
     }
     self.patterns = patterns
-    if let mistake { throw ConfigurationFileError(mistake) }
+    if let validationError { throw ConfigurationFileError(validationError) }
   }
 
-  private var mistake: String? {
+  private var validationError: String? {
     if !["GET", "POST", "PUT", "PATCH", "DELETE"].contains(method) {
       return "\"method\" must be GET, POST, PUT, PATCH or DELETE"
     }

@@ -18,7 +18,7 @@ extension ApplicationReader {
         try add(item, to: &rotation)
       }
     }
-    if let mistake = rotation.mistake { throw ConfigurationFileError(mistake, at: position) }
+    if let validationError = rotation.validationError { throw ConfigurationFileError(validationError, at: position) }
     return rotation
   }
 
@@ -49,15 +49,15 @@ extension ApplicationReader {
   }
 
   private func addInputs(_ item: HCLItem, to rotation: inout DeclaredRotation) throws(ConfigurationFileError) {
-    let mistake = ConfigurationFileError("each of the inputs is NAME = \"${kv.PATH#FIELD}\"")
+    let validationError = ConfigurationFileError("each of the inputs is NAME = \"${kv.PATH#FIELD}\"")
     switch item.content {
     case .block([], let body), .attribute(.object(let body)):
       for input in body.items {
         // Files and variables of the process belong to no application or namespace.
-        guard case .secret(let path, let key) = try blocks.reference(input) else { throw mistake }
+        guard case .secret(let path, let key) = try blocks.reference(input) else { throw validationError }
         rotation.inputs.append((input.key, try secretPath(path), key))
       }
-    default: throw mistake
+    default: throw validationError
     }
   }
 
@@ -68,10 +68,10 @@ extension ApplicationReader {
     return text
   }
 
-  private func span(_ value: JSONValue, from least: TimeSpan) throws(ConfigurationFileError) -> TimeSpan {
+  private func span(_ value: JSONValue, from minimum: TimeSpan) throws(ConfigurationFileError) -> TimeSpan {
     // A bare 30 would be seconds.
     guard let text = value.stringValue, text.utf8.last?.isASCIIDigit == false, let span = TimeSpan(api: text),
-      (least ... .hours(87_600)).contains(span)
+      (minimum ... .hours(87_600)).contains(span)
     else { throw ConfigurationFileError("expected a time such as \"10m\" or \"30d\"") }
     return span
   }

@@ -108,6 +108,7 @@ package struct ChangeWriter {
     guard (versions[object.path]?.int64Value ?? 1) != object.version else { return }
     versions[object.path] = .int(object.version)
     let number = current?["metadata"]?["version"]?.int64Value ?? 0
-    try client.answered(APIRequest("POST", path, body: ["data": .object(versions), "options": ["cas": .int(number)]]))
+    try client.sendVerified(
+      APIRequest("POST", path, body: ["data": .object(versions), "options": ["cas": .int(number)]]))
   }
 }

@@ -35,7 +35,7 @@ struct IssuerWriter {
     _ bundle: JSONValue, _ kind: String, _ object: ConfigurationObject
   ) throws(APIError) -> String {
     let request = APIRequest("POST", "\(object.mount)/issuers/import/\(kind)", body: ["pem_bundle": bundle])
-    let data = try client.answered(request).data ?? [:]
+    let data = try client.sendVerified(request).data ?? [:]
     let withKey = data["mapping"]?.objectValue?.members.first { $0.value.stringValue?.isEmpty == false }
     let issuers = ["imported_issuers", "existing_issuers"].flatMap { data[$0]?.arrayValue ?? [] }
     guard let id = withKey?.name ?? issuers.first?.stringValue else {

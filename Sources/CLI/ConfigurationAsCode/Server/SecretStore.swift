@@ -55,6 +55,6 @@ package struct SecretStore {
     ]
     var request = change.version == 0 ? APIRequest("POST", path, body: body) : .patch(path, body)
     request.intent = JSONText(["keys": .strings(change.keys), "cas": .int(change.version)] as JSONObject).bytes
-    try client.answered(request)
+    try client.sendVerified(request)
   }
 }

@@ -52,7 +52,7 @@ struct CopyRun {
       for member in values.members { fields[member.name] = member.value }
       let body: JSONObject = ["data": .object(fields), "options": ["cas": .int(target.version)]]
       do throws(APIError) {
-        try client.answered(APIRequest("POST", target.path.api("data"), body: body))
+        try client.sendVerified(APIRequest("POST", target.path.api("data"), body: body))
         if written.last != secret.title { written.append(secret.title) }
       } catch {
         guard error.status == 400 else { throw error }
@@ -104,7 +104,7 @@ extension APIClient {
   /// It stays in the namespace, and uses no approval: the copy's readers would need none.
   func forCopies(in namespace: String) -> APIClient {
     var client = entering(namespace).withUntrustedPaths
-    client.heldRequests = nil
+    client.pendingRequests = nil
     client.announce = { _ in }
     return client
   }

@@ -77,13 +77,13 @@ final class CopyWatch: Sendable {
     while let start = nextSession() {
       failedSessions = start.failures.isEmpty ? 0 : failedSessions + 1
       let earliestEnd = Deadline(after: .seconds(1))
-      let patience = Self.backoff.pause(afterFailures: failedSessions + 1)
+      let timeout = Self.backoff.pause(afterFailures: failedSessions + 1)
       do throws(CommandFailure) {
-        try login.session { serve(start, $0, patience: patience) }
+        try login.session { serve(start, $0, timeout: timeout) }
         pause(until: earliestEnd)
       } catch {
         state.update { $0.failures = ["Copies are not updated: \(error.message)"] }
-        pause(until: Deadline(after: min(patience, Self.longestOutage)))
+        pause(until: Deadline(after: min(timeout, Self.longestOutage)))
       }
     }
   }
@@ -103,8 +103,8 @@ final class CopyWatch: Sendable {
 
   private func pause(until end: Deadline) { _ = state.wait(atMost: end.remaining) { $0.secrets.isEmpty ? true : nil } }
 
-  /// - Parameter patience: how long the session lasts after a failure, which a new login may mend.
-  private func serve(_ start: State, _ client: APIClient, patience: TimeSpan) {
+  /// - Parameter timeout: how long the session lasts after a failure, which a new login may mend.
+  private func serve(_ start: State, _ client: APIClient, timeout: TimeSpan) {
     let streams = subscribe(start, client)
     defer { for stream in streams { stream.stop() } }
     var end = Deadline(after: Self.sessionLength)
@@ -126,7 +126,7 @@ final class CopyWatch: Sendable {
         if state.session == start.session { state.hasTried = true }
         return state.polls
       }
-      if !run.failures.isEmpty { end = min(end, Deadline(after: polls ? min(patience, Self.longestOutage) : patience)) }
+      if !run.failures.isEmpty { end = min(end, Deadline(after: polls ? min(timeout, Self.longestOutage) : timeout)) }
       next = polls ? Deadline(after: Self.pollingInterval) : end
       // Two watches that disagree must not fill the storage.
       if !run.written.isEmpty { pause(until: Deadline(after: .seconds(1))) }
@@ -145,8 +145,8 @@ final class CopyWatch: Sendable {
           $0.isDue = true
         }
       }
-      return stride(from: 0, to: paths.count, by: OpenWatch.mostPaths).map {
-        open(Array(paths[$0...].prefix(OpenWatch.mostPaths)), client, session: start.session)
+      return stride(from: 0, to: paths.count, by: OpenWatch.maxPaths).map {
+        open(Array(paths[$0...].prefix(OpenWatch.maxPaths)), client, session: start.session)
       }
     }
   }

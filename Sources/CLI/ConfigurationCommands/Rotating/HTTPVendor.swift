@@ -9,7 +9,7 @@ internal import Rotations
 
 /// Sends the requests of a declared rotation.
 struct HTTPVendor: Vendor {
-  private struct Answer {
+  private struct VendorResponse {
     let result: ChangeResult
     var body: [UInt8] = []
     /// Whether the vendor has rejected the credential of the request.
@@ -61,10 +61,12 @@ struct HTTPVendor: Vendor {
           + "value from another place, create the first one with: coffer config rotate -force \(rotation.title)")
     }
     // The new value ends the old one at once, so a mistake in the check would keep it from the consumers.
-    guard checksFirst, hasValue, !revokes, case let proof = prove(secret, secret), proof != .works else { return }
-    guard proof.isWrong else { throw .remote("Nothing was changed: \(proof.reason)") }
+    guard checksFirst, hasValue, !revokes, case let verification = verify(secret, secret), verification != .works else {
+      return
+    }
+    guard verification.isWrong else { throw .remote("Nothing was changed: \(verification.reason)") }
     throw .remote(
-      "Nothing was changed, because the current value fails the check: \(proof.reason). Correct the check, or replace a "
+      "Nothing was changed, because the current value fails the check: \(verification.reason). Correct the check, or replace a "
         + "dead value with: coffer config rotate -force \(rotation.title)")
   }
 
@@ -72,22 +74,23 @@ struct HTTPVendor: Vendor {
     guard rotation.generated.isEmpty else {
       return .made(JSONObject(fields.map { ($0, .string(call.environment.random.base62(Self.generatedLength))) }))
     }
-    let answer = send(.create, [:], secret)
-    guard answer.result == .accepted else { return .failed(answer.result) }
-    do throws(ConfigurationFileError) { return .made(try taken(.create, from: answer)) } catch {
-      return .unreadable(reason: error.description, answer: String(decoding: answer.body.prefix(4096), as: UTF8.self))
+    let response = send(.create, [:], secret)
+    guard response.result == .accepted else { return .failed(response.result) }
+    do throws(ConfigurationFileError) { return .made(try taken(.create, from: response)) } catch {
+      return .unreadable(
+        reason: error.description, response: String(decoding: response.body.prefix(4096), as: UTF8.self))
     }
   }
 
   func apply(_ data: JSONObject, secret: JSONObject) -> ChangeResult { send(.apply, data, secret).result }
 
-  func check(_ data: JSONObject, secret: JSONObject, isCandidate: Bool) -> Proof {
-    var proof = prove(data, secret)
-    for pause in Self.pausesOfCheck where (proof == .works) != isCandidate && data != secret {
+  func check(_ data: JSONObject, secret: JSONObject, isCandidate: Bool) -> Verification {
+    var verification = verify(data, secret)
+    for pause in Self.pausesOfCheck where (verification == .works) != isCandidate && data != secret {
       call.environment.sleep(pause)
-      proof = prove(data, secret)
+      verification = verify(data, secret)
     }
-    return proof
+    return verification
   }
 
   func revoke(_ data: JSONObject, secret: JSONObject) -> ChangeResult {
@@ -97,21 +100,21 @@ struct HTTPVendor: Vendor {
     return send(.revoke, data, secret).result
   }
 
-  private func prove(_ data: JSONObject, _ secret: JSONObject) -> Proof {
-    let answer = send(.check, data, secret)
-    return answer.result == .accepted
-      ? .works : answer.isDenial ? .wrong(answer.result.reason) : .untried(answer.result.reason)
+  private func verify(_ data: JSONObject, _ secret: JSONObject) -> Verification {
+    let response = send(.check, data, secret)
+    return response.result == .accepted
+      ? .works : response.isDenial ? .wrong(response.result.reason) : .untried(response.result.reason)
   }
 
   // MARK: Requests
 
-  private func send(_ step: DeclaredRotation.Step, _ data: JSONObject, _ secret: JSONObject) -> Answer {
+  private func send(_ step: DeclaredRotation.Step, _ data: JSONObject, _ secret: JSONObject) -> VendorResponse {
     guard let template = rotation.steps[step] else {
-      return Answer(result: .unavailable("there is no \(step)"))
+      return VendorResponse(result: .unavailable("there is no \(step)"))
     }
     var request: OutboundRequest
     do throws(ConfigurationFileError) { request = try self.request(template, data, secret) } catch {
-      return Answer(result: .unavailable("\(step): \(error)"))
+      return VendorResponse(result: .unavailable("\(step): \(error)"))
     }
     request.tls.authorities = rotation.authorities
     request.limits.connect = .seconds(5)
@@ -124,20 +127,21 @@ struct HTTPVendor: Vendor {
       // Other errors can quote the URL, which may have a key in it.
       let text =
         "\(step): \(rotation.host): \([.tls, .unreachable].contains(error.kind) ? error.description : "\(error.kind)")"
-      return Answer(result: error.mayHaveArrived ? .unknown(text) : .unavailable(text))
+      return VendorResponse(result: error.mayHaveArrived ? .unknown(text) : .unavailable(text))
     }
     let text = "\(step): \(rotation.host) answered with status \(response.status)"
     switch response.status {
     case 200..<300:
       let json = try? JSONParser.parse(response.body)
       guard let other = template.expected.members.first(where: { json?.pointed(by: $0.name) != $0.value }) else {
-        return Answer(result: .accepted, body: response.body)
+        return VendorResponse(result: .accepted, body: response.body)
       }
-      return Answer(result: .unknown("\(text), but not with the expected value at \(other.name)"), isDenial: true)
-    case 404, 410: return Answer(result: .notFound(text))
-    case 408, 429, 503: return Answer(result: .unavailable(text))
-    case 303, 500...: return Answer(result: .unknown(text))
-    default: return Answer(result: .refused(text), isDenial: [400, 401, 403].contains(response.status))
+      return VendorResponse(
+        result: .unknown("\(text), but not with the expected value at \(other.name)"), isDenial: true)
+    case 404, 410: return VendorResponse(result: .notFound(text))
+    case 408, 429, 503: return VendorResponse(result: .unavailable(text))
+    case 303, 500...: return VendorResponse(result: .unknown(text))
+    default: return VendorResponse(result: .refused(text), isDenial: [400, 401, 403].contains(response.status))
     }
   }
 
@@ -160,9 +164,11 @@ struct HTTPVendor: Vendor {
     }
   }
 
-  private func taken(_ step: DeclaredRotation.Step, from answer: Answer) throws(ConfigurationFileError) -> JSONObject {
-    guard answer.result == .accepted else { throw ConfigurationFileError(answer.result.reason) }
-    let json = try? JSONParser.parse(answer.body)
+  private func taken(_ step: DeclaredRotation.Step, from response: VendorResponse) throws(ConfigurationFileError)
+    -> JSONObject
+  {
+    guard response.result == .accepted else { throw ConfigurationFileError(response.result.reason) }
+    let json = try? JSONParser.parse(response.body)
     var values: JSONObject = [:]
     for (name, pointer) in rotation.steps[step]?.taken ?? [] {
       guard let text = Self.text(json?.pointed(by: pointer)) else {

@@ -56,7 +56,7 @@ struct ConfigurationWatch {
     self.login.client.configuration.retries.limit = 0
     self.login.client.warn = { _ in }
     self.login.client.announce = { _ in }
-    self.login.client.heldRequests = HeldRequests(clock: call.environment.clock)
+    self.login.client.pendingRequests = PendingRequests(clock: call.environment.clock)
     copies = CopyWatch(self.login, clock: call.environment.clock)
     state = WatchState(interval: call[WatchFlags.interval])
     contact = WatchContact(

@@ -31,7 +31,7 @@ struct WatchContact {
     guard let client = session?.client else { return nil }
     do throws(APIError) {
       let body: JSONObject = ["interval": .int(interval.seconds), "error": .string(error)]
-      return try client.answered(APIRequest("POST", path, body: body)).data?["revision"]?.stringValue
+      return try client.sendVerified(APIRequest("POST", path, body: body)).data?["revision"]?.stringValue
     } catch let failure {
       guard failure.isFromServer, [400, 403, 404].contains(failure.status) else { return nil }
       endSession()

@@ -7,7 +7,7 @@ internal import ServerMetrics
 /// `Deploy/Helm/coffer/monitoring/configuration-alerts.yaml` has rules for the metrics.
 struct WatchReporter {
   /// A mistake in a shared file can make all objects fail.
-  private static let mostEventsPerRun = 8
+  private static let maxEventsPerRun = 8
 
   let metrics = MetricsRegistry()
   let log: Logger
@@ -40,7 +40,7 @@ struct WatchReporter {
     }
     for (index, report) in reports.enumerated() {
       let (level, reason, message) = Self.describe(report)
-      tell(level, reason, message, isEvent: index < Self.mostEventsPerRun)
+      tell(level, reason, message, isEvent: index < Self.maxEventsPerRun)
     }
   }
 
@@ -53,7 +53,7 @@ struct WatchReporter {
   func recordCopyFailures(_ failures: [String], known: [String]) {
     if failures.isEmpty { tell(.info, "Copied", "All copies equal their sources") }
     for (index, text) in failures.filter({ !known.contains($0) }).enumerated() {
-      tell(.error, "CopyFailed", text.replacing("\n", with: " "), isEvent: index < Self.mostEventsPerRun)
+      tell(.error, "CopyFailed", text.replacing("\n", with: " "), isEvent: index < Self.maxEventsPerRun)
     }
   }
 

@@ -10,7 +10,7 @@ enum WatchedFiles {
   case configMap(ObjectName, any KubernetesAPI)
 
   private static let settlingTime = TimeSpan.milliseconds(500)
-  private static let mostReadings = 10
+  private static let maxReadings = 10
 
   /// - Parameters:
   ///   - known: the files of the last run.
@@ -36,7 +36,7 @@ enum WatchedFiles {
     _ paths: [String], known: [SourceFile]?, _ environment: CommandEnvironment
   ) throws(CommandFailure) -> [SourceFile] {
     var previous = known
-    for _ in 0..<mostReadings {
+    for _ in 0..<maxReadings {
       let files = try ConfigurationFolder.files(paths, environment)
       if files == previous { return files }
       previous = files

@@ -3,7 +3,7 @@ internal import Primitives
 /// Follows the subscription, and finds the times in which there was none. The server stores no events.
 struct Coverage {
   /// A longer interruption is also reported while it lasts, because it may never end.
-  static let patience = TimeSpan.seconds(60)
+  static let outageTimeout = TimeSpan.seconds(60)
 
   private(set) var isSubscribed = false
   /// Up to when all events have arrived. Nil before the first subscription.
@@ -29,7 +29,7 @@ struct Coverage {
     isSubscribed = false
     let since = firstFailure ?? now
     firstFailure = since
-    guard !isReported, now - since >= Self.patience else { return nil }
+    guard !isReported, now - since >= Self.outageTimeout else { return nil }
     isReported = true
     return Gap(from: completeUntil, until: now, reasons: ["there is still no subscription: \(failure)"])
   }

@@ -33,14 +33,14 @@ struct EventsForwardCommand: Command {
     "url-header", "Header for the receiver. Its value can be @FILE or $NAME. Repeatable.")
   private let authority = Flag<String>("url-ca-cert", "PEM file with the CA certificates of the receiver.")
   private let key = Flag<String>("signing-key", "Sign as Standard Webhooks does, with the key in @FILE or $NAME.")
-  private let patience = Flag<TimeSpan>("retry-for", default: .hours(1), "How long an event is tried again.")
+  private let retryTimeout = Flag<TimeSpan>("retry-for", default: .hours(1), "How long an event is tried again.")
   private let filter = Flag<String>("filter", "Post only events that match this expression.")
   private let paths = Flag<[String]>("path", "Post only events of this path. Repeatable.")
   private let linkAddress: Flag<String> = Flag(
     "link-address", "Address of the server in links for people. Default: the one that this command uses.")
   var flags: [any AnyFlag] {
     [
-      url, template, contentType, headers, authority, key, patience, filter, paths, linkAddress,
+      url, template, contentType, headers, authority, key, retryTimeout, filter, paths, linkAddress,
       EventsSubscribeCommand.namespaces,
     ] + RoleLogin.flags
   }
@@ -49,7 +49,7 @@ struct EventsForwardCommand: Command {
     let environment = call.environment
     let webhook = try webhook(call)
     if call.arguments.contains("") { throw .local("TYPE must not be empty") }
-    if call[patience] < .zero { throw .local("-retry-for must not be negative") }
+    if call[retryTimeout] < .zero { throw .local("-retry-for must not be negative") }
     var query = [("json", "true")] + call[paths].map { ("path", $0) }
     query += call[EventsSubscribeCommand.namespaces].map { ("namespaces", $0) }
     if !call[filter].isEmpty { query.append(("filter", call[filter])) }
@@ -62,7 +62,7 @@ struct EventsForwardCommand: Command {
 
     let log = LogSink(level: .info, output: LogSink.descriptor(2)).logger("forward")
     let delivery = Delivery(
-      Outbox(patience: call[patience], random: environment.random), to: webhook, http: environment.http,
+      Outbox(retryTimeout: call[retryTimeout], random: environment.random), to: webhook, http: environment.http,
       clock: environment.clock, log: log)
     try Self.start(delivery)
     let token = try RenewedToken(environment, login: login, log: log)

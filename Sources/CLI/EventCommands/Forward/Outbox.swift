@@ -26,7 +26,7 @@ struct Outbox: Sendable {
   static let capacity = 10_000
   private static let longestPause = TimeSpan.minutes(10)
 
-  private let patience: TimeSpan
+  private let retryTimeout: TimeSpan
   private let random: RandomSource
   private var events: ArraySlice<(notice: Notice, arrived: Timestamp)> = []
   private var eventRetry = Retry()
@@ -35,9 +35,9 @@ struct Outbox: Sendable {
   private var nextGap: Gap?
   private var gapRetry = Retry()
 
-  /// - Parameter patience: how long after its arrival an event is still tried again.
-  init(patience: TimeSpan, random: RandomSource) {
-    self.patience = patience
+  /// - Parameter retryTimeout: how long after its arrival an event is still tried again.
+  init(retryTimeout: TimeSpan, random: RandomSource) {
+    self.retryTimeout = retryTimeout
     self.random = random
   }
 
@@ -85,7 +85,7 @@ struct Outbox: Sendable {
     case .refused(let reason): giveUpFirst(reason)
     case .failed(let reason, let retryAfter):
       eventRetry.failed(now: now, retryAfter: retryAfter)
-      while let first = events.first, now - first.arrived >= patience { giveUpFirst(reason) }
+      while let first = events.first, now - first.arrived >= retryTimeout { giveUpFirst(reason) }
     }
   }
 

@@ -75,7 +75,7 @@ enum ImportedFile {
       throw UnreadableImport("it is an export of Bitwarden. Use -type=bitwarden. \(asIsAdvice)")
     }
     if let what = ForeignDocument.describe(values) { throw UnreadableImport("it is \(what). \(asIsAdvice)") }
-    return .values(values, notes: notes + values.members.flatMap { doubts(about: $0.value, at: $0.name) })
+    return .values(values, notes: notes + values.members.flatMap { warnings(about: $0.value, at: $0.name) })
   }
 
   private static let asIsAdvice = "To store it as it is, use -as-is"
@@ -94,11 +94,11 @@ enum ImportedFile {
     if let found { throw UnreadableImport("\(found). Import its plain text. \(Self.asIsAdvice)") }
   }
 
-  private static func doubts(about value: JSONValue, at path: String) -> [String] {
+  private static func warnings(about value: JSONValue, at path: String) -> [String] {
     switch value {
     case .string(let text) where Ciphertext.isPlaceholder(text.utf8):
       ["\(path) looks like a placeholder, and was taken as it is written"]
-    case .object(let object): object.members.flatMap { doubts(about: $0.value, at: "\(path).\($0.name)") }
+    case .object(let object): object.members.flatMap { warnings(about: $0.value, at: "\(path).\($0.name)") }
     case .array(let values) where values.contains(where: { $0["password"] != nil || $0["login"] != nil }):
       ["\(path) is a list of logins, which all are in one field. A .csv file gives a secret for each"]
     default: []

@@ -44,7 +44,7 @@ struct CopyProgram: Sendable {
 }
 
 /// The proof that a program copied a Secret.
-struct CopyProof: Equatable {
+struct CopyEvidence: Equatable {
   /// The program's name in `managedFields`.
   let manager: String
   /// Nil if the copy does not say it.

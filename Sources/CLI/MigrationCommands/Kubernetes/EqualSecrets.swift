@@ -36,10 +36,11 @@ struct EqualSecrets {
     if secrets.count == 1 { return [Group(secrets: secrets, copiers: [])] }
     var groups: [Group] = []
     var originals = secrets
-    for (origin, copies) in provenCopies(jobs) {
+    for (origin, copies) in verifiedCopies(jobs) {
       let copied = copies.map(\.secret)
       originals.removeAll { original in copied.contains { $0.name == original.name } }
-      groups.append(Group(secrets: (origin.map { [$0] } ?? []) + copied, copiers: copies.map(\.proof.manager).unique))
+      groups.append(
+        Group(secrets: (origin.map { [$0] } ?? []) + copied, copiers: copies.map(\.evidence.manager).unique))
     }
     originals.removeAll { original in groups.contains { $0.secrets.contains { $0.name == original.name } } }
     groups += originals.map { Group(secrets: [$0], copiers: []) }
@@ -55,29 +56,30 @@ struct EqualSecrets {
     return groups
   }
 
-  private typealias Copy = (secret: ClusterSecret, proof: CopyProof)
+  private typealias Copy = (secret: ClusterSecret, evidence: CopyEvidence)
 
   /// The copies of each original, which is nil if it is unknown or has other contents now.
-  private func provenCopies(_ jobs: [String]) -> [(origin: ClusterSecret?, copies: [Copy])] {
-    let copies = secrets.compactMap { secret in CopyProof(secret, jobs: jobs).map { (secret: secret, proof: $0) } }
+  private func verifiedCopies(_ jobs: [String]) -> [(origin: ClusterSecret?, copies: [Copy])] {
+    let copies = secrets.compactMap { secret in CopyEvidence(secret, jobs: jobs).map { (secret: secret, evidence: $0) }
+    }
     let others = secrets.filter { secret in !copies.contains { $0.secret.name == secret.name } }
     var families: [[Copy]] = []
     for copy in copies {
       let relative = families.firstIndex { family in
-        let first = family[0].proof
-        return first.source == copy.proof.source && (first.source != nil || first.manager == copy.proof.manager)
+        let first = family[0].evidence
+        return first.source == copy.evidence.source && (first.source != nil || first.manager == copy.evidence.manager)
       }
       if let relative { families[relative].append(copy) } else { families.append([copy]) }
     }
-    return families.map { family in (Self.origin(of: family[0].proof, among: others), family) }
+    return families.map { family in (Self.origin(of: family[0].evidence, among: others), family) }
   }
 
-  private static func origin(of proof: CopyProof, among others: [ClusterSecret]) -> ClusterSecret? {
-    if let source = proof.source { return others.first { $0.name == source } }
-    if proof.prefix.isEmpty { return others.count == 1 ? others[0] : nil }
+  private static func origin(of evidence: CopyEvidence, among others: [ClusterSecret]) -> ClusterSecret? {
+    if let source = evidence.source { return others.first { $0.name == source } }
+    if evidence.prefix.isEmpty { return others.count == 1 ? others[0] : nil }
     let marked = others.filter { other in
-      other.object.annotations.keys.contains { $0.hasPrefix(proof.prefix) }
-        || other.object.labels.keys.contains { $0.hasPrefix(proof.prefix) }
+      other.object.annotations.keys.contains { $0.hasPrefix(evidence.prefix) }
+        || other.object.labels.keys.contains { $0.hasPrefix(evidence.prefix) }
     }
     return marked.count == 1 ? marked[0] : nil
   }

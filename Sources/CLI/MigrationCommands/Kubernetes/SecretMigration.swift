@@ -99,13 +99,13 @@ struct SecretMigration: Sendable {
     of maintained: [ClusterSecret], _ secrets: inout [ClusterSecret], _ choices: Choices
   ) {
     secrets.removeAll { secret in
-      let proof = CopyProof(secret, jobs: choices.copyJobs)
+      let evidence = CopyEvidence(secret, jobs: choices.copyJobs)
       let original = maintained.first { original in
-        if let source = proof?.source { return source == original.name }
+        if let source = evidence?.source { return source == original.name }
         let isConfirmed = choices.confirmed.contains { copies in
           copies.names.contains(original.name) && copies.names.contains(secret.name)
         }
-        return (proof != nil || isConfirmed) && original.name.name == secret.name.name
+        return (evidence != nil || isConfirmed) && original.name.name == secret.name.name
           && original.hasSameContents(as: secret)
       }
       guard let original else { return false }

@@ -89,8 +89,8 @@ extension ServerCopy {
     guard let record = try source.read(path), record["enabled"] == true else { return }
     var fields = record.only("allowed_origins")
     try target.write(path, fields)
-    let standard = try target.read(path)?["allowed_headers"]?.arrayValue ?? []
-    fields["allowed_headers"] = .array((record["allowed_headers"]?.arrayValue ?? []).filter { !standard.contains($0) })
+    let defaults = try target.read(path)?["allowed_headers"]?.arrayValue ?? []
+    fields["allowed_headers"] = .array((record["allowed_headers"]?.arrayValue ?? []).filter { !defaults.contains($0) })
     try write(path, fields, "configurations")
   }
 

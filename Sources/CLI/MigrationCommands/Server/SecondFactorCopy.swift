@@ -31,8 +31,8 @@ struct SecondFactorCopy {
             + "are refused until people enrol, or you change the enforcement")
       }
       let path = Self.methods + "/totp" + (existing[name].map { "/" + $0 } ?? "")
-      let answer = try copy.write(path, fields, "methods for second factors")
-      copy.ids[id] = existing[name] ?? answer?["method_id"]?.stringValue
+      let response = try copy.write(path, fields, "methods for second factors")
+      copy.ids[id] = existing[name] ?? response?["method_id"]?.stringValue
     }
     try copy.forEach(in: Self.enforcements) { name, record in
       let fields = record.only(

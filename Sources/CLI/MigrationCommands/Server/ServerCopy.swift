@@ -127,9 +127,9 @@ package struct ServerCopy {
   package func write(_ path: String, _ record: JSONObject, _ kind: String) throws -> JSONObject? {
     // Some routes refuse the empty values that they return.
     let fields = JSONObject(members: record.members.filter { !$0.value.isNull && $0.value != "" })
-    let answer = try target.write(path, ids.replacing(inMembersOf: fields))
+    let response = try target.write(path, ids.replacing(inMembersOf: fields))
     log.count(kind)
-    return answer
+    return response
   }
 
   // MARK: Policies and mounts

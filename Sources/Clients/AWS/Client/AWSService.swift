@@ -29,7 +29,7 @@ package struct AWSService: Sendable {
   /// Signs and sends the request, again if it fails for a reason that passes. Returns the response whatever its status.
   package func send(_ request: OutboundRequest) throws(AWSError) -> OutboundResponse {
     do {
-      return try retries.send(isIdempotent: request.isIdempotent, failure: Self.passingFailure) {
+      return try retries.send(isIdempotent: request.isIdempotent, failure: Self.transientFailure) {
         try http.send(try sign(request))
       }
     } catch { throw failure(error) }
@@ -40,7 +40,7 @@ package struct AWSService: Sendable {
     _ request: OutboundRequest, receive: (ArraySlice<UInt8>) -> Bool
   ) throws(AWSError) -> OutboundResponse {
     do {
-      return try retries.stream(with: http, failure: Self.passingFailure, receive: receive) { try sign(request) }
+      return try retries.stream(with: http, failure: Self.transientFailure, receive: receive) { try sign(request) }
     } catch { throw failure(error) }
   }
 
@@ -55,7 +55,7 @@ package struct AWSService: Sendable {
   ]
 
   /// Many services of AWS use status 400 for failures that pass, and S3 can even report one after status 200.
-  package static func passingFailure(_ response: OutboundResponse) -> Retries.Failure? {
+  package static func transientFailure(_ response: OutboundResponse) -> Retries.Failure? {
     let code = errorCode(response) ?? ""
     if throttlingCodes.contains(code) { return .notBegun }
     if ["RequestTimeout", "RequestTimeoutException", "InternalError", "IDPCommunicationError"].contains(code) {

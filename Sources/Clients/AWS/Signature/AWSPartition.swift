@@ -16,7 +16,7 @@ package struct AWSPartition: Sendable, Equatable {
     self.usersRegion = usersRegion
   }
 
-  package static let standard = AWSPartition("aws", "", "amazonaws.com", "us-east-1")
+  package static let commercial = AWSPartition("aws", "", "amazonaws.com", "us-east-1")
   private static let government = AWSPartition("aws-us-gov", "us-gov-", "amazonaws.com", "us-gov-west-1")
   private static let all: [AWSPartition] = [
     government, AWSPartition("aws-cn", "cn-", "amazonaws.com.cn", "cn-north-1"),
@@ -24,10 +24,10 @@ package struct AWSPartition: Sendable, Equatable {
     AWSPartition("aws-iso", "us-iso-", "c2s.ic.gov", "us-iso-east-1"),
     AWSPartition("aws-iso-b", "us-isob-", "sc2s.sgov.gov", "us-isob-east-1"),
     AWSPartition("aws-iso-e", "eu-isoe-", "cloud.adc-e.uk", "eu-isoe-west-1"),
-    AWSPartition("aws-iso-f", "us-isof-", "csp.hci.ic.gov", "us-isof-south-1"), standard,
+    AWSPartition("aws-iso-f", "us-isof-", "csp.hci.ic.gov", "us-isof-south-1"), commercial,
   ]
 
-  package init(region: String) { self = Self.all.first { region.hasPrefix($0.regionPrefix) } ?? .standard }
+  package init(region: String) { self = Self.all.first { region.hasPrefix($0.regionPrefix) } ?? .commercial }
 
   package init?(name: String) {
     guard let known = Self.all.first(where: { $0.name == name }) else { return nil }
@@ -41,7 +41,7 @@ package struct AWSPartition: Sendable, Equatable {
     let isCertified = partition == government && ["ec2", "iam", "sts"].contains(service)
     let label = usesFIPS && !isCertified ? service + "-fips" : service
     if service == "iam" {
-      let place = partition == standard ? "" : partition == government ? "us-gov." : partition.usersRegion + "."
+      let place = partition == commercial ? "" : partition == government ? "us-gov." : partition.usersRegion + "."
       return "\(label).\(place)\(partition.domain)"
     }
     return region.isEmpty ? "\(service).\(partition.domain)" : "\(label).\(region).\(partition.domain)"

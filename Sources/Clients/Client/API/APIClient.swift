@@ -46,7 +46,7 @@ package struct APIClient {
   /// Gets each request that waits for approval, before it fails with `needsApproval`.
   package var announce: (PendingApproval) -> Void = { _ in }
   /// For programs that repeat requests.
-  package var heldRequests: HeldRequests?
+  package var pendingRequests: PendingRequests?
   /// See `withUntrustedPaths`.
   var hasUntrustedPaths: Bool = false
   /// See `entering`.
@@ -109,8 +109,8 @@ package struct APIClient {
     let (response, url) = try exchange(request)
     if response.status == 404, absentIsNil {
       let error = refusal(response, request, url)
-      guard case .refused(let answer) = error, !answer.isRaw else { throw error }
-      return answer.envelope
+      guard case .refused(let rejection) = error, !rejection.isRaw else { throw error }
+      return rejection.envelope
     }
     guard (200..<300).contains(response.status) else { throw refusal(response, request, url) }
     let secret = try Secret(body: response.body)
@@ -192,12 +192,12 @@ package struct APIClient {
       do throws(HTTPClientError) {
         let response: OutboundResponse
         if let sink {
-          response = try http.streamUnlessHeld(request) { piece in
+          response = try http.streamUnlessPending(request) { piece in
             hasBegun = true
             return sink(piece)
           }
-        } else if let heldRequests {
-          response = try heldRequests.send(request, intent: intent, with: http)
+        } else if let pendingRequests {
+          response = try pendingRequests.send(request, intent: intent, with: http)
         } else {
           response = try http.send(request)
         }

@@ -41,7 +41,7 @@ package enum ResponseBody: Sendable, Equatable {
 
   /// Whether this body of a 404 says that there is no secret. An engine that is not mounted has an error instead, and a
   /// path for the wrong version of the KV engine has a warning.
-  package var provesAbsence: Bool {
+  package var confirmsAbsence: Bool {
     switch self {
     case .errors(let texts): texts.isEmpty
     // A version that was deleted or destroyed keeps its metadata.

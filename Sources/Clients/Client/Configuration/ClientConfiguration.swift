@@ -26,7 +26,7 @@ package struct ClientConfiguration: Sendable {
 
   package init(address: ServerAddress) { self.address = address }
 
-  package static let standardAddress = "https://127.0.0.1:8200"
+  package static let defaultAddress = "https://127.0.0.1:8200"
 
   /// Reads the `VAULT_*` variables. A variable that is empty counts as not set.
   package init(variables: StringMap<String>) throws(ConfigurationError) {
@@ -37,7 +37,7 @@ package struct ClientConfiguration: Sendable {
       return flag
     }
     // An agent stands before the server and knows the way to it.
-    let place = value("VAULT_AGENT_ADDR") ?? value("VAULT_ADDR") ?? Self.standardAddress
+    let place = value("VAULT_AGENT_ADDR") ?? value("VAULT_ADDR") ?? Self.defaultAddress
     self.init(address: try ServerAddress(place))
     // Only the first one counts.
     if let file = value("VAULT_CACERT") {

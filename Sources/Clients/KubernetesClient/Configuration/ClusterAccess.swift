@@ -36,7 +36,7 @@ package struct ClusterAccess: Sendable {
   ///   - context: empty for the current context.
   ///   - variables: the process's.
   package static func find(
-    kubeconfig: String = "", context: String = "", variables: StringMap<String>, pod: PodFolder = .standard
+    kubeconfig: String = "", context: String = "", variables: StringMap<String>, pod: PodFolder = .default
   ) throws(KubernetesError) -> ClusterAccess {
     var files = kubeconfig.isEmpty ? [] : [kubeconfig]
     if files.isEmpty { files = (variables["KUBECONFIG"] ?? "").split(separator: ":").map { String($0) } }
@@ -55,7 +55,7 @@ package struct ClusterAccess: Sendable {
   }
 
   /// Nil outside of pods, and in pods without a token.
-  package static func inCluster(variables: StringMap<String>, pod: PodFolder = .standard) -> ClusterAccess? {
+  package static func inCluster(variables: StringMap<String>, pod: PodFolder = .default) -> ClusterAccess? {
     guard let host = variables["KUBERNETES_SERVICE_HOST"], !host.isEmpty, pod.token() != nil else { return nil }
     let port = variables["KUBERNETES_SERVICE_PORT"] ?? "443"
     var access = ClusterAccess(

@@ -75,10 +75,10 @@ struct CredentialPlugin: Sendable {
       let hint = error == .notStarted(ENOENT) && !installHint.isEmpty ? "; \(installHint)" : ""
       throw failed("\(error)\(hint)")
     }
-    guard let answer = try? JSONParser.parse(output), let status = answer["status"]?.objectValue else {
+    guard let response = try? JSONParser.parse(output), let status = response["status"]?.objectValue else {
       throw failed("it printed no ExecCredential with a status")
     }
-    guard answer["apiVersion"]?.stringValue == version else {
+    guard response["apiVersion"]?.stringValue == version else {
       throw failed("it printed another apiVersion than \(version)")
     }
     func secret(_ name: String) -> SecretBytes? {

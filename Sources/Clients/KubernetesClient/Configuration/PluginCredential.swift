@@ -10,7 +10,7 @@ final class PluginCredential: ClusterCredential {
   private let run: Run
   private let clock: WallClock
   private let kept = Locked<(credential: PresentedCredential, expires: Timestamp?)?>(nil)
-  private let turn = TurnLock(())
+  private let mutex = FiberMutex(())
 
   init(run: @escaping Run, clock: WallClock = .system) {
     self.run = run
@@ -20,7 +20,7 @@ final class PluginCredential: ClusterCredential {
   func current() throws(KubernetesError) -> PresentedCredential {
     if let credential = valid() { return credential }
     // One run serves all requests that wait for it.
-    return try turn.withTurn { (_) throws(KubernetesError) in
+    return try mutex.withLock { (_) throws(KubernetesError) in
       if let credential = valid() { return credential }
       let new = try run()
       kept.withLock { $0 = new }

@@ -5,7 +5,7 @@ package import SecretMemory
 ///
 /// Kubernetes replaces the token about once an hour, so each call reads the file.
 package struct PodFolder: Sendable {
-  package static let standard = PodFolder(path: "/var/run/secrets/kubernetes.io/serviceaccount")
+  package static let `default` = PodFolder(path: "/var/run/secrets/kubernetes.io/serviceaccount")
 
   package let path: String
 

@@ -74,10 +74,10 @@ package final class LeaderElection: Sendable {
   func run(failed: (KubernetesError) -> Void, changed: (Bool) -> Void) {
     var isLeader = false
     /// As this replica wrote it.
-    var held: KubernetesObject?
+    var current: KubernetesObject?
     while !state.withLock({ $0.isStopped }) {
-      do throws(KubernetesError) { held = try attempt(held) } catch {
-        held = nil
+      do throws(KubernetesError) { current = try attempt(current) } catch {
+        current = nil
         // Another replica was faster.
         if error.status != 409 { failed(error) }
       }
@@ -89,14 +89,14 @@ package final class LeaderElection: Sendable {
       rest(isLeader ? min(times.retry, left) : times.retry)
     }
     if isLeader { changed(false) }
-    if timeLeft() > .zero { giveBack(held, failed) }
+    if timeLeft() > .zero { giveBack(current, failed) }
     state.update { $0.hasEnded = true }
   }
 
   /// Renews or takes the lease, where this replica may.
   /// - Returns: the written lease.
-  private func attempt(_ held: KubernetesObject?) throws(KubernetesError) -> KubernetesObject? {
-    var old = held
+  private func attempt(_ current: KubernetesObject?) throws(KubernetesError) -> KubernetesObject? {
+    var old = current
     if old == nil { old = try client.get(.lease, name) }
     let now = timing.uptime.now()
     let (mayWrite, candidate) = state.withLock { state in
@@ -114,9 +114,9 @@ package final class LeaderElection: Sendable {
     return written
   }
 
-  private func giveBack(_ held: KubernetesObject?, _ failed: (KubernetesError) -> Void) {
+  private func giveBack(_ current: KubernetesObject?, _ failed: (KubernetesError) -> Void) {
     do throws(KubernetesError) {
-      var lease = held
+      var lease = current
       if lease == nil { lease = try client.get(.lease, name) }
       guard let lease else { return }
       let candidate = state.withLock { $0.candidate }

@@ -76,12 +76,12 @@ extension APIServerClient: KubernetesAPI {
     var spec: JSONObject = ["expirationSeconds": .int(lifetime.seconds)]
     if !audiences.isEmpty { spec["audiences"] = .strings(audiences) }
     let path = try ResourceType.serviceAccount.path(account, subresource: "token")
-    let answer = try perform(
+    let response = try perform(
       APICall(
         method: "POST", path: path,
         body: ["apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest", "spec": .object(spec)]))
-    guard let token = answer["status"]?["token"]?.stringValue, !token.isEmpty,
-      let expires = Timestamp(rfc3339: answer["status"]?["expirationTimestamp"]?.stringValue ?? "")
+    guard let token = response["status"]?["token"]?.stringValue, !token.isEmpty,
+      let expires = Timestamp(rfc3339: response["status"]?["expirationTimestamp"]?.stringValue ?? "")
     else {
       throw KubernetesError(status: 0, "the Kubernetes API server sent no token for the ServiceAccount \(account)")
     }

@@ -42,8 +42,8 @@ struct MinimalRule {
         self.init(text: nil, note: "change the rule that decides, because a more specific one would replace its filter")
         return
       }
-      let held = set.acl.rule(for: operation, path: request.path)?.permissions.capabilities ?? []
-      draft.capabilities.formUnion(held.intersection(CapabilitySet(operation)))
+      let granted = set.acl.rule(for: operation, path: request.path)?.permissions.capabilities ?? []
+      draft.capabilities.formUnion(granted.intersection(CapabilitySet(operation)))
     }
     guard let policy = try? Policy(name: "\0added", text: draft.text),
       set.adding(policy).allows(request)

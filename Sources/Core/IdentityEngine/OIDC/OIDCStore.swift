@@ -24,7 +24,7 @@ final class OIDCStore: Sendable {
   let random: RandomSource
   private let storage: StorageView
   private let requestWork: @Sendable (_ at: Timestamp) -> Void
-  private let changing = TurnLock(())
+  private let changing = FiberMutex(())
   private let rings = Locked<StringMap<KeyRing>>([:])
   private let accessTokens = Locked<AccessTokens?>(nil)
   let codes = Locked(AuthorizationCodes())
@@ -105,7 +105,7 @@ final class OIDCStore: Sendable {
   }
 
   func change<R>(_ body: (inout Changes) throws -> R) throws -> R {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       var changes = Changes()
       let result = try body(&changes)
       if changes.batch.isEmpty { return result }
@@ -122,7 +122,7 @@ final class OIDCStore: Sendable {
   func ring(_ name: String) throws -> KeyRing? {
     if let cached = rings.withLock({ $0[name] }) { return cached }
     // Take the lock, so that an older ring cannot replace a newer one in the cache.
-    return try changing.withTurn { (_) throws in
+    return try changing.withLock { (_) throws in
       let ring = try loadRing(name)
       rings.withLock { $0[name] = ring }
       return ring

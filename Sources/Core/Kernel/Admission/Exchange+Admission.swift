@@ -28,7 +28,7 @@ extension Exchange {
   func compute<R, E: Error>(isLong: Bool, _ body: () throws(E) -> R) throws(E) -> R {
     guard isLong, Fiber.current != nil else { return try body() }
     let tenant = namespace.lineage.first { $0.parent?.id.isRoot == true }
-    return try (tenant?.computation ?? mount?.computation ?? namespace.computation).withTurn { (_) throws(E) in
+    return try (tenant?.computation ?? mount?.computation ?? namespace.computation).withLock { (_) throws(E) in
       try Blocking.run(body)
     }
   }

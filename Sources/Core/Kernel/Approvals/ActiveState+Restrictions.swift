@@ -27,10 +27,10 @@ extension ActiveState {
     let home = try namespace(of: maker)
     let below = try membershipsBelow(ofEntity: maker.entityID, from: home)
     for target in [home] + below.map(\.namespace) {
-      let held = try levels(of: maker, from: home, downTo: target)
+      let granted = try levels(of: maker, from: home, downTo: target)
       // Not the compiled rules: there, a `deny` hides the factors of its path.
-      guard restrictions == .all || held.flatMap(\.policies).contains(where: \.hasFactors) else { continue }
-      let lost = try held.policy(
+      guard restrictions == .all || granted.flatMap(\.policies).contains(where: \.hasFactors) else { continue }
+      let lost = try granted.policy(
         imposing: restrictions, on: levels(of: draft(), from: home, downTo: target), target: target.path.description,
         routes: { try linkedRoutes(at: $0, in: home) })
       if let lost { return lost }

@@ -64,12 +64,12 @@ package struct ApprovalDesk {
   }
 
   package func describe(_ accessor: String) throws -> JSONObject {
-    let held = try held(accessor)
-    guard let tally = try store.read(held)?.tally else { throw ApprovalStore.unknown }
+    let pendingToken = try pendingToken(accessor)
+    guard let tally = try store.read(pendingToken)?.tally else { throw ApprovalStore.unknown }
     let oversees = isGranted && store.namespace.overseer(of: tally.request).isWithin(token.namespaceID)
     guard token.isRoot || oversees || tally.concerns(caller) else { throw Failures.denied }
     var data = tally.description(for: caller)
-    let content = try store.call(of: held) ?? HeldCall()
+    let content = try store.call(of: pendingToken) ?? PendingCall()
     data["request_data"] = .object(content.maskedFields)
     // For a lookup, the paths are the answer that the requester waits for.
     data["other_paths"] = .strings(token.isRoot || tally.mayApprove(caller) ? content.otherPaths : [])
@@ -83,30 +83,30 @@ package struct ApprovalDesk {
 
   /// - Returns: whether the request has all approvals.
   package func approve(_ accessor: String) throws -> Bool {
-    try store.state.refuseUnprovenEntity(of: token)
-    return try store.change(held(accessor)) { try $0.approve(by: caller) } == .approved
+    try store.state.refuseUnverifiedEntity(of: token)
+    return try store.change(pendingToken(accessor)) { try $0.approve(by: caller) } == .approved
   }
 
   package func deny(_ accessor: String, reason: String) throws {
     var signature = caller.signature
     signature.reason = try StatedReason.checked(reason)
-    _ = try store.change(held(accessor)) { tally in
+    _ = try store.change(pendingToken(accessor)) { tally in
       try tally.deny(by: store.namespace.signer(signature))
       return true
     }
   }
 
-  private func held(_ accessor: String) throws -> TokenEntry {
-    guard let held = try store.token(accessor: accessor, now: call.now) else { throw ApprovalStore.unknown }
-    return held
+  private func pendingToken(_ accessor: String) throws -> TokenEntry {
+    guard let pendingToken = try store.token(accessor: accessor, now: call.now) else { throw ApprovalStore.unknown }
+    return pendingToken
   }
 
 }
 
 extension ActiveState {
-  func refuseUnprovenEntity(of token: TokenEntry) throws {
+  func refuseUnverifiedEntity(of token: TokenEntry) throws {
     if token.entityID.isEmpty { return }
-    guard try tokens.hasProvenEntity(token) else {
+    guard try tokens.hasVerifiedEntity(token) else {
       throw EngineError.denied("permission denied: approvals need an entity from a login, not from a token role")
     }
     // Its alias may belong to another entity by now, and one person would count as two.
@@ -118,7 +118,7 @@ extension ActiveState {
   /// A token whose entity is not proven signs as nobody.
   func signature(of token: TokenEntry, now: Timestamp) throws -> ApprovalRequest.Signature {
     ApprovalRequest.Signature(
-      namespace: token.namespaceID, entityID: try tokens.hasProvenEntity(token) ? token.entityID : "",
+      namespace: token.namespaceID, entityID: try tokens.hasVerifiedEntity(token) ? token.entityID : "",
       displayName: token.displayName, time: now)
   }
 }

@@ -53,8 +53,8 @@ struct ApprovalStore {
   }
 
   /// Nil after a denial.
-  func call(of token: TokenEntry) throws -> HeldCall? {
-    try state.barrier.get(Keys(token).call).map { try HeldCall(encoded: $0.bytes) }
+  func call(of token: TokenEntry) throws -> PendingCall? {
+    try state.barrier.get(Keys(token).call).map { try PendingCall(encoded: $0.bytes) }
   }
 
   /// Oldest first.
@@ -72,10 +72,10 @@ struct ApprovalStore {
 
   // MARK: Changing
 
-  func add(_ draft: ApprovalRequest, _ call: HeldCall, from entity: Entity) throws -> WrapInfo {
+  func add(_ draft: ApprovalRequest, _ call: PendingCall, from entity: Entity) throws -> WrapInfo {
     var request = draft
     let now = draft.requester.time
-    let wrapped = try state.holdingRequests.withTurn { (_) throws in
+    let wrapped = try state.pendingRequestsMutex.withLock { (_) throws in
       let ids: [String] = [entity.id] + (entity.mergedIDs ?? [])
       guard try ids.flatMap({ try open(in: $0 + "/", now: now) }).count < Self.openPerEntity else {
         throw EngineError(
@@ -105,7 +105,7 @@ struct ApprovalStore {
       var batch = WriteBatch(
         writes: isOpen ? [] : [.delete(key: keys.open), .delete(key: keys.call)], preconditions: [unchanged])
       batch.put(isOpen ? keys.open : keys.denied, tally.request.encoded)
-      guard try state.tokens.commit(batch, whileHeld: token, spends: false) else { continue }
+      guard try state.tokens.commit(batch, whilePending: token, spends: false) else { continue }
       if tally.status != before.status { announce(isOpen ? "approved" : "denied", tally) }
       return tally.status
     }
@@ -119,7 +119,7 @@ struct ApprovalStore {
       guard let (tally, unchanged) = try read(token) else { throw Wrapping.invalidToken }
       try tally.requireApproval(also: factors)
       let batch = WriteBatch(writes: [], preconditions: [unchanged])
-      if try state.tokens.commit(batch, whileHeld: token, spends: true) { return }
+      if try state.tokens.commit(batch, whilePending: token, spends: true) { return }
     }
     throw StoreError.conflict
   }

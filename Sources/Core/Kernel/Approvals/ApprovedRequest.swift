@@ -8,9 +8,9 @@ final class ApprovedRequest: Sendable {
   /// Its wrapping token.
   let token: TokenEntry
   let request: ApprovalRequest
-  let call: HeldCall
+  let call: PendingCall
 
-  fileprivate init(token: TokenEntry, request: ApprovalRequest, call: HeldCall) {
+  fileprivate init(token: TokenEntry, request: ApprovalRequest, call: PendingCall) {
     self.token = token
     self.request = request
     self.call = call
@@ -20,20 +20,20 @@ final class ApprovedRequest: Sendable {
 extension Session {
   /// Performs the held request that a wrapping token stands for.
   /// - Returns: nil for any other token.
-  package func performHeldRequest(_ text: String) throws -> Reply? {
+  package func performPendingRequest(_ text: String) throws -> Reply? {
     guard let state, let namespace,
-      let held = try NamespaceTokens(state.tokens, in: namespace.id).lookup(text, now: inbound.received),
-      held.purpose == .approval
+      let pending = try NamespaceTokens(state.tokens, in: namespace.id).lookup(text, now: inbound.received),
+      pending.purpose == .approval
     else { return nil }
     let store = ApprovalStore(state: state, namespace: namespace)
-    guard let tally = try store.read(held)?.tally else { throw Wrapping.invalidToken }
+    guard let tally = try store.read(pending)?.tally else { throw Wrapping.invalidToken }
     try tally.requireApproval()
-    guard let call = try store.call(of: held),
+    guard let call = try store.call(of: pending),
       let operation = Operation(rawValue: tally.request.operation)
     else { throw Wrapping.invalidToken }
     let request = call.request(operation, id: state.random.uuid(), in: namespace.path, by: inbound)
     let exchange = Exchange(node: node, state: state, request: request)
-    exchange.approved = ApprovedRequest(token: held, request: tally.request, call: call)
+    exchange.approved = ApprovedRequest(token: pending, request: tally.request, call: call)
     return Reply(exchange.run())
   }
 }

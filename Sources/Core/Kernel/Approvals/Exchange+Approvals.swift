@@ -33,7 +33,7 @@ extension Exchange {
     }
     // The handler knows the factors of the role.
     if approved.request.access != nil { return }
-    if let token { try state.refuseUnprovenEntity(of: token) }
+    if let token { try state.refuseUnverifiedEntity(of: token) }
     try ApprovalStore(state: state, namespace: namespace).spend(approved.token, meeting: namespace.factors(of: control))
   }
 
@@ -44,7 +44,7 @@ extension Exchange {
     else {
       throw EngineError.denied("permission denied: this needs approval, which only tokens with an entity can get")
     }
-    try state.refuseUnprovenEntity(of: token)
+    try state.refuseUnverifiedEntity(of: token)
     guard route.traits.isDisjoint(with: [.rawBody, .wrappingToken]) else {
       throw EngineError.invalid("this needs approval, but requests with a file or a wrapping token cannot be held")
     }
@@ -52,16 +52,16 @@ extension Exchange {
       throw EngineError.invalid("this needs approval, but approvers cannot read a path with control characters")
     }
     if isLastUse { throw EngineError.invalid("this needs approval, but the token has no use left to wait for it") }
-    let content = try HeldCall(self, route: route, token: token)
+    let content = try PendingCall(self, route: route, token: token)
     try state.format.raise(for: "approvals")
     let longest = try namespace.longestWait(for: need.factors)
-    var held = ApprovalRequest(
+    var pending = ApprovalRequest(
       id: request.id, operation: operation.rawValue, path: path,
       requester: try state.signature(of: token, now: request.received),
       expires: request.received + min(need.ttl ?? longest, longest), factors: need.factors, access: need.access)
-    held.requester.reason = need.reason
-    let wrapped = try ApprovalStore(state: state, namespace: namespace).add(held, content, from: entity)
-    return Self.outcome(wrapped, headers: [("X-Coffer-Approval", held.id)])
+    pending.requester.reason = need.reason
+    let wrapped = try ApprovalStore(state: state, namespace: namespace).add(pending, content, from: entity)
+    return Self.outcome(wrapped, headers: [("X-Coffer-Approval", pending.id)])
   }
 
   /// The requester's token takes the place of the caller's. Its use was counted when the request was held.

@@ -54,7 +54,7 @@ extension ApprovalDesk {
   }
 
   private func requiredRole(_ name: String) throws -> AccessRole {
-    try store.state.refuseUnprovenEntity(of: token)
+    try store.state.refuseUnverifiedEntity(of: token)
     guard let role = try requestableRole(name) else {
       throw EngineError.denied("permission denied: there is no such access role for your groups")
     }

@@ -14,7 +14,7 @@ package final class AuditTable: Sendable {
   private let states: AuditDeviceStates
   private let random: RandomSource
   private let entries = Locked<[AuditTableEntry]>([])
-  private let changing = TurnLock(())
+  private let changing = FiberMutex(())
   private let headers: StoredObject
   let broker: AuditBroker
   private let log: Logger
@@ -58,7 +58,7 @@ package final class AuditTable: Sendable {
 
   /// Opens a device and stores it. The device then receives all new entries.
   package func enable(_ entry: AuditTableEntry) throws {
-    try changing.withTurn { (_) throws in try enableLocked(entry) }
+    try changing.withLock { (_) throws in try enableLocked(entry) }
   }
 
   private func enableLocked(_ entry: AuditTableEntry) throws {
@@ -84,7 +84,7 @@ package final class AuditTable: Sendable {
 
   /// Does nothing if there is no device at this path.
   package func disable(_ path: String) throws {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       guard let entry = all.first(where: { $0.path == path }) else { return }
       if entry.isDeclared {
         throw EngineError.invalid(
@@ -112,7 +112,7 @@ package final class AuditTable: Sendable {
   /// new entries could not be compared any more. Such changes are logged and ignored.
   /// - Throws: if a device cannot be enabled. The others are processed nevertheless.
   package func apply(_ declared: [AuditTableEntry]) throws {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       for entry in all where entry.isDeclared && !declared.contains(where: { $0.path == entry.path }) {
         try disableLocked(entry)
         log.info("audit device disabled: it was removed from the configuration", [("path", entry.path)])
@@ -169,13 +169,13 @@ package final class AuditTable: Sendable {
     try headers.change { stored in
       let name = name.lowercased()
       // Standard headers are recorded by default, so store their removal.
-      stored[name] = AuditBroker.standardHeaders[name] == nil ? nil : .null
+      stored[name] = AuditBroker.defaultHeaders[name] == nil ? nil : .null
     }
     applyHeaders()
   }
 
   private func applyHeaders() {
-    var merged = AuditBroker.standardHeaders
+    var merged = AuditBroker.defaultHeaders
     for member in headers.value.members { merged[member.name] = member.value.boolValue }
     broker.setHeaders(merged)
   }

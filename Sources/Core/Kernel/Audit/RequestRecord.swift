@@ -33,8 +33,8 @@ struct RequestRecord {
     }
     request.namespaceID = exchange.namespace.id.description
     request.namespacePath = exchange.namespace.path.description
-    if isStranger {
-      request.isFromStranger = true
+    if isUnauthenticated {
+      request.isUnauthenticated = true
       request.omitsData = refusal != nil
       request.body = inbound.body
     }
@@ -114,7 +114,7 @@ struct RequestRecord {
   }
 
   /// True if the caller has no token that is valid for more than unwrapping.
-  private var isStranger: Bool {
+  private var isUnauthenticated: Bool {
     guard let token = exchange.cachedToken, !exchange.ignoresToken else { return true }
     if token.isWrapping { return refusal != nil || exchange.isOpen || exchange.request.body.count > 1024 }
     return refusal != nil && !state.hasUsableEntity(token.entry)

@@ -19,7 +19,7 @@ package struct ClusterRole: NodePart {
   package func followLeadership() {
     guard let cluster = composition.cluster, cluster.isLeading ? lifecycle.standby != nil : lifecycle.state != nil
     else { return }
-    let hasFollowed = lifecycle.turn.withTurn { _ in
+    let hasFollowed = lifecycle.mutex.withLock { _ in
       do {
         if cluster.isLeading {
           if let standby = lifecycle.standby { try lifecycle.activate(rootKey: try presentRootKey(standby.barrier)) }
@@ -36,7 +36,7 @@ package struct ClusterRole: NodePart {
     if !hasFollowed, cluster.isLeading, cluster.status.hasSuccessor { try? cluster.stepDown() }
   }
 
-  /// The caller must hold `lifecycle.turn`.
+  /// The caller must hold `lifecycle.mutex`.
   private func stepBack(_ state: ActiveState) throws {
     // Requests go to the new leader from now on.
     try lifecycle.becomeStandby(rootKey: try presentRootKey(state.barrier))
@@ -61,7 +61,7 @@ package struct ClusterRole: NodePart {
     do {
       // This can take long, so it must not delay a change of the leader.
       let reads = try StandbyReads(context, cluster, rootKey: standby.rootKey, follower: follower)
-      try lifecycle.turn.withTurn { (_) throws in
+      try lifecycle.mutex.withLock { (_) throws in
         guard lifecycle.standby === standby else { return reads.close() }
         // Two states must not write to the same audit log.
         followers.closeReads()
@@ -90,12 +90,12 @@ package struct ClusterRole: NodePart {
   /// Follows changes of the root key, which the leader makes. Seals a node that can no longer read the storage, for
   /// example because a snapshot of another cluster was restored. Call it every second.
   package func refreshStandby() {
-    if lifecycle.standby != nil { lifecycle.turn.withTurn { _ in followRootKey() } }
+    if lifecycle.standby != nil { lifecycle.mutex.withLock { _ in followRootKey() } }
     unsealer.unsealAgain()
     sealChange.resume()
   }
 
-  /// The caller must hold `lifecycle.turn`.
+  /// The caller must hold `lifecycle.mutex`.
   private func followRootKey() {
     guard let standby = lifecycle.standby else { return }
     do {
@@ -106,7 +106,7 @@ package struct ClusterRole: NodePart {
     }
   }
 
-  /// The caller must hold `lifecycle.turn`.
+  /// The caller must hold `lifecycle.mutex`.
   private func sealWithoutRootKey() {
     log.warn("the root key of the cluster is another one now: this node has to be unsealed again")
     lifecycle.sealNow(leaving: 0)
@@ -124,12 +124,12 @@ package struct ClusterRole: NodePart {
   /// Answers a node that wants to join. It needs the seal configuration to get the root key.
   package func challenge(_ request: JSONObject) throws -> JSONObject {
     let (cluster, rootKey) = try admission()
-    var answer = try cluster.challenge(request, rootKey: rootKey)
+    var response = try cluster.challenge(request, rootKey: rootKey)
     guard let configuration = try sealStore.configuration() else {
       throw EngineError.invalid("Vault is not initialized")
     }
-    answer["seal_configuration"] = .string(Base64.encode(configuration.bytes))
-    return answer
+    response["seal_configuration"] = .string(Base64.encode(configuration.bytes))
+    return response
   }
 
   package func admit(_ request: JSONObject) throws -> JSONObject {

@@ -14,7 +14,7 @@ package final class DataFormat: Sendable {
   private let cluster: (any ClusterControl)?
   private let identity: Locked<ClusterIdentity>
   /// No node joins while the format is raised.
-  private let turn: TurnLock<Void> = TurnLock(())
+  private let mutex: FiberMutex<Void> = FiberMutex(())
 
   init(_ identity: ClusterIdentity, store: any LogicalStore, cluster: (any ClusterControl)?) {
     self.identity = Locked(identity)
@@ -27,7 +27,7 @@ package final class DataFormat: Sendable {
   /// - Throws: 400 while a member of the cluster does not know the format.
   package func raise(for feature: String) throws {
     if identity.withLock({ $0.format }) == Self.newest { return }
-    try turn.withTurn { (_) throws in
+    try mutex.withLock { (_) throws in
       var raised = identity.withLock { $0 }
       if raised.format == Self.newest { return }
       try requireNodes(toKnow: Self.newest, for: feature)
@@ -53,6 +53,6 @@ package final class DataFormat: Sendable {
 
   /// Runs `body` while the format stays as it is.
   func holding<Result>(_ body: (_ format: Int) throws -> Result) throws -> Result {
-    try turn.withTurn { (_) throws in try body(identity.withLock { $0.format }) }
+    try mutex.withLock { (_) throws in try body(identity.withLock { $0.format }) }
   }
 }

@@ -16,7 +16,7 @@ package final class DataHistory: Sendable {
   /// How far the data had come when this node became the leader.
   private let inherited: UInt64
   private let epoch: Locked<String?> = Locked(nil)
-  private let turn: TurnLock<Void> = TurnLock(())
+  private let mutex: FiberMutex<Void> = FiberMutex(())
 
   init(store: Barrier, cluster: String, context: NodeContext) {
     self.store = store
@@ -49,7 +49,7 @@ package final class DataHistory: Sendable {
 
   private func currentEpoch() throws -> String {
     if let known = epoch.withLock({ $0 }) { return known }
-    return try turn.withTurn { (_) throws -> String in
+    return try mutex.withLock { (_) throws -> String in
       if let known = epoch.withLock({ $0 }) { return known }
       let new = Hex.encode(random.bytes(8))
       var batch = WriteBatch()

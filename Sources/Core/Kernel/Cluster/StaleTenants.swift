@@ -19,7 +19,7 @@ final class StaleTenants: Sendable {
   }
 
   private let backlog: Locked<Backlog> = Locked(Backlog())
-  private let reading: TurnLock<Void> = TurnLock(())
+  private let reading: FiberMutex<Void> = FiberMutex(())
 
   /// The number of all changes so far.
   var changes: UInt64 { backlog.withLock { $0.changes } }
@@ -34,7 +34,7 @@ final class StaleTenants: Sendable {
   /// - Returns: the number of changes that the tree now contains.
   func refresh(_ tree: NamespaceTree) throws -> UInt64 {
     if let current = backlog.withLock({ $0.items.isEmpty ? $0.changes : nil }) { return current }
-    return try reading.withTurn { (_) throws in
+    return try reading.withLock { (_) throws in
       let due = backlog.withLock { $0 }
       for (item, change) in due.items {
         switch item.part {

@@ -28,7 +28,7 @@ package final class WatchStream: MessageStream {
 
   package static let intervals: ClosedRange<TimeSpan> = .seconds(1) ... .minutes(1)
   /// A holder whose secrets change all the time must not keep its fiber.
-  private static let mostBatches: Int = 64
+  private static let maxBatches: Int = 64
 
   private let subscriber: Subscriber
   private let paths: [String]
@@ -61,7 +61,7 @@ package final class WatchStream: MessageStream {
       return subscriber.close(.namespaceClosed)
     }
     var events: [Event] = []
-    for _ in 0..<Self.mostBatches {
+    for _ in 0..<Self.maxBatches {
       switch subscriber.subscription.next() {
       case .end(let end): return subscriber.close(end)
       case .events(let more): events += more

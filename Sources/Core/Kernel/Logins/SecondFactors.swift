@@ -61,10 +61,10 @@ package final class SecondFactors: Sendable {
   /// - Throws: 400 if there is no such pending login, 403 if the second factor is wrong.
   package func validate(_ requestID: String, payload: JSONObject, now: Timestamp) throws -> any PendingLogin {
     let credentials = try Self.reading { () throws(MFACredentialError) in try MFACredentials(payload: payload) }
-    guard let held = pending.withLock({ $0.take(requestID, now: now) }) else {
+    guard let waiting = pending.withLock({ $0.take(requestID, now: now) }) else {
       throw EngineError.invalid("invalid request ID")
     }
-    let login = held.login
+    let login = waiting.login
     // The mount or entity may have been deleted or disabled since the first step of the login.
     guard mounts.mount(accessor: login.mountAccessor) != nil, let entity = identity.entity(id: login.entityID),
       !entity.isDisabled
@@ -72,7 +72,7 @@ package final class SecondFactors: Sendable {
     do {
       try check(credentials, enforcements(for: login), entityID: login.entityID, now: now)
     } catch {
-      pending.withLock { $0.putBack(held, now: now) }
+      pending.withLock { $0.putBack(waiting, now: now) }
       throw error
     }
     return login

@@ -49,9 +49,9 @@ package final class Mount: Sendable {
   /// Counts the commits of the engine.
   let writes = Gate()
   /// Held while the mount is moved or removed.
-  let relocation = TurnLock(())
+  let relocation = FiberMutex(())
   /// See `Exchange.compute`.
-  let computation: TurnLock<Void> = TurnLock(())
+  let computation: FiberMutex<Void> = FiberMutex(())
   package let type: EngineType
   /// True if the program contains the mount's engine.
   package let hasEngine: Bool

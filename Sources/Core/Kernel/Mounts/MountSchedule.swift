@@ -20,7 +20,7 @@ struct MountSchedule: Sendable {
   }
 
   /// How long a job holds up those of other namespaces.
-  static let patience: TimeSpan = .milliseconds(250)
+  static let slowWorkThreshold: TimeSpan = .milliseconds(250)
   static let maximumThreads: Int = 32
 
   private var due: ExpiryQueue = ExpiryQueue()
@@ -52,8 +52,8 @@ struct MountSchedule: Sendable {
   /// The next step. After `work`, call `finished`.
   mutating func next(_ now: Timestamp) -> Step {
     if isStopping { return .stop }
-    if let young = running.values.first(where: { max(now - $0.since, $0.since - now) < Self.patience }) {
-      return .sleep(until: young.since + Self.patience)
+    if let young = running.values.first(where: { max(now - $0.since, $0.since - now) < Self.slowWorkThreshold }) {
+      return .sleep(until: young.since + Self.slowWorkThreshold)
     }
     while let time = due.next(), let mount = due.takeDue(now, limit: 1).first {
       guard let namespace = owners.removeValue(forKey: mount) else { continue }

@@ -14,7 +14,7 @@ package final class MountTable: Sendable {
   private let dependencies: EngineDependencies
   private let snapshot = Locked(Snapshot())
   /// Allows one change at a time, including its write to the storage.
-  private let changing: TurnLock<MountSpace> = TurnLock(MountSpace())
+  private let changing: FiberMutex<MountSpace> = FiberMutex(MountSpace())
 
   init(types: [EngineType], dependencies: EngineDependencies) {
     self.types = types
@@ -121,13 +121,13 @@ package final class MountTable: Sendable {
     Self.settings(of: entry, systemTTLs)
   }
 
-  private typealias TTLs = (standard: TimeSpan, maximum: TimeSpan)
+  private typealias TTLs = (initial: TimeSpan, maximum: TimeSpan)
   private var systemTTLs: TTLs { (dependencies.systemDefaultTTL, dependencies.systemMaxTTL) }
 
   private static func settings(of entry: MountEntry, _ system: TTLs) -> MountSettings {
     let maximum = entry.configuration.maxTTL == .zero ? system.maximum : entry.configuration.maxTTL
     let defaultTTL =
-      entry.configuration.defaultTTL == .zero ? system.standard : entry.configuration.defaultTTL
+      entry.configuration.defaultTTL == .zero ? system.initial : entry.configuration.defaultTTL
     return MountSettings(
       defaultTTL: defaultTTL, maxTTL: maximum, options: entry.options ?? [:],
       allowedResponseHeaders: StringSet((entry.configuration.allowedResponseHeaders ?? []).map { $0.lowercased() }))
@@ -212,7 +212,7 @@ package final class MountTable: Sendable {
   /// - Throws: the engine's error for invalid options; an `EngineError` if the path is in use.
   package func add(_ entry: MountEntry, _ type: EngineType) throws {
     defer { dependencies.mountsChanged() }
-    try changing.withTurn { (space) throws in
+    try changing.withLock { (space) throws in
       try space.requireFree(entry.requestPath)
       try space.requireRoom(beside: snapshot.withLock { $0.byPath.count })
       if let conflicting = conflict(with: entry.requestPath) {
@@ -231,7 +231,7 @@ package final class MountTable: Sendable {
   /// - Throws: an `EngineError` if the new path is in use.
   package func change(_ mount: Mount, _ edit: (inout MountEntry) throws -> Void) throws {
     defer { dependencies.mountsChanged() }
-    try changing.withTurn { (space) throws in
+    try changing.withLock { (space) throws in
       let old = mount.entry
       guard isCurrent(mount) else { throw EngineError.invalid("no mount entry found at \"\(old.requestPath)\"") }
       var entry = old
@@ -257,11 +257,11 @@ package final class MountTable: Sendable {
     }
   }
 
-  func restrict(to space: MountSpace) { changing.withTurn { $0 = space } }
+  func restrict(to space: MountSpace) { changing.withLock { $0 = space } }
 
   /// Keeps mounts away from the name of the child namespace that `create` stores.
   func reserve(_ name: String, for create: () throws -> Void) throws {
-    try changing.withTurn { (space) throws in
+    try changing.withLock { (space) throws in
       if let conflicting = conflict(with: name + "/") {
         throw EngineError.invalid("path is already in use at \(conflicting.path)")
       }
@@ -271,7 +271,7 @@ package final class MountTable: Sendable {
   }
 
   func release(_ name: String, after remove: () -> Void) {
-    changing.withTurn { space in
+    changing.withLock { space in
       remove()
       space.childNames.remove(name)
     }
@@ -286,9 +286,9 @@ package final class MountTable: Sendable {
   package func move(
     _ mount: Mount, to path: String, timeout: TimeSpan = timeout, afterClosing revokeIssued: () throws -> Void
   ) throws {
-    try mount.relocation.withTurn { (_) throws in
+    try mount.relocation.withLock { (_) throws in
       guard isCurrent(mount) else { throw EngineError.invalid("no matching mount at \"\(mount.entry.requestPath)\"") }
-      try changing.withTurn { (space) throws in try space.requireFree(mount.entry.mountClass.pathPrefix + path) }
+      try changing.withLock { (space) throws in try space.requireFree(mount.entry.mountClass.pathPrefix + path) }
       mount.drain(timeout)
       defer {
         mount.reopen()
@@ -305,7 +305,7 @@ package final class MountTable: Sendable {
   package func remove(
     _ mount: Mount, timeout: TimeSpan = timeout, afterClosing revokeIssued: () throws -> Void
   ) throws {
-    try mount.relocation.withTurn { (_) throws in
+    try mount.relocation.withLock { (_) throws in
       guard isCurrent(mount) else { return }
       mount.drain(timeout)
       dependencies.work.cancel(mount.entry.uuid, in: dependencies.namespaceID)
@@ -331,7 +331,7 @@ package final class MountTable: Sendable {
 
   private func delete(_ mount: Mount) throws {
     defer { dependencies.mountsChanged() }
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       let entry = mount.entry
       var batch = WriteBatch()
       batch.delete(entry.storageKey)

@@ -10,7 +10,7 @@ package final class Namespace: Sendable {
   package let id: NamespaceID
   package let path: NamespacePath
   /// See `Exchange.compute`.
-  let computation: TurnLock<Void> = TurnLock(())
+  let computation: FiberMutex<Void> = FiberMutex(())
   /// Nil for the root.
   let parent: Namespace?
   /// Its own folder of the barrier.

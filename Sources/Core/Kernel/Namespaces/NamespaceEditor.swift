@@ -9,7 +9,7 @@ final class NamespaceEditor: Sendable {
   private let format: DataFormat
   private let limits: NamespaceLimits
   private let random: RandomSource
-  private let changing: TurnLock<Void> = TurnLock(())
+  private let changing: FiberMutex<Void> = FiberMutex(())
 
   init(tree: NamespaceTree, store: any LogicalStore, format: DataFormat, context: NodeContext) {
     self.tree = tree
@@ -23,7 +23,7 @@ final class NamespaceEditor: Sendable {
   func write(
     _ name: NamespaceName, in parent: Namespace, metadata: StringMap<String>
   ) throws -> (record: NamespaceRecord, isNew: Bool) {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       let path = parent.path.appending(name.path)
       if var record = tree.index({ $0.record(at: path) }) {
         try record.setMetadata(metadata)
@@ -52,7 +52,7 @@ final class NamespaceEditor: Sendable {
     guard let parent = try tree.namespace(at: record.path.parent ?? .root) else {
       throw EngineError.invalid("the parent of the namespace \(record.path) does not exist")
     }
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       guard !record.id.isRoot, tree.index({ $0.record(at: record.path) }) == nil, try store.get(record.idKey) == nil
       else { throw EngineError.invalid("the path or the ID of the namespace \(record.path) is in use") }
       let missing = BuiltinMounts.entries(isRoot: false, random: random).filter { builtin in
@@ -65,7 +65,7 @@ final class NamespaceEditor: Sendable {
   /// No other record changes while `edit` runs.
   /// - Returns: nil if there is no such namespace.
   func change(at path: NamespacePath, _ edit: (inout NamespaceRecord) throws -> Void) throws -> NamespaceRecord? {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       guard var record = tree.index({ $0.record(at: path) }) else { return nil }
       let before = record.encoded
       try edit(&record)
@@ -76,7 +76,7 @@ final class NamespaceEditor: Sendable {
 
   /// Deletes the data and the record in one commit.
   func erase(_ namespace: Namespace) throws {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       guard let record = tree.index({ $0.records[namespace.id] }) else { return }
       var batch = WriteBatch()
       batch.writes.append(.deletePrefix(record.id.storagePrefix))

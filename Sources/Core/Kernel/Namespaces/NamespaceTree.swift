@@ -22,7 +22,7 @@ package final class NamespaceTree: Sendable {
   private let load: Loader
   private let maximumMounts: Int
   private let contents: Locked<Contents> = Locked(Contents())
-  private let loading: TurnLock<Void> = TurnLock(())
+  private let loading: FiberMutex<Void> = FiberMutex(())
   private let inUse: Atomic<Bool> = Atomic(false)
 
   init(root: Namespace, store: any LogicalStore, maximumMounts: Int, load: @escaping Loader) throws {
@@ -90,7 +90,7 @@ package final class NamespaceTree: Sendable {
     guard let record = index({ $0.records[id] }),
       let parent = try namespace(at: record.path.parent ?? .root)
     else { return nil }
-    return try loading.withTurn { (_) throws -> Namespace? in
+    return try loading.withLock { (_) throws -> Namespace? in
       if let namespace = contents.withLock({ $0.loaded[id] }) { return namespace }
       contents.withLock { $0.loading = id }
       guard path(of: id) != nil else { return nil }

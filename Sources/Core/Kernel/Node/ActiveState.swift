@@ -46,7 +46,7 @@ package final class ActiveState: Sendable {
   package let clock: WallClock
   package let random: RandomSource
   /// Held while the open requests of an entity are counted and one is added.
-  let holdingRequests: TurnLock<Void> = TurnLock(())
+  let pendingRequestsMutex: FiberMutex<Void> = FiberMutex(())
   let gate = Gate()
   let mountWork: MountWork
   let outboundSlots: TenantSlots

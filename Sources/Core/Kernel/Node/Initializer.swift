@@ -45,7 +45,7 @@ package final class Initializer: NodePart {
     let keys = try InitialKeys(request, seals: composition.seals, random: composition.random)
     let unsealShares = keys.unsealShares.isEmpty ? [] : try recipients.encrypt(keys.unsealShares)
     let recoveryShares = keys.recoveryShares.isEmpty ? [] : try recipients.encrypt(keys.recoveryShares)
-    return try lifecycle.turn.withTurn { (_) throws in
+    return try lifecycle.mutex.withLock { (_) throws in
       guard try !sealStore.isInitialized else { throw initialized }
       let random = composition.random
       try sealStore.deleteIncompleteData()

@@ -14,7 +14,7 @@ package final class Lifecycle: NodePart {
   private let standbyState: Locked<StandbyState?> = Locked(nil)
   /// Allows one initialisation, unsealing or sealing at a time. Never call a seal while holding it: a seal that hangs
   /// must not prevent sealing.
-  let turn: TurnLock<Void> = TurnLock(())
+  let mutex: FiberMutex<Void> = FiberMutex(())
   private let watcher: Locked<(any LifecycleWatcher)?> = Locked(nil)
   /// The audit devices in the current configuration.
   private let declaredAuditDevices: Locked<[AuditTableEntry]>
@@ -51,11 +51,11 @@ package final class Lifecycle: NodePart {
   func open(rootKey: SecretBytes) throws {
     // Other nodes may answer late, so this happens before the lock.
     try composition.cluster?.enter(rootKey: rootKey)
-    try turn.withTurn { (_) throws in if isSealed { try activate(rootKey: rootKey) } }
+    try mutex.withLock { (_) throws in if isSealed { try activate(rootKey: rootKey) } }
   }
 
   /// Unseals the storage and starts to process requests, unless another node is the leader. The caller must hold
-  /// `turn`.
+  /// `mutex`.
   func activate(rootKey: SecretBytes) throws {
     defer { composition.cluster?.setUnsealed(!isSealed) }
     if composition.cluster?.isLeading == false {
@@ -82,7 +82,7 @@ package final class Lifecycle: NodePart {
     announceUnsealed()
   }
 
-  /// The caller must hold `turn`.
+  /// The caller must hold `mutex`.
   func becomeStandby(rootKey: SecretBytes) throws {
     let barrier = try context.sealedBarrier.unseal(rootKey: rootKey)
     try PlaintextCheck(context: context, barrier: barrier).checkedReceipt()
@@ -103,13 +103,13 @@ package final class Lifecycle: NodePart {
   /// Refuses new requests, waits for the running ones, and deletes all keys from memory. Does nothing on a sealed node.
   /// - Parameter remaining: the number of requests that this does not wait for, such as the request to seal the node.
   package func seal(leaving remaining: Int = 0) {
-    turn.withTurn { _ in
+    mutex.withLock { _ in
       sealNow(leaving: remaining)
       pending.retry.withLock { $0 = nil }
     }
   }
 
-  /// The caller must hold `turn`.
+  /// The caller must hold `mutex`.
   func sealNow(leaving remaining: Int) {
     if let state { close(state, leaving: remaining) }
     if standby != nil {
@@ -123,13 +123,13 @@ package final class Lifecycle: NodePart {
   /// Runs `body` while no other caller can seal or unseal the node.
   /// - Throws: 503 if the node is sealed.
   func exclusively(_ body: (ActiveState) throws -> Void) throws {
-    try turn.withTurn { (_) throws in
+    try mutex.withLock { (_) throws in
       guard let state else { throw EngineError(status: 503, messages: ["Vault is sealed"]) }
       try body(state)
     }
   }
 
-  /// The caller must hold `turn`.
+  /// The caller must hold `mutex`.
   func close(_ state: ActiveState, leaving remaining: Int, atMost limit: TimeSpan = .seconds(30)) {
     active.withLock { $0 = nil }
     state.stop(leaving: remaining, atMost: limit)

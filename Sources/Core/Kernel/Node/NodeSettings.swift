@@ -19,7 +19,7 @@ package struct NodeSettings: Sendable {
   package var defaultLeaseTTL = TimeSpan.hours(768)
   package var maxLeaseTTL = TimeSpan.hours(768)
   /// What the mounts of tenants may call.
-  package var namespaceNetworks: AllowedNetworks = .standard
+  package var namespaceNetworks: AllowedNetworks = .default
   /// Enables `sys/raw`.
   package var rawStorageEndpoint = false
   package var introspectionEndpoint = false

@@ -7,7 +7,7 @@ package final class StoredObject: Sendable {
   private let store: any LogicalStore
   private let key: String
   private let cached: Locked<JSONObject>
-  private let changing = TurnLock(())
+  private let changing = FiberMutex(())
 
   package init(_ key: String, in store: any LogicalStore) throws {
     self.store = store
@@ -20,7 +20,7 @@ package final class StoredObject: Sendable {
 
   /// Stores the changed object and then updates the cached copy. Allows one change at a time.
   package func change(_ edit: (inout JSONObject) throws -> Void) throws {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       let current = value
       var next = current
       try edit(&next)

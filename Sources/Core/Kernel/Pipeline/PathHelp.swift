@@ -19,8 +19,8 @@ enum PathHelp {
       throw EngineError.unsupportedPath
     }
     if !text.hasSuffix("\n") { text += "\n" }
-    let answer: JSONObject = ["help": .string(text), "see_also": .null, "openapi": .object(document.json)]
-    return Reply(.plain(JSONText(answer)))
+    let response: JSONObject = ["help": .string(text), "see_also": .null, "openapi": .object(document.json)]
+    return Reply(.plain(JSONText(response)))
   }
 
   private static func overview(of routes: [MountedEngine.BoundRoute], type: String) -> String {

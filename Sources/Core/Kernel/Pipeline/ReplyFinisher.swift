@@ -121,9 +121,9 @@ extension Exchange {
     var responseToken: IssuedToken?
     switch reply.content {
     case .data(let data): envelope.data = data
-    case .auth(let answer):
-      envelope.auth = answer.authObject
-      responseToken = answer as? IssuedToken
+    case .auth(let response):
+      envelope.auth = response.authObject
+      responseToken = response as? IssuedToken
     default: break
     }
     // Responses without authentication do not reveal the mount's type.
@@ -163,7 +163,7 @@ extension Exchange {
   }
 
   /// What a stranger reads is public, and is sent as it is. What a write returns can be secret, and must not be.
-  func refuseStrangersWrapping(_ route: MountedEngine.BoundRoute) throws(EngineError) {
+  func refuseUnauthenticatedWrapping(_ route: MountedEngine.BoundRoute) throws(EngineError) {
     guard request.wrapTTL != nil, grantedWrapTTL == nil, operation.isWrite,
       route.traits.isDisjoint(with: [.returnsNodeState, .unaudited, .wrappingToken, .finishesLogin])
     else { return }

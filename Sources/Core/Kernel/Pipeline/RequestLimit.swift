@@ -42,7 +42,7 @@ extension Exchange {
 
   /// The role of a login; empty if there is none.
   private var role: String {
-    guard route?.traits.isSuperset(of: .login) == true, !exceedsStrangersBudget else { return "" }
+    guard route?.traits.isSuperset(of: .login) == true, !exceedsUnauthenticatedLimit else { return "" }
     if fields.isEmpty { fields = (try? readFields()) ?? [:] }
     guard let loginRole = route?.loginRole else { return namedRole }
     return (try? loginRole(call)) ?? ""

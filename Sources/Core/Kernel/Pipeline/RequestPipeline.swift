@@ -95,7 +95,7 @@ final class Exchange {
         limitHeaders = limit.headers
       }
       // Without its fields, the request still gets its refusal and its audit entry.
-      if exceedsStrangersBudget {
+      if exceedsUnauthenticatedLimit {
         if isOpen { throw Self.tooLarge }
       } else if !isRaw {
         fields = try readFields()
@@ -238,12 +238,12 @@ final class Exchange {
     }
   }
 
-  static let strangersBodyBytes = 1 << 20
+  static let maxUnauthenticatedBodyBytes = 1 << 20
   static let tooLarge = EngineError(status: 413, messages: ["a request without a token can have at most 1 MiB"])
 
   /// Parsing takes many times the size of a body, so a large one needs a token first.
-  private(set) lazy var exceedsStrangersBudget: Bool =
-    (request.spooledBody?.count ?? request.body.count) > Self.strangersBodyBytes
+  private(set) lazy var exceedsUnauthenticatedLimit: Bool =
+    (request.spooledBody?.count ?? request.body.count) > Self.maxUnauthenticatedBodyBytes
     && !state.isValid(token: request.token, from: request.remoteAddress)
 
   /// The request's fields, with trimmed identifiers. All later stages use this form.
@@ -293,7 +293,7 @@ final class Exchange {
       ignoresToken = cachedToken.map { !counts($0.entry) } ?? false
       return
     }
-    guard let cachedToken, !exceedsStrangersBudget else {
+    guard let cachedToken, !exceedsUnauthenticatedLimit else {
       denial = .unknownToken
       throw Failures.invalidToken
     }
@@ -482,7 +482,7 @@ final class Exchange {
     guard let mount else { throw unmounted }
     guard let route else { throw EngineError.unsupportedPath }
     guard route.traits.isSuperset(of: .login) else {
-      try refuseStrangersWrapping(route)
+      try refuseUnauthenticatedWrapping(route)
       try refuseTidyingAhead()
       try registerCubbyhole()
       return try run(route)

@@ -11,7 +11,7 @@ struct SealedPipeline {
       guard request.path.hasPrefix("sys/"), request.operation != .help,
         let (route, captures) = route(String(request.path.dropFirst(4)))
       else { throw Failures.sealed }
-      guard request.body.count <= Exchange.strangersBodyBytes else { throw Exchange.tooLarge }
+      guard request.body.count <= Exchange.maxUnauthenticatedBodyBytes else { throw Exchange.tooLarge }
       // A sealed node cannot store a wrapped response, and a secret must not be sent unwrapped.
       if request.wrapTTL != nil && request.operation.isWrite && !route.traits.contains(.returnsNodeState) {
         throw EngineError.invalid(

@@ -13,7 +13,7 @@ package struct StandbyPipeline: Sendable {
     guard request.wrapTTL == nil, let reads = node.followers.reads, reads.state.gate.enter() else { return nil }
     defer { reads.state.gate.leave() }
     // With a wrong clock, this node would refuse what the leader still serves, or accept tokens that have expired.
-    if node.time.isAhead || node.time.isInDoubt { return nil }
+    if node.time.isAhead || node.time.isUnverified { return nil }
     let exchange = Exchange(node: node, state: reads.state, request: request)
     guard let response = try? exchange.read(from: reads) else { return nil }
     if let level = node.settings.requestsLevel { exchange.log(response, level) }
@@ -28,7 +28,7 @@ extension Exchange {
     defer { leave() }
     let refreshed = try reads.refresh()
     try resolve()
-    guard isPure, !exceedsStrangersBudget else { return nil }
+    guard isPure, !exceedsUnauthenticatedLimit else { return nil }
     // This node's own counters only bound its work for a client that the leader is going to refuse.
     let limit = countRequest()
     guard limit?.decision.isAllowed != false, let mark = try reads.begin(resolvedAt: refreshed) else { return nil }

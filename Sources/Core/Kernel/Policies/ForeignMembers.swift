@@ -23,7 +23,7 @@ final class ForeignMembers: Sendable {
     }
   }
 
-  private let index: TurnLock<Index> = TurnLock(Index())
+  private let index: FiberMutex<Index> = FiberMutex(Index())
   private let outdated: Locked<Set<NamespaceID>> = Locked([])
 
   /// Call it after a group of the namespace was stored.
@@ -31,7 +31,7 @@ final class ForeignMembers: Sendable {
 
   /// The first call reads the groups of all namespaces.
   fileprivate func namespaces(withAnyOf ids: [String], _ state: ActiveState) throws -> [NamespaceID] {
-    try index.withTurn { (index) throws -> [NamespaceID] in
+    try index.withLock { (index) throws -> [NamespaceID] in
       let changed = outdated.withLock { outdated in
         defer { outdated = [] }
         return outdated

@@ -70,8 +70,8 @@ extension ActiveState {
     if let (id, added) = token.accessBelow, let below = target.enclosing(id),
       let index = levels.firstIndex(where: { $0.namespace == below.path.description })
     {
-      let held = StringSet(levels[index].policies.map(\.name))
-      levels[index].policies += try added.filter { !held.contains($0) }.compactMap { try below.policies.policy($0) }
+      let granted = StringSet(levels[index].policies.map(\.name))
+      levels[index].policies += try added.filter { !granted.contains($0) }.compactMap { try below.policies.policy($0) }
     }
     return levels
   }

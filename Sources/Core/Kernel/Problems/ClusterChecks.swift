@@ -10,7 +10,7 @@ extension Node {
 
   /// Reads the storage, but calls no other system. Call this every few seconds.
   package func examineCluster() {
-    problemList.examination.withTurn { _ in
+    problemList.examination.withLock { _ in
       guard let state, state.gate.enter() else { return problemList.follow(nil) }
       defer { state.gate.leave() }
       problemList.follow(state)
@@ -74,7 +74,7 @@ extension Node {
           switch problem.kind {
           case .rotation: .rotationFailed
           case .connection: .connectionFailed
-          case .unproven: .rotationUnproven
+          case .unverified: .rotationUnverified
           case .leftover: .rotationLeftover
           case .conflict: .accountConflict
           }

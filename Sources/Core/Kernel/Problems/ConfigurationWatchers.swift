@@ -9,9 +9,9 @@ internal import Synchronization
 /// The programs that keep the server equal to their files (`config apply -watch`). They say how they fare, and learn
 /// whether anything may have changed, so that they need not read every object each minute.
 package final class ConfigurationWatchers: Sendable {
-  private static let mostWatchers: Int = 20
+  private static let maxWatchers: Int = 20
   /// Beside three intervals: a run that compares everything takes its time.
-  private static let patience: TimeSpan = .minutes(2)
+  private static let reportTimeout: TimeSpan = .minutes(2)
 
   private let store: Barrier
   private let since: Timestamp
@@ -39,8 +39,8 @@ package final class ConfigurationWatchers: Sendable {
     let record: JSONObject = ["interval": .int(interval.seconds), "error": .string(error)]
     let bytes = JSONText(record).bytes
     let stored = try store.get(StoragePaths.watchers + name)?.bytes
-    if stored == nil, try names().count >= Self.mostWatchers {
-      throw EngineError.invalid("there are already \(Self.mostWatchers) watchers: delete one")
+    if stored == nil, try names().count >= Self.maxWatchers {
+      throw EngineError.invalid("there are already \(Self.maxWatchers) watchers: delete one")
     }
     reports.withLock { $0[name] = now }
     guard bytes != stored else { return }
@@ -65,7 +65,7 @@ package final class ConfigurationWatchers: Sendable {
       let last = reports.withLock { $0[name] }
       let begin: Timestamp = last ?? since
       let interval = record["interval"]?.int64Value ?? 0
-      if now.seconds - begin.seconds > Self.patience.seconds + 3 * interval {
+      if now.seconds - begin.seconds > Self.reportTimeout.seconds + 3 * interval {
         let cause =
           "the watch \(name) has not reported since \(begin.rfc3339). If it is not needed any more: "
           + "coffer delete sys/config/watchers/\(name)"

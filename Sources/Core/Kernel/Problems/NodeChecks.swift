@@ -6,7 +6,7 @@ package import ServerProblems
 /// The checks that each node runs on itself.
 extension Node {
   private static let sealTokenWarning: TimeSpan = .hours(21 * 24)
-  private static let leastAuditSpace: Int64 = 2 << 20
+  private static let minAuditSpace: Int64 = 2 << 20
 
   /// Those of this node. Health checks and heartbeats ask for them, so it never waits.
   package var problems: [ServerProblem] {
@@ -89,7 +89,7 @@ extension Node {
         if let cause = failure(device) {
           return ServerProblem(servesAll ? .auditFailing : .auditBlocked, cause, of: device.path)
         }
-        let isLow = device.freeBytes.map { $0 < Self.leastAuditSpace } ?? false
+        let isLow = device.freeBytes.map { $0 < Self.minAuditSpace } ?? false
         guard let time = isLow ? .zero : device.timeUntilFull, time < GrowthForecast.warningTime else { return nil }
         let cause = "the volume of the audit device \(device.path) will be full in \(time.seconds / 3600) hours"
         return ServerProblem(.auditVolumeLow, cause, of: device.path)

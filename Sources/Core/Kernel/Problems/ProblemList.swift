@@ -23,7 +23,7 @@ package final class ProblemList: NodePart {
   private let lifecycle: Lifecycle
   private let state: Locked<State> = Locked(State())
   /// Held while the leader's checks run, so that an older finding cannot replace a newer one.
-  let examination: TurnLock<Void> = TurnLock(())
+  let examination: FiberMutex<Void> = FiberMutex(())
 
   init(context: NodeContext, lifecycle: Lifecycle) {
     self.context = context

@@ -22,7 +22,7 @@ package final class LeaseCounts: Sendable {
   private let state = Locked(State())
   private let hasRules = Atomic(false)
   /// Allows one change at a time.
-  private let changing = TurnLock<Enumeration?>(nil)
+  private let changing = FiberMutex<Enumeration?>(nil)
 
   init(store: any LogicalStore, namespaces: NamespaceTree) {
     self.store = store
@@ -31,7 +31,7 @@ package final class LeaseCounts: Sendable {
 
   /// Loads the quotas and, if there are any, counts the existing leases.
   func load(_ enumeration: @escaping Enumeration) throws {
-    try changing.withTurn { storedEnumeration in
+    try changing.withLock { storedEnumeration in
       storedEnumeration = enumeration
       var rules: [LeaseCount] = []
       for name in try store.list(StoragePaths.leaseCounts, after: nil, limit: .max) {
@@ -58,7 +58,7 @@ package final class LeaseCounts: Sendable {
 
   /// - Throws: 400 if another quota applies to the same requests.
   package func set(_ rule: LeaseCount) throws {
-    try changing.withTurn { enumeration in
+    try changing.withLock { enumeration in
       if let existing = rules.first(where: { $0.hasSameScope(as: rule) }) {
         throw EngineError.invalid("quota rule with similar properties exists under the name \"\(existing.name)\"")
       }
@@ -69,7 +69,7 @@ package final class LeaseCounts: Sendable {
   }
 
   package func remove(_ name: String) throws {
-    try changing.withTurn { enumeration in
+    try changing.withLock { enumeration in
       guard rule(name) != nil else { return }
       var batch = WriteBatch()
       batch.delete(StoragePaths.leaseCounts + name)

@@ -88,7 +88,7 @@ package final class Quotas: Sendable {
   private let published: Locked<Published>
   private let hasRules = Atomic(false)
   /// Allows one change at a time.
-  private let changing = TurnLock(())
+  private let changing = FiberMutex(())
 
   package init(store: any LogicalStore) throws {
     self.store = store
@@ -115,7 +115,7 @@ package final class Quotas: Sendable {
 
   /// - Throws: 400 if another quota applies to the same requests.
   package func set(_ rule: RateLimit) throws {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       if let existing = rules.first(where: { $0.hasSameScope(as: rule) }) {
         throw EngineError.invalid("quota rule with similar properties exists under the name \"\(existing.name)\"")
       }
@@ -127,7 +127,7 @@ package final class Quotas: Sendable {
   }
 
   package func remove(_ name: String) throws {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       guard rule(name) != nil else { return }
       var batch = WriteBatch()
       batch.delete(StoragePaths.quotas + name)
@@ -144,7 +144,7 @@ package final class Quotas: Sendable {
   }
 
   package func configure(_ edit: (inout Configuration) -> Void) throws {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       var next = configuration
       edit(&next)
       var batch = WriteBatch()

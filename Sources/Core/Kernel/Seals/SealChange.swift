@@ -36,7 +36,7 @@ struct SealChange: NodePart {
     }
     // A node that stays sealed must not lead.
     defer { composition.cluster?.setUnsealed(!lifecycle.isSealed) }
-    try lifecycle.turn.withTurn { (_) throws in
+    try lifecycle.mutex.withLock { (_) throws in
       if lifecycle.state != nil { return }
       let barrier = try context.sealedBarrier.unseal(rootKey: combined.rootKey)
       defer { barrier.seal() }

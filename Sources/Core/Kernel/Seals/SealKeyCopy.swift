@@ -27,13 +27,13 @@ extension KeyVerifier {
     return SealKeyCopy(keyID: first.key.keyID, verified: isCurrent ? time : nil)
   }
 
-  /// - Parameter proof: the challenge, wrapped as by the seal.
+  /// - Parameter ciphertext: the challenge, wrapped as by the seal.
   /// - Throws: 400 if another key has wrapped it.
-  package func verifyCopy(_ state: ActiveState, proof: [UInt8]) throws {
+  package func verifyCopy(_ state: ActiveState, ciphertext: [UInt8]) throws {
     guard let keyID = try sealKeyCopy(state).keyID else {
       throw EngineError.invalid("this server does not depend on the key of a static seal")
     }
-    let wrapped = SealedKey(ciphertext: proof, keyID: keyID)
+    let wrapped = SealedKey(ciphertext: ciphertext, keyID: keyID)
     guard composition.seals.automatic.contains(where: { (try? $0.seal.unwrap(wrapped)) == SealKeyCopy.challenge })
     else {
       throw EngineError.invalid("this is not the present key of the seal")

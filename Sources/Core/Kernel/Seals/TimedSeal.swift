@@ -53,13 +53,13 @@ final class TimedSeal: Seal {
       return true
     }
     guard canCall else { throw .unavailable("earlier calls of the seal have not ended yet") }
-    let answer = Locked<Result<R, SealError>?>(nil)
+    let response = Locked<Result<R, SealError>?>(nil)
     let seal = seal
     let state = state
     let thread = BackgroundThread {
       let result: Result<R, SealError>
       do throws(SealError) { result = .success(try body(seal)) } catch { result = .failure(error) }
-      answer.withLock { $0 = result }
+      response.withLock { $0 = result }
       state.update { $0.runningCalls -= 1 }
     }
     guard let thread else {
@@ -68,7 +68,7 @@ final class TimedSeal: Seal {
     }
     thread.detach()
     let result = state.wait(atMost: limit) { state -> Result<R, SealError>? in
-      if let result = answer.withLock({ $0 }) { return result }
+      if let result = response.withLock({ $0 }) { return result }
       return state.isAbandoned ? .failure(.unavailable("the server is stopping")) : nil
     }
     guard let result else { throw .unavailable("the seal did not respond within \(limit.goDescription)") }

@@ -109,7 +109,7 @@ package struct SnapshotRestorer: NodePart {
   /// The same for a snapshot that was chosen by its checks. It also works while the empty node listens.
   package func start(from snapshot: VerifiedSnapshot) throws {
     if snapshot.rootKey == nil { warnUnverified() }
-    try lifecycle.turn.withTurn { (_) throws in
+    try lifecycle.mutex.withLock { (_) throws in
       guard try !sealStore.isInitialized else { throw EngineError.invalid("Vault is already initialized") }
       _ = try composition.store.replaceAll(snapshot.contents)
     }

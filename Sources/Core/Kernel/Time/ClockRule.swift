@@ -67,7 +67,7 @@ struct ClockRule: Sendable {
   func trusted(at uptime: TimeSpan) -> Timestamp { origin + Self.progress(uptime) }
 
   /// True if the node's own time must not decide about tokens, because its data or the other voters contradict it.
-  var isInDoubt: Bool { condition == .behind || disagreesSince != nil || jump != nil }
+  var isUnverified: Bool { condition == .behind || disagreesSince != nil || jump != nil }
 
   /// The median if a majority agrees with it. Otherwise the earliest clock, because waiting loses nothing. Either is
   /// the clock of some node, so they never all disagree.

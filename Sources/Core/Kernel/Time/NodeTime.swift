@@ -18,7 +18,7 @@ package final class NodeTime: Sendable {
   /// Copies from the rule, because every request reads them.
   private let origin = Atomic(Int64.min)
   private let margin = Atomic(Int64(0))
-  private let doubt = Atomic(false)
+  private let isUnverifiedFlag = Atomic(false)
 
   init(_ composition: Composition) {
     system = composition.clock
@@ -51,8 +51,8 @@ package final class NodeTime: Sendable {
   /// True while nothing may be revoked or deleted because of its age.
   package var isAhead: Bool { trustedTime(before: system.now()) != nil }
 
-  /// See `ClockRule.isInDoubt`.
-  var isInDoubt: Bool { doubt.load(ordering: .relaxed) }
+  /// See `ClockRule.isUnverified`.
+  var isUnverified: Bool { isUnverifiedFlag.load(ordering: .relaxed) }
 
   /// Nil unless `now` is ahead of it.
   private func trustedTime(before now: Timestamp) -> Timestamp? {
@@ -77,7 +77,7 @@ package final class NodeTime: Sendable {
       guard let rule else { return nil }
       origin.store(rule.origin.nanoseconds, ordering: .relaxed)
       margin.store(rule.margin.nanoseconds, ordering: .relaxed)
-      doubt.store(rule.isInDoubt, ordering: .relaxed)
+      isUnverifiedFlag.store(rule.isUnverified, ordering: .relaxed)
       return (rule, reading)
     }
   }

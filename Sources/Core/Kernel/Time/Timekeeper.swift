@@ -47,7 +47,7 @@ package final class Timekeeper: NodePart {
   private let wrapping: RootKeyWrapping
   private let gauges: GaugeCollection
   /// The leader stores one record at a time.
-  private let storing: TurnLock<ClockWatch>
+  private let storing: FiberMutex<ClockWatch>
 
   init(
     context: NodeContext, lifecycle: Lifecycle, followers: StandbyFollowers, pending: PendingUnsealing,
@@ -60,7 +60,7 @@ package final class Timekeeper: NodePart {
     self.wrapping = wrapping
     self.gauges = gauges
     let offset = context.composition.uptime.map { context.time.calendar - $0() }
-    storing = TurnLock(ClockWatch(offsets: offset.map { (calendar: $0, settled: $0) }))
+    storing = FiberMutex(ClockWatch(offsets: offset.map { (calendar: $0, settled: $0) }))
   }
 
   /// A jump that the voters agree on is no problem of one of them. It follows each outage of more than a day.
@@ -85,7 +85,7 @@ package final class Timekeeper: NodePart {
 
   /// Makes this node's clock the trusted time of the cluster.
   package func resetTrustedTime(_ state: ActiveState) throws {
-    try storing.withTurn { (_) throws in
+    try storing.withLock { (_) throws in
       guard let (rule, reading) = time.observe() else { throw EngineError.busy("no other node is in contact") }
       guard reading.system >= ClockRule.earliestSetClock, rule.condition != .disagrees else {
         throw EngineError.invalid("the clock of the leader is wrong (\(reading.system.rfc3339)): set it first")
@@ -106,7 +106,7 @@ package final class Timekeeper: NodePart {
 
   /// Follows the stored time, and stores it on the leader. Call it every second.
   package func keepTime() {
-    storing.withTurn { watch in
+    storing.withLock { watch in
       let state = lifecycle.state
       var stored: TimeRecord?
       var isRead = false
@@ -135,7 +135,7 @@ package final class Timekeeper: NodePart {
     var next = time.record(after: stored)
     let now = time.settled
     // A leader with a slow clock would take the tokens of the other nodes for tokens from the future.
-    let isConfirmed = time.observe().map { !$0.rule.isInDoubt && $0.reading.peers?.isEmpty != true } ?? false
+    let isConfirmed = time.observe().map { !$0.rule.isUnverified && $0.reading.peers?.isEmpty != true } ?? false
     if var record = next ?? stored, record.hasRunAhead, isConfirmed, !time.isAhead, now >= ClockRule.earliestSetClock {
       // What was issued while the clock was ahead would last until then.
       try state.leases.revokeIssuedAhead(of: now)

@@ -24,7 +24,7 @@ extension Exchange {
 
   /// Nil for an empty field, and for a body that a later stage refuses.
   private func earlyField(_ name: String) -> String? {
-    guard !exceedsStrangersBudget, let raw = (try? readFields())?[name],
+    guard !exceedsUnauthenticatedLimit, let raw = (try? readFields())?[name],
       let text = try? Coercion.string(raw), !text.isEmpty
     else { return nil }
     return text

@@ -26,7 +26,7 @@ extension NamespaceLeases {
   }
 
   /// A batch token has none: its leases belong to its parent.
-  package func list(_ call: Call, heldBy token: TokenEntry) throws -> Reply {
+  package func list(_ call: Call, ownedBy token: TokenEntry) throws -> Reply {
     guard token.type == .service else { return .none }
     let folder = LeasePaths.owner(try leases.tokens.ownerID(accessor: token.accessor))
     return try KeyPage(call, below: folder, in: view).reply { name in

@@ -11,7 +11,10 @@ extension LeaseStore {
     var found: [JSONObject] = []
     try store.forEachName(below: LeasePaths.leases(in: namespace) + folder) { name in
       let id: String = folder + name
-      if name.hasSuffix("/") { return found += try data(below: id, in: namespace, of: store) }
+      if name.hasSuffix("/") {
+        found += try data(below: id, in: namespace, of: store)
+        return
+      }
       guard let stored = try store.get(LeasePaths.lease(id)) else { return }
       guard let lease = LeaseRecord.decode(stored.bytes, id: id) else {
         throw StoreError.damaged("a lease's record cannot be read")

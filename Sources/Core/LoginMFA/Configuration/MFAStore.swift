@@ -15,7 +15,7 @@ package final class MFAStore: Sendable {
 
   private let store: any LogicalStore
   private let table = Locked(Table())
-  private let changing = TurnLock(())
+  private let changing = FiberMutex(())
 
   package init(store: any LogicalStore) { self.store = store }
 
@@ -62,7 +62,7 @@ package final class MFAStore: Sendable {
   /// Stores a method.
   /// - Throws: `EngineError` if another method has the same name.
   package func put(_ method: MFAMethod) throws {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       if !method.name.isEmpty, methods.contains(where: { $0.name == method.name && $0.id != method.id }) {
         throw EngineError.list(
           status: 400, ["a login MFA method configuration with the method name \(method.name) already exists"])
@@ -77,7 +77,7 @@ package final class MFAStore: Sendable {
   /// Deletes a method and all its enrolments.
   /// - Throws: `EngineError` if an enforcement uses the method.
   package func deleteMethod(id: String) throws {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       if let user = enforcements.first(where: { $0.methodIDs.contains(id) }) {
         throw EngineError.list(
           status: 400, ["methodID is still used by an enforcement configuration with ID: \(user.id)"])
@@ -93,7 +93,7 @@ package final class MFAStore: Sendable {
   /// Stores an enforcement.
   /// - Throws: `EngineError` if one of its methods does not exist.
   package func put(_ enforcement: LoginEnforcement) throws {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       for id in enforcement.methodIDs where method(id: id) == nil {
         throw EngineError.invalid("there is no MFA method with the id \"\(id)\"")
       }
@@ -106,7 +106,7 @@ package final class MFAStore: Sendable {
 
   /// Lets all enforcements name `target` instead of the entities that were merged into it.
   package func replace(entityIDs merged: [String], by target: String) throws {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       var batch = WriteBatch()
       var changed: [LoginEnforcement] = []
       for var enforcement in enforcements where enforcement.entityIDs.contains(where: { merged.contains($0) }) {
@@ -121,7 +121,7 @@ package final class MFAStore: Sendable {
   }
 
   package func deleteEnforcement(name: String) throws {
-    try changing.withTurn { (_) throws in
+    try changing.withLock { (_) throws in
       guard let enforcement = enforcement(name: name) else { return }
       var batch = WriteBatch()
       batch.delete(Self.enforcementFolder + enforcement.id)

@@ -54,15 +54,15 @@ extension SystemEngine {
     guard !origins.contains("*") || origins.count == 1 else {
       throw EngineError.list(status: 400, ["to allow all origins the '*' must be the only value for allowed_origins"])
     }
-    let standard = [
+    let defaults = [
       "Content-Type", "X-Requested-With", "X-Vault-AWS-IAM-Server-ID", "X-Vault-MFA", "X-Vault-No-Request-Forwarding",
       "X-Vault-Wrap-Format", "X-Vault-Wrap-TTL", "X-Vault-Policy-Override", "Authorization", "X-Vault-Token",
     ]
     // A read returns the standard headers, too, and clients write them back.
-    let additional = (try call[Fields.headers] ?? []).filter { name in !standard.contains { $0 == name } }
+    let additional = (try call[Fields.headers] ?? []).filter { name in !defaults.contains { $0 == name } }
     try state.cors.change { configuration in
       configuration = [
-        "enabled": true, "allowed_origins": .strings(origins), "allowed_headers": .strings(standard + additional),
+        "enabled": true, "allowed_origins": .strings(origins), "allowed_headers": .strings(defaults + additional),
       ]
     }
     return .none

@@ -51,9 +51,9 @@ extension SystemEngine {
     let policies = StringSet(try call[Fields.policies] ?? []).sorted()
     if policies.isEmpty { throw EngineError.invalid("missing policies") }
     if policies.contains("root") { throw EngineError.invalid("an emergency access cannot have the policy root") }
-    let held = try state.policyNames(of: token)
+    let granted = try state.policyNames(of: token)
     for policy in policies {
-      guard token.isRoot || held.contains(policy) else {
+      guard token.isRoot || granted.contains(policy) else {
         throw EngineError.denied("your token does not have the policy \(policy), so the access cannot have it, either")
       }
       guard try namespace.policies.exists(policy) else { throw EngineError.invalid("there is no policy \(policy)") }

@@ -11,7 +11,7 @@ private enum Fields {
 
 /// Tells people that a change by hand would be undone by `config apply`.
 extension SystemEngine {
-  private static let mostOwners: Int = 20
+  private static let maxOwners: Int = 20
 
   static let ownerRoutes: [Route<SystemEngine>] = [
     Route(
@@ -35,8 +35,8 @@ extension SystemEngine {
   }
 
   private static func writeOwner(_ call: Call) throws -> Reply {
-    if try !owner(call).exists(), try call.namespace.configurationOwners.names().count >= mostOwners {
-      throw EngineError.invalid("there are already \(mostOwners) owners: delete one")
+    if try !owner(call).exists(), try call.namespace.configurationOwners.names().count >= maxOwners {
+      throw EngineError.invalid("there are already \(maxOwners) owners: delete one")
     }
     var record = ConfigurationOwner()
     try record.update(from: call, isNew: true)

@@ -88,8 +88,8 @@ struct SecretFolderReader {
   /// The names of the top-level fields of the current version.
   func fieldNames(of name: String, in folder: SecretFolder) throws -> [String] {
     guard mayRead(name, in: folder) else { return [] }
-    let answer = try namespace.ask(.read, folder.apiPath("subkeys/") + name, ["depth": 1], for: call)
-    return (folder.isVersioned ? answer?["subkeys"]?.objectValue : answer)?.members.map(\.name) ?? []
+    let response = try namespace.ask(.read, folder.apiPath("subkeys/") + name, ["depth": 1], for: call)
+    return (folder.isVersioned ? response?["subkeys"]?.objectValue : response)?.members.map(\.name) ?? []
   }
 
   func metadata(of name: String, in folder: SecretFolder) throws -> JSONObject? {

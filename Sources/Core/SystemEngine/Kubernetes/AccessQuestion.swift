@@ -31,7 +31,7 @@ struct AccessQuestion {
 
   /// Whether something exists is told only if the role may read it. Otherwise the question would find out what exists
   /// anywhere.
-  func answer(_ policies: PolicySet, at destination: Call.Destination) throws -> JSONObject {
+  func respond(_ policies: PolicySet, at destination: Call.Destination) throws -> JSONObject {
     let call = destination.call
     let session = try call.active.session
     let namespace = try call.namespace
@@ -39,21 +39,21 @@ struct AccessQuestion {
     let rights = PathRights(operation, path: path, acl: policies.acl, in: session)
     let request = rights.request(access)
     let isAllowed = policies.allows(request)
-    var answer: JSONObject = [
+    var response: JSONObject = [
       "path": .string(destination.prefix + path), "allowed": .bool(isAllowed), "missing_rule": "",
     ]
     // No rule helps a path that does not fit its mount.
     let mount = namespace.mounts.resolve(path + (operation == .list ? "/" : ""))?.mount
-    answer["mount"] = .string(mount.map { destination.prefix + $0.entry.requestPath } ?? "")
-    answer["kv_version"] = mount?.isVersionedKV == true ? 2 : mount?.entry.type == "kv" ? 1 : 0
+    response["mount"] = .string(mount.map { destination.prefix + $0.entry.requestPath } ?? "")
+    response["kv_version"] = mount?.isVersionedKV == true ? 2 : mount?.entry.type == "kv" ? 1 : 0
     guard isAllowed else {
-      answer["missing_rule"] = .string(policies.plainRule(for: request) ?? "")
-      return answer
+      response["missing_rule"] = .string(policies.plainRule(for: request) ?? "")
+      return response
     }
     let presence = try SecretPresence(operation, path, version: version, namespace, call)
-    answer["exists"] = presence.exists.map { .bool($0) } ?? JSONValue.null
-    answer["missing_fields"] = .strings(presence.exists == true ? fields.filter { !presence.has($0) } : [])
-    return answer
+    response["exists"] = presence.exists.map { .bool($0) } ?? JSONValue.null
+    response["missing_fields"] = .strings(presence.exists == true ? fields.filter { !presence.has($0) } : [])
+    return response
   }
 
   /// Agents add `data/` or `metadata/` where version 2 of the KV engine needs it.

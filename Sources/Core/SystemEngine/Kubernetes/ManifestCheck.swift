@@ -78,7 +78,7 @@ extension SystemEngine {
         "audiences": .strings(try call[Fields.audiences] ?? []),
       ], for: call)
     guard let admission else { return refused("the auth method \(mountPath)/ has no role \"\(role)\"") }
-    var answers: [JSONValue] = []
+    var responses: [JSONValue] = []
     // The caller chooses the account. Its name in templates and the policies of its entity could open any path.
     if admission["admitted"] == true {
       let login = ExpectedLogin(admission, accessor: mount.entry.accessor, namespace)
@@ -90,12 +90,12 @@ extension SystemEngine {
         let set =
           try sets[target.id] ?? namespace.policySet(login.policies, subject: login.subject, in: target)
         sets[target.id] = set
-        answers.append(.object(try question.answer(set, at: destination)))
+        responses.append(.object(try question.respond(set, at: destination)))
       }
     }
     return .data([
       "admitted": admission["admitted"] ?? false, "objection": admission["objection"] ?? "",
-      "needs_audience": admission["needs_audience"] ?? false, "requests": .array(answers),
+      "needs_audience": admission["needs_audience"] ?? false, "requests": .array(responses),
     ])
   }
 

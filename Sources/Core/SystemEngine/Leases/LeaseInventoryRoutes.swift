@@ -28,6 +28,6 @@ extension SystemEngine {
     guard let token = try call.session.token else {
       throw EngineError.denied
     }
-    return try call.leases.list(call, heldBy: token)
+    return try call.leases.list(call, ownedBy: token)
   }
 }

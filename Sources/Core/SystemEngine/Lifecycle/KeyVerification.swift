@@ -7,7 +7,8 @@ internal import SecretMemory
 private enum Fields {
   static let key = Field.string(
     "key", "An unseal key or recovery key to verify, in hexadecimal or base64.", secret: true)
-  static let proof: Field<String> = .string("proof", "What `coffer operator verify-seal-key` computes with the copy.")
+  static let ciphertext: Field<String> = .string(
+    "proof", "What `coffer operator verify-seal-key` computes with the copy.")
 }
 
 extension SystemEngine {
@@ -17,7 +18,7 @@ extension SystemEngine {
       summary: "Check that the seals and keys can unseal the node, without sealing it",
       [.update: { try verifySeal($1) }]),
     Route(
-      "verify-seal/key-copy", outbound: [.update], fields: [Fields.proof.description],
+      "verify-seal/key-copy", outbound: [.update], fields: [Fields.ciphertext.description],
       summary: "Whether somebody has shown a copy of the static seal's key",
       [.read: { try keyCopy($1) }, .update: { try verifyKeyCopy($1) }]),
   ]
@@ -33,10 +34,10 @@ extension SystemEngine {
 
   private static func verifyKeyCopy(_ call: Call) throws -> Reply {
     let (session, state) = try call.active
-    guard let proof = try? Base64.decode(try call[Fields.proof] ?? ""), !proof.isEmpty else {
+    guard let ciphertext = try? Base64.decode(try call[Fields.ciphertext] ?? ""), !ciphertext.isEmpty else {
       throw EngineError.invalid("'proof' must be a base64 string")
     }
-    try session.node.keyVerifier.verifyCopy(state, proof: proof)
+    try session.node.keyVerifier.verifyCopy(state, ciphertext: ciphertext)
     return try keyCopy(call)
   }
 

@@ -55,13 +55,13 @@ extension SystemEngine {
     if !names.isEmpty {
       let subject = try call[Fields.entity].flatMap(namespace.templateSubject)
       let set = try namespace.policySet(names.map(PolicyNames.normalized), subject: subject, in: target)
-      return try answer(destination.call, destination.path, set, nil)
+      return try respond(destination.call, destination.path, set, nil)
     }
     let token =
       text.isEmpty
       ? try call.tokens.entry(accessor: accessor, now: call.now) : try call.token(inQuestion: text)
     guard let token else { throw EngineError.invalid(text.isEmpty ? "invalid accessor" : "invalid token") }
-    return try answer(at: destination, token)
+    return try respond(at: destination, token)
   }
 
   private static func explainSelf(_ call: Call) throws -> Reply {
@@ -70,7 +70,7 @@ extension SystemEngine {
     let destination = try call.destination(of: askedPath(call))
     let target = try destination.call.namespace
     try state.namespaces.requireUnlocked(target.path)
-    return try answer(at: destination, token)
+    return try respond(at: destination, token)
   }
 
   private static func askedPath(_ call: Call) throws -> String {
@@ -87,17 +87,18 @@ extension SystemEngine {
     return (access, route)
   }
 
-  private static func answer(at destination: Call.Destination, _ token: TokenEntry) throws -> Reply {
+  private static func respond(at destination: Call.Destination, _ token: TokenEntry) throws -> Reply {
     let asked = destination.call
     let run = try DryRun(
       operation(asked).route, destination.path, parameters: asked[Fields.parameters] ?? [:],
       wrapTTL: asked[Fields.wrapTTL], by: token, asked)
     // A lease in the parameters can be in any namespace, whose policies are not for this caller.
     let call = run.namespace.id == token.namespaceID ? try asked.moved(to: run.namespace) : asked
-    return try answer(call, destination.path, call.active.state.policySet(for: token, in: call.namespace), (token, run))
+    return try respond(
+      call, destination.path, call.active.state.policySet(for: token, in: call.namespace), (token, run))
   }
 
-  private static func answer(
+  private static func respond(
     _ call: Call, _ path: String, _ set: PolicySet, _ tried: (token: TokenEntry, run: DryRun)?
   ) throws -> Reply {
     let (session, state) = try call.active

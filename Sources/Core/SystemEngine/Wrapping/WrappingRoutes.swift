@@ -49,7 +49,7 @@ extension SystemEngine {
 
   private func unwrap(_ call: Call) throws -> Reply {
     let session = try call.session
-    if let reply = try session.performHeldRequest(Self.wrappingToken(call)) { return reply }
+    if let reply = try session.performPendingRequest(Self.wrappingToken(call)) { return reply }
     return try call.wrapping.unwrap(try Self.wrappingToken(call), caller: session.token, now: call.now).reply
   }
 

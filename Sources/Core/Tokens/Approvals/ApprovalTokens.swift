@@ -61,7 +61,7 @@ extension TokenStore {
   /// Commits the batch only while the token of a held request exists.
   /// - Parameter spends: deletes the token in the same commit.
   /// - Returns: false if the token is gone or a precondition fails; nothing was written.
-  package func commit(_ batch: WriteBatch, whileHeld entry: TokenEntry, spends: Bool) throws -> Bool {
+  package func commit(_ batch: WriteBatch, whilePending entry: TokenEntry, spends: Bool) throws -> Bool {
     guard entry.purpose == .approval, let token = try load(entry.key) else { return false }
     var batch = batch
     if spends { batch.writes += removal(token.entry, isOpened: true) }
@@ -82,10 +82,10 @@ extension TokenStore {
 
   /// Whether the token's entity comes from a login, or was chosen by a root token. Otherwise it says nothing about the
   /// holder: whoever may use a token role chooses among its `allowed_entity_aliases`.
-  package func hasProvenEntity(_ entry: TokenEntry) throws -> Bool {
+  package func hasVerifiedEntity(_ entry: TokenEntry) throws -> Bool {
     if entry.entityID.isEmpty { return false }
     let source = try ancestor(of: entry) {
-      $0.entityID != entry.entityID || $0.isEntityProven || (!$0.isMadeByToken && $0.purpose == nil)
+      $0.entityID != entry.entityID || $0.isEntityVerified || (!$0.isMadeByToken && $0.purpose == nil)
     }
     return source.map { $0.entityID == entry.entityID || $0.isRoot } ?? false
   }

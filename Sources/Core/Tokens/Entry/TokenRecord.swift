@@ -27,7 +27,7 @@ enum TokenRecord {
     }
     text("e", entry.entityID)
     if entry.keepsEntity { number("ke", 1) }
-    if entry.isEntityProven { number("ep", 1) }
+    if entry.isEntityVerified { number("ep", 1) }
     text("re", entry.removedEntityID)
     if let time = entry.inheritedLoginTime { number("li", time.nanoseconds) }
     if entry.type == .batch { number("b", 1) }
@@ -102,7 +102,7 @@ enum TokenRecord {
     }
     entry.entityID = text("e")
     entry.keepsEntity = number("ke") == 1
-    entry.isEntityProven = number("ep") == 1
+    entry.isEntityVerified = number("ep") == 1
     entry.removedEntityID = text("re")
     entry.inheritedLoginTime = time("li")
     entry.ttl = span("t")

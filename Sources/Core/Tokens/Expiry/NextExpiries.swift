@@ -2,15 +2,15 @@ internal import Primitives
 
 /// The tokens that expire next. Later ones are only in storage, so many tokens do not need much memory.
 struct NextExpiries: Sendable {
-  private let leastCapacity: Int
+  private let minCapacity: Int
   private var capacity: Int
   private var queue = ExpiryQueue()
   /// All tokens that expire before this time are in the queue.
   private(set) var horizon = Timestamp(nanoseconds: .min)
 
   init(capacity: Int = 16_384) {
-    leastCapacity = max(2, capacity)
-    self.capacity = leastCapacity
+    minCapacity = max(2, capacity)
+    self.capacity = minCapacity
   }
 
   var count: Int { queue.count }
@@ -37,7 +37,7 @@ struct NextExpiries: Sendable {
   /// - Parameter number: how many tokens this loading has read. Each loading reads all tokens of an hour, so it has to
   ///   keep a share of them, or a mass expiry would take quadratic time.
   mutating func scheduleLoaded(_ key: String, at time: Timestamp, number: Int = 0) {
-    capacity = max(leastCapacity, number / 4)
+    capacity = max(minCapacity, number / 4)
     if queue.time(of: key) == nil { _ = schedule(key, at: time) }
   }
 

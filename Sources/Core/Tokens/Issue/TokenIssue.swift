@@ -116,7 +116,7 @@ extension TokenStore {
       let aliased = try entity(PolicyNames.normalized(request.entityAlias))
       draft.entry.entityID = aliased.id
       draft.entry.keepsEntity = true
-      draft.entry.isEntityProven = draft.isOrphan && parent.isRoot
+      draft.entry.isEntityVerified = draft.isOrphan && parent.isRoot
       identityPolicies = aliased.policies
     }
     let id = request.id.flatMap { $0.isEmpty || draft.entry.type == .batch ? nil : $0 }

@@ -21,7 +21,7 @@ extension TokenStore {
     entry.keepsEntity = try ancestor(of: entry) { $0.keepsEntity || !$0.isMadeByToken } != nil
     // The policies of ancestors restrict what a token may request, and an orphan has only its own.
     let losesNothing = try ancestors(withEntityOf: entry).allSatisfy(entry.hasAllPolicies)
-    entry.isEntityProven = try hasProvenEntity(entry) && losesNothing
+    entry.isEntityVerified = try hasVerifiedEntity(entry) && losesNothing
     try orphanChildren(of: entry)
     while let token = try read(entry.key), token.entry.accessor == entry.accessor {
       var batch = WriteBatch()
@@ -162,9 +162,9 @@ extension TokenStore {
           orphan.parent = nil
           orphan.inheritedLoginTime = parent.inheritedLoginTime
           if parent.keepsEntity { orphan.keepsEntity = true }
-          orphan.isEntityProven =
+          orphan.isEntityVerified =
             orphan.entityID == parent.entityID
-            ? parent.isEntityProven && orphan.hasAllPolicies(of: parent) : parent.isRoot
+            ? parent.isEntityVerified && orphan.hasAllPolicies(of: parent) : parent.isRoot
           orphans.append(token)
           batch.put(TokenPaths.token(child), TokenRecord.encode(orphan))
           batch.delete(TokenPaths.children(parent.key) + child)

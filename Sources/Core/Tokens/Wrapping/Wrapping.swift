@@ -203,14 +203,14 @@ package final class Wrapping: Sendable {
     guard let entry = try tokens.lookup(try signer.token(text), now: now), entry.isWrapping else {
       throw Self.invalidToken
     }
-    var answer: JSONObject = [
+    var response: JSONObject = [
       "creation_path": .string(entry.path), "creation_time": .string(entry.creationTime.rfc3339),
       "creation_ttl": .int(entry.creationTTL.seconds),
     ]
     if let creator = try member("created_by", of: "wrapinfo", in: entry)?.stringValue {
-      answer["created_by"] = .string(creator)
+      response["created_by"] = .string(creator)
     }
-    return answer
+    return response
   }
 
   /// Moves the response to a new token with `ttl`, or with the original TTL if `ttl` is nil. Revokes the old token.

@@ -23,7 +23,7 @@ extension CertificateContent {
     let end = now + .hours(24 * Int64(Int32(clamping: days)))
     try self.init(commonName: commonName, publicKey: publicKey, from: now - .minutes(1), until: end, random: random)
     guard let server else {
-      extensions = [.basicConstraints(isAuthority: true), .keyUsage([.certificateSigning, .revocationListSigning])]
+      extensions = [.basicConstraints(isAuthority: true), .keyUsage([.certificateSigning, .crlSigning])]
       return
     }
     extensions = [

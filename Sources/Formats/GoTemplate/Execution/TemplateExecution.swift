@@ -19,7 +19,7 @@ package final class TemplateExecution {
   /// The first actions that have printed `<no value>`, as the template has them, such as `.Data.user`.
   package private(set) var missingValues: [String] = []
 
-  package init(_ templates: TemplateSet = TemplateSet(), _ limits: TemplateLimits = .standard) {
+  package init(_ templates: TemplateSet = TemplateSet(), _ limits: TemplateLimits = .default) {
     self.templates = templates
     self.limits = limits
   }

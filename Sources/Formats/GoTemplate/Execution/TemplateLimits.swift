@@ -14,21 +14,21 @@ package struct TemplateLimits: Sendable {
   package var nesting = 200
 
   package init() {}
-  package static let standard = TemplateLimits()
+  package static let `default` = TemplateLimits()
 }
 
 /// What the templates of one object may use together.
 package struct TemplateBudget: Sendable {
   /// Some functions make keys, each of which takes many steps.
-  private var steps = 5 * TemplateLimits.standard.steps
+  private var steps = 5 * TemplateLimits.default.steps
   private var time = TimeSpan.seconds(20)
-  private var outputBytes = TemplateLimits.standard.outputBytes
+  private var outputBytes = TemplateLimits.default.outputBytes
 
   package init() {}
 
   /// For the next template.
   var limits: TemplateLimits {
-    var limits = TemplateLimits.standard
+    var limits = TemplateLimits.default
     limits.steps = min(limits.steps, steps)
     limits.time = min(limits.time, time)
     limits.outputBytes = min(limits.outputBytes, outputBytes)

@@ -19,9 +19,9 @@ struct FormatString {
   }
 
   static func text(
-    _ format: ByteString, _ values: [TemplateValue], _ execution: TemplateExecution, refusesMistakes: Bool = false
+    _ format: ByteString, _ values: [TemplateValue], _ execution: TemplateExecution, isStrict: Bool = false
   ) throws(TemplateError) -> [UInt8] {
-    var printer = Printer(execution, refusesMistakes: refusesMistakes)
+    var printer = Printer(execution, isStrict: isStrict)
     var format = FormatString(format, values)
     try format.print(into: &printer)
     return printer.out

@@ -6,11 +6,11 @@ struct Printer {
   private(set) var out: [UInt8] = []
   let execution: TemplateExecution
   /// Whether a value that does not fit its verb is an error. Go writes a complaint into the text.
-  private let refusesMistakes: Bool
+  private let isStrict: Bool
 
-  init(_ execution: TemplateExecution, refusesMistakes: Bool = false) {
+  init(_ execution: TemplateExecution, isStrict: Bool = false) {
     self.execution = execution
-    self.refusesMistakes = refusesMistakes
+    self.isStrict = isStrict
   }
 
   /// What `{{value}}` writes.
@@ -34,7 +34,7 @@ struct Printer {
 
   /// Writes a complaint, such as `%!d(MISSING)`, or the start of one.
   mutating func complain(_ text: String) throws(TemplateError) {
-    if refusesMistakes { throw TemplateError("printf: the values do not fit the format: \(text)") }
+    if isStrict { throw TemplateError("printf: the values do not fit the format: \(text)") }
     try write(text)
   }
 

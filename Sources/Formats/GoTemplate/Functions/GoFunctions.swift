@@ -122,10 +122,10 @@ extension TemplateValue {
 
 extension ByteString {
   /// Go's `printf`.
-  /// - Parameter refusesMistakes: throw if the values do not fit the format. Go writes a complaint into the text.
+  /// - Parameter isStrict: throw if the values do not fit the format. Go writes a complaint into the text.
   package func formatted(
-    _ values: [TemplateValue], _ execution: TemplateExecution, refusesMistakes: Bool = false
+    _ values: [TemplateValue], _ execution: TemplateExecution, isStrict: Bool = false
   ) throws(TemplateError) -> ByteString {
-    ByteString(try FormatString.text(self, values, execution, refusesMistakes: refusesMistakes))
+    ByteString(try FormatString.text(self, values, execution, isStrict: isStrict))
   }
 }

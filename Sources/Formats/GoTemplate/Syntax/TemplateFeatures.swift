@@ -16,7 +16,7 @@ package struct TemplateFeatures: OptionSet, Sendable {
   package static let binaryText = TemplateFeatures(rawValue: 16)
   /// What Go accepts, but what always is or hides a mistake: a value after an undeclared variable, a pipe without a
   /// next command, or arguments of a value.
-  package static let mistakes = TemplateFeatures(rawValue: 32)
+  package static let likelyErrors = TemplateFeatures(rawValue: 32)
 }
 
 /// Collects the features of a template.
@@ -45,13 +45,13 @@ struct FeatureSearch {
 
   private mutating func visit(_ pipeline: Pipeline) {
     for command in pipeline.commands { for operand in command.operands { visit(operand) } }
-    if pipeline.endsWithPipe { features.insert(.mistakes) }
+    if pipeline.endsWithPipe { features.insert(.likelyErrors) }
     for (index, command) in pipeline.commands.enumerated() where command.operands.count > 1 || index > 0 {
       if case .function? = command.operands.first?.kind { continue }
-      features.insert(.mistakes)
+      features.insert(.likelyErrors)
     }
     for name in pipeline.variables {
-      if pipeline.assigns, !variables.contains(name) { features.insert(.mistakes) }
+      if pipeline.assigns, !variables.contains(name) { features.insert(.likelyErrors) }
       variables.append(name)
     }
   }
@@ -59,7 +59,7 @@ struct FeatureSearch {
   private mutating func visit(_ operand: Operand) {
     switch operand.kind {
     case .dot: features.insert(.wholeData)
-    case .null: features.insert(.mistakes)
+    case .null: features.insert(.likelyErrors)
     case .bool, .function: break
     case .number(let value, _): if case .float = value { features.insert(.fractions) }
     case .string(let text, _): if text.validText == nil { features.insert(.binaryText) }

@@ -75,12 +75,12 @@ struct KeyWork {
   /// The numbers among the parameters of a password function are its rounds and the length of the key, or the three
   /// factors of scrypt.
   private static func rounds(_ element: Element) -> Int {
-    let most = 1 << 30
+    let limit = 1 << 30
     let numbers = element.children.filter { $0.tag == integer }.map { number in
-      max(1, number.content.reduce(0) { min($0 << 8 | Int($1), most) })
+      max(1, number.content.reduce(0) { min($0 << 8 | Int($1), limit) })
     }
     let factors = numbers.count == 2 ? [numbers[0], (numbers[1] + 31) / 32] : Array(numbers.prefix(3))
-    return element.children.reduce(factors.reduce(1) { min($0 * $1, most) }) { max($0, rounds($1)) }
+    return element.children.reduce(factors.reduce(1) { min($0 * $1, limit) }) { max($0, rounds($1)) }
   }
 
   /// With the padding. Empty if OpenSSL cannot use the algorithm.

@@ -55,7 +55,7 @@ extension ConsulTemplate {
       var target = result
       let parts = try ByteSearch.split(path.bytes, by: Array("/".utf8), call)
       // The levels are freed by recursion, and their number is not known to the maps above them.
-      guard parts.count <= TemplateLimits.standard.nesting else {
+      guard parts.count <= TemplateLimits.default.nesting else {
         throw TemplateError("lists and maps are nested too deeply")
       }
       for part in parts.dropLast() {

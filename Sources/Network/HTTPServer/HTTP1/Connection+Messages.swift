@@ -14,9 +14,9 @@ final class MessageConnection {
   }
 
   /// A client that does not answer so many pings is gone.
-  static let maxUnansweredPings = 3
+  static let maxOutstandingPings = 3
 
-  var isAbandoned: Bool { reader != nil && feed.unanswered >= Self.maxUnansweredPings }
+  var isAbandoned: Bool { reader != nil && feed.outstandingPings >= Self.maxOutstandingPings }
 }
 
 /// HTTP/1: streams of messages. Between messages, the connection is parked like an idle one.
@@ -102,14 +102,14 @@ extension Connection {
     if !leftover.isEmpty {
       let bytes = leftover
       leftover = []
-      bytes.withUnsafeBufferPointer { answer($0, stream, worker) }
+      bytes.withUnsafeBufferPointer { respond($0, stream, worker) }
     }
     var last = false
     while !last, worker.output.isEmpty, !stream.feed.isFinished {
       switch receive(worker, last: &last) {
       case .bytes(let count):
         let bytes = UnsafeRawBufferPointer(start: worker.input.baseAddress, count: count)
-        answer(bytes.bindMemory(to: UInt8.self), stream, worker)
+        respond(bytes.bindMemory(to: UInt8.self), stream, worker)
       case .blocked: break
       case .ended, .failed: return false
       }
@@ -117,7 +117,7 @@ extension Connection {
     return true
   }
 
-  private func answer(_ bytes: UnsafeBufferPointer<UInt8>, _ stream: MessageConnection, _ worker: Worker) {
+  private func respond(_ bytes: UnsafeBufferPointer<UInt8>, _ stream: MessageConnection, _ worker: Worker) {
     var rest = bytes
     while !rest.isEmpty, !stream.feed.isFinished, let (count, event) = stream.reader?.consume(rest) {
       rest = UnsafeBufferPointer(rebasing: rest[count...])

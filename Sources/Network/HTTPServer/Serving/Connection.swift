@@ -101,7 +101,7 @@ final class Connection: @unchecked Sendable {
     case .queued:
       // A client that has given up is not worth a signature.
       if hangup != 0 { return .close }
-      guard events & Reactor.handshakeTurn != 0 else { return .wait }
+      guard events & Reactor.handshakeEvent != 0 else { return .wait }
       stage = .handshake
       return performHandshake(worker)
     case .handshake: return performHandshake(worker)

@@ -13,7 +13,7 @@ final class Reactor: @unchecked Sendable {
   /// An event that does not come from epoll. It asks the connection to check its own state.
   static let wake: UInt32 = 1 << 27
   /// Another such event: the connection may begin its TLS handshake.
-  static let handshakeTurn: UInt32 = 1 << 26
+  static let handshakeEvent: UInt32 = 1 << 26
 
   final class Listener: Sendable {
     let settings: ListenerSettings

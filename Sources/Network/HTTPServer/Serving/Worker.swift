@@ -36,9 +36,9 @@ final class Worker: FiberWorker {
       }
     } else if event.token == Reactor.handshakeToken {
       if let token = reactor.handshakes.pop(),
-        let connection = reactor.registry.claim(token, events: Reactor.handshakeTurn)
+        let connection = reactor.registry.claim(token, events: Reactor.handshakeEvent)
       {
-        reactor.serve(connection, events: Reactor.handshakeTurn, self)
+        reactor.serve(connection, events: Reactor.handshakeEvent, self)
       }
     } else if event.token >> 32 == Reactor.listenerMark {
       reactor.acceptWaiting(listener: Int(event.token & 0xFFFF_FFFF), self)

@@ -20,7 +20,7 @@ struct MessageFeed {
   /// The client has got everything, including the reason for the end.
   private(set) var isFinished = false
   /// Signs of life since the last `heard`.
-  private(set) var unanswered = 0
+  private(set) var outstandingPings = 0
 
   /// Starts the source.
   init(
@@ -49,7 +49,7 @@ struct MessageFeed {
       if now &- lastSent >= Self.silence {
         appendSignOfLife(to: &out)
         lastSent = now
-        unanswered += 1
+        outstandingPings += 1
       }
       deadline = min(lastSent &+ Self.silence, Connection.deadline(now, max(time, .milliseconds(1))))
     case .end(let end): finish(end, &out)
@@ -57,7 +57,7 @@ struct MessageFeed {
   }
 
   /// The client has sent something.
-  mutating func heard() { unanswered = 0 }
+  mutating func heard() { outstandingPings = 0 }
 
   /// Nothing more is sent, because the client has ended the stream.
   mutating func abandon() { isFinished = true }

@@ -5,7 +5,7 @@ internal import Primitives
 /// each in base64, with commas between.
 enum ClientChain {
   /// A ticket has at most 64 KiB. With a longer chain, it has only this mark, and resumes nothing.
-  private static let mostBytes: Int = 16 << 10
+  private static let maxBytes: Int = 16 << 10
   private static let tooLong: String = "!"
 
   static func certificates(of connection: OpaquePointer) -> [[UInt8]] {
@@ -32,7 +32,7 @@ enum ClientChain {
 
   private static func store(of connection: OpaquePointer) -> Int32 {
     var text = certificates(of: connection).dropFirst().map { Base64.encode($0) }.joined(separator: ",")
-    if text.utf8.count > mostBytes { text = tooLong }
+    if text.utf8.count > maxBytes { text = tooLong }
     return SSL_SESSION_set1_ticket_appdata(SSL_get_session(connection), Array(text.utf8), text.utf8.count)
   }
 

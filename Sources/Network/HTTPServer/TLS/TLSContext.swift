@@ -16,7 +16,7 @@ final class TLSContext: @unchecked Sendable {
   private let endOfTickets: Deadline = Deadline(after: .hours(2))
 
   /// Only those with forward secrecy. The last ones are for TLS 1.0 and 1.1.
-  private static let standardCiphers: String = "ECDHE+AESGCM:ECDHE+CHACHA20:ECDHE+AES"
+  private static let defaultCiphers: String = "ECDHE+AESGCM:ECDHE+CHACHA20:ECDHE+AES"
 
   init(_ settings: TLSSettings) throws(HTTPServerError) {
     guard let context = SSL_CTX_new(TLS_server_method()) else {
@@ -93,7 +93,7 @@ final class TLSContext: @unchecked Sendable {
     for name in tls12Ciphers where SSL_CTX_set_cipher_list(context, name) != 1 {
       throw HTTPServerError("unsupported cipher \"\(name)\"")
     }
-    let list = tls12Ciphers.isEmpty ? Self.standardCiphers : tls12Ciphers.joined(separator: ":")
+    let list = tls12Ciphers.isEmpty ? Self.defaultCiphers : tls12Ciphers.joined(separator: ":")
     guard SSL_CTX_set_cipher_list(context, list + level) == 1 else { throw HTTPServerError("unsupported ciphers") }
     if !tls12Ciphers.isEmpty { coffer_tls_context_prefer_own_ciphers(context) }
     if !tls13Ciphers.isEmpty {

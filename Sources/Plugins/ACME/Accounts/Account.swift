@@ -27,11 +27,11 @@ package struct Account: Sendable {
   package struct Binding: Sendable {
     package let external: ExternalAccount
     /// The signed object that the client has sent, which the account shows.
-    package let proof: JSONObject
+    package let jws: JSONObject
 
-    package init(_ external: ExternalAccount, proof: JSONObject) {
+    package init(_ external: ExternalAccount, jws: JSONObject) {
       self.external = external
-      self.proof = proof
+      self.jws = jws
     }
   }
 
@@ -83,7 +83,7 @@ package struct Account: Sendable {
     if let closed { record["closed"] = .string(closed.rfc3339) }
     if let binding {
       record["external_account"] = .object(binding.external.description)
-      record["external_account_proof"] = .object(binding.proof)
+      record["external_account_proof"] = .object(binding.jws)
     }
     return record
   }
@@ -103,7 +103,7 @@ package struct Account: Sendable {
     contacts = record["contacts"]?.arrayValue?.compactMap(\.stringValue) ?? []
     closed = record["closed"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
     if let external = record["external_account"].flatMap({ ExternalAccount(description: $0) }) {
-      binding = Binding(external, proof: record["external_account_proof"]?.objectValue ?? [:])
+      binding = Binding(external, jws: record["external_account_proof"]?.objectValue ?? [:])
     }
   }
 }

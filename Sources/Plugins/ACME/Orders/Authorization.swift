@@ -19,7 +19,7 @@ package struct Authorization: Sendable, Equatable {
     self.id = id
     self.identifier = identifier
     expires = now + Self.pendingLifetime
-    challenges = Challenge.Kind.allCases.filter { $0.canProve(identifier) }.map { kind in
+    challenges = Challenge.Kind.allCases.filter { $0.canValidate(identifier) }.map { kind in
       Challenge(kind, token: Base64.encode(random.bytes(32), alphabet: .url, padded: false))
     }
   }
@@ -81,7 +81,7 @@ package struct Challenge: Sendable, Equatable {
     case tlsALPN = "tls-alpn-01"
 
     /// Only a DNS record proves that a client controls all names below a domain. Addresses have no records.
-    func canProve(_ identifier: ACMEIdentifier) -> Bool {
+    func canValidate(_ identifier: ACMEIdentifier) -> Bool {
       switch self {
       case .http: !identifier.isWildcard
       case .dns: identifier.kind == .dns

@@ -16,7 +16,7 @@ package struct ForbiddenTargets: Sendable {
   package init(access: OutboundAccess, own: [String], permitted: [AddressBlock] = [], excluded: [AddressBlock] = []) {
     self.access = access
     networks = AllowedNetworks(
-      permitted.isEmpty ? AllowedNetworks.standard.blocks : permitted,
+      permitted.isEmpty ? AllowedNetworks.default.blocks : permitted,
       protecting: own.compactMap { AddressBlock($0) }, excluding: excluded)
   }
 

@@ -6,7 +6,7 @@ internal import X509
 
 extension ChallengeValidator {
   /// The extension with the hash of the key authorization (RFC 8737, section 6.1).
-  static let proofExtension = "1.3.6.1.5.5.7.1.31"
+  static let acmeIdentifierExtension = "1.3.6.1.5.5.7.1.31"
 
   /// tls-alpn-01 (RFC 8737): a certificate with the hash of the key authorization, on port 443.
   func checkTLS(_ identifier: ACMEIdentifier, _ authorization: String) throws(ACMEProblem) {
@@ -18,12 +18,12 @@ extension ChallengeValidator {
         failure = error
         continue
       }
-      return try Self.checkProof(der, identifier, authorization)
+      return try Self.verifyCertificate(der, identifier, authorization)
     }
     throw failure
   }
 
-  static func checkProof(
+  static func verifyCertificate(
     _ der: [UInt8], _ identifier: ACMEIdentifier, _ authorization: String
   ) throws(ACMEProblem) {
     guard let certificate = try? Certificate(der: der) else {
@@ -37,7 +37,7 @@ extension ChallengeValidator {
     let digest = DER.octets(HashFunction.sha256.digest(of: Array(authorization.utf8)))
     guard
       certificate.extensions.contains(where: {
-        $0.type == Self.proofExtension && $0.isCritical && $0.value == digest
+        $0.type == Self.acmeIdentifierExtension && $0.isCritical && $0.value == digest
       })
     else { throw ACMEProblem(.unauthorized, "the certificate does not have the expected proof") }
   }

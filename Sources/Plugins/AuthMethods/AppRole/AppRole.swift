@@ -33,7 +33,7 @@ final class AppRoleMethod: Engine {
   let tidying = Locked(Tidying())
   /// A login locks the SecretID while it counts a use. Concurrent logins with the same SecretID wait for the lock
   /// instead of retrying their transactions. Each lock is made at its first use, because all of them take 10 kB.
-  private let secretIDLocks: Locked<[Int: TurnLock<Void>]> = Locked([:])
+  private let secretIDLocks: Locked<[Int: FiberMutex<Void>]> = Locked([:])
   private static let secretIDLockCount: Int = 64
 
   init(context: MountContext) { self.context = context }
@@ -75,10 +75,10 @@ final class AppRoleMethod: Engine {
   func withSecretIDLock<R>(_ digest: String, _ body: () throws -> R) throws -> R {
     let index = digest.utf8.suffix(4).reduce(0) { ($0 &* 16) &+ Int($1) } % Self.secretIDLockCount
     let lock = secretIDLocks.withLock { locks in
-      let lock = locks[index] ?? TurnLock(())
+      let lock = locks[index] ?? FiberMutex(())
       locks[index] = lock
       return lock
     }
-    return try lock.withTurn { _ in try body() }
+    return try lock.withLock { _ in try body() }
   }
 }

@@ -13,11 +13,11 @@ package enum Cert {
 struct CertMethod: Engine {
   static let names: NameForm = .lowercased
 
-  static let revocationLists = "crl/"
+  static let crlFolder = "crl/"
 
   let context: MountContext
   let decodedRoles = DecodedRecords<CertRole>()
-  let decodedLists = DecodedRecords<StoredRevocationList>()
+  let decodedCRLs = DecodedRecords<StoredCRL>()
   let seenAuthorities: Locked<[Certificate]> = Locked([])
   /// By the name of the list.
   let refreshErrors: Locked<StringMap<String>> = Locked([:])
@@ -36,5 +36,5 @@ struct CertMethod: Engine {
 
   func configuration() throws -> CertConfiguration { try storedConfiguration.get() ?? CertConfiguration() }
 
-  func work(now: Timestamp) throws -> Timestamp? { try refreshRevocationLists(now) }
+  func work(now: Timestamp) throws -> Timestamp? { try refreshCRLs(now) }
 }

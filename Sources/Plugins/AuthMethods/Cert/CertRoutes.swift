@@ -25,16 +25,16 @@ extension CertMethod {
     ).storing(\.roles, [.read, .update, .delete]) { engine, role, _ in .warnings(engine.warnings(about: role.token)) },
     Route(
       "crls/", fields: ListPage.fields, summary: "List the revocation lists",
-      [.list: { engine, call in try ListPage(call).reply(revocationLists, in: engine.storage) }]),
+      [.list: { engine, call in try ListPage(call).reply(crlFolder, in: engine.storage) }]),
     Route(
       "crls/{name}", outbound: [.create, .update],
-      fields: [.name("The name of the revocation list. Case-insensitive.")] + revocationListFields,
+      fields: [.name("The name of the revocation list. Case-insensitive.")] + crlFields,
       summary: "Read, write and delete a revocation list",
       help: "Certificates on any of the lists cannot log in. Lists with a URL are fetched again regularly.",
       [
-        .read: { engine, call in try engine.readRevocationList(call) },
-        .update: { engine, call in try engine.writeRevocationList(call) },
-        .delete: { engine, call in try engine.deleteRevocationList(call) },
+        .read: { engine, call in try engine.readCRL(call) },
+        .update: { engine, call in try engine.writeCRL(call) },
+        .delete: { engine, call in try engine.deleteCRL(call) },
       ]),
     Route(
       "config", summary: "Read and write the settings of the auth method",

@@ -30,7 +30,7 @@ extension CertMethod {
     }
     let requested = try (call[CheckRoute.role] ?? "").lowercased()
     let names = requested.isEmpty ? try roles.names() : [requested]
-    let check = CertificateCheck(client: client, lists: try storedRevocationLists(), now: call.now)
+    let check = CertificateCheck(client: client, crls: try storedCRLs(), now: call.now)
     var findings = check.findings()
     var isAccepted = false
     for name in names {
@@ -70,14 +70,14 @@ extension CertMethod {
 /// Compares a client's certificate with roles.
 struct CertificateCheck {
   let client: ClientChain
-  let lists: [StoredRevocationList]
+  let crls: [StoredCRL]
   let now: Timestamp
 
   /// What all roles require.
   func findings() -> [Finding] {
     let certificate = client.certificate
     let name = certificate.subject.commonName
-    let verdict = lists.check([certificate] + client.intermediates, at: now)
+    let verdict = crls.check([certificate] + client.intermediates, at: now)
     return [
       Finding("common name", !name.isEmpty, expected: "not empty", found: name),
       Finding(
@@ -89,7 +89,7 @@ struct CertificateCheck {
       Finding(
         "revocation lists", verdict == .passed, expected: "not revoked",
         found: verdict == .failed
-          ? "revoked" : verdict == .unknown ? "unknown: a list has expired" : "not on the \(lists.count) lists"),
+          ? "revoked" : verdict == .unknown ? "unknown: a list has expired" : "not on the \(crls.count) lists"),
     ]
   }
 

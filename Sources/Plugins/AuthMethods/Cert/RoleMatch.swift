@@ -57,9 +57,9 @@ extension CertMethod {
       if role.pinned == nil { others.append((name, role)) } else { pinned.append((name, role)) }
     }
 
-    let lists = try storedRevocationLists()
-    var search = RoleSearch(client: client, lists: lists, now: call.now)
-    defer { noteAuthorities(of: search.verifiedAuthorities, for: lists) }
+    let crls = try storedCRLs()
+    var search = RoleSearch(client: client, crls: crls, now: call.now)
+    defer { noteAuthorities(of: search.verifiedAuthorities, for: crls) }
     for (name, role) in pinned + others {
       guard let chain = search.chain(to: role), role.constraints.match(certificate) else { continue }
       if checksOCSP, let problem = ocspProblem(chain, client, role, call.now, try configuration().ocspCacheCapacity) {
@@ -75,7 +75,7 @@ extension CertMethod {
 /// The state of a search for a role, with the reasons why roles did not match.
 private struct RoleSearch {
   let client: ClientChain
-  let lists: [StoredRevocationList]
+  let crls: [StoredCRL]
   let now: Timestamp
   var revocationProblems: [String] = []
   private(set) var verifiedAuthorities: [Certificate] = []
@@ -84,9 +84,9 @@ private struct RoleSearch {
   /// Many roles have the same authorities. Verifying signatures takes most of the time of a login.
   private var known: StringMap<[Certificate]?> = [:]
 
-  init(client: ClientChain, lists: [StoredRevocationList], now: Timestamp) {
+  init(client: ClientChain, crls: [StoredCRL], now: Timestamp) {
     self.client = client
-    self.lists = lists
+    self.crls = crls
     self.now = now
   }
 
@@ -111,7 +111,7 @@ private struct RoleSearch {
         purpose: ExtendedKeyUsage.clientAuthentication)
       foundChain = true
       verifiedAuthorities += chain.dropFirst()
-      let verdict = lists.check(chain, at: now)
+      let verdict = crls.check(chain, at: now)
       if verdict == .unknown { revocationProblems.append("the CRL of an issuer has expired") }
       return verdict == .passed ? chain : nil
     } catch {

@@ -28,7 +28,7 @@ final class KubernetesMethod: Engine {
   private let parsedKeys = Locked<(configuration: CommitIndex, keys: [VerificationKey])?>(nil)
 
   /// - Parameter pod: the credentials of the pod in which the server runs, if it runs in one.
-  init(context: MountContext, pod: PodFolder = .standard) {
+  init(context: MountContext, pod: PodFolder = .default) {
     self.context = context
     self.pod = OwnPod(pod, access: context.access)
     roles = StoredCollection(context.storage, "role/", cache: DecodedRecords())

@@ -20,15 +20,15 @@ extension UserpassMethod {
     let name = Self.caller(of: call) ?? ""
     let current = try call.required(Self.currentPassword)
     _ = try call.required(PasswordInput.password)
-    var proven: User?
+    var verified: User?
     try call.origin.reauthenticate(mountAccessor: context.accessor, name: name) {
-      proven = try users[name].get()
-      return try login(name, user: proven, password: current, call)
+      verified = try users[name].get()
+      return try login(name, user: verified, password: current, call)
     }
     let hash = try PasswordInput.required(call, random: context.random)
     try change(name) { user in
       // Otherwise, the holder of a leaked password could undo its reset.
-      guard user.hash == proven?.hash else { throw EngineError.invalid("the password has changed in the meantime") }
+      guard user.hash == verified?.hash else { throw EngineError.invalid("the password has changed in the meantime") }
       user.hash = hash
     }
     return .none

@@ -44,10 +44,10 @@ struct QueryService: Sendable {
   }
 
   /// Whether IAM knows the key that signs. It checks rights only after the signature, so the key needs none.
-  func proveKey() -> Proof {
+  func verifyKey() -> Verification {
     do throws(AccountError) {
-      let answer = try call("GetUser", [], accepting: "AccessDenied", "InvalidClientTokenId", "SignatureDoesNotMatch")
-      guard let code = answer.text("Code"), code != "AccessDenied" else { return .works }
+      let response = try call("GetUser", [], accepting: "AccessDenied", "InvalidClientTokenId", "SignatureDoesNotMatch")
+      guard let code = response.text("Code"), code != "AccessDenied" else { return .works }
       return .wrong("AWS refuses it: " + code)
     } catch { return .untried(error.message) }
   }

@@ -27,7 +27,7 @@ struct DatabaseMount: Engine {
   let rotations = PasswordRotations()
   /// Names of connections whose root password is being rotated by a request.
   let rotating = Locked<StringSet>([])
-  let doubts: Locked<ConnectionDoubts> = Locked(ConnectionDoubts())
+  let unverifiedConnections: Locked<UnverifiedConnections> = Locked(UnverifiedConnections())
   var storage: StorageView { context.storage }
 
   init(context: MountContext, plugins: [DatabasePluginType]) {
@@ -122,7 +122,7 @@ struct DatabaseMount: Engine {
   /// Generates a password by the role's policy, or else the connection's, or else the default format.
   func newPassword(policy: String, connection: ConnectionRecord) throws -> SecretBytes {
     let policy = policy.isEmpty ? connection.passwordPolicy : policy
-    if policy.isEmpty { return StandardPassword.make(context.random) }
+    if policy.isEmpty { return DefaultPassword.make(context.random) }
     do { return try context.password(policy) } catch let error as EngineError {
       throw EngineError.invalid("failed to generate password: " + error.messages.joined(separator: "; "))
     }

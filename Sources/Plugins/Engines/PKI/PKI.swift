@@ -42,7 +42,7 @@ final class PKIMount: Engine {
   }
 
   private static let publicationRoutes =
-    listRoutes + customListRoutes + listSettingsRoutes + revocationRoutes + issuerRevocationRoutes + ocspRoutes
+    crlRoutes + customCRLRoutes + crlConfigRoutes + revocationRoutes + issuerRevocationRoutes + ocspRoutes
 
   private static let protocolRoutes =
     acmeSettingsRoutes + accountManagementRoutes + externalAccountRoutes + acmeRoutes
@@ -59,8 +59,8 @@ final class PKIMount: Engine {
   let cachedKeys = Locked<StringMap<AsymmetricKey>>([:])
 
   let cachedRoles = DecodedRecords<Role>()
-  let cachedListSettings = DecodedRecords<ListSettings>()
-  let revocationLists = RevocationLists()
+  let cachedCRLConfig = DecodedRecords<CRLConfig>()
+  let crlCache = CRLCache()
   let tidy = ConditionLocked(TidyStatus())
   let tidyTimer: Locked<TidyTimer>
 
@@ -100,7 +100,7 @@ final class PKIMount: Engine {
 
   func close() {
     cachedKeys.withLock { $0 = [:] }
-    revocationLists.removeAll()
+    crlCache.removeAll()
     _ = tidy.update { $0.cancel() }
   }
 }

@@ -5,7 +5,7 @@ internal import SecretMemory
 
 /// The stored connection to the management API, with the rules for new users.
 struct ConnectionRecord: Record {
-  private static let standardTemplate = "{{.DisplayName}}-{{uuid}}"
+  private static let defaultTemplate = "{{.DisplayName}}-{{uuid}}"
 
   /// Without a slash at its end.
   var url: String = ""
@@ -32,7 +32,7 @@ struct ConnectionRecord: Record {
     displayName: String, role: String, now: Timestamp, random: RandomSource
   ) throws(EngineError) -> String {
     do throws(TemplateError) {
-      return try NameTemplate(usernameTemplate.isEmpty ? Self.standardTemplate : usernameTemplate)
+      return try NameTemplate(usernameTemplate.isEmpty ? Self.defaultTemplate : usernameTemplate)
         .render(["DisplayName": displayName, "RoleName": role], now: now, random: random)
     } catch { throw .invalid("invalid username_template: \(error.reason)") }
   }

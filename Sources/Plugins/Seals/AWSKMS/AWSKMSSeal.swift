@@ -28,8 +28,8 @@ package struct AWSKMSSeal: Seal {
   package func wrap(_ key: SecretBytes) throws(SealError) -> SealedKey {
     try envelope.wrap(key) { (dataKey) throws(SealError) in
       let plaintext = dataKey.withBytes { Base64.encode($0) }
-      let answer = try service.call("Encrypt", ["KeyId": .string(keyID), "Plaintext": .string(plaintext)])
-      guard let ciphertext = answer["CiphertextBlob"]?.stringValue, let arn = answer["KeyId"]?.stringValue else {
+      let response = try service.call("Encrypt", ["KeyId": .string(keyID), "Plaintext": .string(plaintext)])
+      guard let ciphertext = response["CiphertextBlob"]?.stringValue, let arn = response["KeyId"]?.stringValue else {
         throw .unavailable("AWS KMS returned no ciphertext")
       }
       currentKey.withLock { $0 = arn }
@@ -44,16 +44,16 @@ package struct AWSKMSSeal: Seal {
   /// Decrypts a text in base64 that AWS KMS has encrypted, also for another server.
   package func decrypt(_ ciphertext: String) throws(SealError) -> SecretBytes {
     // The ciphertext names its key. So an alias can lead to a new key while the old one still decrypts.
-    let answer = try service.call("Decrypt", ["CiphertextBlob": .string(ciphertext)])
-    guard let plaintext = answer["Plaintext"]?.stringValue.flatMap({ try? Base64.decode($0) }) else {
+    let response = try service.call("Decrypt", ["CiphertextBlob": .string(ciphertext)])
+    guard let plaintext = response["Plaintext"]?.stringValue.flatMap({ try? Base64.decode($0) }) else {
       throw .unavailable("AWS KMS returned no plaintext")
     }
     return SecretBytes(copying: plaintext)
   }
 
   package func check() throws(SealError) {
-    let answer = try service.call("DescribeKey", ["KeyId": .string(keyID)])
-    let key = answer["KeyMetadata"]
+    let response = try service.call("DescribeKey", ["KeyId": .string(keyID)])
+    let key = response["KeyMetadata"]
     if let arn = key?["Arn"]?.stringValue { currentKey.withLock { $0 = arn } }
     if key?["Enabled"] == false {
       throw .refused("the AWS KMS key \(keyID) is not enabled: its state is \(key?["KeyState"]?.stringValue ?? "?")")

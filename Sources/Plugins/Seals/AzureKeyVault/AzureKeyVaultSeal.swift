@@ -31,8 +31,8 @@ package struct AzureKeyVaultSeal: Seal {
   package func wrap(_ key: SecretBytes) throws(SealError) -> SealedKey {
     try envelope.wrap(key) { (dataKey) throws(SealError) in
       // Without a version, the newest one wraps.
-      let answer = try call("wrapkey", "", dataKey.withBytes { Base64.encode($0, alphabet: .url, padded: false) })
-      guard let wrapped = answer["value"]?.stringValue, let id = answer["kid"]?.stringValue,
+      let response = try call("wrapkey", "", dataKey.withBytes { Base64.encode($0, alphabet: .url, padded: false) })
+      guard let wrapped = response["value"]?.stringValue, let id = response["kid"]?.stringValue,
         let version = Self.keyVersion(id)
       else { throw .unavailable("Azure Key Vault returned no wrapped key") }
       currentVersion.withLock { $0 = id }
@@ -51,8 +51,8 @@ package struct AzureKeyVaultSeal: Seal {
   /// Decrypts a text in base64url that this version of the key has wrapped, also for another server.
   package func decrypt(_ ciphertext: String, keyVersion: String) throws(SealError) -> SecretBytes {
     guard Self.isVersion(keyVersion) else { throw .damaged }
-    let answer = try call("unwrapkey", "/" + keyVersion, ciphertext)
-    guard let value = answer["value"]?.stringValue,
+    let response = try call("unwrapkey", "/" + keyVersion, ciphertext)
+    guard let value = response["value"]?.stringValue,
       let key = try? Base64.decode(value, alphabet: .url, padded: value.hasSuffix("="))
     else { throw .unavailable("Azure Key Vault returned no unwrapped key") }
     return SecretBytes(copying: key)

@@ -39,8 +39,8 @@ package struct GCPCKMSSeal: Seal {
 
   package func wrap(_ key: SecretBytes) throws(SealError) -> SealedKey {
     try envelope.wrap(key) { (dataKey) throws(SealError) in
-      let answer = try call("encrypt", ["plaintext": .string(dataKey.withBytes { Base64.encode($0) })])
-      guard let ciphertext = answer["ciphertext"]?.stringValue, let version = answer["name"]?.stringValue else {
+      let response = try call("encrypt", ["plaintext": .string(dataKey.withBytes { Base64.encode($0) })])
+      guard let ciphertext = response["ciphertext"]?.stringValue, let version = response["name"]?.stringValue else {
         throw .unavailable("Google Cloud KMS returned no ciphertext")
       }
       currentVersion.withLock { $0 = version }
@@ -55,8 +55,8 @@ package struct GCPCKMSSeal: Seal {
   /// Decrypts a text in base64 that the key has encrypted, also for another server.
   package func decrypt(_ ciphertext: String) throws(SealError) -> SecretBytes {
     // The ciphertext names the version of the key.
-    let answer = try call("decrypt", ["ciphertext": .string(ciphertext)])
-    guard let plaintext = answer["plaintext"]?.stringValue.flatMap({ try? Base64.decode($0) }) else {
+    let response = try call("decrypt", ["ciphertext": .string(ciphertext)])
+    guard let plaintext = response["plaintext"]?.stringValue.flatMap({ try? Base64.decode($0) }) else {
       throw .unavailable("Google Cloud KMS returned no plaintext")
     }
     return SecretBytes(copying: plaintext)

@@ -7,7 +7,7 @@ struct HSMLibrary: @unchecked Sendable {
   // Unchecked because the list is constant, and the library does its own locking.
   private let list: UnsafePointer<CK_FUNCTION_LIST>
   /// Sessions are opened one after the other.
-  let opening = TurnLock(())
+  let opening = FiberMutex(())
   /// The number of open sessions.
   let sessions = Locked(0)
 
@@ -16,10 +16,10 @@ struct HSMLibrary: @unchecked Sendable {
   var functions: CK_FUNCTION_LIST { list.pointee }
 
   /// Global because libraries belong to the process, also if several seals use the same one.
-  private static let loaded = TurnLock(StringMap<HSMLibrary>())
+  private static let loaded = FiberMutex(StringMap<HSMLibrary>())
 
   static func load(_ path: String) throws(SealError) -> HSMLibrary {
-    try loaded.withTurn { libraries throws(SealError) in
+    try loaded.withLock { libraries throws(SealError) in
       if let library = libraries[path] { return library }
       var error: UnsafePointer<CChar>?
       guard let list = coffer_pkcs11_load(path, &error) else {

@@ -17,7 +17,7 @@ final class HSMSession {
     self.functions = functions
     // Generated keys need a session that can write.
     let flags = CKF_SERIAL_SESSION | (configuration.generatesKey ? CKF_RW_SESSION : 0)
-    (slot, handle) = try library.opening.withTurn { _ throws(SealError) in
+    (slot, handle) = try library.opening.withLock { _ throws(SealError) in
       let slot = try Self.slot(configuration, library)
       var handle: CK_SESSION_HANDLE = 0
       try HSMLibrary.check(functions.C_OpenSession(slot, flags, nil, nil, &handle), "C_OpenSession")

@@ -35,7 +35,7 @@ package struct PKCS11Seal: Seal {
   private let envelope: SealEnvelope
   private let random: RandomSource
   /// Set after the HSM has refused the PIN. The server tries its seals again and again, and would lock the PIN.
-  private let pinRefusal = TurnLock<SealError?>(nil)
+  private let pinRefusal = FiberMutex<SealError?>(nil)
 
   package init(_ configuration: Configuration, random: RandomSource) {
     self.configuration = configuration
@@ -75,7 +75,7 @@ package struct PKCS11Seal: Seal {
   package func recognizes(_ sealed: SealedKey) -> Bool { sealed.keyID == configuration.keyName }
 
   private func session() throws(SealError) -> HSMSession {
-    try pinRefusal.withTurn { refusal throws(SealError) in
+    try pinRefusal.withLock { refusal throws(SealError) in
       if let refusal { throw refusal }
       do throws(SealError) { return try HSMSession(configuration) } catch {
         if error == HSMLibrary.wrongPIN { refusal = error }

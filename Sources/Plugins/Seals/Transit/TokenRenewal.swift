@@ -35,12 +35,12 @@ final class TokenRenewal: Sendable {
       return true
     }
     guard isDue else { return }
-    let answer: JSONValue
-    do throws(SealError) { answer = try server.call("auth/token/renew-self", [:]) } catch {
+    let response: JSONValue
+    do throws(SealError) { response = try server.call("auth/token/renew-self", [:]) } catch {
       if case .refused = error { noteEndWithoutRenewal() }
       return
     }
-    let seconds = answer["auth"]?["lease_duration"]?.int64Value ?? 0
+    let seconds = response["auth"]?["lease_duration"]?.int64Value ?? 0
     // Only a maximum TTL makes a renewal shorter than an earlier one.
     let longest = longestLease.withLock { longest in
       longest = max(longest, seconds)

@@ -51,8 +51,8 @@ package struct TransitSeal: Seal {
     token.renewIfDue()
     return try envelope.wrap(key) { (dataKey) throws(SealError) in
       let plaintext = dataKey.withBytes { Base64.encode($0) }
-      let answer = try server.call(path("encrypt"), ["plaintext": .string(plaintext)])
-      guard let ciphertext = answer["data"]?["ciphertext"]?.stringValue else {
+      let response = try server.call(path("encrypt"), ["plaintext": .string(plaintext)])
+      guard let ciphertext = response["data"]?["ciphertext"]?.stringValue else {
         throw .unavailable("the transit engine returned no ciphertext")
       }
       let version = Self.version(ciphertext)
@@ -68,8 +68,8 @@ package struct TransitSeal: Seal {
 
   /// Decrypts a text with the seal's key, also one that another server has encrypted.
   package func decrypt(_ ciphertext: String) throws(SealError) -> SecretBytes {
-    let answer = try server.call(path("decrypt"), ["ciphertext": .string(ciphertext)])
-    guard let plaintext = answer["data"]?["plaintext"]?.stringValue.flatMap({ try? Base64.decode($0) }) else {
+    let response = try server.call(path("decrypt"), ["ciphertext": .string(ciphertext)])
+    guard let plaintext = response["data"]?["plaintext"]?.stringValue.flatMap({ try? Base64.decode($0) }) else {
       throw .unavailable("the transit engine returned no plaintext")
     }
     return SecretBytes(copying: plaintext)

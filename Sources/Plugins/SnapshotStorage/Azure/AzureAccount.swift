@@ -16,7 +16,7 @@ package struct AzureAccount: Sendable {
   private let http: any HTTPClient
   private let clock: WallClock
   /// All requests can be repeated: a block replaces the one with the same ID.
-  private let retries = Retries.patient
+  private let retries = Retries.persistent
 
   /// - Parameter key: in base64, as Azure shows it.
   package init(

@@ -17,7 +17,7 @@ package struct GCSSnapshots: SnapshotStorage {
   private let tokens: AccessTokens
   private let http: any HTTPClient
   /// All requests can be repeated: the service ignores the bytes of an upload that it has already.
-  private let retries = Retries.patient
+  private let retries = Retries.persistent
 
   package init(
     bucket: String, folder: String, endpoint: String, tokens: AccessTokens, http: any HTTPClient

@@ -11,8 +11,9 @@ struct MultipartUpload {
   private var tags: [String] = []
 
   init(_ key: String, in bucket: Bucket) throws {
-    let answer = XMLDocument(try bucket.send("POST", key, query: "uploads", body: [], headers: bucket.encryption).body)
-    guard let id = answer.text("UploadId") else { throw SnapshotStorageError("the bucket returned no upload ID") }
+    let response = XMLDocument(
+      try bucket.send("POST", key, query: "uploads", body: [], headers: bucket.encryption).body)
+    guard let id = response.text("UploadId") else { throw SnapshotStorageError("the bucket returned no upload ID") }
     self.key = key
     self.bucket = bucket
     self.id = id
@@ -21,8 +22,10 @@ struct MultipartUpload {
   private var query: String { "uploadId=" + PercentEncoding.encode(id) }
 
   mutating func add(_ part: [UInt8]) throws {
-    let answer = try bucket.send("PUT", key, query: "partNumber=\(tags.count + 1)&\(query)", body: part)
-    guard let tag = answer[header: "ETag"] else { throw SnapshotStorageError("the bucket returned no tag for a part") }
+    let response = try bucket.send("PUT", key, query: "partNumber=\(tags.count + 1)&\(query)", body: part)
+    guard let tag = response[header: "ETag"] else {
+      throw SnapshotStorageError("the bucket returned no tag for a part")
+    }
     tags.append(tag)
   }
 
@@ -31,17 +34,17 @@ struct MultipartUpload {
       "<Part><PartNumber>\(number + 1)</PartNumber><ETag>\(tag)</ETag></Part>"
     }
     let body = "<CompleteMultipartUpload>\(parts.joined())</CompleteMultipartUpload>"
-    let answer: XMLDocument
+    let response: XMLDocument
     do {
       let headers: [(name: String, value: String)] = [("Content-Type", "application/xml")]
-      answer = XMLDocument(try bucket.send("POST", key, query: query, body: Array(body.utf8), headers: headers).body)
+      response = XMLDocument(try bucket.send("POST", key, query: query, body: Array(body.utf8), headers: headers).body)
     } catch let error as SnapshotStorageError where error.isMissing {
       // A request whose answer was lost can have completed the upload. The caller reads the object back.
       return try bucket.download(key) { _ in false }
     }
-    if answer.isMalformed { throw SnapshotStorageError("the bucket answered the upload with malformed XML") }
+    if response.isMalformed { throw SnapshotStorageError("the bucket answered the upload with malformed XML") }
     // The status is sent before the parts are joined, so an error can come after it.
-    if let code = answer.texts("Code", in: "Error").first {
+    if let code = response.texts("Code", in: "Error").first {
       throw SnapshotStorageError("the bucket could not join the parts of the upload: \(code)")
     }
   }

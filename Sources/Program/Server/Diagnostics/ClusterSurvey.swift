@@ -18,7 +18,7 @@ struct ClusterSurvey: Sendable {
 
   private let client: APIServerClient?
   private let clock: WallClock
-  private let last: TurnLock<Reading?> = TurnLock(nil)
+  private let last: FiberMutex<Reading?> = FiberMutex(nil)
 
   init(_ access: ClusterAccess?, http: any HTTPClient, clock: WallClock) {
     client = access.map { APIServerClient($0, http: http, version: Version.number) }
@@ -51,7 +51,7 @@ struct ClusterSurvey: Sendable {
   }
 
   private func current(_ client: APIServerClient) -> Reading {
-    last.withTurn { last in
+    last.withLock { last in
       if let last, !last.expiry.hasPassed { return last }
       let end = Deadline(after: Self.timeLimit)
       let result = Result { () throws(KubernetesError) in

@@ -12,8 +12,8 @@ final class InitializationThread: Sendable {
   private static let stopTimeout = TimeSpan.seconds(3)
 
   private let node: Node
-  private let local: LocalFoundingNode
-  private let founder: Founder
+  private let local: LocalBootstrapNode
+  private let bootstrapper: Bootstrapper
   private let files: FirstConfiguration
   private let traces: ClusterTraces?
   private let recovery: LostCluster?
@@ -25,7 +25,7 @@ final class InitializationThread: Sendable {
   init(_ plan: InitializationPlan, node: Node, restores: Bool, http: any HTTPClient, log: Logger) {
     self.node = node
     self.log = log
-    let local = LocalFoundingNode(node, plan: plan, http: http)
+    let local = LocalBootstrapNode(node, plan: plan, http: http)
     let isStopped = ConditionLocked(false)
     self.local = local
     self.isStopped = isStopped
@@ -34,8 +34,8 @@ final class InitializationThread: Sendable {
       LostCluster($0, local: local, node: node, http: http, log: log) { isStopped.withLock { $0 } }
     }
     files = FirstConfiguration(settings: plan.settings)
-    founder = Founder(
-      Founder.Role(ownName: plan.ownName, designatedNode: plan.settings.node, restores: restores), node: local,
+    bootstrapper = Bootstrapper(
+      Bootstrapper.Role(ownName: plan.ownName, designatedNode: plan.settings.node, restores: restores), node: local,
       permission: plan.permission, keys: plan.keys, recovery: recovery, random: .system, log: log)
   }
 
@@ -55,13 +55,13 @@ final class InitializationThread: Sendable {
   }
 
   private func run() {
-    var founding = RepeatedTask(longestPause: .seconds(2))
+    var bootstrap = RepeatedTask(longestPause: .seconds(2))
     var unsealing = RepeatedTask(longestPause: .seconds(5))
     var configuring = RepeatedTask(longestPause: .seconds(15))
     var recording = RepeatedTask(longestPause: .seconds(15))
     var hasLoggedShares = false
     repeat {
-      founding.run(log: log, now: Self.now, found)
+      bootstrap.run(log: log, now: Self.now, found)
       unsealing.run(log: log, now: Self.now) {
         do { try local.unsealAfterInitialization() } catch { return Self.failure("cannot unseal this node", error) }
         return .done(nextAfter: .zero)
@@ -69,17 +69,17 @@ final class InitializationThread: Sendable {
       recording.run(log: log, now: Self.now, record)
       configuring.run(log: log, now: Self.now) { configure(hasLoggedShares: &hasLoggedShares) }
       node.initializer.report(
-        warning: configuring.warning ?? unsealing.warning ?? founding.warning ?? recording.warning)
+        warning: configuring.warning ?? unsealing.warning ?? bootstrap.warning ?? recording.warning)
     } while isStopped.wait(atMost: Self.tick, until: { $0 ? true : nil }) == nil
   }
 
   private func found() -> RepeatedTask.Outcome {
     recovery?.reload()
     do {
-      if case .waiting(let reason) = try founder.advance() { return .waiting(reason) }
+      if case .waiting(let reason) = try bootstrapper.advance() { return .waiting(reason) }
       // A permission that somebody has renewed by mistake is spent again.
       return .done(nextAfter: .minutes(10))
-    } catch let failure as FoundingFailure {
+    } catch let failure as BootstrapFailure {
       return .failed(failure.summary, cause: failure.cause)
     } catch {
       let hasData = (try? local.hasData()) == true

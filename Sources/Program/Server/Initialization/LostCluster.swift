@@ -38,16 +38,16 @@ final class LostCluster: DisasterRecovery {
   private static let credentialNames: [String] = ["ACCESS_KEY_ID", "SECRET_ACCESS_KEY"]
 
   private let current: Locked<RecoveryPlan>
-  private let local: LocalFoundingNode
+  private let local: LocalBootstrapNode
   private let node: Node
   private let http: any HTTPClient
   private let log: Logger
   private let isStopped: @Sendable () -> Bool
   private let listing: Locked<(until: Deadline, clusters: [String])?> = Locked(nil)
-  private let failedRestore: Locked<(until: Deadline, failure: FoundingFailure)?> = Locked(nil)
+  private let failedRestore: Locked<(until: Deadline, failure: BootstrapFailure)?> = Locked(nil)
 
   init(
-    _ plan: RecoveryPlan, local: LocalFoundingNode, node: Node, http: any HTTPClient, log: Logger,
+    _ plan: RecoveryPlan, local: LocalBootstrapNode, node: Node, http: any HTTPClient, log: Logger,
     isStopped: @escaping @Sendable () -> Bool
   ) {
     current = Locked(plan)
@@ -75,25 +75,25 @@ final class LostCluster: DisasterRecovery {
     try ConfigMapPermission(plan.namespace.api, plan.namespace.object(plan.permission)).takeAgain(claim)
   }
 
-  func remains() throws -> Remains {
-    var remains = try plan.traces.remains()
-    if plan.settings.snapshots.isEmpty { return remains }
+  func earlierClusters() throws -> EarlierClusters {
+    var earlierClusters = try plan.traces.earlierClusters()
+    if plan.settings.snapshots.isEmpty { return earlierClusters }
     if let last = listing.withLock({ $0 }), !last.until.hasPassed {
-      remains.snapshots = last.clusters
-      return remains
+      earlierClusters.snapshots = last.clusters
+      return earlierClusters
     }
     let source = try source()
     do {
       let names = try source.folder().map { try SnapshotFolder($0).names() } ?? []
-      remains.snapshots = StringSet(names.map { SnapshotName($0)?.cluster ?? "" }).sorted(by: <)
+      earlierClusters.snapshots = StringSet(names.map { SnapshotName($0)?.cluster ?? "" }).sorted(by: <)
     } catch {
-      throw FoundingFailure(
+      throw BootstrapFailure(
         "this node does not begin an empty cluster, because it cannot look into the bucket", cause: "\(error)")
     }
-    if !remains.snapshots.isEmpty {
-      listing.withLock { [remains] in $0 = (Deadline(after: Self.pause), remains.snapshots) }
+    if !earlierClusters.snapshots.isEmpty {
+      listing.withLock { [earlierClusters] in $0 = (Deadline(after: Self.pause), earlierClusters.snapshots) }
     }
-    return remains
+    return earlierClusters
   }
 
   func restore() throws {
@@ -115,8 +115,8 @@ final class LostCluster: DisasterRecovery {
           in: folder, node, spool: SpoolFolder(plan.dataFolder), needsKey: true, log: log)
       }
     } catch {
-      let code = (try? remains().code) ?? ""
-      let failure = FoundingFailure(
+      let code = (try? earlierClusters().code) ?? ""
+      let failure = BootstrapFailure(
         "the bucket has snapshots, but this node cannot restore them",
         cause: "\(error). Only to give up the earlier data, set begin_anew (in the chart: preset.beginAnew) to \(code)")
       let spent = InitializationThread.now() - start
@@ -155,7 +155,7 @@ final class LostCluster: DisasterRecovery {
     }
     if let own = values(try api.get(.secret, name)) { return own }
     guard let saved = values(try plan.keySecret.flatMap { try api.get(.secret, plan.namespace.object($0)) }) else {
-      throw FoundingFailure(
+      throw BootstrapFailure(
         "this node does not begin an empty cluster, because the Secret \(name) with the bucket's keys is missing",
         cause: "it needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
     }

@@ -46,7 +46,7 @@ final class Notifier: Sendable {
     // A failed heartbeat is a problem, too, but must not prevent the next one. Some accounts can never be proven.
     if let url = settings.heartbeatURL, heartbeats.withLock({ $0.isDue }),
       list.problemsOfCluster(olderThan: settings.delay)?.allSatisfy({
-        Self.isFailedHeartbeat($0) || $0.kind == .rotationUnproven || node.hasAccepted($0)
+        Self.isFailedHeartbeat($0) || $0.kind == .rotationUnverified || node.hasAccepted($0)
       }) == true
     {
       let error = send(nil, to: url)

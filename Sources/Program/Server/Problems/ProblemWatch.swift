@@ -5,7 +5,7 @@ internal import ServerProblems
 
 /// Runs all checks regularly. Each group has its own thread, so that a disk that hangs hides no other problem.
 final class ProblemWatch: Sendable {
-  private static let patience: TimeSpan = .minutes(2)
+  private static let timeout: TimeSpan = .minutes(2)
 
   private let node: Node
   private let process: ProcessChecks
@@ -43,7 +43,7 @@ final class ProblemWatch: Sendable {
   func stop() { isStopped.update { $0 = true } }
 
   private func every(_ pause: TimeSpan, _ group: String, _ body: @escaping @Sendable () -> Void) {
-    let note: @Sendable () -> Void = { [self] in deadlines.withLock { $0[group] = Deadline(after: Self.patience) } }
+    let note: @Sendable () -> Void = { [self] in deadlines.withLock { $0[group] = Deadline(after: Self.timeout) } }
     note()
     let thread = BackgroundThread { [self] in
       repeat {

@@ -21,7 +21,7 @@ struct RestoreAtStart {
       return log.info("the storage has data, so no snapshot is restored")
     }
     try source.progress("asking the other nodes whether they have data")
-    switch plan.restorePeers?.decide(http: source.storages.http, pause: Retries.patient.pause) ?? .restore {
+    switch plan.restorePeers?.decide(http: source.storages.http, pause: Retries.persistent.pause) ?? .restore {
     case .restore: break
     case .join(let reason): return log.info("no snapshot is restored, and this node joins", [("reason", reason)])
     case .unknown(let addresses):

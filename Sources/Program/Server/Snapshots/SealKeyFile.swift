@@ -56,15 +56,15 @@ struct SealKeyFile: Seal {
   }
 
   /// Shows the server that this copy exists, without sending it.
-  func prove(to client: APIClient, _ call: Invocation) throws(CommandFailure) {
+  func verifyCopy(to client: APIClient, _ call: Invocation) throws(CommandFailure) {
     let path = "sys/verify-seal/key-copy"
     let failure = "Error verifying the key with the server"
     let state = try call.attempt(failure) { () throws(APIError) in try client.read(path)?.data }
     guard state?["needed"] == true, let id = state?["key_id"]?.stringValue,
-      let proof = try? seal(id: id).wrap(SealKeyCopy.challenge)
+      let ciphertext = try? seal(id: id).wrap(SealKeyCopy.challenge)
     else { throw .remote("\(failure): it does not depend on the key of a static seal") }
     let result = try call.attempt(failure) { () throws(APIError) in
-      try client.put(path, ["proof": .string(Base64.encode(proof.ciphertext))])?.data
+      try client.put(path, ["proof": .string(Base64.encode(ciphertext.ciphertext))])?.data
     }
     guard result?["verified"]?.stringValue != nil else { throw .remote("\(failure): it has not recorded the copy") }
   }

@@ -81,7 +81,7 @@ struct SnapshotOpenCommand: Command, ForwardsFlags {
       throw .remote("Error opening \(source.shown): \(error)")
     }
     if let problem = problems.last { throw .remote("The drill has failed: \(problem)") }
-    if call[Self.record] { try key?.prove(to: try call.client(), call) }
+    if call[Self.record] { try key?.verifyCopy(to: try call.client(), call) }
   }
 
   // MARK: Keys

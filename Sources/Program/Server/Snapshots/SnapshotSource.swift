@@ -129,7 +129,7 @@ struct SnapshotSource: Sendable {
     request.limits.total = nil
     request.limits.idle = .seconds(30)
     request.maxRedirects = 3
-    let response = try Retries.patient.stream(with: storages.http, receive: take) { request }
+    let response = try Retries.persistent.stream(with: storages.http, receive: take) { request }
     guard (200..<300).contains(response.status) else {
       throw CommandFailure.local("the server answered with status \(response.status)")
     }

@@ -82,8 +82,8 @@ struct SnapshotStorages {
   }
 
   /// The endpoint in the settings, which may lack its scheme, or the provider's own.
-  private func url(_ configured: String, _ disablesTLS: JSONValue?, _ standard: String) -> String {
-    if configured.isEmpty { return standard }
+  private func url(_ configured: String, _ disablesTLS: JSONValue?, _ fallback: String) -> String {
+    if configured.isEmpty { return fallback }
     if ParsedURL(configured).isHTTP { return configured }
     return (disablesTLS?.boolValue == true ? "http://" : "https://") + configured
   }
@@ -109,7 +109,7 @@ struct SnapshotStorages {
       ?? aws.credentials(region: region, http: http).source()
     var service = AWSService(
       "s3", region: region, endpoint: address, credentials: credentials, http: http, clock: .system)
-    service.retries = .patient
+    service.retries = .persistent
     return Bucket(name: name, service: service, isInPath: isInPath, encryption: encryption)
   }
 

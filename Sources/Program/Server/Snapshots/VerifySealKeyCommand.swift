@@ -17,7 +17,7 @@ struct VerifySealKeyCommand: Command {
   let sharedFlags: SharedFlags = [.client]
 
   func run(_ call: Invocation) throws(CommandFailure) {
-    try SealKeyFile(path: call.argument(0), call.environment).prove(to: try call.client(), call)
+    try SealKeyFile(path: call.argument(0), call.environment).verifyCopy(to: try call.client(), call)
     call.print("Success! This is the key of the seal.")
   }
 }

@@ -51,7 +51,7 @@ extension Route {
     _ operations: Set<Operation>, _ mode: WriteMode, _ check: WriteCheck<R>?,
     place: @escaping @Sendable (E, Call) -> StoredRecord<R>
   ) -> Route {
-    let standard: [Operation: Handler] = [
+    let defaults: [Operation: Handler] = [
       .read: { engine, call in try place(engine, call).get().map { .data($0.responseFields) } ?? .none },
       .update: { engine, call in
         try place(engine, call).write(mode) { record, isNew in
@@ -69,7 +69,7 @@ extension Route {
     var route: Route = self
     route.fields += R.fields
     if mode == .whole { route.traits.insert(.replacesObject) }
-    route.handlers.merge(standard.filter { operations.contains($0.key) }) { own, _ in own }
+    route.handlers.merge(defaults.filter { operations.contains($0.key) }) { own, _ in own }
     if operations.contains(.create), exists == nil { route.exists = { try place($0, $1).exists() } }
     return route
   }

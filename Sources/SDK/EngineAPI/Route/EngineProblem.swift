@@ -5,7 +5,9 @@ package struct EngineProblem: Sendable, Equatable {
   /// The raw values are stored, and are in the types of events.
   package enum Kind: String, Sendable, CaseIterable {
     case rotation = "failed"
-    case connection, unproven, leftover, conflict
+    case connection
+    case unverified = "unproven"
+    case leftover, conflict
   }
 
   package let kind: Kind

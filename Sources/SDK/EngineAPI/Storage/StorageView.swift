@@ -6,12 +6,12 @@ package struct StorageView: Sendable {
   private let store: any LogicalStore
   package let prefix: String
   /// The queue of transactions that keep losing against others. All views of a mount share it.
-  private let contended: TurnLock<Void>
+  private let contended: FiberMutex<Void>
 
   /// `prefix` is empty or ends in "/".
-  package init(_ store: any LogicalStore, prefix: String) { self.init(store, prefix, TurnLock(())) }
+  package init(_ store: any LogicalStore, prefix: String) { self.init(store, prefix, FiberMutex(())) }
 
-  private init(_ store: any LogicalStore, _ prefix: String, _ contended: TurnLock<Void>) {
+  private init(_ store: any LogicalStore, _ prefix: String, _ contended: FiberMutex<Void>) {
     self.store = store
     self.prefix = prefix
     self.contended = contended
@@ -49,7 +49,7 @@ package struct StorageView: Sendable {
   package func transaction<R>(_ body: (inout Transaction) throws -> R) throws -> R {
     if let result = try attempt(times: 2, body) { return result }
     // Of many writers of one key, only one wins each time, and some would never win. So they take turns.
-    let result = try contended.withTurn { _ in try attempt(times: 63, body) }
+    let result = try contended.withLock { _ in try attempt(times: 63, body) }
     guard let result else { throw StoreError.conflict }
     return result
   }

@@ -13,7 +13,7 @@ package struct SelfRepair: Sendable {
   /// A copy of the members beside the node's identity, because a damaged state cannot tell them.
   static let membersFile = "members"
   /// The other nodes may be starting, too, or electing a leader.
-  private static let patience: TimeSpan = .seconds(8)
+  private static let timeout: TimeSpan = .seconds(8)
 
   private let folder: String
 
@@ -51,7 +51,7 @@ package struct SelfRepair: Sendable {
       log.error("this node has repaired itself before, so its disk may be failing; delete \(aside) to allow it again")
       return false
     }
-    let end = Deadline(after: Self.patience)
+    let end = Deadline(after: Self.timeout)
     while !isPossible(http: http) {
       guard !end.hasPassed else {
         log.error("this node keeps its damaged data, because too few other nodes are healthy and agree on theirs")

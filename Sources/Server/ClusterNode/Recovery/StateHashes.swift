@@ -34,7 +34,7 @@ extension StateHashes {
   /// - Parameter store: that of the asking node, if it takes part.
   init(of members: ClusterConfiguration, as identity: NodeIdentity, store: RaftStore?, http: any HTTPClient) {
     @Sendable func ask(_ member: Member, at index: UInt64?) -> String? {
-      if member.id == identity.id { return store.flatMap { Self.answer($0, to: member.id, at: index) } }
+      if member.id == identity.id { return store.flatMap { Self.respond($0, to: member.id, at: index) } }
       var request = PeerNetwork.request("POST", Self.path, to: member, identity)
       request.body = Array((index.map(String.init) ?? "").utf8)
       request.limits.connect = .seconds(1)
@@ -44,33 +44,35 @@ extension StateHashes {
       return String(decoding: response.body, as: UTF8.self)
     }
     func askAll(_ members: [Member], at index: UInt64?) -> [NodeID: String] {
-      let answers = Locked<[NodeID: String]>([:])
+      let responses = Locked<[NodeID: String]>([:])
       let threads = members.compactMap { member in
-        BackgroundThread { if let answer = ask(member, at: index) { answers.withLock { $0[member.id] = answer } } }
+        BackgroundThread {
+          if let response = ask(member, at: index) { responses.withLock { $0[member.id] = response } }
+        }
       }
       for thread in threads { thread.join() }
-      return answers.withLock { $0 }
+      return responses.withLock { $0 }
     }
     let indexes = askAll(members.members.filter { $0.role == .voter }, at: nil).compactMapValues { UInt64($0) }
     self.init(hashes: askAll(members.members.filter { indexes[$0.id] != nil }, at: indexes.values.max()))
   }
 
   /// The last entry, or the hash after the entry `index`.
-  static func answer(_ store: RaftStore, to asker: NodeID, at index: UInt64?) -> String? {
+  static func respond(_ store: RaftStore, to asker: NodeID, at index: UInt64?) -> String? {
     guard let index else { return try? String(store.beginComparison(for: asker)) }
     return try? store.stateHash(for: asker, at: index)
   }
 }
 
 extension ClusterNode {
-  func answerStateHash(_ body: [UInt8], from member: Consensus.Member) -> HTTPResponse {
+  func respondToStateHash(_ body: [UInt8], from member: Consensus.Member) -> HTTPResponse {
     let index = UInt64(String(decoding: body.prefix(21), as: UTF8.self))
     guard body.isEmpty || index != nil else { return HTTPResponse(status: 400) }
     // A wrong clock does not make the data less reliable.
     guard store.clusterStatus?.leader != nil,
       !problems.contains(where: { $0.kind.makesUnhealthy && $0.kind != .clock }),
-      let answer = Blocking.run({ StateHashes.answer(store, to: member.id, at: index) })
+      let response = Blocking.run({ StateHashes.respond(store, to: member.id, at: index) })
     else { return HTTPResponse(status: 503) }
-    return HTTPResponse(status: 200, body: .bytes(Array(answer.utf8)))
+    return HTTPResponse(status: 200, body: .bytes(Array(response.utf8)))
   }
 }

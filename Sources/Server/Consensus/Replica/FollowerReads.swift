@@ -11,24 +11,24 @@ struct FollowerReads {
 
   private var waiting: [Read] = []
   private var requested: [Read] = []
-  private var answered: [(index: UInt64, reads: [Read])] = []
+  private var confirmed: [(index: UInt64, reads: [Read])] = []
   /// The number of the newest request.
   private(set) var request: UInt64
   private var retry: Milliseconds = 0
 
   private static let retryInterval: Milliseconds = 50
-  private static let patience: Milliseconds = 1000
+  private static let timeout: Milliseconds = 1000
 
   /// - Parameter request: a random number. Otherwise, a late answer from before a restart of this node could match.
   init(after request: UInt64) { self.request = request }
 
   mutating func add(_ read: ReadID, at now: Milliseconds) {
-    waiting.append(Read(id: read, end: now + Self.patience))
+    waiting.append(Read(id: read, end: now + Self.timeout))
   }
 
   /// When to call `takeExpired` and `mustSend`. Nil if no reads wait.
   var deadline: Milliseconds? {
-    let end = [answered.first?.reads.first, requested.first, waiting.first].compactMap { $0?.end }.min()
+    let end = [confirmed.first?.reads.first, requested.first, waiting.first].compactMap { $0?.end }.min()
     return requested.isEmpty ? end : end.map { min($0, retry) }
   }
 
@@ -46,25 +46,25 @@ struct FollowerReads {
     return true
   }
 
-  mutating func answer(_ request: UInt64, index: UInt64) {
+  mutating func respond(_ request: UInt64, index: UInt64) {
     guard request == self.request, !requested.isEmpty else { return }
-    answered.append((index, requested))
+    confirmed.append((index, requested))
     requested = []
   }
 
   /// The reads for which this node has applied enough.
   mutating func takeConfirmed(applied: UInt64) -> [ReadID] {
-    if answered.isEmpty { return [] }
-    let confirmed = answered.filter { $0.index <= applied }.flatMap(\.reads)
-    answered.removeAll { $0.index <= applied }
+    if confirmed.isEmpty { return [] }
+    let confirmed = confirmed.filter { $0.index <= applied }.flatMap(\.reads)
+    confirmed.removeAll { $0.index <= applied }
     return confirmed.map(\.id)
   }
 
   mutating func takeExpired(at now: Milliseconds) -> [ReadID] {
-    let all = answered.flatMap(\.reads) + requested + waiting
+    let all = confirmed.flatMap(\.reads) + requested + waiting
     waiting.removeAll { $0.end <= now }
     requested.removeAll { $0.end <= now }
-    answered = answered.map { ($0.index, $0.reads.filter { $0.end > now }) }.filter { !$0.reads.isEmpty }
+    confirmed = confirmed.map { ($0.index, $0.reads.filter { $0.end > now }) }.filter { !$0.reads.isEmpty }
     return all.filter { $0.end <= now }.map(\.id)
   }
 
@@ -72,8 +72,8 @@ struct FollowerReads {
     defer {
       waiting = []
       requested = []
-      answered = []
+      confirmed = []
     }
-    return (answered.flatMap(\.reads) + requested + waiting).map(\.id)
+    return (confirmed.flatMap(\.reads) + requested + waiting).map(\.id)
   }
 }

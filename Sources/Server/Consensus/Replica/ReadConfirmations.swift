@@ -8,14 +8,14 @@ internal import Primitives
 struct ReadConfirmations {
   private var waiting: [ReadID] = []
   private var inRound: [ReadID] = []
-  private var answers: Set<NodeID> = []
+  private var responses: Set<NodeID> = []
   private(set) var round: UInt64 = 0
   /// When to ask all voters, because the first ones have not answered.
   private(set) var deadline: Milliseconds?
   /// When a round begins with all voters again, to find the quickest ones.
   private var nextRace: Milliseconds = 0
 
-  private static let patience: Milliseconds = 10
+  private static let timeout: Milliseconds = 10
   private static let raceInterval: Milliseconds = 100
 
   var isRunning: Bool { !inRound.isEmpty }
@@ -25,13 +25,13 @@ struct ReadConfirmations {
 
   /// - Returns: the voters to ask.
   mutating func begin(voters: [NodeID], own: NodeID, at now: Milliseconds) -> [NodeID] {
-    defer { answers.removeAll(keepingCapacity: true) }
+    defer { responses.removeAll(keepingCapacity: true) }
     round += 1
     inRound = waiting
     waiting = []
     if now < nextRace, hasMajority(voters, own) {
-      deadline = now + Self.patience
-      return voters.filter(answers.contains)
+      deadline = now + Self.timeout
+      return voters.filter(responses.contains)
     }
     nextRace = now + Self.raceInterval
     return voters.filter { $0 != own }
@@ -40,15 +40,15 @@ struct ReadConfirmations {
   /// - Returns: all voters whose answer is missing.
   mutating func widen(voters: [NodeID], own: NodeID) -> [NodeID] {
     deadline = nil
-    return voters.filter { $0 != own && !answers.contains($0) }
+    return voters.filter { $0 != own && !responses.contains($0) }
   }
 
   private func hasMajority(_ voters: [NodeID], _ own: NodeID) -> Bool {
-    voters.count { $0 == own || answers.contains($0) } > voters.count / 2
+    voters.count { $0 == own || responses.contains($0) } > voters.count / 2
   }
 
-  mutating func answer(_ member: NodeID, round: UInt64) {
-    if round == self.round, isRunning { answers.insert(member) }
+  mutating func respond(_ member: NodeID, round: UInt64) {
+    if round == self.round, isRunning { responses.insert(member) }
   }
 
   /// The confirmed reads, if a majority of the voters has answered.

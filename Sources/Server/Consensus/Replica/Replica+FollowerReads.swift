@@ -17,9 +17,9 @@ extension Replica {
     emit(.send(.readIndexRequest(ConfirmationRound(term: core.term, number: followerReads.request)), to: leader))
   }
 
-  func receive(_ answer: ReadIndex, at now: Milliseconds) throws(ConsensusError) {
-    followerReads.answer(answer.number, index: answer.position.index)
-    if answer.position.index > announcedCommit.index { announcedCommit = answer.position }
+  func receive(_ response: ReadIndex, at now: Milliseconds) throws(ConsensusError) {
+    followerReads.respond(response.number, index: response.position.index)
+    if response.position.index > announcedCommit.index { announcedCommit = response.position }
     try applyAnnouncedCommit(at: now)
     finishFollowerReads()
     requestReadIndex(at: now)
@@ -50,7 +50,7 @@ extension Replica {
 
   /// The follower knew no newer term when it sent the request. If it and this node are a majority, there was no other
   /// leader then. Otherwise, this node first asks more of them.
-  func answerReadIndex(_ request: ConfirmationRound, to follower: NodeID, at now: Milliseconds) {
+  func respondToReadIndex(_ request: ConfirmationRound, to follower: NodeID, at now: Milliseconds) {
     guard request.term == core.term, isLeading else { return }
     let voters = configuration.voters
     if voters.filter({ $0 == id || $0 == follower }).count > voters.count / 2 {
@@ -73,7 +73,7 @@ extension Replica {
 
   /// Answers the followers whose reads are confirmed.
   /// - Returns: the other reads, which are this node's own.
-  func answerFollowers(_ confirmed: [ReadID]) -> [ReadID] {
+  func respondToFollowers(_ confirmed: [ReadID]) -> [ReadID] {
     if remoteReads.requests.isEmpty { return confirmed }
     return confirmed.filter { read in
       guard let (follower, request) = remoteReads.requests.removeValue(forKey: read) else { return true }

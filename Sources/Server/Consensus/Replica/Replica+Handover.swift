@@ -18,26 +18,26 @@ extension Replica {
   /// would hand over too early, and never try again.
   /// - Parameter successors: the nodes to choose from. Nil for all.
   package func handOver(to successors: [NodeID]? = nil, at now: Milliseconds) throws(ConsensusError) {
-    guard office.isLeading, configuration.voters.count > 1 else { throw .notLeader }
-    office.handoverEnd = now + settings.handoverTimeout
-    office.successors = successors
+    guard leaderState.isLeading, configuration.voters.count > 1 else { throw .notLeader }
+    leaderState.handoverEnd = now + settings.handoverTimeout
+    leaderState.successors = successors
     try continueHandover(at: now)
   }
 
   /// The voters that could lead if they had all entries.
   var candidates: [NodeID] {
     configuration.voters.filter {
-      guard let follower = office.followers[$0] else { return false }
-      return follower.lastAnswer != nil && follower.mayLead && !follower.disk.isBlocked
+      guard let follower = leaderState.followers[$0] else { return false }
+      return follower.lastResponse != nil && follower.mayLead && !follower.disk.isBlocked
     }
   }
 
   func continueHandover(at now: Milliseconds) throws(ConsensusError) {
-    guard let end = office.handoverEnd, core.state == .leader, !core.isTransferring else { return }
+    guard let end = leaderState.handoverEnd, core.state == .leader, !core.isTransferring else { return }
     // Otherwise, the successor could not commit its first entry, and nobody would serve reads.
     guard hasWorkingMajority(configuration, at: now) else { return }
-    let allowed = candidates.filter { office.successors?.contains($0) != false && isWorking($0, at: now) }
-    let willing = allowed.filter { office.followers[$0]?.isReluctant == false }
+    let allowed = candidates.filter { leaderState.successors?.contains($0) != false && isWorking($0, at: now) }
+    let willing = allowed.filter { leaderState.followers[$0]?.isReluctant == false }
     let isChoosy = !willing.isEmpty && now + settings.handoverTimeout < end + Self.choosiness
     let successor = (isChoosy ? willing : willing + allowed).first { core.matchIndex(of: $0) == core.lastIndex }
     if let successor { try take(try core.transfer(to: successor, at: now), at: now) }

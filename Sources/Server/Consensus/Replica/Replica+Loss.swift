@@ -10,16 +10,16 @@ extension Replica {
   func showsLoss(_ result: AppendResult, of member: NodeID, at now: Milliseconds) throws(ConsensusError) -> Bool {
     let confirmed = core.matchIndex(of: member)
     let isLoss = result.rejected > 0 && result.last < confirmed
-    var notice = office.followers[member]?.loss
+    var notice = leaderState.followers[member]?.loss
     if isLoss, confirmed > notice?.confirmed ?? 0 {
       // Earlier leaders may have counted on the follower, too. What they committed lies before the barrier.
-      let index = max(confirmed, core.commitIndex, office.barrier)
+      let index = max(confirmed, core.commitIndex, leaderState.barrier)
       let needed = LogPosition(index: index, term: core.term)
       notice = LossNotice(term: core.term, confirmed: confirmed, needed: needed)
     } else if result.rejected == 0, result.last >= notice?.confirmed ?? 0 {
       notice = nil
     }
-    office.followers[member]?.loss = notice
+    leaderState.followers[member]?.loss = notice
     if let notice { emit(.send(.loss(notice), to: member)) }
     // The next term begins without any confirmations.
     if isLoss, !core.forgetProgress(of: member) { try resign(for: 0, at: now) }

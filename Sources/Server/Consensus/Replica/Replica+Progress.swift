@@ -15,9 +15,9 @@ extension Replica {
   package var condition: ReplicaCondition {
     var condition = ReplicaCondition()
     if case let disk = disk, disk.isBlocked { condition.blockedDisk = disk }
-    condition.obstacle = office.obstacle
+    condition.obstacle = leaderState.obstacle
     condition.hasLostEntries = loss != nil
-    condition.isSuspended = office.isSuspended
+    condition.isSuspended = leaderState.isSuspended
     return condition
   }
 
@@ -46,20 +46,20 @@ extension Replica {
   // MARK: On the leader
 
   func note(_ result: AppendResult, from member: NodeID, at now: Milliseconds) {
-    var follower = office.followers[member] ?? Office.Follower()
+    var follower = leaderState.followers[member] ?? LeaderState.Follower()
     if follower.disk.isBlocked != result.disk.isBlocked { health.nextWatch = 0 }
-    follower.lastAnswer = now
+    follower.lastResponse = now
     follower.mayLead = result.mayLead
     follower.isReluctant = result.isReluctant
     follower.disk = result.disk
-    office.followers[member] = follower
+    leaderState.followers[member] = follower
   }
 
   /// Whether the member answers and can store entries.
   func isWorking(_ member: NodeID, at now: Milliseconds) -> Bool {
     if member == id { return !disk.isBlocked }
-    guard let follower = office.followers[member], let answer = follower.lastAnswer else { return false }
-    return now < answer + settings.patience && !follower.disk.isBlocked
+    guard let follower = leaderState.followers[member], let response = follower.lastResponse else { return false }
+    return now < response + settings.electionTimeout && !follower.disk.isBlocked
   }
 
   func hasWorkingMajority(_ configuration: ClusterConfiguration, at now: Milliseconds) -> Bool {
@@ -72,14 +72,14 @@ extension Replica {
     guard isUrgent || now >= health.nextWatch else { return }
     health.nextWatch = now + settings.heartbeat
     health.storing.note(done: core.lastStored, isWaiting: isWriting, at: now)
-    guard office.isLeading else { return }
-    office.applying.note(done: applied.index, isWaiting: applied.index < core.lastIndex, at: now)
+    guard leaderState.isLeading else { return }
+    leaderState.applying.note(done: applied.index, isWaiting: applied.index < core.lastIndex, at: now)
     let voters = configuration.voters
-    let isAnyFull = voters.contains { office.followers[$0]?.disk == .full }
+    let isAnyFull = voters.contains { leaderState.followers[$0]?.disk == .full }
     if disk == .full || (isAnyFull && !hasWorkingMajority(configuration, at: now)) {
-      office.obstacle = .full
+      leaderState.obstacle = .full
     } else {
-      office.obstacle = office.applying.waited >= settings.commitTimeout ? .stalled : nil
+      leaderState.obstacle = leaderState.applying.waited >= settings.commitTimeout ? .stalled : nil
     }
     if disk.isBlocked, !confirmedReads.isEmpty {
       // They wait for entries that this node cannot store.
@@ -91,14 +91,14 @@ extension Replica {
 
   /// A leader stays if the others can do no better. It still serves reads then.
   private func giveWayIfStalled(_ voters: [NodeID], at now: Milliseconds) throws(ConsensusError) {
-    let idle = voters.filter { office.followers[$0]?.disk == .idle && isWorking($0, at: now) }
+    let idle = voters.filter { leaderState.followers[$0]?.disk == .idle && isWorking($0, at: now) }
     let isUnheard = core.commitIndex < core.lastIndex && idle.count > voters.count / 2
-    office.sending.note(done: core.commitIndex, isWaiting: isUnheard, at: now)
+    leaderState.sending.note(done: core.commitIndex, isWaiting: isUnheard, at: now)
     guard !candidates.isEmpty else { return }
-    if office.sending.waited >= settings.stallTimeout {
+    if leaderState.sending.waited >= settings.stallTimeout {
       // With the longest log, this node would win the next election.
-      try resign(for: 2 * settings.patience, at: now)
-    } else if disk.isBlocked, core.commitIndex > core.lastStored, office.handoverEnd == nil {
+      try resign(for: 2 * settings.electionTimeout, at: now)
+    } else if disk.isBlocked, core.commitIndex > core.lastStored, leaderState.handoverEnd == nil {
       // The others have just committed an entry without this node.
       try handOver(at: now)
     }
@@ -108,19 +108,19 @@ extension Replica {
 
   /// Callers have been told that the outcome of their entries is unknown. If those are committed later, what the
   /// callers keep in memory is out of date. So the leader then stops serving, as if another node led, until `resume`.
-  package func giveUp() { office.hasGivenUp = office.isLeading && applied.index < core.lastIndex }
+  package func giveUp() { leaderState.hasGivenUp = leaderState.isLeading && applied.index < core.lastIndex }
 
   func suspend() {
-    office.hasGivenUp = applied.index < core.lastIndex
-    office.isSuspended = true
-    office.isReady = false
+    leaderState.hasGivenUp = applied.index < core.lastIndex
+    leaderState.isSuspended = true
+    leaderState.isReady = false
     emit(.follow(id))
   }
 
   /// The caller has dropped what it kept in memory.
   package func resume() {
-    guard office.isSuspended else { return }
-    office.isSuspended = false
+    guard leaderState.isSuspended else { return }
+    leaderState.isSuspended = false
     becomeReady()
   }
 }

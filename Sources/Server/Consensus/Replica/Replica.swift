@@ -11,7 +11,7 @@ package final class Replica {
 
   private var actions: [ReplicaAction] = []
   /// Actions that wait until the election record before them is durable.
-  private var held: [ReplicaAction] = []
+  private var deferred: [ReplicaAction] = []
   private(set) var isSaving = false
 
   /// The last entry that the caller got to apply.
@@ -22,7 +22,7 @@ package final class Replica {
   private var committed: SnapshotPoint?
   /// The entries that change the members and are not applied yet. A follower with a slow disk can have several.
   private var changes: [(index: UInt64, configuration: ClusterConfiguration)] = []
-  var office = Office()
+  var leaderState = LeaderState()
   var health = Health()
   /// Set while this node lacks entries that it has confirmed: `LossNotice.needed`.
   var loss: LogPosition?
@@ -43,7 +43,7 @@ package final class Replica {
   private var knownLeader: NodeID?
   private var lastContact: Milliseconds = 0
   private var isLeaderGone = false
-  private var patience: Milliseconds = 0
+  private var electionTimeout: Milliseconds = 0
   /// The node that this one fetches a snapshot from.
   private(set) var snapshotSource: NodeID?
 
@@ -76,7 +76,7 @@ package final class Replica {
     var election = saved.election
     if configuration.voters == [id] { election = ElectionRecord(term: election.term + 1, vote: id) }
     if election.term > 0 { emit(.save(election)) }
-    drawPatience(now)
+    drawElectionTimeout(now)
     // Without the first entry, the leader sends new nodes a snapshot. They need one, because data of a single node does
     // not begin with a configuration.
     let terms = Array(saved.terms.suffix(Int(clamping: max(1, position.index) - 1)))
@@ -87,7 +87,7 @@ package final class Replica {
 
   // MARK: State
 
-  package var isLeading: Bool { office.isReady }
+  package var isLeading: Bool { leaderState.isReady }
   package var leader: NodeID? { core.state == .leader ? id : core.leader }
   package var term: UInt64 { core.term }
   package var last: LogPosition { tail.last }
@@ -102,7 +102,7 @@ package final class Replica {
 
   private var electionDeadline: Milliseconds {
     guard core.state == .follower, core.leader != nil, !isLeaderGone else { return core.deadline }
-    return max(core.deadline, lastContact + patience)
+    return max(core.deadline, lastContact + electionTimeout)
   }
 
   /// The actions since the last call.
@@ -125,7 +125,7 @@ package final class Replica {
     if core.state == .follower { core.forgetLeader() }
     try take(update, at: now)
     guard core.state == .leader else { return }
-    if let end = office.handoverEnd, now >= end { office.handoverEnd = nil }
+    if let end = leaderState.handoverEnd, now >= end { leaderState.handoverEnd = nil }
     if reads.isRunning { repeatRound() }
     try promoteLearners(at: now)
   }
@@ -136,10 +136,10 @@ package final class Replica {
       if round.term == core.term, core.state != .leader { emit(.send(.confirmed(round), to: sender)) }
       return
     case .confirmed(let round):
-      if round.term == core.term, core.state == .leader { reads.answer(sender, round: round.number) }
+      if round.term == core.term, core.state == .leader { reads.respond(sender, round: round.number) }
       return finishReads(at: now)
-    case .readIndexRequest(let request): return answerReadIndex(request, to: sender, at: now)
-    case .readIndex(let answer): return try receive(answer, at: now)
+    case .readIndexRequest(let request): return respondToReadIndex(request, to: sender, at: now)
+    case .readIndex(let response): return try receive(response, at: now)
     case .snapshotOffer(let offer): return try consider(offer, from: sender, at: now)
     case .loss(let notice): return try receive(notice, from: sender)
     case .timeoutNow: if !isEligible { return }
@@ -182,8 +182,8 @@ package final class Replica {
   /// The election record is durable.
   package func saved(at now: Milliseconds) {
     isSaving = false
-    let waiting = held
-    held = []
+    let waiting = deferred
+    deferred = []
     for action in waiting { emit(action) }
   }
 
@@ -201,7 +201,7 @@ package final class Replica {
   package func lost(_ member: NodeID) {
     if member == core.leader { isLeaderGone = true }
     // It cannot take over, although it had all entries.
-    office.followers[member]?.lastAnswer = nil
+    leaderState.followers[member]?.lastResponse = nil
   }
 
   /// The state on disk has advanced.
@@ -252,8 +252,10 @@ package final class Replica {
   /// Adds entries with these contents to the log.
   /// - Returns: the entry before the first one, and the term.
   package func propose(_ payloads: [[UInt8]], at now: Milliseconds) throws(ConsensusError) -> LogPosition {
-    guard office.isReady, office.handoverEnd == nil else { throw .notLeader }
-    guard office.obstacle == nil, !office.hasGivenUp else { throw .refused("the cluster commits no changes now") }
+    guard leaderState.isReady, leaderState.handoverEnd == nil else { throw .notLeader }
+    guard leaderState.obstacle == nil, !leaderState.hasGivenUp else {
+      throw .refused("the cluster commits no changes now")
+    }
     let position = LogPosition(index: core.lastIndex, term: core.term)
     try submit(.batch, payloads, at: now)
     return position
@@ -261,7 +263,7 @@ package final class Replica {
 
   /// Changes the members by one. The new ones hold at once, but another change has to wait until this one is committed.
   package func change(to configuration: ClusterConfiguration, at now: Milliseconds) throws(ConsensusError) {
-    guard office.isReady, office.handoverEnd == nil else { throw .notLeader }
+    guard leaderState.isReady, leaderState.handoverEnd == nil else { throw .notLeader }
     if let fault = configuration.fault { throw .refused(fault) }
     // It would hold at once, and nothing could undo it.
     guard hasWorkingMajority(configuration, at: now) else {
@@ -281,7 +283,7 @@ package final class Replica {
 
   /// Asks the other nodes whether this one is still the leader. `confirmed` or `refused` answers.
   package func confirmRead(_ read: ReadID, at now: Milliseconds) {
-    guard office.isReady else { return emit(.refused([read])) }
+    guard leaderState.isReady else { return emit(.refused([read])) }
     reads.add(read)
     beginRound(at: now)
   }
@@ -302,7 +304,7 @@ package final class Replica {
   private func finishReads(at now: Milliseconds) {
     let confirmed = reads.takeConfirmed(voters: configuration.voters, own: id)
     guard !confirmed.isEmpty else { return }
-    let own = answerFollowers(confirmed)
+    let own = respondToFollowers(confirmed)
     if !own.isEmpty { confirmedReads.append((core.commitIndex, own)) }
     releaseReads()
     beginRound(at: now)
@@ -318,7 +320,7 @@ package final class Replica {
 
   /// A new node gets a vote when it has almost all entries. With a vote but without the log, it would delay commits.
   private func promoteLearners(at now: Milliseconds) throws(ConsensusError) {
-    guard office.isReady, office.handoverEnd == nil, changes.isEmpty, let committed else { return }
+    guard leaderState.isReady, leaderState.handoverEnd == nil, changes.isEmpty, let committed else { return }
     // It must know that it is a member, or it could not vote.
     let needed = max(committed.configurationIndex, core.lastIndex > 1000 ? core.lastIndex - 1000 : 1)
     let place = configuration.members.firstIndex {
@@ -341,7 +343,7 @@ package final class Replica {
     }
     noteLeader(at: now)
     for message in update.messages { send(message, at: now) }
-    if core.state == .leader, !office.isLeading { try beginOffice(with: update.entries.last, at: now) }
+    if core.state == .leader, !leaderState.isLeading { try beginLeadership(with: update.entries.last, at: now) }
     try applyCommitted(at: now)
   }
 
@@ -351,7 +353,7 @@ package final class Replica {
       switch action {
       case .follow, .refused: actions.append(action)
       case .confirmed(let reads): actions.append(.refused(reads))
-      default: held.append(action)
+      default: deferred.append(action)
       }
       return
     }
@@ -370,9 +372,9 @@ package final class Replica {
 
   private func noteLeader(at now: Milliseconds) {
     guard core.state != .leader else { return }
-    let wasLeading = office.isLeading
+    let wasLeading = leaderState.isLeading
     if wasLeading {
-      office = Office()
+      leaderState = LeaderState()
       core.setElectionTimeout(settings.electionTimeout)
       // Followers ask the next leader.
       let waiting = reads.takeAll().filter { remoteReads.requests[$0] == nil } + confirmedReads.flatMap(\.reads)
@@ -383,36 +385,36 @@ package final class Replica {
     guard wasLeading || core.leader != knownLeader else { return }
     knownLeader = core.leader
     isLeaderGone = false
-    drawPatience(now)
+    drawElectionTimeout(now)
     refuseFollowerReads(followerReads.takeAll())
     emit(.follow(knownLeader))
   }
 
-  private func drawPatience(_ now: Milliseconds) {
+  private func drawElectionTimeout(_ now: Milliseconds) {
     health.leaderChange = now
     lastContact = now
-    patience = settings.patience + random.below(settings.patienceSpread + 1)
+    electionTimeout = settings.electionTimeout + random.below(settings.electionTimeoutSpread + 1)
   }
 
   /// Until an entry of the new term is committed, the leader does not know which earlier ones are. The library adds one
   /// only if some seem to be uncommitted.
-  private func beginOffice(with barrier: LogEntry?, at now: Milliseconds) throws(ConsensusError) {
-    office = Office()
-    office.isLeading = true
+  private func beginLeadership(with barrier: LogEntry?, at now: Milliseconds) throws(ConsensusError) {
+    leaderState = LeaderState()
+    leaderState.isLeading = true
     knownLeader = id
     refuseFollowerReads(followerReads.takeAll())
-    core.setElectionTimeout(settings.patience)
+    core.setElectionTimeout(settings.electionTimeout)
     if let barrier, barrier.kind == .barrier, barrier.term == core.term {
-      office.barrier = barrier.index
+      leaderState.barrier = barrier.index
     } else {
-      office.barrier = core.lastIndex + 1
+      leaderState.barrier = core.lastIndex + 1
       try submit(.barrier, [[]], at: now)
     }
   }
 
   private func send(_ message: RaftCore.Message, at now: Milliseconds) {
     // Entries would only fill the memory of a follower that cannot store them. It gets heartbeats.
-    let isBlocked = office.followers[message.receiver]?.disk.isBlocked == true
+    let isBlocked = leaderState.followers[message.receiver]?.disk.isBlocked == true
     switch message.content {
     case .snapshotOffer where isBlocked: return
     case .append(var append) where message.entryCount > 0 && !isBlocked:
@@ -439,7 +441,7 @@ package final class Replica {
     emit(.apply(entries))
     releaseReads()
     finishFollowerReads()
-    if office.hasGivenUp { suspend() }
+    if leaderState.hasGivenUp { suspend() }
     becomeReady()
     for entry in entries where entry.kind == .configuration {
       guard let changed = ClusterConfiguration(encoded: entry.payload) else { continue }
@@ -452,8 +454,9 @@ package final class Replica {
   }
 
   func becomeReady() {
-    guard office.isLeading, !office.isReady, !office.isSuspended, applied.index >= office.barrier else { return }
-    office.isReady = true
+    guard leaderState.isLeading, !leaderState.isReady, !leaderState.isSuspended, applied.index >= leaderState.barrier
+    else { return }
+    leaderState.isReady = true
     emit(.lead(term: core.term))
   }
 }

@@ -390,7 +390,7 @@ package final class RaftStore: PhysicalStore {
 /// A snapshot that ends its read transaction when the last reference is gone.
 private final class RaftSnapshot: StoreSnapshot, @unchecked Sendable {
   // Unchecked because `lock` allows only one thread at a time.
-  private let lock = TurnLock(())
+  private let lock = FiberMutex(())
   private let view: LayeredView
   let index: CommitIndex
   private static let reserved = Array(StagedContents.reserved.utf8)
@@ -403,7 +403,7 @@ private final class RaftSnapshot: StoreSnapshot, @unchecked Sendable {
   deinit { view.state.end() }
 
   func forEach(_ body: (_ key: [UInt8], _ value: [UInt8]) throws -> Void) throws {
-    try lock.withTurn { (_) throws in
+    try lock.withLock { (_) throws in
       try view.forEach { key, value in
         // A copy of the data must not make another node a member of this cluster.
         if !key.starts(with: Self.reserved) { try body(key, value.bytes) }

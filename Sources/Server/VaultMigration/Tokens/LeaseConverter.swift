@@ -65,7 +65,8 @@ struct LeaseConverter {
         put: { try writer.put(mount.storagePrefix + $0, $1) }, count: { report.count($0, $1) },
         note: { report.note($0) })
       let data = try SSH.migratePassword(
-        password, answer: record["data"]?.objectValue ?? [:], path: record["path"]?.stringValue ?? "", expires: expires,
+        password, response: record["data"]?.objectValue ?? [:], path: record["path"]?.stringValue ?? "",
+        expires: expires,
         in: VaultFolder(source.vault, path: mount.folder), into: converted)
       return (SSH.passwordLeaseKind, data)
     default: break

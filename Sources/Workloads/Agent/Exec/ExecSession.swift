@@ -98,12 +98,12 @@ package final class ExecSession: Sendable {
     -> (values: StringMap<String>, secrets: [String])
   {
     let reader = SecretReader(environment.server.with { $0.retries.limit = 2 })
-    var answers: [SecretQuery: Secret] = [:]
+    var responses: [SecretQuery: Secret] = [:]
     return try settings.variables.resolve { query throws(ExecError) in
-      if answers[query] == nil {
+      if responses[query] == nil {
         do throws(SecretError) {
           let fetched = try reader.fetchWithPath(query, token: token, findsCause: false)
-          answers[query] = fetched.secret
+          responses[query] = fetched.secret
           leases.add(fetched.secret, from: query.path)
           monitor.add(fetched, for: query)
         } catch {
@@ -111,7 +111,7 @@ package final class ExecSession: Sendable {
           throw ExecError(error.description + (error.needsApproval ? advice : ""))
         }
       }
-      return answers[query]?.data ?? [:]
+      return responses[query]?.data ?? [:]
     }
   }
 

@@ -45,13 +45,13 @@ final class SecretMonitor: Sendable {
     while state.wait(atMost: pause, until: { $0.isEnding || $0.secrets.isEmpty ? true : nil }) == nil {
       guard let token = currentToken(), !token.hasLimitedUses else { return }
       let paths = state.withLock { StringSet($0.secrets.compactMap(\.fetched.changingPath)) }.sorted(by: <)
-      let request = WatchRequest(paths: Array(paths.prefix(OpenWatch.mostPaths)), environment)
+      let request = WatchRequest(paths: Array(paths.prefix(OpenWatch.maxPaths)), environment)
       state.withLock { $0.watch = request.watch }
       let end = request.run(token: token.token) { [self] notice in
         if notice == .started { retry.started(at: environment.clock.now()) }
         handle(notice, token.token)
       }
-      if retry.doubtsToken(after: end, mayLookUp: token.mayLookUp) { keeper.accessLost() }
+      if retry.shouldVerifyToken(after: end, mayLookUp: token.mayLookUp) { keeper.accessLost() }
       pause = retry.pause(after: end, at: environment.clock.now(), random: environment.random)
     }
   }

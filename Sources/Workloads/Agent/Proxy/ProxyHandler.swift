@@ -64,7 +64,7 @@ package struct ProxyHandler: HTTPHandler {
     }
     // The server applies the standard limits itself. Other bodies, such as snapshots, are no JSON.
     let first = request.body.first { $0 > 32 }
-    guard settings.jsonLimits != .standard, first == UInt8(ascii: "{") || first == UInt8(ascii: "[") else { return nil }
+    guard settings.jsonLimits != .default, first == UInt8(ascii: "{") || first == UInt8(ascii: "[") else { return nil }
     do throws(JSONError) { _ = try JSONParser.parse(request.body, limits: settings.jsonLimits) } catch {
       return .errors(400, "failed to parse JSON input: \(error)")
     }

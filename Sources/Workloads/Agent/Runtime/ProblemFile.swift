@@ -17,14 +17,14 @@ final class ProblemFile: Sendable {
   private static let maxBytes = 4096
 
   private let path: String?
-  private let problems = TurnLock<[(subject: Subject, text: String)]>([])
+  private let problems = FiberMutex<[(subject: Subject, text: String)]>([])
 
   init(_ variables: StringMap<String>) { path = variables[Self.variable] }
 
   /// - Parameter text: without values of secrets; nil if the problem is over.
   /// - Parameter log: called for a new text before the file has it, because its reader may end the agent at once.
   func set(_ subject: Subject, _ text: String?, log: (String) -> Void = { _ in }) {
-    problems.withTurn { problems in
+    problems.withLock { problems in
       guard problems.first(where: { $0.subject == subject })?.text != text else { return }
       text.map(log)
       problems.removeAll { $0.subject == subject }
@@ -35,7 +35,7 @@ final class ProblemFile: Sendable {
 
   /// Forgets the problems of all other secrets.
   func keepSecrets(_ isNeeded: (SecretQuery) -> Bool) {
-    for case .secret(let query) in problems.withTurn({ $0.map(\.subject) }) where !isNeeded(query) {
+    for case .secret(let query) in problems.withLock({ $0.map(\.subject) }) where !isNeeded(query) {
       set(.secret(query), nil)
     }
   }

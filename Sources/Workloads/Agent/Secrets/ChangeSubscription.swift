@@ -61,7 +61,7 @@ struct ChangeSubscription: Sendable {
   }
 
   mutating func next(at now: Timestamp) -> Action {
-    let wanted = Array(StringSet(paths.values).sorted().prefix(OpenWatch.mostPaths))
+    let wanted = Array(StringSet(paths.values).sorted().prefix(OpenWatch.maxPaths))
     if wanted.allSatisfy(covered.contains) { return .wait(until: nil) }
     let time = due ?? now + Self.collectionTime
     guard time <= now else {
@@ -85,9 +85,9 @@ struct ChangeSubscription: Sendable {
       return outdated(covered.contains)
     case .ended(stream, let end) where !covered.isEmpty:
       covered = []
-      let isDoubtful = retry.doubtsToken(after: end, mayLookUp: mayLookUp)
+      let shouldVerify = retry.shouldVerifyToken(after: end, mayLookUp: mayLookUp)
       due = now + retry.pause(after: end, at: now, random: random)
-      return isDoubtful ? [.checkToken] : []
+      return shouldVerify ? [.checkToken] : []
     case .notice, .ended: return []
     }
   }

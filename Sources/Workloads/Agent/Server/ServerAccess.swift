@@ -12,7 +12,7 @@ package struct ServerAccess: Sendable {
   let listedMounts: Locked<StringSet> = Locked([])
   private let random: RandomSource
   private let warnings = ServerWarnings()
-  private let heldRequests: HeldRequests = HeldRequests(clock: .system)
+  private let pendingRequests: PendingRequests = PendingRequests(clock: .system)
   private let warn: @Sendable (String) -> Void
 
   /// - Parameter warn: gets each warning of the server's headers once.
@@ -42,7 +42,7 @@ package struct ServerAccess: Sendable {
     configuration.wrapTTL = wrapTTL > .zero ? wrapTTL.goDescription : ""
     var client = APIClient(configuration, http: http, random: random, sleep: { WallClock.blockThread(for: $0) })
     client.warn = { [warnings, warn] texts in for text in warnings.unseen(texts) { warn(text) } }
-    client.heldRequests = heldRequests
+    client.pendingRequests = pendingRequests
     return client
   }
 

@@ -11,7 +11,7 @@ package struct OutputMask: Sendable {
   /// The forms that begin with each byte, longest first.
   private let forms: [[[UInt8]]]
   /// Output that can be the beginning of a secret.
-  private var held: [UInt8] = []
+  private var buffered: [UInt8] = []
 
   package init(_ secrets: [SecretBytes]) {
     var all: StringMap<[UInt8]> = [:]
@@ -27,7 +27,7 @@ package struct OutputMask: Sendable {
 
   /// Returns the output that can be printed now.
   package mutating func mask(_ output: some Collection<UInt8>) -> [UInt8] {
-    held.append(contentsOf: output)
+    buffered.append(contentsOf: output)
     return flush(isEnd: false)
   }
 
@@ -37,9 +37,9 @@ package struct OutputMask: Sendable {
   private mutating func flush(isEnd: Bool) -> [UInt8] {
     var out: [UInt8] = []
     var at = 0
-    scan: while at < held.count {
-      let rest = held[at...]
-      for form in forms[Int(held[at])] {
+    scan: while at < buffered.count {
+      let rest = buffered[at...]
+      for form in forms[Int(buffered[at])] {
         if rest.count >= form.count {
           guard rest.starts(with: form) else { continue }
           out.append(contentsOf: Self.replacement.utf8)
@@ -48,10 +48,10 @@ package struct OutputMask: Sendable {
         }
         if !isEnd, form.starts(with: rest) { break scan }
       }
-      out.append(held[at])
+      out.append(buffered[at])
       at += 1
     }
-    held.removeFirst(at)
+    buffered.removeFirst(at)
     return out
   }
 

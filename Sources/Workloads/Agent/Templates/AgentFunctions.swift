@@ -33,16 +33,16 @@ enum AgentFunctions {
       guard let query = SecretQuery(kind, call.text(0), arguments: try fields(call)) else {
         throw TemplateError("vault.read: invalid format: \"\(call.text(0))\"")
       }
-      return context.answer(query) ?? .null
+      return context.respond(query) ?? .null
     }
     table.define("secrets", [.string]) { call throws(TemplateError) in
-      SecretQuery(.list, call.text(0)).flatMap { context.answer($0) } ?? .strings([])
+      SecretQuery(.list, call.text(0)).flatMap { context.respond($0) } ?? .strings([])
     }
     table.define("pkiCert", rest: .string) { call throws(TemplateError) in
       guard !call.arguments.isEmpty else { return .null }
       let query = SecretQuery(.certificate, call.text(0), arguments: try fields(call), destination: context.destination)
       guard let query else { throw TemplateError("vault.pki: invalid format: \"\(call.text(0))\"") }
-      return context.answer(query) ?? .null
+      return context.respond(query) ?? .null
     }
   }
 

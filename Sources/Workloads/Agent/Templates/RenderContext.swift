@@ -37,7 +37,7 @@ final class RenderContext: Sendable {
   var requests: Requests { state.withLock { $0 } }
 
   /// The answer to a query. Nil if there is none yet.
-  func answer(_ query: SecretQuery) -> TemplateValue? {
+  func respond(_ query: SecretQuery) -> TemplateValue? {
     let secret = secrets[query]
     state.withLock { state in
       state.readsData = true

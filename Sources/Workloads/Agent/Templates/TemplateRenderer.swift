@@ -34,7 +34,7 @@ struct TemplateRenderer: Sendable {
   }
 
   private static var limits: TemplateLimits {
-    var limits = TemplateLimits.standard
+    var limits = TemplateLimits.default
     limits.memoryBytes = 64 << 20
     return limits
   }

@@ -32,7 +32,7 @@ struct TemplateRunner: Sendable {
   private struct Source: Sendable {
     let query: SecretQuery
     var timer: SecretTimer
-    var hasAnswer = false
+    var hasResponse = false
   }
 
   private struct Template: Sendable {
@@ -122,8 +122,8 @@ struct TemplateRunner: Sendable {
     return .wait(until: times.min())
   }
 
-  private func hasAnswers(_ queries: [SecretQuery]) -> Bool {
-    queries.allSatisfy { sources[$0]?.hasAnswer ?? false }
+  private func hasResponses(_ queries: [SecretQuery]) -> Bool {
+    queries.allSatisfy { sources[$0]?.hasResponse ?? false }
   }
 
   // MARK: Tokens
@@ -147,7 +147,7 @@ struct TemplateRunner: Sendable {
   ) {
     guard sources[query] != nil else { return }
     sources[query]?.timer.fetched(validity, certificatePath: certificatePath, at: now)
-    sources[query]?.hasAnswer = true
+    sources[query]?.hasResponse = true
     for index in templates.indices where templates[index].queries.contains(query) { change(index, at: now) }
   }
 
@@ -194,7 +194,7 @@ struct TemplateRunner: Sendable {
       let first = templates[index].firstChange ?? now
       templates[index].firstChange = first
       templates[index].due = min(now + quiet.min, first + quiet.max)
-    } else if hasAnswers(templates[index].queries) {
+    } else if hasResponses(templates[index].queries) {
       templates[index].due = now
     } else {
       // More answers follow, usually at once. This one alone can still matter: it may lead to other secrets.
@@ -216,7 +216,7 @@ struct TemplateRunner: Sendable {
   mutating func incomplete(_ index: Int, _ queries: [SecretQuery], at now: Timestamp) {
     finishRendering(index, Self.union(templates[index].queries, queries), at: now)
     // If the answers came in the meantime, nothing else would cause the next rendering.
-    if hasAnswers(queries) { templates[index].due = now }
+    if hasResponses(queries) { templates[index].due = now }
   }
 
   mutating func renderingFailed(_ index: Int, _ queries: [SecretQuery], _ reason: String, at now: Timestamp) {

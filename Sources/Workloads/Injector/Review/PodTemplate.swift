@@ -10,7 +10,7 @@ package struct PodTemplate: Sendable, Equatable {
   /// The functions that it calls, without Go's own.
   package private(set) var functions: StringSet = []
   /// Why the agent will refuse it.
-  package private(set) var mistake: String?
+  package private(set) var problem: String?
   /// Why it can make more requests than `calls`.
   package private(set) var gap: String?
 
@@ -26,7 +26,7 @@ package struct PodTemplate: Sendable, Equatable {
     options.rightDelimiter = section["right_delimiter"]?.stringValue ?? options.rightDelimiter
     do throws(TemplateError) {
       for call in try PlannedCall.all(in: text, name: name, options: options) { add(call) }
-    } catch { mistake = error.description }
+    } catch { problem = error.description }
   }
 
   private mutating func add(_ call: PlannedCall) {
@@ -39,13 +39,13 @@ package struct PodTemplate: Sendable, Equatable {
     let parameters = call.arguments.dropFirst()
     // The text can be secret, so the message leaves it out.
     if parameters.contains(where: { $0.map { !$0.trimmingWhitespace().isEmpty && !$0.utf8.contains(0x3D) } ?? false }) {
-      mistake = "an argument of \(call.function) is not KEY=VALUE"
+      problem = "an argument of \(call.function) is not KEY=VALUE"
     }
     let isWrite = call.function == "pkiCert" || !parameters.isEmpty
     if let found = TemplateCall(call.function == "secrets" ? .list : isWrite ? .update : .read, path) {
       calls.append(found)
     } else if call.function != "secrets" {
-      mistake = "the path of \(call.function) is empty"
+      problem = "the path of \(call.function) is empty"
     }
   }
 }

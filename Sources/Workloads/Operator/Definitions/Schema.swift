@@ -68,7 +68,7 @@ package struct Schema: Sendable {
 
   package func oneOf(_ values: String...) -> Schema { with("enum", .strings(values)) }
   package func pattern(_ pattern: String) -> Schema { with("pattern", .string(pattern)) }
-  package func standard(_ value: JSONValue) -> Schema { with("default", value) }
+  package func `default`(_ value: JSONValue) -> Schema { with("default", value) }
   package func length(_ range: ClosedRange<Int>) -> Schema {
     with("minLength", .int(range.lowerBound)).with("maxLength", .int(range.upperBound))
   }

@@ -170,8 +170,8 @@ struct NeedsReader {
   private func findings(_ template: PodTemplate) -> [ManifestFinding] {
     let subject = "the template \(template.name)"
     let unknown = template.functions.sorted().filter { !agentFunctions.contains($0) }
-    let mistakes = [template.mistake].compactMap(\.self) + unknown.map { "function \"\($0)\" not defined" }
-    return mistakes.map { ManifestFinding(.failed, "the agent will refuse \(subject): \($0)") }
+    let problems = [template.problem].compactMap(\.self) + unknown.map { "function \"\($0)\" not defined" }
+    return problems.map { ManifestFinding(.failed, "the agent will refuse \(subject): \($0)") }
       + [template.gap].compactMap(\.self).map { ManifestFinding(.skipped, "\(subject) \($0)") }
   }
 

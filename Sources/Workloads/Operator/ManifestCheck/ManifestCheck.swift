@@ -63,26 +63,26 @@ package struct ManifestCheck {
     let needs = found.flatMap(\.1.needs)
     var logins: [AccountLogin] = []
     for need in needs where !logins.contains(need.login) { logins.append(need.login) }
-    var answers: [LoginAnswers] = []
+    var responses: [LoginResponses] = []
     for login in logins {
       var questions: [AccessQuestion] = []
       for need in needs where need.login == login {
         for question in need.questions where !questions.contains(question) { questions.append(question) }
       }
-      var answer = LoginAnswers(login)
+      var response = LoginResponses(login)
       // A login without requests is a question, too.
       repeat {
         let some = Array(questions.prefix(Self.maxRequests))
         questions.removeFirst(some.count)
-        answer.add(try post(Self.path, login.body(some), login.namespace), to: some)
+        response.add(try post(Self.path, login.body(some), login.namespace), to: some)
       } while !questions.isEmpty
-      answers.append(answer)
+      responses.append(response)
     }
     return found.map { object, needs in
       var checked = CheckedObject(
         kind: object.kind, namespace: object.name.namespace, name: object.name.name, findings: needs.findings)
       for need in needs.needs {
-        for finding in answers.first(where: { $0.login == need.login })?.findings(need) ?? []
+        for finding in responses.first(where: { $0.login == need.login })?.findings(need) ?? []
         where !checked.findings.contains(finding) { checked.findings.append(finding) }
       }
       return checked

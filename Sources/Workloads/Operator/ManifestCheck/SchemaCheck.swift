@@ -37,8 +37,12 @@ enum SchemaCheck {
     case ("string", .string(let text)): return violation(text, schema).map { ["\(place) \($0)"] } ?? []
     case ("integer", _) where value.numberValue?.int64 != nil:
       let number = value.numberValue?.int64 ?? 0
-      if let least = schema["minimum"]?.int64Value, number < least { return ["\(place) must be at least \(least)"] }
-      if let most = schema["maximum"]?.int64Value, number > most { return ["\(place) must be at most \(most)"] }
+      if let minimum = schema["minimum"]?.int64Value, number < minimum {
+        return ["\(place) must be at least \(minimum)"]
+      }
+      if let maximum = schema["maximum"]?.int64Value, number > maximum {
+        return ["\(place) must be at most \(maximum)"]
+      }
       return []
     case (let type, _): return ["\(place) must have the type \(type)"]
     }

@@ -16,7 +16,7 @@ package struct Controller: Sendable {
   }
 
   /// An attempt that misses more reports is repeated in any case.
-  private static let mostMissedReports: Int = 500
+  private static let maxMissedReports: Int = 500
 
   package private(set) var cache = ObjectCache()
   package private(set) var outOfSync = OutOfSync()
@@ -203,7 +203,7 @@ package struct Controller: Sendable {
       triggers.topics, for: key, refresh: triggers.isComplete ? refresh : nil,
       keeping: hasFailed ? triggers.usedLogins : nil)
     let affected = reports.flatMap { subscriptions.handle($0, only: key) }
-    if !affected.isEmpty || reports.count >= Self.mostMissedReports { queue.add(key, at: now) }
+    if !affected.isEmpty || reports.count >= Self.maxMissedReports { queue.add(key, at: now) }
   }
 
   private mutating func record(_ key: ObjectKey, uses new: [ObjectKey]) {
@@ -257,6 +257,6 @@ package struct Controller: Sendable {
       return
     }
     for key in subscriptions.handle(report) { queue.add(key, at: now) }
-    for key in Array(missed.keys) where missed[key]?.count ?? 0 < Self.mostMissedReports { missed[key]?.append(report) }
+    for key in Array(missed.keys) where missed[key]?.count ?? 0 < Self.maxMissedReports { missed[key]?.append(report) }
   }
 }

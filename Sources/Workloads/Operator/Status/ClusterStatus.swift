@@ -107,7 +107,7 @@ package struct ClusterStatus {
   ) -> StatusEntry? {
     let ready = object.condition("Ready")
     var entry = StatusEntry(type, object, ready?.status == .yes ? .ready : ready?.status == .no ? .notReady : .unknown)
-    if ready?.reason == SecretOrigin.heldReason { entry.state = .held }
+    if ready?.reason == SecretOrigin.frozenReason { entry.state = .frozen }
     if entry.state != .ready { entry.cause = ready?.message ?? "no operator has looked at it: check that one runs" }
     if Self.delivering.contains(type) {
       entry.secrets.places = [[VaultResources.secretPath(of: object, find: find)]]
@@ -153,7 +153,7 @@ package struct ClusterStatus {
     let ownKinds = StringSet(VaultResources.all.map(\.kind))
     let open = entries.indices.filter { index in
       let entry = entries[index]
-      return entry.state != .ready && entry.state != .held && !ownKinds.contains(entry.kind)
+      return entry.state != .ready && entry.state != .frozen && !ownKinds.contains(entry.kind)
         && (entry.kind != ResourceType.pod.kind || entry.cause.isEmpty)
     }
     if open.isEmpty { return }

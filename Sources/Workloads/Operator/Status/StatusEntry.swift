@@ -7,7 +7,7 @@ package struct StatusEntry: Sendable {
     case ready = "Ready"
     case notReady = "NotReady"
     /// Its Secret may have values that the server has lost.
-    case held = "Held"
+    case frozen = "Held"
     /// No operator has looked at it, or it waits for its store.
     case unknown = "Unknown"
     /// The pod asks for an agent, and started without one.

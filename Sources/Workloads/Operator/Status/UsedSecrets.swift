@@ -60,7 +60,7 @@ extension UsedSecrets {
       }
       let paths = pod.calls.map { ServerRequest.completePath($0.path, in: pod.namespace) }
       for path in paths where !places.contains([path]) { places.append([path]) }
-      isComplete = pod.templates.allSatisfy { $0.gap == nil && $0.mistake == nil }
+      isComplete = pod.templates.allSatisfy { $0.gap == nil && $0.problem == nil }
     } catch { isComplete = false }
   }
 }

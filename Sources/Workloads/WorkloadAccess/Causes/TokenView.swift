@@ -30,15 +30,15 @@ package struct TokenView: Sendable {
   package func causeOfAbsence(_ path: String) -> String? {
     let mount = mount(of: path)
     // The token would see the engine of a path that it may use.
-    if mounts != nil, mount == nil { return PathMistake.missingMount + usableMounts }
-    return PathMistake.find(in: path, mount)
+    if mounts != nil, mount == nil { return PathProblem.missingMount + usableMounts }
+    return PathProblem.find(in: path, mount)
   }
 
   /// Why the server denies a request, and what to change.
   /// - Parameter capability: that the request needs, such as `read`.
   package func causeOfDenial(_ capability: String, _ path: String) -> String {
     let mount = mount(of: path)
-    if let mistake = PathMistake.find(in: path, mount) { return mistake }
+    if let problem = PathProblem.find(in: path, mount) { return problem }
     let addition = "add path \"\(path)\" { capabilities = [\"\(capability)\"] } to a policy of the role"
     guard let mount else {
       if mounts == nil { return "the role may not \(capability) \(path): correct the path, or \(addition)" }
@@ -48,7 +48,7 @@ package struct TokenView: Sendable {
       return "the rule for \"\(rule.pattern)\" denies \(path): use another path or role"
     }
     let allowed = rules.filter { $0.allows(capability) }
-    let rest = PathMistake.segments(path).dropFirst(PathMistake.segments(mount.path).count)
+    let rest = PathProblem.segments(path).dropFirst(PathProblem.segments(mount.path).count)
     if mount.kvVersion == 2, let area = rest.first,
       let rule = allowed.first(where: { $0.matches(mount.path + rest.dropFirst().joined(separator: "/")) }),
       rule.pattern.hasPrefix(mount.path)
@@ -86,7 +86,7 @@ private struct TokenRule: Sendable {
     ["exact_paths", "glob_paths"].flatMap { section in
       (data[section]?.objectValue?.sorted.members ?? []).map { rule in
         // The server leaves out the star of a plain prefix.
-        let isPrefix = section == "glob_paths" && !PathMistake.segments(rule.name).contains("+")
+        let isPrefix = section == "glob_paths" && !PathProblem.segments(rule.name).contains("+")
         return TokenRule(
           pattern: isPrefix ? rule.name + "*" : rule.name,
           capabilities: rule.value["capabilities"]?.arrayValue?.compactMap(\.stringValue) ?? [])

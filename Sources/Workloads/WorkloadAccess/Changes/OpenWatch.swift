@@ -27,7 +27,7 @@ package final class OpenWatch: Sendable {
   /// With plain events, the server sends an empty line every 20 seconds.
   package static let longestSilence: TimeSpan = .seconds(65)
   /// They are in the URL.
-  package static let mostPaths: Int = 50
+  package static let maxPaths: Int = 50
   private static let longestLine: Int = 1 << 20
 
   package let query: [(name: String, value: String)]

@@ -45,7 +45,9 @@ package struct WatchRetry: Sendable {
 
   /// Whether the token may have ended, and a lookup can tell.
   /// - Parameter mayLookUp: see `TokenValidity`. A login in vain would replace all secrets with a lease.
-  package func doubtsToken(after end: End, mayLookUp: Bool) -> Bool { end == .forbidden && (mayLookUp || wasAccepted) }
+  package func shouldVerifyToken(after end: End, mayLookUp: Bool) -> Bool {
+    end == .forbidden && (mayLookUp || wasAccepted)
+  }
 
   package mutating func pause(after end: End, at now: Timestamp, random: RandomSource) -> TimeSpan {
     defer { start = nil }

@@ -15,9 +15,9 @@ import Testing
       // No addresses.
       "", "localhost", "/run/socket", "0177.0.0.1", "2130706433", "[2001:db8::1]",
     ]
-    #expect(refused.filter(AllowedNetworks.standard.contains).isEmpty)
+    #expect(refused.filter(AllowedNetworks.default.contains).isEmpty)
     let allowed: [String] = ["10.0.0.1", "192.0.2.1", "fd12::1", "2001:db8::1", "::ffff:10.0.0.1", "64:ff9b::a00:1"]
-    #expect(allowed.filter(AllowedNetworks.standard.contains) == allowed)
+    #expect(allowed.filter(AllowedNetworks.default.contains) == allowed)
   }
 
   @Test func aListAllowsNothingElse() {

@@ -10,11 +10,11 @@ import Testing
   }
 
   @Test(arguments: [(Backoff.Jitter.upToQuarterShorter, 6, 7), (.upToHalfShorter, 4, 7), (.upToQuarterLonger, 8, 9)])
-  func jitterFillsItsRange(_ jitter: Backoff.Jitter, _ least: Int, _ most: Int) {
+  func jitterFillsItsRange(_ jitter: Backoff.Jitter, _ minimum: Int, _ maximum: Int) {
     var backoff = Backoff(shortest: .seconds(8), longest: .seconds(8), jitter: jitter)
     let random = RandomSource.seeded(1)
     let pauses = (0..<100).map { _ in Int(backoff.next(random: random).seconds) }
-    #expect(Set(pauses) == Set(least...most))
+    #expect(Set(pauses) == Set(minimum...maximum))
   }
 
   @Test func deadlinesDoNotOverflow() {

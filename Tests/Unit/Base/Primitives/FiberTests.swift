@@ -262,13 +262,13 @@ private struct HeldJobs {
   /// Fibers that wait for other systems have their own limit.
   @Test func callsToOtherSystemsAreLimited() throws {
     let carriers = try Carriers(2, limit: 1, outbound: 3)
-    let answer = Latch()
+    let response = Latch()
     let (begun, done) = (ConditionLocked(0), ConditionLocked(0))
     for _ in 0..<3 {
       carriers.run {
         let number = Blocking.callOut {
           begun.update { $0 += 1 }
-          answer.wait()
+          response.wait()
           return 1
         }
         done.update { $0 += number ?? 0 }
@@ -277,7 +277,7 @@ private struct HeldJobs {
     #expect(reaches(begun, 3))
     #expect(carriers.value { Blocking.callOut { 7 } == nil } == true)
     #expect(carriers.value { Blocking.run { 7 } } == 7)
-    answer.open()
+    response.open()
     #expect(reaches(done, 3))
     #expect(carriers.value { Blocking.callOut { 7 } } == .some(.some(7)))
     carriers.stop()

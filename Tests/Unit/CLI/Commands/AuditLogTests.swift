@@ -100,10 +100,10 @@ private func fixture(_ files: StringMap<[UInt8]>) -> CommandFixture {
   #expect(fixture.run("audit", "verify", "-anchor=3:abc", "1") == 1)
   #expect(fixture.run("audit", "verify", "-key-file=key", "1") == 1)
   let hash = anchor.dropFirst(2)
-  let answer = #"{"data":{"id":"0123456789abcdef","seq":3,"hash":"\#(hash)"}}"#
-  fixture.on("GET /v1/sys/audit-chain/main", 200, answer)
+  let response = #"{"data":{"id":"0123456789abcdef","seq":3,"hash":"\#(hash)"}}"#
+  fixture.on("GET /v1/sys/audit-chain/main", 200, response)
   #expect(fixture.run("audit", "verify", "-device=main/", "1", "2") == 0)
-  fixture.on("GET /v1/sys/audit-chain/main", 200, answer)
+  fixture.on("GET /v1/sys/audit-chain/main", 200, response)
   #expect(fixture.run("audit", "verify", "-device=main", "1") == 2)
   fixture.on("GET /v1/sys/audit-chain/main", 403, refusal("permission denied"))
   #expect(fixture.run("audit", "verify", "-device=main", "1") == 2)
@@ -116,9 +116,9 @@ private let log = [
   entry(3, path: "secret/data/x", more: #","policy_results":{"allowed":false}"#), "no entry\n",
 ]
 
-private func found(_ words: String..., answers: (CommandFixture) -> Void = { _ in }) -> [String] {
+private func found(_ words: String..., responses: (CommandFixture) -> Void = { _ in }) -> [String] {
   let fixture = fixture(["a.log": Array(log.joined().utf8)])
-  answers(fixture)
+  responses(fixture)
   let environment = ["audit", "query"] + words + ["a.log"]
   fixture.runAll(environment)
   return fixture.output.split(separator: "\n").dropFirst(2).map { line in
@@ -152,11 +152,11 @@ private func found(_ words: String..., answers: (CommandFixture) -> Void = { _ i
   let hashed = { (fixture: CommandFixture) in
     _ = fixture.on("PUT /v1/sys/audit-hash/file", 200, #"{"data":{"hash":"hmac-sha256:acc"}}"#)
   }
-  #expect(found("-device=file", "-accessor=A1", "-denied", answers: hashed) == ["secret/data/x"])
+  #expect(found("-device=file", "-accessor=A1", "-denied", responses: hashed) == ["secret/data/x"])
   #expect(
     found(
       "-device=file", "-value=-",
-      answers: {
+      responses: {
         // The value without its line end, and as it would be stored with the line end.
         hashed($0)
         hashed($0)
@@ -188,7 +188,7 @@ private func found(_ words: String..., answers: (CommandFixture) -> Void = { _ i
   #expect(found("-path=v1/secret/data/x\r") == ["secret/data/x"])
   #expect(found("-accessor= hmac-sha256:acc\r\n").count == 4)
   #expect(found("-since=1700000000") == ["secret/data/x"])
-  #expect(found("-value=-", "-denied", answers: { $0.input = "\u{FEFF}mona\r\n\r\n" }) == ["secret/data/x"])
+  #expect(found("-value=-", "-denied", responses: { $0.input = "\u{FEFF}mona\r\n\r\n" }) == ["secret/data/x"])
 }
 
 /// The command's own hash request contains the value, too.

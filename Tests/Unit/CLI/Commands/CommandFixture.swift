@@ -9,7 +9,7 @@ import Primitives
 final class CommandFixture: HTTPClient, @unchecked Sendable {
   // Unchecked because each test uses its own fixture on one thread.
 
-  struct Answer {
+  struct Response {
     let request: String
     let response: OutboundResponse
   }
@@ -21,8 +21,8 @@ final class CommandFixture: HTTPClient, @unchecked Sendable {
   var modes: StringMap<UInt32> = [:]
   var input = ""
   var lines: [String] = []
-  var answers: [Answer] = []
-  private var answerToOthers: OutboundResponse?
+  var responses: [Response] = []
+  private var responseToOthers: OutboundResponse?
   var isTerminal = false
   var programs: StringMap<(String, String) -> String> = [:]
   /// Interactive programs: a function from arguments and environment variables to the exit status.
@@ -38,14 +38,14 @@ final class CommandFixture: HTTPClient, @unchecked Sendable {
   /// Adds the next response and the expected request, such as `GET /v1/sys/health`.
   @discardableResult
   func on(_ request: String, _ status: Int = 200, _ body: String = "") -> CommandFixture {
-    answers.append(Answer(request: request, response: OutboundResponse(status: status, body: Array(body.utf8))))
+    responses.append(Response(request: request, response: OutboundResponse(status: status, body: Array(body.utf8))))
     return self
   }
 
   /// Answers requests that are not the next one expected, instead of reporting them.
   @discardableResult
   func onOthers(_ status: Int, _ body: String) -> CommandFixture {
-    answerToOthers = OutboundResponse(status: status, body: Array(body.utf8))
+    responseToOthers = OutboundResponse(status: status, body: Array(body.utf8))
     return self
   }
 
@@ -60,18 +60,18 @@ final class CommandFixture: HTTPClient, @unchecked Sendable {
 
   func send(_ request: OutboundRequest) throws(HTTPClientError) -> OutboundResponse {
     requests.append(request)
-    guard let next = answers.first else {
-      if let answerToOthers { return answerToOthers }
+    guard let next = responses.first else {
+      if let responseToOthers { return responseToOthers }
       throw HTTPClientError(.unreachable, "dial tcp 127.0.0.1:8200: connect: connection refused")
     }
     let target = request.url.drop { $0 != ":" }.dropFirst(3).drop { $0 != "/" }
     guard next.request == "\(request.method) \(target)" else {
-      if let answerToOthers { return answerToOthers }
-      answers.removeFirst()
+      if let responseToOthers { return responseToOthers }
+      responses.removeFirst()
       return OutboundResponse(
         status: 418, body: Array("expected \(next.request), got \(request.method) \(target)".utf8))
     }
-    answers.removeFirst()
+    responses.removeFirst()
     return next.response
   }
 
@@ -122,7 +122,7 @@ final class CommandFixture: HTTPClient, @unchecked Sendable {
     environment.isInputTerminal = isTerminal
     environment.isOutputTerminal = isTerminal
     environment.isErrorTerminal = isTerminal
-    return runCommand(words, of: .standard(additional: additional), programName: name, environment: environment)
+    return runCommand(words, of: .client(additional: additional), programName: name, environment: environment)
   }
 
   /// The body of the request with this index.

@@ -67,7 +67,7 @@ import Testing
     fixture.on("POST /v1/sys/policies/acl/team", 204)
     onPolicies(policy)
     #expect(fixture.run("config", "apply", "a") == 0, "\(fixture.errors)")
-    #expect(fixture.answers.isEmpty && fixture.output.hasSuffix("Success! Made all changes.\n"))
+    #expect(fixture.responses.isEmpty && fixture.output.hasSuffix("Success! Made all changes.\n"))
   }
 
   @Test func logsInAsAServiceAccountAndRevokesTheToken() {
@@ -79,7 +79,7 @@ import Testing
     #expect(fixture.run("config", "apply", "-role=git", "-mount=lab", "-token-file=token", "a") == 0)
     #expect(fixture.body(0) == #"{"role":"git","jwt":"a.b.c"}"#)
     #expect((0..<4).map { fixture.header("X-Vault-Token", of: $0) } == [nil, "short", "short", "short"])
-    #expect(fixture.answers.isEmpty)
+    #expect(fixture.responses.isEmpty)
   }
 
   @Test(arguments: ["-configmap=a", "-interval=1m", "-metrics-address=:1", "-token-file=a", "-mount=a"])

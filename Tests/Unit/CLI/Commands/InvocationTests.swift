@@ -36,9 +36,9 @@ import Testing
   }
 
   @Test func flagsAcceptBothNotations() {
-    let answer = #"{"data":{"a":"b"}}"#
+    let response = #"{"data":{"a":"b"}}"#
     for words in [["-field=a"], ["--field=a"], ["-field", "a"], ["--field", "a"]] {
-      fixture.on("GET /v1/x", 200, answer)
+      fixture.on("GET /v1/x", 200, response)
       #expect(
         (words.count == 1 ? fixture.run("read", words[0], "x") : fixture.run("read", words[0], words[1], "x")) == 0)
       #expect(fixture.output == "b")
@@ -157,7 +157,7 @@ import Testing
   }
 
   @Test func everyCommandHasHelpAndFlagsOfDifferentNames() {
-    let tree = CommandTree.standard()
+    let tree = CommandTree.client()
     var seen: Set<[String]> = []
     for command in tree.below([]) {
       #expect(seen.insert(command.words).inserted)

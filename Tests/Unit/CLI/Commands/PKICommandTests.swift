@@ -27,7 +27,7 @@ private struct Authority {
     chain = [certificate] + (issuer?.chain ?? [])
   }
 
-  var answer: String {
+  var response: String {
     let data: JSONObject = [
       "certificate": .string(certificate.pem), "ca_chain": .strings(chain.map(\.pem)), "issuer_name": "x",
     ]
@@ -42,11 +42,11 @@ private struct Authority {
   @Test func comparesTwoIssuers() throws {
     let root = try Authority("Root")
     let below = try Authority("Below", by: root)
-    fixture.on("GET /v1/pki/issuer/a", 200, root.answer).on("GET /v1/team/issuer/b", 200, below.answer)
+    fixture.on("GET /v1/pki/issuer/a", 200, root.response).on("GET /v1/team/issuer/b", 200, below.response)
     #expect(fixture.run("pki", "verify-sign", "-format=json", "pki/issuer/a", "team/issuer/b") == 0)
     #expect(fixture.output.contains(#""signature_match": true"#) && !fixture.output.contains("false"))
 
-    fixture.on("GET /v1/team/issuer/b", 200, below.answer).on("GET /v1/pki/issuer/a", 200, root.answer)
+    fixture.on("GET /v1/team/issuer/b", 200, below.response).on("GET /v1/pki/issuer/a", 200, root.response)
     #expect(fixture.run("pki", "verify-sign", "team/issuer/b", "pki/issuer/a") == 0)
     #expect(fixture.output.contains("key_id_match") && !fixture.output.contains("true"))
   }
@@ -55,14 +55,14 @@ private struct Authority {
     let root = try Authority("Root")
     let below = try Authority("Below", by: root)
     let certificate = String(decoding: JSONText(.string(below.certificate.pem)).bytes, as: UTF8.self)
-    fixture.on("GET /v1/pki/issuer/a", 200, root.answer)
+    fixture.on("GET /v1/pki/issuer/a", 200, root.response)
       .on("GET /v1/team/config/issuers", 200, #"{"request_id":"r","data":{"default":""}}"#)
       .on("PUT /v1/team/intermediate/generate/internal", 200, #"{"request_id":"r","data":{"csr":"CSR"}}"#)
       .on("PUT /v1/pki/issuer/a/sign-intermediate", 200, #"{"request_id":"r","data":{"certificate":\#(certificate)}}"#)
       .on("PUT /v1/team/issuers/import/cert", 200, #"{"request_id":"r","data":{}}"#)
       .on("GET /v1/team/issuers?list=true", 200, #"{"request_id":"r","data":{"keys":["i1"]}}"#)
-      .on("GET /v1/team/issuer/i1", 200, below.answer).on("PATCH /v1/team/issuer/i1", 200, below.answer)
-      .on("GET /v1/team/issuer/i1", 200, below.answer)
+      .on("GET /v1/team/issuer/i1", 200, below.response).on("PATCH /v1/team/issuer/i1", 200, below.response)
+      .on("GET /v1/team/issuer/i1", 200, below.response)
     let status = fixture.run("pki", "issue", "-issuer_name=next", "pki/issuer/a", "team", "common_name=Below", "ttl=1h")
     #expect(status == 0, "\(fixture.errors)")
     #expect(fixture.body(2).contains(#""common_name":"Below""#) && fixture.body(3).contains(#""csr":"CSR""#))
@@ -76,7 +76,7 @@ private struct Authority {
       fixture.on("GET /v1/pki/config/issuers", 200, #"{"request_id":"r","data":{"default":"i1"}}"#)
         .on("GET /v1/pki/issuers?list=true", 200, #"{"request_id":"r","data":{"keys":["i1"]}}"#)
         .on("GET /v1/pki/issuers?list=true", 200, #"{"request_id":"r","data":{"keys":["i1"]}}"#)
-        .on("GET /v1/pki/issuer/i1", 200, authority.answer)
+        .on("GET /v1/pki/issuer/i1", 200, authority.response)
       return fixture.run("pki", "health-check", "-default-disabled", "-health-config=c.json", "pki")
     }
     let root = try Authority("Root")
@@ -88,14 +88,14 @@ private struct Authority {
   }
 
   @Test func healthCheckFindsPoliciesThatAllowSigningAnything() throws {
-    let answer = try Authority("Root").answer
+    let response = try Authority("Root").response
     func list(_ names: String) -> String { #"{"request_id":"r","data":{"keys":[\#(names)]}}"# }
     func policy(_ path: String, _ capability: String) -> String {
       let text = #"path \"\#(path)\" { capabilities = [\"\#(capability)\"] }"#
       return #"{"request_id":"r","data":{"policy":"\#(text)"}}"#
     }
     func begin() -> CommandFixture {
-      fixture.answers = []
+      fixture.responses = []
       fixture.files["c.json"] = Array(#"{"policy_allows_sign_verbatim":{"enabled":true}}"#.utf8)
       return fixture.on("GET /v1/pki/config/issuers", 200, #"{"request_id":"r","data":{"default":"i1"}}"#)
         .on("GET /v1/pki/issuers?list=true", 200, list(#""i1""#))
@@ -109,7 +109,7 @@ private struct Authority {
       .on("GET /v1/sys/policies/acl/reader", 200, policy("pki/*", "read"))
       .on("GET /v1/sys/policies/acl/role", 200, policy("pki/sign-verbatim/web", "update"))
       .on("GET /v1/sys/policies/acl/web", 200, policy("pki/sign/web", "update"))
-      .on("GET /v1/pki/issuers?list=true", 200, list(#""i1""#)).on("GET /v1/pki/issuer/i1", 200, answer)
+      .on("GET /v1/pki/issuers?list=true", 200, list(#""i1""#)).on("GET /v1/pki/issuer/i1", 200, response)
       .on("GET /v1/pki/roles?list=true", 200, list(#""web""#))
     #expect(check() == 3)
     let names = ["issuer", "other", "reader", "role", "web"].filter {

@@ -2,12 +2,12 @@ import Testing
 
 @Suite struct PluginCommandTests {
   @Test func showsTheResultOfAReloadForEachNode() {
-    let answer = """
+    let response = """
       {"request_id":"r","data":{"reload_id":"abc","results":{
         "node2":{"timestamp":"2026-01-02T13:04:06+02:00","error":"boom"},
         "node1":{"timestamp":"2026-01-02T03:04:05.123Z","error":""}}}}
       """
-    let fixture = CommandFixture().on("GET /v1/sys/plugins/reload/backend/status?reload_id=abc", 200, answer)
+    let fixture = CommandFixture().on("GET /v1/sys/plugins/reload/backend/status?reload_id=abc", 200, response)
     #expect(fixture.run("plugin", "reload-status", "abc") == 0, "\(fixture.errors)")
     #expect(
       fixture.output == """

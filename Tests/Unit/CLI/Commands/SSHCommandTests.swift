@@ -108,10 +108,10 @@ import Testing
     #expect(fixture.requests.isEmpty)
   }
 
-  private func hostFixture(_ answer: String = #"{"ip":"192.0.2.7","username":"mona","role_name":"otp"}"#)
+  private func hostFixture(_ response: String = #"{"ip":"192.0.2.7","username":"mona","role_name":"otp"}"#)
     -> CommandFixture
   {
-    let fixture = CommandFixture().on("PUT /v1/ssh/verify", 200, #"{"request_id":"r","data":\#(answer)}"#)
+    let fixture = CommandFixture().on("PUT /v1/ssh/verify", 200, #"{"request_id":"r","data":\#(response)}"#)
     fixture.variables["PAM_USER"] = "mona"
     fixture.localAddresses = ["127.0.0.1", "192.0.2.7"]
     fixture.input = "p-1\0"
@@ -133,13 +133,13 @@ import Testing
   }
 
   @Test func rejectsOtherPasswords() {
-    for answer in [
+    for response in [
       #"{"ip":"192.0.2.8","username":"mona","role_name":"otp"}"#,
       #"{"ip":"192.0.2.7","username":"root","role_name":"otp"}"#,
       #"{"ip":"192.0.2.7","username":"Mona","role_name":"otp"}"#, #"{"message":"verify-echo-response"}"#, "{}",
       #"{"ip":"","username":"mona","role_name":"otp"}"#,
     ] {
-      let fixture = hostFixture(answer)
+      let fixture = hostFixture(response)
       #expect(fixture.run("ssh", "verify-otp") == 2 && !fixture.errors.isEmpty)
     }
     #expect(hostFixture().run("ssh", "verify-otp", "-allowed-roles=admin") == 2)

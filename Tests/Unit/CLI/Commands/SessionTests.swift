@@ -79,7 +79,7 @@ import Testing
       #expect(fixture.output == "Success! Revoked token (if it existed)\n")
     }
     #expect(fixture.run("token", "revoke") == 1)
-    #expect(fixture.answers.isEmpty)
+    #expect(fixture.responses.isEmpty)
   }
 
   @Test func capabilitiesAreSorted() {

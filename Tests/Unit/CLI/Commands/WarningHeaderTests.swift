@@ -8,7 +8,7 @@ import Testing
   private func on(_ request: String, _ status: Int, _ body: String, _ warnings: String...) {
     let headers = warnings.map { (name: "x-coffer-warning", value: $0) }
     let response = OutboundResponse(status: status, headers: headers, body: Array(body.utf8))
-    fixture.answers.append(CommandFixture.Answer(request: request, response: response))
+    fixture.responses.append(CommandFixture.Response(request: request, response: response))
   }
 
   @Test func aWriteWithoutABodyWarns() {

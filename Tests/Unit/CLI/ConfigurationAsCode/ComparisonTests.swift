@@ -49,12 +49,12 @@ import Testing
     var comparison = Comparison()
     comparison.deletesUndeclared = true
     let changes = comparison.changes(objects, state(object("policy", "", "old", [:])))
-    func held(by name: String) -> [String] {
+    func pending(by name: String) -> [String] {
       let rest = changes.drop { $0.object.name != name }
       return rest.dropFirst().filter { change in rest.first.map(change.waits) == true }.map(\.object.name)
     }
-    #expect(held(by: "down") == ["a", "old"])
-    #expect(held(by: "new") == ["down", "up", "a", "b", "nightly", "old"])
+    #expect(pending(by: "down") == ["a", "old"])
+    #expect(pending(by: "new") == ["down", "up", "a", "b", "nightly", "old"])
   }
 
   @Test(arguments: [

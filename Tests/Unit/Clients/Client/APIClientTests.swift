@@ -6,8 +6,8 @@ import Testing
 @testable import Client
 
 /// Answers in this order, and then with errors.
-private func script(_ answers: OutboundResponse..., error: HTTPClientError.Kind = .tls) -> ScriptedHTTPClient {
-  let left = Locked(answers)
+private func script(_ responses: OutboundResponse..., error: HTTPClientError.Kind = .tls) -> ScriptedHTTPClient {
+  let left = Locked(responses)
   return ScriptedHTTPClient { _ throws(HTTPClientError) in
     let next = left.withLock { $0.isEmpty ? nil : $0.removeFirst() }
     guard let next else { throw HTTPClientError(error, "no answer") }
@@ -86,8 +86,8 @@ private func client(_ http: ScriptedHTTPClient, _ address: String = "http://a:1"
     (404, "{}"), (404, #"{"message":"no route","request_id":"1"}"#), (200, ""), (200, #"{"errors":["x"]}"#), (303, ""),
   ])
   func aProxysAnswerProvesNoAbsence(status: Int, body: String) throws {
-    let answer = OutboundResponse(status: status, body: Array(body.utf8))
-    let client = try client(script(answer, answer, answer))
+    let response = OutboundResponse(status: status, body: Array(body.utf8))
+    let client = try client(script(response, response, response))
     #expect(throws: APIError.self) { try client.read("x") }
     #expect(throws: APIError.self) { try client.list("x") }
     #expect(throws: APIError.self) { try client.mount(of: "x") }

@@ -34,11 +34,11 @@ private let now = Timestamp(seconds: 1_800_000_000)
   }
 
   @Test func azureApplicationProvesItselfWithASecretOrAToken() throws {
-    let answer = OutboundResponse.json(#"{"access_token":"t","expires_in":3600}"#)
+    let response = OutboundResponse.json(#"{"access_token":"t","expires_in":3600}"#)
     let url = "http://login.test/tenant/oauth2/v2.0/token"
-    let http = ScriptedHTTPClient([.init("POST", url, answer), .init("POST", url, answer)])
-    func body(_ proof: AccessTokens.AzureApplication.Proof) throws -> String {
-      let application = AccessTokens.AzureApplication(tenantID: "tenant", clientID: "app", proof: proof)
+    let http = ScriptedHTTPClient([.init("POST", url, response), .init("POST", url, response)])
+    func body(_ credential: AccessTokens.AzureApplication.Credential) throws -> String {
+      let application = AccessTokens.AzureApplication(tenantID: "tenant", clientID: "app", credential: credential)
       let tokens = AccessTokens.azure(
         application, authority: "http://login.test", resource: "https://vault.test", http: http,
         clock: WallClock { now })
@@ -68,7 +68,7 @@ private let now = Timestamp(seconds: 1_800_000_000)
     let url = "http://login.test/tenant/oauth2/v2.0/token"
     let http = ScriptedHTTPClient([.init("POST", url, .json(#"{"access_token":"t"}"#))])
     let tokens = AccessTokens.azure(
-      AccessTokens.AzureApplication(tenantID: "tenant", clientID: "app", proof: .certificate({ pem }, .seeded(1))),
+      AccessTokens.AzureApplication(tenantID: "tenant", clientID: "app", credential: .certificate({ pem }, .seeded(1))),
       authority: "http://login.test", resource: "https://vault.test", http: http, clock: WallClock { now })
     #expect(try tokens.token() == "t")
     let form = String(decoding: http.requests.first?.body ?? [], as: UTF8.self)
@@ -80,8 +80,8 @@ private let now = Timestamp(seconds: 1_800_000_000)
   @Test func aTokenOfAnAppServiceServesUntilItExpires() throws {
     let time = Locked(now)
     let url = "http://app.test/token?api-version=2019-08-01&resource=r"
-    let answer = OutboundResponse.json(#"{"access_token":"t","expires_on":"\#(now.seconds + 600)"}"#)
-    let http = ScriptedHTTPClient([.init("GET", url, .json("", status: 429)), .init("GET", url, answer)])
+    let response = OutboundResponse.json(#"{"access_token":"t","expires_on":"\#(now.seconds + 600)"}"#)
+    let http = ScriptedHTTPClient([.init("GET", url, .json("", status: 429)), .init("GET", url, response)])
     let tokens = AccessTokens.azure(
       endpoint: "http://app.test/token", header: SecretBytes(copying: "h".utf8), clientID: "", resource: "r",
       http: http,

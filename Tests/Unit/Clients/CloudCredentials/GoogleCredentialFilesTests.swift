@@ -8,11 +8,12 @@ import Testing
   /// Each token is named after what was shown for it.
   private let http = ScriptedHTTPClient { (request: OutboundRequest) throws(HTTPClientError) in
     let form = String(decoding: request.body ?? [], as: UTF8.self).split(separator: "&")
-    let proof = form.first { $0.hasPrefix("subject_token=") || $0.hasPrefix("refresh_token=") }?.split(separator: "=")
+    let credential = form.first { $0.hasPrefix("subject_token=") || $0.hasPrefix("refresh_token=") }?.split(
+      separator: "=")
     let header = request.headers.last?.value ?? ""
     switch request.url {
     case "http://issuer.test/": return .json(#"{"value":"\#(header)"}"#)
-    case "http://token.test/": return .json(#"{"access_token":"for \#(proof?.last ?? "")","expires_in":3600}"#)
+    case "http://token.test/": return .json(#"{"access_token":"for \#(credential?.last ?? "")","expires_in":3600}"#)
     default: return .json(#"{"accessToken":"account \#(header)","expireTime":"1970-01-01T01:00:00Z"}"#)
     }
   }

@@ -146,13 +146,13 @@ struct KubeconfigTests {
           """))
   }
 
-  private let answer = #"{"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential","status":"#
+  private let response = #"{"apiVersion":"client.authentication.k8s.io/v1","kind":"ExecCredential","status":"#
 
   @Test func runsAPluginOnceForItsCredential() throws {
     let access = try plugin(
       """
       echo x >> \(folder.path)/count
-      echo '\(answer){"token":"'"$1-$MORE-$(wc -l < \(folder.path)/count)"'"}}'
+      echo '\(response){"token":"'"$1-$MORE-$(wc -l < \(folder.path)/count)"'"}}'
       """)
     #expect(try token(access) == "a b-m-1")
     #expect(try token(access) == "a b-m-1")
@@ -164,7 +164,7 @@ struct KubeconfigTests {
     let access = try plugin(
       """
       case "$KUBERNETES_EXEC_INFO" in
-      *'"cluster":{"server":"https://one.example/"'*) echo '\(answer){"clientCertificateData":"c","clientKeyData":"k"}}' ;;
+      *'"cluster":{"server":"https://one.example/"'*) echo '\(response){"clientCertificateData":"c","clientKeyData":"k"}}' ;;
       esac
       """, ", provideClusterInfo: true")
     let credential = try access.credential.current()

@@ -25,10 +25,10 @@ final class MemoryCluster: Sendable {
 
   var client: APIServerClient {
     APIServerClient(
-      ScriptedHTTPClient { (request: OutboundRequest) throws(HTTPClientError) in try self.answer(request) })
+      ScriptedHTTPClient { (request: OutboundRequest) throws(HTTPClientError) in try self.respond(request) })
   }
 
-  private func answer(_ request: OutboundRequest) throws(HTTPClientError) -> OutboundResponse {
+  private func respond(_ request: OutboundRequest) throws(HTTPClientError) -> OutboundResponse {
     try state.withLock { (state) throws(HTTPClientError) in
       if !state.isReachable { throw HTTPClientError(.timeout, "timed out") }
       var path = String(request.url.dropFirst(server.utf8.count))

@@ -119,8 +119,8 @@ struct WatchTests {
   @Test func reportsNothingAfterItWasStopped() {
     let report = Report()
     let watch = Locked<WatchRunner?>(nil)
-    let answer = list
-    let http = ScriptedHTTPClient { (_: OutboundRequest) throws(HTTPClientError) in answer }
+    let response = list
+    let http = ScriptedHTTPClient { (_: OutboundRequest) throws(HTTPClientError) in response }
     let runner = WatchRunner(
       APIServerClient(http), WatchScope(.secret), pause: { _ in }, failed: { _ in report.add("failed") },
       receive: {

@@ -74,8 +74,8 @@ import Testing
         }
       }
     }
-    let least = rounds.count * 5 / 3
-    #expect(allowed > least && refused > least && offered > refused / 3, "\(allowed) \(refused) \(offered)")
+    let minimum = rounds.count * 5 / 3
+    #expect(allowed > minimum && refused > minimum && offered > refused / 3, "\(allowed) \(refused) \(offered)")
   }
 
   /// A decision about hidden values must be correct for any real values.

@@ -196,9 +196,9 @@ func recordsEveryEntryOfManyThreads(isPrompt: Bool) throws {
   let broker = trail.broker
   let threads = (0..<8).map { number in
     Thread {
-      for turn in 0..<200 {
+      for mutex in 0..<200 {
         let receipt = try? broker.request(
-          AuditRequest(id: "\(number).\(turn)", operation: "read", path: "p"), by: nil)
+          AuditRequest(id: "\(number).\(mutex)", operation: "read", path: "p"), by: nil)
         if let receipt { try? broker.response(receipt, nil) }
       }
     }

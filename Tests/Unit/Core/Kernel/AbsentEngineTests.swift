@@ -61,9 +61,9 @@ struct AbsentEngineTests {
       ["the engine \"\(engine)\" of this mount is not in this program; its data is kept, but not available"]
     }
     for operation in [EngineAPI.Operation.read, .list, .update, .delete] {
-      let answer = server.send(operation, "lent/lease")
-      #expect(answer.status == 501)
-      #expect(answer.errors == why("lender"))
+      let response = server.send(operation, "lent/lease")
+      #expect(response.status == 501)
+      #expect(response.errors == why("lender"))
     }
     let login = server.send(.update, "auth/badge/login", #"{"name":"bob"}"#, token: "")
     #expect(login.status == 501)

@@ -44,9 +44,9 @@ struct ClockRuleTests {
   @Test(arguments: [TimeSpan.zero, .minutes(-10)])
   func aSlowClockIsInDoubtAtOnceWhileTheOthersHaveJumped(clock: TimeSpan) throws {
     var machine = try Machine(clock, peers: [year, year])
-    #expect(machine.rule.isInDoubt)
+    #expect(machine.rule.isUnverified)
     machine.run(1, .zero, peers: [.zero, .zero])
-    #expect(!machine.rule.isInDoubt)
+    #expect(!machine.rule.isUnverified)
   }
 
   @Test func aJumpIsTrustedAfterTenMinutes() throws {

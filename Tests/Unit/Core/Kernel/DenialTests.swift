@@ -13,8 +13,8 @@ struct DenialTests {
     RequestPipeline(node: server.node).handle(server.request(operation, path, #"{"k":"topsecret"}"#, token: token))
   }
 
-  private func requestID(_ response: WireResponse) -> String? {
-    response.headers.first { $0.name == "X-Vault-Request-Id" }?.value
+  private func requestID(_ wire: WireResponse) -> String? {
+    wire.headers.first { $0.name == "X-Vault-Request-Id" }?.value
   }
 
   @Test func deniedRequestIsExplainedByItsID() throws {
@@ -22,24 +22,24 @@ struct DenialTests {
     server.enable("secret", "kv")
     try server.policy("p", "path \"secret/*\" {\n  capabilities = [\"read\"]\n}\n")
     let token = try server.token(["p"])
-    let response = denied(server, .update, "secret/a", token: token)
-    #expect(response.status == 403)
-    #expect(TestServer.answer(response).text == #"{"errors":["1 error occurred:\n\t* permission denied\n\n"]}"# + "\n")
-    let id = try #require(requestID(response))
-    let answer = server.send(.read, "sys/policies/explain/\(id)")
-    #expect(answer.status == 200)
-    #expect(answer.data["path"] == "secret/a")
+    let wire = denied(server, .update, "secret/a", token: token)
+    #expect(wire.status == 403)
+    #expect(TestServer.respond(wire).text == #"{"errors":["1 error occurred:\n\t* permission denied\n\n"]}"# + "\n")
+    let id = try #require(requestID(wire))
+    let response = server.send(.read, "sys/policies/explain/\(id)")
+    #expect(response.status == 200)
+    #expect(response.data["path"] == "secret/a")
     // The path does not exist yet, so this was a create.
-    #expect(answer.data["operation"] == "create")
-    #expect(answer.data["policies"] == ["p"])
-    #expect(answer.data["policies_changed"] == false)
-    let explanation = answer.data["explanation"]
+    #expect(response.data["operation"] == "create")
+    #expect(response.data["policies"] == ["p"])
+    #expect(response.data["policies_changed"] == false)
+    let explanation = response.data["explanation"]
     #expect(explanation?["allowed"] == false)
     #expect(explanation?["rules"]?.arrayValue?.first?["from"]?.arrayValue?.first?["line"] == 1)
     #expect(explanation?["missing"]?.arrayValue?.first?["name"] == "create")
     #expect(explanation?["smallest_rule"]?.stringValue?.contains("\"create\"") == true)
-    #expect(!answer.text.contains("topsecret"))
-    #expect(!answer.text.contains(token))
+    #expect(!response.text.contains("topsecret"))
+    #expect(!response.text.contains(token))
 
     try server.policy("p", "path \"secret/*\" {\n  capabilities = [\"read\", \"create\"]\n}\n")
     let later = server.send(.read, "sys/policies/explain/\(id)")
@@ -92,7 +92,7 @@ struct DenialTests {
       let done = server.send(operation, path, token: token).status != 403
       #expect(explained == .bool(done), "\(operation) \(path)")
     }
-    func ask(_ body: String) -> Answer { server.send(.update, "sys/policies/explain", body) }
+    func ask(_ body: String) -> TestResponse { server.send(.update, "sys/policies/explain", body) }
     #expect(ask(#"{"policies":"root","operation":"delete","path":"x"}"#).data["root"] == true)
     #expect(
       ask(#"{"policies":"p","operation":"read","path":"sys/health"}"#).data["reason"]

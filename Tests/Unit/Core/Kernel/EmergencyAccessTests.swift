@@ -6,11 +6,11 @@ import Testing
 @testable import Kernel
 
 struct EmergencyAccessTests {
-  private func create(_ server: TestServer, _ name: String, _ body: String, token: String? = nil) -> Answer {
+  private func create(_ server: TestServer, _ name: String, _ body: String, token: String? = nil) -> TestResponse {
     server.send(.update, "sys/emergency-access/\(name)", body, token: token)
   }
 
-  private func logIn(_ server: TestServer, _ code: String) -> Answer {
+  private func logIn(_ server: TestServer, _ code: String) -> TestResponse {
     server.send(.update, "sys/emergency-login", #"{"code":"\#(code)"}"#, token: "")
   }
 
@@ -28,8 +28,8 @@ struct EmergencyAccessTests {
     #expect(server.send(.read, "sys/emergency-access/oncall").data["state"] == "ready")
     #expect(logIn(server, "WRONG").status == 403)
     // People copy it from paper.
-    let answer = logIn(server, code.lowercased().split(separator: "-").joined(separator: " "))
-    let auth = try #require(answer.json["auth"])
+    let response = logIn(server, code.lowercased().split(separator: "-").joined(separator: " "))
+    let auth = try #require(response.json["auth"])
     #expect(auth["policies"] == ["operators"] && auth["lease_duration"] == 3600 && auth["renewable"] == false)
     let token = try #require(auth["client_token"]?.stringValue)
     #expect(server.send(.read, "sys/mounts", token: token).status == 200)

@@ -14,8 +14,8 @@ struct EventTests {
   }
 
   private func write(_ path: String, _ operation: EngineAPI.Operation = .update) {
-    let answer = server.send(operation, "kvv2/\(path)", #"{"data":{"a":"1"},"versions":[1]}"#)
-    #expect((200..<300).contains(answer.status), "\(answer.text)")
+    let response = server.send(operation, "kvv2/\(path)", #"{"data":{"a":"1"},"versions":[1]}"#)
+    #expect((200..<300).contains(response.status), "\(response.text)")
   }
 
   /// Subscribes and returns the stream; nil if the server refuses it.
@@ -188,9 +188,9 @@ struct EventTests {
   }
 
   @Test func explainsInvalidRequests() throws {
-    let answer = server.send(.read, "sys/events/subscribe/*", query: ["filter": "path == x"])
-    #expect(answer.status == 400)
-    #expect(answer.errors?.first?.hasPrefix("invalid filter: unknown name \"path\"") == true)
+    let response = server.send(.read, "sys/events/subscribe/*", query: ["filter": "path == x"])
+    #expect(response.status == 400)
+    #expect(response.errors?.first?.hasPrefix("invalid filter: unknown name \"path\"") == true)
     #expect(server.send(.read, "sys/events/subscribe/*", token: "").status == 403)
     #expect(server.send(.read, "sys/events/subscribe/*", token: try server.token(["default"], uses: 5)).status == 403)
     #expect(server.send(.read, "sys/events/subscribe/*", wrap: .seconds(60)).status == 400)

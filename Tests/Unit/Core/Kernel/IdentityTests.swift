@@ -6,7 +6,7 @@ import Testing
 @testable import Kernel
 
 struct IdentityTests {
-  private func login(_ server: TestServer, _ name: String) -> Answer {
+  private func login(_ server: TestServer, _ name: String) -> TestResponse {
     server.send(.update, "auth/badge/login", #"{"name":"\#(name)"}"#, token: "")
   }
 

@@ -53,7 +53,7 @@ struct LifecycleTests {
 
   private func status(_ server: TestServer) -> JSONValue { server.send(.read, "sys/seal-status", token: "").json }
 
-  private func give(_ share: SecretBytes, _ server: TestServer) -> Answer {
+  private func give(_ share: SecretBytes, _ server: TestServer) -> TestResponse {
     let text = share.withBytes { Hex.encode($0) }
     return server.send(.update, "sys/unseal", #"{"key":"\#(text)"}"#, token: "")
   }
@@ -92,8 +92,8 @@ struct LifecycleTests {
     var damaged = server.shares[1].withBytes { Array($0) }
     damaged[3] ^= 1
     _ = give(server.shares[0], server)
-    let answer = give(SecretBytes(copying: damaged), server)
-    #expect(answer.status == 400)
+    let response = give(SecretBytes(copying: damaged), server)
+    #expect(response.status == 400)
     #expect(status(server)["sealed"] == true)
     #expect(status(server)["progress"] == 0)
     _ = give(server.shares[0], server)
@@ -106,13 +106,13 @@ struct LifecycleTests {
     let node = server.node
     let waiting = server.request(.read, "lock/wait")
     let late = server.request(.read, "sys/mounts")
-    let under = ConditionLocked<Answer?>(nil)
+    let under = ConditionLocked<TestResponse?>(nil)
     let isSealed = ConditionLocked(false)
 
     let reader = try #require(
       BackgroundThread {
-        let answer = TestServer.answer(RequestPipeline(node: node).handle(waiting))
-        under.update { $0 = answer }
+        let response = TestServer.respond(RequestPipeline(node: node).handle(waiting))
+        under.update { $0 = response }
       })
     _ = BlockingEngine.state.wait { $0.isWaiting ? true : nil }
     let state = try #require(node.state)
@@ -123,7 +123,7 @@ struct LifecycleTests {
       })
     // After the gate closes, new requests are refused, although the first one is still running.
     while state.gate.enter() { state.gate.leave() }
-    #expect(TestServer.answer(RequestPipeline(node: node).handle(late)).errors == ["Vault is sealed"])
+    #expect(TestServer.respond(RequestPipeline(node: node).handle(late)).errors == ["Vault is sealed"])
     #expect(!isSealed.withLock { $0 })
     BlockingEngine.state.update { $0.isOpen = true }
     reader.join()

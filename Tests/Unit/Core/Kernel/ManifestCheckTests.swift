@@ -48,7 +48,7 @@ struct ManifestCheckTests {
   private func ask(
     role: String = "web", account: String = "cart", namespace: String = "shop", _ requests: String = "[]",
     token: String? = nil
-  ) -> Answer {
+  ) -> TestResponse {
     let body = """
       {"mount": "kubernetes", "role": "\(role)", "service_account_name": "\(account)", \
       "service_account_namespace": "\(namespace)", "requests": \(requests)}
@@ -71,7 +71,7 @@ struct ManifestCheckTests {
   }
 
   @Test func comparesTheAudienceWithoutNamingIt() throws {
-    func ask(_ audiences: String) -> Answer {
+    func ask(_ audiences: String) -> TestResponse {
       let body = """
         {"mount": "kubernetes", "role": "web", "service_account_name": "cart", "service_account_namespace": "shop", \
         "audiences": \(audiences)}
@@ -85,22 +85,22 @@ struct ManifestCheckTests {
   }
 
   @Test func tellsWhetherSecretsAndFieldsExist() throws {
-    let answer = ask(
+    let response = ask(
       """
       [{"path": "kv/data/web/config", "fields": ["password", "user"]}, {"path": "kv/data/web/none"},
        {"path": "kv/web/config", "template": true}, {"path": "old/a", "fields": ["a.b"]}]
       """)
-    let requests = try #require(answer.data["requests"]?.arrayValue)
+    let requests = try #require(response.data["requests"]?.arrayValue)
     #expect(requests.map { $0["allowed"] } == [true, true, true, true])
     #expect(requests.map { $0["exists"] } == [true, false, true, true])
     #expect(requests.map { $0["missing_fields"] } == [["user"], [], [], []])
     #expect(requests[2]["path"] == "kv/data/web/config")
-    #expect(!answer.text.contains("secret\""))
+    #expect(!response.text.contains("secret\""))
   }
 
   @Test func namesTheMissingRuleAndNothingElse() throws {
-    let answer = ask(#"[{"path": "kv/data/hidden"}, {"path": "kv/data/absent"}, {"path": "kv/data/web/private"}]"#)
-    let requests = try #require(answer.data["requests"]?.arrayValue)
+    let response = ask(#"[{"path": "kv/data/hidden"}, {"path": "kv/data/absent"}, {"path": "kv/data/web/private"}]"#)
+    let requests = try #require(response.data["requests"]?.arrayValue)
     #expect(requests.map { $0["allowed"] } == [false, false, false])
     // What exists there, the role may not know.
     #expect(requests.map { $0["exists"] } == [nil, nil, nil])

@@ -53,7 +53,7 @@ private final class DrainFixture {
   let state = ConditionLocked(BlockingWriter.State())
   let mount: Mount
   let prefix: String
-  private let answers = Locked<[Answer]>([])
+  private let responses = Locked<[TestResponse]>([])
   private var threads: [BackgroundThread] = []
 
   init() throws {
@@ -75,20 +75,20 @@ private final class DrainFixture {
     let pipeline = RequestPipeline(node: server.node)
     for number in 0..<count {
       let request = server.request(.update, "held/k\(number)")
-      try background { [answers] in
-        let answer = TestServer.answer(pipeline.handle(request))
-        answers.withLock { $0.append(answer) }
+      try background { [responses] in
+        let response = TestServer.respond(pipeline.handle(request))
+        responses.withLock { $0.append(response) }
       }
     }
     _ = state.wait { $0.waiting == count ? true : nil }
   }
 
   /// Returns the responses of the waiting requests.
-  func open() -> [Answer] {
+  func open() -> [TestResponse] {
     state.update { $0.isOpen = true }
     for thread in threads { thread.join() }
     threads = []
-    return answers.withLock { $0 }
+    return responses.withLock { $0 }
   }
 }
 
@@ -105,8 +105,8 @@ struct MountDrainTests {
     let disabling = fixture.server.request(.delete, "sys/mounts/held")
     let status = Locked(0)
     try fixture.background {
-      let answer = pipeline.handle(disabling)
-      status.withLock { $0 = answer.status }
+      let response = pipeline.handle(disabling)
+      status.withLock { $0 = response.status }
     }
     while fixture.mount.takesRequests {}
     let late = fixture.server.send(.update, "held/late")
@@ -125,9 +125,9 @@ struct MountDrainTests {
     let fixture = try DrainFixture()
     try fixture.startRequests(2)
     try fixture.table.remove(fixture.mount, timeout: .zero) {}
-    for answer in fixture.open() {
-      #expect(answer.status == 404)
-      #expect(answer.errors?.first?.hasPrefix("no handler for route") == true)
+    for response in fixture.open() {
+      #expect(response.status == 404)
+      #expect(response.errors?.first?.hasPrefix("no handler for route") == true)
     }
     #expect(try fixture.server.disk.keys(fixture.prefix) == [])
   }
@@ -139,8 +139,8 @@ struct MountDrainTests {
     let move = fixture.server.request(.update, "sys/remount", #"{"from":"held","to":"moved"}"#)
     let status = Locked(0)
     try fixture.background {
-      let answer = pipeline.handle(move)
-      status.withLock { $0 = answer.status }
+      let response = pipeline.handle(move)
+      status.withLock { $0 = response.status }
     }
     while fixture.mount.takesRequests {}
     #expect(fixture.server.send(.update, "held/late").errors == Self.unmounted("held/late"))

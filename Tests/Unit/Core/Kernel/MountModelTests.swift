@@ -34,37 +34,37 @@ struct MountModelTests {
       switch dice.below(12) {
       case 0, 1, 2:
         let isFree = Self.isFree(path, mounts)
-        let answer = server.send(.update, "sys/mounts/\(path)", #"{"type":"kv"}"#)
-        #expect(answer.status == (isFree ? 204 : 400), "step \(step): enabling \(path): \(answer.text)")
+        let response = server.send(.update, "sys/mounts/\(path)", #"{"type":"kv"}"#)
+        #expect(response.status == (isFree ? 204 : 400), "step \(step): enabling \(path): \(response.text)")
         if isFree { mounts[path] = Model() }
       case 3:
         let target = pick(Self.paths)
         let isMoved = mounts[path] != nil && path != target && Self.isFree(target, mounts, but: path)
-        let answer = server.send(.update, "sys/remount", #"{"from":"\#(path)","to":"\#(target)"}"#)
-        #expect(answer.status == (isMoved ? 200 : 400), "step \(step): \(path) to \(target): \(answer.text)")
+        let response = server.send(.update, "sys/remount", #"{"from":"\#(path)","to":"\#(target)"}"#)
+        #expect(response.status == (isMoved ? 200 : 400), "step \(step): \(path) to \(target): \(response.text)")
         if isMoved { mounts[target] = mounts.removeValue(forKey: path) }
       case 4:
         #expect(server.send(.delete, "sys/mounts/\(path)").status == 204)
         mounts[path] = nil
       case 5:
-        let answer = server.send(.update, "sys/mounts/\(path)/tune", #"{"description":"d\#(step)"}"#)
-        #expect(answer.status == (mounts[path] == nil ? 400 : 204), "step \(step): tuning \(path): \(answer.text)")
+        let response = server.send(.update, "sys/mounts/\(path)/tune", #"{"description":"d\#(step)"}"#)
+        #expect(response.status == (mounts[path] == nil ? 400 : 204), "step \(step): tuning \(path): \(response.text)")
         mounts[path]?.description = "d\(step)"
       case 6: try server.restart()
       case 7:
         // The path may belong to a mount above the intended one.
         let holder = mounts.keys.first { Self.lies("\(path)/\(key)", in: $0) }
-        let answer = server.send(.delete, "\(path)/\(key)")
+        let response = server.send(.delete, "\(path)/\(key)")
         let rest = holder.map { String("\(path)/\(key)".dropFirst($0.count + 1)) }
         if let holder, let rest, !rest.isEmpty { mounts[holder]?.secrets[rest] = nil }
-        if holder == nil { #expect(answer.status == 404) }
+        if holder == nil { #expect(response.status == 404) }
       default:
         let full = "\(path)/\(key)"
         let holder = mounts.keys.first { Self.lies(full, in: $0) }
         let rest = holder.map { String(full.dropFirst($0.count + 1)) } ?? ""
-        let answer = server.send(.update, full, #"{"v":\#(step)}"#)
+        let response = server.send(.update, full, #"{"v":\#(step)}"#)
         let isTaken = holder != nil && !rest.isEmpty
-        #expect((answer.status == 204) == isTaken, "step \(step): writing \(full): \(answer.text)")
+        #expect((response.status == 204) == isTaken, "step \(step): writing \(full): \(response.text)")
         if let holder, isTaken { mounts[holder]?.secrets[rest] = step }
       }
       try check(mounts, server, "seed \(seed), step \(step)")

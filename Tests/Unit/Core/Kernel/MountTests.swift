@@ -16,9 +16,9 @@ struct MountTests {
     let server = try TestServer()
     server.enable("team/app", "kv")
     for path in ["team/app", "team/app/deep", "team"] {
-      let answer = server.send(.update, "sys/mounts/\(path)", #"{"type":"kv"}"#)
-      #expect(answer.status == 400, "\(path)")
-      #expect(answer.errors == ["path is already in use at team/app/"])
+      let response = server.send(.update, "sys/mounts/\(path)", #"{"type":"kv"}"#)
+      #expect(response.status == 400, "\(path)")
+      #expect(response.errors == ["path is already in use at team/app/"])
     }
     server.enable("team/application", "kv")
     server.enable("team/ap", "kv")
@@ -69,8 +69,8 @@ struct MountTests {
     let folder = version == "1" ? "" : "data/"
     for key in ["a", "deep/b", "deep/er/c"] {
       for mount in ["gone", "kept"] {
-        let answer = server.send(.update, "\(mount)/\(folder)\(key)", #"{"data":{"v":1}}"#)
-        #expect(answer.status < 300, "\(answer.text)")
+        let response = server.send(.update, "\(mount)/\(folder)\(key)", #"{"data":{"v":1}}"#)
+        #expect(response.status < 300, "\(response.text)")
       }
     }
     let gone = try prefix(server, "gone/")
@@ -115,10 +115,10 @@ struct MountTests {
     let tune = #"{"options":{"version":"2"}}"#
     let whole = try begin()
     let before = whole.disk.commits
-    let answer = whole.send(.update, "sys/mounts/secret/tune", tune)
+    let response = whole.send(.update, "sys/mounts/secret/tune", tune)
     let commits = whole.disk.commits - before
-    #expect(answer.status == 200)
-    #expect(answer.warnings?.count == 1)
+    #expect(response.status == 200)
+    #expect(response.warnings?.count == 1)
     #expect(whole.send(.read, "secret/data/a").data["data"]?["v"] == "a")
     #expect(whole.send(.update, "sys/mounts/secret/tune", #"{"options":{"version":"1"}}"#).status == 400)
     #expect(commits > 2)

@@ -15,7 +15,7 @@ struct NameSearchTests {
     }
   }
 
-  private func search(_ body: JSONObject, token: String? = nil) -> Answer {
+  private func search(_ body: JSONObject, token: String? = nil) -> TestResponse {
     server.send(.update, "sys/internal/ui/search", JSONText(body).string, token: token)
   }
 

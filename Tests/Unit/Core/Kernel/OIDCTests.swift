@@ -172,11 +172,11 @@ struct OIDCTests {
       "scope": "openid",
     ]
     for member in more.members { query[member.name] = member.value }
-    let answer = server.send(.read, "identity/oidc/provider/default/authorize", token: person.token, query: query)
-    return try #require(answer.json["code"]?.stringValue, "\(answer.text)")
+    let response = server.send(.read, "identity/oidc/provider/default/authorize", token: person.token, query: query)
+    return try #require(response.json["code"]?.stringValue, "\(response.text)")
   }
 
-  private func exchange(_ server: TestServer, _ client: Client, _ code: String) -> Answer {
+  private func exchange(_ server: TestServer, _ client: Client, _ code: String) -> TestResponse {
     let body: JSONObject = [
       "client_id": .string(client.id), "client_secret": .string(client.secret), "grant_type": "authorization_code",
       "code": .string(code), "redirect_uri": .string(Self.redirect),
@@ -202,8 +202,8 @@ struct OIDCTests {
   @Test func accessTokensExpire() throws {
     let (server, person) = try server()
     let client = try client(server)
-    let answer = exchange(server, client, try code(server, client, person))
-    let token = try #require(answer.json["access_token"]?.stringValue)
+    let response = exchange(server, client, try code(server, client, person))
+    let token = try #require(response.json["access_token"]?.stringValue)
     func info() -> Int { server.send(.read, "identity/oidc/provider/default/userinfo", token: token).status }
     #expect(info() == 200)
     try server.restart()
@@ -222,8 +222,8 @@ struct OIDCTests {
     let client = try client(server)
     let login = server.clock.now.seconds
     server.clock.advance(.seconds(90))
-    let answer = exchange(server, client, try code(server, client, person, more: ["max_age": "90", "nonce": "n"]))
-    let claims = try part(#require(answer.json["id_token"]?.stringValue), 1)
+    let response = exchange(server, client, try code(server, client, person, more: ["max_age": "90", "nonce": "n"]))
+    let claims = try part(#require(response.json["id_token"]?.stringValue), 1)
     #expect(claims["auth_time"] == .int(login) && claims["nonce"] == "n" && claims["iat"] == .int(login + 90))
     let plain = exchange(server, client, try code(server, client, person))
     let others = try part(#require(plain.json["id_token"]?.stringValue), 1)

@@ -14,14 +14,14 @@ import Testing
       MountedEngine(Caller(context: context))
     }
     static let asked = ConditionLocked(0)
-    static let answer = Latch()
+    static let response = Latch()
     static let routes: [Route<Caller>] = [
       Route(
         "ask", outbound: [.read], summary: "Waits for another system",
         [
           .read: { _, _ in
             asked.update { $0 += 1 }
-            answer.wait()
+            response.wait()
             return .data(["answer": 1])
           },
           .update: { _, _ in .none },
@@ -56,12 +56,12 @@ import Testing
     let refused = try #require(carriers.value(response(.read, "caller/ask")))
     #expect(refused.status == 503)
     #expect(refused.headers.contains { $0.name == "Retry-After" && $0.value == "1" })
-    #expect(TestServer.answer(refused).errors == ["too many requests are waiting for other systems; try again"])
+    #expect(TestServer.respond(refused).errors == ["too many requests are waiting for other systems; try again"])
     #expect(carriers.value(response(.update, "caller/ask"))?.status == 204)
     #expect(carriers.value(response(.update, "secret/a", #"{"b":"c"}"#))?.status == 204)
     #expect(carriers.value(response(.read, "secret/a"))?.status == 200)
 
-    Caller.answer.open()
+    Caller.response.open()
     #expect(statuses.wait(atMost: .seconds(20)) { $0.count == 4 ? $0 : nil } == [200, 200, 200, 200])
     #expect(carriers.value(response(.read, "caller/ask"))?.status == 200)
     carriers.stop()

@@ -45,9 +45,9 @@ struct PipelineTests {
     let server = try TestServer()
     server.enable("secret", "kv")
     for path in ["secret/a/", "nowhere/a/"] {
-      let answer = server.send(.update, path, #"{"a":1}"#, token: "")
-      #expect(answer.status == 400)
-      #expect(answer.errors == ["cannot write to a path ending in '/'"])
+      let response = server.send(.update, path, #"{"a":1}"#, token: "")
+      #expect(response.status == 400)
+      #expect(response.errors == ["cannot write to a path ending in '/'"])
     }
     #expect(server.send(.update, "sys/mounts/secret/tune", #"{"trim_request_trailing_slashes":true}"#).status == 204)
     #expect(server.send(.update, "secret/a/", #"{"a":1}"#).status == 204)
@@ -65,9 +65,9 @@ struct PipelineTests {
     let server = try TestServer()
     try server.replaceNode()
     for path in ["sys/mounts", "secret/a", "nowhere/a", "sys/nonsense"] {
-      let answer = server.send(.read, path, token: "wrong")
-      #expect(answer.status == 503)
-      #expect(answer.errors == ["Vault is sealed"])
+      let response = server.send(.read, path, token: "wrong")
+      #expect(response.status == 503)
+      #expect(response.errors == ["Vault is sealed"])
     }
     #expect(server.send(.read, "sys/init", token: "").json["initialized"] == true)
   }
@@ -175,9 +175,9 @@ struct PipelineTests {
     // before they are performed.
     for (path, writes) in [("secret/a", 0), ("auth/token/lookup-self", 0), ("sys/mounts", 1)] {
       server.auditDevice.failAfter(writes: writes)
-      let answer = server.send(.read, path)
-      #expect(answer.status == 500)
-      #expect(answer.errors == ["internal error"])
+      let response = server.send(.read, path)
+      #expect(response.status == 500)
+      #expect(response.errors == ["internal error"])
     }
   }
 

@@ -10,7 +10,7 @@ struct RequestFieldsTests {
 
   private func read(
     _ body: String, type: String = "application/json", _ operation: EngineAPI.Operation = .update,
-    limits: JSONLimits = .standard
+    limits: JSONLimits = .default
   ) throws -> JSONObject {
     try RequestFields.read(
       InboundRequest(
@@ -19,7 +19,7 @@ struct RequestFieldsTests {
         received: Timestamp(seconds: 0), limits: limits))
   }
 
-  private func status(_ body: String, type: String = "application/json", limits: JSONLimits = .standard) -> Int? {
+  private func status(_ body: String, type: String = "application/json", limits: JSONLimits = .default) -> Int? {
     do {
       _ = try read(body, type: type, limits: limits)
       return nil

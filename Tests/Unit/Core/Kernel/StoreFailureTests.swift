@@ -9,9 +9,9 @@ struct StoreFailureTests {
     let server = try TestServer()
     server.enable("secret", "kv")
     server.disk.failAfter(commits: 0, with: .outcomeUnknown("the leader changed"))
-    let answer = server.send(.update, "secret/a", #"{"k":"v"}"#)
+    let response = server.send(.update, "secret/a", #"{"k":"v"}"#)
     server.disk.failAfter(commits: nil)
-    #expect(answer.status == 503)
-    #expect(answer.errors?.first?.contains("it is unknown whether this change was stored") == true)
+    #expect(response.status == 503)
+    #expect(response.errors?.first?.contains("it is unknown whether this change was stored") == true)
   }
 }

@@ -31,7 +31,7 @@ struct Headers: HeaderSource {
 }
 
 /// The response that a client received.
-struct Answer {
+struct TestResponse {
   let status: Int
   let contentType: String
   let text: String
@@ -130,7 +130,7 @@ final class TestServer {
   func request(
     _ operation: EngineAPI.Operation, _ path: String, _ body: String = "", token: String? = nil,
     query: JSONObject = [:], wrap: TimeSpan? = nil, contentType: String = "application/json",
-    limits: JSONLimits = .standard, headers: StringMap<[String]> = [:]
+    limits: JSONLimits = .default, headers: StringMap<[String]> = [:]
   ) -> InboundRequest {
     InboundRequest(
       id: random.uuid(), operation: operation, path: path, query: query, body: Array(body.utf8),
@@ -144,27 +144,27 @@ final class TestServer {
   func send(
     _ operation: EngineAPI.Operation, _ path: String, _ body: String = "", token: String? = nil,
     query: JSONObject = [:], wrap: TimeSpan? = nil, headers: StringMap<[String]> = [:]
-  ) -> Answer {
-    Self.answer(
+  ) -> TestResponse {
+    Self.respond(
       RequestPipeline(node: node).handle(
         request(operation, path, body, token: token, query: query, wrap: wrap, headers: headers)))
   }
 
-  static func answer(_ response: WireResponse) -> Answer {
+  static func respond(_ wire: WireResponse) -> TestResponse {
     var bytes: [UInt8] = []
-    switch response.body {
+    switch wire.body {
     case .bytes(let all): bytes = all
     case .stream(let produce): try? produce { bytes += $0 }
     case .messages: break
     }
-    return Answer(
-      status: response.status, contentType: response.contentType, text: String(decoding: bytes, as: UTF8.self))
+    return TestResponse(
+      status: wire.status, contentType: wire.contentType, text: String(decoding: bytes, as: UTF8.self))
   }
 
   /// Enables an engine. Reports a test failure if that fails.
   func enable(_ path: String, _ type: String, options: String = "{}") {
-    let answer = send(.update, "sys/mounts/\(path)", #"{"type":"\#(type)","options":\#(options)}"#)
-    #expect(answer.status == 204, "\(answer.text)")
+    let response = send(.update, "sys/mounts/\(path)", #"{"type":"\#(type)","options":\#(options)}"#)
+    #expect(response.status == 204, "\(response.text)")
   }
 
   func policy(_ name: String, _ text: String) throws {

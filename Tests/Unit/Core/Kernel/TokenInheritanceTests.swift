@@ -40,15 +40,15 @@ struct TokenInheritanceTests {
   }
 
   private func make(_ maker: String, _ way: String = "create", _ body: String = "{}") throws -> String {
-    let answer = server.send(.update, "auth/token/" + way, body, token: maker)
-    return try #require(answer.json["auth"]?["client_token"]?.stringValue, "\(answer.text)")
+    let response = server.send(.update, "auth/token/" + way, body, token: maker)
+    return try #require(response.json["auth"]?["client_token"]?.stringValue, "\(response.text)")
   }
 
   private func lookUp(_ token: String, _ name: String) -> JSONValue {
     server.send(.update, "auth/token/lookup", #"{"token":"\#(token)"}"#).data[name] ?? .null
   }
 
-  private func detach(_ tokens: String...) -> Answer {
+  private func detach(_ tokens: String...) -> TestResponse {
     let body: JSONObject = ["accessors": .array(tokens.map { lookUp($0, "accessor") })]
     return server.send(.update, path, JSONText(body).string)
   }
@@ -64,7 +64,7 @@ struct TokenInheritanceTests {
     server.send(
       .update, "identity/oidc/client/c", #"{"key":"k","redirect_uris":"https://a.test/","assignments":"allow_all"}"#)
     let client = try #require(server.send(.read, "identity/oidc/client/c").data["client_id"]?.stringValue)
-    func authorize(_ token: String, maxAge: Int) -> Answer {
+    func authorize(_ token: String, maxAge: Int) -> TestResponse {
       let body = """
         {"client_id": "\(client)", "scope": "openid", "response_type": "code", "redirect_uri": "https://a.test/", \
         "max_age": \(maxAge)}

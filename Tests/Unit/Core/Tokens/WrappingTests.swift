@@ -23,8 +23,8 @@ private func wrap(_ f: Fixture, ttl: TimeSpan = .minutes(2), status: Int = 200) 
   #expect(entry.policies == ["response-wrapping"] && entry.numberOfUses == 1 && entry.orphan && !entry.renewable)
   #expect(entry.explicitMaxTTL == .minutes(2) && entry.displayName.isEmpty && entry.path == "secret/data/shop")
   #expect(try f.wrapping.lookup(info.token, now: f.clock.now)["creation_ttl"] == 120)
-  let answer = try f.wrapping.unwrap(info.token, caller: nil, now: f.clock.now)
-  #expect(answer.body == envelope.bytes && answer.contentType == nil && answer.status == 404)
+  let response = try f.wrapping.unwrap(info.token, caller: nil, now: f.clock.now)
+  #expect(response.body == envelope.bytes && response.contentType == nil && response.status == 404)
   #expect(throws: Wrapping.invalidToken) { try f.wrapping.unwrap(info.token, caller: nil, now: f.clock.now) }
   #expect(throws: Wrapping.invalidToken) { try f.wrapping.lookup(info.token, now: f.clock.now) }
   #expect(try f.store.keys("logical/").isEmpty && f.rootTokens.accessors().count == 1)
@@ -70,8 +70,8 @@ private func wrap(_ f: Fixture, ttl: TimeSpan = .minutes(2), status: Int = 200) 
     UnwrappedResponse(body: certificate, contentType: "application/pkix-cert", status: 200), in: .root, path: "pki/ca",
     ttl: .minutes(1), asJWT: false, wrappedAccessor: "", now: f.clock.now)
   let moved = try f.wrapping.rewrap(info.token, ttl: nil, asJWT: false, now: f.clock.now)
-  let answer = try f.wrapping.unwrap(moved.token, caller: nil, now: f.clock.now)
-  #expect(answer.body == certificate && answer.contentType == "application/pkix-cert" && answer.status == 200)
+  let response = try f.wrapping.unwrap(moved.token, caller: nil, now: f.clock.now)
+  #expect(response.body == certificate && response.contentType == "application/pkix-cert" && response.status == 200)
 }
 
 @Test func onlyOneOfSeveralCallersUnwraps() throws {
@@ -80,11 +80,11 @@ private func wrap(_ f: Fixture, ttl: TimeSpan = .minutes(2), status: Int = 200) 
   let now = f.clock.now
   for _ in 0..<20 {
     let info = try wrap(f)
-    let answers = Locked(0)
+    let responses = Locked(0)
     concurrently(4) { _ in
-      if (try? wrapping.unwrap(info.token, caller: nil, now: now)) != nil { answers.withLock { $0 += 1 } }
+      if (try? wrapping.unwrap(info.token, caller: nil, now: now)) != nil { responses.withLock { $0 += 1 } }
     }
-    #expect(answers.withLock { $0 } == 1)
+    #expect(responses.withLock { $0 } == 1)
   }
 }
 

@@ -44,7 +44,7 @@ import Testing
     #expect(web.authorityKeyID == authority.subjectKeyID)
     #expect(!web.isAuthority)
     #expect(authority.isAuthority)
-    #expect(authority.keyUsage == [.certificateSigning, .revocationListSigning])
+    #expect(authority.keyUsage == [.certificateSigning, .crlSigning])
     #expect(web.extensions.first { $0.type == "1.2.3.4" }?.text == "berlin")
     #expect(web.extensions.first { $0.type == "1.2.3.5" }?.text == nil)
     #expect(web.extensions.first { $0.type == "1.2.3.5" }?.value == [2, 1, 7])

@@ -23,7 +23,7 @@ import Testing
   }
 
   private func signed(
-    _ list: RevocationListBuilder, _ authority: (certificate: Certificate, key: AsymmetricKey),
+    _ list: CRLBuilder, _ authority: (certificate: Certificate, key: AsymmetricKey),
     _ algorithm: SignatureAlgorithm? = nil
   ) throws -> [UInt8] {
     let usual = try #require(SignatureAlgorithm(for: authority.key.kind))
@@ -36,13 +36,13 @@ import Testing
   ])
   func signsRevocationLists(_ key: String, _ algorithm: SignatureAlgorithm?) throws {
     let authority = try authority(key)
-    var list = RevocationListBuilder(number: 300, thisUpdate: now, nextUpdate: now + .hours(72))
-    #expect(try RevocationList(der: signed(list, authority, algorithm)).serialNumbers().isEmpty)
+    var list = CRLBuilder(number: 300, thisUpdate: now, nextUpdate: now + .hours(72))
+    #expect(try CRL(der: signed(list, authority, algorithm)).serialNumbers().isEmpty)
     for number in [[0xFF], [1, 0], Array(repeating: 0x7F, count: 20)] as [[UInt8]] {
-      list.add(RevocationListBuilder.entry(SerialNumber(magnitude: number), at: now - .hours(1)))
+      list.add(CRLBuilder.entry(SerialNumber(magnitude: number), at: now - .hours(1)))
     }
     let der = try signed(list, authority, algorithm)
-    let read = try RevocationList(der: der)
+    let read = try CRL(der: der)
     #expect(read.isSigned(by: authority.certificate))
     #expect(try read.serialNumbers().map(\.magnitude.count).sorted() == [1, 2, 20])
     #expect(read.issuer == authority.certificate.subject)
@@ -58,7 +58,7 @@ import Testing
 
   @Test func signsDeltaLists() throws {
     let authority = try authority("ed25519")
-    let list = RevocationListBuilder(number: 8, thisUpdate: now, nextUpdate: now + .hours(1), baseNumber: 5)
+    let list = CRLBuilder(number: 8, thisUpdate: now, nextUpdate: now + .hours(1), baseNumber: 5)
     try folder.write("list.der", try signed(list, authority))
     try folder.run(
       "openssl crl -inform DER -in list.der -noout -text | grep -A1 'Delta CRL Indicator: critical' | grep 5")
@@ -80,8 +80,8 @@ import Testing
     #expect(query.items.allSatisfy { $0.isIssued(by: authority.certificate) })
     let other = try #require(try Certificate.all(pem: try folder.text("web.pem")).first)
     #expect(!query.items[0].isIssued(by: other))
-    let statuses: [OCSPAnswer.Status] = [.revoked(at: now), .good, .unknown]
-    let der = try OCSPAnswer.signed(
+    let statuses: [OCSPResponseBuilder.Status] = [.revoked(at: now), .good, .unknown]
+    let der = try OCSPResponseBuilder.signed(
       Array(zip(query.items, statuses)).map { (item: $0.0, status: $0.1) }, at: now, lifetime: .hours(12),
       issuer: authority.certificate, key: authority.key, .ecdsa(.sha256))
     try folder.write("response.der", der)
@@ -100,7 +100,7 @@ import Testing
   }
 
   @Test func answersWithErrors() throws {
-    try folder.write("response.der", OCSPAnswer.failure(.malformedRequest))
+    try folder.write("response.der", OCSPResponseBuilder.failure(.malformedRequest))
     try folder.run("openssl ocsp -respin response.der -noverify 2>&1 | grep 'malformedrequest (1)'")
   }
 

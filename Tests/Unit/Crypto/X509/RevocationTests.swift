@@ -19,24 +19,24 @@ import Testing
   }
 
   @Test func readsRevocationLists() throws {
-    let pem = try folder.revocationList(of: "ca", revoking: ["web"])
+    let pem = try folder.crl(of: "ca", revoking: ["web"])
     try folder.run("openssl crl -in list.pem -outform DER -out list.der")
     try folder.authority("other", "/CN=Other CA")
     try folder.issue("same", "/CN=same number", by: "other", serial: "255")
     for bytes in [Array(pem.utf8), try folder.bytes("list.der")] {
-      let list = try RevocationList(pemOrDER: bytes)
-      #expect(list.issuer.commonName == "Shop CA")
-      #expect(try list.serialNumbers().map(\.description) == ["255"])
-      #expect(list.thisUpdate == Timestamp(rfc3339: "2026-12-01T00:00:00Z"))
-      #expect(list.nextUpdate == Timestamp(rfc3339: "2027-02-01T00:00:00Z"))
-      #expect(list.revokes(try certificate("web")))
-      #expect(!list.revokes(try certificate("db")))
-      #expect(!list.revokes(try certificate("same")))
-      #expect(list.isSigned(by: try certificate("ca")))
-      #expect(!list.isSigned(by: try certificate("other")))
+      let crl = try CRL(pemOrDER: bytes)
+      #expect(crl.issuer.commonName == "Shop CA")
+      #expect(try crl.serialNumbers().map(\.description) == ["255"])
+      #expect(crl.thisUpdate == Timestamp(rfc3339: "2026-12-01T00:00:00Z"))
+      #expect(crl.nextUpdate == Timestamp(rfc3339: "2027-02-01T00:00:00Z"))
+      #expect(crl.revokes(try certificate("web")))
+      #expect(!crl.revokes(try certificate("db")))
+      #expect(!crl.revokes(try certificate("same")))
+      #expect(crl.isSigned(by: try certificate("ca")))
+      #expect(!crl.isSigned(by: try certificate("other")))
     }
-    #expect(throws: MalformedStructure.self) { try RevocationList(pemOrDER: Array("no list".utf8)) }
-    #expect(throws: MalformedStructure.self) { try RevocationList(pemOrDER: try folder.bytes("ca.pem")) }
+    #expect(throws: MalformedStructure.self) { try CRL(pemOrDER: Array("no list".utf8)) }
+    #expect(throws: MalformedStructure.self) { try CRL(pemOrDER: try folder.bytes("ca.pem")) }
   }
 
   /// The response of `openssl ocsp`, which marks web as revoked and knows db.

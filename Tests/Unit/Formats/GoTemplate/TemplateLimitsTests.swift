@@ -13,7 +13,7 @@ import Testing
   }()
 
   private func render(
-    _ text: String, _ data: TemplateValue = .null, limits: TemplateLimits = .standard
+    _ text: String, _ data: TemplateValue = .null, limits: TemplateLimits = .default
   ) throws -> ByteString {
     var functions = FunctionTable()
     functions.define("list", rest: .any) { call throws(TemplateError) in .list(call.arguments) }

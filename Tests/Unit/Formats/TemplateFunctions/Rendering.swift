@@ -4,7 +4,7 @@ import Primitives
 /// Renders a template with functions of one of the products.
 func render(
   _ text: String, _ data: StringMap<TemplateValue> = [:], _ functions: FunctionTable = .externalSecretsOperator(),
-  limits: TemplateLimits = .standard
+  limits: TemplateLimits = .default
 ) throws(TemplateError) -> String {
   var templates = TemplateSet(functions: functions)
   try templates.parse("t", text)

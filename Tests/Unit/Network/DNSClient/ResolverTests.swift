@@ -5,17 +5,17 @@ import Testing
 
 /// Answers without a network, and counts the queries.
 private final class ScriptedTransport: DNSTransport {
-  typealias Answer = @Sendable (_ question: [UInt8], _ server: SocketAddress, _ overTCP: Bool) -> [UInt8]?
-  private let answer: Answer
+  typealias Response = @Sendable (_ question: [UInt8], _ server: SocketAddress, _ overTCP: Bool) -> [UInt8]?
+  private let response: Response
   let queries = Locked<[String]>([])
 
-  init(_ answer: @escaping Answer) { self.answer = answer }
+  init(_ response: @escaping Response) { self.response = response }
 
   func exchange(
     _ query: [UInt8], with server: SocketAddress, overTCP: Bool, within limit: TimeSpan, accepts: ([UInt8]) -> Bool
   ) throws(DNSFailure) -> [UInt8] {
     queries.withLock { $0.append("\(server.host) \(overTCP ? "tcp" : "udp")") }
-    guard let message = answer(query, server, overTCP) else { throw .timeout }
+    guard let message = respond(query, server, overTCP) else { throw .timeout }
     #expect(accepts(message))
     return message
   }
@@ -24,8 +24,8 @@ private final class ScriptedTransport: DNSTransport {
 @Suite struct ResolverTests {
   private static let servers = [1, 2].compactMap { SocketAddress(address: [192, 0, 2, $0], port: 53) }
 
-  private func resolver(_ answer: @escaping ScriptedTransport.Answer) -> (DNSResolver, ScriptedTransport) {
-    let transport = ScriptedTransport(answer)
+  private func resolver(_ response: @escaping ScriptedTransport.Response) -> (DNSResolver, ScriptedTransport) {
+    let transport = ScriptedTransport(response)
     return (DNSResolver(servers: Self.servers, transport: transport, random: .seeded(1)), transport)
   }
 
@@ -61,8 +61,8 @@ private final class ScriptedTransport: DNSTransport {
 
   /// Asking again would bring the same response, without an end.
   @Test func ignoresAliasesOfOtherNames() {
-    let (resolver, transport) = resolver { [answers = Locked(0)] query, _, _ in
-      let isAllowed = answers.withLock { count in
+    let (resolver, transport) = resolver { [responses = Locked(0)] query, _, _ in
+      let isAllowed = responses.withLock { count in
         count += 1
         return count < 10
       }

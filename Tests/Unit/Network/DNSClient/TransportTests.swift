@@ -33,7 +33,7 @@ private final class LoopbackServer: Sendable {
     close(datagrams)
   }
 
-  func answer() -> BackgroundThread? {
+  func respond() -> BackgroundThread? {
     BackgroundThread { [self] in
       var query = [UInt8](repeating: 0, count: 512)
       var peer = sockaddr_in()
@@ -65,7 +65,7 @@ private final class LoopbackServer: Sendable {
 @Suite struct TransportTests {
   @Test func asksNameServersOnTheNetwork() throws {
     let server = try LoopbackServer()
-    let thread = try #require(server.answer())
+    let thread = try #require(server.respond())
     let resolver = DNSResolver(servers: [server.address], attemptLimit: .seconds(20), attempts: 1)
     #expect(try resolver.texts(of: "example.com") == [Array("hi".utf8)])
     thread.join()

@@ -181,9 +181,9 @@ struct MessageFeedTests {
   @Test func countsUnansweredPings() {
     var feed = MessageFeed(TestSource(), as: .webSocket, now: 0) {}
     for time: UInt64 in [20, 40] { #expect(sent(&feed, at: time) == [0x89, 0]) }
-    #expect(feed.unanswered == 2)
+    #expect(feed.outstandingPings == 2)
     feed.heard()
-    #expect(feed.unanswered == 0)
+    #expect(feed.outstandingPings == 0)
   }
 
   @Test func asksTheSourceInTime() {

@@ -33,7 +33,7 @@ private struct SilentClient: HTTPClient {
 @Suite struct RetriesTests {
   private let pauses = Locked<[TimeSpan]>([])
   private var retries: Retries {
-    var retries = Retries.patient
+    var retries = Retries.persistent
     retries.pause = { [pauses] time in pauses.withLock { $0.append(time) } }
     return retries
   }

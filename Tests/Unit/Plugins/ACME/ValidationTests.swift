@@ -90,7 +90,7 @@ import Testing
 
   @Test func aTenantCannotPermitMoreThanTheServerDoes() {
     let permitted = ["127.0.0.1", "10.0.0.1"].compactMap { AddressBlock($0) }
-    let targets = ForbiddenTargets(access: .tenant(.standard), own: [], permitted: permitted)
+    let targets = ForbiddenTargets(access: .tenant(.default), own: [], permitted: permitted)
     #expect(targets.contains([127, 0, 0, 1]))
     #expect(!targets.contains([10, 0, 0, 1]))
   }
@@ -133,14 +133,14 @@ import Testing
     func check(_ extensions: [String]) throws {
       try folder.issue("c", "/CN=c", extensions)
       try folder.run("openssl x509 -in c.pem -outform DER -out c.der")
-      try ChallengeValidator.checkProof(folder.bytes("c.der"), name, "t.thumb")
+      try ChallengeValidator.verifyCertificate(folder.bytes("c.der"), name, "t.thumb")
     }
-    let proof = "1.3.6.1.5.5.7.1.31=critical,DER:0420\(digest)"
-    try check(["subjectAltName=DNS:shop.example.com", proof])
+    let jws = "1.3.6.1.5.5.7.1.31=critical,DER:0420\(digest)"
+    try check(["subjectAltName=DNS:shop.example.com", jws])
     for extensions in [
-      ["subjectAltName=DNS:shop.example.com"], ["subjectAltName=DNS:other.example.com", proof], [proof],
-      ["subjectAltName=DNS:shop.example.com,DNS:b.c", proof],
-      ["subjectAltName=DNS:shop.example.com,email:a@b.c", proof],
+      ["subjectAltName=DNS:shop.example.com"], ["subjectAltName=DNS:other.example.com", jws], [jws],
+      ["subjectAltName=DNS:shop.example.com,DNS:b.c", jws],
+      ["subjectAltName=DNS:shop.example.com,email:a@b.c", jws],
       ["subjectAltName=DNS:shop.example.com", "1.3.6.1.5.5.7.1.31=DER:0420\(digest)"],
     ] {
       #expect(throws: ACMEProblem.self, "\(extensions)") { try check(extensions) }

@@ -106,7 +106,7 @@ struct RecordTests {
 
   @Test(arguments: refusals) func aRefusedWriteChangesNothing(fields: JSONObject, error: String) throws {
     let before = try stored()
-    #expect(try mount.call(.update, "s/a", fields) == Answer(status: 400, error: error))
+    #expect(try mount.call(.update, "s/a", fields) == TestResponse(status: 400, error: error))
     #expect(try stored() == before)
   }
 

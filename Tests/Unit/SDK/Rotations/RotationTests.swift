@@ -87,7 +87,7 @@ private struct World: RotationTarget {
     }
   }
 
-  mutating func prove(_ value: Rotation.Value) throws -> Proof {
+  mutating func verify(_ value: Rotation.Value) throws -> Verification {
     try step { world, fault in
       if [.requestLost, .answerLost, .away].contains(fault) { return .untried("") }
       if !world.canLogIn { return .denied("") }
@@ -95,9 +95,9 @@ private struct World: RotationTarget {
     }
   }
 
-  mutating func publish(doubt: String?) throws {
+  mutating func publish(unverifiedReason: String?) throws {
     try step { world, _ in
-      (world.stored, world.isUnproven, world.isGraceOver) = (world.new, doubt != nil, false)
+      (world.stored, world.isUnproven, world.isGraceOver) = (world.new, unverifiedReason != nil, false)
       if world.isKey { world.journal?.stage = .published } else { world.journal = nil }
     }
   }
@@ -148,6 +148,6 @@ struct RotationProtocolTests {
 
   @Test func anAccountThatCannotLogInIsRotatedUnproven() {
     var world = World(kind: .password, hasHistory: false, canLogIn: false)
-    #expect(world.run() == .unproven("") && world.valid == [world.stored] && world.stored == 1)
+    #expect(world.run() == .unverified("") && world.valid == [world.stored] && world.stored == 1)
   }
 }

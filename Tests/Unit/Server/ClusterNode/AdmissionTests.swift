@@ -45,17 +45,17 @@ private final class Leader {
   }
 
   /// The second call of a node that joins.
-  func answer(
+  func respond(
     _ member: Member, key: SecretBytes? = nil, nonce: [UInt8] = [1, 2],
     changing change: (inout JSONObject) -> Void = { _ in }
   ) throws -> JSONObject {
     let challenge = try node.challenge(["node_nonce": .string(Base64.encode(nonce))], rootKey: rootKey)
     let leaderNonce = try Base64.decode(challenge["nonce"]?.stringValue ?? "")
-    let proof = JoinProof(rootKey: key ?? rootKey, member: member, nodeNonce: nonce, leaderNonce: leaderNonce)
+    let mac = JoinMAC(rootKey: key ?? rootKey, member: member, nodeNonce: nonce, leaderNonce: leaderNonce)
     var request: JSONObject = [
       "node_nonce": .string(Base64.encode(nonce)), "nonce": .string(Base64.encode(leaderNonce)),
       "member": .string(Base64.encode(ClusterConfiguration([member]).encoded)),
-      "proof": .string(Base64.encode(proof.ofNode)),
+      "proof": .string(Base64.encode(mac.ofNode)),
     ]
     change(&request)
     return request
@@ -76,23 +76,23 @@ private final class Leader {
   @Test func onlyNodesWithTheRootKeyAreAdmitted() throws {
     let leader = try Leader()
     let wrongKey = SecretBytes(copying: [UInt8](repeating: 8, count: 32))
-    #expect(leader.status(try leader.answer(member, key: wrongKey)) == 403)
+    #expect(leader.status(try leader.respond(member, key: wrongKey)) == 403)
     var other = member
     other.certificate = "BBBB"
-    let changed = try leader.answer(member) {
+    let changed = try leader.respond(member) {
       $0["member"] = .string(Base64.encode(ClusterConfiguration([other]).encoded))
     }
     #expect(leader.status(changed) == 403)
     for name in ["node_nonce", "nonce", "member", "proof"] {
-      #expect(leader.status(try leader.answer(member) { $0[name] = nil }) == 400)
-      #expect(leader.status(try leader.answer(member) { $0[name] = "AAAA" }) != nil)
+      #expect(leader.status(try leader.respond(member) { $0[name] = nil }) == 400)
+      #expect(leader.status(try leader.respond(member) { $0[name] = "AAAA" }) != nil)
     }
     #expect(leader.node.store.isAlone)
   }
 
   @Test func challengesExpire() throws {
     let leader = try Leader()
-    let late = try leader.answer(member)
+    let late = try leader.respond(member)
     leader.now.withLock { $0 = $0 + .minutes(2) }
     #expect(leader.status(late) == 403)
   }

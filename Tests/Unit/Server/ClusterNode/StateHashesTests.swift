@@ -10,10 +10,10 @@ struct StateHashesTests {
     ("aaa", false), ("aa-", false), ("aab", false), ("abc", false), ("ab", false), ("aaa--", false), ("aabc-", false),
     ("ab-", true), ("a--", true), ("abb", true), ("aa---", true), ("aabb-", true),
   ])
-  func silentVotersCountAgainstTheOwnHash(answers: String, expected: Bool) {
+  func silentVotersCountAgainstTheOwnHash(responses: String, expected: Bool) {
     var found = StateHashes()
     var members = ClusterConfiguration([Member(id: 99, name: "learner", address: "", role: .learner)])
-    for (id, hash) in zip(NodeID(1)..., answers) {
+    for (id, hash) in zip(NodeID(1)..., responses) {
       members.members.append(Member(id: id, name: "node\(id)", address: "", role: .voter))
       if hash != "-" { found.hashes[id] = String(hash) }
     }

@@ -30,7 +30,7 @@ private final class TestNode {
       members: { members.withLock { $0 } }, receive: { envelopes in received.update { $0 += envelopes } })
     events.lost = { id in lost.update { $0.append(id) } }
     events.reached = { _, failure in if let failure { failures.update { $0.append(failure) } } }
-    events.answer = { $0.reversed() }
+    events.respond = { $0.reversed() }
     var settings = PeerNetwork.Settings()
     (settings.usesFrames, settings.timeout) = (usesFrames, timeout)
     network = try PeerNetwork(identity, http: CurlHTTPClient(variables: [:]), settings: settings, events: events)
@@ -252,23 +252,23 @@ private func eventually(_ condition: () -> Bool) -> Bool {
   @Test func proofsNeedTheRootKeyAndBothNonces() {
     let root = SecretBytes(copying: [UInt8](repeating: 7, count: 32))
     let member = Member(id: 5, name: "b", address: "b:1", certificate: "AAAA", role: .learner)
-    func proof(_ key: SecretBytes = root, _ member: Member = member, _ nonces: ([UInt8], [UInt8]) = ([1], [2]))
-      -> JoinProof
+    func mac(_ key: SecretBytes = root, _ member: Member = member, _ nonces: ([UInt8], [UInt8]) = ([1], [2]))
+      -> JoinMAC
     {
-      JoinProof(rootKey: key, member: member, nodeNonce: nonces.0, leaderNonce: nonces.1)
+      JoinMAC(rootKey: key, member: member, nodeNonce: nonces.0, leaderNonce: nonces.1)
     }
     let members = ClusterConfiguration([member])
-    #expect(JoinProof.isEqual(proof().ofNode, proof().ofNode))
+    #expect(JoinMAC.isEqual(mac().ofNode, mac().ofNode))
     var other = member
     other.certificate = "BBBB"
     for wrong in [
-      proof(SecretBytes(copying: [UInt8](repeating: 8, count: 32))), proof(root, other),
-      proof(root, member, ([1], [3])),
-      proof(root, member, ([3], [2])), proof(root, member, ([1, 2], [])),
+      mac(SecretBytes(copying: [UInt8](repeating: 8, count: 32))), mac(root, other),
+      mac(root, member, ([1], [3])),
+      mac(root, member, ([3], [2])), mac(root, member, ([1, 2], [])),
     ] {
-      #expect(!JoinProof.isEqual(wrong.ofNode, proof().ofNode))
-      #expect(!JoinProof.isEqual(wrong.ofLeader(members), proof().ofLeader(members)))
+      #expect(!JoinMAC.isEqual(wrong.ofNode, mac().ofNode))
+      #expect(!JoinMAC.isEqual(wrong.ofLeader(members), mac().ofLeader(members)))
     }
-    #expect(!JoinProof.isEqual(proof().ofNode, proof().ofLeader(members)))
+    #expect(!JoinMAC.isEqual(mac().ofNode, mac().ofLeader(members)))
   }
 }

@@ -33,8 +33,8 @@ struct GatewayTests {
       #expect(front.send("GET", path).status == 404, "\(path)")
     }
     front.node.lifecycle.seal()
-    let answer = front.send("GET", "/v1/sys/metrics", query: "format=prometheus", [("x-vault-token", "")])
-    #expect(answer.status == 200 && answer.text.contains("vault_core_unsealed{cluster=\"vault-cluster-"))
+    let response = front.send("GET", "/v1/sys/metrics", query: "format=prometheus", [("x-vault-token", "")])
+    #expect(response.status == 200 && response.text.contains("vault_core_unsealed{cluster=\"vault-cluster-"))
     front.behaviour.servesOnlyMetrics = false
     front.behaviour.hidesMetrics = true
     #expect(front.send("GET", "/v1/sys/metrics").status == 404)
@@ -202,9 +202,9 @@ struct GatewayTests {
   }
 
   @Test func theShortCallbackLeadsToTheUsualMount() throws {
-    let answer = try Front().send("GET", "/oidc/callback", query: "code=a&state=b")
-    #expect(answer.status == 307)
-    #expect(answer.values("location") == ["/v1/auth/oidc/oidc/callback?code=a&state=b"])
+    let response = try Front().send("GET", "/oidc/callback", query: "code=a&state=b")
+    #expect(response.status == 307)
+    #expect(response.values("location") == ["/v1/auth/oidc/oidc/callback?code=a&state=b"])
   }
 
   @Test func operatorsReplaceHeadersOfTheWebInterface() throws {

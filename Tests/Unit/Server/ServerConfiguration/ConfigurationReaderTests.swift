@@ -47,7 +47,7 @@ struct ValidConfigurationTests {
     let listener = try #require(configuration.listeners.first)
     #expect(listener.address == .tcp(host: "127.0.0.1", port: 8200))
     #expect(listener.clusterAddress == "127.0.0.1:8201")
-    #expect(listener.tls == nil && listener.maxRequestSize == 32 << 20 && listener.jsonLimits == .standard)
+    #expect(listener.tls == nil && listener.maxRequestSize == 32 << 20 && listener.jsonLimits == .default)
   }
 
   @Test func restrictionsOfListenersAreEnforcedOrRefused() throws {
@@ -65,8 +65,8 @@ struct ValidConfigurationTests {
 
   @Test func readsAuditFiles() throws {
     #expect(try read(completeConfiguration("")).auditFiles == nil)
-    let standard = try #require(try read(completeConfiguration("audit_files {}")).auditFiles)
-    #expect(standard == AuditFilesConfiguration() && standard.deleteAfter == nil)
+    let defaults = try #require(try read(completeConfiguration("audit_files {}")).auditFiles)
+    #expect(defaults == AuditFilesConfiguration() && defaults.deleteAfter == nil)
     let files = try #require(
       try read(
         completeConfiguration(

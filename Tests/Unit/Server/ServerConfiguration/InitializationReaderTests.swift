@@ -72,7 +72,7 @@ private let mistakes: [(String, String)] = [
     #expect(result.initialization == expected && result.warnings.isEmpty)
   }
 
-  @Test(arguments: mistakes) func refusesMistakes(text: String, message: String) {
+  @Test(arguments: mistakes) func isStrict(text: String, message: String) {
     do {
       _ = try read(text)
       Issue.record("accepted")

@@ -17,15 +17,15 @@ struct VaultFormsTests {
   }
 
   @Test(arguments: ["0", #""0""#, #""0h""#, #""0s""#, #""""#]) func durationsOfZeroAreTheDefaults(zero: String) throws {
-    let standard = try configuration()
+    let defaults = try configuration()
     for key in ["default_lease_ttl", "max_lease_ttl", "default_max_request_duration", "log_rotate_duration"] {
-      #expect(try configuration(top: "\(key) = \(zero)") == standard, "\(key)")
+      #expect(try configuration(top: "\(key) = \(zero)") == defaults, "\(key)")
     }
     for key in [
       "max_request_duration", "http_read_timeout", "http_read_header_timeout", "http_write_timeout",
       "http_idle_timeout",
     ] {
-      #expect(try configuration(listener: "\(key) = \(zero)") == standard, "\(key)")
+      #expect(try configuration(listener: "\(key) = \(zero)") == defaults, "\(key)")
     }
     let week = try configuration(top: "default_lease_ttl = \"168h\" max_lease_ttl = \(zero)")
     #expect(week.defaultLeaseTTL == .hours(168) && week.maxLeaseTTL == .hours(768))
@@ -37,18 +37,18 @@ struct VaultFormsTests {
   }
 
   @Test(arguments: ["0", #""0""#, #""""#]) func countsOfZeroAreTheDefaults(zero: String) throws {
-    let standard = try configuration()
+    let defaults = try configuration()
     for key in ["log_rotate_bytes", "log_rotate_max_files"] {
-      #expect(try configuration(top: "\(key) = \(zero)") == standard, "\(key)")
+      #expect(try configuration(top: "\(key) = \(zero)") == defaults, "\(key)")
     }
     for key in ["snapshot_threshold", "performance_multiplier"] {
-      #expect(try configuration(storage: "\(key) = \(zero)") == standard, "\(key)")
+      #expect(try configuration(storage: "\(key) = \(zero)") == defaults, "\(key)")
     }
     for key in [
       "max_request_size", "max_token_header_size", "x_forwarded_for_hop_skips", "max_json_depth", "max_json_token",
       "max_json_string_value_length", "max_json_object_entry_count", "max_json_array_element_count",
     ] {
-      #expect(try configuration(listener: "\(key) = \(zero)") == standard, "\(key)")
+      #expect(try configuration(listener: "\(key) = \(zero)") == defaults, "\(key)")
     }
   }
 

@@ -27,7 +27,7 @@ import Testing
       """)
   }
 
-  private func answer(hasRoot: Bool = true, isBundle: Bool = false) throws -> JSONObject {
+  private func respond(hasRoot: Bool = true, isBundle: Bool = false) throws -> JSONObject {
     let (key, issuer) = (try folder.text("a.key"), try folder.text("issuer.pem"))
     let certificate = try folder.text("a.pem")
     return [
@@ -40,7 +40,7 @@ import Testing
   private func start(_ text: String, arguments: String = #""ip_sans=10.0.0.1""#, _ data: JSONObject? = nil) throws
     -> [String]
   {
-    let body = JSONText(["data": .object(try data ?? answer())] as JSONObject).string
+    let body = JSONText(["data": .object(try data ?? respond())] as JSONObject).string
     server["PUT /v1/pki/issue/web"] = { _ in .json(body) }
     let text = text.replacing("SIDE", with: #"writeToFile "\#(folder.path)/side" "" "" "0644""#)
     try folder.write("in", #"{{ with pkiCert "pki/issue/web" "common_name=a" \#(arguments) }}\#(text){{ end }}"#)
@@ -71,7 +71,7 @@ import Testing
 
   @Test func aChainWithoutItsRootIsKept() throws {
     for _ in 0..<2 {
-      _ = try start("{{ .Key }}{{ .Cert }}{{ range .CAChain }}{{ . }}{{ end }}", answer(hasRoot: false))
+      _ = try start("{{ .Key }}{{ .Cert }}{{ range .CAChain }}{{ . }}{{ end }}", respond(hasRoot: false))
     }
     #expect(issued == 1)
   }
@@ -99,7 +99,7 @@ import Testing
   }
 
   @Test func aBundleGivesOneCertificate() throws {
-    let bundle = try answer(isBundle: true)
+    let bundle = try respond(isBundle: true)
     #expect(try start("{{ .Cert }}", bundle).first == folder.text("a.pem"))
     var secret = Secret()
     secret.data = bundle

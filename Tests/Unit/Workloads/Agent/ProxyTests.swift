@@ -63,8 +63,8 @@ import Testing
   }
 
   @Test func clientsDoNotSeeTheToken() throws {
-    let answer = ask(try handler(), "GET", "/v1/auth/token/lookup-self")
-    #expect(answer.text == #"{"data":{"policies":["shop"]}}"# + "\n")
+    let response = ask(try handler(), "GET", "/v1/auth/token/lookup-self")
+    #expect(response.text == #"{"data":{"policies":["shop"]}}"# + "\n")
     #expect(ask(try handler(), "GET", "/v1/auth/token/lookup-self", token: "mine").text.contains("own"))
   }
 
@@ -87,9 +87,9 @@ import Testing
 
   @Test func requiresTheHeader() throws {
     let handler = try handler { $0.listener.requireRequestHeader = true }
-    let answer = ask(handler, "GET", "/v1/secret/data/shop")
-    #expect(answer.status == 412)
-    #expect(answer.text == #"{"errors":["missing \"X-Vault-Request\" header"]}"# + "\n")
+    let response = ask(handler, "GET", "/v1/secret/data/shop")
+    #expect(response.status == 412)
+    #expect(response.text == #"{"errors":["missing \"X-Vault-Request\" header"]}"# + "\n")
   }
 
   @Test func ownEndpointsDependOnTheListener() throws {
@@ -129,15 +129,15 @@ import Testing
 
   @Test func explainsWrongRequestsToClear() throws {
     let handler = try handler()
-    let answers = [
+    let responses = [
       #"{"type":"nonsense"}"#: "failed to clear cache: invalid type provided",
       #"{"type":"lease"}"#: "failed to clear cache: lease not provided",
       "{}": "failed to parse clear input: no type provided", "x": "failed to parse JSON input",
     ]
-    for (body, message) in answers {
-      let answer = ask(handler, "POST", "/proxy/v1/cache-clear", body: body)
-      #expect(answer.status == 400)
-      #expect(answer.text.contains(message))
+    for (body, message) in responses {
+      let response = ask(handler, "POST", "/proxy/v1/cache-clear", body: body)
+      #expect(response.status == 400)
+      #expect(response.text.contains(message))
     }
   }
 

@@ -10,18 +10,18 @@ import ServerLogging
 
 /// A server that answers by path, and counts the requests.
 final class ScriptedServer: Sendable {
-  typealias Answer = @Sendable (OutboundRequest) -> OutboundResponse
+  typealias Response = @Sendable (OutboundRequest) -> OutboundResponse
 
-  private let answers: Locked<StringMap<Answer>>
+  private let responses: Locked<StringMap<Response>>
   private let counts = Locked<StringMap<Int>>([:])
 
-  /// - Parameter answers: by method and path, such as `GET /v1/secret/data/shop`.
-  init(_ answers: StringMap<Answer>) { self.answers = Locked(answers) }
+  /// - Parameter responses: by method and path, such as `GET /v1/secret/data/shop`.
+  init(_ responses: StringMap<Response>) { self.responses = Locked(responses) }
 
   func count(_ request: String) -> Int { counts.withLock { $0[request] ?? 0 } }
-  subscript(request: String) -> Answer? {
-    get { answers.withLock { $0[request] } }
-    set { answers.withLock { $0[request] = newValue } }
+  subscript(request: String) -> Response? {
+    get { responses.withLock { $0[request] } }
+    set { responses.withLock { $0[request] = newValue } }
   }
 
   var http: ScriptedHTTPClient {
@@ -29,8 +29,8 @@ final class ScriptedServer: Sendable {
       let target = request.url.dropFirst("http://server:8200".utf8.count)
       let name = "\(request.method) \(target.prefix { $0 != "?" })"
       counts.withLock { $0[name, default: 0] += 1 }
-      guard let answer = answers.withLock({ $0[name] }) else { return .json(#"{"errors":[]}"#, status: 404) }
-      return answer(request)
+      guard let respond = responses.withLock({ $0[name] }) else { return .json(#"{"errors":[]}"#, status: 404) }
+      return respond(request)
     }
   }
 

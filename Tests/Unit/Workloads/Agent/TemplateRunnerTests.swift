@@ -123,11 +123,11 @@ import Testing
   }
 
   @Test func errorsEndTheAgentOnlyIfConfigured() {
-    var patient = runner()
-    _ = actions(&patient, start)
-    patient.renderingFailed(0, [], "wrong", at: start)
-    #expect(patient.next(at: start) != .fail("wrong"))
-    #expect(actions(&patient, start + .seconds(1)) == [.render(0)])
+    var persistent = runner()
+    _ = actions(&persistent, start)
+    persistent.renderingFailed(0, [], "wrong", at: start)
+    #expect(persistent.next(at: start) != .fail("wrong"))
+    #expect(actions(&persistent, start + .seconds(1)) == [.render(0)])
 
     var strict = runner { $0.exitsOnFailure = true }
     _ = actions(&strict, start)

@@ -53,7 +53,7 @@ import Testing
       texts[Annotations.prefix + name] = .string(String(pair.dropFirst(name.count + 1)))
     }
     let request = try AgentRequest(
-      try Pod(try value(plainPod)), Annotations(["annotations": .object(texts)]), standardSettings,
+      try Pod(try value(plainPod)), Annotations(["annotations": .object(texts)]), defaultSettings,
       supportsNativeSidecars: true)
     try request.checkSettings()
     return request

@@ -14,7 +14,7 @@ let plainPod = #"""
 
 func value(_ text: String) throws -> JSONValue { try JSONParser.parse(text) }
 
-var standardSettings: InjectorSettings {
+var defaultSettings: InjectorSettings {
   var settings = InjectorSettings(image: "example.com/coffer:1")
   settings.address = "https://coffer.example.com:8200"
   return settings
@@ -53,7 +53,7 @@ struct InjectedPod {
   let json: JSONValue
 
   init(
-    _ annotations: KeyValuePairs<String, String>, pod: String = plainPod, settings: InjectorSettings = standardSettings,
+    _ annotations: KeyValuePairs<String, String>, pod: String = plainPod, settings: InjectorSettings = defaultSettings,
     native: Bool = false
   ) throws {
     let object = JSONValue.object(try annotated(pod, annotations))

@@ -63,7 +63,7 @@ import Testing
       let text = plainPod.replacing(
         "\"labels\"", with: "\"annotations\": \(annotations)\"vault.hashicorp.com/\(name)\": \"\(value)\"}, \"labels\"")
       let object = try JSONParser.parse(text)
-      let result = Injector(standardSettings).reviewPod(try review(object), supportsNativeSidecars: false)
+      let result = Injector(defaultSettings).reviewPod(try review(object), supportsNativeSidecars: false)
       guard case .refused(let message) = result.outcome else {
         Issue.record("\(name) is accepted")
         continue
@@ -100,7 +100,7 @@ import Testing
 
   @Test func refusesSystemNamespaces() throws {
     let pod = JSONValue.object(try annotated(plainPod, ["agent-inject": "true", "role": "a"]))
-    let result = Injector(standardSettings).reviewPod(
+    let result = Injector(defaultSettings).reviewPod(
       try review(pod, namespace: "kube-system"), supportsNativeSidecars: false)
     guard case .refused(let message) = result.outcome else {
       Issue.record("the pod is not refused")
@@ -116,7 +116,7 @@ import Testing
     let source: JSONValue = ["serviceAccountToken": ["path": "token", "audience": .string(audience)]]
     spec["volumes"] = [["name": "login", "projected": ["sources": [source]]]]
     pod["spec"] = .object(spec)
-    let result = Injector(standardSettings).reviewPod(
+    let result = Injector(defaultSettings).reviewPod(
       try review(.object(pod), namespace: namespace), supportsNativeSidecars: false)
     var refusal = ""
     if case .refused(let message) = result.outcome { refusal = message }
@@ -142,7 +142,7 @@ import Testing
   }
 
   @Test func usesTheInstallationsSettings() throws {
-    var settings = standardSettings
+    var settings = defaultSettings
     settings.authorityCertificate = "PEM"
     settings.setsSecurityContext = false
     let pod = try InjectedPod(["agent-inject": "true", "role": "a"], settings: settings)
@@ -192,7 +192,7 @@ import Testing
   }
 
   @Test func canBeTheDefault() throws {
-    var settings = standardSettings
+    var settings = defaultSettings
     settings.usesNativeSidecars = true
     let native = try InjectedPod(["agent-inject": "true", "role": "a"], settings: settings, native: true)
     #expect(native.names("initContainers") == ["vault-agent"])

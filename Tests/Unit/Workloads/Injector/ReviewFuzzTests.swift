@@ -22,7 +22,7 @@ import Testing
 
   @Test func respondsToAnyAnnotations() throws {
     let random = RandomSource.seeded(11)
-    let injector = Injector(standardSettings)
+    let injector = Injector(defaultSettings)
     for _ in 0..<400 {
       var annotations: JSONObject = ["vault.hashicorp.com/agent-inject": "true", "vault.hashicorp.com/role": "a"]
       for _ in 0..<random.below(5) {
@@ -39,7 +39,7 @@ import Testing
 
   @Test func respondsToDamagedObjects() throws {
     let random = RandomSource.seeded(12)
-    let injector = Injector(standardSettings)
+    let injector = Injector(defaultSettings)
     let pod = JSONValue.object(try annotated(plainPod, ["agent-inject": "true", "role": "a"]))
     for _ in 0..<400 {
       let damaged = Self.damaged(pod, random)

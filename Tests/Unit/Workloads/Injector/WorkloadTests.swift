@@ -11,7 +11,7 @@ import Testing
     let pod = try annotated(#"{"spec": {"serviceAccountName": "\#(account)", "containers": []}}"#, annotations)
     var workload: JSONValue = ["spec": ["template": .object(pod)]]
     if cronJob { workload = ["spec": ["jobTemplate": workload]] }
-    let response = try Injector(standardSettings).reviewWorkload(try review(workload)).response.parsed()["response"]
+    let response = try Injector(defaultSettings).reviewWorkload(try review(workload)).response.parsed()["response"]
     #expect(response?["allowed"] == true)
     return response?["warnings"]?.arrayValue?.compactMap(\.stringValue) ?? []
   }
@@ -56,7 +56,7 @@ import Testing
 
   @Test func warnsAboutAnnotationsAtTheWrongPlace() throws {
     let workload = try annotated(#"{"spec": {"template": {"spec": {"containers": []}}}}"#, ["agent-inject": "true"])
-    let result = Injector(standardSettings).reviewWorkload(try review(.object(workload)))
+    let result = Injector(defaultSettings).reviewWorkload(try review(.object(workload)))
     let warnings = try result.response.parsed()["response"]?["warnings"]?.arrayValue
     #expect(warnings?.count == 1 && warnings?.first?.stringValue?.contains("spec.template.metadata") == true)
   }

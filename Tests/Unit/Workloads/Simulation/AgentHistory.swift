@@ -144,7 +144,7 @@ final class AgentHistory: @unchecked Sendable {
       } end: { [self] in
         failsCommands = false
       }
-    default: history.serverFault(held: files.compactMap(\.value))
+    default: history.serverFault(pending: files.compactMap(\.value))
     }
   }
 }

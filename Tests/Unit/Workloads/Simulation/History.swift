@@ -107,8 +107,8 @@ final class History: @unchecked Sendable {
 
   // MARK: Faults of the server
 
-  /// - Parameter held: the credentials that workloads have.
-  func serverFault(held: [String]) {
+  /// - Parameter pending: the credentials that workloads have.
+  func serverFault(pending: [String]) {
     func does(_ name: String, _ body: () -> Void) {
       // Nobody can change a sealed server.
       if server.isSealed { return }
@@ -125,7 +125,7 @@ final class History: @unchecked Sendable {
       }
     case 3:
       does("revocation") {
-        for id in held {
+        for id in pending {
           server.revoke(lease: id)
           server.revoke(certificate: id)
         }

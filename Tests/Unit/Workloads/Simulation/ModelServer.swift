@@ -109,9 +109,9 @@ final class ModelServer: @unchecked Sendable {
 
   // MARK: Requests
 
-  typealias Answer = (status: Int, body: JSONObject)
+  typealias Response = (status: Int, body: JSONObject)
 
-  func answer(_ method: String, _ path: String, token: String, _ body: JSONValue) -> Answer {
+  func respond(_ method: String, _ path: String, token: String, _ body: JSONValue) -> Response {
     if isSealed { return refusal(503, "Vault is sealed") }
     if path == "sys/health" || path == "sys/seal-status" { return (200, ["sealed": false]) }
     if path == "auth/approle/login" {
@@ -153,7 +153,7 @@ final class ModelServer: @unchecked Sendable {
     }
   }
 
-  private func lease(_ path: String, _ id: String, _ token: String) -> Answer {
+  private func lease(_ path: String, _ id: String, _ token: String) -> Response {
     guard let grant = storage.leases[id], grant.end > now else { return refusal(400, "invalid lease") }
     switch path {
     case "sys/leases/lookup": return data(["ttl": .int((grant.end - now).seconds)])
@@ -168,7 +168,7 @@ final class ModelServer: @unchecked Sendable {
     }
   }
 
-  private func secret(_ method: String, _ path: String, _ body: JSONValue) -> Answer {
+  private func secret(_ method: String, _ path: String, _ body: JSONValue) -> Response {
     let key = path.replacing("/metadata/", with: "/data/")
     switch (method, key == path) {
     case ("DELETE", _):
@@ -188,7 +188,7 @@ final class ModelServer: @unchecked Sendable {
     return data([:])
   }
 
-  private func certificate(_ path: String, _ body: JSONValue, _ token: String) -> Answer {
+  private func certificate(_ path: String, _ body: JSONValue, _ token: String) -> Response {
     if let serial = path.after(prefix: "pki/cert/") {
       return data(["revocation_time": certificates[String(serial)]?.isRevoked == true ? 1 : 0])
     }
@@ -212,7 +212,7 @@ final class ModelServer: @unchecked Sendable {
     Grant(end: now + .seconds(ttl), maximum: now + .seconds(2 * ttl), owner: owner)
   }
 
-  private func auth(_ token: String) -> Answer {
+  private func auth(_ token: String) -> Response {
     let auth: JSONObject = [
       "client_token": .string(token), "accessor": .string(token), "renewable": true,
       "lease_duration": .int(((storage.tokens[token]?.end ?? now) - now).seconds),
@@ -220,7 +220,7 @@ final class ModelServer: @unchecked Sendable {
     return (200, ["lease_id": "", "auth": .object(auth)])
   }
 
-  private func leased(_ id: String, _ fields: JSONObject) -> Answer {
+  private func leased(_ id: String, _ fields: JSONObject) -> Response {
     let body: JSONObject = [
       "lease_id": .string(id), "renewable": .bool(storage.leases[id]?.serial == ""), "data": .object(fields),
       "lease_duration": .int(((storage.leases[id]?.end ?? now) - now).seconds),
@@ -228,6 +228,6 @@ final class ModelServer: @unchecked Sendable {
     return (200, body)
   }
 
-  private func data(_ fields: JSONObject) -> Answer { (200, ["lease_id": "", "data": .object(fields)]) }
-  private func refusal(_ status: Int, _ text: String) -> Answer { (status, ["errors": [.string(text)]]) }
+  private func data(_ fields: JSONObject) -> Response { (200, ["lease_id": "", "data": .object(fields)]) }
+  private func refusal(_ status: Int, _ text: String) -> Response { (status, ["errors": [.string(text)]]) }
 }

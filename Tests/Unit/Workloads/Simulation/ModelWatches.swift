@@ -101,7 +101,7 @@ final class ModelConnection: HTTPClient, @unchecked Sendable {
   func send(_ request: OutboundRequest) throws(HTTPClientError) -> OutboundResponse {
     guard isAlive else { throw HTTPClientError(.unreachable, "the process is gone") }
     let path = String(request.url.dropFirst("http://server:8200/v1/".count).prefix { $0 != "?" })
-    let (status, body) = server.answer(request.method, path, token: token(request), request.json)
+    let (status, body) = server.respond(request.method, path, token: token(request), request.json)
     server.note("\(path) \(token(request)) \(status)")
     return OutboundResponse(status: status, headers: [], body: JSONText(body).bytes)
   }

@@ -62,8 +62,8 @@ final class OperatorHistory {
       }
     }
     server.willExpire = { [self] id in
-      let isHeld = resources.contains { $0.value == id }
-      history.require(!isHeld || !history.hasBeenCalm, "1: \(id) ends with its login before it is replaced")
+      let isFrozen = resources.contains { $0.value == id }
+      history.require(!isFrozen || !history.hasBeenCalm, "1: \(id) ends with its login before it is replaced")
     }
     try history.play(fault: fault, settle: settle, unsettled: unsettled)
   }
@@ -167,7 +167,7 @@ final class OperatorHistory {
   }
 
   private func releaseAtTimes(_ resource: DeliveredResource) {
-    guard cluster.object(resource.type, resource.name)?.condition("Ready")?.reason == SecretOrigin.heldReason else {
+    guard cluster.object(resource.type, resource.name)?.condition("Ready")?.reason == SecretOrigin.frozenReason else {
       return
     }
     history.require(history.hasRestored, "4: \(resource.name.name) is held without a restore")
@@ -194,10 +194,10 @@ final class OperatorHistory {
       }
     }
     // Replaced leases expire, and so do those that a crash or a restore has left.
-    let held = resources.compactMap(\.value)
+    let pending = resources.compactMap(\.value)
     let left = server.storage.leases.first { id, grant in
       let isOld = grant.maximum - server.now < .seconds(server.leaseTTL - 30) && grant.end - server.now > .seconds(30)
-      return !held.contains(id) && (isOld && grant.serial.isEmpty || !delivered.contains(id) && !mayLeak)
+      return !pending.contains(id) && (isOld && grant.serial.isEmpty || !delivered.contains(id) && !mayLeak)
     }
     return left.map { "the lease \($0.key) has no holder" }
   }
@@ -208,7 +208,7 @@ final class OperatorHistory {
     switch history.below(10) {
     case 0..<5:
       let pushed = server.storage.secrets[DeliveredResource.pushedPath]?.fields
-      history.serverFault(held: resources.compactMap(\.value))
+      history.serverFault(pending: resources.compactMap(\.value))
       // An administrator has asked for the restore.
       if pushed != server.storage.secrets[DeliveredResource.pushedPath]?.fields {
         for resource in resources where resource.type == .pushSecret { resource.generated = nil }

@@ -26,13 +26,13 @@ final class JournalLock {
     runner = call.environment.random.uuid()
     var seen: JSONValue?
     for _ in 0..<Self.longestWait {
-      let answer: JSONObject
-      do throws(APIError) { answer = try send(["lock": force ? "force" : "take"]) } catch {
+      let response: JSONObject
+      do throws(APIError) { response = try send(["lock": force ? "force" : "take"]) } catch {
         if [403, 404].contains(error.status) { return nil }
-        answer = try call.attempt("Error locking \(path)") { () throws(APIError) in throw error }
+        response = try call.attempt("Error locking \(path)") { () throws(APIError) in throw error }
       }
-      if answer["has_lock"] == true {
-        if seen == nil || answer["was_released"] == false {
+      if response["has_lock"] == true {
+        if seen == nil || response["was_released"] == false {
           keepAlive()
           return
         }
@@ -40,8 +40,8 @@ final class JournalLock {
         break
       }
       // The lock of a run that was killed does not move.
-      if let seen, seen != answer["held_until"] { break }
-      seen = answer["held_until"]
+      if let seen, seen != response["held_until"] { break }
+      seen = response["held_until"]
       call.environment.sleep(.seconds(1))
     }
     throw Self.busy
@@ -50,21 +50,23 @@ final class JournalLock {
   func read() throws(CommandFailure) -> RotationJournal {
     try RotationJournal(
       call.attempt("Error reading \(path)") { () throws(APIError) in
-        try client.answered(APIRequest("GET", path)).data?["journal"] ?? .null
+        try client.sendVerified(APIRequest("GET", path)).data?["journal"] ?? .null
       })
   }
 
   /// Outlasts an election or a restart, because the fields may have the only copy of a key.
   func write(_ fields: JSONObject) throws(CommandFailure) {
     for attempt in 0...Self.longestWait {
-      let answer: JSONObject
-      do throws(APIError) { answer = try send(fields) } catch {
+      let response: JSONObject
+      do throws(APIError) { response = try send(fields) } catch {
         let isTransient = error.status.map { $0 >= 500 || $0 == 429 } ?? true
         guard isTransient, attempt < Self.longestWait else { throw .remote("Error writing \(path): \(error)") }
         call.environment.sleep(.seconds(1))
         continue
       }
-      guard answer["has_lock"] == true else { throw .remote("Another run has taken over the rotation of this secret") }
+      guard response["has_lock"] == true else {
+        throw .remote("Another run has taken over the rotation of this secret")
+      }
       return
     }
   }
@@ -77,7 +79,7 @@ final class JournalLock {
   }
 
   private func send(_ fields: JSONObject) throws(APIError) -> JSONObject {
-    try client.answered(APIRequest("PUT", path, body: fields.with(["runner": .string(runner)]))).data ?? [:]
+    try client.sendVerified(APIRequest("PUT", path, body: fields.with(["runner": .string(runner)]))).data ?? [:]
   }
 
   private func keepAlive() {

@@ -23,7 +23,7 @@ struct KVRotationStatusCommand: Command {
     of target: KVPath, _ call: Invocation, _ client: APIClient, area: String = "rotation-status"
   ) throws(CommandFailure) -> JSONObject {
     try call.attempt("Error reading \(target.api(area))") { () throws(APIError) in
-      try client.answered(APIRequest("GET", target.api(area))).data ?? [:]
+      try client.sendVerified(APIRequest("GET", target.api(area))).data ?? [:]
     }
   }
 

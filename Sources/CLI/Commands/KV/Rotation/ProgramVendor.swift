@@ -45,7 +45,7 @@ package struct ProgramVendor: Vendor {
     if let field = fields.first { return .made([field: .string(output)]) }
     guard let object = (try? JSONParser.parse(Array(output.utf8)))?.objectValue, !object.isEmpty else {
       return .unreadable(
-        reason: "The command did not print a JSON object. Use -field to store its output in a field", answer: output)
+        reason: "The command did not print a JSON object. Use -field to store its output in a field", response: output)
     }
     return .made(object)
   }
@@ -54,7 +54,7 @@ package struct ProgramVendor: Vendor {
     succeeds(Self.apply, data) ? .accepted : .unknown("the command of -apply failed")
   }
 
-  package func check(_ data: JSONObject, secret: JSONObject, isCandidate: Bool) -> Proof {
+  package func check(_ data: JSONObject, secret: JSONObject, isCandidate: Bool) -> Verification {
     // Without -apply, a check may set the value that it gets.
     guard isCandidate || kind == .password else { return .impossible }
     return !checks || succeeds(Self.check, data) ? .works : .wrong("the check of the new value failed")

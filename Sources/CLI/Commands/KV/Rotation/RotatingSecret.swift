@@ -23,7 +23,7 @@ struct RotatingSecret: RotationTarget {
   private(set) var published: SecretRotation.Versions?
   /// Whether the run has failed to get a new value at all.
   private(set) var hasNoValue: Bool = false
-  private(set) var hasLostAnswer: Bool = false
+  private(set) var hasLostResponse: Bool = false
   private var hasRevoked: Bool = false
 
   init(_ settings: SecretRotation, _ vendor: any Vendor, _ lock: JournalLock?) throws(CommandFailure) {
@@ -70,8 +70,8 @@ struct RotatingSecret: RotationTarget {
     hasNoValue = true
     switch vendor.makeValue(secret: data) {
     case .failed(let result): return result
-    case .unreadable(let reason, let answer):
-      if vendor.kind != .password { noteLoss(["answer": .string(answer)]) }
+    case .unreadable(let reason, let response):
+      if vendor.kind != .password { noteLoss(["answer": .string(response)]) }
       return .refused(reason)
     case .made(var value):
       if settings.replacesAllFields, vendor.fields.isEmpty {
@@ -122,11 +122,11 @@ struct RotatingSecret: RotationTarget {
 
   mutating func apply() -> ChangeResult {
     let result = vendor.apply(data.with(journal.new), secret: data)
-    if case .unknown = result { hasLostAnswer = true }
+    if case .unknown = result { hasLostResponse = true }
     return result
   }
 
-  mutating func prove(_ value: Rotation.Value) -> Proof {
+  mutating func verify(_ value: Rotation.Value) -> Verification {
     let fields: JSONObject = value == .new ? journal.new : journal.old
     if fields.hasOnlyNulls { return .impossible }
     if journal.needsCheck, !vendor.checks { return .impossible }
@@ -134,11 +134,11 @@ struct RotatingSecret: RotationTarget {
   }
 
   /// Merges into the newest version, and reads it back. Then a write whose answer was lost counts, too.
-  mutating func publish(doubt: String?) throws {
+  mutating func publish(unverifiedReason: String?) throws {
     var failure = "it does not have the new value, although that was written"
     for _ in 0..<Self.attemptsToPublish {
       try refresh()
-      if data.holds(journal.new) { return try notePublication(doubt: doubt) }
+      if data.holds(journal.new) { return try notePublication(unverifiedReason: unverifiedReason) }
       if !data.holds(journal.old) { journal.keep(data.counterpart(of: journal.new)) }
       // Also makes sure that no other run has taken over.
       try save()
@@ -153,7 +153,7 @@ struct RotatingSecret: RotationTarget {
     throw CommandFailure.remote("Error writing data to \(path): \(failure)")
   }
 
-  mutating func notePublication(doubt: String? = nil) throws(CommandFailure) {
+  mutating func notePublication(unverifiedReason: String? = nil) throws(CommandFailure) {
     published = published ?? SecretRotation.Versions(old: version - 1, new: version)
     replaced = journal.old
     if vendor.revokes, !journal.old.hasOnlyNulls {
@@ -162,7 +162,7 @@ struct RotatingSecret: RotationTarget {
       journal.graceEnd = copies.isEmpty ? now + settings.grace : nil
     } else {
       // Such a system has one value, so all others are dead.
-      if vendor.kind == .password, !vendor.revokes, doubt == nil { journal.kept.removeAll(where: isOwn) }
+      if vendor.kind == .password, !vendor.revokes, unverifiedReason == nil { journal.kept.removeAll(where: isOwn) }
       journal.finish()
     }
     try save()
@@ -201,30 +201,31 @@ struct RotatingSecret: RotationTarget {
     if data.holds(fields) { return .refused("the secret has this value again") }
     // Time has passed since its check, and the old key may be the last one that works.
     if journal.stage == .published, published == nil || settings.grace > .zero, !settings.isUrgent,
-      let doubt = doubtOfPublished()
+      let unverifiedReason = failureOfPublished()
     {
-      return .refused("the published value fails its check: \(doubt)")
+      return .refused("the published value fails its check: \(unverifiedReason)")
     }
     hasRevoked = true
     return vendor.revoke(data.with(fields), secret: data)
   }
 
   /// A mistaken revocation can hit the new key, too.
-  mutating func provePublished() throws(CommandFailure) {
+  mutating func verifyPublished() throws(CommandFailure) {
     guard hasRevoked else { return }
     hasRevoked = false
-    guard let doubt = doubtOfPublished() else { return }
+    guard let unverifiedReason = failureOfPublished() else { return }
     throw .remote(
-      "The published value fails the check since the revocation (\(doubt)). Correct that step, and rotate again")
+      "The published value fails the check since the revocation (\(unverifiedReason)). Correct that step, and rotate again"
+    )
   }
 
-  private mutating func doubtOfPublished() -> String? {
-    let proof = vendor.check(data, secret: data, isCandidate: true)
-    return proof == .works ? nil : proof.reason
+  private mutating func failureOfPublished() -> String? {
+    let verification = vendor.check(data, secret: data, isCandidate: true)
+    return verification == .works ? nil : verification.reason
   }
 
   mutating func forget() throws {
-    if journal.stage == .published { try provePublished() }
+    if journal.stage == .published { try verifyPublished() }
     journal.finish()
     try save()
   }

@@ -14,7 +14,7 @@ struct RotationJournal {
   var graceEnd: Timestamp?
   /// Values that are not in use, and not proven dead.
   var kept: [JSONObject] = []
-  /// Keys that may exist, but whose value is not known: their `time`, and any `answer` that could not be read.
+  /// Keys that may exist, but whose value is not known: their `time`, and any `response` that could not be read.
   var lost: [JSONObject] = []
 
   init() {}

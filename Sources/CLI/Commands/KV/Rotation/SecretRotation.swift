@@ -13,7 +13,7 @@ package struct SecretRotation {
   }
 
   /// With that many keys that nobody has dealt with, only a person starts another rotation.
-  private static let mostLeftovers: Int = 3
+  private static let maxLeftovers: Int = 3
 
   let target: KVPath
   let client: APIClient
@@ -77,7 +77,7 @@ package struct SecretRotation {
           try conclude(outcome, &secret)
         } else if try due() ?? now <= now || vendor.fields.allSatisfy({ secret.data[$0] == nil }) {
           if secret.version > 0, secret.data.isEmpty { throw .remote("The newest version of \(title) is deleted") }
-          guard secret.journal.lost.count + secret.journal.kept.count < Self.mostLeftovers else {
+          guard secret.journal.lost.count + secret.journal.kept.count < Self.maxLeftovers else {
             throw .remote("No further key is created, because \(secret.journal.leftover)")
           }
           try conclude(begin(&secret), &secret)
@@ -156,7 +156,7 @@ package struct SecretRotation {
     // Reports a lost answer at once.
     if secret.journal.stage == .creating { _ = try run(&secret) }
     // The old value may be dead, so consumers cannot wait for the next run.
-    return secret.hasLostAnswer && secret.journal.stage == .recorded ? try run(&secret) : outcome
+    return secret.hasLostResponse && secret.journal.stage == .recorded ? try run(&secret) : outcome
   }
 
   private func run(_ secret: inout RotatingSecret) throws(CommandFailure) -> Rotation.Outcome {
@@ -170,13 +170,13 @@ package struct SecretRotation {
       let isPublished = secret.journal.stage == .published
       throw .remote(isPublished ? "The new value is published, but \(reason)" : "No new value was published: \(reason)")
     }
-    if case .unproven(let reason) = outcome {
+    if case .unverified(let reason) = outcome {
       throw .remote("The new value was accepted and is published, but it is unproven: \(reason)")
     }
     if outcome == .rotated {
       if let lag = secret.lagOfCopies() { throw .remote(lag) }
       try secret.revokeKept()
-      try secret.provePublished()
+      try secret.verifyPublished()
     }
     try secret.lock?.write(["error": ""])
   }

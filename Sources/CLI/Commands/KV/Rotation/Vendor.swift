@@ -19,7 +19,7 @@ package protocol Vendor {
   // `data` is the whole secret, with the value that the step is about. `secret` is what consumers get.
   mutating func apply(_ data: JSONObject, secret: JSONObject) -> ChangeResult
   /// - Parameter isCandidate: false for a value that must not become valid again.
-  mutating func check(_ data: JSONObject, secret: JSONObject, isCandidate: Bool) -> Proof
+  mutating func check(_ data: JSONObject, secret: JSONObject, isCandidate: Bool) -> Verification
   mutating func revoke(_ data: JSONObject, secret: JSONObject) -> ChangeResult
 }
 
@@ -27,5 +27,5 @@ package enum NewValue {
   case made(JSONObject)
   case failed(ChangeResult)
   /// The answer may have a valid key, but not in the expected form.
-  case unreadable(reason: String, answer: String)
+  case unreadable(reason: String, response: String)
 }

@@ -11,7 +11,7 @@ final class MountSurvey {
   let mount: String
   let now: Timestamp
   private let client: APIClient
-  private var answers: StringMap<JSONObject> = [:]
+  private var responses: StringMap<JSONObject> = [:]
 
   init(_ client: APIClient, mount: String, now: Timestamp) {
     self.client = client
@@ -44,13 +44,13 @@ final class MountSurvey {
 
   private func get(_ path: String, isList: Bool) throws(Denied) -> JSONObject {
     let key = (isList ? "LIST " : "GET ") + path
-    if let known = answers[key] { return known }
+    if let known = responses[key] { return known }
     let secret: Secret?
     do throws(APIError) { secret = isList ? try client.list(path) : try client.read(path) } catch {
       throw Denied(path: "/" + path)
     }
     let data = secret?.data ?? [:]
-    answers[key] = data
+    responses[key] = data
     return data
   }
 

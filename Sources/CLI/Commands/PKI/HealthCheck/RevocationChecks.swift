@@ -17,7 +17,7 @@ extension HealthCheck {
     for issuer in try mount.issuers() {
       let path = "issuer/\(issuer.id)/crl"
       let text = try mount.read(path)["crl"]?.stringValue ?? ""
-      guard let list = try? RevocationList(pemOrDER: Array(text.utf8)), let end = list.nextUpdate else {
+      guard let list = try? CRL(pemOrDER: Array(text.utf8)), let end = list.nextUpdate else {
         findings.append(HealthFinding(.informational, mount.endpoint(path), "The issuer has no revocation list."))
         continue
       }

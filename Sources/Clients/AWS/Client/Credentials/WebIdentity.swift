@@ -25,7 +25,7 @@ struct WebIdentity: Sendable {
     request.limits = .credentials
     let response: OutboundResponse
     do throws(HTTPClientError) {
-      response = try Retries.brief.send(request, with: http, failure: AWSService.passingFailure)
+      response = try Retries.brief.send(request, with: http, failure: AWSService.transientFailure)
     } catch { throw AWSService.failure(error, service) }
     return try AssumedRole.lease(in: response, of: role)
   }

@@ -7,7 +7,7 @@ internal import SecretMemory
 package struct SnapshotHead: Sendable {
   private struct Enough: Error {}
   /// Nothing of the rest is kept, so this limits only the time.
-  private static let mostBytes: Int = 1 << 36
+  private static let maxBytes: Int = 1 << 36
 
   private(set) var meta: JSONObject = [:]
   private var records: StringMap<[UInt8]> = [:]
@@ -15,7 +15,7 @@ package struct SnapshotHead: Sendable {
   /// - Throws: `DamagedSnapshot`, and the errors of `read`.
   package init(_ read: (_ receive: (ArraySlice<UInt8>) throws -> Void) throws -> Void) throws {
     let wanted: StringSet = [StoragePaths.cluster, CopyCheck.keyringKey, StoragePaths.sealConfiguration]
-    var reader = SnapshotReader(fileBytes: Self.mostBytes) { wanted.contains($0) && $1 <= 16 << 20 }
+    var reader = SnapshotReader(fileBytes: Self.maxBytes) { wanted.contains($0) && $1 <= 16 << 20 }
     var records: StringMap<[UInt8]> = [:]
     do {
       try read { piece in

@@ -6,7 +6,7 @@ internal import SnapshotStorageAPI
 /// What keeps the schedules from leaving a snapshot that would restore the server.
 extension SnapshotScheduler {
   /// How long a snapshot may take.
-  private static let patience: TimeSpan = .hours(1)
+  private static let maxDelay: TimeSpan = .hours(1)
   private static let pauseBetweenLooks: TimeSpan = .hours(1)
 
   func problems(now: Timestamp) throws -> [ServerProblem] {
@@ -19,7 +19,7 @@ extension SnapshotScheduler {
       let due = status.last.map { $0.start + schedule.pause(after: $0.start) } ?? status.created ?? started
       if status.consecutiveErrors > 0 {
         problems.append(ServerProblem(.snapshotFailed, "the schedule \(name) fails: \(status.error)", of: name))
-      } else if now - max(due, started) > Self.patience {
+      } else if now - max(due, started) > Self.maxDelay {
         let cause = "the snapshot of the schedule \(name) has been due since \(due.rfc3339)"
         problems.append(ServerProblem(.snapshotLate, cause, of: name))
       }

@@ -26,8 +26,8 @@ struct SnapshotRetention {
         } else if name.prefix == newest.prefix {
           own.append(name)
         }
-      } else if name.prefix == newest.prefix, let isProven = try isOwn(name.text) {
-        if isProven { own.append(name) } else { others.insert(Self.unknownCluster) }
+      } else if name.prefix == newest.prefix, let isVerified = try isOwn(name.text) {
+        if isVerified { own.append(name) } else { others.insert(Self.unknownCluster) }
       }
     }
     own.sort { $0.time < $1.time }

@@ -109,7 +109,7 @@ package final class SnapshotScheduler: NodePart {
   /// Takes all snapshots that are due. Returns when the next one is.
   @discardableResult
   func takeDueSnapshots() -> Timestamp? {
-    timer.turn.withTurn { _ in
+    timer.mutex.withLock { _ in
       do {
         var next = Timestamp?.none
         var newest = Timestamp?.none

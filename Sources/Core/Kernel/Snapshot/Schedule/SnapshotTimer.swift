@@ -15,7 +15,7 @@ final class SnapshotTimer: Sendable {
   private let clock: WallClock
   private let state = ConditionLocked(State())
   /// Only one snapshot is taken at a time.
-  let turn = TurnLock(())
+  let mutex = FiberMutex(())
   /// When the newest good snapshot of all schedules was taken.
   let lastSuccess = Locked<Timestamp?>(nil)
 

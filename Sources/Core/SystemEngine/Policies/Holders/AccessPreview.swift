@@ -51,12 +51,12 @@ enum AccessPreview {
     }
     var comparison = CapabilityComparison(try call.namespace.policies, replacing: policy)
     return try report.rows(directory.all) { holder in
-      let logins = directory.combinations(of: holder).filter { $0.doubtful == nil }
+      let logins = directory.combinations(of: holder).filter { $0.uncertain == nil }
       let sources = logins.flatMap(\.sources).filter { $0.policies.contains(name) }
       if sources.isEmpty { return nil }
-      let held = Set(logins.map { StringSet($0.sources.flatMap(\.policies)) })
+      let granted = Set(logins.map { StringSet($0.sources.flatMap(\.policies)) })
       return JSONObject(
-        members: try comparison.difference(from: held, to: held).members
+        members: try comparison.difference(from: granted, to: granted).members
           + report.sources(sources.filter { $0 !== holder }).members)
     }
   }
@@ -78,13 +78,13 @@ enum AccessPreview {
       let before = identity.groups(of: holder.id)
       let after = groupsAfter(holder.id)
       if before.map(\.policies) == after.map(\.policies) { return nil }
-      let own = directory.combinations(of: holder).filter { $0.doubtful == nil }
+      let own = directory.combinations(of: holder).filter { $0.uncertain == nil }
         .map { $0.sources.filter { $0.kind != .group }.flatMap(\.policies) }
-      func held(with groups: [Group]) -> Set<StringSet> {
+      func granted(with groups: [Group]) -> Set<StringSet> {
         let names = groups.flatMap { PolicyHolder($0, mount: nil).policies }
         return Set(own.map { StringSet($0 + names) })
       }
-      return try comparison.difference(from: held(with: before), to: held(with: after))
+      return try comparison.difference(from: granted(with: before), to: granted(with: after))
     }
   }
 }

@@ -22,7 +22,7 @@ extension AuthMethodHolders {
       let users: [PolicyHolder] = [own, typed].compactMap { $0 }.distinct
       return (users.isEmpty ? [common] : users.map { sources(with: $0) }).flatMap { known -> [PolicyCombination] in
         [PolicyCombination(sources: known)]
-          + groupMappings.values.map { PolicyCombination(sources: known, doubtful: $0) }
+          + groupMappings.values.map { PolicyCombination(sources: known, uncertain: $0) }
       }
     case .token:
       return all.filter { holder in
@@ -38,7 +38,7 @@ extension AuthMethodHolders {
   }
 
   private static func login(_ role: PolicyHolder, isCertain: Bool) -> PolicyCombination {
-    isCertain ? PolicyCombination(sources: [role]) : PolicyCombination(sources: [], doubtful: role)
+    isCertain ? PolicyCombination(sources: [role]) : PolicyCombination(sources: [], uncertain: role)
   }
 
   private static func login(ofServiceAccount alias: Alias, role: PolicyHolder) -> PolicyCombination? {

@@ -7,7 +7,7 @@ internal import Primitives
 /// Compares what somebody may do before and after a change, at the paths of the rules that come or go.
 struct CapabilityComparison {
   /// The names of policies, for each way in which somebody is logged in.
-  typealias Held = Set<StringSet>
+  typealias GrantedPolicies = Set<StringSet>
 
   /// Each path can appear in the row of each holder.
   private static let maxPaths: Int = 500
@@ -15,7 +15,7 @@ struct CapabilityComparison {
   private let store: PolicyStore
   private let replacement: Policy?
   /// Most holders share a few sets of policies.
-  private var known: [[Held]: JSONObject] = [:]
+  private var known: [[GrantedPolicies]: JSONObject] = [:]
 
   init(_ store: PolicyStore, replacing replacement: Policy? = nil) {
     self.store = store
@@ -23,7 +23,7 @@ struct CapabilityComparison {
   }
 
   /// The fields `gains` and `loses`, each a list of paths with capabilities.
-  mutating func difference(from before: Held, to after: Held) throws -> JSONObject {
+  mutating func difference(from before: GrantedPolicies, to after: GrantedPolicies) throws -> JSONObject {
     if let result = known[[before, after]] { return result }
     let old = try before.map { try policies($0, with: nil) }
     let new = try after.map { try policies($0, with: replacement) }

@@ -55,13 +55,13 @@ struct HolderDirectory {
       var logins = (holder.entity?.aliases ?? []).flatMap {
         methods[$0.mountAccessor]?.logins(of: $0) ?? []
       }
-      if logins.allSatisfy({ $0.doubtful != nil }) { logins.append(PolicyCombination(sources: [])) }
+      if logins.allSatisfy({ $0.uncertain != nil }) { logins.append(PolicyCombination(sources: [])) }
       logins += (tokensByEntity[holder.id] ?? []).map { PolicyCombination(sources: [$0]) }
       let own = StringSet(inherited.groupIDs)
       logins += accessRoles.filter { role in
         role.details.texts("requester_groups").contains { own.contains(identity.group(name: $0)?.id ?? "") }
-      }.map { PolicyCombination(sources: [], doubtful: $0) }
-      return logins.map { PolicyCombination(sources: inherited + $0.sources, doubtful: $0.doubtful) }
+      }.map { PolicyCombination(sources: [], uncertain: $0) }
+      return logins.map { PolicyCombination(sources: inherited + $0.sources, uncertain: $0.uncertain) }
     case .token:
       let inherited = holder.entity.map { [PolicyHolder($0)] + groups(ofEntity: $0.id) } ?? []
       return [PolicyCombination(sources: [holder] + inherited)]

@@ -61,7 +61,7 @@ extension SystemEngine {
       "id": .string(entity.id), "name": .string(entity.name), "disabled": .bool(entity.isDisabled),
       "person": .string(namespace.identity.personName(of: entity.id)), "policies": try policies(of: certain),
       "possible_policies": try policies(
-        of: combinations.compactMap(\.doubtful), except: StringSet(certain.flatMap(\.policies))),
+        of: combinations.compactMap(\.uncertain), except: StringSet(certain.flatMap(\.policies))),
       "inherited_group_ids": .strings(namespace.identity.inheritedGroupIDs(of: entity.id)), "tokens": .array(tokens),
     ]
     var below = try call.active.state.membershipsBelow(ofEntity: entity.id, from: namespace)

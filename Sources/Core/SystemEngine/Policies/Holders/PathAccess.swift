@@ -52,7 +52,7 @@ struct PathAccess {
   }
 
   /// The policies of one token.
-  private struct Held {
+  private struct GrantedPolicies {
     let names: [String]
     let below: [Membership]
     /// Nil for one that a future login would give.
@@ -103,11 +103,11 @@ struct PathAccess {
   mutating func verdict(of holder: PolicyHolder, _ combinations: [PolicyCombination]) throws -> Verdict {
     var result = Verdict()
     if holder.entity?.isDisabled == true { return result }
-    for combination in combinations where combination.doubtful == nil {
+    for combination in combinations where combination.uncertain == nil {
       result.add(try verdict(of: holder, sources: combination.sources))
     }
     for combination in combinations {
-      guard let role = combination.doubtful else { continue }
+      guard let role = combination.uncertain else { continue }
       var found = try verdict(of: holder, sources: combination.all)
       // The role has its own row. Repeating that for each entity of its auth method would bury the real holders.
       let general = try verdict(of: role, sources: [role]).allowed
@@ -148,27 +148,27 @@ struct PathAccess {
     of holder: PolicyHolder, policies: [String], below: [Membership], token: TokenEntry? = nil
   ) throws -> Verdict {
     let names = policies.contains(Policy.rootName) ? [Policy.rootName] : StringSet(policies).sorted()
-    let held = Held(names: names, below: below, token: token)
-    let isTemplated = try !templates(of: held).isEmpty
+    let granted = GrantedPolicies(names: names, below: below, token: token)
+    let isTemplated = try !templates(of: granted).isEmpty
     let key = CacheKey(
       policies: names.map(ByteKey.init), groupsBelow: below.flatMap(\.groups).map { ByteKey($0.id) },
       subject: isTemplated ? ByteKey(holder.entity?.id ?? holder.path) : nil,
       approvalID: token.map { ByteKey($0.approvalID) })
     if let known = verdicts[key] { return known }
-    let result = isTemplated ? try evaluate(held, for: holder) : try evaluate(held, subject: nil)
+    let result = isTemplated ? try evaluate(granted, for: holder) : try evaluate(granted, subject: nil)
     verdicts[key] = result
     return result
   }
 
-  private mutating func evaluate(_ held: Held, for holder: PolicyHolder) throws -> Verdict {
+  private mutating func evaluate(_ granted: GrantedPolicies, for holder: PolicyHolder) throws -> Verdict {
     guard let mount = holder.mount else {
       if holder.kind == .accessRole {
-        return try evaluate(held, subject: nil) { rule, path in rule.canMatch(path) { _ in nil } }
+        return try evaluate(granted, subject: nil) { rule, path in rule.canMatch(path) { _ in nil } }
       }
-      return try evaluate(held, subject: holder.entity.flatMap { home.templateSubject($0.id) })
+      return try evaluate(granted, subject: holder.entity.flatMap { home.templateSubject($0.id) })
     }
     let each = try ExpectedSubject.all(of: holder, in: mount).map {
-      try evaluate(held, subject: $0.subject, leavesOpen: $0.leavesOpen)
+      try evaluate(granted, subject: $0.subject, leavesOpen: $0.leavesOpen)
     }
     var result = each.reduce(into: Verdict()) { $0.add($1) }
     if each.contains(where: { $0.allowed != result.allowed }) { result.conditions.insert(.template) }
@@ -176,10 +176,10 @@ struct PathAccess {
   }
 
   private mutating func evaluate(
-    _ held: Held, subject: TemplateSubject?, leavesOpen: (RuleOutline, _ path: String) -> Bool
+    _ granted: GrantedPolicies, subject: TemplateSubject?, leavesOpen: (RuleOutline, _ path: String) -> Bool
   ) throws -> Verdict {
-    var result = try evaluate(held, subject: subject)
-    for template in try templates(of: held) {
+    var result = try evaluate(granted, subject: subject)
+    for template in try templates(of: granted) {
       for action in actions where leavesOpen(template.rule, template.prefix + action.rights.path) {
         result.conditions.insert(.template)
         guard template.rule.capabilities.contains(action.access.rawValue) else { continue }
@@ -190,12 +190,12 @@ struct PathAccess {
     return result
   }
 
-  private func evaluate(_ held: Held, subject: TemplateSubject?) throws -> Verdict {
+  private func evaluate(_ granted: GrantedPolicies, subject: TemplateSubject?) throws -> Verdict {
     let levels: [PolicyLevel] =
-      if let token = held.token, !token.isRoot {
+      if let token = granted.token, !token.isRoot {
         try call.active.state.levels(of: token, from: home, downTo: target)
       } else {
-        try home.levels(held.names, subject: subject, below: held.below)
+        try home.levels(granted.names, subject: subject, below: granted.below)
       }
     let acl = CompiledACL(levels, target: target.path.description)
     var result = Verdict()
@@ -210,8 +210,8 @@ struct PathAccess {
   }
 
   /// The rules with templates that can match a path of the mount.
-  private mutating func templates(of held: Held) throws -> [Template] {
-    try ([(home, held.names)] + held.below.map { ($0.namespace, $0.policies) }).flatMap { namespace, names in
+  private mutating func templates(of granted: GrantedPolicies) throws -> [Template] {
+    try ([(home, granted.names)] + granted.below.map { ($0.namespace, $0.policies) }).flatMap { namespace, names in
       try names.flatMap { try templates(of: $0, in: namespace) }
     }
   }

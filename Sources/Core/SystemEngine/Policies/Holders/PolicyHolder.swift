@@ -86,9 +86,9 @@ final class PolicyHolder {
 struct PolicyCombination {
   var sources: [PolicyHolder]
   /// The role or group mapping of which only another system knows whether it applies.
-  var doubtful: PolicyHolder?
+  var uncertain: PolicyHolder?
 
-  var all: [PolicyHolder] { sources + (doubtful.map { [$0] } ?? []) }
+  var all: [PolicyHolder] { sources + (uncertain.map { [$0] } ?? []) }
 }
 
 extension [PolicyHolder] {

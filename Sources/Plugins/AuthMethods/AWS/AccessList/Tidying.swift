@@ -12,7 +12,7 @@ enum ExpiringList: String, CaseIterable, Sendable {
   var formerName: String { self == .machines ? "identity-whitelist" : "roletag-blacklist" }
   var folder: String { rawValue + "/" }
   /// How long entries remain after they have expired.
-  var standardBuffer: TimeSpan { self == .machines ? .hours(72) : .hours(180 * 24) }
+  var defaultBuffer: TimeSpan { self == .machines ? .hours(72) : .hours(180 * 24) }
 
   func expiry(_ bytes: [UInt8]) throws(StoreError) -> Timestamp {
     switch self {
@@ -56,7 +56,7 @@ extension AWSMethod {
         summary: "Delete expired entries of \(list.rawValue)",
         [
           .update: { engine, call in
-            let buffer = try call[TidySettings.bufferField] ?? list.standardBuffer
+            let buffer = try call[TidySettings.bufferField] ?? list.defaultBuffer
             try engine.deleteExpired(list, now: call.now, buffer: buffer)
             return .none
           }
@@ -72,7 +72,7 @@ extension AWSMethod {
     ).storing(
       one: { engine in engine.tidySettings(list) },
       check: { _, settings, _ in
-        if settings.buffer == nil { settings.buffer = list.standardBuffer }
+        if settings.buffer == nil { settings.buffer = list.defaultBuffer }
         return .none
       })
   }
@@ -86,7 +86,7 @@ extension AWSMethod {
     var hasEntries = false
     for list in ExpiringList.allCases {
       let settings = try tidySettings(list).get() ?? TidySettings()
-      if !settings.isDisabled { try deleteExpired(list, now: now, buffer: settings.buffer ?? list.standardBuffer) }
+      if !settings.isDisabled { try deleteExpired(list, now: now, buffer: settings.buffer ?? list.defaultBuffer) }
       if try !storage.list(list.folder, limit: 1).isEmpty { hasEntries = true }
     }
     return hasEntries ? now + Self.interval : nil

@@ -19,17 +19,17 @@ struct IdentityConfiguration: Record {
   }
 
   static let metadataNames =
-    standardMetadata + [
+    defaultMetadata + [
       "canonical_arn", "client_arn", "client_user_id", "inferred_aws_region", "inferred_entity_id",
       "inferred_entity_type",
     ]
-  static let machineMetadataNames = standardMetadata + ["ami_id", "instance_id", "region"]
-  static let standardMetadata = ["account_id", "auth_type"]
+  static let machineMetadataNames = defaultMetadata + ["ami_id", "instance_id", "region"]
+  static let defaultMetadata = ["account_id", "auth_type"]
 
   var alias = Alias.roleID
-  var metadata = standardMetadata
+  var metadata = defaultMetadata
   var machineAlias = MachineAlias.roleID
-  var machineMetadata = standardMetadata
+  var machineMetadata = defaultMetadata
 
   static let schema: RecordSchema<Self> = RecordSchema("config/identity") { config in
     config.field(
@@ -61,7 +61,7 @@ struct IdentityConfiguration: Record {
   }
 
   private static func metadata(_ value: [String], from allowed: [String]) throws(EngineError) -> [String] {
-    let names = value == ["default"] ? Self.standardMetadata : value.filter { !$0.isEmpty }
+    let names = value == ["default"] ? Self.defaultMetadata : value.filter { !$0.isEmpty }
     if let unknown = names.first(where: { !allowed.contains($0) }) {
       throw .invalid(
         "\"\(unknown)\" contains an unavailable field, please select from \"\(allowed.joined(separator: ", "))\"")

@@ -41,7 +41,7 @@ extension AWSMethod {
   private func caller(_ request: OutboundRequest, _ retries: Retries) throws(EngineError) -> AWSPrincipal {
     let response: OutboundResponse
     do throws(HTTPClientError) {
-      response = try retries.send(request, with: context.http, failure: AWSService.passingFailure)
+      response = try retries.send(request, with: context.http, failure: AWSService.transientFailure)
     } catch {
       context.log("cannot verify a login because STS does not respond", ["error": "\(error)"])
       throw EngineError(status: 502, messages: ["error making upstream request: STS does not respond"])

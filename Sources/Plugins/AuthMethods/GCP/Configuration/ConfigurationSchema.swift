@@ -22,7 +22,7 @@ extension GCPConfiguration: Record {
       \.metadata, "iam_metadata",
       "The metadata of tokens and aliases of service accounts: default, or some of \(names(metadataNames))."
     ).stored(as: "metadata").essential()
-      .adjusted { try metadata($0, "iam_metadata", metadataNames, default: standardMetadata) }
+      .adjusted { try metadata($0, "iam_metadata", metadataNames, default: defaultMetadata) }
     config.field(
       \.machineMetadata, "gce_metadata",
       "The metadata of tokens and aliases of machines: default, or some of \(names(machineMetadataNames))."
@@ -51,9 +51,9 @@ extension GCPConfiguration: Record {
   private var keyFile: JSONValue? { credentials?.withBytes { try? JSONParser.parse(Array($0)) } }
 
   private static func metadata(
-    _ value: [String], _ field: String, _ allowed: [String], default standard: [String]
+    _ value: [String], _ field: String, _ allowed: [String], default fallback: [String]
   ) throws(EngineError) -> [String] {
-    if value == ["default"] { return standard }
+    if value == ["default"] { return fallback }
     let names = value.filter { !$0.isEmpty }
     if let unknown = names.first(where: { !allowed.contains($0) }) {
       throw .invalid(

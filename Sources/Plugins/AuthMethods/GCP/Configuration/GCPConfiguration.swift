@@ -17,9 +17,9 @@ struct GCPConfiguration: Sendable {
     case instanceID = "instance_id"
   }
 
-  static let standardMetadata = ["project_id", "role", "service_account_email"]
+  static let defaultMetadata = ["project_id", "role", "service_account_email"]
   /// The server has to ask Google for the ID of an account, so it is not among the standard ones.
-  static let metadataNames = standardMetadata + [accountID]
+  static let metadataNames = defaultMetadata + [accountID]
   static let accountID = "service_account_id"
   /// In Vault's order.
   static let machineMetadataNames: [String] = [
@@ -28,7 +28,7 @@ struct GCPConfiguration: Sendable {
   ]
 
   var alias = AccountAlias.roleID
-  var metadata = standardMetadata
+  var metadata = defaultMetadata
   var machineAlias = MachineAlias.roleID
   var machineMetadata = machineMetadataNames
   /// The addresses instead of Google's own, as they were written, by the names of `GoogleCloud.Service`.

@@ -5,7 +5,7 @@ internal import TokenParameters
 /// The stored record of a role: which service accounts or machines can log in, and what tokens they get.
 struct GCPRole: Sendable {
   static let folder: String = "role/"
-  static let standardExpiration = TimeSpan.minutes(15)
+  static let defaultExpiration = TimeSpan.minutes(15)
 
   enum Kind: String, Choice {
     /// Service accounts log in.
@@ -21,7 +21,7 @@ struct GCPRole: Sendable {
   var accounts: [String] = []
   var projects: [String] = []
   /// How long a client's own token may still be valid.
-  var maximumExpiration = standardExpiration
+  var maximumExpiration = defaultExpiration
   /// Whether a service account can also log in with the token that Google gives to its machines.
   var allowsInference = true
   var addsGroupAliases = false

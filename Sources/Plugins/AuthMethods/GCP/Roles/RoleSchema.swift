@@ -38,7 +38,7 @@ extension GCPRole: Record {
       \.maximumExpiration, "max_jwt_exp",
       "For iam: how long the tokens that accounts sign can still be valid. One hour at most."
     ).essential().checked("max_jwt_exp cannot be more than 60 minutes") { $0 <= .hours(1) }
-      .adjusted { $0 > .zero ? $0 : standardExpiration }
+      .adjusted { $0 > .zero ? $0 : defaultExpiration }
     role.hide(fieldsOfAccounts) { $0.kind != .iam }
     role.rule { role, _ in try role.check() }
   }

@@ -14,7 +14,7 @@ struct ForgeError: Error, Equatable {
 
 /// The parts of GitHub's REST API that a login needs. Gitea and Forgejo have them, too.
 struct ForgeClient {
-  private static let standardURL = "https://api.github.com/"
+  private static let defaultURL = "https://api.github.com/"
   private static let maxPages = 50
 
   /// Ends in "/". Empty for GitHub.
@@ -76,7 +76,7 @@ struct ForgeClient {
   private func get(_ path: String, token: SecretBytes?) throws(ForgeError) -> (
     body: JSONValue, response: OutboundResponse
   ) {
-    var request = OutboundRequest("GET", (baseURL.isEmpty ? Self.standardURL : baseURL) + path)
+    var request = OutboundRequest("GET", (baseURL.isEmpty ? Self.defaultURL : baseURL) + path)
     request.headers = [("Accept", "application/json"), ("User-Agent", "coffer")]
     if let token {
       request.headers.append(("Authorization", "Bearer " + token.withBytes { String(decoding: $0, as: UTF8.self) }))

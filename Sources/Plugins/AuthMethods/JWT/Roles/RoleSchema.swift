@@ -33,14 +33,14 @@ extension JWTRole {
   }
 
   private static func declareLeeways(_ role: SchemaBuilder<JWTRole>) {
-    func leeway(_ path: WritableKeyPath<JWTRole, TimeSpan>, _ name: String, _ help: String, standard: Int) {
-      role.field(path, .signedDuration(name, "\(help) 0 means \(standard) seconds, a negative value none.")).essential()
+    func leeway(_ path: WritableKeyPath<JWTRole, TimeSpan>, _ name: String, _ help: String, fallback: Int) {
+      role.field(path, .signedDuration(name, "\(help) 0 means \(fallback) seconds, a negative value none.")).essential()
     }
-    leeway(\.leeways.expiration, "expiration_leeway", "Lifetime of tokens without exp.", standard: 150)
+    leeway(\.leeways.expiration, "expiration_leeway", "Lifetime of tokens without exp.", fallback: 150)
     leeway(
       \.leeways.notBefore, "not_before_leeway", "How long before exp a token without nbf and iat is valid.",
-      standard: 150)
-    leeway(\.leeways.clockSkew, "clock_skew_leeway", "Accepted difference between the clocks.", standard: 60)
+      fallback: 150)
+    leeway(\.leeways.clockSkew, "clock_skew_leeway", "Accepted difference between the clocks.", fallback: 60)
   }
 
   private static func declareBrowserSettings(_ role: SchemaBuilder<JWTRole>) {

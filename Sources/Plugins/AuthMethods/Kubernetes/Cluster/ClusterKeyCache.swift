@@ -40,7 +40,7 @@ final class ClusterKeyCache: Sendable {
   }
 
   private let state = Locked(State())
-  private let turn = TurnLock(())
+  private let mutex = FiberMutex(())
 
   /// The keys with which a token can be verified. They can lack the key `id`, if the cluster has no such key.
   func keys(
@@ -51,12 +51,12 @@ final class ClusterKeyCache: Sendable {
       if !isOld { return known }
       // If this fails, the known keys still count.
       let new = try? KubernetesMethod.callOut { () throws(EngineError) in
-        try turn.withTurn { _ throws(EngineError) in try replace(configuration, clock, fetch) }
+        try mutex.withLock { _ throws(EngineError) in try replace(configuration, clock, fetch) }
       }
       return new ?? known
     }
     return try KubernetesMethod.callOut { () throws(EngineError) in
-      try turn.withTurn { _ throws(EngineError) in try wanted(id, configuration, clock, fetch) }
+      try mutex.withLock { _ throws(EngineError) in try wanted(id, configuration, clock, fetch) }
     }
   }
 

@@ -10,7 +10,7 @@ internal import SecretMemory
 /// The stored access key of the engine, and the services that it uses.
 struct RootConfiguration: Record {
   private static let maximumFallbacks = 8
-  private static let standardTemplate =
+  private static let defaultTemplate =
     #"{{printf "coffer-%s-%s" .DisplayName .PolicyName | truncate 32}}-{{unix_time}}-{{random 16}}"#
 
   /// Without a key, the engine uses the server's own credentials.
@@ -53,7 +53,7 @@ struct RootConfiguration: Record {
     // As in Vault, a write without a template restores the default.
     config.field(
       \.usernameTemplate, "username_template", "The names of new IAM users, with {{.DisplayName}} and {{.PolicyName}}."
-    ).freeText().resetIfMissing().shown { .string($0.isEmpty ? standardTemplate : $0) }
+    ).freeText().resetIfMissing().shown { .string($0.isEmpty ? defaultTemplate : $0) }
     config.include(\.details)
     config.refuse("role_arn", .string, because: OwnCredentialSettings.noFederation, shown: "")
     config.rule { config, call in try config.check(now: call.now) }
@@ -73,7 +73,7 @@ struct RootConfiguration: Record {
 
   func username(displayName: String, role: String, now: Timestamp, random: RandomSource) throws(EngineError) -> String {
     do throws(TemplateError) {
-      return try NameTemplate(usernameTemplate.isEmpty ? Self.standardTemplate : usernameTemplate).render(
+      return try NameTemplate(usernameTemplate.isEmpty ? Self.defaultTemplate : usernameTemplate).render(
         ["DisplayName": Self.sanitized(displayName), "PolicyName": Self.sanitized(role), "Type": "IAM"], now: now,
         random: random)
     } catch { throw .invalid("invalid username_template: \(error.reason)") }

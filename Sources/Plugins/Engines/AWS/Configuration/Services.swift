@@ -13,10 +13,10 @@ extension AWSMount {
     guard let configuration = try rootConfiguration.get() else {
       throw AccountError(Self.unconfigured, isUnavailable: true)
     }
-    func text(_ value: String?, or standard: String) -> String { value.flatMap { $0.isEmpty ? nil : $0 } ?? standard }
+    func text(_ value: String?, or fallback: String) -> String { value.flatMap { $0.isEmpty ? nil : $0 } ?? fallback }
     let keys = configuration.secretKey.map { AWSKeys(accessKeyID: configuration.accessKeyID, secretKey: $0) }
     let ownRegion = keys == nil && configuration.region.isEmpty ? aws.ownRegion() : nil
-    let region = text(configuration.region, or: ownRegion ?? AWSPartition.standard.usersRegion)
+    let region = text(configuration.region, or: ownRegion ?? AWSPartition.commercial.usersRegion)
     let signing = key.map { AWSKeys(accessKeyID: $0.id, secretKey: $0.secret) } ?? keys
     let credentials = signing.map { FixedCredentials($0) } ?? ownCredentials(region: region)
     func service(_ endpoint: String?, _ region: String) -> AWSService {

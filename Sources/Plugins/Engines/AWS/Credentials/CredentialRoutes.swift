@@ -64,7 +64,7 @@ extension AWSMount {
     var session = RootConfiguration.sanitized(try call[Fields.session] ?? "")
     if session.isEmpty { session = "coffer-\(call.now.seconds)-\(context.random.base62(12))" }
     let service = try service(.tokens)
-    let answer: XMLDocument
+    let response: XMLDocument
     switch role.type {
     case .assumedRole:
       let requested = try call[Fields.role] ?? ""
@@ -76,32 +76,32 @@ extension AWSMount {
       }
       let external: QueryService.Parameters = role.externalID.isEmpty ? [] : [("ExternalId", role.externalID)]
       let limits = try secondFactor(role, call) + sessionPolicies(role)
-      answer = try service.call(
+      response = try service.call(
         "AssumeRole",
         time + [("RoleArn", arn), ("RoleSessionName", session)] + external + limits
           + QueryService.tags(role.sessionTags))
     case .federationToken, .userOrFederationToken:
       // Names of federated users have at most 32 characters.
-      answer = try service.call(
+      response = try service.call(
         "GetFederationToken", time + [("Name", String(session.prefix(32)))] + sessionPolicies(role))
     case .sessionToken, .user:
-      answer = try service.call("GetSessionToken", time + secondFactor(role, call))
+      response = try service.call("GetSessionToken", time + secondFactor(role, call))
     }
-    return try reply(answer, role, ttl, now: call.now)
+    return try reply(response, role, ttl, now: call.now)
   }
 
-  private func reply(_ answer: XMLDocument, _ role: RoleRecord, _ ttl: TimeSpan, now: Timestamp) throws -> Reply {
-    guard let id = answer.text("AccessKeyId"), let secret = answer.text("SecretAccessKey"),
-      let token = answer.text("SessionToken")
+  private func reply(_ response: XMLDocument, _ role: RoleRecord, _ ttl: TimeSpan, now: Timestamp) throws -> Reply {
+    guard let id = response.text("AccessKeyId"), let secret = response.text("SecretAccessKey"),
+      let token = response.text("SessionToken")
     else { throw AccountError("STS returned no credentials", isUnavailable: true) }
     // AWS can have a limit of its own.
-    let expires = answer.text("Expiration").flatMap { Timestamp(rfc3339: $0) }
+    let expires = response.text("Expiration").flatMap { Timestamp(rfc3339: $0) }
     let granted = min(ttl, expires.map { max(.seconds(1), $0 - now) } ?? ttl)
     var data: JSONObject = [
       "access_key": .string(id), "secret_key": .string(secret), "security_token": .string(token),
       "session_token": .string(token), "ttl": .int(granted.seconds),
     ]
-    if role.type == .assumedRole, let arn = answer.text("Arn") { data["arn"] = .string(arn) }
+    if role.type == .assumedRole, let arn = response.text("Arn") { data["arn"] = .string(arn) }
     var reply = Reply.data(data)
     reply.lease = LeaseRequest(
       kind: Self.temporaryKind, internalData: [:], ttl: granted, maxTTL: .zero, renewable: false)

@@ -13,8 +13,8 @@ extension QueryService {
 
   /// - Parameter user: the parameter with the user's name. Empty for the user that asks.
   func newKey(_ user: Parameters) throws(AccountError) -> AccessKey {
-    let answer = try call("CreateAccessKey", user)
-    guard let id = answer.text("AccessKeyId"), let secret = answer.text("SecretAccessKey") else {
+    let response = try call("CreateAccessKey", user)
+    guard let id = response.text("AccessKeyId"), let secret = response.text("SecretAccessKey") else {
       throw AccountError("IAM returned no access key", effect: .unknown, isUnavailable: true)
     }
     return AccessKey(id: id, secret: SecretBytes(copying: secret.utf8))

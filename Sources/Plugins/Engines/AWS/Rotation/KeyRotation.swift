@@ -96,23 +96,23 @@ struct KeyRotation: RotationTarget {
     } catch { return failed(error) }
   }
 
-  mutating func prove(_ value: Rotation.Value) throws -> Proof {
+  mutating func verify(_ value: Rotation.Value) throws -> Verification {
     // A deleted key works for some more seconds.
     guard journal.stage == .recorded else { return .impossible }
     let signed: QueryService = try mount.service(.users, signingWith: .init(id: journal.keyID, secret: journal.secret))
-    var proof: Proof = signed.proveKey()
-    if mount.context.clock.now() - journal.began > Self.propagation { return proof }
+    var verification: Verification = signed.verifyKey()
+    if mount.context.clock.now() - journal.began > Self.propagation { return verification }
     let end = Deadline(after: .seconds(30))
-    while proof.isWrong, !isBackground, !end.hasPassed {
+    while verification.isWrong, !isBackground, !end.hasPassed {
       WallClock.sleep(.seconds(1))
-      proof = signed.proveKey()
+      verification = signed.verifyKey()
     }
-    isPropagating = proof.isWrong
-    isUnavailable = proof != .works
-    return isPropagating ? .untried(proof.reason) : proof
+    isPropagating = verification.isWrong
+    isUnavailable = verification != .works
+    return isPropagating ? .untried(verification.reason) : verification
   }
 
-  mutating func publish(doubt: String?) throws {
+  mutating func publish(unverifiedReason: String?) throws {
     journal.stage = .published
     try mount.storage.transaction { transaction in
       try report.set([.rotation: nil, .leftover: nil], in: &transaction)

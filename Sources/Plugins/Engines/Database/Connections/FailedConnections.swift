@@ -3,7 +3,7 @@ internal import Primitives
 internal import StorageAPI
 
 /// The connections that a request has failed on since they were last tried.
-struct ConnectionDoubts: Sendable {
+struct UnverifiedConnections: Sendable {
   var names: StringSet = []
   var lastAttempt: Timestamp?
 }
@@ -13,8 +13,8 @@ extension DatabaseMount {
   /// An attempt can take the whole timeout, and delays the work of other mounts.
   private static let pauseBetweenAttempts: TimeSpan = .seconds(15)
 
-  func doubt(connection name: String) {
-    if doubts.withLock({ $0.names.insert(name).inserted }) { context.requestWork(context.clock.now()) }
+  func scheduleCheck(connection name: String) {
+    if unverifiedConnections.withLock({ $0.names.insert(name).inserted }) { context.requestWork(context.clock.now()) }
   }
 
   func failedConnections() throws -> [EngineProblem] {
@@ -27,11 +27,11 @@ extension DatabaseMount {
 
   func retryFailedConnections(now: Timestamp) throws -> Timestamp? {
     let failed = StringSet(try storage.list(Folder.failures))
-    let (doubted, last): (StringSet, Timestamp?) = doubts.withLock { ($0.names, $0.lastAttempt) }
-    if failed.isEmpty, doubted.isEmpty { return nil }
+    let (unverified, last): (StringSet, Timestamp?) = unverifiedConnections.withLock { ($0.names, $0.lastAttempt) }
+    if failed.isEmpty, unverified.isEmpty { return nil }
     if let last, last <= now, now < last + Self.pauseBetweenAttempts { return last + Self.pauseBetweenAttempts }
-    for name in failed.union(doubted) {
-      doubts.withLock { _ = $0.names.remove(name) }
+    for name in failed.union(unverified) {
+      unverifiedConnections.withLock { _ = $0.names.remove(name) }
       do {
         if try connection(name) != nil { try database(name).verify() }
         if failed.contains(name) { try storage.delete(Folder.failures + name) }
@@ -43,7 +43,7 @@ extension DatabaseMount {
       }
     }
     let end = context.clock.now()
-    doubts.withLock { $0.lastAttempt = end }
+    unverifiedConnections.withLock { $0.lastAttempt = end }
     return end + Self.pauseBetweenAttempts
   }
 }

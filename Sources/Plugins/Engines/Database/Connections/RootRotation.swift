@@ -96,7 +96,7 @@ extension DatabaseMount {
   }
 
   /// Whether the connection works with another login. Nil keeps that part of its own.
-  func proveLogin(_ connection: ConnectionRecord, username: String? = nil, password: SecretBytes?) -> Proof {
+  func verifyLogin(_ connection: ConnectionRecord, username: String? = nil, password: SecretBytes?) -> Verification {
     var record = connection
     if let password { record.setLogin(username: username, password: password, urlFormat(record)) }
     do throws(DatabaseError) {
@@ -132,12 +132,12 @@ private struct RootPassword: RotationTarget {
     } catch { return error.result }
   }
 
-  func prove(_ value: Rotation.Value) -> Proof {
-    mount.proveLogin(connection, password: value == .new ? password : nil)
+  func verify(_ value: Rotation.Value) -> Verification {
+    mount.verifyLogin(connection, password: value == .new ? password : nil)
   }
 
   /// Connections to several databases of a server often share a login, so all of them get its new password.
-  func publish(doubt: String?) throws {
+  func publish(unverifiedReason: String?) throws {
     let names = try mount.connections.names().filter { $0 == name || sharesLogin($0) }
     try mount.storage.transaction { transaction in
       for name in names {
@@ -160,7 +160,7 @@ private struct RootPassword: RotationTarget {
       let theirs = try? mount.database(other).ownAccount
     else { return false }
     return own.overlaps(theirs) && own.servers == theirs.servers
-      && mount.proveLogin(record, password: password) == .works
+      && mount.verifyLogin(record, password: password) == .works
   }
 
   func forget() throws { try mount.storage.transaction { try mount.forgetRootRotation(name, in: &$0) } }

@@ -47,7 +47,7 @@ extension DatabaseMount {
           statements: statements, rollbackStatements: role.rollbackStatements),
         role: role, named: name, in: database, credential: credential, now: call.now)
     } catch {
-      doubt(connection: role.connection)
+      scheduleCheck(connection: role.connection)
       throw (error as? DatabaseError)?.response ?? error
     }
   }

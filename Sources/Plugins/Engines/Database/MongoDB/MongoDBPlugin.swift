@@ -21,7 +21,7 @@ struct MongoDBPlugin: DatabasePlugin {
     listsRotationErrors: false
   ) { (dependencies) throws(DatabaseError) in try MongoDBPlugin(dependencies) }
 
-  private static let standardTemplate =
+  private static let defaultTemplate =
     #"{{ printf "v-%s-%s-%s-%s" (.DisplayName | truncate 15) (.RoleName | truncate 15) (random 20) (unix_time) "#
     + #"| replace "." "-" | truncate 100 }}"#
 
@@ -33,7 +33,7 @@ struct MongoDBPlugin: DatabasePlugin {
     let details = try MongoDBDetails(dependencies)
     self.details = details
     naming = try UsernameTemplate(
-      details.usernameTemplate, standard: Self.standardTemplate, random: dependencies.random)
+      details.usernameTemplate, fallback: Self.defaultTemplate, random: dependencies.random)
     do throws(MongoDBError) { try MongoDBLibrary.load() } catch { throw DatabaseError(error.description) }
     pool = ConnectionPool(try PoolLimits(dependencies.details)) { () throws(MongoDBError) in
       try MongoDBClient(details.settings)
@@ -79,7 +79,7 @@ struct MongoDBPlugin: DatabasePlugin {
     try setPassword(password, of: details.username, in: details.authenticationDatabase)
   }
 
-  func prove(_ password: SecretBytes, of name: String) -> Proof {
+  func verify(_ password: SecretBytes, of name: String) -> Verification {
     do throws(MongoDBError) { try Self.ping(MongoDBClient(details.settings(for: name, password))) } catch {
       // A user with a restriction of addresses gets the same error as a wrong password.
       return .denied(error.description)

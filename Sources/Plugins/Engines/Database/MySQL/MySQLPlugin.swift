@@ -7,14 +7,14 @@ internal import SecretMemory
 /// MySQL and MariaDB. The plugins differ only in the length of usernames.
 struct MySQLPlugin: DatabasePlugin {
   static let types = [
-    type("mysql-database-plugin", template: standardTemplate),
+    type("mysql-database-plugin", template: defaultTemplate),
     type("mysql-aurora-database-plugin", template: shortTemplate),
     type("mysql-rds-database-plugin", template: shortTemplate),
     type("mysql-legacy-database-plugin", template: shortTemplate),
   ]
 
   /// Names have up to 32 characters in MySQL.
-  private static let standardTemplate =
+  private static let defaultTemplate =
     #"{{ printf "v-%s-%s-%s-%s" (.DisplayName | truncate 10) (.RoleName | truncate 10) (random 20) (unix_time) "#
     + "| truncate 32 }}"
   /// Names had up to 16 characters before MySQL 5.7.8.
@@ -36,7 +36,7 @@ struct MySQLPlugin: DatabasePlugin {
   init(_ dependencies: PluginDependencies, template: String) throws(DatabaseError) {
     let details = try MySQLDetails(dependencies)
     self.details = details
-    naming = try UsernameTemplate(details.usernameTemplate, standard: template, random: dependencies.random)
+    naming = try UsernameTemplate(details.usernameTemplate, fallback: template, random: dependencies.random)
     do throws(MySQLError) { try MariaDBLibrary.load() } catch { throw DatabaseError(error.description) }
     pool = ConnectionPool(details.limits) { () throws(MySQLError) in
       guard case .success(let settings) = details.connecting else {
@@ -100,9 +100,9 @@ struct MySQLPlugin: DatabasePlugin {
 
   func deleteUser(_ name: String, statements: [String]) throws(DatabaseError) {
     let statements = Self.statements(statements)
-    let standard = ["REVOKE ALL PRIVILEGES, GRANT OPTION FROM '{{name}}'@'%'", "DROP USER '{{name}}'@'%'"]
+    let fallback = ["REVOKE ALL PRIVILEGES, GRANT OPTION FROM '{{name}}'@'%'", "DROP USER '{{name}}'@'%'"]
     try run(
-      statements.isEmpty ? standard : statements,
+      statements.isEmpty ? fallback : statements,
       PlaceholderValues(escaping: .backslash, name: name), isDeletion: true)
   }
 
@@ -110,7 +110,7 @@ struct MySQLPlugin: DatabasePlugin {
     try updateUser(details.username, .credential(.password(password)), statements: statements)
   }
 
-  func prove(_ password: SecretBytes, of name: String) -> Proof {
+  func verify(_ password: SecretBytes, of name: String) -> Verification {
     guard case .success(var settings) = details.connecting else { return .untried("connection_url is invalid") }
     settings.server.username = name
     settings.server.password = password

@@ -83,7 +83,7 @@ protocol DatabasePlugin: Sendable {
   func rotateRoot(to password: SecretBytes, statements: [String]) throws(DatabaseError)
 
   /// Logs in as another user, on a connection of its own.
-  func prove(_ password: SecretBytes, of name: String) -> Proof
+  func verify(_ password: SecretBytes, of name: String) -> Verification
 
   /// The account that `updateUser` changes. Does not connect.
   func account(_ name: String, statements: [String]) -> DatabaseAccount

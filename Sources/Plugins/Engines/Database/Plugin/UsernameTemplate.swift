@@ -11,12 +11,12 @@ struct UsernameTemplate: Sendable {
   ///   - text: the template. Empty for `standard`.
   ///   - sanitize: replaces what the database does not accept in names.
   init(
-    _ text: String, standard: String, random: RandomSource,
+    _ text: String, fallback: String, random: RandomSource,
     sanitize: @escaping @Sendable (String) -> String = { withoutQuotes($0) }
   ) throws(DatabaseError) {
     self.random = random
     self.sanitize = sanitize
-    do throws(TemplateError) { template = try NameTemplate(text.isEmpty ? standard : text) } catch {
+    do throws(TemplateError) { template = try NameTemplate(text.isEmpty ? fallback : text) } catch {
       throw DatabaseError("unable to initialize username template: \(error.reason)")
     }
     // Errors in fields and arguments appear only when the template is rendered.

@@ -66,14 +66,14 @@ struct PostgreSQLPlugin: DatabasePlugin {
   }
 
   func updateUser(_ name: String, _ change: UserChange, statements: [String]) throws(DatabaseError) {
-    let isStandard = StatementText.statements(statements).isEmpty
+    let isDefault = StatementText.statements(statements).isEmpty
     switch change {
     case .credential(let credential):
-      let standard = "ALTER ROLE \(Self.identifier(name)) WITH PASSWORD '{{password}}'"
-      try run(isStandard ? [standard] : statements, name: name, credential: credential)
+      let fallback = "ALTER ROLE \(Self.identifier(name)) WITH PASSWORD '{{password}}'"
+      try run(isDefault ? [fallback] : statements, name: name, credential: credential)
     case .expiration(let time):
-      let standard = "ALTER ROLE \(Self.identifier(name)) VALID UNTIL '{{expiration}}'"
-      try run(isStandard ? [standard] : statements, name: name, expiration: time)
+      let fallback = "ALTER ROLE \(Self.identifier(name)) VALID UNTIL '{{expiration}}'"
+      try run(isDefault ? [fallback] : statements, name: name, expiration: time)
     }
   }
 
@@ -81,7 +81,7 @@ struct PostgreSQLPlugin: DatabasePlugin {
     if !StatementText.statements(statements).isEmpty { return try run(statements, name: name) }
     // Each revocation changes the database's list of privileges, so two concurrent ones always conflict.
     try session(alone: true) { (connection) throws(PostgreSQLError) in
-      try StandardRevocation(
+      try DefaultRevocation(
         user: PostgreSQLUsername.truncated(name), connection: connection, timeout: Self.statementTimeout
       ).run()
     }
@@ -105,7 +105,7 @@ struct PostgreSQLPlugin: DatabasePlugin {
 
   func checkUsernameTemplate() throws(DatabaseError) { try naming.check() }
 
-  func prove(_ password: SecretBytes, of name: String) -> Proof {
+  func verify(_ password: SecretBytes, of name: String) -> Verification {
     var settings = details.settings
     settings["dbname"] = settings["dbname"] ?? settings["user"]
     settings["user"] = name

@@ -2,7 +2,7 @@ internal import Primitives
 
 /// Generates usernames for PostgreSQL, which truncates names to 63 bytes.
 struct PostgreSQLUsername: Sendable {
-  private static let standardTemplate =
+  private static let defaultTemplate =
     #"{{ printf "v-%s-%s-%s-%s" (.DisplayName | truncate 8) (.RoleName | truncate 8) (random 20) (unix_time) }}"#
   private static let maxBytes = 63
 
@@ -10,7 +10,7 @@ struct PostgreSQLUsername: Sendable {
 
   /// - Parameter text: the template. Empty for the default one.
   init(template text: String, random: RandomSource) throws(DatabaseError) {
-    template = try UsernameTemplate(text, standard: Self.standardTemplate, random: random)
+    template = try UsernameTemplate(text, fallback: Self.defaultTemplate, random: random)
   }
 
   /// Refuses a template whose names differ only after the part that PostgreSQL keeps. Only the first user could be

@@ -20,7 +20,7 @@ struct RedisPlugin: DatabasePlugin {
   ) { (dependencies) throws(DatabaseError) in try RedisPlugin(dependencies) }
 
   /// Only the names of token and role are cut to make space, so each user gets a different name.
-  private static let standardTemplate =
+  private static let defaultTemplate =
     #"{{ printf "%s_%s_%s" (printf "V_%s_%s" (.DisplayName | truncate 64) (.RoleName | truncate 64) | truncate 79) "#
     + "(random 20) (unix_time) | uppercase | truncate 100 }}"
 
@@ -36,7 +36,7 @@ struct RedisPlugin: DatabasePlugin {
     let details = try RedisDetails(dependencies)
     self.details = details
     naming = try UsernameTemplate(
-      details.usernameTemplate, standard: Self.standardTemplate, random: dependencies.random,
+      details.usernameTemplate, fallback: Self.defaultTemplate, random: dependencies.random,
       sanitize: { Self.withoutSpaces($0) })
     pool = ConnectionPool(details.limits) { () throws(RedisError) in
       try RedisConnection(
@@ -101,7 +101,7 @@ struct RedisPlugin: DatabasePlugin {
     try updateUser(details.username, .credential(.password(password)), statements: [])
   }
 
-  func prove(_ password: SecretBytes, of name: String) -> Proof {
+  func verify(_ password: SecretBytes, of name: String) -> Verification {
     do throws(RedisError) {
       _ = try RedisConnection(
         host: details.host, port: details.port, tls: details.tls, username: name, password: password,

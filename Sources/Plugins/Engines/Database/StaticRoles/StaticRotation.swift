@@ -127,11 +127,11 @@ private struct StaticPassword: RotationTarget {
     return .accepted
   }
 
-  func prove(_ value: Rotation.Value) throws -> Proof {
+  func verify(_ value: Rotation.Value) throws -> Verification {
     let role = intent.role
     guard let password = value == .new ? intent.password : role.password else { return .impossible }
-    if role.isSelfManaged { return mount.proveLogin(connection, username: role.username, password: password) }
-    do { return try mount.database(role.connection).prove(password, of: role.username) } catch let error
+    if role.isSelfManaged { return mount.verifyLogin(connection, username: role.username, password: password) }
+    do { return try mount.database(role.connection).verify(password, of: role.username) } catch let error
       as DatabaseError
     {
       return .untried(error.message)
@@ -140,14 +140,14 @@ private struct StaticPassword: RotationTarget {
 
   mutating func chooseAgain() throws { intent.password = try mount.newPassword(for: intent.role, connection) }
 
-  func publish(doubt: String?) throws {
+  func publish(unverifiedReason: String?) throws {
     let due = try mount.storage.transaction { transaction in
       var role = try mount.staticRoles[name].get(in: &transaction) ?? intent.role
-      role.previousPassword = doubt == nil ? nil : role.password
+      role.previousPassword = unverifiedReason == nil ? nil : role.password
       role.rotated(to: intent.password, at: mount.context.clock.now())
       mount.staticRoles[name].put(role, in: &transaction)
       transaction.delete(mount.rotationIntents[name].key)
-      try mount.report(ofRole: name).set([.rotation: nil, .unproven: doubt], in: &transaction)
+      try mount.report(ofRole: name).set([.rotation: nil, .unverified: unverifiedReason], in: &transaction)
       return role.due
     }
     mount.enqueue(name, at: due)

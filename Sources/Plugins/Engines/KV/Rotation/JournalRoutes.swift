@@ -75,11 +75,11 @@ extension VersionedSecrets {
       var state = try rotationState(key).get(in: &transaction) ?? RotationState()
       news = []
       // A lock that ends much later is from a clock that was ahead.
-      let isHeld = state.heldUntil.map { $0 > call.now && !$0.isAhead(of: call.now + Self.lockTime) } ?? false
-      guard state.runner == runner || lock == "force" || lock == "take" && !isHeld else { return state }
-      wasReleased = state.heldUntil == nil
+      let isLocked = state.lockedUntil.map { $0 > call.now && !$0.isAhead(of: call.now + Self.lockTime) } ?? false
+      guard state.runner == runner || lock == "force" || lock == "take" && !isLocked else { return state }
+      wasReleased = state.lockedUntil == nil
       state.runner = runner
-      state.heldUntil = lock == "release" ? nil : call.now + Self.lockTime
+      state.lockedUntil = lock == "release" ? nil : call.now + Self.lockTime
       state.journal = try call[JournalFields.journal] ?? state.journal
       state.fields = try call[JournalFields.fields] ?? state.fields
       state.interval = try call[JournalFields.interval] ?? state.interval
@@ -101,7 +101,7 @@ extension VersionedSecrets {
     news.forEach(report.announce)
     return .data([
       "has_lock": .bool(state.runner == runner), "was_released": .bool(wasReleased),
-      "held_until": .string(state.heldUntil?.rfc3339 ?? ""),
+      "held_until": .string(state.lockedUntil?.rfc3339 ?? ""),
     ])
   }
 }

@@ -12,9 +12,9 @@ struct RotationState: Record {
   var origins: [ValueOrigin] = []
   /// The client's record of what is unfinished. It has values that consumers must not get.
   var journal: JSONObject = [:]
-  /// Only this client may write the journal. Another one can take over after `heldUntil`.
+  /// Only this client may write the journal. Another one can take over after `lockedUntil`.
   var runner: String = ""
-  var heldUntil: Timestamp?
+  var lockedUntil: Timestamp?
   var lastAttempt: Timestamp?
 
   static let schema: RecordSchema<Self> = RecordSchema("the state of a rotation") { state in
@@ -23,7 +23,7 @@ struct RotationState: Record {
     state.state(\.origins, "origins")
     state.state(\.journal, "journal")
     state.state(\.runner, "runner")
-    state.state(\.heldUntil, "held_until")
+    state.state(\.lockedUntil, "held_until")
     state.state(\.lastAttempt, "last_attempt")
   }
 
@@ -32,7 +32,7 @@ struct RotationState: Record {
   /// A watch releases the lock for the grace period.
   var nextStep: Timestamp? {
     let graceEnd = journal["grace_end"]?.stringValue.flatMap { Timestamp(rfc3339: $0) }
-    return stage.isEmpty ? nil : heldUntil ?? graceEnd.map { $0 + .minutes(10) }
+    return stage.isEmpty ? nil : lockedUntil ?? graceEnd.map { $0 + .minutes(10) }
   }
 
   /// Those whose change is a rotation. Empty for all.

@@ -9,7 +9,7 @@ struct PodEnvironment: Sendable {
 
   var host = ""
   var port = ""
-  var folder: PodFolder? = .standard
+  var folder: PodFolder? = .default
   /// Why the mount gets nothing although the server runs in a pod.
   var refusal: String?
 

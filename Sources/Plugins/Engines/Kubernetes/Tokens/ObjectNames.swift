@@ -5,16 +5,16 @@ internal import Primitives
 /// Generates the names of new objects.
 struct ObjectNames: Sendable {
   /// Names consist of lower-case letters, digits and dashes (RFC 1123).
-  private static let standardTemplate =
+  private static let defaultTemplate =
     #"v-{{.DisplayName | truncate 8}}-{{.RoleName | truncate 8}}-{{unix_time}}-{{random 24 | lowercase}}"#
 
   private let template: NameTemplate
-  private let isStandard: Bool
+  private let isDefault: Bool
 
   /// - Parameter text: empty for the standard template.
   init(template text: String) throws(EngineError) {
-    isStandard = text.isEmpty
-    do throws(TemplateError) { template = try NameTemplate(text.isEmpty ? Self.standardTemplate : text) } catch {
+    isDefault = text.isEmpty
+    do throws(TemplateError) { template = try NameTemplate(text.isEmpty ? Self.defaultTemplate : text) } catch {
       throw .invalid("unable to initialize name template: \(error.reason)")
     }
     // Errors in fields and arguments appear only when the template is rendered.
@@ -25,7 +25,7 @@ struct ObjectNames: Sendable {
     displayName: String, role: String, now: Timestamp, random: RandomSource
   ) throws(EngineError) -> String {
     // Display names come from identity providers.
-    func field(_ text: String) -> String { isStandard ? Self.sanitized(text) : text }
+    func field(_ text: String) -> String { isDefault ? Self.sanitized(text) : text }
     do throws(TemplateError) {
       return try template.render(
         ["DisplayName": field(displayName), "RoleName": field(role)], now: now, random: random)

@@ -53,7 +53,7 @@ extension LDAPMount {
     guard let own = configuration.directory.account else { return nil }
     let identity: EntryIdentity
     do throws(LDAPError) { identity = try EntryIdentity(session.entry(of: own), in: session) } catch {
-      if error.isUnanswered { throw AccountError(error.description, isUnavailable: true) }
+      if error.isWithoutResponse { throw AccountError(error.description, isUnavailable: true) }
       return nil
     }
     if identity == configuration.bindIdentity { return identity }

@@ -35,20 +35,20 @@ struct AccountPassword: RotationTarget {
     return result
   }
 
-  func prove(_ value: Rotation.Value) -> Proof {
+  func verify(_ value: Rotation.Value) -> Verification {
     guard let password = value == .new ? password : account.password else { return .impossible }
-    return session.prove(DirectoryAccount(name: entry, password: password))
+    return session.verify(DirectoryAccount(name: entry, password: password))
   }
 
   mutating func chooseAgain() throws { password = try mount.newPassword(configuration) }
 
-  func publish(doubt: String?) throws {
+  func publish(unverifiedReason: String?) throws {
     let now = mount.context.clock.now()
     let due = try mount.update(account.id) { stored, transaction in
       stored.newPassword = password
       stored.rotated(at: now)
       if endsCheckOut { stored.checkOut = nil }
-      try mount.report(of: account).set([.rotation: nil, .unproven: doubt], in: &transaction)
+      try mount.report(of: account).set([.rotation: nil, .unverified: unverifiedReason], in: &transaction)
     }
     mount.schedule(account.id, at: due)
   }

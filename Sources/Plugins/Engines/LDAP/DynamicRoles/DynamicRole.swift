@@ -4,7 +4,7 @@ internal import Primitives
 
 /// How accounts are created on demand.
 struct DynamicRole: Record {
-  private static let standardTemplate = "v_{{.DisplayName}}_{{.RoleName}}_{{random 10}}_{{unix_time}}"
+  private static let defaultTemplate = "v_{{.DisplayName}}_{{.RoleName}}_{{random 10}}_{{unix_time}}"
 
   // LDIF templates.
   var creation = ""
@@ -48,7 +48,7 @@ struct DynamicRole: Record {
 
   func username(displayName: String, role: String, now: Timestamp, random: RandomSource) throws(EngineError) -> String {
     do throws(TemplateError) {
-      return try NameTemplate(usernameTemplate.isEmpty ? Self.standardTemplate : usernameTemplate).render(
+      return try NameTemplate(usernameTemplate.isEmpty ? Self.defaultTemplate : usernameTemplate).render(
         ["DisplayName": displayName, "RoleName": role], now: now, random: random)
     } catch { throw .invalid("invalid username_template: \(error.reason)") }
   }

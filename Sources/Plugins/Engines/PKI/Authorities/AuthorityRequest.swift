@@ -8,7 +8,7 @@ struct AuthorityRequest: Sendable {
   var names = AlternativeNames()
   /// Nil if the request has none.
   var pathLength: Int?
-  var keyUsage: KeyUsage = [.certificateSigning, .revocationListSigning]
+  var keyUsage: KeyUsage = [.certificateSigning, .crlSigning]
   var constraints = NameConstraints()
   var lifetime = Lifetime.Request()
   var notBefore = TimeSpan.seconds(30)

@@ -38,7 +38,7 @@ extension PKIMount {
     var issuer = Issuer(id: context.random.uuid(), certificate: certificate)
     issuer.keyID = authorities.keys.first { $0.publicKey == certificate.publicKey }?.id ?? ""
     // The certificate may forbid its key to sign revocation lists.
-    if let usage = certificate.keyUsage, !usage.contains(.revocationListSigning) { issuer.usage.remove(.crlSigning) }
+    if let usage = certificate.keyUsage, !usage.contains(.crlSigning) { issuer.usage.remove(.crlSigning) }
     return issuer
   }
 

@@ -32,9 +32,11 @@ extension PKIMount {
     let old = authorities.issuers.filter { $0.revoked == nil && $0.isInLastThird(now) }
     if old.isEmpty { return [] }
     let longest = try longestTTLs(authorities)
-    let standard = authorities.findIssuer("default")?.id
+    let defaultIssuer = authorities.findIssuer("default")?.id
     return old.filter { $0.expiresSoon(now, longestTTL: longest[$0.id] ?? .zero) }
-      .filter { now <= $0.certificate.notAfter || $0.id == standard || longest[$0.id] != nil || standard == nil }
+      .filter {
+        now <= $0.certificate.notAfter || $0.id == defaultIssuer || longest[$0.id] != nil || defaultIssuer == nil
+      }
       .sorted { $0.certificate.notAfter < $1.certificate.notAfter }
   }
 

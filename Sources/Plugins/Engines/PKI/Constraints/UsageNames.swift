@@ -7,7 +7,7 @@ enum UsageNames {
   private static let keyUsages: StringMap<KeyUsage> = [
     "digitalsignature": .digitalSignature, "contentcommitment": .contentCommitment,
     "keyencipherment": .keyEncipherment, "dataencipherment": .dataEncipherment, "keyagreement": .keyAgreement,
-    "certsign": .certificateSigning, "crlsign": .revocationListSigning, "encipheronly": .encipherOnly,
+    "certsign": .certificateSigning, "crlsign": .crlSigning, "encipheronly": .encipherOnly,
     "decipheronly": .decipherOnly,
   ]
 

@@ -36,7 +36,7 @@ extension PKI {
       converted.count("revoked certificates")
     }
     try listRevokedIssuers(folder, authorities, into: converted)
-    try continueListNumbers(folder, authorities, into: converted)
+    try continueCRLNumbers(folder, authorities, into: converted)
     try migrateExternalAccounts(folder, into: converted)
   }
 
@@ -62,7 +62,7 @@ extension PKI {
   }
 
   /// Clients ignore a revocation list with a lower number than that of the last one.
-  private static func continueListNumbers(
+  private static func continueCRLNumbers(
     _ folder: VaultFolder, _ authorities: Authorities, into converted: ConvertedData
   ) throws {
     for issuer in authorities.issuers {

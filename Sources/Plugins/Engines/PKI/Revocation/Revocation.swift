@@ -69,7 +69,7 @@ extension PKIMount {
       if storesCertificate { transaction.put(Self.certificateKey(serial), certificate.der) }
       return revocation
     }
-    revocationLists.noteRevocation()
+    crlCache.noteRevocation()
     context.report(ChangeEvent("pki/revoke", path: "revoke", dataPath: "cert/" + serial.colonHex))
     return stored
   }

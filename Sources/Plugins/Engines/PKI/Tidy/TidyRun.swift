@@ -41,7 +41,7 @@ extension PKIMount {
       try tidyPages(options, Self.revokedFolder, .revokedCertificates) { bytes in
         (try? Revocation(encoded: bytes)).map { $0.certificateEnds < expired } ?? false
       }
-      try tidyLists(expired)
+      try tidyCRLs(expired)
     }
     if options.operations.contains(.acme) {
       try tidyACME(
@@ -74,14 +74,14 @@ extension PKIMount {
 
   private var tidyMustStop: Bool { tidy.withLock { $0.state == .cancelling } }
 
-  private func tidyLists(_ expired: Timestamp) throws {
-    for authority in try storage.list(AuthorityFolder.lists) where !tidyMustStop {
-      let folder = AuthorityFolder.lists + authority
+  private func tidyCRLs(_ expired: Timestamp) throws {
+    for authority in try storage.list(AuthorityFolder.crls) where !tidyMustStop {
+      let folder = AuthorityFolder.crls + authority
       // Nobody builds the list meanwhile.
-      let removed = try revocationLists.slot(folder).withTurn { _ in
+      let removed = try crlCache.slot(folder).withLock { _ in
         try RevocationIndex(storage: storage.view(folder)).removeExpired(before: expired)
       }
-      if removed > 0 { revocationLists.rotate() }
+      if removed > 0 { crlCache.rotate() }
     }
   }
 

@@ -10,7 +10,7 @@ extension SSH {
   /// use. The mount has a salted hash of it until then.
   /// - Returns: the data of the new lease.
   package static func migratePassword(
-    _ password: String, answer: JSONObject, path: String, expires: Timestamp, in folder: VaultFolder,
+    _ password: String, response: JSONObject, path: String, expires: Timestamp, in folder: VaultFolder,
     into converted: ConvertedData
   ) throws -> JSONObject {
     let digest = OneTimePassword.digest(password)
@@ -18,7 +18,7 @@ extension SSH {
     let salted = try (folder.value("salt") ?? []) + password.utf8
     guard try folder.value("otp/" + Hex.encode(HashFunction.sha256.digest(of: salted))) != nil else { return lease }
     let record = OneTimePassword(
-      username: answer["username"]?.stringValue ?? "", address: answer["ip"]?.stringValue ?? "",
+      username: response["username"]?.stringValue ?? "", address: response["ip"]?.stringValue ?? "",
       roleName: String(path.split(separator: "/").last ?? ""), expires: expires)
     try converted.put(SSHMount.passwordKey(digest), record.encoded)
     converted.count("one-time passwords")

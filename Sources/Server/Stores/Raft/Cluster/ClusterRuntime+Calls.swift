@@ -6,7 +6,7 @@ internal import StorageAPI
 extension ClusterRuntime {
   func commit(_ batches: [WriteBatch], _ complete: @escaping CommitQueue.Completion) -> [CommitQueue.Outcome]? {
     // After a failure, there are no outcomes.
-    let answer: CommitQueue.Completion = { outcomes in
+    let response: CommitQueue.Completion = { outcomes in
       complete(outcomes.isEmpty ? batches.map { _ in .failure(Self.stopped) } : outcomes)
     }
     do throws(StoreError) {
@@ -15,23 +15,23 @@ extension ClusterRuntime {
         throw ReplicatedState.notLeader
       }
       let proposal = try ReplicatedState.decide(batches, term: term, state)
-      try begin(answer) { machine, number, now throws(StoreError) in
+      try begin(response) { machine, number, now throws(StoreError) in
         try machine.propose(proposal, as: number, at: now)
       }
       return nil
     } catch { return batches.map { _ in .failure(error) } }
   }
 
-  /// Begins a call that the machine finishes later. Either `answer` is called once, or this throws.
+  /// Begins a call that the machine finishes later. Either `response` is called once, or this throws.
   private func begin(
-    _ answer: @escaping CommitQueue.Completion,
+    _ response: @escaping CommitQueue.Completion,
     _ call: (ReplicatedState, _ number: UInt64, _ now: Milliseconds) throws(StoreError) -> Void
   ) throws(StoreError) {
     let number = running.withLock { running -> UInt64 in
       // Their confirmation travels with the entries.
       if running.machine?.replica.isLeading == true { _ = Self.submitOpenReads(asLeader: true, &running) }
       running.calls += 1
-      running.commits[running.calls] = answer
+      running.commits[running.calls] = response
       return running.calls
     }
     var refusal: StoreError? = ReplicatedState.notLeader
@@ -137,12 +137,12 @@ extension ClusterRuntime {
   func change(_ body: (inout ClusterConfiguration) -> Void) throws(StoreError) -> ClusterConfiguration {
     let outcomes = Locked<[CommitQueue.Outcome]>([])
     let done = Latch()
-    let answer: CommitQueue.Completion = { answer in
-      outcomes.withLock { $0 = answer }
+    let response: CommitQueue.Completion = { response in
+      outcomes.withLock { $0 = response }
       done.open()
     }
     var configuration = ClusterConfiguration([])
-    try begin(answer) { machine, number, now throws(StoreError) in
+    try begin(response) { machine, number, now throws(StoreError) in
       configuration = machine.replica.configuration
       body(&configuration)
       try machine.change(to: configuration, as: number, at: now)

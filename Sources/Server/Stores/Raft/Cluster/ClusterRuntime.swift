@@ -198,14 +198,14 @@ final class ClusterRuntime: Sendable {
     case .send(let message, let receiver): deliver(message, to: receiver, machine, running)
     case .apply(let entries): if entries.contains(where: { $0.kind == .configuration }) { publish(machine) }
     case .lead, .follow: publish(machine)
-    case .confirmed(let reads): return answer(reads, isConfirmed: true, &running)
-    case .refused(let reads): return answer(reads, isConfirmed: false, &running)
+    case .confirmed(let reads): return respond(reads, isConfirmed: true, &running)
+    case .refused(let reads): return respond(reads, isConfirmed: false, &running)
     case .fetchSnapshot(let source, _):
       return [{ [self] in inBackground { $0.fetchSnapshot(from: source) } }]
     case .install(let snapshot):
       running.machine = nil
       // The next machine does not know them.
-      let reads = answer(Array(running.reads.keys), isConfirmed: false, &running)
+      let reads = respond(Array(running.reads.keys), isConfirmed: false, &running)
       return reads + [{ [self] in inBackground { $0.install(snapshot) } }]
     case .discardSnapshot:
       let incoming = running.incoming
@@ -223,7 +223,7 @@ final class ClusterRuntime: Sendable {
     }
   }
 
-  private func answer(_ reads: [ReadID], isConfirmed: Bool, _ running: inout Running) -> [Later] {
+  private func respond(_ reads: [ReadID], isConfirmed: Bool, _ running: inout Running) -> [Later] {
     reads.compactMap { running.reads.removeValue(forKey: $0) }.map { read in
       {
         read.isConfirmed.withLock { $0 = isConfirmed }

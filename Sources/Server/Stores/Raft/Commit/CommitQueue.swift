@@ -67,7 +67,7 @@ final class CommitQueue: Sendable {
 
   /// Commits batches directly one after the other. Each has its own outcome.
   func commit(_ batches: [WriteBatch]) -> [Outcome] {
-    HeldLocks.mustBeNone()
+    LockedSection.mustBeOutside()
     guard let membership = join(batches) else {
       return batches.map { _ in .failure(.unavailable("the store is closed")) }
     }
@@ -133,7 +133,7 @@ final class CommitQueue: Sendable {
   }
 
   private func runExclusively<R>(closing isClosing: Bool, _ body: () -> R) -> R? {
-    HeldLocks.mustBeNone()
+    LockedSection.mustBeOutside()
     let group = Group(isOpen: false)
     let membership = state.withLock { state -> Membership? in
       if state.isClosed { return nil }

@@ -55,7 +55,7 @@ struct FileError: Error, Equatable {
 
 /// The file system of this machine.
 struct LocalFileSystem: FileSystem {
-  private var held: LocalFile?
+  private var lockedFolder: LocalFile?
 
   init() {}
 
@@ -93,12 +93,12 @@ struct LocalFileSystem: FileSystem {
 
   func holding(_ folder: String) throws(FileError) -> any FileSystem {
     var files = self
-    files.held = try openFolder(folder)
+    files.lockedFolder = try openFolder(folder)
     return files
   }
 
   private func openFolder(_ path: String) throws(FileError) -> LocalFile {
-    if let held, held.path == path { return held }
+    if let lockedFolder, lockedFolder.path == path { return lockedFolder }
     let descriptor = Glibc.open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
     guard descriptor >= 0 else { throw FileError(operation: "opening folder \(path)", code: errno) }
     return LocalFile(descriptor: descriptor, path: path)

@@ -71,7 +71,7 @@ final class OverlaidState: Sendable {
   private let stepEntries: Int
   private let memory: ConditionLocked<Memory>
   /// Held while writing to disk, because each step must begin where the last one ended.
-  private let writeLock = TurnLock(())
+  private let writeLock = FiberMutex(())
   private let counters: Locked<RaftStoreStatistics>
   private let observers = Locked<[@Sendable (StoreChange) -> Void]>([])
   private let report: @Sendable (_ level: String, _ message: String) -> Void
@@ -320,7 +320,7 @@ final class OverlaidState: Sendable {
   func replace(
     with contents: any StoreContents, at position: LogPosition, logging: () throws(StoreError) -> Void
   ) throws(StoreError) {
-    try writeLock.withTurn { (_) throws(StoreError) in
+    try writeLock.withLock { (_) throws(StoreError) in
       let successor = try disk.successor()
       try contents.read { (key, value) throws(StoreError) in
         try successor.put(key, StoredValue(bytes: value, index: position.index))
@@ -362,7 +362,7 @@ final class OverlaidState: Sendable {
   func replaceDisk(
     at position: LogPosition, _ open: () throws(StoreError) -> any StateStorage
   ) throws(StoreError) {
-    try writeLock.withTurn { (_) throws(StoreError) in
+    try writeLock.withLock { (_) throws(StoreError) in
       memory.withLock { $0.isReplacing = true }
       defer { memory.update { $0.isReplacing = false } }
       disk.close()
@@ -407,13 +407,13 @@ final class OverlaidState: Sendable {
 
   /// Runs `body` while nothing writes or replaces the state database.
   func betweenSteps(_ body: () throws(StoreError) -> Void) throws(StoreError) {
-    try writeLock.withTurn { (_) throws(StoreError) in try body() }
+    try writeLock.withLock { (_) throws(StoreError) in try body() }
   }
 
   /// Writes the changes in memory to disk.
   /// - Returns: the position up to which the log is no longer needed. Nil if there was nothing to do.
   func step() throws(StoreError) -> LogPosition? {
-    try writeLock.withTurn { (_) throws(StoreError) in
+    try writeLock.withLock { (_) throws(StoreError) in
       let isStaging = memory.withLock { $0.isStaging }
       var flushed = try stepLocked()
       // Parts pass through many threads, and the allocator would keep free memory for each of them.

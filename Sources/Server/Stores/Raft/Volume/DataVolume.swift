@@ -10,7 +10,7 @@ final class DataVolume: Sendable {
     var space: VolumeSpace
     var measured: UInt64 = 0
     /// The part of the reserve that the file holds.
-    var held = 0
+    var reserved = 0
     /// The bytes of admitted writes that are not committed yet.
     var admitted = 0
     var lastFull: UInt64?
@@ -19,7 +19,7 @@ final class DataVolume: Sendable {
   private let folder: String
   private let accounts: Locked<Accounts>
   /// Stays open, because descriptors may be short when it is needed. Negative until the file can be created.
-  private let reserve = TurnLock<Int32>(-1)
+  private let reserve = FiberMutex<Int32>(-1)
   /// Tells the size of the changes that the state database does not contain yet.
   let pendingBytes = Locked<(@Sendable () -> Int)?>(nil)
   /// Small volumes get small log segments.
@@ -42,7 +42,7 @@ final class DataVolume: Sendable {
     refill()
   }
 
-  deinit { reserve.withTurn { if $0 >= 0 { close($0) } } }
+  deinit { reserve.withLock { if $0 >= 0 { close($0) } } }
 
   private static func space(of folder: String) -> VolumeSpace? {
     var status = statvfs()
@@ -63,7 +63,7 @@ final class DataVolume: Sendable {
   }
 
   /// The bytes that new data may take.
-  private func room(_ accounts: Accounts) -> Int { accounts.space.free + accounts.held - reserveBytes - margin }
+  private func room(_ accounts: Accounts) -> Int { accounts.space.free + accounts.reserved - reserveBytes - margin }
 
   var space: VolumeSpace { accounts.withLock { $0.space } }
   var isFull: Bool { accounts.withLock { room($0) < 0 } }
@@ -76,7 +76,7 @@ final class DataVolume: Sendable {
   }
 
   /// Whether small changes may use the reserve. Its last quarter is only for deletions.
-  var takesSmallChanges: Bool { accounts.withLock { $0.space.free + $0.held >= reserveBytes / 4 } }
+  var takesSmallChanges: Bool { accounts.withLock { $0.space.free + $0.reserved >= reserveBytes / 4 } }
 
   /// The size of the entries that the log keeps for followers. Above the size of the state, it is cheaper to send that.
   func trailingBytes(stateBytes: Int) -> Int {
@@ -89,7 +89,7 @@ final class DataVolume: Sendable {
   func leavesSpaceForState(after bytes: Int) -> Bool {
     guard let pending = pendingBytes.withLock({ $0 })?(), pending > segmentBytes / 2 else { return true }
     measure()
-    return accounts.withLock { $0.space.free + $0.held } - bytes >= pending * 3 / 2
+    return accounts.withLock { $0.space.free + $0.reserved } - bytes >= pending * 3 / 2
   }
 
   // MARK: Writes that add data
@@ -113,38 +113,38 @@ final class DataVolume: Sendable {
 
   /// Gives a part of the reserve to the file system. False if nothing is left.
   func releaseReserve() -> Bool {
-    reserve.withTurn { descriptor in
-      let held = accounts.withLock { $0.held }
+    reserve.withLock { descriptor in
+      let reserved = accounts.withLock { $0.reserved }
       // btrfs ignores a truncation to the same length.
-      guard held > 0, ftruncate(descriptor, 1) == 0 || errno == ENOSPC, ftruncate(descriptor, 0) == 0 else {
+      guard reserved > 0, ftruncate(descriptor, 1) == 0 || errno == ENOSPC, ftruncate(descriptor, 0) == 0 else {
         return false
       }
-      let kept = held - reserveBytes / 4
+      let kept = reserved - reserveBytes / 4
       if kept > 0 { _ = coffer_reserve_space(descriptor, Int64(kept)) }
-      noteHeld(descriptor)
-      return accounts.withLock { $0.held } < held
+      noteReserved(descriptor)
+      return accounts.withLock { $0.reserved } < reserved
     }
   }
 
   /// Measures the volume, and takes the reserve again if there is space. The file's length is 0, so copies of the folder
   /// do not grow.
   func refill() {
-    reserve.withTurn { descriptor in
+    reserve.withLock { descriptor in
       if descriptor < 0 { descriptor = open(folder + "/reserve", O_RDWR | O_CREAT | O_CLOEXEC, 0o600) }
-      noteHeld(descriptor)
-      guard descriptor >= 0, accounts.withLock({ $0.held < reserveBytes && room($0) >= 0 }) else { return }
+      noteReserved(descriptor)
+      guard descriptor >= 0, accounts.withLock({ $0.reserved < reserveBytes && room($0) >= 0 }) else { return }
       _ = coffer_reserve_space(descriptor, Int64(reserveBytes))
-      noteHeld(descriptor)
+      noteReserved(descriptor)
     }
   }
 
-  private func noteHeld(_ descriptor: Int32) {
+  private func noteReserved(_ descriptor: Int32) {
     var status = stat()
-    let held = fstat(descriptor, &status) == 0 ? Int(status.st_blocks) * 512 : 0
+    let reserved = fstat(descriptor, &status) == 0 ? Int(status.st_blocks) * 512 : 0
     let space = Self.space(of: folder)
     // Both at once, because their sum decides whether the volume is full.
     accounts.withLock {
-      $0.held = held
+      $0.reserved = reserved
       $0.space = space ?? $0.space
     }
     measure()

@@ -52,12 +52,12 @@ extension ExternalSecretsDefinitions {
         "creationPolicy": .text(
           "Owner: the Secret is deleted with this resource. Orphan: it stays. Merge: adds keys to an existing Secret. "
             + "CreateOrMerge: also creates it. None: writes nothing."
-        ).standard("Owner")
+        ).default("Owner")
           .oneOf("Owner", "Orphan", "Merge", "None", "CreateOrMerge"),
         "deletionPolicy": .text(
           "What happens when the server says that the values are gone. Retain: the Secret stays. Merge: its keys are "
             + "removed. Delete: it is deleted."
-        ).standard("Retain")
+        ).default("Retain")
           .oneOf("Delete", "Merge", "Retain"),
         "immutable": .flag("Makes the Secret immutable."),
         "manifest": .object(
@@ -85,7 +85,7 @@ extension ExternalSecretsDefinitions {
                 ]), "The times."
             ).required,
           ]),
-        "target": target.standard(["creationPolicy": "Owner", "deletionPolicy": "Retain"]),
+        "target": target.default(["creationPolicy": "Owner", "deletionPolicy": "Retain"]),
         "data": .list(
           .object(
             "",
@@ -139,6 +139,6 @@ extension ExternalSecretsDefinitions {
 
   /// In v1, the API server no longer writes these into objects, because deployment tools took them for changes.
   private static func filledIn(_ schema: Schema, _ value: String, _ version: Version) -> Schema {
-    version == .v1beta1 ? schema.standard(.string(value)) : schema
+    version == .v1beta1 ? schema.default(.string(value)) : schema
   }
 }

@@ -56,8 +56,8 @@ enum GeneratorDefinitions {
         "path": .text("The path of the request, such as database/creds/web.").required,
         "parameters": .any("The body of the request."),
         "getParameters": .map(.texts(), "The query of the request."),
-        "resultType": .text("The part of the response to use.").standard("Data").oneOf("Data", "Auth", "Raw"),
-        "allowEmptyResponse": .flag("Accepts a response without data.").standard(false),
+        "resultType": .text("The part of the response to use.").default("Data").oneOf("Data", "Auth", "Raw"),
+        "allowEmptyResponse": .flag("Accepts a response without data.").default(false),
         "retrySettings": ExternalSecretsDefinitions.retrySettings,
         "provider": ExternalSecretsDefinitions.vault.required,
       ]), status: .anyObject())

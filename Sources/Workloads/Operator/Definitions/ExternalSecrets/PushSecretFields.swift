@@ -36,10 +36,10 @@ extension ExternalSecretsDefinitions {
     [
       "name": objectName.described("The name of the store."),
       "labelSelector": labelSelector.described("Selects stores by their labels."),
-      "kind": storeKind.described("The kind of the store.").standard("SecretStore"),
+      "kind": storeKind.described("The kind of the store.").default("SecretStore"),
     ])
 
-  private static let conversion = Schema.text("ReverseUnicode turns _U002f_ in keys back into /, and so on.").standard(
+  private static let conversion = Schema.text("ReverseUnicode turns _U002f_ in keys back into /, and so on.").default(
     "None"
   ).oneOf("None", "ReverseUnicode")
 
@@ -74,9 +74,9 @@ extension ExternalSecretsDefinitions {
             ]), "generatorRef": generatorReference,
         ]
       ).members(1...1).required,
-      "updatePolicy": .text("IfNotExists leaves values alone that the store has.").standard("Replace").oneOf(
+      "updatePolicy": .text("IfNotExists leaves values alone that the store has.").default("Replace").oneOf(
         "Replace", "IfNotExists"),
-      "deletionPolicy": .text("Delete removes values from the store when they are no longer pushed.").standard("None")
+      "deletionPolicy": .text("Delete removes values from the store when they are no longer pushed.").default("None")
         .oneOf("Delete", "None"),
       "data": .list(pushedData, "Single values."),
       "dataTo": .list(

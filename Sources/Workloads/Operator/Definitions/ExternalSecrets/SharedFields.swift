@@ -62,7 +62,7 @@ extension ExternalSecretsDefinitions {
   static let generatorReference = Schema.object(
     "The generator to call.",
     [
-      "apiVersion": .text("The API version of the generator.").standard("generators.external-secrets.io/v1alpha1"),
+      "apiVersion": .text("The API version of the generator.").default("generators.external-secrets.io/v1alpha1"),
       "kind": .text("VaultDynamicSecret, Password or UUID.").required,
       "name": objectName.described("The name of the generator.").required,
     ])
@@ -71,7 +71,7 @@ extension ExternalSecretsDefinitions {
     "Has no effect: the operator repeats the whole sync, with a growing delay.",
     ["maxRetries": .int("Has no effect.").atLeast(0), "retryInterval": .text("Has no effect.")])
 
-  static func refreshInterval(_ description: String) -> Schema { Schema.text(description).standard("1h0m0s") }
+  static func refreshInterval(_ description: String) -> Schema { Schema.text(description).default("1h0m0s") }
 
   static let namespaceSelectors = Schema.list(labelSelector, "Selects namespaces. One of them has to match.")
 

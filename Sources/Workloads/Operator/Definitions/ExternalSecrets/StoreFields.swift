@@ -35,7 +35,7 @@ extension ExternalSecretsDefinitions {
     [
       "server": .text("The server's URL.").required,
       "path": .text("The path of the KV engine."),
-      "version": .text("The engine's version.").oneOf("v1", "v2").standard("v2"),
+      "version": .text("The engine's version.").oneOf("v1", "v2").default("v2"),
       "namespace": .text("The namespace in Vault."),
       "caBundle": .base64("PEM certificates of the server's authority."),
       "caProvider": .object(
@@ -68,14 +68,14 @@ extension ExternalSecretsDefinitions {
       "appRole": .object(
         "Logs in with an AppRole.",
         [
-          "path": .text("The path of the auth method.").required.standard("approle"), "roleId": .text("The role ID."),
+          "path": .text("The path of the auth method.").required.default("approle"), "roleId": .text("The role ID."),
           "roleRef": secretReference("The role ID, from a Secret."),
           "secretRef": secretReference("The secret ID.").required,
         ]),
       "kubernetes": .object(
         "Logs in with the token of a ServiceAccount.",
         [
-          "mountPath": .text("The path of the auth method.").required.standard("kubernetes"),
+          "mountPath": .text("The path of the auth method.").required.default("kubernetes"),
           "role": .text("The role of the auth method.").required,
           "serviceAccountRef": serviceAccount, "secretRef": secretReference("The token, from a Secret."),
         ]),
@@ -83,7 +83,7 @@ extension ExternalSecretsDefinitions {
       "jwt": .object(
         "Logs in with a JWT.",
         [
-          "path": .text("The path of the auth method.").required.standard("jwt"),
+          "path": .text("The path of the auth method.").required.default("jwt"),
           "role": .text("The role of the auth method."), "secretRef": secretReference("The JWT, from a Secret."),
           "kubernetesServiceAccountToken": .object(
             "The token of a ServiceAccount as the JWT.",
@@ -95,7 +95,7 @@ extension ExternalSecretsDefinitions {
       "cert": .object(
         "Logs in with a client certificate.",
         [
-          "path": .text("The path of the auth method.").standard("cert"),
+          "path": .text("The path of the auth method.").default("cert"),
           "vaultRole": .text("The role of the auth method."), "clientCert": secretReference("The certificate in PEM."),
           "secretRef": secretReference("Its private key in PEM."),
         ]),
@@ -118,7 +118,7 @@ extension ExternalSecretsDefinitions {
       "gcp": .object(
         "For logins with Google Cloud, which Coffer's operator refuses.",
         [
-          "path": .text("The path of the auth method.").standard("gcp"),
+          "path": .text("The path of the auth method.").default("gcp"),
           "role": .text("The role of the auth method.").required, "projectID": .text("The project in Google Cloud."),
           "location": .text("The location of the cluster."),
           "secretRef": .object(
@@ -132,7 +132,7 @@ extension ExternalSecretsDefinitions {
     .object(
       "Logs in with a password, at the auth method \(path).",
       [
-        "path": .text("The path of the auth method.").required.standard(.string(path)),
+        "path": .text("The path of the auth method.").required.default(.string(path)),
         "username": .text("The user who logs in.").required, "secretRef": secretReference("The password."),
       ])
   }

@@ -3,7 +3,7 @@ internal import Primitives
 /// The template of ExternalSecret and PushSecret.
 extension ExternalSecretsDefinitions {
   static func template(_ version: Version) -> Schema {
-    let target = Schema.text("What the text becomes: Data, Annotations or Labels.").standard("Data")
+    let target = Schema.text("What the text becomes: Data, Annotations or Labels.").default("Data")
     let source = Schema.object(
       "",
       [
@@ -13,7 +13,7 @@ extension ExternalSecretsDefinitions {
             "",
             [
               "key": secretKey.described("The key with the template.").required,
-              "templateAs": .text("Values: it renders the value of this key. KeysAndValues: a YAML map.").standard(
+              "templateAs": .text("Values: it renders the value of this key. KeysAndValues: a YAML map.").default(
                 "Values"
               ).oneOf("Values", "KeysAndValues"),
             ]), "The keys to use."
@@ -23,8 +23,8 @@ extension ExternalSecretsDefinitions {
       "Renders the Secret.",
       [
         "type": .text("The Secret's type; Opaque if empty."),
-        "engineVersion": .text("The version of the template language.").standard("v2").oneOf("v2"),
-        "mergePolicy": .text("Whether values without a template are kept.").standard("Replace")
+        "engineVersion": .text("The version of the template language.").default("v2").oneOf("v2"),
+        "mergePolicy": .text("Whether values without a template are kept.").default("Replace")
           .oneOf("Replace", "Merge"),
         "metadata": metadata.described("Labels, annotations and finalizers of the Secret.").adding([
           "finalizers": .texts("Finalizers to set.")

@@ -12,7 +12,7 @@ extension VaultSecretsDefinitions {
         "tlsServerName": .text("The name to verify in the server's certificate."),
         "caCertSecretRef": .text("A Secret in the same namespace with the authority's certificate as ca.crt."),
         "caCertPath": .text("A file in the operator's pod with the authority's certificate."),
-        "skipTLSVerify": .flag("Accepts any certificate.").required.standard(false),
+        "skipTLSVerify": .flag("Accepts any certificate.").required.default(false),
         "timeout": duration("How long a request may take."),
       ]), status: .object("", ["valid": .flag("Whether the resource is valid."), "conditions": conditions]))
 
@@ -86,7 +86,7 @@ extension VaultSecretsDefinitions {
 
   private static let serviceAccount = Schema.text("The ServiceAccount that logs in.")
   private static let audiences = Schema.texts("The audiences of its token.")
-  private static let expiration = Schema.int("How long its token lives.").atLeast(600).standard(600)
+  private static let expiration = Schema.int("How long its token lives.").atLeast(600).default(600)
 
   private static let kubernetes = Schema.object(
     "For the method kubernetes.",

@@ -13,7 +13,7 @@ extension VaultSecretsDefinitions {
         "type": .text("The engine's version.").required.oneOf("kv-v1", "kv-v2"),
         "version": .int("The secret's version; the latest if 0.").atLeast(0),
         "refreshAfter": duration("The longest time until a change is noticed."),
-        "hmacSecretData": .flag("Restores the Secret after changes by others.").standard(true),
+        "hmacSecretData": .flag("Restores the Secret after changes by others.").default(true),
         "rolloutRestartTargets": restartTargets, "destination": destination.required, "syncConfig": syncConfig,
       ]),
     status: .object(
@@ -34,7 +34,7 @@ extension VaultSecretsDefinitions {
         "path": .text("The path in the engine, such as creds/web.").required,
         "requestHTTPMethod": .text("PUT if there are params, otherwise GET.").oneOf("GET", "POST", "PUT"),
         "params": .map(.text(), "Fields of the request."),
-        "renewalPercent": .int("The part of the lease after which it is renewed.").atLeast(0).atMost(90).standard(67),
+        "renewalPercent": .int("The part of the lease after which it is renewed.").atLeast(0).atMost(90).default(67),
         "revoke": .flag("Revokes a replaced lease when the rollout of its restart targets has finished."),
         "allowStaticCreds": .flag("Changes nothing: the operator recognises static roles."),
         "refreshAfter": duration("The longest time between two looks at the credentials."),

@@ -76,8 +76,8 @@ enum VaultSecretsDefinitions {
     "The Kubernetes Secret to write, in the same namespace.",
     [
       "name": .text("The Secret's name.").required,
-      "create": .flag("Creates the Secret. Otherwise it must exist, and only its data changes.").standard(false),
-      "overwrite": .flag("Takes over a Secret that something else created.").standard(false),
+      "create": .flag("Creates the Secret. Otherwise it must exist, and only its data changes.").default(false),
+      "overwrite": .flag("Takes over a Secret that something else created.").default(false),
       "labels": .map(.text(), "Labels for a created Secret."),
       "annotations": .map(.text(), "Annotations for a created Secret."),
       "type": .text("The Secret's type; Opaque if empty."),

@@ -6,7 +6,7 @@ internal import Reconciliation
 /// What generators have made for a Secret. It is an annotation of the Secret, so it changes together with
 /// the data, and the next leader knows it.
 struct GenerationRecord {
-  let credentials: [HeldCredential]
+  let credentials: [CurrentCredential]
   /// When to replace them, because the first one ends soon.
   let renewal: Timestamp?
   /// The keys that the resource has written, and their hash.
@@ -34,7 +34,7 @@ struct GenerationRecord {
     guard let text = secret.annotations[Self.annotation(of: resource)],
       let json = (try? JSONParser.parse(text))?.objectValue
     else { return nil }
-    credentials = (json["credentials"]?.arrayValue ?? []).map(HeldCredential.init(json:))
+    credentials = (json["credentials"]?.arrayValue ?? []).map(CurrentCredential.init(json:))
     renewal = json.text("renewal").flatMap { Timestamp(rfc3339: $0) }
     keys = json.texts("keys")
     hash = json.text("hash") ?? ""
@@ -43,7 +43,7 @@ struct GenerationRecord {
   }
 
   /// After two thirds of the shortest life.
-  static func renewal(of credentials: [HeldCredential], now: Timestamp) -> Timestamp? {
+  static func renewal(of credentials: [CurrentCredential], now: Timestamp) -> Timestamp? {
     credentials.compactMap(\.end).min().map { now + TimeSpan(nanoseconds: ($0 - now).nanoseconds / 3 * 2) }
   }
 

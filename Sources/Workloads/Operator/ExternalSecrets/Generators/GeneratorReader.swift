@@ -23,7 +23,7 @@ struct GeneratorReader {
   /// - Returns: with the credential if a server has made the data.
   func read(
     _ reference: GeneratorReference, namespace: String
-  ) throws(Interruption) -> (data: SecretData, credential: HeldCredential?) {
+  ) throws(Interruption) -> (data: SecretData, credential: CurrentCredential?) {
     let reference = try reference.resolved(for: namespace, attempt)
     if reference.isLocal { return (try generate(reference, namespace), nil) }
     let (generator, access) = try find(reference, namespace)

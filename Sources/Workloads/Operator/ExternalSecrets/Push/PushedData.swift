@@ -8,7 +8,7 @@ struct PushedData {
   let attempt: Attempt
   let resolver: StoreResolver
   /// Set by `read`, if a server has made the data.
-  private(set) var credential: HeldCredential?
+  private(set) var credential: CurrentCredential?
 
   init(push: PushSecret, attempt: Attempt, resolver: StoreResolver) {
     self.push = push

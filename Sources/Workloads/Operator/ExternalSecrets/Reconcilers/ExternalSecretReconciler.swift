@@ -84,8 +84,8 @@ package struct ExternalSecretReconciler: Reconciler {
     let reason = "SecretSyncedError"
     var step = SyncFailure.Step.reading
     switch error {
-    case .failed(SecretOrigin.heldReason, let text):
-      return Condition("Ready", false, reason: SecretOrigin.heldReason, text)
+    case .failed(SecretOrigin.frozenReason, let text):
+      return Condition("Ready", false, reason: SecretOrigin.frozenReason, text)
     case .failed(Interruption.wrongStoreReason, let text), .failed(Interruption.unsupportedReason, let text):
       return Condition("Ready", false, reason: reason, text)
     case .failed(Interruption.missingStoreReason, let text) where isFirst:

@@ -130,7 +130,7 @@ struct ExternalSecretSync {
         return try deliver(try SourceReader(resource, attempt, resolver).read(), keepsGenerated: keepsGenerated)
       } catch {
         // A secret or field that the server lacks can be one that it has lost.
-        if case .failed(let reason, _) = error, reason != SecretOrigin.heldReason {
+        if case .failed(let reason, _) = error, reason != SecretOrigin.frozenReason {
           try writer.origin.checkAfterFailure(writer.name)
         }
         throw error

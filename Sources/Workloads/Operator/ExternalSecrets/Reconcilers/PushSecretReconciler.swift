@@ -168,7 +168,7 @@ package struct PushSecretReconciler: Reconciler {
   }
 
   /// What the status tells about a credential, as `metadata` of each entry. No other member takes it.
-  private func record(_ credential: HeldCredential?, _ attempt: Attempt) -> JSONValue? {
+  private func record(_ credential: CurrentCredential?, _ attempt: Attempt) -> JSONValue? {
     guard let credential else { return nil }
     let renewal = GenerationRecord.renewal(of: [credential], now: attempt.now)
     if let renewal { attempt.lookAgain(at: renewal) }
@@ -190,7 +190,7 @@ package struct PushSecretReconciler: Reconciler {
       if renewal <= attempt.now { return true }
       attempt.lookAgain(at: renewal)
     }
-    if case .ended = try attempt.inspect(HeldCredential(json: known), of: request) { return true }
+    if case .ended = try attempt.inspect(CurrentCredential(json: known), of: request) { return true }
     return false
   }
 

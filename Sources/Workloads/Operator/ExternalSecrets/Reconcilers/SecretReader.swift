@@ -5,7 +5,7 @@ internal import Reconciliation
 /// Reads secrets of stores in one attempt. Several entries of a resource that name the same secret share one request.
 final class SecretReader {
   private let attempt: Attempt
-  private var answers: StringMap<JSONObject?> = [:]
+  private var responses: StringMap<JSONObject?> = [:]
   private var hasListed: Bool = false
   private var lastRequest: ServerRequest?
 
@@ -131,17 +131,17 @@ final class SecretReader {
   ) throws(Interruption) -> JSONObject? {
     let key = CompoundKey.of(
       [store.id, store.provider.namespace, method, path] + query.flatMap { [$0.name, $0.value] })
-    if let known = answers[key] { return known }
+    if let known = responses[key] { return known }
     var request = store.request(method, path)
     request.query = query
     request.hasUntrustedPath = hasListed
     lastRequest = request
-    let answer: JSONObject?
-    do throws(Interruption) { answer = try attempt.sendUnexplained(request).requiredData(of: path) } catch {
+    let response: JSONObject?
+    do throws(Interruption) { response = try attempt.sendUnexplained(request).requiredData(of: path) } catch {
       guard case .server(.absent) = error else { throw error.about(store.name) }
-      answer = nil
+      response = nil
     }
-    answers.updateValue(answer, forKey: key)
-    return answer
+    responses.updateValue(response, forKey: key)
+    return response
   }
 }

@@ -28,7 +28,7 @@ struct SourceReader {
     /// The keys whose values no other read returns, and that do not end by themselves.
     var irreplaceable: StringSet = []
     /// One for each generator on a server.
-    var credentials: [HeldCredential] = []
+    var credentials: [CurrentCredential] = []
   }
 
   /// First `dataFrom`, then `data`. Later keys replace earlier ones.

@@ -8,7 +8,7 @@ struct PasswordGenerator {
 
   private static let maxLength = 4096
   private static let maxKeys = 100
-  private static let standardSymbols = ##"~!@#$%^&*()_+`-={}|[]\:"<>?,./"##
+  private static let defaultSymbols = ##"~!@#$%^&*()_+`-={}|[]\:"<>?,./"##
   private static let fields: StringSet = [
     "length", "digits", "symbols", "symbolCharacters", "noUpper", "allowRepeat", "secretKeys", "encoding", "prefix",
     "suffix",
@@ -34,7 +34,7 @@ struct PasswordGenerator {
     let lower = "abcdefghijklmnopqrstuvwxyz"
     let alphabets = [
       ("letters", length - digits - symbols, spec.flag("noUpper") ? lower : lower + lower.uppercased()),
-      ("digits", digits, "0123456789"), ("symbols", symbols, spec.text("symbolCharacters") ?? Self.standardSymbols),
+      ("digits", digits, "0123456789"), ("symbols", symbols, spec.text("symbolCharacters") ?? Self.defaultSymbols),
     ]
     allowsRepeats = spec.flag("allowRepeat")
     var parts: [(count: Int, characters: [Unicode.Scalar])] = []

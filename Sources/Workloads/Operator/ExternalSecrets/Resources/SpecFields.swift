@@ -18,9 +18,9 @@ extension JSONObject {
 
   /// One of the values of an enumeration whose raw values are the API's.
   func choice<Choice: RawRepresentable & CaseIterable>(
-    _ name: String, default standard: Choice
+    _ name: String, default fallback: Choice
   ) throws(SyncFailure) -> Choice where Choice.RawValue == String {
-    guard let text = text(name) else { return standard }
+    guard let text = text(name) else { return fallback }
     guard let choice = Choice(rawValue: text) else {
       let allowed = Choice.allCases.map(\.rawValue).joined(separator: ", ")
       throw SyncFailure("\(name): \"\(text)\" is not one of \(allowed)")

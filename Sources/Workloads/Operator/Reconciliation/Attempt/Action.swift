@@ -17,7 +17,7 @@ package enum Action: Sendable {
   /// Asks whether something responds there, without a login. A sealed server does.
   case probe(ServerConnection)
   /// Sends a request with a login that the operator already has. For cleaning up: the account may be gone.
-  case requestWithHeldLogin(id: String, path: String, body: JSONObject, namespace: String)
+  case requestWithCurrentLogin(id: String, path: String, body: JSONObject, namespace: String)
   /// Revokes the token of a login with all its leases. Fails if other objects use it.
   case logOut(id: String)
   /// Records an Event at the object that is reconciled.

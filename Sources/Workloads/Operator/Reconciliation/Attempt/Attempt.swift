@@ -67,12 +67,12 @@ package final class Attempt {
   /// - Parameter mostActions: most reconcilers need about ten, but a search reads each secret that it finds. More than
   ///   this would be an endless loop.
   package func run(
-    mostActions: Int = 10_000, _ reconcile: (Attempt) throws(Interruption) -> Outcome,
+    maxActions: Int = 10_000, _ reconcile: (Attempt) throws(Interruption) -> Outcome,
     perform: (Action) -> ActionResult,
     stop: () -> String? = { nil }
   ) -> Outcome {
     var responseBytes = 0
-    for _ in 0..<mostActions {
+    for _ in 0..<maxActions {
       position = 0
       generatedPosition = 0
       pending = nil
@@ -193,10 +193,10 @@ package final class Attempt {
   /// Sends a PUT request with a login that the operator still has.
   /// - Parameter namespace: empty for that of the login.
   package func send(
-    withHeldLogin id: String, _ path: String, _ body: JSONObject, namespace: String = ""
+    withCurrentLogin id: String, _ path: String, _ body: JSONObject, namespace: String = ""
   ) throws(Interruption) {
     if case .serverError(let error) = try perform(
-      .requestWithHeldLogin(id: id, path: path, body: body, namespace: namespace))
+      .requestWithCurrentLogin(id: id, path: path, body: body, namespace: namespace))
     {
       throw .server(error)
     }

@@ -4,7 +4,7 @@ package import Primitives
 /// What starts the next attempt of an object, apart from its outcome and changes in the cluster.
 struct Triggers {
   /// A search can read thousands of secrets, and a token has room for 32 streams.
-  private static let mostTopics: Int = 200
+  private static let maxTopics: Int = 200
 
   private(set) var topics: [Topic] = []
   /// False if there were too many topics.
@@ -32,7 +32,7 @@ struct Triggers {
 
   mutating func follow(_ request: ServerRequest, path: String, lease: String = "") {
     use(request.login)
-    guard topics.count < Self.mostTopics else {
+    guard topics.count < Self.maxTopics else {
       isComplete = false
       return
     }

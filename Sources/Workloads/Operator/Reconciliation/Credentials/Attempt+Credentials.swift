@@ -19,10 +19,10 @@ extension Attempt {
   /// Sends a request that can create a credential. Its end, or that of its login, starts the next attempt.
   package func requestCredentials(
     _ request: ServerRequest
-  ) throws(Interruption) -> (response: ServerResponse, credential: HeldCredential) {
+  ) throws(Interruption) -> (response: ServerResponse, credential: CurrentCredential) {
     let response = try send(request)
     let isRepeatable = response.endsWithToken ? false : try self.isRepeatable(request)
-    let credential = HeldCredential(response, isRepeatable: isRepeatable, now: now)
+    let credential = CurrentCredential(response, isRepeatable: isRepeatable, now: now)
     let earlier = triggers.topics.count
     follow(credential, of: request)
     let topics = credential.value.isEmpty ? Array(triggers.topics[earlier...]) : []
@@ -56,7 +56,7 @@ extension Attempt {
   /// Asks the server whether a credential still works. Its end starts the next attempt.
   /// - Parameter request: the one that has returned it.
   package func inspect(
-    _ credential: HeldCredential, of request: ServerRequest
+    _ credential: CurrentCredential, of request: ServerRequest
   ) throws(Interruption) -> CredentialState {
     let replaced: CredentialState = .ended(reason: "VaultTokenRotated")
     if !credential.token.isEmpty, try logIn(request.login) != credential.token { return replaced }
@@ -77,11 +77,13 @@ extension Attempt {
     return state
   }
 
-  private func ask(about credential: HeldCredential, of request: ServerRequest) throws(Interruption) -> CredentialState
+  private func ask(about credential: CurrentCredential, of request: ServerRequest) throws(Interruption)
+    -> CredentialState
   {
     if !credential.value.isEmpty {
       let data = try send(request).requiredData(of: request.path)
-      return HeldCredential.digest(data) == credential.value ? .valid(remaining: nil) : .ended(reason: "SecretChanged")
+      return CurrentCredential.digest(data) == credential.value
+        ? .valid(remaining: nil) : .ended(reason: "SecretChanged")
     }
     if let path = CredentialPaths.certificate(serial: credential.serial, issuedAt: request.path) {
       do throws(Interruption) {
@@ -118,7 +120,7 @@ extension Attempt {
     return first.notBefore > now + Self.longestSkew
   }
 
-  private func follow(_ credential: HeldCredential, of request: ServerRequest) {
+  private func follow(_ credential: CurrentCredential, of request: ServerRequest) {
     if !credential.token.isEmpty { triggers.follow(request.login) }
     if !credential.lease.isEmpty || !credential.value.isEmpty {
       triggers.follow(request, path: request.path, lease: credential.lease)
@@ -133,10 +135,11 @@ extension Attempt {
   /// Revokes a lease with a login that the operator still has. Only Coffer lets every token end its own leases.
   package func revoke(lease: String, login id: String, namespace: String) throws(Interruption) {
     let body: JSONObject = ["lease_id": .string(lease)]
-    do throws(Interruption) { try send(withHeldLogin: id, "sys/leases/revoke-self", body, namespace: namespace) } catch
-    {
+    do throws(Interruption) {
+      try send(withCurrentLogin: id, "sys/leases/revoke-self", body, namespace: namespace)
+    } catch {
       guard case .server(let failure) = error, failure.tellsNothing else { throw error }
-      try send(withHeldLogin: id, "sys/leases/revoke", body, namespace: namespace)
+      try send(withCurrentLogin: id, "sys/leases/revoke", body, namespace: namespace)
     }
   }
 

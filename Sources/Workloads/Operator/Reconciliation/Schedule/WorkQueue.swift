@@ -9,7 +9,7 @@ package struct WorkQueue: Sendable {
   private var due = ExpiryQueue()
   /// Objects whose time has come, by namespace, and these namespaces in the order of their turns.
   private var ready: StringMap<ExpiryQueue> = [:]
-  private var turns: [String] = []
+  private var roundRobin: [String] = []
   /// The objects of `due` and `ready`, whose keys are texts.
   private var keys: StringMap<ObjectKey> = [:]
   private var running: Set<ObjectKey> = []
@@ -27,7 +27,7 @@ package struct WorkQueue: Sendable {
 
   /// The time of the next attempt. A namespace that has its share has none until an attempt ends.
   package mutating func next() -> Timestamp? {
-    guard let turn, let time = ready[turns[turn]]?.next() else { return due.next() }
+    guard let nextPosition, let time = ready[roundRobin[nextPosition]]?.next() else { return due.next() }
     return time
   }
 
@@ -54,12 +54,12 @@ package struct WorkQueue: Sendable {
   package mutating func take(now: Timestamp) -> ObjectKey? {
     while let time = due.next(), let text = due.takeDue(now, limit: 1).first {
       guard let namespace = keys[text]?.name.namespace else { continue }
-      if ready[namespace] == nil { turns.append(namespace) }
+      if ready[namespace] == nil { roundRobin.append(namespace) }
       ready[namespace, default: ExpiryQueue()].schedule(text, at: time)
     }
-    guard let turn else { return nil }
-    let namespace = turns.remove(at: turn)
-    turns.append(namespace)
+    guard let nextPosition else { return nil }
+    let namespace = roundRobin.remove(at: nextPosition)
+    roundRobin.append(namespace)
     let text = ready[namespace]?.takeDue(Timestamp(nanoseconds: .max), limit: 1).first
     dropIfEmpty(namespace)
     guard let text, let key = keys.removeValue(forKey: text) else { return nil }
@@ -67,15 +67,15 @@ package struct WorkQueue: Sendable {
     return key
   }
 
-  /// The place of the first namespace in `turns` that may have another worker.
-  private var turn: Int? {
-    turns.firstIndex { namespace in running.count { $0.name.namespace == namespace } < workers - running.count }
+  /// The place of the first namespace in `roundRobin` that may have another worker.
+  private var nextPosition: Int? {
+    roundRobin.firstIndex { namespace in running.count { $0.name.namespace == namespace } < workers - running.count }
   }
 
   private mutating func dropIfEmpty(_ namespace: String) {
     guard ready[namespace]?.count == 0 else { return }
     ready[namespace] = nil
-    turns.removeAll { $0 == namespace }
+    roundRobin.removeAll { $0 == namespace }
   }
 
   private static func text(_ key: ObjectKey) -> String {

@@ -9,7 +9,7 @@ package enum SecretClaims {
     let kind: String
     let secret: String
     /// It has written this Secret before.
-    let isHeld: Bool
+    let isWriter: Bool
 
     init?(_ type: ResourceType, _ object: KubernetesObject) {
       self.object = object
@@ -17,16 +17,16 @@ package enum SecretClaims {
       guard !object.isBeingDeleted else { return nil }
       guard type.kind == externalSecret.kind else {
         secret = object.spec["destination"]?["name"]?.stringValue ?? ""
-        isHeld = object.status["lastGeneration"]?.int64Value == object.generation
+        isWriter = object.status["lastGeneration"]?.int64Value == object.generation
         return
       }
       if object.spec["target"]?["creationPolicy"] == "None" { return nil }
       secret = object.spec["target"]?["name"]?.stringValue.flatMap { $0.isEmpty ? nil : $0 } ?? object.name.name
-      isHeld = object.status["binding"]?["name"] == .string(secret)
+      isWriter = object.status["binding"]?["name"] == .string(secret)
     }
 
     func precedes(_ other: Claim) -> Bool {
-      if isHeld != other.isHeld { return isHeld }
+      if isWriter != other.isWriter { return isWriter }
       let epoch = Timestamp(seconds: 0)
       return (object.creationTime ?? epoch, object.uid) < (other.object.creationTime ?? epoch, other.object.uid)
     }

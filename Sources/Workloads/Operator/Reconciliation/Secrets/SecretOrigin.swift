@@ -6,11 +6,11 @@ internal import WorkloadAccess
 /// An annotation that says which cluster, and which state of its data, a Secret's values came from. If the server does
 /// not include that state, the Secret may have the last copy of a value. It is held then, until a person decides.
 package struct SecretOrigin {
-  package static let heldReason: String = "SecretHeld"
+  package static let frozenReason: String = "SecretHeld"
   /// Vault refuses the question, and writes that to its audit log.
   private static let pauseAfterRefusal: TimeSpan = .hours(6)
 
-  private struct Answer {
+  private struct HistoryResponse {
     var states: [String] = []
     var included: StringSet = []
   }
@@ -36,7 +36,7 @@ package struct SecretOrigin {
       // No watch shows the release of a Secret that others have created.
       attempt.lookAgain(after: .seconds(15))
       throw .failed(
-        reason: Self.heldReason,
+        reason: Self.frozenReason,
         "the Secret \(live.name) is held: the server is another one or has gone back in time, so its values may exist "
           + "nowhere else. Keep them with `coffer kubernetes import-secrets`, or drop them with `release-secrets`")
     }
@@ -58,8 +58,8 @@ package struct SecretOrigin {
   package func mayDelete(_ live: KubernetesObject) throws(Interruption) -> Bool {
     guard let note = live.annotations[annotation], !attempt.triggers.storedReads.isEmpty else { return true }
     let states = Self.states(note)
-    let answer = try ask(states)
-    return states.allSatisfy(answer.included.contains)
+    let response = try ask(states)
+    return states.allSatisfy(response.included.contains)
   }
 
   /// Call it when the Secret agrees with the server. After a restore, it then gets a state that the server includes.
@@ -82,22 +82,22 @@ package struct SecretOrigin {
   ) throws(Interruption) -> String? {
     if attempt.triggers.storedReads.isEmpty { return note }
     let old = Self.states(note ?? "")
-    let answer: Answer
-    do throws(Interruption) { answer = try ask(old) } catch {
+    let response: HistoryResponse
+    do throws(Interruption) { response = try ask(old) } catch {
       guard case .server = error, !isChanged else { throw error }
       return note
     }
-    let isIncluded = old.allSatisfy(answer.included.contains)
+    let isIncluded = old.allSatisfy(response.included.contains)
     if !isIncluded { try isLost() }
-    if !isChanged, isIncluded && !old.isEmpty || answer.states.isEmpty { return note }
-    return answer.states.isEmpty ? nil : answer.states.joined(separator: ",")
+    if !isChanged, isIncluded && !old.isEmpty || response.states.isEmpty { return note }
+    return response.states.isEmpty ? nil : response.states.joined(separator: ",")
   }
 
   private static func states(_ note: String) -> [String] { note.split(separator: ",").prefix(32).map(String.init) }
 
   /// Asks each server that this attempt has read from.
-  private func ask(_ old: [String]) throws(Interruption) -> Answer {
-    var answer = Answer()
+  private func ask(_ old: [String]) throws(Interruption) -> HistoryResponse {
+    var response = HistoryResponse()
     for read in attempt.triggers.storedReads {
       let key = CompoundKey.of(["no data state", read.login.connection.address])
       if old.isEmpty, let time = attempt.memory[key].flatMap({ Timestamp(rfc3339: $0) }), time <= attempt.now,
@@ -118,10 +118,10 @@ package struct SecretOrigin {
         }
       }
       let state = data?["state"]?.stringValue ?? ""
-      if state.isEmpty { attempt.memory[key] = attempt.now.rfc3339 } else { answer.states.append(state) }
-      answer.included.formUnion(data?["included"]?.arrayValue?.compactMap(\.stringValue) ?? [])
+      if state.isEmpty { attempt.memory[key] = attempt.now.rfc3339 } else { response.states.append(state) }
+      response.included.formUnion(data?["included"]?.arrayValue?.compactMap(\.stringValue) ?? [])
     }
-    return answer
+    return response
   }
 }
 

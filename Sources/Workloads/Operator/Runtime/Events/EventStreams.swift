@@ -14,7 +14,7 @@ final class EventStreams: Sendable {
   /// Of the server's confirmations. Resources with a shorter interval are polled.
   private static let interval: TimeSpan = .seconds(2)
   /// A revoked token needs three: the one that ends, the one that is refused, and the one with the next token.
-  private static let mostTriesWithoutPause: Int = 3
+  private static let maxTriesWithoutPause: Int = 3
 
   private final class Stream: Sendable {
     struct Progress {
@@ -79,13 +79,13 @@ final class EventStreams: Sendable {
     let covered = StringSet(streams.flatMap(\.paths))
     var missing = request.paths.filter { !covered.contains($0) }
     if missing.isEmpty { return streams }
-    let firstPartial: Int = streams.partition { $0.paths.count(where: needed.contains) < OpenWatch.mostPaths }
+    let firstPartial: Int = streams.partition { $0.paths.count(where: needed.contains) < OpenWatch.maxPaths }
     if streams.count - firstPartial >= partialStreamsPerLogin {
       missing += streams[firstPartial...].flatMap(\.paths).filter(needed.contains)
       streams.removeSubrange(firstPartial...)
     }
-    for start in stride(from: 0, to: missing.count, by: OpenWatch.mostPaths) {
-      streams.append(Stream(request, paths: Array(missing[start...].prefix(OpenWatch.mostPaths))))
+    for start in stride(from: 0, to: missing.count, by: OpenWatch.maxPaths) {
+      streams.append(Stream(request, paths: Array(missing[start...].prefix(OpenWatch.maxPaths))))
     }
     return streams
   }
@@ -108,13 +108,13 @@ final class EventStreams: Sendable {
 
   private func run(_ stream: Stream) {
     var pause: TimeSpan = .zero
-    for _ in 0..<Self.mostTriesWithoutPause where pause == .zero && !stream.isStopped {
+    for _ in 0..<Self.maxTriesWithoutPause where pause == .zero && !stream.isStopped {
       var end: WatchRetry.End = .interrupted
       var hasNextToken = false
       if let (session, token) = try? sessions.token(stream.login) {
         // A stream would spend a use, and be refused.
         end = token.hasLimitedUses ? .declined : receive(stream, session, token)
-        if stream.progress.withLock({ $0.retry.doubtsToken(after: end, mayLookUp: token.mayLookUp) }) {
+        if stream.progress.withLock({ $0.retry.shouldVerifyToken(after: end, mayLookUp: token.mayLookUp) }) {
           session.accessLost(with: token)
         }
         if session.current?.id != token.id {

@@ -31,13 +31,13 @@ final class LoginSession: Sendable {
 
   let settings: LoginSettings
   let id: String
-  let heldRequests: HeldRequests
+  let pendingRequests: PendingRequests
   private let client: ServerClient
   private let credentials: CredentialReader
   private let clock: WallClock
   private let state: Locked<State>
   /// One request for the token at a time.
-  private let turn = TurnLock(())
+  private let mutex = FiberMutex(())
 
   init(
     _ settings: LoginSettings, id: String, client: ServerClient, credentials: CredentialReader, clock: WallClock,
@@ -48,7 +48,7 @@ final class LoginSession: Sendable {
     self.client = client
     self.credentials = credentials
     self.clock = clock
-    heldRequests = HeldRequests(clock: clock)
+    pendingRequests = PendingRequests(clock: clock)
     let backoff = Backoff(shortest: .seconds(1), longest: .seconds(15))
     state = Locked(State(lifecycle: TokenLifecycle(backoff: backoff, random: random, start: clock.now())))
   }
@@ -62,7 +62,7 @@ final class LoginSession: Sendable {
   /// Returns a valid token, and logs in if necessary. While one caller logs in, the others wait for the result.
   func token(_ limit: WorkLimit? = nil) throws(ServerError) -> Token {
     if let current { return current }
-    return try turn.withTurn { _ throws(ServerError) -> Token in
+    return try mutex.withLock { _ throws(ServerError) -> Token in
       if let current { return current }
       // The caller can have waited long, and its end is no failure of the login, which others share.
       if let reason = limit?.reached { throw .configuration(reason) }
@@ -84,7 +84,7 @@ final class LoginSession: Sendable {
 
   /// Does what is due for the token.
   func maintain(_ limit: WorkLimit? = nil) {
-    turn.withTurn { _ in advance(limit) }
+    mutex.withLock { _ in advance(limit) }
     state.withLock { $0.isMaintained = false }
   }
 
@@ -97,7 +97,7 @@ final class LoginSession: Sendable {
 
   /// A request that no resource waits for was refused. If the token has ended, a new login follows at once.
   func accessLost(with token: Token) {
-    turn.withTurn { _ in
+    mutex.withLock { _ in
       // All streams of a login end together.
       guard current?.id == token.id else { return }
       let now = clock.now()
@@ -118,7 +118,7 @@ final class LoginSession: Sendable {
   /// Continues with the token of an earlier leader, if there is one.
   /// - Throws: if the server is away. A login in the meantime would replace all secrets that have leases of that token.
   func adopt(from tokens: TokenStore, _ limit: WorkLimit?) throws(ServerError) {
-    try turn.withTurn { _ throws(ServerError) in
+    try mutex.withLock { _ throws(ServerError) in
       guard current == nil, let token = tokens.token(of: id) else { return }
       do throws(ServerError) {
         try readCertificate()

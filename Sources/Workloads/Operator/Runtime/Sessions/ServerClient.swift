@@ -29,7 +29,7 @@ struct ServerClient: Sendable {
     var limit: WorkLimit?
     /// Asks for the state of the server, which comes without an envelope.
     var isForStatus = false
-    var heldRequests: HeldRequests?
+    var pendingRequests: PendingRequests?
     /// False if a repetition after a broken connection could create or write something twice.
     var isIdempotent: Bool = true
   }
@@ -48,7 +48,8 @@ struct ServerClient: Sendable {
     let request = try Self.request(call)
     let response: OutboundResponse
     do throws(HTTPClientError) {
-      response = if let held = call.heldRequests { try held.send(request, with: http) } else { try http.send(request) }
+      response =
+        if let pending = call.pendingRequests { try pending.send(request, with: http) } else { try http.send(request) }
     } catch {
       if let reason = call.limit?.reached { throw .configuration(reason) }
       let text = "\(call.method) \(Self.shown(request.url)): \(error)"
@@ -72,7 +73,7 @@ struct ServerClient: Sendable {
       }
     }
     var text = "\(call.method) \(Self.shown(request.url)), Code: \(status)"
-    if status == 404, body.provesAbsence { throw .absent(text) }
+    if status == 404, body.confirmsAbsence { throw .absent(text) }
     if let errors = body.objections, !errors.isEmpty { text += ", Errors: " + errors.joined(separator: "; ") }
     if (502...504).contains(status) { throw .unavailable(address: call.connection.address, status: status, text) }
     if status >= 400, body.objections != nil { throw .refused(status: status, text) }

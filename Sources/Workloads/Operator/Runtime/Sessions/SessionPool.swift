@@ -100,7 +100,7 @@ final class SessionPool: Sendable {
     call.body = request.body
     if request.hasUntrustedPath { call.headers["X-Coffer-Untrusted-Path"] = "true" }
     call.namespace = request.namespace
-    call.heldRequests = session.heldRequests
+    call.pendingRequests = session.pendingRequests
     call.isIdempotent = ["GET", "LIST", "SCAN"].contains(request.method) || request.path.hasPrefix("sys/leases/")
     let sent = try client.send(call)
     let response = ServerResponse(status: sent.status, json: sent.json, tokenID: token.id, bytes: sent.bytes)

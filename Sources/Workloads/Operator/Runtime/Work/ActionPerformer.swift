@@ -38,7 +38,7 @@ struct ActionPerformer: Sendable {
       case .list(let type, let namespace, let selector):
         return .objects(try api.list(type, namespace: namespace, selector: selector).objects)
       case .readClock: return .time(calendar.now())
-      case .request, .logIn, .probe, .requestWithHeldLogin, .logOut: return performOnServer(action, key, limit)
+      case .request, .logIn, .probe, .requestWithCurrentLogin, .logOut: return performOnServer(action, key, limit)
       }
     } catch { return .kubernetesError(error) }
   }
@@ -54,7 +54,7 @@ struct ActionPerformer: Sendable {
       case .request(let request): return .response(try sessions.send(request, limit))
       case .logIn(let login): return .response(try sessions.logIn(login, limit))
       case .probe(let connection): try sessions.probe(connection, limit)
-      case .requestWithHeldLogin(let id, let path, let body, let namespace):
+      case .requestWithCurrentLogin(let id, let path, let body, let namespace):
         try sessions.send(id: id, path, body, namespace: namespace)
       case .logOut(let id):
         if isLoginUsed(id, key) { throw .configuration("other resources use the login") }

@@ -89,7 +89,7 @@ struct CredentialDelivery {
 
   /// Runs a revocation with the login that has made the credential. The account may be gone, so it logs in only if the
   /// operator has not done so since its start.
-  func withHeldLogin(_ revoke: (_ login: String) throws(Interruption) -> Void) throws(Interruption) {
+  func withCurrentLogin(_ revoke: (_ login: String) throws(Interruption) -> Void) throws(Interruption) {
     let login = resource.status.object("vaultClientMeta").text("cacheKey")
     do throws(Interruption) { try revoke(login) } catch {
       guard case .server(.configuration) = error else { throw error }

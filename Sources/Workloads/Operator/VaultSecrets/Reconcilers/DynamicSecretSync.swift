@@ -87,7 +87,7 @@ struct DynamicSecretSync {
   private func keepLease(_ request: ServerRequest) throws(Interruption) -> String? {
     let client = resource.status.object("vaultClientMeta")
     if client.text("cacheKey") != request.login.id { return "VaultClientConfigChanged" }
-    switch try attempt.inspect(HeldCredential(token: client.text("id"), lease: lease.id), of: request) {
+    switch try attempt.inspect(CurrentCredential(token: client.text("id"), lease: lease.id), of: request) {
     case .ended(let reason): return reason
     case .valid(let remaining):
       guard var due else { return nil }
@@ -247,7 +247,7 @@ struct DynamicSecretSync {
   }
 
   private func revokeOrThrow(_ lease: String) throws(Interruption) {
-    try delivery.withHeldLogin { (login) throws(Interruption) in
+    try delivery.withCurrentLogin { (login) throws(Interruption) in
       try attempt.revoke(lease: lease, login: login, namespace: spec.text("namespace"))
     }
   }

@@ -44,7 +44,7 @@ struct PKISecretSync {
   private func inspect(_ request: ServerRequest) throws(Interruption) -> String? {
     let hasLease = resource.object.condition(Self.leased.type) != nil
     let token = hasLease ? resource.status.object("vaultClientMeta").text("id") : ""
-    if case .ended(let reason) = try attempt.inspect(HeldCredential(token: token, serial: serial), of: request) {
+    if case .ended(let reason) = try attempt.inspect(CurrentCredential(token: token, serial: serial), of: request) {
       return reason
     }
     return due <= attempt.now ? "InRenewalWindow" : nil
@@ -114,9 +114,9 @@ struct PKISecretSync {
   /// Errors don't stop anything: the certificate expires by itself.
   private func revoke(_ serial: String) throws(Interruption) {
     do throws(Interruption) {
-      try delivery.withHeldLogin { (login) throws(Interruption) in
+      try delivery.withCurrentLogin { (login) throws(Interruption) in
         try attempt.send(
-          withHeldLogin: login, "\(spec.text("mount").trimming("/"))/revoke", ["serial_number": .string(serial)],
+          withCurrentLogin: login, "\(spec.text("mount").trimming("/"))/revoke", ["serial_number": .string(serial)],
           namespace: spec.text("namespace"))
       }
     } catch {

@@ -9,7 +9,7 @@ struct Retirement {
   static let conditionType: String = "Revocation"
   private static let start: String = "after the rollout: "
   /// A message has limited room. Older ones expire.
-  private static let most: Int = 16
+  private static let maxPending: Int = 16
 
   let resource: SyncedResource
   /// Revokes a lease or a certificate, and reports a failure.
@@ -24,7 +24,7 @@ struct Retirement {
   /// The condition to store with the successor of a credential; nil if the credential expires.
   func adding(_ id: String) -> Condition? {
     guard !id.isEmpty, resource.spec.flag("revoke") else { return nil }
-    let list = JSONText(.strings(Array((pending + [id]).suffix(Self.most)))).string
+    let list = JSONText(.strings(Array((pending + [id]).suffix(Self.maxPending)))).string
     return Condition(Self.conditionType, .unknown, reason: "RolloutRunning", Self.start + list)
   }
 

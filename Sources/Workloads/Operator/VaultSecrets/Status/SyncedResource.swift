@@ -54,20 +54,20 @@ final class SyncedResource {
     do throws(Interruption) {
       try RolloutRestart(self).performIfDue()
       return try body()
-    } catch { return try fail(try heldOr(error), status: failed(error)) }
+    } catch { return try fail(try frozenOr(error), status: failed(error)) }
   }
 
   /// A secret or field that the server lacks can be one that it has lost.
-  private func heldOr(_ error: Interruption) throws(Interruption) -> Interruption {
+  private func frozenOr(_ error: Interruption) throws(Interruption) -> Interruption {
     switch error {
-    case .failed(SecretOrigin.heldReason, _), .suspended, .kubernetes: return error
+    case .failed(SecretOrigin.frozenReason, _), .suspended, .kubernetes: return error
     case .server(let failure): guard case .absent = failure else { return error }
     case .failed: break
     }
     let writer = DestinationWriter(self)
     do throws(Interruption) { try writer.origin.checkAfterFailure(writer.destination.name) } catch let other {
       if case .suspended = other { throw other }
-      if case .failed(SecretOrigin.heldReason, _) = other { return other }
+      if case .failed(SecretOrigin.frozenReason, _) = other { return other }
     }
     return error
   }
@@ -117,7 +117,7 @@ final class SyncedResource {
     let message = error.description
     try attempt.report(ObjectEvent(isWarning: true, reason: Self.reason(error), message: message))
     if Self.reason(error) == Self.loginReason { try reportAtAuth(message) }
-    let reason = Self.reason(error) == SecretOrigin.heldReason ? SecretOrigin.heldReason : "Ready"
+    let reason = Self.reason(error) == SecretOrigin.frozenReason ? SecretOrigin.frozenReason : "Ready"
     let conditions: [Condition] = [
       Condition("SecretSynced", false, reason: "Synced", message),
       Condition("Healthy", false, reason: "Unhealthy", message), Condition("Ready", false, reason: reason, message),

@@ -17,9 +17,9 @@ struct StringSearchTests {
     ("a//b/", .max, false), ("/a/b/c", 1, true), ("/a/b/c", 1, false), ("a/b", 0, true), ("//", 0, true),
   ]
 
-  @Test(arguments: splits) func splittingIsAsOfOtherCollections(text: String, most: Int, omitting: Bool) {
-    let parts = text.split(separator: "/", maxSplits: most, omittingEmptySubsequences: omitting)
-    let bytes = Array(text.utf8).split(separator: 47, maxSplits: most, omittingEmptySubsequences: omitting)
+  @Test(arguments: splits) func splittingIsAsOfOtherCollections(text: String, maximum: Int, omitting: Bool) {
+    let parts = text.split(separator: "/", maxSplits: maximum, omittingEmptySubsequences: omitting)
+    let bytes = Array(text.utf8).split(separator: 47, maxSplits: maximum, omittingEmptySubsequences: omitting)
     #expect(parts.map { Array($0.utf8) } == bytes.map { Array($0) })
   }
 

@@ -220,9 +220,9 @@ private let configured = AWSKeys(accessKeyID: "AKIACONFIG", secretKey: SecretByt
 
   @Test func oldKeysServeUntilTheyExpire() throws {
     let time = Locked(now)
-    let answers = Locked(0)
+    let responses = Locked(0)
     let source = TemporaryCredentials(clock: WallClock { time.withLock { $0 } }) { () throws(AWSError) in
-      let count = answers.withLock { count in
+      let count = responses.withLock { count in
         count += 1
         return count
       }
@@ -232,7 +232,7 @@ private let configured = AWSKeys(accessKeyID: "AKIACONFIG", secretKey: SecretByt
     for (minutes, calls) in [(0, 1), (4, 1), (6, 2), (9, 3)] as [(Int64, Int)] {
       time.withLock { $0 = now + .minutes(minutes) }
       #expect(try source.keys() == configured)
-      #expect(answers.withLock { $0 } == calls)
+      #expect(responses.withLock { $0 } == calls)
     }
     time.withLock { $0 = now + .minutes(10) }
     #expect(throws: AWSError(.unavailable, "away")) { try source.keys() }

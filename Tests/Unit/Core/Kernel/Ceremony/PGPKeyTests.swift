@@ -28,21 +28,21 @@ import Testing
   /// An initialised and unsealed server with two unseal keys.
   private func server() throws -> (server: TestServer, keys: [String], root: String) {
     let server = try TestServer(shares: 0)
-    let answer = server.send(
+    let response = server.send(
       .update, "sys/init",
       body([
         "secret_shares": 2, "secret_threshold": 2, "pgp_keys": .strings([ann, ben]),
         "root_token_pgp_key": .string(ben),
       ]), token: "")
-    #expect(answer.status == 200, "\(answer.text)")
-    let messages = answer.json["keys_base64"]?.arrayValue ?? []
+    #expect(response.status == 200, "\(response.text)")
+    let messages = response.json["keys_base64"]?.arrayValue ?? []
     let first = try Base64.decode(try #require(messages.first?.stringValue))
-    #expect(answer.json["keys"]?.arrayValue?.first?.stringValue == Hex.encode(first))
+    #expect(response.json["keys"]?.arrayValue?.first?.stringValue == Hex.encode(first))
     let keys = try messages.map(decrypt)
     for key in keys {
       #expect(server.send(.update, "sys/unseal", body(["key": .string(key)]), token: "").status == 200)
     }
-    return (server, keys, try decrypt(answer.json["root_token"]))
+    return (server, keys, try decrypt(response.json["root_token"]))
   }
 
   @Test func initEncryptsKeysAndRootToken() throws {
@@ -56,9 +56,9 @@ import Testing
     func message(_ fields: JSONObject) -> String? {
       var request: JSONObject = ["secret_shares": 1, "secret_threshold": 1]
       for field in fields.members { request[field.name] = field.value }
-      let answer = server.send(.update, "sys/init", body(request), token: "")
-      #expect(answer.status == 400)
-      return answer.errors?.first
+      let response = server.send(.update, "sys/init", body(request), token: "")
+      #expect(response.status == 400)
+      return response.errors?.first
     }
     #expect(message(["pgp_keys": .strings([ann, ben])]) == "incorrect number of PGP keys")
     #expect(message(["pgp_keys": ["keybase:ann"]])?.contains("keybase.io are not supported") == true)
@@ -69,7 +69,7 @@ import Testing
   @Test(arguments: [false, true])
   func rekeyEncryptsAndStoresTheNewKeys(verified: Bool) throws {
     let (server, keys, root) = try server()
-    func send(_ operation: EngineAPI.Operation, _ path: String, _ fields: JSONObject = [:]) -> Answer {
+    func send(_ operation: EngineAPI.Operation, _ path: String, _ fields: JSONObject = [:]) -> TestResponse {
       server.send(operation, "sys/rekey/\(path)", fields.isEmpty ? "" : body(fields), token: root)
     }
     var request: JSONObject = ["secret_shares": 2, "secret_threshold": 2, "backup": true]
@@ -109,7 +109,7 @@ import Testing
 
   @Test func generatedRootTokenIsEncrypted() throws {
     let (server, keys, root) = try server()
-    func send(_ path: String, _ fields: JSONObject) -> Answer {
+    func send(_ path: String, _ fields: JSONObject) -> TestResponse {
       server.send(.update, "sys/generate-root/\(path)", body(fields), token: root)
     }
     #expect(send("attempt", ["pgp_key": "aGVsbG8="]).errors?.first?.hasPrefix("error parsing PGP key: ") == true)

@@ -25,7 +25,7 @@ import Testing
     let server = try TestServer()
     let nonce = try #require(server.send(.update, path).json["nonce"]?.stringValue)
     let share = server.shares[0].withBytes { Hex.encode(Array($0)) }
-    func add(_ nonce: String) -> Answer {
+    func add(_ nonce: String) -> TestResponse {
       server.send(.update, "sys/generate-root/update", #"{"key":"\#(share)","nonce":"\#(nonce)"}"#, token: "")
     }
     let refused = add("wrong")

@@ -111,9 +111,9 @@ private final class Pair {
   func read(
     _ path: String, _ operation: EngineAPI.Operation = .read, _ body: String = "", token: String? = nil,
     wrap: TimeSpan? = nil
-  ) -> Answer? {
+  ) -> TestResponse? {
     StandbyPipeline(node: standby).handle(leader.request(operation, path, body, token: token, wrap: wrap)).map(
-      TestServer.answer)
+      TestServer.response)
   }
 
   func rekey() throws {
@@ -133,17 +133,17 @@ private final class Pair {
 @Suite struct StandbyReadTests {
   @Test func enginesLearnOfOtherNodes() throws {
     let pair = try Pair()
-    let answers = Locked<[Bool]>([])
+    let responses = Locked<[Bool]>([])
     let probe = EngineType(name: "probe", mountClass: .secret, version: "") { context in
-      let answer = context.hasOtherNodes()
-      answers.withLock { $0.append(answer) }
+      let response = context.hasOtherNodes()
+      responses.withLock { $0.append(response) }
       throw EngineError.denied
     }
     let entry = BuiltinMounts.entry(.secret, "probe/", "probe", "", random: .seeded(1))
     for state in [pair.leader.node.state, pair.standby.followers.reads?.state] {
       try? state?.rootNamespace.mounts.add(entry, probe)
     }
-    #expect(answers.withLock { $0 } == [false, true])
+    #expect(responses.withLock { $0 } == [false, true])
   }
 
   @Test func aMountThatIsRemovedWaitsForNoOtherNode() throws {
@@ -166,9 +166,9 @@ private final class Pair {
     try mounts.add(BuiltinMounts.entry(.secret, "probe/", "probe", "", random: state.random), probe)
     let context = try #require(contexts.withLock { $0.first })
     let mount = try #require(mounts.mount(.secret, "probe/"))
-    var answers = [context.hasOtherNodes()]
-    try mounts.remove(mount) { answers.append(context.hasOtherNodes()) }
-    #expect(answers == [true, false])
+    var responses = [context.hasOtherNodes()]
+    try mounts.remove(mount) { responses.append(context.hasOtherNodes()) }
+    #expect(responses == [true, false])
   }
 
   @Test(
@@ -185,7 +185,7 @@ private final class Pair {
     }
     #expect(probe(["standbyok": "true"]).status == ready)
     #expect(probe(["standbyok": "true", "sealedcode": "204"]).status == alive)
-    let shown = TestServer.answer(probe(["standbyok": "true"])).json["problems"]
+    let shown = TestServer.respond(probe(["standbyok": "true"])).json["problems"]
     #expect(shown == (kinds.isEmpty ? nil : .strings(kinds.map(\.rawValue))))
   }
 

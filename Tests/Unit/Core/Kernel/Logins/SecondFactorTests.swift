@@ -27,9 +27,9 @@ private final class MFAFixture {
 
   func enforce(_ name: String, _ subjects: String, methods: [String]? = nil) {
     let ids = JSONText(.strings(methods ?? [method])).string
-    let answer = server.send(
+    let response = server.send(
       .update, "identity/mfa/login-enforcement/\(name)", #"{"mfa_method_ids":\#(ids),\#(subjects)}"#)
-    #expect(answer.status == 204, "\(answer.text)")
+    #expect(response.status == 204, "\(response.text)")
   }
 
   /// The entity of a user. Creates it if necessary.
@@ -44,10 +44,10 @@ private final class MFAFixture {
 
   func enrol(_ name: String, method: String? = nil) throws {
     let entity = try entity(name)
-    let answer = server.send(
+    let response = server.send(
       .update, "identity/mfa/method/totp/admin-generate",
       #"{"method_id":"\#(method ?? self.method)","entity_id":"\#(entity)"}"#)
-    let url = try #require(answer.data["url"]?.stringValue, "\(answer.text)")
+    let url = try #require(response.data["url"]?.stringValue, "\(response.text)")
     keys[name] = try KeyURI(parsing: url).key
   }
 
@@ -55,25 +55,26 @@ private final class MFAFixture {
     keys[name]?.password(at: server.clock.now + span) ?? ""
   }
 
-  func login(_ name: String, headers: [String] = [], wrap: TimeSpan? = nil) -> Answer {
+  func login(_ name: String, headers: [String] = [], wrap: TimeSpan? = nil) -> TestResponse {
     server.send(
       .update, "auth/badge/login", #"{"name":"\#(name)"}"#, token: "", wrap: wrap,
       headers: headers.isEmpty ? [:] : ["x-vault-mfa": headers])
   }
 
-  func validate(_ request: String, _ passcode: String, method: String = "phone", wrap: TimeSpan? = nil) -> Answer {
+  func validate(_ request: String, _ passcode: String, method: String = "phone", wrap: TimeSpan? = nil) -> TestResponse
+  {
     server.send(
       .update, "sys/mfa/validate",
       #"{"mfa_request_id":"\#(request)","mfa_payload":{"\#(method)":["\#(passcode)"]}}"#, token: "", wrap: wrap)
   }
 
   /// Logs in and sends the second factor in a separate request.
-  func loginInTwoSteps(_ name: String, _ passcode: String) throws -> Answer {
+  func loginInTwoSteps(_ name: String, _ passcode: String) throws -> TestResponse {
     validate(try #require(login(name).pending), passcode)
   }
 }
 
-extension Answer {
+extension TestResponse {
   fileprivate var token: String? {
     json["auth"]?["client_token"]?.stringValue.flatMap { $0.isEmpty ? nil : $0 }
   }
@@ -151,8 +152,8 @@ struct SecondFactorTests {
     let accessor = try #require(fixture.server.send(.read, "sys/auth").data["token/"]?["accessor"]?.stringValue)
     for subjects in [#""auth_method_types":["badge","token"]"#, #""auth_method_accessors":["\#(accessor)"]"#] {
       let body = #"{"mfa_method_ids":["\#(fixture.method)"],\#(subjects)}"#
-      let answer = fixture.server.send(.update, "identity/mfa/login-enforcement/r", body)
-      #expect(answer.status == 400 && answer.text.contains("the token method has no logins"), "\(answer.text)")
+      let response = fixture.server.send(.update, "identity/mfa/login-enforcement/r", body)
+      #expect(response.status == 400 && response.text.contains("the token method has no logins"), "\(response.text)")
     }
   }
 
@@ -273,10 +274,10 @@ struct SecondFactorWeaknessTests {
     for attempt in 0..<10 {
       // If both factors are in one request, the response does not say which one was wrong.
       let isOneStep = attempt % 2 == 1
-      let answer =
+      let response =
         try isOneStep ? fixture.login("ada", headers: ["phone:000000"]) : fixture.loginInTwoSteps("ada", "000000")
-      let isRefused = answer.errors?.first?.contains("maximum TOTP validation attempts") == true
-      #expect(answer.status == 403 && isRefused == (attempt >= 3 && !isOneStep), "\(attempt)")
+      let isRefused = response.errors?.first?.contains("maximum TOTP validation attempts") == true
+      #expect(response.status == 403 && isRefused == (attempt >= 3 && !isOneStep), "\(attempt)")
     }
     #expect(try fixture.loginInTwoSteps("ada", fixture.code("ada")).status == 403)
     #expect(try fixture.loginInTwoSteps("bob", fixture.code("bob")).token != nil)
@@ -293,9 +294,9 @@ struct SecondFactorWeaknessTests {
     #expect(fixture.login("ada", headers: ["phone:000000", "phone:\(code)"]).status == 400)
     let id = try #require(fixture.login("ada").pending)
     for payload in [#"{"phone":["000000","\#(code)"]}"#, #"{"phone":["0"],"\#(fixture.method)":["\#(code)"]}"#] {
-      let answer = fixture.server.send(
+      let response = fixture.server.send(
         .update, "sys/mfa/validate", #"{"mfa_request_id":"\#(id)","mfa_payload":\#(payload)}"#, token: "")
-      #expect(answer.status == 400 && answer.token == nil, "\(answer.text)")
+      #expect(response.status == 400 && response.token == nil, "\(response.text)")
     }
     #expect(fixture.validate(id, code).token != nil)
   }
@@ -349,8 +350,8 @@ struct SecondFactorWeaknessTests {
   /// Without an alias there is no entity that could have a second factor.
   @Test func loginWithoutAnEntityCannotBypassTheSecondFactor() throws {
     let fixture = try MFAFixture()
-    let answer = fixture.login("")
-    #expect(answer.status == 403 && answer.token == nil)
+    let response = fixture.login("")
+    #expect(response.status == 403 && response.token == nil)
     #expect(fixture.login("", headers: ["phone:123456"]).status == 403)
   }
 

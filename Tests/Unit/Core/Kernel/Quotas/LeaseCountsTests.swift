@@ -4,7 +4,9 @@ import Testing
 @testable import Kernel
 
 @Suite struct LeaseCountsTests {
-  private func rule(_ name: String, _ most: Int64) -> LeaseCount { LeaseCount(name: name, path: "", maxLeases: most) }
+  private func rule(_ name: String, _ maximum: Int64) -> LeaseCount {
+    LeaseCount(name: name, path: "", maxLeases: maximum)
+  }
 
   /// Leases can be created and deleted without waiting while the others are counted.
   @Test func leasesCanChangeDuringCounting() throws {

@@ -2,9 +2,10 @@ import Testing
 
 @testable import Kernel
 
-private func rule(_ name: String, _ mount: String, _ most: Int64, role: String = "", suffix: String = "") -> LeaseCount
+private func rule(_ name: String, _ mount: String, _ maximum: Int64, role: String = "", suffix: String = "")
+  -> LeaseCount
 {
-  var rule = LeaseCount(name: name, path: mount + suffix, maxLeases: most)
+  var rule = LeaseCount(name: name, path: mount + suffix, maxLeases: maximum)
   rule.mount = mount
   rule.role = role
   rule.suffix = suffix
@@ -45,7 +46,7 @@ struct LeaseTallyTests {
     #expect(tally.count("a") == 0)
   }
 
-  @Test func mostSpecificQuotaApplies() {
+  @Test func maxSpecificQuotaApplies() {
     var tally = LeaseTally([
       rule("all", "", 9), rule("mount", "auth/a/", 9), rule("role", "auth/a/", 9, role: "r"),
       rule("path", "auth/a/", 9, suffix: "log*"),

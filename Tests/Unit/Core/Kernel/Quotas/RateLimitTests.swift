@@ -38,7 +38,7 @@ private let second: UInt64 = 1_000_000_000
     #expect(limit.take(&count, now: 10 * second + 1).isAllowed)
   }
 
-  @Test func mostSpecificRateLimitApplies() {
+  @Test func maxSpecificRateLimitApplies() {
     var mount = RateLimit(name: "m", path: "auth/a/", rate: 1)
     mount.mount = "auth/a/"
     var role = mount

@@ -26,7 +26,7 @@ private final class RemoteSeal: Seal {
   let type = "remote"
   func fail(_ failure: SealError?) { state.withLock { $0.failure = failure } }
 
-  private func answer(isWrap: Bool = false) throws(SealError) {
+  private func respond(isWrap: Bool = false) throws(SealError) {
     try state.withLock { state throws(SealError) in
       state.calls += 1
       if let failure = state.failure { throw failure }
@@ -34,14 +34,14 @@ private final class RemoteSeal: Seal {
     }
   }
   func wrap(_ key: SecretBytes) throws(SealError) -> SealedKey {
-    try answer(isWrap: true)
+    try respond(isWrap: true)
     return try self.key.wrap(key)
   }
   func unwrap(_ sealed: SealedKey) throws(SealError) -> SecretBytes {
-    try answer()
+    try respond()
     return try key.unwrap(sealed)
   }
-  func check() throws(SealError) { try answer() }
+  func check() throws(SealError) { try respond() }
   func recognizes(_ sealed: SealedKey) -> Bool { key.recognizes(sealed) }
 }
 
@@ -223,13 +223,13 @@ extension TestServer {
     let server = try TestServer(seals(first, second), recoveryUnseals: false)
     #expect(try server.node.sealStatus().keysVerified == nil)
     second.fail(away)
-    func verify(_ share: SecretBytes?) -> Answer {
+    func verify(_ share: SecretBytes?) -> TestResponse {
       let key = share.map { $0.withBytes { Hex.encode($0) } } ?? ""
       return server.send(.update, "sys/verify-seal", #"{"key":"\#(key)"}"#)
     }
-    let answer = verify(nil).data
-    #expect(answer["seals"]?.arrayValue?.map { $0["usable"] } == [true, false])
-    #expect(answer["seals"]?.arrayValue?.last?["problem"]?.stringValue == away.description)
+    let response = verify(nil).data
+    #expect(response["seals"]?.arrayValue?.map { $0["usable"] } == [true, false])
+    #expect(response["seals"]?.arrayValue?.last?["problem"]?.stringValue == away.description)
     #expect(verify(server.shares[1]).data["key_belongs_to"] == "recovery")
     #expect(verify(server.shares[1]).data["key_sets"]?.arrayValue?.first?["verified"] == 1)
     #expect(verify(server.shares[0]).data["key_sets"]?.arrayValue?.first?["verified"] == 2)

@@ -80,8 +80,8 @@ extension TestServer {
         }
         #expect(try server.accessors.isEmpty)
         try server.configure { token in
-          let answer = server.send(.update, "sys/policies/acl/admin", ##"{"policy":"# none"}"##, token: token)
-          if answer.status != 204 { throw Mistake() }
+          let response = server.send(.update, "sys/policies/acl/admin", ##"{"policy":"# none"}"##, token: token)
+          if response.status != 204 { throw Mistake() }
         }
       }
       server.disk.failAfter(commits: commits)
@@ -123,8 +123,8 @@ extension TestServer {
 
   @Test func keysApproveButCannotDecrypt() throws {
     #expect(try server.node.sealStatus().warnings == [RecoveryKeyCreation.missingRecoveryKeys])
-    let answer = server.send(.update, "sys/recovery-keys", Self.threeShares)
-    let keys = try #require(answer.data["keys"]?.arrayValue).compactMap(\.stringValue)
+    let response = server.send(.update, "sys/recovery-keys", Self.threeShares)
+    let keys = try #require(response.data["keys"]?.arrayValue).compactMap(\.stringValue)
     #expect(try server.approves(Array(keys.suffix(2))) && !server.approves([keys[0]]))
     #expect(try server.node.sealStatus().warnings.isEmpty)
     #expect(try server.node.sealStore.configuration()?.value.keySets == [])
@@ -159,7 +159,7 @@ extension TestServer {
   }
 
   @Test func holdersOfUnsealKeysCannotBeBypassed() throws {
-    let answer = try TestServer().send(.update, "sys/recovery-keys", Self.threeShares)
-    #expect(answer.errors == ["this node has unseal keys, so it cannot get recovery keys"])
+    let response = try TestServer().send(.update, "sys/recovery-keys", Self.threeShares)
+    #expect(response.errors == ["this node has unseal keys, so it cannot get recovery keys"])
   }
 }

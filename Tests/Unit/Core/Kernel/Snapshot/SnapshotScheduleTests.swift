@@ -56,7 +56,7 @@ private final class Shelf: SnapshotStorage {
     try #require(server.node.state).snapshotScheduler.takeDueSnapshots()
   }
 
-  private func set(_ server: TestServer, _ settings: JSONObject = hourly, name: String = "hourly") -> Answer {
+  private func set(_ server: TestServer, _ settings: JSONObject = hourly, name: String = "hourly") -> TestResponse {
     server.send(.update, "sys/storage/raft/snapshot-auto/config/\(name)", JSONText(settings).string)
   }
 
@@ -206,9 +206,9 @@ private final class Shelf: SnapshotStorage {
     let server = try server(Shelf())
     let value = try #require(try server.disk.get("core/keyring"))
     _ = try server.disk.commit(WriteBatch(writes: [.put(key: "logical/moved", value: value.bytes)]))
-    let answer = server.send(.read, "sys/storage/raft/snapshot")
-    #expect(answer.status == 500)
-    #expect(answer.errors == [#"the stored data is damaged: the value of "logical/moved" cannot be decrypted"#])
+    let response = server.send(.read, "sys/storage/raft/snapshot")
+    #expect(response.status == 500)
+    #expect(response.errors == [#"the stored data is damaged: the value of "logical/moved" cannot be decrypted"#])
   }
 
   @Test func aChangeRetriesOnlyAScheduleThatFails() throws {

@@ -58,8 +58,8 @@ private final class Collector: Sendable {
           return state.posts.count - 1
         }
         let status = number < statuses.count ? statuses[number] : 204
-        let answer = Array("HTTP/1.1 \(status) X\r\nContent-Length: 0\r\n\r\n".utf8)
-        _ = send(connection, answer, answer.count, Int32(MSG_NOSIGNAL))
+        let response = Array("HTTP/1.1 \(status) X\r\nContent-Length: 0\r\n\r\n".utf8)
+        _ = send(connection, response, response.count, Int32(MSG_NOSIGNAL))
         if closesAfterEach { break }
       }
       close(connection)

@@ -87,13 +87,13 @@ private func login(
       "bound_iam_principal_arn": .string("arn:aws:iam::\(account):role/web"), "resolve_aws_unique_ids": false,
       "token_policies": "shop",
     ]
-    #expect(try mount.call(.update, "role/web", role) == Answer(status: 204))
+    #expect(try mount.call(.update, "role/web", role) == TestResponse(status: 204))
   }
 
   private func error(_ fields: JSONObject) throws -> String {
-    let answer = try mount.call(.update, "login", fields)
-    #expect(answer.status == 400 && answer.grant == nil)
-    return answer.error
+    let response = try mount.call(.update, "login", fields)
+    #expect(response.status == 400 && response.grant == nil)
+    return response.error
   }
 
   @Test func signedRequestLogsIn() throws {
@@ -187,7 +187,7 @@ private func login(
     #expect(try mount.call(.update, "role/ids", role).error.contains("the server needs an access key"))
     try mount.call(
       .update, "config/client", ["access_key": "AK", "secret_key": "s", "iam_endpoint": "https://iam.test/"])
-    #expect(try mount.call(.update, "role/ids", role) == Answer(status: 204))
+    #expect(try mount.call(.update, "role/ids", role) == TestResponse(status: 204))
     #expect(try mount.call(.read, "role/ids")["bound_iam_principal_id"] == ["AROAWEB"])
     #expect(try mount.call(.update, "login", try login(role: "ids")).grant != nil)
     let new = "arn:aws:sts::\(account):assumed-role/web/i-1|AROANEW:i-1"
@@ -241,9 +241,9 @@ private func login(
       "allowed_sts_header_values": "X-Custom,x-OTHER", "sts_endpoint": "https://sts.test/", "identity_token_ttl": "1m",
     ]
     try mount.call(.update, "config/client", fields)
-    let answer = try mount.call(.read, "config/client")
-    #expect(answer["allowed_sts_header_values"] == ["X-Custom", "X-Other"])
-    #expect(answer["sts_endpoint"] == "https://sts.test/" && answer["identity_token_ttl"] == 60)
+    let response = try mount.call(.read, "config/client")
+    #expect(response["allowed_sts_header_values"] == ["X-Custom", "X-Other"])
+    #expect(response["sts_endpoint"] == "https://sts.test/" && response["identity_token_ttl"] == 60)
     let signed = try login { headers in
       let text = headers["Authorization"]?.arrayValue?.first?.stringValue ?? ""
       headers["Authorization"] = .string(text.replacing("host;", with: "host;x-custom;"))
@@ -256,7 +256,7 @@ private func login(
     try mount.call(.update, "config/client", ["access_key": "AK", "secret_key": "s"])
     for (pattern, isAdmitted) in [("role/team/*", true), ("role/web*", false), ("*", true)] {
       let arn = JSONValue.string("arn:aws:iam::\(account):\(pattern)")
-      #expect(try mount.call(.update, "role/all", ["bound_iam_principal_arn": arn]) == Answer(status: 204))
+      #expect(try mount.call(.update, "role/all", ["bound_iam_principal_arn": arn]) == TestResponse(status: 204))
       #expect((try mount.call(.update, "login", try login(role: "all")).grant != nil) == isAdmitted)
     }
   }
@@ -265,7 +265,7 @@ private func login(
     try mount.call(.update, "config/client", ["access_key": "AK", "secret_key": "s"])
     func bind(_ pattern: String) throws {
       let arn = JSONValue.string("arn:aws:iam::\(account):\(pattern)")
-      #expect(try mount.call(.update, "role/all", ["bound_iam_principal_arn": arn]) == Answer(status: 204))
+      #expect(try mount.call(.update, "role/all", ["bound_iam_principal_arn": arn]) == TestResponse(status: 204))
     }
     try bind("role/*")
     let grant = try #require(try mount.call(.update, "login", try login(role: "all")).grant)
@@ -297,7 +297,7 @@ private func login(
     var role: JSONObject = [
       "inferred_entity_type": "ec2_instance", "inferred_aws_region": "eu-central-1", "bound_ami_id": "ami-1",
     ]
-    #expect(try mount.call(.update, "role/web", role) == Answer(status: 204))
+    #expect(try mount.call(.update, "role/web", role) == TestResponse(status: 204))
     try mount.call(.update, "config/identity", ["iam_metadata": "inferred_entity_id"])
     let grant = try #require(try mount.call(.update, "login", try login()).grant)
     #expect(grant.aliasMetadata == ["inferred_entity_id": "i-1"])

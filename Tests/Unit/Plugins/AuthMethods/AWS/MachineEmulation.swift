@@ -26,7 +26,7 @@ final class MachineEmulation: Sendable {
   init() throws {
     let machines = machines
     http = ScriptedHTTPClient { (request: OutboundRequest) throws(HTTPClientError) in
-      Self.answer(request, machines.withLock { $0 })
+      Self.respond(request, machines.withLock { $0 })
     }
     mount = MountedFixture("auth/aws/", http: http) {
       AWSMethod(context: $0) { service, region in "https://\(service).\(region).test" }
@@ -36,7 +36,7 @@ final class MachineEmulation: Sendable {
     key = try Self.key(certificates, "aws")
     for kind in ["pkcs7", "identity"] {
       let fields: JSONObject = ["aws_public_cert": .string(certificate), "type": .string(kind)]
-      #expect(try mount.call(.update, "config/certificate/" + kind, fields) == Answer(status: 204))
+      #expect(try mount.call(.update, "config/certificate/" + kind, fields) == TestResponse(status: 204))
     }
     try mount.call(.update, "config/client", ["access_key": "AK", "secret_key": "s"])
     start("i-1")
@@ -56,7 +56,7 @@ final class MachineEmulation: Sendable {
     machines.withLock { $0[id] = machine }
   }
 
-  private static func answer(_ request: OutboundRequest, _ machines: StringMap<JSONObject>) -> OutboundResponse {
+  private static func respond(_ request: OutboundRequest, _ machines: StringMap<JSONObject>) -> OutboundResponse {
     func xml(_ text: String, status: Int = 200) -> OutboundResponse {
       OutboundResponse(status: status, body: Array(text.utf8))
     }
@@ -115,7 +115,7 @@ final class MachineEmulation: Sendable {
   /// - Parameter nonce: nil to send none.
   func login(
     _ document: String = document(), role: String = "web", nonce: String? = nil, key signer: AsymmetricKey? = nil
-  ) throws -> Answer {
+  ) throws -> TestResponse {
     let digest = HashFunction.sha256.digest(of: Array(document.utf8))
     var fields: JSONObject = [
       "role": .string(role), "identity": .string(Base64.encode(Array(document.utf8))),
@@ -128,6 +128,6 @@ final class MachineEmulation: Sendable {
   func write(_ fields: JSONObject, role: String = "web") throws {
     var fields = fields
     fields["auth_type"] = "ec2"
-    #expect(try mount.call(.update, "role/" + role, fields) == Answer(status: 204))
+    #expect(try mount.call(.update, "role/" + role, fields) == TestResponse(status: 204))
   }
 }

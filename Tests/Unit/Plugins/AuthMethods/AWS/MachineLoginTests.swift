@@ -143,7 +143,7 @@ private let account = MachineEmulation.account
     try aws.write(["bound_account_id": "999999999999"])
     aws.start("i-1", ["ownerId": "999999999999"])
     let role: JSONObject = ["sts_role": "arn:aws:iam::999999999999:role/look", "external_id": "x"]
-    #expect(try mount.call(.update, "config/sts/999999999999", role) == Answer(status: 204))
+    #expect(try mount.call(.update, "config/sts/999999999999", role) == TestResponse(status: 204))
     #expect(try mount.call(.read, "config/sts/999999999999").data == .object(role))
     #expect(try aws.login(MachineEmulation.document(changing: ["accountId": "999999999999"])).grant != nil)
     #expect(aws.http.requests.last?.headers.contains { $0.value == "assumed" } == true)
@@ -199,12 +199,12 @@ private let account = MachineEmulation.account
 
   private func tag(_ fields: JSONObject = [:]) throws -> String {
     try mount.call(.update, "role/web", ["role_tag": "vault"])
-    let answer = try mount.call(.update, "role/web/tag", fields)
-    #expect(answer.text("tag_key") == "vault")
-    return answer.text("tag_value")
+    let response = try mount.call(.update, "role/web/tag", fields)
+    #expect(response.text("tag_key") == "vault")
+    return response.text("tag_value")
   }
 
-  private func login(tag: String) throws -> Answer {
+  private func login(tag: String) throws -> TestResponse {
     aws.start("i-1", ["tags": ["vault": .string(tag)]])
     try mount.call(.delete, "identity-accesslist/i-1")
     return try aws.login(nonce: "n")
@@ -240,7 +240,7 @@ private let account = MachineEmulation.account
   @Test func deniedTagIsRefused() throws {
     let value = try tag()
     let path = "roletag-denylist/" + Base64.encode(Array(value.utf8))
-    #expect(try mount.call(.update, path) == Answer(status: 204))
+    #expect(try mount.call(.update, path) == TestResponse(status: 204))
     #expect(try login(tag: value).error == "role tag is deny listed")
     #expect(try mount.call(.list, "roletag-denylist/")["keys"] == [.string(value)])
     #expect(try mount.call(.read, path).status == 200)

@@ -15,7 +15,7 @@ extension MountedAppRole {
     return try #require(try call(.update, "role/ci/secret-id", secret).data?["secret_id"]?.stringValue)
   }
 
-  func login(_ secret: String, role: String = "rid", from address: String = "127.0.0.1") throws -> Answer {
+  func login(_ secret: String, role: String = "rid", from address: String = "127.0.0.1") throws -> TestResponse {
     try call(.update, "login", ["role_id": .string(role), "secret_id": .string(secret)], from: address)
   }
 
@@ -24,7 +24,7 @@ extension MountedAppRole {
   }
 }
 
-private let invalidCredentials = Answer(status: 400, error: "invalid role or secret ID", isFailedLogin: true)
+private let invalidCredentials = TestResponse(status: 400, error: "invalid role or secret ID", isFailedLogin: true)
 
 struct AppRoleTests {
   @Test func aLoginHasThePropertiesOfItsRoleAndSecretID() throws {
@@ -54,8 +54,9 @@ struct AppRoleTests {
     #expect(try mount.login(secret, role: "RID") == invalidCredentials)
     #expect(try mount.login(secret.uppercased()) == invalidCredentials)
     let missing = "failed to determine alias name from login request"
-    #expect(try mount.call(.update, "login", ["secret_id": "x"]) == Answer(status: 400, error: missing))
-    #expect(try mount.call(.update, "login", ["role_id": "rid"]) == Answer(status: 400, error: "missing secret_id"))
+    #expect(try mount.call(.update, "login", ["secret_id": "x"]) == TestResponse(status: 400, error: missing))
+    #expect(
+      try mount.call(.update, "login", ["role_id": "rid"]) == TestResponse(status: 400, error: "missing secret_id"))
     #expect(try mount.loginName("login", ["role_id": "rid"]) == "rid")
     #expect(throws: EngineError.failedLogin("invalid role or secret ID")) {
       try mount.loginName("login", ["role_id": "made up"])
@@ -88,10 +89,10 @@ struct AppRoleTests {
     let threads = (0..<16).compactMap { _ in
       BackgroundThread {
         for _ in 0..<5 {
-          guard let answer = try? mount.login(secret) else { continue }
-          if answer.grant != nil {
+          guard let response = try? mount.login(secret) else { continue }
+          if response.grant != nil {
             good.withLock { $0 += 1 }
-          } else if answer == invalidCredentials {
+          } else if response == invalidCredentials {
             bad.withLock { $0 += 1 }
           }
         }
@@ -353,9 +354,9 @@ struct AppRoleTests {
 
   @Test func secretIDsOfAnUnknownRoleCannotBeDestroyed() throws {
     for path in ["secret-id", "secret-id-accessor"] {
-      let answer = try MountedAppRole().call(
+      let response = try MountedAppRole().call(
         .update, "role/gone/\(path)/destroy", ["secret_id": "a", "secret_id_accessor": "a"])
-      #expect(answer == Answer(status: 404, error: "role \"gone\" does not exist"))
+      #expect(response == TestResponse(status: 404, error: "role \"gone\" does not exist"))
     }
   }
 

@@ -38,15 +38,15 @@ private let machine = "/subscriptions/S1/resourcegroups/Shop/providers/Microsoft
       }
     }
     let configuration: JSONObject = ["tenant_id": .string(tenant), "resource": "https://vault.test"]
-    #expect(try mount.call(.update, "config", configuration) == Answer(status: 204))
+    #expect(try mount.call(.update, "config", configuration) == TestResponse(status: 204))
     #expect(
       try mount.call(.update, "role/web", ["bound_service_principal_ids": "p1,p2", "token_policies": "shop"])
-        == Answer(status: 204))
+        == TestResponse(status: 204))
   }
 
   private func login(
     role: String = "web", _ changes: JSONObject = [:], key signer: AsymmetricKey? = key
-  ) throws -> Answer {
+  ) throws -> TestResponse {
     var claims: JSONObject = [
       "iss": .string("https://sts.test/\(tenant)/"), "aud": "https://vault.test", "exp": .int(now + 600),
       "nbf": .int(now), "oid": "p1", "sub": "p1", "xms_mirid": .string(machine),

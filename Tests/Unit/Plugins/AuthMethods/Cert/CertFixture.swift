@@ -27,14 +27,14 @@ struct CertFixture {
 
   /// Writes a role with the certificate of this name.
   @discardableResult
-  func role(_ name: String, _ certificate: String = "ca", _ fields: JSONObject = [:]) throws -> Answer {
+  func role(_ name: String, _ certificate: String = "ca", _ fields: JSONObject = [:]) throws -> TestResponse {
     var fields = fields
     fields["certificate"] = .string(try folder.text(certificate + ".pem"))
     return try mount.call(.update, "certs/" + name, fields)
   }
 
   /// - Parameter chain: names of the certificates that the client sends.
-  func login(_ chain: String..., role: String = "", from address: String = "127.0.0.1") throws -> Answer {
+  func login(_ chain: String..., role: String = "", from address: String = "127.0.0.1") throws -> TestResponse {
     try mount.call(
       .update, "login", role.isEmpty ? [:] : ["name": .string(role)], from: address, certificates: try chain.map(der))
   }
@@ -44,6 +44,6 @@ struct CertFixture {
   }
 }
 
-func refused(_ text: String) -> Answer { Answer(status: 400, error: text, isFailedLogin: true) }
+func refused(_ text: String) -> TestResponse { TestResponse(status: 400, error: text, isFailedLogin: true) }
 
 let noMatch = refused("failed to match all constraints for this login certificate")

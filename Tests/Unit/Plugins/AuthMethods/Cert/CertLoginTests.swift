@@ -51,7 +51,7 @@ struct CertLoginTests {
     let text = try cert.folder.text("ca.pem") + (try cert.folder.text("ca.key"))
     #expect(
       try cert.mount.call(.update, "certs/shop", ["certificate": .string(text)])
-        == Answer(status: 400, error: "failed to parse certificate"))
+        == TestResponse(status: 400, error: "failed to parse certificate"))
   }
 
   @Test(arguments: [

@@ -27,12 +27,12 @@ struct CertRevocationTests {
     #expect(
       try cert.mount.call(.update, "crls/shop", url).error
         == "unexpected response code 404 fetching CRL from http://crl.example/shop")
-    let empty = Array(try cert.folder.revocationList(of: "ca", revoking: []).utf8)
+    let empty = Array(try cert.folder.crl(of: "ca", revoking: []).utf8)
     body.withLock { $0 = empty }
     #expect(try cert.mount.call(.update, "crls/shop", url).status == 204)
     #expect(try cert.login("web").grant != nil)
 
-    let full = Array(try cert.folder.revocationList(of: "ca", revoking: ["web"]).utf8)
+    let full = Array(try cert.folder.crl(of: "ca", revoking: ["web"]).utf8)
     body.withLock { $0 = full }
     var now = CertificateFolder.now
     #expect(try cert.mount.method.work(now: now) == now + .hours(1))
@@ -56,7 +56,7 @@ struct CertRevocationTests {
     let cert = try CertFixture(http: Self.server(body))
     try cert.role("shop")
     try cert.folder.authority("other", "/CN=Shop CA")
-    let forged = Array(try cert.folder.revocationList(of: "other", revoking: []).utf8)
+    let forged = Array(try cert.folder.crl(of: "other", revoking: []).utf8)
     body.withLock { $0 = forged }
     #expect(
       try cert.mount.call(.update, "crls/shop", url).error
@@ -71,24 +71,24 @@ struct CertRevocationTests {
     try cert.folder.issue("web", "/CN=web", by: "stock", serial: "255")
     try cert.folder.issue("db", "/CN=db", by: "stock", serial: "256")
     try cert.role("shop", trusted)
-    func list(_ issuer: String, _ names: [String] = [], _ extensions: String = "") throws -> [UInt8] {
-      Array(try cert.folder.revocationList(of: issuer, revoking: names, extensions: extensions).utf8)
+    func crl(_ issuer: String, _ names: [String] = [], _ extensions: String = "") throws -> [UInt8] {
+      Array(try cert.folder.crl(of: issuer, revoking: names, extensions: extensions).utf8)
     }
-    let (older, genuine) = (try list("stock"), try list("stock", ["web"]))
+    let (older, genuine) = (try crl("stock"), try crl("stock", ["web"]))
     body.withLock { $0 = genuine }
     #expect(try cert.mount.call(.update, "crls/shop", url).status < 300)
     var now = CertificateFolder.now
-    func serve(_ list: [UInt8]) throws {
-      body.withLock { $0 = list }
+    func serve(_ crl: [UInt8]) throws {
+      body.withLock { $0 = crl }
       now = now + .hours(1)
       _ = try cert.mount.method.work(now: now)
     }
-    for other in try [list("forger"), list("ca"), older, list("stock", [], "2.5.29.27=DER:02:01:01")] {
+    for other in try [crl("forger"), crl("ca"), older, crl("stock", [], "2.5.29.27=DER:02:01:01")] {
       try serve(other)
       #expect(try cert.login("web", "stock") == noMatch)
     }
     #expect(try cert.mount.method.problems().count == 1)
-    try serve(list("stock"))
+    try serve(crl("stock"))
     #expect(try cert.login("web", "stock").grant != nil)
     #expect(try cert.mount.method.problems().isEmpty)
     cert.mount.now.withLock { $0 = $0 + .hours(33 * 24) }
@@ -112,8 +112,8 @@ struct CertRevocationTests {
     try cert.folder.issue("shelf", "/CN=shelf", by: "stock")
     try cert.role("shop")
     #expect(try cert.login("shelf", "stock").grant != nil)
-    let list = try cert.folder.revocationList(of: "ca", revoking: ["stock"])
-    #expect(try cert.mount.call(.update, "crls/shop", ["crl": .string(list)]).status == 204)
+    let crl = try cert.folder.crl(of: "ca", revoking: ["stock"])
+    #expect(try cert.mount.call(.update, "crls/shop", ["crl": .string(crl)]).status == 204)
     #expect(try cert.login("shelf", "stock") == noMatch)
   }
 
@@ -123,8 +123,8 @@ struct CertRevocationTests {
     try cert.folder.issue("web", "/CN=web", by: "ca", serial: "255")
     try cert.folder.issue("same", "/CN=same", by: "other", serial: "255")
     try cert.role("shop")
-    let list = try cert.folder.revocationList(of: "other", revoking: ["same"])
-    #expect(try cert.mount.call(.update, "crls/other", ["crl": .string(list)]).status == 204)
+    let crl = try cert.folder.crl(of: "other", revoking: ["same"])
+    #expect(try cert.mount.call(.update, "crls/other", ["crl": .string(crl)]).status == 204)
     #expect(try cert.login("web").grant != nil)
   }
 }

@@ -40,8 +40,8 @@ struct CheckTests {
     let cert = try CertFixture()
     try cert.folder.issue("web", "/CN=web", by: "ca")
     try cert.role("shop")
-    let answer = try cert.mount.call(.update, "config/check", certificates: [try cert.der("web")])
-    #expect(answer.findings?["authority"]?.first == "ok")
+    let response = try cert.mount.call(.update, "config/check", certificates: [try cert.der("web")])
+    #expect(response.findings?["authority"]?.first == "ok")
     #expect(try cert.mount.call(.update, "config/check").error == "missing certificate")
     #expect(try cert.mount.call(.update, "config/check", ["certificate": "x"]).error == "failed to parse certificate")
   }

@@ -21,12 +21,12 @@ private let now = GoogleEmulation.now
     http = google.http
     mount = google.mount()
     let role: JSONObject = ["type": "iam", "bound_service_accounts": .string(account), "token_policies": "shop"]
-    #expect(try mount.call(.update, "role/web", role) == Answer(status: 204))
+    #expect(try mount.call(.update, "role/web", role) == TestResponse(status: 204))
   }
 
   private func login(
     role: String = "web", _ changes: JSONObject = [:], key signer: AsymmetricKey? = GoogleEmulation.accountKey
-  ) throws -> Answer {
+  ) throws -> TestResponse {
     var claims: JSONObject = ["sub": .string(account), "aud": .string("vault/" + role), "exp": .int(now + 600)]
     for member in changes.members { claims[member.name] = member.value }
     let token = try SignedToken.sign(claims, header: ["kid": "k"], algorithm: .rs256, key: try #require(signer))
@@ -106,8 +106,8 @@ private let now = GoogleEmulation.now
     try mount.method.storage.put("role/old", Array(record.utf8))
     try mount.method.storage.put("config", Array(#"{"metadata":["role"],"endpoint":"https://api.test"}"#.utf8))
     #expect(try login(role: "old").grant?.metadata == ["role": "old"])
-    let answer = try mount.call(.read, "role/old")
-    #expect(answer["type"] == "iam" && answer["allow_gce_inference"] == false)
+    let response = try mount.call(.read, "role/old")
+    #expect(response["type"] == "iam" && response["allow_gce_inference"] == false)
     #expect(try mount.call(.read, "config")["custom_endpoint"] == ["api": "https://api.test"])
   }
 

@@ -38,7 +38,7 @@ struct GoogleEmulation {
       guard request.headers.contains(where: { $0.name == "Authorization" && $0.value == "Bearer own" }) else {
         return .json(#"{"error":{"message":"no token"}}"#, status: 401)
       }
-      return Self.answer(request, machine.withLock { $0 })
+      return Self.respond(request, machine.withLock { $0 })
     }
   }
 
@@ -55,7 +55,7 @@ struct GoogleEmulation {
     ]
   }
 
-  private static func answer(_ request: OutboundRequest, _ machine: JSONObject) -> OutboundResponse {
+  private static func respond(_ request: OutboundRequest, _ machine: JSONObject) -> OutboundResponse {
     let projects = "https://compute.test/compute/v1/projects/shop/"
     let path = request.url.split(separator: "?").first.map(String.init) ?? ""
     switch path {

@@ -21,13 +21,13 @@ import Testing
   private func write(_ fields: JSONObject, role: String = "vm") throws {
     var fields = fields
     fields["type"] = "gce"
-    #expect(try mount.call(.update, "role/" + role, fields) == Answer(status: 204))
+    #expect(try mount.call(.update, "role/" + role, fields) == TestResponse(status: 204))
   }
 
   private func login(
     role: String = "vm", _ changes: JSONObject = [:], machine: JSONObject = [:],
     key: AsymmetricKey? = GoogleEmulation.googleKey
-  ) throws -> Answer {
+  ) throws -> TestResponse {
     let token = try GoogleEmulation.machineToken(role: role, changes, machine: machine, key: key)
     return try mount.call(.update, "login", ["role": .string(role), "jwt": .string(token)])
   }
@@ -202,7 +202,7 @@ import Testing
 
   @Test func machineLogsInWithItsAccount() throws {
     let role: JSONObject = ["type": "iam", "bound_service_accounts": .string(GoogleEmulation.account)]
-    #expect(try mount.call(.update, "role/web", role) == Answer(status: 204))
+    #expect(try mount.call(.update, "role/web", role) == TestResponse(status: 204))
     let grant = try #require(try login(role: "web").grant)
     #expect(grant.displayName == GoogleEmulation.account)
     #expect(grant.metadata["service_account_email"] == GoogleEmulation.account)

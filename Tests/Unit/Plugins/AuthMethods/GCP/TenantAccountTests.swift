@@ -16,8 +16,8 @@ import Testing
   }
 
   @Test func aTenantNeedsItsOwnKey() {
-    #expect(failure("", .tenant(.standard)).hasPrefix("only mounts of the root namespace"))
-    #expect(failure("key", .tenant(.standard)) == "asked")
+    #expect(failure("", .tenant(.default)).hasPrefix("only mounts of the root namespace"))
+    #expect(failure("key", .tenant(.default)) == "asked")
     #expect(failure("", .unrestricted) == "asked")
   }
 }

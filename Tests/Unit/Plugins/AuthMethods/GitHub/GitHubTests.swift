@@ -42,7 +42,7 @@ struct GitHubTests {
         == 204)
   }
 
-  private func login(_ token: JSONValue = "t0ken") throws -> Answer {
+  private func login(_ token: JSONValue = "t0ken") throws -> TestResponse {
     try mount.call(.update, "login", ["token": token])
   }
 
@@ -75,7 +75,7 @@ struct GitHubTests {
 
   @Test func otherOrganizationsAreRefused() throws {
     forge.responses.withLock { $0[api + "user/orgs?per_page=100"] = .json(#"[{"id": 41}]"#) }
-    #expect(try login() == Answer(status: 400, error: "user is not part of required org"))
+    #expect(try login() == TestResponse(status: 400, error: "user is not part of required org"))
   }
 
   @Test func tokensCannotAddHeaders() throws {

@@ -42,35 +42,35 @@ struct People {
     try mount.expect(try mount.call(.update, "role/people", fields))
   }
 
-  func begin(_ fields: JSONObject = [:]) throws -> Answer {
+  func begin(_ fields: JSONObject = [:]) throws -> TestResponse {
     var all: JSONObject = ["redirect_uri": .string(Self.callback), "client_nonce": "mine"]
     for member in fields.members { all[member.name] = member.value }
     return try mount.call(.update, "oidc/auth_url", all)
   }
 
   /// The value of a parameter in the provider's URL.
-  static func parameter(_ name: String, _ answer: Answer) -> String {
-    let query = answer.text("auth_url").split(separator: "?").last ?? ""
+  static func parameter(_ name: String, _ response: TestResponse) -> String {
+    let query = response.text("auth_url").split(separator: "?").last ?? ""
     let pair = query.split(separator: "&").first { $0.hasPrefix(name + "=") }
     return pair.flatMap { PercentEncoding.decode($0.utf8.dropFirst(name.utf8.count + 1), plusIsSpace: true) } ?? ""
   }
 
   /// Lets the provider answer the next code with an ID token for this login.
-  func identify(_ begun: Answer, _ claims: JSONObject = [:]) throws {
+  func identify(_ begun: TestResponse, _ claims: JSONObject = [:]) throws {
     var all: JSONObject = ["aud": "shop", "sub": "ann", "nonce": .string(Self.parameter("nonce", begun))]
     for member in claims.members { all[member.name] = member.value }
     let token = try issuer.token(all)
     web.set(Issuer.url + "/token", .json(#"{"access_token":"a","token_type":"Bearer","id_token":"\#(token)"}"#))
   }
 
-  func comeBack(_ state: String, _ fields: JSONObject = ["code": "c", "client_nonce": "mine"]) throws -> Answer {
+  func comeBack(_ state: String, _ fields: JSONObject = ["code": "c", "client_nonce": "mine"]) throws -> TestResponse {
     var all = fields
     all["state"] = .string(state)
     return try mount.call(.read, "oidc/callback", all)
   }
 
   /// A whole login with other claims.
-  func login(_ claims: JSONObject = [:]) throws -> Answer {
+  func login(_ claims: JSONObject = [:]) throws -> TestResponse {
     let begun = try begin()
     try identify(begun, claims)
     return try comeBack(Self.parameter("state", begun))
@@ -78,7 +78,7 @@ struct People {
 }
 
 struct BrowserLoginTests {
-  private let expired = Answer(status: 400, error: "Vault login failed. Expired or missing OAuth state.")
+  private let expired = TestResponse(status: 400, error: "Vault login failed. Expired or missing OAuth state.")
 
   @Test func aLoginUsesTheCodeWithPKCE() throws {
     let people = try People(role: ["oidc_scopes": "email,openid", "max_age": 0])
@@ -133,9 +133,9 @@ struct BrowserLoginTests {
       ["iat": .int(Issuer.now + 5000)],
     ]
     for claims in wrong {
-      let answer = try people.login(claims)
-      #expect(answer.status == 400)
-      #expect(answer.error.hasPrefix("Vault login failed. Error exchanging oidc code: "))
+      let response = try people.login(claims)
+      #expect(response.status == 400)
+      #expect(response.error.hasPrefix("Vault login failed. Error exchanging oidc code: "))
     }
     people.web.set(Issuer.url + "/keys", try Issuer.keySet([try Issuer()]))
     people.mount.step(.minutes(61))
@@ -197,9 +197,9 @@ struct BrowserLoginTests {
     let page = try people.mount.call(.update, "oidc/callback", ["state": .string(state), "id_token": .string(token)])
     #expect(page.status == 200)
     let code = try #require(page.raw.split(separator: "\"").first { $0.hasPrefix("no_code_") })
-    let answer = try people.comeBack(
+    let response = try people.comeBack(
       state, ["code": .string(hasPage ? String(code) : "no_code"), "client_nonce": "mine"])
-    #expect(answer.grant?.aliasName == (hasPage ? "ann" : nil))
+    #expect(response.grant?.aliasName == (hasPage ? "ann" : nil))
   }
 
   @Test func pagesEscapeWhatTheProviderSays() throws {
@@ -215,7 +215,7 @@ struct BrowserLoginTests {
   }
 
   @Test func someProvidersHaveTheirOwnFormOfGroups() throws {
-    func groups(_ provider: String, _ claims: JSONObject) throws -> Answer {
+    func groups(_ provider: String, _ claims: JSONObject) throws -> TestResponse {
       let people = try People(
         config: ["provider_config": ["provider": .string(provider)]], role: ["groups_claim": "groups"])
       people.web.set(

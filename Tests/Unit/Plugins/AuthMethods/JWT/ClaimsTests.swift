@@ -64,14 +64,14 @@ struct ClaimsTests {
     #expect(try mount.call(.read, "role/ci")["bound_claims"] == ["groups": "vault-admins"])
     #expect(try mount.login(issuer.token(["groups": ["vault-admins"]])).status == 200)
     #expect(try mount.login(issuer.token(["groups": ["staff"]])).status == 400)
-    let answer = try mount.call(.update, "role/ci", ["role_type": "jwt", "bound_claims": "groups=staff"])
-    #expect(answer.error.contains("'' expected a map, got 'string'"))
+    let response = try mount.call(.update, "role/ci", ["role_type": "jwt", "bound_claims": "groups=staff"])
+    #expect(response.error.contains("'' expected a map, got 'string'"))
   }
 
   @Test func aMappingCannotReplaceTheRole() throws {
     let mount = try Mount.fixed([try Issuer()])
-    let answer = try mount.call(.update, "role/ci", ["role_type": "jwt", "claim_mappings": ["actor": "role"]])
-    #expect(answer.error == #"metadata key "role" is reserved and may not be a mapping destination"#)
+    let response = try mount.call(.update, "role/ci", ["role_type": "jwt", "claim_mappings": ["actor": "role"]])
+    #expect(response.error == #"metadata key "role" is reserved and may not be a mapping destination"#)
   }
 
   @Test func groupsMustBeTexts() throws {

@@ -12,19 +12,19 @@ struct DirectCallbackTests {
     people = try People(role: ["callback_mode": "direct", "allowed_redirect_uris": .string(People.server)])
   }
 
-  private func poll(_ begun: Answer, nonce: String = "mine") throws -> Answer {
+  private func poll(_ begun: TestResponse, nonce: String = "mine") throws -> TestResponse {
     people.mount.step(.seconds(5))
     return try people.mount.call(
       .update, "oidc/poll", ["state": .string(begun.text("state")), "client_nonce": .string(nonce)])
   }
 
   /// The secret in the confirmation page.
-  private func secret(_ page: Answer) -> String {
+  private func secret(_ page: TestResponse) -> String {
     let rest = page.raw.split(separator: "name=\"form_secret\" value=\"").last ?? ""
     return String(rest.prefix { $0 != "\"" })
   }
 
-  private func confirm(_ begun: Answer, secret: String, code: String) throws -> Answer {
+  private func confirm(_ begun: TestResponse, secret: String, code: String) throws -> TestResponse {
     try people.mount.call(
       .update, "oidc/callback",
       ["state": .string(begun.text("state")), "form_secret": .string(secret), "user_code": .string(code)])
@@ -33,13 +33,13 @@ struct DirectCallbackTests {
   @Test func theTerminalsCodeConfirmsTheLogin() throws {
     let begun = try people.begin()
     #expect(People.parameter("redirect_uri", begun) == People.server)
-    #expect(try poll(begun) == Answer(status: 400, error: "authorization_pending"))
+    #expect(try poll(begun) == TestResponse(status: 400, error: "authorization_pending"))
     try people.identify(begun)
     let page = try people.comeBack(begun.text("state"), ["code": "c"])
     #expect(page.raw.contains("127.0.0.1"))
     #expect(page.raw.contains("people"))
     #expect(!page.raw.contains(begun.text("user_code")))
-    #expect(try poll(begun) == Answer(status: 400, error: "authorization_pending"))
+    #expect(try poll(begun) == TestResponse(status: 400, error: "authorization_pending"))
     #expect(try confirm(begun, secret: secret(page), code: begun.text("user_code").lowercased()).status == 200)
     #expect(try poll(begun, nonce: "other").status == 403)
     #expect(try poll(begun, nonce: "").status == 403)
@@ -139,7 +139,7 @@ struct DirectCallbackTests {
   }
 
   @Test func aClientNonceIsRequired() throws {
-    #expect(try people.begin(["client_nonce": ""]) == Answer(status: 400, error: "missing client_nonce"))
+    #expect(try people.begin(["client_nonce": ""]) == TestResponse(status: 400, error: "missing client_nonce"))
   }
 
   @Test func theDeviceFlowAsksTheProvider() throws {

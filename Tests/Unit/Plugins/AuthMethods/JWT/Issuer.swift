@@ -92,11 +92,11 @@ extension MountedFixture where E == JWTMethod {
     try expect(try call(.update, "role/\(name)", role))
   }
 
-  struct Refused: Error { let answer: Answer }
+  struct Refused: Error { let response: TestResponse }
 
-  func expect(_ answer: Answer) throws { if answer.status >= 300 { throw Refused(answer: answer) } }
+  func expect(_ response: TestResponse) throws { if response.status >= 300 { throw Refused(response: response) } }
 
-  func login(_ token: String, role: String = "ci", from address: String = "127.0.0.1") throws -> Answer {
+  func login(_ token: String, role: String = "ci", from address: String = "127.0.0.1") throws -> TestResponse {
     try call(.update, "login", ["role": .string(role), "jwt": .string(token)], from: address)
   }
 }

@@ -98,8 +98,8 @@ struct KeyRotationTests {
     let mount = Mount("auth/jwt/", http: web.client) { JWTMethod(context: $0) }
     for text in ["", "null", "[]", #"{"keys":5}"#, #"{"keys":[}"#, "\u{0}"] {
       web.set(Self.url, .json(text))
-      let answer = try mount.call(.update, "config", ["jwks_url": .string(Self.url)])
-      #expect(answer == Answer(status: 400, error: "error checking jwks URL \(Self.url)"))
+      let response = try mount.call(.update, "config", ["jwks_url": .string(Self.url)])
+      #expect(response == TestResponse(status: 400, error: "error checking jwks URL \(Self.url)"))
     }
     #expect(try mount.call(.read, "config").status == 404)
     // Keys that cannot verify anything are skipped.
@@ -114,8 +114,8 @@ struct KeyRotationTests {
     let now = Timestamp(seconds: 1_800_000_000)
     var schedule = FetchSchedule(now: now)
     schedule.succeeded(now: now + .hours(1000))
-    let answers = [schedule.takeReplacement(now: now), schedule.takeReplacement(now: now)]
-    #expect(answers == [true, false])
+    let responses = [schedule.takeReplacement(now: now), schedule.takeReplacement(now: now)]
+    #expect(responses == [true, false])
   }
 
   @Test func fetchesAreEarnedOverTime() {

@@ -39,7 +39,7 @@ struct ProviderTests {
   private let deviceURL = Issuer.url + "/device"
   private let discoveryURL = Issuer.url + "/.well-known/openid-configuration"
 
-  private func login(_ people: People, after change: () throws -> Void) throws -> Answer {
+  private func login(_ people: People, after change: () throws -> Void) throws -> TestResponse {
     let begun = try people.begin()
     try people.identify(begun)
     try change()
@@ -60,13 +60,13 @@ struct ProviderTests {
   func aClientCanBeRegisteredWithItsSecretInTheForm(_ status: Int, _ code: String) throws {
     let people = try People()
     for _ in 0..<2 {
-      let answer = try login(people) {
+      let response = try login(people) {
         people.web.intercept(tokenURL) { request in
           let fits = !request.hasPassword && request.form.contains("client_id=shop&client_secret=shop-secret&")
           return fits ? nil : .json(#"{"error":"\#(code)"}"#, status: status)
         }
       }
-      #expect(answer.grant?.aliasName == "ann")
+      #expect(response.grant?.aliasName == "ann")
     }
     #expect(people.web.sent(to: tokenURL).map(\.hasPassword) == [true, false, false])
   }
@@ -74,8 +74,8 @@ struct ProviderTests {
   @Test(arguments: [(503, "temporarily_unavailable"), (429, "slow_down"), (400, "invalid_grant")])
   func aCodeIsNotSentAgain(_ status: Int, _ code: String) throws {
     let people = try People()
-    let answer = try login(people) { people.web.set(tokenURL, .json(#"{"error":"\#(code)"}"#, status: status)) }
-    #expect(answer.error.contains(code))
+    let response = try login(people) { people.web.set(tokenURL, .json(#"{"error":"\#(code)"}"#, status: status)) }
+    #expect(response.error.contains(code))
     #expect(people.web.count(tokenURL) == 1)
   }
 
@@ -106,7 +106,7 @@ struct ProviderTests {
   @Test(arguments: [("at_hash", "a"), ("c_hash", "c")])
   func anIDTokenMustBelongToItsAccessTokenAndCode(_ claim: String, _ right: String) throws {
     let people = try People()
-    func login(hashing text: String) throws -> Answer {
+    func login(hashing text: String) throws -> TestResponse {
       let half = Array(HashFunction.sha256.digest(of: Array(text.utf8)).prefix(16))
       return try people.login(JSONObject([(claim, .string(Base64.encode(half, alphabet: .url, padded: false)))]))
     }
@@ -131,15 +131,15 @@ struct ProviderTests {
     let finding = try found("keys", people)
     #expect(finding.hasPrefix("failed") && finding.contains("HS256"))
     let token = Base64.encode(Array(#"{"alg":"HS256"}"#.utf8), alphabet: .url, padded: false) + ".e30.AAAA"
-    let answer = try login(people) { people.web.set(tokenURL, .json(#"{"id_token":"\#(token)"}"#)) }
-    #expect(answer.error.contains("signed with HS256"))
+    let response = try login(people) { people.web.set(tokenURL, .json(#"{"id_token":"\#(token)"}"#)) }
+    #expect(response.error.contains("signed with HS256"))
   }
 
   @Test func onlyMicrosoftGraphIsAskedForDistributedGroups() throws {
     let people = try People(config: ["provider_config": ["provider": "azure"]], role: ["groups_claim": "groups"])
     let path = "/t/users/u/getMemberObjects"
     people.web.set("https://graph.microsoft.com/v1.0" + path, .json(#"{"value":["g1"]}"#))
-    func login(_ root: String) throws -> Answer {
+    func login(_ root: String) throws -> TestResponse {
       try people.login(["_claim_names": ["groups": "s"], "_claim_sources": ["s": ["endpoint": .string(root + path)]]])
     }
     for root in ["https://graph.microsoft.com/v1.0", "https://graph.windows.net"] {

@@ -82,7 +82,7 @@ struct TokenLoginTests {
     let error = "error validating token: invalid issuer (iss) claim"
     #expect(try mount.login(issuer.token()).status == 200)
     for other: JSONValue in ["https://evil.example.com", "https://forge.example.com/", nil] {
-      #expect(try mount.login(issuer.token(["iss": other])) == Answer(status: 400, error: error))
+      #expect(try mount.login(issuer.token(["iss": other])) == TestResponse(status: 400, error: error))
     }
     #expect(try mount.login(try Issuer().token()).error.contains("no known key"))
   }
@@ -116,9 +116,10 @@ struct TokenLoginTests {
     for token in ["x", "a.b.c", "..", "a.b.c.d", "e30.e30.", "é.é.é", try issuer.token() + "A"] {
       #expect(try mount.login(token).status == 400)
     }
-    #expect(try mount.login("") == Answer(status: 400, error: "missing token"))
-    #expect(try mount.login("x", role: "absent") == Answer(status: 400, error: #"role "absent" could not be found"#))
-    #expect(try mount.login("x", role: "") == Answer(status: 400, error: "missing role"))
+    #expect(try mount.login("") == TestResponse(status: 400, error: "missing token"))
+    #expect(
+      try mount.login("x", role: "absent") == TestResponse(status: 400, error: #"role "absent" could not be found"#))
+    #expect(try mount.login("x", role: "") == TestResponse(status: 400, error: "missing role"))
   }
 
   @Test func usersNeedAName() throws {

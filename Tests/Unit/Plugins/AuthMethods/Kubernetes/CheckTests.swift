@@ -82,7 +82,7 @@ struct CheckTests {
     let mount = try MountedKubernetes(reachable().http)
     #expect(
       try mount.call(.update, "config/check", ["role": "none"])
-        == Answer(status: 400, error: "invalid role name \"none\""))
-    #expect(try mount.call(.update, "config/check", ["jwt": "x"]) == Answer(status: 400, error: "missing role"))
+        == TestResponse(status: 400, error: "invalid role name \"none\""))
+    #expect(try mount.call(.update, "config/check", ["jwt": "x"]) == TestResponse(status: 400, error: "missing role"))
   }
 }

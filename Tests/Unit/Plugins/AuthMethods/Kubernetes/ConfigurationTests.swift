@@ -18,10 +18,10 @@ struct ConfigurationTests {
 
   @Test func onlyTheHostIsRequired() throws {
     let mount = try MountedKubernetes(TestCluster().http)
-    let answer = try mount.call(.read, "config")
-    #expect(answer["kubernetes_host"] == .string(TestCluster.host))
-    #expect(answer["token_reviewer_jwt_set"] == false)
-    #expect(answer["local_validation"] == false)
+    let response = try mount.call(.read, "config")
+    #expect(response["kubernetes_host"] == .string(TestCluster.host))
+    #expect(response["token_reviewer_jwt_set"] == false)
+    #expect(response["local_validation"] == false)
   }
 
   @Test(arguments: ["10.0.0.1:6443", "https://", "ftp://host", "https://user@host", "https://host?x=y", "https://a b"])
@@ -29,7 +29,7 @@ struct ConfigurationTests {
     let mount = try MountedKubernetes(TestCluster().http)
     #expect(
       try mount.call(.update, "config", ["kubernetes_host": .string(host)])
-        == Answer(status: 400, error: "kubernetes_host must be a URL such as https://10.0.0.1:6443"))
+        == TestResponse(status: 400, error: "kubernetes_host must be a URL such as https://10.0.0.1:6443"))
     #expect(try mount.call(.read, "config")["kubernetes_host"] == .string(TestCluster.host))
   }
 
@@ -40,9 +40,9 @@ struct ConfigurationTests {
     let mount = try MountedKubernetes(http, configuration: ["token_reviewer_jwt": "reviewer\n"])
     #expect(try mount.login(cluster.token()).grant != nil)
     #expect(http.requests.last?.header("Authorization") == "Bearer reviewer")
-    let answer = try mount.call(.read, "config")
-    #expect(answer["token_reviewer_jwt_set"] == true)
-    #expect(answer["token_reviewer_jwt"] == nil)
+    let response = try mount.call(.read, "config")
+    #expect(response["token_reviewer_jwt_set"] == true)
+    #expect(response["token_reviewer_jwt"] == nil)
     _ = try mount.call(.update, "config", ["kubernetes_host": .string(TestCluster.host)])
     #expect(try mount.call(.read, "config")["token_reviewer_jwt_set"] == false)
   }

@@ -8,8 +8,8 @@ import Testing
 
 @testable import KubernetesMethod
 
-private let denied = Answer(status: 403, error: "permission denied")
-private let expired = Answer(status: 403, error: "invalid expiration time (exp) claim: token is expired")
+private let denied = TestResponse(status: 403, error: "permission denied")
+private let expired = TestResponse(status: 403, error: "invalid expiration time (exp) claim: token is expired")
 private let local: JSONObject = ["local_validation": true]
 
 struct LocalValidationTests {
@@ -32,7 +32,7 @@ struct LocalValidationTests {
     #expect(try mount.login(cluster.token(key: TestCluster().key)) == denied)
     #expect(
       try mount.login(cluster.token(["iss": "https://other"]))
-        == Answer(status: 403, error: "invalid issuer (iss) claim"))
+        == TestResponse(status: 403, error: "invalid issuer (iss) claim"))
     #expect(try mount.login(cluster.token(["sub": "system:serviceaccount:billing:other"])) == denied)
     #expect(
       try mount.login(cluster.token(["aud": ["other"]])).error
@@ -81,7 +81,7 @@ struct LocalValidationTests {
     let mount = try MountedKubernetes(cluster.http, configuration: local, role: ["audience": ""])
     #expect(
       try mount.login(cluster.token())
-        == Answer(status: 403, error: "the role needs an audience, because local_validation is on"))
+        == TestResponse(status: 403, error: "the role needs an audience, because local_validation is on"))
     #expect(try mount.call(.update, "role/app").warnings.first?.hasPrefix("nobody can log in") == true)
   }
 
@@ -139,7 +139,7 @@ struct LocalValidationTests {
     let mount = try MountedKubernetes(http)
     #expect(
       try mount.call(.update, "config", fields)
-        == Answer(status: 400, error: "local_validation with pem_keys needs the issuer of the tokens"))
+        == TestResponse(status: 400, error: "local_validation with pem_keys needs the issuer of the tokens"))
     fields["issuer"] = .string(TestCluster.issuer)
     #expect(try mount.call(.update, "config", fields).status == 204)
     #expect(try mount.login(cluster.token()).grant != nil)

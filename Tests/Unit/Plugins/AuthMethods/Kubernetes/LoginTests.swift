@@ -8,7 +8,7 @@ import Testing
 
 @testable import KubernetesMethod
 
-private let denied = Answer(status: 403, error: "permission denied")
+private let denied = TestResponse(status: 403, error: "permission denied")
 
 struct LoginTests {
   @Test func aReviewedTokenLogsIn() throws {
@@ -37,7 +37,7 @@ struct LoginTests {
     let cluster = try TestCluster()
     let http = cluster.http
     let mount = try MountedKubernetes(http)
-    let refusal = Answer(
+    let refusal = TestResponse(
       status: 403,
       error: "invalid audience (aud) claim: audience claim does not match any expected audience")
     #expect(try mount.login(cluster.token(["aud": ["other"]])) == refusal)
@@ -56,9 +56,10 @@ struct LoginTests {
     let mount = try MountedKubernetes(cluster.http)
     let usual = try cluster.token(["aud": [.string(TestCluster.issuer)]])
     cluster.respond(TestCluster.reviews, TestCluster.review(audiences: [TestCluster.issuer]))
-    let answer = try mount.login(usual)
-    #expect(answer.status == 403 && answer.grant == nil)
-    #expect(answer.error.hasPrefix("invalid audience (aud) claim") && answer.error.contains(#"audiences: ["vault"]"#))
+    let response = try mount.login(usual)
+    #expect(response.status == 403 && response.grant == nil)
+    #expect(
+      response.error.hasPrefix("invalid audience (aud) claim") && response.error.contains(#"audiences: ["vault"]"#))
 
     var claims = TestCluster.claims(namespace: "shop", name: "default")
     claims["aud"] = [.string(TestCluster.issuer)]
@@ -74,7 +75,7 @@ struct LoginTests {
     #expect(try mount.login(cluster.token()).grant != nil)
     #expect(
       try mount.login(cluster.token(["iss": "https://other"]))
-        == Answer(status: 403, error: "invalid issuer (iss) claim"))
+        == TestResponse(status: 403, error: "invalid issuer (iss) claim"))
   }
 
   @Test func aTokenOfAnotherServiceAccountIsRefused() throws {
@@ -83,10 +84,10 @@ struct LoginTests {
     let mount = try MountedKubernetes(http)
     #expect(
       try mount.login(cluster.token(TestCluster.claims(namespace: "billing", name: "other")))
-        == Answer(status: 403, error: "service account name not authorized"))
+        == TestResponse(status: 403, error: "service account name not authorized"))
     #expect(
       try mount.login(cluster.token(TestCluster.claims(namespace: "shop", name: "default")))
-        == Answer(status: 403, error: "namespace not authorized"))
+        == TestResponse(status: 403, error: "namespace not authorized"))
     #expect(http.requests.isEmpty)
 
     // The token claims an account, and the API server knows that it belongs to another one.
@@ -106,13 +107,13 @@ struct LoginTests {
     let now = TestCluster.now
     #expect(
       try mount.login(cluster.token(["exp": .int(now - 61)]))
-        == Answer(status: 403, error: "invalid expiration time (exp) claim: token is expired"))
+        == TestResponse(status: 403, error: "invalid expiration time (exp) claim: token is expired"))
     #expect(
       try mount.login(cluster.token(["nbf": .int(now + 61)]))
-        == Answer(status: 403, error: "invalid not before (nbf) claim: token not yet valid"))
+        == TestResponse(status: 403, error: "invalid not before (nbf) claim: token not yet valid"))
     #expect(
       try mount.login(cluster.token(["iat": .int(now + 61)]))
-        == Answer(status: 403, error: "invalid issued at (iat) claim: token issued in the future"))
+        == TestResponse(status: 403, error: "invalid issued at (iat) claim: token issued in the future"))
     #expect(http.requests.isEmpty)
     // The clocks may differ a little. The API server decides.
     #expect(try mount.login(cluster.token(["exp": .int(now - 59), "nbf": .int(now + 59)])).grant != nil)
@@ -136,7 +137,7 @@ struct LoginTests {
     for text in ["x", "a.b.c", "..", "{}"] { #expect(try mount.login(text) == denied) }
     #expect(
       try mount.login(cluster.token(["kubernetes.io": nil]))
-        == Answer(status: 403, error: "the JWT is not the token of a ServiceAccount"))
+        == TestResponse(status: 403, error: "the JWT is not the token of a ServiceAccount"))
     #expect(try mount.login(cluster.token(["kubernetes.io": "x"])).status == 403)
     #expect(http.requests.isEmpty)
   }
@@ -151,7 +152,7 @@ struct LoginTests {
     ]
     for (kind, message) in errors {
       cluster.failure.withLock { $0 = HTTPClientError(kind, "10.0.0.1: details") }
-      #expect(try mount.login(cluster.token()) == Answer(status: 502, error: message))
+      #expect(try mount.login(cluster.token()) == TestResponse(status: 502, error: message))
     }
   }
 
@@ -180,9 +181,9 @@ struct LoginTests {
     let path = "/api/v1/namespaces/billing"
     #expect(
       try mount.login(cluster.token())
-        == Answer(status: 403, error: "namespace not authorized: cannot read its labels (status 404)"))
+        == TestResponse(status: 403, error: "namespace not authorized: cannot read its labels (status 404)"))
     cluster.respond(path, .json(#"{"metadata":{"labels":{"team":"other"}}}"#))
-    #expect(try mount.login(cluster.token()) == Answer(status: 403, error: "namespace not authorized"))
+    #expect(try mount.login(cluster.token()) == TestResponse(status: 403, error: "namespace not authorized"))
     cluster.respond(path, .json(#"{"metadata":{"labels":{"team":"core"}}}"#))
     #expect(try mount.login(cluster.token()).grant != nil)
 
@@ -227,7 +228,7 @@ struct LoginTests {
     #expect(try mount.method.renew(grant).ttl == .minutes(7))
     _ = try mount.call(.delete, "role/app")
     #expect(throws: EngineError.invalid("role app does not exist during renewal")) { try mount.method.renew(grant) }
-    #expect(try mount.login(cluster.token()) == Answer(status: 400, error: "invalid role name \"app\""))
+    #expect(try mount.login(cluster.token()) == TestResponse(status: 400, error: "invalid role name \"app\""))
   }
 
   @Test func renewalEndsWithTheServiceAccount() throws {
@@ -246,7 +247,8 @@ struct LoginTests {
   @Test func withoutAConfigurationNobodyLogsIn() throws {
     let cluster = try TestCluster()
     let mount = try MountedKubernetes(cluster.http, configuration: ["kubernetes_host": ""])
-    #expect(try mount.login(cluster.token()) == Answer(status: 500, error: "could not load backend configuration"))
+    #expect(
+      try mount.login(cluster.token()) == TestResponse(status: 500, error: "could not load backend configuration"))
   }
 
   @Test(arguments: [429, 503]) func aReviewThatFailsOnceIsRepeated(_ status: Int) throws {

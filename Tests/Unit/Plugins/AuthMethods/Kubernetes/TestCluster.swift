@@ -101,7 +101,7 @@ extension MountedKubernetes {
     _ = try call(.update, "role/app", fields)
   }
 
-  func login(_ token: String, role: String = "app", from address: String = "127.0.0.1") throws -> Answer {
+  func login(_ token: String, role: String = "app", from address: String = "127.0.0.1") throws -> TestResponse {
     try call(.update, "login", ["role": .string(role), "jwt": .string(token)], from: address)
   }
 }

@@ -23,18 +23,18 @@ struct CheckTests {
     #expect(try mount.call(.update, "groups/ops", ["policies": "deploy"]).status == 204)
   }
 
-  private func check(_ username: String) throws -> Answer {
+  private func check(_ username: String) throws -> TestResponse {
     try mount.call(.update, "config/check", ["username": .string(username)])
   }
 
   @Test func eachStepOfALoginIsShown() throws {
-    let answer = try check("bob")
+    let response = try check("bob")
     #expect(
-      answer.findings == [
+      response.findings == [
         "client address": ["ok", "127.0.0.1"], "directory": ["ok", "connected"], "binddn": ["ok", "accepted"],
         "user": ["ok", "uid=Bob,ou=people"], "groups": ["ok", "ops"], "policies": ["ok", "staff, deploy"],
       ])
-    #expect(answer["alias_identifier"] == "bob")
+    #expect(response["alias_identifier"] == "bob")
     #expect(try check("eve").findings?["user"] == ["failed", "no entry, or several"])
   }
 

@@ -27,7 +27,7 @@ struct LoginTests {
     #expect(try mount.call(.update, "config", fields).status == 204)
   }
 
-  private func login(_ name: String, _ password: String = "pw") throws -> Answer {
+  private func login(_ name: String, _ password: String = "pw") throws -> TestResponse {
     try mount.call(.update, "login/" + name, ["password": .string(password)])
   }
 
@@ -37,7 +37,7 @@ struct LoginTests {
       ("*", "(uid=\\2a)"), ("bob)(uid=*", "(uid=bob\\29\\28uid=\\2a)"), ("bob\\2a", "(uid=bob\\5c2a)"),
       ("bob\0", "(uid=bob\\00)"),
     ] as [(String, String)] {
-      #expect(try login(name) == Answer(status: 400, error: "invalid credentials", isFailedLogin: true))
+      #expect(try login(name) == TestResponse(status: 400, error: "invalid credentials", isFailedLogin: true))
       #expect(directory.state.withLock { $0.filters.last } == filter)
     }
     // With a domain and without an account, the filter does not come from a template.
@@ -108,7 +108,7 @@ struct LoginTests {
   /// Otherwise a wrong `bindpass` would lock all users out.
   @Test func aWrongPasswordOfTheServerIsNoFailedLogin() throws {
     try configure(["bindpass": "wrong"])
-    #expect(try login("bob") == Answer(status: 400, error: "invalid credentials"))
+    #expect(try login("bob") == TestResponse(status: 400, error: "invalid credentials"))
   }
 
   @Test func groupsAndPoliciesOfUsersAndGroups() throws {
@@ -162,8 +162,8 @@ struct LoginTests {
     "(uid=a\\,b)", "(&uid={{.Username}})",
   ])
   func aUserFilterThatCannotWorkIsRefused(_ filter: String) throws {
-    let answer = try mount.call(.update, "config", ["userfilter": .string(filter)])
-    #expect(answer.status == 400 && answer.error.hasPrefix("invalid userfilter: "))
+    let response = try mount.call(.update, "config", ["userfilter": .string(filter)])
+    #expect(response.status == 400 && response.error.hasPrefix("invalid userfilter: "))
     #expect(try login("bob").status == 200)
   }
 

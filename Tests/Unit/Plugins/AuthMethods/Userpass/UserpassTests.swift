@@ -40,10 +40,10 @@ struct UserpassTests {
     let mount = MountedUserpass()
     try mount.call(.update, "users/mona", ["password": "pw"])
     let wrong = try mount.call(.update, "login/mona", ["password": "wp"])
-    #expect(wrong == Answer(status: 400, error: "invalid username or password", isFailedLogin: true))
+    #expect(wrong == TestResponse(status: 400, error: "invalid username or password", isFailedLogin: true))
     #expect(try mount.call(.update, "login/nobody", ["password": "wp"]) == wrong)
-    #expect(try mount.call(.update, "login/mona") == Answer(status: 400, error: "invalid credentials"))
-    #expect(try mount.call(.update, "login/nobody") == Answer(status: 400, error: "invalid credentials"))
+    #expect(try mount.call(.update, "login/mona") == TestResponse(status: 400, error: "invalid credentials"))
+    #expect(try mount.call(.update, "login/nobody") == TestResponse(status: 400, error: "invalid credentials"))
   }
 
   @Test func aLoginOfAnUnknownUserTakesAsLongAsAHash() throws {
@@ -113,7 +113,7 @@ struct UserpassTests {
     try mount.call(.update, "users/mona", ["password_hash": hash("a"), "token_bound_cidrs": "10.0.0.0/8"])
     #expect(
       try mount.call(.update, "login/mona", ["password": "a"], from: "127.0.0.1")
-        == Answer(status: 403, error: "permission denied"))
+        == TestResponse(status: 403, error: "permission denied"))
     // From another address, the response does not reveal whether the password was correct.
     #expect(
       try mount.call(.update, "login/mona", ["password": "a"], from: "10.1.1.1").grant?.boundCIDRs == ["10.0.0.0/8"])

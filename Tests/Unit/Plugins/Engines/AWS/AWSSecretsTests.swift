@@ -49,13 +49,13 @@ final class FakeAWS: Sendable {
       if fields["Action"] == "CreateAccessKey" { beforeKey.withLock { $0 }?() }
       return state.withLock { state in
         state.scope = request.headers.last?.value.split(separator: "Credential=").last.map(String.init) ?? ""
-        let response = Self.answer(fields, &state)
+        let response = Self.respond(fields, &state)
         return fields["Action"] == state.broken ? OutboundResponse(status: 500) : response
       }
     }
   }
 
-  private static func answer(_ form: StringMap<String>, _ state: inout State) -> OutboundResponse {
+  private static func respond(_ form: StringMap<String>, _ state: inout State) -> OutboundResponse {
     func xml(_ body: String, status: Int = 200) -> OutboundResponse {
       OutboundResponse(status: status, body: Array("<Response>\(body)</Response>".utf8))
     }
@@ -120,11 +120,11 @@ struct AWSSecretsTests {
   @Test func aUserIsDeletedWithItsLease() throws {
     let mount = try MountedFixture(service)
     try mount.call(.update, "roles/app", ["credential_type": "iam_user", "policy_arns": "arn:aws:iam::aws:policy/a"])
-    let answer = try mount.call(.read, "creds/app")
-    #expect(answer.text("access_key") == "AKIA1" && answer["session_token"] == .null)
+    let response = try mount.call(.read, "creds/app")
+    #expect(response.text("access_key") == "AKIA1" && response["session_token"] == .null)
     #expect(service.users.count == 2)
-    try mount.engine.revoke(try #require(answer.lease))
-    try mount.engine.revoke(try #require(answer.lease))
+    try mount.engine.revoke(try #require(response.lease))
+    try mount.engine.revoke(try #require(response.lease))
     #expect(service.users == ["root": ["AKIA0"]])
   }
 
@@ -238,9 +238,9 @@ struct AWSSecretsTests {
     try mount.call(.update, "roles/app", role)
     #expect(try mount.call(.read, "creds/app").status == 400)
     #expect(try mount.call(.read, "creds/app", ["role_arn": "arn:c"]).status == 400)
-    let answer = try mount.call(.update, "sts/app", ["role_arn": "arn:b", "ttl": "3h"])
-    #expect(answer.text("session_token") == "token")
-    #expect(answer.lease?.ttl == .hours(2) && answer.lease?.renewable == false)
+    let response = try mount.call(.update, "sts/app", ["role_arn": "arn:b", "ttl": "3h"])
+    #expect(response.text("session_token") == "token")
+    #expect(response.lease?.ttl == .hours(2) && response.lease?.renewable == false)
     let form = service.state.withLock { $0.forms.last ?? [:] }
     #expect(form["RoleArn"] == "arn:b" && form["DurationSeconds"] == "7200")
   }
@@ -295,10 +295,10 @@ struct AWSSecretsTests {
     try mount.call(.update, "static-roles/deploy", ["username": "deploy", "rotation_period": "1h"])
     mount.step(.minutes(10))
     try mount.call(.update, "static-roles/deploy", ["rotation_period": "2h"])
-    let answer = try mount.call(.read, "static-creds/deploy")
-    #expect(answer.text("last_vault_rotation") == created.rfc3339)
-    #expect(answer.data?["rotation_period"]?.int64Value == 7200)
-    #expect(answer.data?["ttl"]?.int64Value == 6600)
+    let response = try mount.call(.read, "static-creds/deploy")
+    #expect(response.text("last_vault_rotation") == created.rfc3339)
+    #expect(response.data?["rotation_period"]?.int64Value == 7200)
+    #expect(response.data?["ttl"]?.int64Value == 6600)
   }
 
   @Test func aUserHasOneStaticRole() throws {

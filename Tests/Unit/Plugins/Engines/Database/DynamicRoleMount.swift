@@ -58,7 +58,7 @@ final class FakeDatabase: Sendable {
       DatabaseAccount(servers: [.init(host: "db", port: "1")], name: name)
     }
     var ownAccount: DatabaseAccount { account("root", statements: []) }
-    func prove(_ password: SecretBytes, of name: String) -> Proof { .impossible }
+    func verify(_ password: SecretBytes, of name: String) -> Verification { .impossible }
     func verify() throws(DatabaseError) { try act { _ in } }
     func checkUsernameTemplate() throws(DatabaseError) {}
     func username(for subject: UsernameSubject, template: String?) throws(DatabaseError) -> String {

@@ -56,7 +56,7 @@ final class PasswordDatabase: Sendable {
       DatabaseAccount(servers: [.init(host: "db", port: "1")], name: name)
     }
     var ownAccount: DatabaseAccount { account("root", statements: []) }
-    func prove(_ password: SecretBytes, of name: String) -> Proof {
+    func verify(_ password: SecretBytes, of name: String) -> Verification {
       if database.state.withLock({ $0.behaviour == .unreachable }) { return .untried("timeout") }
       return database.password(of: name).map { SecretBytes(copying: $0.utf8) } == password ? .works : .wrong("wrong")
     }

@@ -10,7 +10,7 @@ import Testing
     struct Inside {
       var concurrent = 0
       var alone = 0
-      var most = 0
+      var maximum = 0
       var broken = false
     }
     let queue = TransactionQueue()
@@ -22,7 +22,7 @@ import Testing
           try? queue.run(alone: alone) {
             running.withLock { running in
               if alone { running.alone += 1 } else { running.concurrent += 1 }
-              running.most = max(running.most, running.concurrent)
+              running.maximum = max(running.maximum, running.concurrent)
               if running.alone > 1 || running.alone == 1 && running.concurrent > 0 { running.broken = true }
             }
             running.withLock { if alone { $0.alone -= 1 } else { $0.concurrent -= 1 } }

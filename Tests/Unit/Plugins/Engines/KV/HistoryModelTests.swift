@@ -75,14 +75,14 @@ struct HistoryModelTests {
       default: break
       }
       for (index, entry) in model.entries.enumerated() {
-        let answer = try kv.version("k", Int64(index + 1))
+        let response = try kv.version("k", Int64(index + 1))
         if entry.trimmed {
-          #expect(answer == Answer(status: 404))
+          #expect(response == TestResponse(status: 404))
         } else if entry.deleted || entry.destroyed {
-          #expect(answer.status == 404 && answer.data?["data"] == .some(.null))
-          #expect(answer.data?["metadata"]?["destroyed"] == .bool(entry.destroyed))
+          #expect(response.status == 404 && response.data?["data"] == .some(.null))
+          #expect(response.data?["metadata"]?["destroyed"] == .bool(entry.destroyed))
         } else {
-          #expect(answer.data?["data"] == ["v": .int(entry.value)])
+          #expect(response.data?["data"] == ["v": .int(entry.value)])
         }
       }
       // The store contains exactly the readable versions.
@@ -148,7 +148,7 @@ struct HistoryModelTests {
       for round in 0..<20 {
         let fields: JSONObject = ["data": ["by": .int(thread)], "options": ["cas": .int(round)]]
         while let current = try? kv.call(.read, "metadata/k").data?["current_version"]?.int64Value, current < round {}
-        if let answer = try? kv.call(.update, "data/k", fields), answer.status == 200 {
+        if let response = try? kv.call(.update, "data/k", fields), response.status == 200 {
           wins.withLock { $0[round] += 1 }
         }
         // Wait until a write of this round has succeeded.

@@ -9,7 +9,7 @@ import Testing
 private struct NoOrigin: CallOrigin {}
 
 /// The response to a request, with the status that the kernel would return.
-struct Answer: Equatable {
+struct TestResponse: Equatable {
   var status: Int
   var data: JSONValue?
   var warnings: [String] = []
@@ -65,10 +65,10 @@ final class MountedKV: Sendable {
   @discardableResult
   func call(
     _ operation: Operation, _ path: String, _ fields: JSONObject = [:], by principal: Principal? = person("token")
-  ) throws -> Answer {
+  ) throws -> TestResponse {
     let engine = engine.withLock { $0 }
     guard let match = try? engine.match(path, isList: operation == .list) else {
-      return Answer(status: 404, errors: ["unsupported path"])
+      return TestResponse(status: 404, errors: ["unsupported path"])
     }
     let (route, captures) = (match.route, match.captures)
     func made(_ operation: Operation) -> Call {
@@ -81,29 +81,29 @@ final class MountedKV: Sendable {
       var operation = operation
       if operation == .update, let exists = route.exists, try !exists(made(.update)) { operation = .create }
       let reply = try route.run(made(operation))
-      var answer = Answer(status: 200, warnings: reply.warnings, leaseDuration: reply.leaseDuration)
+      var response = TestResponse(status: 200, warnings: reply.warnings, leaseDuration: reply.leaseDuration)
       switch reply.content {
-      case .none: answer.status = operation == .read || operation == .list ? 404 : 204
-      case .data(let text): answer.data = try text.parsed()
+      case .none: response.status = operation == .read || operation == .list ? 404 : 204
+      case .data(let text): response.data = try text.parsed()
       case .raw(_, let bytes): #expect(bytes.isEmpty)
       default: Issue.record("an answer of a kind that KV does not have")
       }
-      answer.status = reply.status ?? answer.status
-      return answer
+      response.status = reply.status ?? response.status
+      return response
     } catch let error as EngineError {
-      return Answer(status: error.status, errors: error.messages)
+      return TestResponse(status: error.status, errors: error.messages)
     }
   }
 
   /// Writes a value of version 2 and returns its number. The write must succeed.
   @discardableResult
   func put(_ key: String, _ value: JSONObject) throws -> Int64? {
-    let answer = try call(.update, "data/" + key, ["data": .object(value)])
-    #expect(answer.status == 200)
-    return answer.data?["version"]?.int64Value
+    let response = try call(.update, "data/" + key, ["data": .object(value)])
+    #expect(response.status == 200)
+    return response.data?["version"]?.int64Value
   }
 
-  func version(_ key: String, _ number: Int64 = 0) throws -> Answer {
+  func version(_ key: String, _ number: Int64 = 0) throws -> TestResponse {
     try call(.read, "data/" + key, ["version": .int(number)])
   }
 }

@@ -13,7 +13,7 @@ struct PlainSecretsTests {
     #expect(try kv.call(.update, "app/db", ["user": "a", "password": "first"]).status == 204)
     #expect(try kv.call(.update, "app/db", ["password": "second"]).status == 204)
     let read = try kv.call(.read, "app/db")
-    #expect(read == Answer(status: 200, data: ["password": "second"], leaseDuration: 2_764_800))
+    #expect(read == TestResponse(status: 200, data: ["password": "second"], leaseDuration: 2_764_800))
     #expect(try kv.call(.delete, "app/db").status == 204)
     #expect(try kv.call(.delete, "app/db").status == 204)
     #expect(try kv.call(.read, "app/db").status == 404)
@@ -37,8 +37,8 @@ struct PlainSecretsTests {
   @Test func numbersOutsideTheRangeOfAFloatAreInvalid() throws {
     let kv = try MountedKV(version: nil)
     for text in ["1E400", "-1e309", String(repeating: "9", count: 400)] {
-      let answer = try kv.call(.update, "n", ["deep": [["n": .number(JSONNumber(text: text))]]])
-      #expect(answer.status == 400, "\(text.prefix(10))")
+      let response = try kv.call(.update, "n", ["deep": [["n": .number(JSONNumber(text: text))]]])
+      #expect(response.status == 400, "\(text.prefix(10))")
     }
     #expect(try kv.call(.update, "n", ["n": .number(JSONNumber(text: "1e308"))]).status == 204)
   }
@@ -88,8 +88,8 @@ struct PlainSecretsTests {
     #expect(try kv.call(.update, "k/", ["a": 1]).errors == ["cannot write to a path ending in '/'"])
     #expect(try kv.call(.update, "", ["a": 1]).errors == ["missing path"])
     for operation in [Operation.read, .update, .delete, .list] {
-      let answer = try kv.call(operation, "a..b", ["a": 1])
-      #expect(answer == Answer(status: 400, errors: ["relative paths not supported"]))
+      let response = try kv.call(operation, "a..b", ["a": 1])
+      #expect(response == TestResponse(status: 400, errors: ["relative paths not supported"]))
     }
     #expect(try kv.call(.patch, "k", ["a": 1]).errors == ["1 error occurred:\n\t* unsupported operation\n\n"])
     #expect(try kv.store.keys.isEmpty)
@@ -151,9 +151,9 @@ struct UpgradeTests {
     let new = try MountedKV(version: nil, store: store)
     try new.upgrade()
     for operation in [Operation.update, .delete, .read, .list] {
-      let answer = try old.call(operation, "k", ["a": "late"])
-      #expect(answer.status == 400)
-      #expect(answer.errors.first?.hasPrefix("Upgrading from non-versioned to versioned data.") == true)
+      let response = try old.call(operation, "k", ["a": "late"])
+      #expect(response.status == 400)
+      #expect(response.errors.first?.hasPrefix("Upgrading from non-versioned to versioned data.") == true)
     }
     #expect(try new.version("k").data?["data"] == ["a": "b"])
   }

@@ -18,8 +18,9 @@ struct VersionedSecretsTests {
       "created_time": "2023-11-14T22:13:20Z", "custom_metadata": nil, "deletion_time": "", "destroyed": false,
       "version": 1,
     ]
-    #expect(first == Answer(status: 200, data: described))
-    #expect(try kv.version("app") == Answer(status: 200, data: ["data": ["a": "x", "b": 1], "metadata": described]))
+    #expect(first == TestResponse(status: 200, data: described))
+    #expect(
+      try kv.version("app") == TestResponse(status: 200, data: ["data": ["a": "x", "b": 1], "metadata": described]))
   }
 
   @Test func rotationIntervalsThatAreNoTimeAreReported() throws {
@@ -88,12 +89,13 @@ struct VersionedSecretsTests {
     #expect(try kv.version("app", 1).data?["data"] == ["n": 1])
     #expect(try kv.version("app", 0).data?["data"] == ["n": 3])
     #expect(try kv.version("app", -1).data?["data"] == ["n": 3])
-    #expect(try kv.version("app", 4) == Answer(status: 404))
+    #expect(try kv.version("app", 4) == TestResponse(status: 404))
     for bad: JSONValue in ["two", "1.0", "1,2", "99999999999999999999"] {
-      let answer = try kv.call(.read, "data/app", ["version": bad])
-      #expect(answer.status == 400)
+      let response = try kv.call(.read, "data/app", ["version": bad])
+      #expect(response.status == 400)
       #expect(
-        answer.errors.first?.hasPrefix("Field validation failed: error converting input for field \"version\"") == true)
+        response.errors.first?.hasPrefix("Field validation failed: error converting input for field \"version\"")
+          == true)
     }
     #expect(try kv.call(.read, "data/app", ["version": "02"]).data?["data"] == ["n": 2])
     #expect(try kv.call(.read, "data/app", ["version": ""]).data?["data"] == ["n": 3])
@@ -112,9 +114,9 @@ struct VersionedSecretsTests {
       #expect(try kv.call(.update, "data/app", fields).errors == ["no data provided"])
     }
     for value: JSONValue in ["text", "", 12, ["a"], true, "{\"k\":\"v\"}"] {
-      let answer = try kv.call(.update, "data/app", ["data": value])
-      #expect(answer.status == 400)
-      #expect(answer.errors.first?.hasPrefix("error converting input for field \"data\": ") == true)
+      let response = try kv.call(.update, "data/app", ["data": value])
+      #expect(response.status == 400)
+      #expect(response.errors.first?.hasPrefix("error converting input for field \"data\": ") == true)
     }
     let options = try kv.call(.update, "data/app", ["data": [:], "options": "text"])
     #expect(options.errors.first?.hasPrefix("error converting input for field \"options\": ") == true)
@@ -127,7 +129,7 @@ struct VersionedSecretsTests {
   static let mismatch = "check-and-set parameter did not match the current version"
 
   @Test func checkAndSet() throws {
-    func write(_ cas: JSONValue?) throws -> Answer {
+    func write(_ cas: JSONValue?) throws -> TestResponse {
       var fields: JSONObject = ["data": ["k": "v"]]
       if let cas { fields["options"] = ["cas": cas] }
       return try kv.call(.update, "data/app", fields)
@@ -140,7 +142,7 @@ struct VersionedSecretsTests {
     #expect(try write("").errors == [Self.mismatch])
     #expect(try write(.null).errors == [Self.mismatch])
     for bad: JSONValue in [.number(JSONNumber(text: "2.0")), "two", [2], ["a": 1]] {
-      #expect(try write(bad) == Answer(status: 400, errors: ["error parsing check-and-set parameter"]))
+      #expect(try write(bad) == TestResponse(status: 400, errors: ["error parsing check-and-set parameter"]))
     }
     try kv.call(.delete, "data/app")
     #expect(try write(0).errors == [Self.mismatch])
@@ -201,8 +203,8 @@ struct VersionedSecretsTests {
         #expect(try kv.call(.update, path + "/app", fields).errors == [text + " version number provided"])
       }
       for bad: JSONValue in [["one"], [.number(JSONNumber(text: "1.5"))]] {
-        let answer = try kv.call(.update, path + "/app", ["versions": bad])
-        #expect(answer.errors.first?.hasPrefix("Field validation failed: error converting") == true)
+        let response = try kv.call(.update, path + "/app", ["versions": bad])
+        #expect(response.errors.first?.hasPrefix("Field validation failed: error converting") == true)
       }
       #expect(try kv.call(.update, path + "/missing", ["versions": [1]]).status == 204)
       #expect(try kv.call(.read, path + "/app").status == 405)
@@ -246,9 +248,9 @@ struct VersionedSecretsTests {
       ["delete_version_after": "soon", "max_versions": 77], ["delete_version_after": [1]], ["cas_required": "perhaps"],
       ["max_versions": "many"], ["max_versions": .number(JSONNumber(text: "1.9"))], ["max_versions": [4]],
     ] {
-      let answer = try kv.call(.update, "config", bad)
-      #expect(answer.status == 400)
-      #expect(answer.errors.first?.hasPrefix("Field validation failed: error converting input for field") == true)
+      let response = try kv.call(.update, "config", bad)
+      #expect(response.status == 400)
+      #expect(response.errors.first?.hasPrefix("Field validation failed: error converting input for field") == true)
       #expect(try kv.call(.read, "config").data == set)
     }
     #expect(try kv.call(.update, "config", ["max_versions": -1]).status == 400)
@@ -266,8 +268,8 @@ struct VersionedSecretsTests {
     let stored = try metadata("app")
     #expect(stored["current_version"] == 0 && stored["versions"] == [:])
     #expect(stored["custom_metadata"] == ["b": "1", "n": "5"])
-    #expect(try kv.version("app") == Answer(status: 404))
-    #expect(try kv.call(.patch, "data/app", ["data": [:]]) == Answer(status: 404))
+    #expect(try kv.version("app") == TestResponse(status: 404))
+    #expect(try kv.call(.patch, "data/app", ["data": [:]]) == TestResponse(status: 404))
     let first = try kv.call(.update, "data/app", ["data": [:], "options": ["cas": 0]])
     #expect(first.data?["version"] == 1 && first.data?["custom_metadata"] == ["b": "1", "n": "5"])
     #expect(try kv.call(.update, "metadata/none", ["colour": "blue"]).status == 204)
@@ -276,7 +278,7 @@ struct VersionedSecretsTests {
   }
 
   @Test func metadataIsPatched() throws {
-    #expect(try kv.call(.patch, "metadata/app", ["max_versions": 3]) == Answer(status: 404))
+    #expect(try kv.call(.patch, "metadata/app", ["max_versions": 3]) == TestResponse(status: 404))
     try kv.call(
       .update, "metadata/app",
       [
@@ -325,7 +327,7 @@ struct VersionedSecretsTests {
     try kv.call(.update, "destroy/a", ["versions": [2]])
     #expect(try kv.call(.delete, "metadata/a").status == 204)
     #expect(try kv.call(.delete, "metadata/a/").status == 204)
-    #expect(try kv.version("a") == Answer(status: 404))
+    #expect(try kv.version("a") == TestResponse(status: 404))
     #expect(try kv.version("a/1").data?["data"] == ["n": 3])
     #expect(try kv.version("a/b", 1).data?["data"] == ["n": 1])
     #expect(try kv.store.keys.filter { $0.hasPrefix("mount/v/") }.count == 6)
@@ -371,7 +373,7 @@ struct VersionedSecretsTests {
     #expect(try kv.call(.patch, "data/app", ["data": ["k": 1], "options": ["cas": 2]]).errors == [Self.mismatch])
     #expect(try kv.call(.patch, "data/app", ["data": ["k": 1], "options": ["cas": 3]]).data?["version"] == 4)
     #expect(try kv.version("app").data?["data"] == ["k": 1])
-    #expect(try kv.call(.patch, "data/missing", ["data": [:], "options": ["cas": 0]]) == Answer(status: 404))
+    #expect(try kv.call(.patch, "data/missing", ["data": [:], "options": ["cas": 0]]) == TestResponse(status: 404))
     #expect(try kv.call(.patch, "data/app", [:]).errors == ["no data provided"])
   }
 
@@ -389,7 +391,7 @@ struct VersionedSecretsTests {
     try kv.call(.delete, "data/app")
     let deleted = try kv.call(.read, "subkeys/app")
     #expect(deleted.status == 404 && deleted.data?["subkeys"] == .some(.null))
-    #expect(try kv.call(.read, "subkeys/") == Answer(status: 404))
+    #expect(try kv.call(.read, "subkeys/") == TestResponse(status: 404))
     #expect(try kv.call(.list, "subkeys/app/").status == 405)
   }
 
@@ -440,10 +442,10 @@ struct VersionedSecretsTests {
   ]
 
   @Test(arguments: wrong) func invalidPathsExplainTheCommand(operation: Operation, path: String, verb: String) throws {
-    let answer = try kv.call(operation, path, ["k": "v"])
-    #expect(answer.status == 404 && answer.data == .some(.null) && answer.errors.isEmpty)
-    #expect(answer.warnings.first?.hasPrefix("Invalid path for a versioned K/V secrets engine.") == true)
-    #expect(answer.warnings.first?.hasSuffix(" use 'vault kv \(verb)' for this operation.") == true)
+    let response = try kv.call(operation, path, ["k": "v"])
+    #expect(response.status == 404 && response.data == .some(.null) && response.errors.isEmpty)
+    #expect(response.warnings.first?.hasPrefix("Invalid path for a versioned K/V secrets engine.") == true)
+    #expect(response.warnings.first?.hasSuffix(" use 'vault kv \(verb)' for this operation.") == true)
   }
 
   @Test func theRootSupportsOnlyLists() throws {
@@ -452,15 +454,15 @@ struct VersionedSecretsTests {
       (.read, "data"), (.update, "data"), (.delete, "data"), (.read, "metadata"), (.update, "metadata"),
       (.delete, "metadata"), (.update, "delete"), (.update, "undelete"), (.update, "destroy"),
     ] {
-      let answer = try kv.call(operation, path, ["data": [:]])
-      #expect(answer.status == 404 && answer.warnings == text, "\(operation) \(path)")
+      let response = try kv.call(operation, path, ["data": [:]])
+      #expect(response.status == 404 && response.warnings == text, "\(operation) \(path)")
     }
-    #expect(try kv.call(.read, "metadata/") == Answer(status: 404))
+    #expect(try kv.call(.read, "metadata/") == TestResponse(status: 404))
     #expect(try kv.call(.delete, "metadata/").status == 204)
     for path in ["data/x/", "delete/x/", "data/", "x/"] {
       for operation in [Operation.update, .patch] where operation == .update || path != "delete/x/" {
-        let answer = try kv.call(operation, path, ["data": [:], "max_versions": 1])
-        #expect(answer.errors == ["cannot write to a path ending in '/'"], "\(operation) \(path)")
+        let response = try kv.call(operation, path, ["data": [:], "max_versions": 1])
+        #expect(response.errors == ["cannot write to a path ending in '/'"], "\(operation) \(path)")
       }
     }
     let field = try kv.call(.update, "metadata/x", ["max_versions": "many"])

@@ -28,13 +28,13 @@ final class FakeCluster: Sendable {
   var client: ScriptedHTTPClient {
     ScriptedHTTPClient { [state] (request) throws(HTTPClientError) in
       state.withLock { state in
-        let response = Self.answer(request, &state)
+        let response = Self.respond(request, &state)
         return state.isSlow ? .json(#"{"kind":"Status","reason":"Timeout","code":504}"#, status: 504) : response
       }
     }
   }
 
-  private static func answer(_ request: OutboundRequest, _ state: inout State) -> OutboundResponse {
+  private static func respond(_ request: OutboundRequest, _ state: inout State) -> OutboundResponse {
     func status(_ code: Int, _ reason: String) -> OutboundResponse {
       .json(#"{"kind":"Status","reason":"\#(reason)","message":"\#(reason)","code":\#(code)}"#, status: code)
     }
@@ -88,12 +88,12 @@ struct KubernetesSecretsTests {
   @Test func anExistingAccountGetsOnlyAToken() throws {
     let mount = try MountedFixture(
       cluster, ["allowed_kubernetes_namespaces": "shop", "service_account_name": "deployer", "token_max_ttl": "1h"])
-    let answer = try mount.call(.update, "creds/app", ["ttl": "2h", "audiences": "a,b"])
-    #expect(answer.text("service_account_token") == "t" && answer.text("service_account_namespace") == "shop")
-    #expect(answer.lease?.ttl == .hours(1) && answer.lease?.renewable == false && answer.warnings.count == 1)
+    let response = try mount.call(.update, "creds/app", ["ttl": "2h", "audiences": "a,b"])
+    #expect(response.text("service_account_token") == "t" && response.text("service_account_namespace") == "shop")
+    #expect(response.lease?.ttl == .hours(1) && response.lease?.renewable == false && response.warnings.count == 1)
     let spec = cluster.state.withLock { $0.tokenRequests.first?["spec"] }
     #expect(spec == ["expirationSeconds": 3600, "audiences": ["a", "b"]])
-    try mount.engine.revoke(try #require(answer.lease))
+    try mount.engine.revoke(try #require(response.lease))
     #expect(cluster.paths.count == 1)
   }
 
@@ -109,11 +109,11 @@ struct KubernetesSecretsTests {
     var fields: JSONObject = ["allowed_kubernetes_namespaces": "*", "kubernetes_role_name": "list-pods"]
     for member in role.members { fields[member.name] = member.value }
     let mount = try MountedFixture(cluster, fields)
-    let answer = try mount.call(.update, "creds/app", ["kubernetes_namespace": "shop"])
-    let name = answer.text("service_account_name")
+    let response = try mount.call(.update, "creds/app", ["kubernetes_namespace": "shop"])
+    let name = response.text("service_account_name")
     let created = cluster.paths.filter { $0.hasSuffix("/" + name) }
     #expect(created.compactMap { $0.split(separator: "/").dropLast().last.map(String.init) }.sorted() == types)
-    try mount.engine.revoke(try #require(answer.lease))
+    try mount.engine.revoke(try #require(response.lease))
     #expect(cluster.paths == ["/api/v1/namespaces/shop"])
   }
 
@@ -158,8 +158,8 @@ struct KubernetesSecretsTests {
       cluster, ["allowed_kubernetes_namespaces": "shop", "service_account_name": "deployer"])
     #expect(try mount.call(.update, "config", ["disable_local_ca_jwt": true]).status == 400)
     #expect(try mount.call(.update, "config", ["kubernetes_host": ""]).status == 204)
-    let answer = try mount.call(.update, "creds/app")
-    #expect(answer.status == 400 && answer.error.hasPrefix("kubernetes_host is not set"))
+    let response = try mount.call(.update, "creds/app")
+    #expect(response.status == 400 && response.error.hasPrefix("kubernetes_host is not set"))
     try mount.call(.delete, "config")
     #expect(try mount.call(.update, "creds/app").status == 400)
   }

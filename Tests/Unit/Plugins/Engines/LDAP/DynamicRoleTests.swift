@@ -25,13 +25,13 @@ struct DynamicRoleTests {
 
   @Test func theAccountExistsAsLongAsItsLease() throws {
     let mount = try mount()
-    let answer = try mount.call(.read, "creds/app")
-    let name = "cn=" + answer.text("username")
-    #expect(answer["distinguished_names"] == [.string(name)])
-    #expect(directory.state.withLock { $0.entries[name] } == answer.text("password"))
+    let response = try mount.call(.read, "creds/app")
+    let name = "cn=" + response.text("username")
+    #expect(response["distinguished_names"] == [.string(name)])
+    #expect(directory.state.withLock { $0.entries[name] } == response.text("password"))
     // Also after the role was deleted, and if an earlier attempt has succeeded.
     try mount.call(.delete, "role/app")
-    for _ in 1...2 { try mount.engine.revoke(try #require(answer.lease)) }
+    for _ in 1...2 { try mount.engine.revoke(try #require(response.lease)) }
     #expect(entries == ["cn=vault"])
   }
 

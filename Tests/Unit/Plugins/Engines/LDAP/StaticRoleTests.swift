@@ -23,9 +23,9 @@ struct StaticRoleTests {
     mount.step(.minutes(1))
     let next = try mount.engine.work(mount.now.withLock { $0 })
     #expect(next == mount.now.withLock { $0 + .hours(1) })
-    let answer = try mount.call(.read, "static-cred/app")
-    #expect(answer.text("last_password") == first && answer.text("password") == directory.password("deploy"))
-    #expect(answer.text("password") != first)
+    let response = try mount.call(.read, "static-cred/app")
+    #expect(response.text("last_password") == first && response.text("password") == directory.password("deploy"))
+    #expect(response.text("password") != first)
   }
 
   @Test func aRotationInTheFutureIsDueNow() throws {

@@ -245,9 +245,9 @@ private final class ACMEMount {
     let uri = DER.implicit(6, Array("spiffe://shop.example.com/admin".utf8))
     let address = DER.implicit(7, [192, 0, 2, 7])
     for name in [email, uri, address] {
-      let (_, answer) = try mount.post(finalize, mount.request(["shop.example.com"], encodedNames: [name]))
-      #expect(answer["type"] == "urn:ietf:params:acme:error:badCSR")
-      #expect(answer["detail"]?.stringValue?.contains("names") == true, "\(answer)")
+      let (_, response) = try mount.post(finalize, mount.request(["shop.example.com"], encodedNames: [name]))
+      #expect(response["type"] == "urn:ietf:params:acme:error:badCSR")
+      #expect(response["detail"]?.stringValue?.contains("names") == true, "\(response)")
     }
     #expect(try mount.post(finalize, mount.request(["shop.example.com"])).1["status"] == "valid")
   }
@@ -262,8 +262,8 @@ private final class ACMEMount {
         "nonce": .string(nonce), "url": .string(ACMEMount.base + "acme/orders"), "kid": .string(mount.account),
       ]
       for member in header.members { all[member.name] = member.value.isNull ? JSONValue?.none : member.value }
-      let (_, answer) = try mount.send(.update, "acme/orders", JSONText(mount.client.request(all)).bytes)
-      return (answer["type"]?.stringValue ?? "ok").split(separator: ":").last.map { String($0) } ?? ""
+      let (_, response) = try mount.send(.update, "acme/orders", JSONText(mount.client.request(all)).bytes)
+      return (response["type"]?.stringValue ?? "ok").split(separator: ":").last.map { String($0) } ?? ""
     }
     #expect(try send(["url": .string(ACMEMount.base + "acme/new-order")]) == "unauthorized")
     #expect(try send(["nonce": "AAAA"]) == "badNonce")

@@ -8,7 +8,7 @@ import X509
 
 @testable import PKIEngine
 
-extension Answer {
+extension TestResponse {
   /// The certificate in the response.
   func certificate() throws -> Certificate {
     #expect(status == 200, "\(error)")
@@ -24,16 +24,16 @@ extension MountedPKI {
     #expect(root.status == 200, "\(root.error)")
     var role: JSONObject = ["key_type": "ec", "allowed_domains": "example.com", "allow_subdomains": true, "ttl": "1h"]
     for member in fields.members { role[member.name] = member.value }
-    let answer = try pki.write("roles/web", role)
-    #expect(answer.status == 200, "\(answer.error)")
+    let response = try pki.write("roles/web", role)
+    #expect(response.status == 200, "\(response.error)")
     return pki
   }
 }
 
 @Test func aRoleIssuesACertificateThatItsRootVerifies() throws {
   let pki = try MountedPKI.withRole(["organization": "Example, Ltd"])
-  let answer = try pki.write("issue/web", ["common_name": "a.example.com", "ip_sans": "10.0.0.7"])
-  let leaf = try answer.certificate()
+  let response = try pki.write("issue/web", ["common_name": "a.example.com", "ip_sans": "10.0.0.7"])
+  let leaf = try response.certificate()
   let root = try pki.read("cert/ca").certificate()
   #expect(leaf.subject.commonName == "a.example.com" && leaf.alternativeNames.dnsNames == ["a.example.com"])
   #expect(leaf.alternativeNames.ipAddresses == [[10, 0, 0, 7]] && !leaf.isAuthority)
@@ -42,8 +42,8 @@ extension MountedPKI {
     authorities: [root], intermediates: [], at: pki.now.withLock { $0 },
     purpose: ExtendedKeyUsage.serverAuthentication)
   #expect(chain.count == 2)
-  #expect(try pki.read("cert/" + answer.text("serial_number")).certificate() == leaf)
-  let key = try AsymmetricKey(pem: .init(copying: Array(answer.text("private_key").utf8)))
+  #expect(try pki.read("cert/" + response.text("serial_number")).certificate() == leaf)
+  let key = try AsymmetricKey(pem: .init(copying: Array(response.text("private_key").utf8)))
   #expect(try key.subjectPublicKeyInfo() == leaf.publicKey)
 }
 
@@ -67,7 +67,7 @@ extension MountedPKI {
 @Test func aMalformedExtensionIsNotCopied() throws {
   let pki = try MountedPKI.withRole()
   let key = try AsymmetricKey.generate(.ed25519)
-  func sign(_ type: String, _ value: [UInt8]) throws -> Answer {
+  func sign(_ type: String, _ value: [UInt8]) throws -> TestResponse {
     let request = try CertificateSigningRequest.signed(
       subject: DER.sequence(), extensions: [.init(type: type, value: value)], by: key, .ed25519)
     return try pki.write(
@@ -145,8 +145,8 @@ extension MountedPKI {
     var bytes = der
     for _ in 0...random.below(3) { bytes[Int(random.below(UInt64(bytes.count)))] = random.bytes(1)[0] }
     if bytes == der { continue }
-    let answer = try pki.write("sign/web", ["csr": .string(PEM.encode("CERTIFICATE REQUEST", bytes))])
-    #expect(answer.status == 400, "\(bytes)")
+    let response = try pki.write("sign/web", ["csr": .string(PEM.encode("CERTIFICATE REQUEST", bytes))])
+    #expect(response.status == 400, "\(bytes)")
   }
 }
 

@@ -10,6 +10,6 @@ extension MountedPKI {
   convenience init() { self.init("pki/", maxTTL: .hours(87600)) { PKIMount(context: $0) } }
 
   @discardableResult
-  func write(_ path: String, _ fields: JSONObject = [:]) throws -> Answer { try call(.update, path, fields) }
-  func read(_ path: String) throws -> Answer { try call(.read, path) }
+  func write(_ path: String, _ fields: JSONObject = [:]) throws -> TestResponse { try call(.update, path, fields) }
+  func read(_ path: String) throws -> TestResponse { try call(.read, path) }
 }

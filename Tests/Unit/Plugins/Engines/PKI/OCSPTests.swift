@@ -16,7 +16,7 @@ import X509
 
   private func response(_ certificate: Certificate, _ issuer: Issuer) throws -> OCSPResponse {
     let query = try OCSPRequest(for: certificate, issuer: issuer.certificate)
-    let reply = try pki.method.answerOCSP(query.der, now: pki.time)
+    let reply = try pki.method.respondToOCSP(query.der, now: pki.time)
     guard case .raw(_, let der) = reply.content else { throw EngineError.notFound }
     return try OCSPResponse(der: der, for: certificate, issuer: issuer.certificate, at: pki.time)
   }

@@ -15,15 +15,15 @@ import X509
 
   @Test func revokesBySerialNumber() throws {
     _ = try pki.issue(issuer, [0x1A, 0x2B])
-    let answer = try pki.write("revoke", ["serial_number": "1a-2b"])
-    #expect(answer.status == 200 && answer.text("state") == "revoked")
-    #expect(answer["revocation_time"] == .int(pki.time.seconds))
+    let response = try pki.write("revoke", ["serial_number": "1a-2b"])
+    #expect(response.status == 200 && response.text("state") == "revoked")
+    #expect(response["revocation_time"] == .int(pki.time.seconds))
     pki.step(.minutes(1))
-    #expect(try pki.write("revoke", ["serial_number": "1a:2b"]) == answer)
-    #expect(try pki.call(.list, "certs/revoked/")["keys"] == ["1a:2b"])
+    #expect(try pki.write("revoke", ["serial_number": "1a:2b"]) == response)
+    #expect(try pki.call(.crl, "certs/revoked/")["keys"] == ["1a:2b"])
     for serial in ["1a:2c", "x", "1a:"] {
-      let answer = try pki.write("revoke", ["serial_number": .string(serial)])
-      #expect(answer.status == 400 && answer.error == "certificate with serial \(serial) not found.")
+      let response = try pki.write("revoke", ["serial_number": .string(serial)])
+      #expect(response.status == 400 && response.error == "certificate with serial \(serial) not found.")
     }
   }
 
@@ -35,8 +35,8 @@ import X509
     // Somebody else's, with the same issuer name.
     let stranger = MountedPKI()
     let other = try stranger.issue(stranger.addIssuer("shop"), [8])
-    let answer = try pki.write("revoke", ["certificate": .string(other.pem)])
-    #expect(answer.status == 400 && answer.error.hasPrefix("unable to verify signature on presented cert"))
+    let response = try pki.write("revoke", ["certificate": .string(other.pem)])
+    #expect(response.status == 400 && response.error.hasPrefix("unable to verify signature on presented cert"))
   }
 
   @Test func revokesForTheHolderOfTheKey() throws {
@@ -58,8 +58,8 @@ import X509
     #expect(try pki.write("revoke", ["serial_number": .string(serial)]).error.hasSuffix("own CRL is not allowed"))
     _ = try pki.issue(issuer, [3], ttl: .seconds(10))
     pki.step(.seconds(10))
-    let answer = try pki.write("revoke", ["serial_number": "03"])
-    #expect(answer.warnings == ["certificate with serial 03 already expired; refusing to add to CRL"])
+    let response = try pki.write("revoke", ["serial_number": "03"])
+    #expect(response.warnings == ["certificate with serial 03 already expired; refusing to add to CRL"])
     #expect(try pki.revoked(issuer).isEmpty)
   }
 
@@ -83,9 +83,9 @@ import X509
   // MARK: Lists
 
   @Test func buildsANewListAfterEachRevocation() throws {
-    let empty = try #require(try pki.list(issuer))
+    let empty = try #require(try pki.crl(issuer))
     #expect(empty.isSigned(by: issuer.certificate))
-    #expect(try pki.list(issuer)?.der == empty.der)
+    #expect(try pki.crl(issuer)?.der == empty.der)
     for number in [5, 6] as [UInt8] {
       _ = try pki.issue(issuer, [number])
       _ = try pki.write("revoke", ["serial_number": .string("0\(number)")])
@@ -122,7 +122,7 @@ import X509
     let index = RevocationIndex(storage: pki.method.storage.view(folder))
     #expect(try index.removeExpired(before: pki.time) == 0)
     #expect(try index.removeExpired(before: pki.time + .hours(2)) == count)
-    pki.method.revocationLists.rotate()
+    pki.method.crlCache.rotate()
     #expect(try pki.revoked(issuer).isEmpty)
   }
 
@@ -164,14 +164,14 @@ import X509
   }
 
   @Test func numbersGrowOverRestarts() throws {
-    let first = try #require(try pki.method.revocationList(of: issuer, isDelta: false, now: pki.time))
+    let first = try #require(try pki.method.crl(of: issuer, isDelta: false, now: pki.time))
     let restarted = PKIMount(context: pki.method.context)
-    let second = try #require(try restarted.revocationList(of: issuer, isDelta: false, now: pki.time))
+    let second = try #require(try restarted.crl(of: issuer, isDelta: false, now: pki.time))
     #expect(second.number == first.number + 1)
   }
 
   @Test func signsListsToOrder() throws {
-    let answer = try pki.write(
+    let response = try pki.write(
       "issuer/shop/sign-revocation-list",
       [
         "crl_number": 77, "next_update": "24h",
@@ -182,21 +182,21 @@ import X509
           ]
         ],
       ])
-    let list = try RevocationList(pemOrDER: Array(answer.text("crl").utf8))
-    #expect(try list.entries().map(\.serial.colonHex) == ["0a:0b"])
-    #expect(try list.entries().first?.extensions.map(\.type) == ["2.5.29.21"])
-    #expect(list.nextUpdate == pki.time + .hours(24))
+    let crl = try CRL(pemOrDER: Array(response.text("crl").utf8))
+    #expect(try crl.entries().map(\.serial.colonHex) == ["0a:0b"])
+    #expect(try crl.entries().first?.extensions.map(\.type) == ["2.5.29.21"])
+    #expect(crl.nextUpdate == pki.time + .hours(24))
     let second = try pki.write(
       "issuer/shop/sign-revocation-list",
       ["revoked_certs": [["serial_number": "0c", "revocation_time": "2026-01-02T03:04:05Z"]]])
     let merged = try pki.write(
       "issuer/shop/resign-crls",
-      ["crls": [answer["crl"] ?? nil, second["crl"] ?? nil, second["crl"] ?? nil], "format": "der"])
-    let both = try RevocationList(der: try Base64.decode(merged.text("crl")))
+      ["crls": [response["crl"] ?? nil, second["crl"] ?? nil, second["crl"] ?? nil], "format": "der"])
+    let both = try CRL(der: try Base64.decode(merged.text("crl")))
     #expect(try both.serialNumbers().count == 2)
     try pki.addIssuer("other")
     #expect(
-      try pki.write("issuer/other/resign-crls", ["crls": [answer["crl"] ?? nil]]).error
+      try pki.write("issuer/other/resign-crls", ["crls": [response["crl"] ?? nil]]).error
         == "CRL index: 0 was not signed by requested issuer")
     for fields: JSONObject in [
       ["crl_number": -1], ["format": "x"], ["next_update": "0s"], ["revoked_certs": [[:]]], ["revoked_certs": "x"],

@@ -60,8 +60,8 @@ extension MountedPKI {
   }
 
   /// The current revocation list of an issuer.
-  func list(_ issuer: Issuer, isDelta: Bool = false) throws -> RevocationList? {
-    try method.revocationList(of: issuer, isDelta: isDelta, now: time).map { try RevocationList(der: $0.der) }
+  func list(_ issuer: Issuer, isDelta: Bool = false) throws -> CRL? {
+    try method.crl(of: issuer, isDelta: isDelta, now: time).map { try CRL(der: $0.der) }
   }
 
   /// The serial numbers of the list, in decimal notation.

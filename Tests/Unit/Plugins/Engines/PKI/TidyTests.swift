@@ -21,9 +21,9 @@ import X509
     for serial in ["02", "03"] { _ = try pki.write("revoke", ["serial_number": .string(serial)]) }
     #expect(try pki.read("tidy-status")["state"] == "Inactive")
     pki.step(.hours(2))
-    let answer = try pki.write(
+    let response = try pki.write(
       "tidy", ["tidy_cert_store": true, "tidy_revocation_list": true, "safety_buffer": "1h1s"])
-    #expect(answer.status == 202 && answer.warnings.count == 1)
+    #expect(response.status == 202 && response.warnings.count == 1)
     #expect(waitForEnd() == .finished)
     #expect(try pki.read("tidy-status")["cert_store_deleted_count"] == 0)
 
@@ -61,8 +61,8 @@ import X509
       (["pause_duration": "quick"], "unable to parse given pause_duration: time: invalid duration \"quick\""),
       (["min_startup_backoff_duration": "16m"], "max_startup_backoff_duration 15m0s must be greater or equal"),
     ] as [(JSONObject, String)] {
-      let answer = try pki.write("config/auto-tidy", fields)
-      #expect(answer.status == 400 && answer.error.hasPrefix(message))
+      let response = try pki.write("config/auto-tidy", fields)
+      #expect(response.status == 400 && response.error.hasPrefix(message))
     }
     #expect(try pki.write("tidy").status == 202)
     #expect(try pki.write("tidy", ["tidy_cert_store": true, "safety_buffer": 0]).status == 400)

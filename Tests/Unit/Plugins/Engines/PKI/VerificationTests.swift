@@ -74,7 +74,7 @@ struct VerificationTests {
   @Test func issuersThatClientsRefuseSignNothing() throws {
     let unknown = CertificateExtension(type: "1.2.3.4", isCritical: true, value: [5, 0])
     let cases: [(CertificateExtension, Int)] = [
-      (.keyUsage(.certificateSigning), 200), (.keyUsage(.revocationListSigning), 400), (unknown, 400),
+      (.keyUsage(.certificateSigning), 200), (.keyUsage(.crlSigning), 400), (unknown, 400),
     ]
     for (limit, status) in cases {
       let pki = MountedPKI()

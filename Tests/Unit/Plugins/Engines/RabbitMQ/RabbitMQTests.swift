@@ -25,14 +25,14 @@ final class FakeRabbitMQ: Sendable {
   var client: ScriptedHTTPClient {
     ScriptedHTTPClient { [state] (request) throws(HTTPClientError) in
       let result = state.withLock { state in
-        let result = Self.answer(request, &state)
+        let result = Self.respond(request, &state)
         return state.proxyStatus.map { .success(OutboundResponse(status: $0)) } ?? result
       }
       return try result.get()
     }
   }
 
-  private static func answer(_ request: OutboundRequest, _ state: inout State) -> Result<
+  private static func respond(_ request: OutboundRequest, _ state: inout State) -> Result<
     OutboundResponse, HTTPClientError
   > {
     if let failure = state.failure { return .failure(failure) }
@@ -80,23 +80,23 @@ struct RabbitMQTests {
       "tags": "management", "vhosts": #"{"/":{"read":".*"}}"#, "vhost_topics": ["/": ["amq.topic": ["write": "^a"]]],
     ]
     #expect(try mount.call(.update, "roles/app", role).status == 204)
-    let answer = try mount.call(.read, "creds/app")
-    let name = answer.text("username")
-    #expect(answer.text("password").utf8.count == 36)
+    let response = try mount.call(.read, "creds/app")
+    let name = response.text("username")
+    #expect(response.text("password").utf8.count == 36)
     let requests = try #require(server.state.withLock { $0.users[name] })
     #expect(requests["users/" + name]?["tags"] == "management")
     #expect(requests["permissions/%2F/" + name] == ["configure": "", "read": ".*", "write": ""])
     #expect(requests["topic-permissions/%2F/" + name] == ["exchange": "amq.topic", "read": "", "write": "^a"])
-    try mount.engine.revoke(try #require(answer.lease))
-    try mount.engine.revoke(try #require(answer.lease))
+    try mount.engine.revoke(try #require(response.lease))
+    try mount.engine.revoke(try #require(response.lease))
     #expect(server.users == ["admin"])
   }
 
   @Test func aHalfCreatedUserIsDeleted() throws {
     let mount = try MountedFixture(server)
     try mount.call(.update, "roles/app", ["vhosts": ["nosuch": ["read": ".*"]]])
-    let answer = try mount.call(.read, "creds/app")
-    #expect(answer.status == 400 && answer.error.hasSuffix("vhost_or_user_not_found"))
+    let response = try mount.call(.read, "creds/app")
+    #expect(response.status == 400 && response.error.hasSuffix("vhost_or_user_not_found"))
     #expect(server.users == ["admin"])
   }
 
@@ -158,8 +158,8 @@ struct RabbitMQTests {
     ] as [(String, JSONObject)]) func wrongInputIsRefused(path: String, fields: JSONObject) throws
   {
     let mount = try MountedFixture(server)
-    let answer = try mount.call(.update, path, fields)
-    #expect([400, 500].contains(answer.status) && !answer.error.isEmpty)
+    let response = try mount.call(.update, path, fields)
+    #expect([400, 500].contains(response.status) && !response.error.isEmpty)
     #expect(try mount.call(.read, "roles/a").status == 404)
   }
 }

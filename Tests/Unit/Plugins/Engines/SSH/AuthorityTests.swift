@@ -16,8 +16,8 @@ import Testing
   ])
   func generates(_ type: String, _ bits: Int64, _ name: String) throws {
     let ssh = MountedSSH()
-    let answer = try ssh.write("config/ca", ["key_type": .string(type), "key_bits": .int(bits)])
-    let line = answer.text("public_key")
+    let response = try ssh.write("config/ca", ["key_type": .string(type), "key_bits": .int(bits)])
+    let line = response.text("public_key")
     #expect(line.hasPrefix(name + " ") && line.hasSuffix("\n"))
     #expect(try ssh.read("config/ca").text("public_key") == line)
     #expect(try ssh.read("public_key").raw == line)
@@ -33,8 +33,8 @@ import Testing
       try PrivateKeyText.openSSH(key, comment: "", check: 1), der.withBytes { PEM.encode(label, Array($0)) },
     ] {
       let ssh = MountedSSH()
-      let answer = try ssh.write("config/ca", ["private_key": .string(text), "public_key": .string(line)])
-      #expect(answer.status == 204, "\(answer.error)")
+      let response = try ssh.write("config/ca", ["private_key": .string(text), "public_key": .string(line)])
+      #expect(response.status == 204, "\(response.error)")
       #expect(try ssh.read("public_key").raw == line)
     }
   }

@@ -7,7 +7,7 @@ import Testing
 
 @testable import SSHEngine
 
-extension Answer {
+extension TestResponse {
   /// The certificate. Its signature must be valid.
   func certificate() throws -> Certificate {
     #expect(status == 200, "\(error)")
@@ -45,20 +45,20 @@ extension MountedSSH {
   func role(_ name: String, _ fields: JSONObject) throws {
     var fields = fields
     if fields["key_type"] == nil { fields["key_type"] = "ca" }
-    let answer = try write("roles/" + name, fields)
-    #expect(answer.status == 204, "\(answer.error)")
+    let response = try write("roles/" + name, fields)
+    #expect(response.status == 204, "\(response.error)")
   }
 
   @discardableResult
-  func write(_ path: String, _ fields: JSONObject = [:], _ caller: Caller = .root) throws -> Answer {
+  func write(_ path: String, _ fields: JSONObject = [:], _ caller: Caller = .root) throws -> TestResponse {
     let principal = Principal(
       displayName: caller.displayName, accessor: "a", policies: ["p"], entityID: caller.entityID, type: .service,
       metadata: [:], cubbyholeID: "c", clientID: "i", isRoot: false, expires: nil)
     return try call(.update, path, fields, principal: principal) { caller.identity[$0] }
   }
-  func read(_ path: String) throws -> Answer { try call(.read, path) }
+  func read(_ path: String) throws -> TestResponse { try call(.read, path) }
 
-  func sign(_ role: String, _ fields: JSONObject = [:], _ caller: Caller = .root) throws -> Answer {
+  func sign(_ role: String, _ fields: JSONObject = [:], _ caller: Caller = .root) throws -> TestResponse {
     var fields = fields
     if fields["public_key"] == nil { fields["public_key"] = .string(Self.publicKey) }
     return try write("sign/" + role, fields, caller)

@@ -39,9 +39,9 @@ import Testing
     #expect(try ssh.call(.list, "roles/").status == 404)
     try ssh.role("b", ["allow_user_certificates": true])
     try ssh.role("a@x", ["key_type": "otp", "default_user": "u", "cidr_list": "10.0.0.0/8"])
-    let answer = try ssh.call(.list, "roles/")
-    #expect(answer["keys"] == ["a@x", "b"])
-    #expect(answer["key_info"] == ["a@x": ["key_type": "otp"], "b": ["key_type": "ca"]])
+    let response = try ssh.call(.list, "roles/")
+    #expect(response["keys"] == ["a@x", "b"])
+    #expect(response["key_info"] == ["a@x": ["key_type": "otp"], "b": ["key_type": "ca"]])
     #expect(try ssh.call(.delete, "roles/b").status == 204)
     #expect(try ssh.call(.delete, "roles/b").status == 204)
     #expect(try ssh.read("roles/b").status == 404)
@@ -62,9 +62,9 @@ import Testing
       ),
       (["key_type": "otp", "cidr_list": "10.0.0.0/8"], "missing default user"),
     ] as [(JSONObject, String)] {
-      let answer = try ssh.write("roles/r", fields)
-      #expect(answer.status == 400)
-      #expect(answer.error == error)
+      let response = try ssh.write("roles/r", fields)
+      #expect(response.status == 400)
+      #expect(response.error == error)
     }
     let ca: JSONObject = ["key_type": "ca", "allow_user_certificates": true]
     let otp: JSONObject = ["key_type": "otp", "default_user": "u"]

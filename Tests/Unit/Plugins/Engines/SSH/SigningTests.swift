@@ -19,8 +19,8 @@ import Testing
   @Test func certificatesHaveThePropertiesOfTheRole() throws {
     let ssh = try MountedSSH.withRole(
       "r", open(["ttl": "30m", "default_extensions": ["permit-pty": ""], "default_critical_options": ["a": "b"]]))
-    let answer = try ssh.sign("r", ["valid_principals": "mona, root,mona"])
-    let certificate = try answer.certificate()
+    let response = try ssh.sign("r", ["valid_principals": "mona, root,mona"])
+    let certificate = try response.certificate()
     #expect(certificate.kind == .user)
     #expect(certificate.principals == ["mona", "root"])
     #expect(certificate.validAfter == 1_700_000_000 - 30)
@@ -28,17 +28,17 @@ import Testing
     #expect(certificate.extensions == ["permit-pty": ""])
     #expect(certificate.criticalOptions == ["a": "b"])
     #expect(certificate.keyID == "vault-token-mona-ba76931d84feaccf6c7ca86b0445209013c47ae5b778f40b0826fd6bce16be8a")
-    #expect(String(certificate.serial, radix: 16) == answer.text("serial_number"))
-    #expect(answer.text("signed_key").hasSuffix("\n"))
+    #expect(String(certificate.serial, radix: 16) == response.text("serial_number"))
+    #expect(response.text("signed_key").hasSuffix("\n"))
   }
 
   @Test func theRoleLimitsUsers() throws {
     let ssh = try MountedSSH.withRole("r", ["allow_user_certificates": true, "allowed_users": " mona , deploy"])
     #expect(try ssh.sign("r", ["valid_principals": "deploy,mona"]).certificate().principals == ["deploy", "mona"])
     for name in ["root", "*", "mona*", "Mona", "mona,root", "mon", "deploy\u{301}"] {
-      let answer = try ssh.sign("r", ["valid_principals": .string(name)])
-      #expect(answer.status == 400, "\(name)")
-      #expect(answer.error.hasSuffix("is not a valid value for valid_principals"), "\(answer.error)")
+      let response = try ssh.sign("r", ["valid_principals": .string(name)])
+      #expect(response.status == 400, "\(name)")
+      #expect(response.error.hasSuffix("is not a valid value for valid_principals"), "\(response.error)")
     }
     try ssh.role("nobody", ["allow_user_certificates": true, "default_user": "mona"])
     #expect(try ssh.sign("nobody").error == "role is not configured to allow any principals")
@@ -119,7 +119,7 @@ import Testing
 
   @Test func theRoleLimitsExtensionsAndOptions() throws {
     let ssh = try MountedSSH.withRole("r", open(["default_extensions": ["permit-pty": ""]]))
-    func sign(_ fields: JSONObject) throws -> Answer {
+    func sign(_ fields: JSONObject) throws -> TestResponse {
       var fields = fields
       fields["valid_principals"] = "mona"
       return try ssh.sign("r", fields)
@@ -202,11 +202,11 @@ import Testing
   @Test func issuedKeysMatchTheirCertificates() throws {
     let ssh = try MountedSSH.withRole("r", open(["default_user": "mona"]))
     for (type, head) in [("rsa", "RSA"), ("ec", "EC"), ("ed25519", "OPENSSH")] {
-      let answer = try ssh.write("issue/r", ["key_type": .string(type)])
-      #expect(answer.text("private_key").hasPrefix("-----BEGIN \(head) PRIVATE KEY-----\n"))
-      #expect(answer.text("private_key_type") == type)
-      let key = try PrivateKeyText.read(answer.text("private_key"))
-      #expect(try PublicKey(key).blob == answer.certificate().key.blob)
+      let response = try ssh.write("issue/r", ["key_type": .string(type)])
+      #expect(response.text("private_key").hasPrefix("-----BEGIN \(head) PRIVATE KEY-----\n"))
+      #expect(response.text("private_key_type") == type)
+      let key = try PrivateKeyText.read(response.text("private_key"))
+      #expect(try PublicKey(key).blob == response.certificate().key.blob)
     }
     for fields in [
       ["key_type": "dsa"], ["key_type": "rsa", "key_bits": 1024], ["key_type": "ec", "key_bits": 2048],

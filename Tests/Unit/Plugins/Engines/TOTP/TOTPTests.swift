@@ -8,7 +8,7 @@ import Testing
 @testable import TOTPEngine
 
 /// The secret of RFC 6238, appendix B, in base32.
-private let standardSecret: JSONValue = "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ"
+private let defaultSecret: JSONValue = "GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ"
 
 struct TOTPKeyTests {
   @Test func aGeneratedKeyIsReturnedOnce() throws {
@@ -73,15 +73,15 @@ struct TOTPKeyTests {
     ] as [(JSONObject, String)])
   func invalidRequestsChangeNothing(_ fields: JSONObject, _ text: String) throws {
     let mount = MountedTOTP()
-    #expect(try mount.call(.update, "keys/web", fields) == Answer(status: 400, error: text))
+    #expect(try mount.call(.update, "keys/web", fields) == TestResponse(status: 400, error: text))
     #expect(try mount.call(.read, "keys/web").status == 404)
   }
 
   @Test func aTooSmallImageIsRefusedWithTheRequiredSize() throws {
     let mount = MountedTOTP()
-    let answer = try mount.call(
+    let response = try mount.call(
       .update, "keys/web", ["generate": true, "issuer": "a", "account_name": "b", "qr_size": 10])
-    #expect(answer.error.hasPrefix("the QR code of this key needs a qr_size of at least "))
+    #expect(response.error.hasPrefix("the QR code of this key needs a qr_size of at least "))
     #expect(try mount.call(.read, "keys/web").status == 404)
     let longest = JSONValue.string(String(repeating: "ä", count: 256))
     let fields: JSONObject = ["generate": true, "issuer": longest, "account_name": longest, "key_size": 512]
@@ -98,8 +98,8 @@ struct TOTPKeyTests {
     #expect(try mount.call(.read, "keys/b").data?["issuer"] == "new")
     #expect(try mount.call(.delete, "keys/b").status == 204)
     #expect(try mount.call(.delete, "keys/b").status == 204)
-    #expect(try mount.call(.read, "code/b") == Answer(status: 400, error: "unknown key: b"))
-    #expect(try mount.call(.update, "code/b", ["code": "1"]) == Answer(status: 400, error: "unknown key: b"))
+    #expect(try mount.call(.read, "code/b") == TestResponse(status: 400, error: "unknown key: b"))
+    #expect(try mount.call(.update, "code/b", ["code": "1"]) == TestResponse(status: 400, error: "unknown key: b"))
   }
 }
 
@@ -119,10 +119,10 @@ struct TOTPCodeTests {
   @Test func aCodeIsAcceptedOnceInAnySpelling() throws {
     let mount = MountedTOTP()
     mount.now.withLock { $0 = Timestamp(seconds: 59) }
-    try mount.call(.update, "keys/a", ["key": standardSecret])
+    try mount.call(.update, "keys/a", ["key": defaultSecret])
     #expect(try mount.call(.update, "code/a", ["code": "000000"]).data == ["valid": false])
     #expect(try mount.call(.update, "code/a", ["code": " 287082"]).data == ["valid": true])
-    let refused = Answer(status: 400, error: "code already used; wait until the next time period")
+    let refused = TestResponse(status: 400, error: "code already used; wait until the next time period")
     for code: JSONValue in ["287082", "287082 ", "\t287082\n", 287082] {
       #expect(try mount.call(.update, "code/a", ["code": code]) == refused)
     }
@@ -131,14 +131,14 @@ struct TOTPCodeTests {
     #expect(try mount.call(.update, "code/a", ["code": "287082"]) == refused)
     mount.step(.seconds(30))
     #expect(try mount.call(.update, "code/a", ["code": "287082"]).data == ["valid": false])
-    #expect(try mount.call(.update, "code/a") == Answer(status: 400, error: "the code value is required"))
+    #expect(try mount.call(.update, "code/a") == TestResponse(status: 400, error: "the code value is required"))
   }
 
   @Test func eachKeyHasItsOwnSkew() throws {
     let mount = MountedTOTP()
     mount.now.withLock { $0 = Timestamp(seconds: 59) }
-    try mount.call(.update, "keys/strict", ["key": standardSecret, "skew": 0])
-    try mount.call(.update, "keys/lenient", ["key": standardSecret])
+    try mount.call(.update, "keys/strict", ["key": defaultSecret, "skew": 0])
+    try mount.call(.update, "keys/lenient", ["key": defaultSecret])
     mount.step(.seconds(1))
     #expect(try mount.call(.update, "code/strict", ["code": "287082"]).data == ["valid": false])
     #expect(try mount.call(.update, "code/lenient", ["code": "287082"]).data == ["valid": true])
@@ -146,7 +146,7 @@ struct TOTPCodeTests {
 
   @Test func oneOfManyConcurrentRequestsSucceeds() throws {
     let mount = MountedTOTP()
-    try mount.call(.update, "keys/a", ["key": standardSecret])
+    try mount.call(.update, "keys/a", ["key": defaultSecret])
     for _ in 0..<20 {
       let code = try #require(try mount.call(.read, "code/a").data?["code"])
       let passed = Atomic(0)
@@ -166,7 +166,7 @@ struct TOTPCodeTests {
 
   @Test func usedCodesAreStored() throws {
     let first = MountedTOTP()
-    try first.call(.update, "keys/a", ["key": standardSecret])
+    try first.call(.update, "keys/a", ["key": defaultSecret])
     let code = try #require(try first.call(.read, "code/a").data?["code"])
     try first.call(.update, "code/a", ["code": code])
     let second = MountedTOTP(store: first.store)

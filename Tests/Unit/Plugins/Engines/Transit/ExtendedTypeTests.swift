@@ -12,16 +12,16 @@ private let hasMLDSA = AsymmetricKey.Kind.mlDSA(.mlDSA65).isAvailable
 @Test func extendedTypesRequireTheMountOption() throws {
   let plain = try MountedTransit()
   for type in ["ml-dsa", "aes128-cmac", "aes192-cmac", "aes256-cmac"] {
-    let answer = try plain.write("keys/k", ["type": .string(type), "parameter_set": "65"])
-    #expect(answer.error == "key type \(type) is only available in enterprise versions of Vault")
+    let response = try plain.write("keys/k", ["type": .string(type), "parameter_set": "65"])
+    #expect(response.error == "key type \(type) is only available in enterprise versions of Vault")
     #expect(try plain.write("keys/k/import", ["type": .string(type)]).error == "unknown key type: \(type)")
   }
   #expect(try plain.write("keys/k", ["type": "ml-kem", "parameter_set": "768"]).error == "unknown key type ml-kem")
   #expect(try plain.write("cmac/k", ["input": ""]).status == 404)
   let transit = try MountedTransit(options: ["extended_key_types": "true"])
   for set: JSONValue in ["", "45", "65 ", "-65"] {
-    let answer = try transit.write("keys/k", ["type": "ml-dsa", "parameter_set": set])
-    #expect(answer.error == "invalid parameter set \(set.stringValue ?? "") for key type ml-dsa")
+    let response = try transit.write("keys/k", ["type": "ml-dsa", "parameter_set": set])
+    #expect(response.error == "invalid parameter set \(set.stringValue ?? "") for key type ml-dsa")
   }
   for type in ["slh-dsa", "hybrid", "ml-dsa-65", "ml-kem"] {
     #expect(try transit.write("keys/k", ["type": .string(type), "parameter_set": "65"]).status == 400)

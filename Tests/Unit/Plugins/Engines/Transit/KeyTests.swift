@@ -144,7 +144,7 @@ import Testing
   let transit = try MountedTransit()
   try transit.key("k")
   let good = try transit.encrypt("k", "x")
-  func decrypt(_ ciphertexts: [String], code: Int64? = nil) throws -> Answer {
+  func decrypt(_ ciphertexts: [String], code: Int64? = nil) throws -> TestResponse {
     var fields: JSONObject = ["batch_input": .array(ciphertexts.map { ["ciphertext": .string($0)] })]
     if let code { fields["partial_failure_response_code"] = .int(code) }
     return try transit.write("decrypt/k", fields)
@@ -159,8 +159,8 @@ import Testing
   #expect(results?.first == ["plaintext": "eA==", "reference": ""])
   #expect(results?.last == ["plaintext": "", "error": "invalid ciphertext: no prefix", "reference": ""])
   for wrong: JSONValue in ["text", [1], [[:]], [["ciphertext": 7]], []] {
-    let answer = try transit.write("decrypt/k", ["batch_input": wrong])
-    #expect(answer.status == 400 && answer.data == nil)
+    let response = try transit.write("decrypt/k", ["batch_input": wrong])
+    #expect(response.status == 400 && response.data == nil)
   }
 }
 

@@ -10,7 +10,7 @@ import Testing
 private struct NoOrigin: CallOrigin {}
 
 /// The response to a request, with the status that the kernel would return.
-struct Answer: Equatable {
+struct TestResponse: Equatable {
   var status: Int
   var data: JSONValue?
   var warnings: [String] = []
@@ -42,9 +42,9 @@ final class MountedTransit: Sendable {
   func step(_ span: TimeSpan) { now.withLock { $0 = $0 + span } }
 
   @discardableResult
-  func call(_ operation: Operation, _ path: String, _ fields: JSONObject = [:]) throws -> Answer {
+  func call(_ operation: Operation, _ path: String, _ fields: JSONObject = [:]) throws -> TestResponse {
     guard let match = try? engine.match(path, isList: operation == .list) else {
-      return Answer(status: 404, errors: ["unsupported path"])
+      return TestResponse(status: 404, errors: ["unsupported path"])
     }
     let (route, captures) = (match.route, match.captures)
     func made(_ operation: Operation) -> Call {
@@ -57,27 +57,27 @@ final class MountedTransit: Sendable {
       var operation = operation
       if operation == .update, let exists = route.exists, try !exists(made(.update)) { operation = .create }
       let reply = try route.run(made(operation))
-      var answer = Answer(status: 200, warnings: reply.warnings)
+      var response = TestResponse(status: 200, warnings: reply.warnings)
       switch reply.content {
-      case .none: answer.status = operation == .read || operation == .list ? 404 : 204
-      case .data(let text): answer.data = try text.parsed()
+      case .none: response.status = operation == .read || operation == .list ? 404 : 204
+      case .data(let text): response.data = try text.parsed()
       default: Issue.record("an answer of a kind that transit does not have")
       }
-      answer.status = reply.status ?? answer.status
-      return answer
+      response.status = reply.status ?? response.status
+      return response
     } catch let error as EngineError {
-      return Answer(status: error.status, errors: error.messages)
+      return TestResponse(status: error.status, errors: error.messages)
     }
   }
 
   @discardableResult
-  func write(_ path: String, _ fields: JSONObject = [:]) throws -> Answer { try call(.update, path, fields) }
-  func read(_ path: String) throws -> Answer { try call(.read, path) }
+  func write(_ path: String, _ fields: JSONObject = [:]) throws -> TestResponse { try call(.update, path, fields) }
+  func read(_ path: String) throws -> TestResponse { try call(.read, path) }
 
   /// Creates a key and expects success.
   func key(_ name: String, _ fields: JSONObject = [:]) throws {
-    let answer = try write("keys/" + name, fields)
-    #expect(answer.status == 200, "\(answer.errors)")
+    let response = try write("keys/" + name, fields)
+    #expect(response.status == 200, "\(response.errors)")
   }
 
   func encrypt(_ name: String, _ text: String, _ fields: JSONObject = [:]) throws -> String {
@@ -90,8 +90,8 @@ final class MountedTransit: Sendable {
   func decrypt(_ name: String, _ ciphertext: String, _ fields: JSONObject = [:]) throws -> String {
     var fields = fields
     fields["ciphertext"] = .string(ciphertext)
-    let answer = try write("decrypt/" + name, fields)
-    guard answer.status == 200 else { return "error: " + answer.error }
-    return String(decoding: try Base64.decode(answer.text("plaintext")), as: UTF8.self)
+    let response = try write("decrypt/" + name, fields)
+    guard response.status == 200 else { return "error: " + response.error }
+    return String(decoding: try Base64.decode(response.text("plaintext")), as: UTF8.self)
   }
 }

@@ -91,8 +91,8 @@ private let extended: StringMap<String> = ["extended_key_types": "true"]
       var bytes = whole
       bytes[Int(random.below(UInt64(bytes.count)))] = UInt8(truncatingIfNeeded: 0x20 + random.below(0x5F))
       if random.below(4) == 0 { bytes.removeLast(Int(random.below(UInt64(bytes.count)))) }
-      let answer = try transit.write("restore/copy", ["backup": .string(Base64.encode(bytes)), "force": true])
-      #expect(answer.status == 204 || answer.status == 400)
+      let response = try transit.write("restore/copy", ["backup": .string(Base64.encode(bytes)), "force": true])
+      #expect(response.status == 204 || response.status == 400)
       // A restored key must be usable or return an error.
       _ = try transit.read("keys/copy")
       _ = try transit.write("encrypt/copy", ["plaintext": "", "context": "eA=="])

@@ -75,12 +75,12 @@ func randomOperationsMatchTheModel(type: String, options: JSONObject, seed: UInt
       var fields = context
       fields["plaintext"] = .string(Base64.encode(Array("\(round)".utf8)))
       fields["key_version"] = .int(wanted)
-      let answer = try transit.write("encrypt/k", fields)
-      #expect((answer.status == 200) == model.mayEncrypt(wanted))
-      if answer.status == 200 {
+      let response = try transit.write("encrypt/k", fields)
+      #expect((response.status == 200) == model.mayEncrypt(wanted))
+      if response.status == 200 {
         let used = wanted == 0 ? model.latest : wanted
-        #expect(answer["key_version"] == .int(used) && answer.text("ciphertext").hasPrefix("vault:v\(used):"))
-        sealed.append(("\(round)", used, answer.text("ciphertext")))
+        #expect(response["key_version"] == .int(used) && response.text("ciphertext").hasPrefix("vault:v\(used):"))
+        sealed.append(("\(round)", used, response.text("ciphertext")))
       }
     case 8:
       guard !sealed.isEmpty else { break }
@@ -89,10 +89,10 @@ func randomOperationsMatchTheModel(type: String, options: JSONObject, seed: UInt
       var fields = context
       fields["ciphertext"] = .string(sealed[at].ciphertext)
       fields["key_version"] = .int(wanted)
-      let answer = try transit.write("rewrap/k", fields)
-      #expect((answer.status == 200) == (model.mayDecrypt(sealed[at].version) && model.mayEncrypt(wanted)))
-      if answer.status == 200 {
-        sealed[at].ciphertext = answer.text("ciphertext")
+      let response = try transit.write("rewrap/k", fields)
+      #expect((response.status == 200) == (model.mayDecrypt(sealed[at].version) && model.mayEncrypt(wanted)))
+      if response.status == 200 {
+        sealed[at].ciphertext = response.text("ciphertext")
         sealed[at].version = wanted == 0 ? model.latest : wanted
       }
     default:

@@ -13,7 +13,7 @@ import Testing
 private let rootKey = SecretBytes(copying: RandomSource.seeded(1).bytes(32))
 
 /// A service whose ciphertexts are the plaintexts. `alias/vault` leads to the key `arn`.
-private func answer(_ request: OutboundRequest, arn: String) -> OutboundResponse {
+private func respond(_ request: OutboundRequest, arn: String) -> OutboundResponse {
   let fields = (try? JSONParser.parse(request.body ?? [])) ?? .null
   let operation = request.headers.first { $0.name == "X-Amz-Target" }?.value
   switch operation {
@@ -37,7 +37,7 @@ private func seal(_ http: ScriptedHTTPClient) -> AWSKMSSeal {
 
 @Suite struct AWSKMSSealTests {
   @Test func wrapsWithDataKeysOnly() throws {
-    let http = ScriptedHTTPClient { (request: OutboundRequest) throws(HTTPClientError) in answer(request, arn: "a") }
+    let http = ScriptedHTTPClient { (request: OutboundRequest) throws(HTTPClientError) in respond(request, arn: "a") }
     let sealed = try seal(http).wrap(rootKey)
     #expect(try seal(http).unwrap(sealed) == rootKey)
     let sent = try JSONParser.parse(try #require(http.requests.first?.body))
@@ -49,7 +49,7 @@ private func seal(_ http: ScriptedHTTPClient) -> AWSKMSSeal {
   @Test func newKeyBehindAnAliasWrapsAgain() throws {
     let arn = Locked("old")
     let http = ScriptedHTTPClient { (request: OutboundRequest) throws(HTTPClientError) in
-      answer(request, arn: arn.withLock { $0 })
+      respond(request, arn: arn.withLock { $0 })
     }
     let seal = seal(http)
     let sealed = try seal.wrap(rootKey)

@@ -20,7 +20,7 @@ private final class OtherServer: Sendable {
   let state = Locked(State())
   let now = Locked(Timestamp(seconds: 1_800_000_000))
 
-  func answer(_ request: OutboundRequest) -> OutboundResponse {
+  func respond(_ request: OutboundRequest) -> OutboundResponse {
     let state = state.withLock { $0 }
     if let failure = state.failure { return failure }
     let fields = (try? JSONParser.parse(request.body ?? [])) ?? .null
@@ -33,7 +33,7 @@ private final class OtherServer: Sendable {
   }
 
   var http: ScriptedHTTPClient {
-    ScriptedHTTPClient { (request: OutboundRequest) throws(HTTPClientError) in self.answer(request) }
+    ScriptedHTTPClient { (request: OutboundRequest) throws(HTTPClientError) in self.respond(request) }
   }
 
   func seal(_ http: ScriptedHTTPClient, key: String = "unseal", renews: Bool = true) -> TransitSeal {

@@ -21,19 +21,19 @@ private final class Recorder: Sendable {
   private struct Pages {
     var groups: [[Int]] = []
     var busy = 0
-    var mostBusy = 0
+    var maxBusy = 0
   }
 
   private let pages = Locked(Pages())
 
   var groups: [[Int]] { pages.withLock { $0.groups } }
-  var mostBusy: Int { pages.withLock { $0.mostBusy } }
+  var maxBusy: Int { pages.withLock { $0.maxBusy } }
 
   func enter(_ group: [Int]) {
     pages.withLock {
       $0.groups.append(group)
       $0.busy += 1
-      $0.mostBusy = max($0.mostBusy, $0.busy)
+      $0.maxBusy = max($0.maxBusy, $0.busy)
     }
   }
 
@@ -74,7 +74,7 @@ private func queue(_ recorder: Recorder, begun: Latch? = nil, mayEnd: Latch? = n
               let isAlone = queue.exclusively {
                 recorder.enter([])
                 defer { recorder.leave() }
-                return recorder.mostBusy == 1
+                return recorder.maxBusy == 1
               }
               if isAlone != true { wrong.withLock { $0.append(-2) } }
             }
@@ -83,9 +83,9 @@ private func queue(_ recorder: Recorder, begun: Latch? = nil, mayEnd: Latch? = n
     }
     for thread in threads { thread.join() }
     #expect(wrong.withLock { $0 }.isEmpty)
-    #expect(recorder.mostBusy == 1)
+    #expect(recorder.maxBusy == 1)
     let all = recorder.groups.flatMap { $0 }
-    let expected = (0..<4000).flatMap { turn in (0...(turn % 500 % 3)).map { turn * 3 + $0 } }
+    let expected = (0..<4000).flatMap { mutex in (0...(mutex % 500 % 3)).map { mutex * 3 + $0 } }
     #expect(all.sorted() == expected)
     // Batches of one call stay together.
     for group in recorder.groups {

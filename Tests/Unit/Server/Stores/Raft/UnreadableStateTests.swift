@@ -8,19 +8,19 @@ import Testing
 
 /// A state that tests can make unreadable, as LMDB's state is while its map grows.
 private final class BlockedState: StateStorage {
-  let isHeld = ConditionLocked(false)
+  let isFrozen = ConditionLocked(false)
   let waiting = ConditionLocked(0)
   private let inner: SimulatedState
 
   init(_ inner: SimulatedState) { self.inner = inner }
 
   func beginReading() throws(StoreError) -> (any StateReading)? {
-    isHeld.withLock { $0 } ? nil : try inner.beginReading()
+    isFrozen.withLock { $0 } ? nil : try inner.beginReading()
   }
 
   func waitUntilReadable() {
     waiting.update { $0 += 1 }
-    _ = isHeld.wait { $0 ? nil : () }
+    _ = isFrozen.wait { $0 ? nil : () }
   }
 
   func extent() throws(StoreError) -> StateExtent { try inner.extent() }
@@ -50,7 +50,7 @@ private final class BlockedState: StateStorage {
     try put("on/disk", [1])
     try store.flush()
     try put("in/memory", [2])
-    state.isHeld.update { $0 = true }
+    state.isFrozen.update { $0 = true }
     let carriers = try Carriers(1)
     let found = ConditionLocked<[String]>([])
     carriers.run {
@@ -64,7 +64,7 @@ private final class BlockedState: StateStorage {
     #expect(state.waiting.wait(atMost: .seconds(20)) { $0 == 2 ? true : nil } == true)
     #expect(carriers.value { (try? store.get("in/memory"))??.bytes } == [2])
     #expect(found.withLock { $0 } == [])
-    state.isHeld.update { $0 = false }
+    state.isFrozen.update { $0 = false }
     #expect(found.wait(atMost: .seconds(20)) { $0.count == 2 ? $0.sorted() : nil } == ["get [1]", "list [\"disk\"]"])
     #expect(store.status.committedIndex == 2 && store.statistics.gets == 2)
     carriers.stop()

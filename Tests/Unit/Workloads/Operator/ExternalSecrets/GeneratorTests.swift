@@ -13,9 +13,9 @@ import Testing
   }
 
   @Test(arguments: 1...20 as ClosedRange<UInt64>) func passwordsHaveTheWantedCharacters(seed: UInt64) throws {
-    let standard = try password("{}", seed: seed)
-    #expect(standard.count == 24 && Set(standard).count == 24)
-    #expect(standard.count(where: \.isNumber) == 6 && standard.count(where: \.isLetter) == 12)
+    let defaults = try password("{}", seed: seed)
+    #expect(defaults.count == 24 && Set(defaults).count == 24)
+    #expect(defaults.count(where: \.isNumber) == 6 && defaults.count(where: \.isLetter) == 12)
     let spec =
       #"{"length": 40, "digits": 0, "symbols": 5, "symbolCharacters": "-", "noUpper": true, "allowRepeat": true}"#
     let own = try password(spec, seed: seed)

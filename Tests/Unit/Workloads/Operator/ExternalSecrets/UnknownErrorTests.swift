@@ -7,19 +7,19 @@ import Testing
 
 /// Nothing is deleted or overwritten for an answer that does not prove the absence of a secret.
 @Suite struct UnknownErrorTests {
-  private static let answers: [Result<ServerResponse, ServerError>] = [
+  private static let responses: [Result<ServerResponse, ServerError>] = [
     .failure(.unrecognized(status: 404, "Code: 404")), .failure(.refused(status: 404, "Code: 404")),
     .success(ServerResponse(status: 204, json: [:])), .success(ServerResponse(status: 200, json: ["data": ["a": "b"]])),
   ]
 
-  @Test(arguments: answers, ["Delete", "Merge"])
-  func theSecretStays(answer: Result<ServerResponse, ServerError>, policy: String) throws {
+  @Test(arguments: responses, ["Delete", "Merge"])
+  func theSecretStays(response: Result<ServerResponse, ServerError>, policy: String) throws {
     let shop = try SimulatedShop()
     try shop.createStore()
     shop.vault.write("secret/data/web", ["password": "first"])
     try shop.createExternalSecret("web", reads: "web", target: #"{"deletionPolicy": "\#(policy)"}"#)
     shop.simulation.run(.seconds(5))
-    shop.vault.proxy = { $0.path.hasPrefix("secret/") ? answer : nil }
+    shop.vault.proxy = { $0.path.hasPrefix("secret/") ? response : nil }
     shop.simulation.run(.minutes(1))
     #expect(shop.data("web") == ["password": "first"])
     #expect(shop.condition("web")?.status == .no)

@@ -9,19 +9,19 @@ private final class TestServer {
   private(set) var bodies: [JSONObject] = []
   var data: JSONObject = ["admitted": true, "objection": ""]
   /// By path. Without an entry, the path is denied.
-  var answers: StringMap<JSONObject> = [:]
+  var responses: StringMap<JSONObject> = [:]
 
   func post(_ path: String, _ body: JSONObject, _ namespace: String) -> JSONObject? {
     #expect(path == "sys/kubernetes/check")
     bodies.append(body)
-    let answers = (body["requests"]?.arrayValue ?? []).map { request -> JSONValue in
+    let responses = (body["requests"]?.arrayValue ?? []).map { request -> JSONValue in
       let path = request["path"]?.stringValue ?? ""
-      var answer = self.answers[path] ?? ["allowed": false, "missing_rule": .string("path \"\(path)\" {}")]
-      answer["path"] = .string(path)
-      return .object(answer)
+      var response = self.responses[path] ?? ["allowed": false, "missing_rule": .string("path \"\(path)\" {}")]
+      response["path"] = .string(path)
+      return .object(response)
     }
     var data = data
-    data["requests"] = .array(answers)
+    data["requests"] = .array(responses)
     return data
   }
 
@@ -101,7 +101,7 @@ private let login = """
 
   @Test func asksWhatTheOperatorWillAsk() throws {
     let server = TestServer()
-    server.answers["kv/data/web/config"] = ["allowed": true, "exists": true]
+    server.responses["kv/data/web/config"] = ["allowed": true, "exists": true]
     let findings = try server.check(login + secret)
     #expect(
       findings == [
@@ -121,7 +121,7 @@ private let login = """
     #expect(
       try server.check(login + secret).last == "VaultStaticSecret config failed: the role kubernetes/web may not read "
         + "kv/data/web/config: add this rule to one of its policiespath \"kv/data/web/config\" {}")
-    server.answers["kv/data/web/config"] = ["allowed": true, "exists": false]
+    server.responses["kv/data/web/config"] = ["allowed": true, "exists": false]
     #expect(
       try server.check(login + secret).last == "VaultStaticSecret config failed: nothing is at kv/data/web/config")
     server.data = ["admitted": false, "objection": "no"]
@@ -153,7 +153,7 @@ private let login = """
 
   @Test func externalSecretsNameFieldsAndCanMeanOtherPaths() throws {
     let server = TestServer()
-    server.answers["kv/data/web"] = ["allowed": true, "exists": true, "missing_fields": ["user"]]
+    server.responses["kv/data/web"] = ["allowed": true, "exists": true, "missing_fields": ["user"]]
     let findings = try server.check(
       """
       apiVersion: external-secrets.io/v1
@@ -192,7 +192,7 @@ private let login = """
 
   @Test func podsAreCheckedByTheirAnnotations() throws {
     let server = TestServer()
-    server.answers["kv/web"] = ["allowed": true, "exists": true]
+    server.responses["kv/web"] = ["allowed": true, "exists": true]
     let findings = try server.check(
       """
       apiVersion: apps/v1
@@ -320,7 +320,7 @@ private let login = """
     throws
   {
     let server = TestServer()
-    server.answers["kv/\(type == "kv-v2" ? "data/" : "")\(path)"] = [
+    server.responses["kv/\(type == "kv-v2" ? "data/" : "")\(path)"] = [
       "allowed": false, "missing_rule": "RULE", "mount": .string(mount), "kv_version": .int(version),
     ]
     let manifest = secret.replacing("kv-v2", with: type).replacing("web/config", with: path)

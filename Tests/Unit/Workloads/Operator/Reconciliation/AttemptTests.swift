@@ -73,7 +73,7 @@ import Testing
   }
 
   @Test func aReconcilerThatNeverEndsIsStopped() {
-    let outcome = attempt().run(mostActions: sampled(0..<10_000).count) { attempt throws(Interruption) in
+    let outcome = attempt().run(maxActions: sampled(0..<10_000).count) { attempt throws(Interruption) in
       while true { _ = try attempt.get(.secret, Self.name) }
     } perform: { _ in
       .object(nil)

@@ -28,7 +28,7 @@ struct ACMEExchange: Sendable {
 }
 
 /// The answer to an ACME client, without the headers that all answers have.
-struct ACMEAnswer {
+struct ACMEResponse {
   var status = 200
   var body: JSONObject?
   /// A body that is not JSON.
@@ -57,7 +57,7 @@ extension ACMEProblem {
 
 extension PKIMount {
   /// Answers a request without a signature.
-  func answerACME(_ call: Call, _ body: (ACMEDirectory) throws -> Reply) throws -> Reply {
+  func respondToACME(_ call: Call, _ body: (ACMEDirectory) throws -> Reply) throws -> Reply {
     var directory: ACMEDirectory?
     var reply: Reply
     do {
@@ -110,10 +110,10 @@ extension PKIMount {
   }
 
   /// Answers a signed request (RFC 8555, section 6.2).
-  func answerACME(
-    _ call: Call, signedBy signer: ACMESigner = .account, _ body: (ACMEExchange) throws -> ACMEAnswer
+  func respondToACME(
+    _ call: Call, signedBy signer: ACMESigner = .account, _ body: (ACMEExchange) throws -> ACMEResponse
   ) throws -> Reply {
-    try answerACME(call) { directory in
+    try respondToACME(call) { directory in
       do { return try body(exchange(call, directory, signer)).reply } catch let error as EngineError {
         guard error.status < 500 else { throw error }
         throw ACMEProblem(.malformed, error.description)

@@ -10,12 +10,12 @@ extension PKIMount {
       Route(
         pattern(directory, "directory"), traits: .unauthenticated, summary: "The addresses for ACME clients",
         help: "ACME clients get this URL, and find everything else by themselves.",
-        [.read: { engine, call in try engine.answerACME(call) { try engine.directoryReply($0) } }]),
+        [.read: { engine, call in try engine.respondToACME(call) { try engine.directoryReply($0) } }]),
       Route(
         pattern(directory, "new-nonce"), traits: .unauthenticated, summary: "A nonce for the next ACME request",
         [
-          .read: { engine, call in try engine.answerACME(call) { _ in Reply(.none, status: 204) } },
-          .header: { engine, call in try engine.answerACME(call) { _ in Reply(.none, status: 200) } },
+          .read: { engine, call in try engine.respondToACME(call) { _ in Reply(.none, status: 204) } },
+          .header: { engine, call in try engine.respondToACME(call) { _ in Reply(.none, status: 200) } },
         ]),
       signed(directory, "new-account", "Create or find an ACME account", by: .key) { try $0.newAccount($1) },
       signed(directory, "account/{id}", "An ACME account") { try $0.account($1) },
@@ -41,12 +41,12 @@ extension PKIMount {
 
   private static func signed(
     _ directory: String, _ path: String, _ summary: String, by signer: ACMESigner = .account,
-    _ body: @escaping @Sendable (PKIMount, ACMEExchange) throws -> ACMEAnswer
+    _ body: @escaping @Sendable (PKIMount, ACMEExchange) throws -> ACMEResponse
   ) -> Route<PKIMount> {
     Route(
       pattern(directory, path), traits: [.unauthenticated, .rawBody], summary: summary,
       help: "The body is a JSON Web Signature, as RFC 8555 defines it.",
-      [.update: { engine, call in try engine.answerACME(call, signedBy: signer) { try body(engine, $0) } }])
+      [.update: { engine, call in try engine.respondToACME(call, signedBy: signer) { try body(engine, $0) } }])
   }
 
   private func directoryReply(_ directory: ACMEDirectory) throws -> Reply {

@@ -7,7 +7,7 @@ internal import StorageAPI
 
 /// Requests about accounts (RFC 8555, section 7.3).
 extension PKIMount {
-  func newAccount(_ exchange: ACMEExchange) throws -> ACMEAnswer {
+  func newAccount(_ exchange: ACMEExchange) throws -> ACMEResponse {
     let payload = try exchange.requirePayload()
     let directory = exchange.directory
     let keyKey = ACMEKeys.key(exchange.key.thumbprint, directory.path)
@@ -15,7 +15,7 @@ extension PKIMount {
       guard account.status == .valid else {
         throw ACMEProblem(.unauthorized, "the account is \(account.status.rawValue)")
       }
-      return answer(account, directory)
+      return respond(account, directory)
     }
     if payload["onlyReturnExisting"]?.boolValue == true {
       throw ACMEProblem(.accountDoesNotExist, "there is no account with this key")
@@ -41,22 +41,22 @@ extension PKIMount {
       transaction.put(keyKey, Array(account.id.utf8))
       transaction.put(ACMEKeys.accounts + account.id, JSONText(account.record).bytes)
     }
-    var answer = answer(account, directory)
-    answer.status = 201
-    return answer
+    var response = respond(account, directory)
+    response.status = 201
+    return response
   }
 
-  func account(_ exchange: ACMEExchange) throws -> ACMEAnswer {
+  func account(_ exchange: ACMEExchange) throws -> ACMEResponse {
     let account = try exchange.requireAccount()
     guard account.id == exchange.call.capture("id") else {
       throw ACMEProblem(.unauthorized, "this is another account")
     }
-    guard let payload = exchange.payload else { return answer(account, exchange.directory) }
+    guard let payload = exchange.payload else { return respond(account, exchange.directory) }
     if let contacts = payload["contact"] {
       try charge(account, bytes: JSONText(["contact": contacts] as JSONObject).bytes.count, now: exchange.now)
     }
     let changed = try changeAccount(account.id) { try $0.update(payload, now: exchange.now) }
-    return answer(changed ?? account, exchange.directory)
+    return respond(changed ?? account, exchange.directory)
   }
 
   /// - Returns: nil if there is no such account.
@@ -72,12 +72,12 @@ extension PKIMount {
     }
   }
 
-  private func answer(_ account: Account, _ directory: ACMEDirectory) -> ACMEAnswer {
+  private func respond(_ account: Account, _ directory: ACMEDirectory) -> ACMEResponse {
     let url = directory.url + "account/" + account.id
     var body: JSONObject = ["status": .string(account.status.rawValue), "orders": .string(url + "/orders")]
     if !account.contacts.isEmpty { body["contact"] = .strings(account.contacts) }
-    if let binding = account.binding { body["externalAccountBinding"] = .object(binding.proof) }
-    return ACMEAnswer(body: body, location: url)
+    if let binding = account.binding { body["externalAccountBinding"] = .object(binding.jws) }
+    return ACMEResponse(body: body, location: url)
   }
 
   // MARK: External accounts
@@ -92,6 +92,6 @@ extension PKIMount {
     else { throw Self.unknownExternalAccount }
     try ExternalAccount.check(
       request, secret: secret, key: exchange.key, url: exchange.directory.url + "new-account")
-    return Account.Binding(external, proof: value.objectValue ?? [:])
+    return Account.Binding(external, jws: value.objectValue ?? [:])
   }
 }

@@ -9,7 +9,7 @@ internal import X509
 
 /// Requests for certificates, and to revoke them (RFC 8555, sections 7.4 and 7.6).
 extension PKIMount {
-  func finalize(_ exchange: ACMEExchange) throws -> ACMEAnswer {
+  func finalize(_ exchange: ACMEExchange) throws -> ACMEResponse {
     let account = try exchange.requireAccount()
     var order = try acmeOrder(exchange.call.capture("id"), of: account)
     let authorizations = try authorizations(of: order, account)
@@ -46,18 +46,18 @@ extension PKIMount {
         ACMEKeys.certificate(serial),
         JSONText(["account": .string(account.id), "chain": .string(chain)] as JSONObject).bytes)
     }
-    return answer(order, authorizations, exchange)
+    return respond(order, authorizations, exchange)
   }
 
-  func certificate(_ exchange: ACMEExchange) throws -> ACMEAnswer {
+  func certificate(_ exchange: ACMEExchange) throws -> ACMEResponse {
     let order = try acmeOrder(exchange.call.capture("id"), of: try exchange.requireAccount())
     guard let serial = order.certificate,
       let chain = try acmeRecord(ACMEKeys.certificate(serial), { $0["chain"]?.stringValue })
     else { throw ACMEProblem(.orderNotReady, "the order has no certificate yet") }
-    return ACMEAnswer(text: ("application/pem-certificate-chain", chain))
+    return ACMEResponse(text: ("application/pem-certificate-chain", chain))
   }
 
-  func revokeCertificate(_ exchange: ACMEExchange) throws -> ACMEAnswer {
+  func revokeCertificate(_ exchange: ACMEExchange) throws -> ACMEResponse {
     let payload = try exchange.requirePayload()
     guard let der = Self.bytes(payload["certificate"]), let certificate = try? Certificate(der: der) else {
       throw ACMEProblem(.malformed, "certificate must be a certificate in base64url")
@@ -77,7 +77,7 @@ extension PKIMount {
     guard case .data(let data) = reply.content, let members = try data.parsed().objectValue else {
       throw ACMEProblem(.malformed, reply.warnings.first ?? "the certificate cannot be revoked")
     }
-    return ACMEAnswer(body: members)
+    return ACMEResponse(body: members)
   }
 
   private func mayRevoke(_ certificate: Certificate, _ exchange: ACMEExchange) throws -> Bool {

@@ -9,7 +9,7 @@ internal import X509
 extension PKIMount {
   private static let maxIdentifiers = 100
 
-  func newOrder(_ exchange: ACMEExchange) throws -> ACMEAnswer {
+  func newOrder(_ exchange: ACMEExchange) throws -> ACMEResponse {
     let account = try exchange.requireAccount()
     let payload = try exchange.requirePayload()
     guard payload["notBefore"] == nil, payload["notAfter"] == nil else {
@@ -37,23 +37,23 @@ extension PKIMount {
     }
     batch.put(ACMEKeys.orders(account.id) + order.id, JSONText(order.record).bytes)
     _ = try storage.commit(batch)
-    var answer = answer(order, authorizations, exchange)
-    answer.status = 201
-    return answer
+    var response = respond(order, authorizations, exchange)
+    response.status = 201
+    return response
   }
 
-  func order(_ exchange: ACMEExchange) throws -> ACMEAnswer {
+  func order(_ exchange: ACMEExchange) throws -> ACMEResponse {
     let account = try exchange.requireAccount()
     let order = try acmeOrder(exchange.call.capture("id"), of: account)
-    return answer(order, try authorizations(of: order, account), exchange)
+    return respond(order, try authorizations(of: order, account), exchange)
   }
 
-  func orders(_ exchange: ACMEExchange) throws -> ACMEAnswer {
+  func orders(_ exchange: ACMEExchange) throws -> ACMEResponse {
     let ids = try storage.list(ACMEKeys.orders(try exchange.requireAccount().id))
-    return ACMEAnswer(body: ["orders": .strings(ids.map { exchange.directory.url + "order/" + $0 })])
+    return ACMEResponse(body: ["orders": .strings(ids.map { exchange.directory.url + "order/" + $0 })])
   }
 
-  func answer(_ order: Order, _ authorizations: [Authorization], _ exchange: ACMEExchange) -> ACMEAnswer {
+  func respond(_ order: Order, _ authorizations: [Authorization], _ exchange: ACMEExchange) -> ACMEResponse {
     let base = exchange.directory.url
     let url = base + "order/" + order.id
     var body: JSONObject = [
@@ -67,12 +67,12 @@ extension PKIMount {
     if let problem = authorizations.lazy.flatMap(\.challenges).compactMap(\.problem).first, order.certificate == nil {
       body["error"] = .object(problem.json)
     }
-    return ACMEAnswer(body: body, location: url)
+    return ACMEResponse(body: body, location: url)
   }
 
   // MARK: Authorisations
 
-  func authorization(_ exchange: ACMEExchange) throws -> ACMEAnswer {
+  func authorization(_ exchange: ACMEExchange) throws -> ACMEResponse {
     let account = try exchange.requireAccount()
     var found = try acmeAuthorization(exchange.call.capture("id"), of: account)
     if let wanted = exchange.payload?["status"] {
@@ -88,7 +88,7 @@ extension PKIMount {
       "challenges": .array(found.challenges.map { .object(members(of: $0, found.id, exchange)) }),
     ]
     if status == .valid { body["expires"] = .string(found.expires.rfc3339) }
-    return ACMEAnswer(body: body)
+    return ACMEResponse(body: body)
   }
 
   private func deactivate(_ id: String, of account: Account, now: Timestamp) throws -> Authorization {
@@ -105,7 +105,7 @@ extension PKIMount {
   }
 
   /// The client says that a proof is ready, or asks about it.
-  func challenge(_ exchange: ACMEExchange) throws -> ACMEAnswer {
+  func challenge(_ exchange: ACMEExchange) throws -> ACMEResponse {
     let account = try exchange.requireAccount()
     let id = exchange.call.capture("id")
     var found = try acmeAuthorization(id, of: account)
@@ -114,7 +114,7 @@ extension PKIMount {
     }
     if exchange.payload != nil { found = try startValidation(id, kind, of: account, now: exchange.now) }
     guard let challenge = found.challenge(kind) else { throw EngineError.notFound }
-    return ACMEAnswer(
+    return ACMEResponse(
       body: members(of: challenge, id, exchange), parent: exchange.directory.url + "authorization/" + id)
   }
 

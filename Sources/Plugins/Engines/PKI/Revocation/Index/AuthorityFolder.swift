@@ -7,7 +7,7 @@ internal import X509
 /// clients, so they share their revocations and their list.
 enum AuthorityFolder {
   /// The folder of all of them.
-  static let lists = "lists/"
+  static let crls = "lists/"
 
   static func of(_ issuer: Certificate) -> String { folder(issuer.subject.der, issuer.publicKey) }
 
@@ -22,6 +22,6 @@ enum AuthorityFolder {
   private static func folder(_ name: [UInt8], _ key: [UInt8]) -> String {
     // The hash of the name has a fixed length, so no two pairs have the same text.
     let digest = HashFunction.sha256.digest(of: HashFunction.sha256.digest(of: name) + key)
-    return lists + Hex.encode(digest.prefix(16)) + "/"
+    return crls + Hex.encode(digest.prefix(16)) + "/"
   }
 }

@@ -29,13 +29,13 @@ struct EventQueue {
       heap[0] = last
       var parent = 0
       while true {
-        var least = parent
-        for child in [2 * parent + 1, 2 * parent + 2] where child < heap.count && heap[child].isBefore(heap[least]) {
-          least = child
+        var minimum = parent
+        for child in [2 * parent + 1, 2 * parent + 2] where child < heap.count && heap[child].isBefore(heap[minimum]) {
+          minimum = child
         }
-        if least == parent { break }
-        heap.swapAt(parent, least)
-        parent = least
+        if minimum == parent { break }
+        heap.swapAt(parent, minimum)
+        parent = minimum
       }
     }
     return (first.time, first.action)

@@ -1,0 +1,59 @@
+internal import HCL
+internal import Primitives
+
+/// Finds fields that would have no effect, or lead to roles with which nobody could log in.
+extension Application {
+  /// A reason to refuse the declaration.
+  var validationError: String? { valueError ?? roleError ?? bindingError }
+
+  /// What may be meant, and mistakes with which the application's other parts work.
+  var warnings: [String] { [grantsWarning, kubernetesWarning, namespaceRisk, pipelineWarning].compactMap { $0 } }
+
+  private var namespaceRisk: String? {
+    let isAny = namespaces.contains { !$0.isEmpty && $0.allSatisfy { $0 == "*" } }
+    guard isAny, !serviceAccounts.isEmpty else { return nil }
+    return "whoever can start a pod in any namespace can log in as \"\(name)\". Name the namespaces"
+  }
+
+  private var valueError: String? {
+    let keys = generated.map(\.key) + entered.map(\.key) + copies.map(\.key)
+    return StringSet(keys).count == keys.count ? nil : "two values of the application \"\(name)\" have the same name"
+  }
+
+  private var roleError: String? {
+    guard createsRole, sharesRoleWith.isEmpty, database.isEmpty || !grants.contains(name) else { return nil }
+    return "\"create_role\" has no effect, because no login gets the role. Set \"database\" and add \"\(name)\" to "
+      + "\"grants\", or set \"share_role_with\""
+  }
+
+  /// Pipelines of other branches could log in.
+  private var bindingError: String? {
+    guard !repository.isEmpty, branch != nil, !environment.isEmpty else { return nil }
+    return "set either \"branch\" or \"environment\": the role binds only one of them"
+  }
+
+  private var grantsWarning: String? {
+    database.isEmpty && !grants.isEmpty ? "\"grants\" has no effect without \"database\"" : nil
+  }
+
+  private var kubernetesWarning: String? {
+    if serviceAccounts.isEmpty { return nil }
+    let advice = "Set \"namespaces\" and \"service_accounts\", or \"service_accounts = []\" if there are no pods"
+    if namespaces.isEmpty { return "pods need a namespace. \(advice)" }
+    let names = (namespaces + serviceAccounts).first { name in
+      name.isEmpty || name.containsByte { !"abcdefghijklmnopqrstuvwxyz0123456789-.*".utf8.contains($0) }
+    }
+    return names.map { "\(HCLText.quoted($0)) cannot be a name in Kubernetes. \(advice)" }
+  }
+
+  private var pipelineWarning: String? {
+    if repository.isEmpty {
+      return branch == nil && environment.isEmpty ? nil : "\"branch\" and \"environment\" need a \"repository\""
+    }
+    if !repository.contains("/") || repository.contains(":") || repository.hasSuffix(".git") {
+      return "\"repository\" must be OWNER/NAME, without the address of the forge and without .git"
+    }
+    guard let branch else { return nil }
+    return branch.hasPrefix("refs/") ? "\"branch\" must be the name of a branch, without refs/heads/" : nil
+  }
+}

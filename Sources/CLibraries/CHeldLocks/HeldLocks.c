@@ -1,3 +1,0 @@
-#include "CHeldLocks.h"
-
-_Thread_local int coffer_held_locks;

@@ -1,0 +1,3 @@
+#include "CLockedSection.h"
+
+_Thread_local int coffer_held_locks;

@@ -1,0 +1,79 @@
+internal import ExternalSecrets
+internal import JSONText
+package import KubernetesClient
+internal import Primitives
+package import Reconciliation
+internal import VaultSecrets
+
+/// A Secret that the operator does not overwrite, as a person with the rights of kubectl sees it.
+package struct FrozenSecret {
+  private static let types: [ResourceType] = [
+    VaultResources.staticSecret, VaultResources.dynamicSecret, .externalSecret,
+  ]
+
+  package let name: ObjectName
+  private let type: ResourceType
+  private let resource: KubernetesObject
+  private let secret: KubernetesObject
+  private let api: any KubernetesAPI
+
+  /// - Parameter namespace: nil for the whole cluster.
+  package static func all(in namespace: String?, _ api: any KubernetesAPI) throws(KubernetesError) -> [FrozenSecret] {
+    var found: [FrozenSecret] = []
+    for type in types {
+      var resources: [KubernetesObject] = []
+      do throws(KubernetesError) { resources = try api.list(type, namespace: namespace, where: isFrozen) } catch {
+        if !error.isNotFound { throw error }
+      }
+      for resource in resources {
+        let target = resource.spec[type == .externalSecret ? "target" : "destination"]?["name"]?.stringValue
+        let name = ObjectName(
+          namespace: resource.name.namespace, name: target.flatMap { $0.isEmpty ? nil : $0 } ?? resource.name.name)
+        guard let secret = try api.get(.secret, name) else { continue }
+        found.append(FrozenSecret(name: name, type: type, resource: resource, secret: secret, api: api))
+      }
+    }
+    return found
+  }
+
+  private static func isFrozen(_ resource: KubernetesObject) -> Bool {
+    resource.condition("Ready")?.reason == SecretOrigin.frozenReason
+  }
+
+  package var owner: String { "\(type.kind)/\(resource.name.name)" }
+
+  package func storedFields() throws(StoredFields.Refusal) -> [StoredFields] {
+    func find(_ type: ResourceType, _ name: ObjectName) -> KubernetesObject? { try? api.get(type, name) }
+    if type == .externalSecret { return try ExternalSecret.storedFields(of: resource, in: secret, find: find) }
+    return [
+      try VaultResources.storedFields(
+        of: resource, in: secret, path: VaultResources.secretPath(of: resource, find: find))
+    ]
+  }
+
+  /// Lets the operator overwrite it. Fails if its data is no longer what the person has decided about.
+  package func release() throws(KubernetesError) {
+    let annotation =
+      type == .externalSecret
+      ? ExternalSecret.originAnnotation(of: resource.name.name) : VaultResources.originAnnotation
+    // After an import, the operator can find by itself that the server has the values.
+    guard var live = try api.get(.secret, name), live.annotations[annotation] == secret.annotations[annotation] else {
+      return
+    }
+    guard live["data"] == secret["data"] else { throw KubernetesError(status: 409, "the Secret \(name) has changed") }
+    live.annotations[annotation] = nil
+    do throws(KubernetesError) { _ = try api.replace(.secret, live, subresource: "") } catch {
+      guard error.isConflict, try api.get(.secret, name)?.annotations[annotation] != secret.annotations[annotation]
+      else {
+        throw error
+      }
+    }
+  }
+
+  /// Nil while the operator has not looked again. Otherwise why the resource is not ready, or an empty text.
+  package func outcome() throws(KubernetesError) -> String? {
+    guard let live = try api.get(type, resource.name) else { return "" }
+    if Self.isFrozen(live) { return nil }
+    return live.condition("Ready").map { $0.status == .yes ? "" : $0.message } ?? ""
+  }
+}

@@ -6,10 +6,12 @@ import subprocess
 from collections.abc import Sequence
 from pathlib import Path
 
-from gate import ROOT, changes, layers, mounts
+from gate import ROOT, changes, idioms, layers, mounts, vocabulary
 from gate.summary import Summary
+from gate.swift_code import code_only
 
 LINE_LENGTH: int = 120
+SWIFT_RULES: frozenset[str] = frozenset({".swift-format", "Scripts/gate/idioms.py", "Scripts/gate/vocabulary.py"})
 
 
 def run(summary: Summary) -> None:
@@ -44,7 +46,7 @@ def lint_swift(summary: Summary) -> None:
     """Only files that have changed since it last passed, because all of them take minutes."""
     stamp = changes.Stamp("lint")
     paths = stamp.changed()
-    if Path(".swift-format") in paths:
+    if any(str(path) in SWIFT_RULES for path in paths):
         paths = changes.all_paths()
     files = [str(path) for path in paths if path.suffix == ".swift" and path.parts[0] != "Benchmarks"]
     # `swift format` wraps code, not comments.
@@ -54,6 +56,9 @@ def lint_swift(summary: Summary) -> None:
         for number, line in enumerate((ROOT / file).read_text().split("\n"), 1)
         if len(line.lstrip()) > LINE_LENGTH and line.lstrip().startswith("//")
     ]
+    for file in files:
+        if file.startswith("Sources/"):
+            problems += (f"{file}:{problem}" for problem in style_problems((ROOT / file).read_text()))
     if files:
         command = ["Scripts/toolchain", "swift", "format", "lint", "--strict", "--parallel", *files]
         done = subprocess.run(command, cwd=ROOT, stderr=subprocess.PIPE, text=True)
@@ -62,6 +67,13 @@ def lint_swift(summary: Summary) -> None:
     report(summary, "lint: Swift", problems)
     if not problems:
         stamp.passed()
+
+
+def style_problems(source: str) -> list[str]:
+    """Each is a line number and advice."""
+    code = code_only(source)
+    found = sorted([*idioms.problems(code), *vocabulary.problems(code)])
+    return [f"{len(code[: offset + 1].splitlines())}: {advice}" for offset, advice in found]
 
 
 def names_that_differ_by_case() -> list[str]:

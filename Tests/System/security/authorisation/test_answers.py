@@ -1,5 +1,6 @@
 """Answers about access, compared with real requests on every route, in a random installation."""
 
+import collections
 import random
 import re
 
@@ -15,6 +16,8 @@ OPERATIONS = {"GET": "read", "LIST": "list", "POST": "update", "DELETE": "delete
 RULES = ["*", "kv/*", "kv/{{identity.entity.name}}", "+/roles/*", "auth/*", "sys/*", "sys/access/*", "sys/events/*"]
 # They would change the rights in question, stop the server or take long, so they are sent only to be refused.
 NOT_PERFORMED = r"(POST|DELETE) (?!kv/|sys/access/request/).*|GET sys/(monitor|pprof|storage).*"
+# Many comparisons have conditions. Without a minimum, a fault could turn them all off.
+MIN_COMPARISONS = {"allowed request": 100000, "denied request": 100000, "who-can": 100000, "capabilities": 100000}
 
 
 def policy(chance, prefixes):
@@ -63,26 +66,34 @@ def place_of(client, namespace, path):
     return "" if re.fullmatch(r"sys/(leases/)?(renew|revoke)/kv", path) else namespace
 
 
-def disagreements(root, clients, method, namespace, path):
+def disagreements(root, clients, method, namespace, path, compared):
+    """Counts in `compared` which of the answers could be checked."""
     operation, complete = OPERATIONS[method], namespace + path
-    holders = root.answer("GET", "sys/policies/who-can?path=" + complete).json.get("data")
+    report = root.answer("GET", "sys/policies/who-can?path=" + complete)
+    if report.status != 200:
+        yield f"{method} {complete}: who-can fails: {report}"
+    holders = report.json.get("data")
     for client in clients:
         question = {"token": client.token, "path": complete, "operation": operation}
         explained = root.write("sys/policies/explain", **question)
         passes = explained["allowed"] or explained["reason"] == "the request needs approval"
         if not passes or not re.fullmatch(NOT_PERFORMED, f"{method} {path}"):
             real = client.answer(method, complete + "?timeout=1s" * ("subscribe" in path))
+            compared["allowed request" if passes else "denied request"] += 1
             # A request without its fields can fail before the check of its rights.
-            if real.status == 403 if passes else real.status < 400:
+            if real.status == 500 or (real.status == 403 if passes else real.status < 400):
                 yield f"{method} {complete}: {real}, but explain says {explained['reason']}"
         is_here = place_of(client, namespace, path) == namespace
         if is_here and holders and operation in holders["actions"] and not holders["open_to"]:
             rows = [row for row in holders["holders"] if row["id"] == client.accessor and operation in row["allowed"]]
-            if bool(rows) != passes and (rows or holders["complete"]):
-                yield f"{method} {complete}: who-can has {rows}, but explain says {explained['reason']}"
+            if rows or holders["complete"]:
+                compared["who-can"] += 1
+                if bool(rows) != passes:
+                    yield f"{method} {complete}: who-can has {rows}, but explain says {explained['reason']}"
         # Capabilities are about policies, which an open path does not ask.
         if passes and method != "LIST" and explained["reason"] != "the path works without a token":
             shown = root.write("sys/capabilities", token=client.token, path=complete)["capabilities"]
+            compared["capabilities"] += 1
             if operation not in shown:
                 yield f"{method} {complete}: capabilities has {shown}, but explain says {explained['reason']}"
 
@@ -91,6 +102,7 @@ def disagreements(root, clients, method, namespace, path):
 @pytest.mark.parametrize("seed", [0, *(pytest.param(seed, marks=pytest.mark.long) for seed in range(1, 4))])
 def test_answers_agree_with_requests(private_network, server, seed):
     root, chance, faults = Client(server, server.root), random.Random(seed), []
+    compared = collections.Counter()
     catalog = root.read("sys/plugins/catalog")
     clients = build(root, chance, {"secret": set(catalog["secret"]) - {"identity"}, "auth": catalog["auth"]})
     for namespace in ("", "a/"):
@@ -106,5 +118,6 @@ def test_answers_agree_with_requests(private_network, server, seed):
             special = [each for each in requests if re.search("self|access/|control-group|shares|events", each[1])]
             requests = special + chance.sample(requests, 30)
         for method, path in [("POST", "sys/access/request/r"), ("GET", "kv/ann"), ("GET", "kv/bob"), *requests]:
-            faults += disagreements(root, clients, method, namespace, path)
+            faults += disagreements(root, clients, method, namespace, path, compared)
     assert not faults, "\n".join(sorted(set(faults)))
+    assert {kind: compared[kind] for kind, minimum in MIN_COMPARISONS.items() if compared[kind] < minimum} == {}

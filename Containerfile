@@ -2,13 +2,22 @@
 
 ARG BASE=docker.io/library/debian:13-slim
 
-FROM ${BASE} AS build
+FROM ${BASE} AS toolchain
 RUN apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates git make python3 xz-utils
 WORKDIR /coffer
 # The compiler has a layer of its own, so a change of the source does not download it again.
 COPY Scripts/cache-folder Scripts/sysroot Scripts/
 COPY Scripts/Debian Scripts/Debian
 RUN Scripts/sysroot
+
+# For contributors without Debian: the servers and tools of the tests. Mount the checkout at /coffer.
+FROM toolchain AS dev
+COPY Scripts/test-programs Scripts/
+RUN Scripts/test-programs tests && git config --system safe.directory /coffer
+# The tests start servers, whose orphans need a first process that reaps them: run this with --init.
+CMD ["make", "check"]
+
+FROM toolchain AS build
 COPY . .
 RUN mkdir /result && cp "$(Scripts/Release/static-program)" /result/coffer && \
     Scripts/Release/image "$(Scripts/Release/dynamic-program)" /result/image && rm -rf .build

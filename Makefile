@@ -17,7 +17,7 @@ export PYTHONDONTWRITEBYTECODE := 1
 help: ## this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-15s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 	@echo
-	@echo '  make test FILTER=KVEngineTests   tests with this text in their name'
+	@echo '  make test FILTER=KVEngineTests   unit tests with this text in their name, or else system tests'
 	@echo '  make test FILTER=kv2/            with a slash: system tests and transcripts with this text in their path'
 	@echo '  make test-long PART=sanitizers   CONTRIBUTING.md lists the parts'
 	@echo '  make run COFFER_PORT=8300 COFFER_FOLDER=/somewhere'
@@ -34,11 +34,12 @@ editor: ## the build from which sourcekit-lsp knows all modules
 	@Scripts/toolchain swift build
 
 check: ## lint, and the unit tests that your changes concern
-	@Scripts/test-programs lint
+	@Scripts/test-programs lint unit
 	@exec Scripts/test check
 
+# With a filter, Scripts/test installs the servers only if it comes to system tests.
 test: ## everything that a change must pass
-	@Scripts/test-programs lint tests
+	@Scripts/test-programs $(if $(FILTER),unit,lint tests)
 	@exec Scripts/test test --only='$(FILTER)'
 
 test-optimised: ## transcripts, crashes and three nodes with the optimised program
@@ -54,7 +55,7 @@ test-static: ## transcripts, databases, LDAP and three nodes with the static fil
 
 # A wrong PART is refused before anything is installed.
 test-long: ## long loads, upgrades, packages, arm64 and sanitizers, for some hours. PART=NAME: one of its parts
-	$(if $(PART),@[ ! -x /usr/bin/python3 ] || Scripts/test long --part='$(PART)' --help > /dev/null)
+	$(if $(PART),@! command -v python3 > /dev/null || Scripts/test long --part='$(PART)' --help > /dev/null)
 	@Scripts/test-programs tests long
 	@exec Scripts/test long $(if $(PART),--part='$(PART)') --only='$(FILTER)'
 

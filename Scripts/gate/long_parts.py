@@ -29,7 +29,7 @@ PATHS: dict[str, tuple[str, ...]] = {
     "packages": ("release",),
     "arm64": ("release/image/test_arm64.py", "release/static/test_machines.py"),
     "fresh-machine": ("release/build/test_fresh_machine.py",),
-    "editor": ("release/build/test_editor.py",),
+    "editor": ("release/build/test_editor.py", "release/build/test_swift_test.py"),
     "container": ("release/build/test_container.py",),
     "rebuild": ("release/build/test_rebuild.py",),
 }

@@ -3,7 +3,6 @@
 import os
 import re
 import subprocess
-import sys
 import tempfile
 from collections.abc import Sequence
 from pathlib import Path
@@ -12,6 +11,8 @@ from xml.etree import ElementTree
 from gate import ROOT, costs
 from gate.summary import Summary
 
+# The Python that finds pytest and the other modules from Debian.
+PYTHON: str = "/usr/bin/python3"
 NO_TESTS_SELECTED: int = 5
 USUAL: str = "not long and not bench"
 
@@ -35,7 +36,7 @@ def run(
     failures = len(summary.failures)
     with summary.step(name), tempfile.TemporaryDirectory() as folder:
         results = Path(folder, "results.xml")
-        command = [sys.executable, "-m", "pytest", "--quiet", f"--junitxml={results}", *arguments]
+        command = [PYTHON, "-m", "pytest", "--quiet", f"--junitxml={results}", *arguments]
         status = subprocess.run(command, cwd=ROOT).returncode
         if results.exists():
             count(summary, name, ElementTree.parse(results).getroot())

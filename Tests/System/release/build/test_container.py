@@ -1,7 +1,8 @@
-"""The Containerfile gives the image and the static file. Debian's buildah runs it, on a base from debootstrap."""
+"""The stages of the Containerfile. Debian's buildah runs it, on a base from debootstrap."""
 
 import json
 import os
+import re
 import tempfile
 from pathlib import Path
 
@@ -76,3 +77,15 @@ def test_the_static_file_is_exported_and_names_its_commit(buildah, tmp_path):
     assert "INTERP" not in readelf("--program-headers", tmp_path / "coffer")
     commit = output_of(buildah.folder / "coffer/Scripts/commit").strip()
     assert output_of(tmp_path / "coffer", "version").endswith(f", commit {commit}\n" if commit else "(Coffer)\n")
+
+
+@pytest.mark.parametrize("selected", ["KVEngineTests", "transcripts/kv2/"])
+def test_the_stage_for_contributors_runs_tests(buildah, selected):
+    buildah.build("--target=dev", "--tag=localhost/coffer-dev")
+    container = buildah("from", "--pull-never", "localhost/coffer-dev")
+    cache = buildah.folder / "quick-build"
+    cache.mkdir(exist_ok=True)
+    volumes = [f"--volume={buildah.folder}/coffer:/coffer", f"--volume={cache}:/root/.cache/coffer/quick-build"]
+    printed = buildah("run", *volumes, container, "--", "make", "test", f"FILTER={selected}")
+    assert "Installing from Debian" not in printed
+    assert re.search(r"^[1-9]\d* passed, 0 failed, 0 skipped$", printed, re.M)

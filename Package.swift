@@ -342,8 +342,8 @@ let workloads = Folder(
       "ExternalSecrets",
       at: "Operator/ExternalSecrets",
       imports: [
-        "Cryptography", "GoTemplate", "KubernetesClient", "Reconciliation", "RegularExpression", "Schedules",
-        "TemplateFunctions", "YAML",
+        "Cryptography", "GoTemplate", "KubernetesClient", "Reconciliation", "RegularExpression", "ResourceDefinitions",
+        "Schedules", "TemplateFunctions", "YAML",
       ]),
     Module(
       "InjectedWorkloads",
@@ -359,25 +359,31 @@ let workloads = Folder(
     Module(
       "Reconciliation",
       at: "Operator/Reconciliation",
-      imports: ["Client", "Cryptography", "KubernetesClient", "RegularExpression", "WorkloadAccess", "X509"]),
+      imports: [
+        "Client", "Cryptography", "KubernetesClient", "RegularExpression", "ResourceDefinitions", "WorkloadAccess",
+        "X509",
+      ]),
     Module(
       "KubernetesOperator",
       at: "Operator/Runtime",
       imports: [
-        "AutoAuth", "Client", "Cryptography", "HTTPClientAPI", "KubernetesClient", "Reconciliation", "ServerLogging",
-        "ServerMetrics", "WorkloadAccess",
+        "AutoAuth", "Client", "Cryptography", "HTTPClientAPI", "KubernetesClient", "Reconciliation",
+        "ResourceDefinitions", "ServerLogging", "ServerMetrics", "WorkloadAccess",
       ]),
     Module(
       "VaultSecrets",
       at: "Operator/VaultSecrets",
       imports: [
-        "GoTemplate", "KubernetesClient", "Reconciliation", "RegularExpression", "TemplateFunctions", "WorkloadAccess",
+        "GoTemplate", "KubernetesClient", "Reconciliation", "RegularExpression", "ResourceDefinitions",
+        "TemplateFunctions", "WorkloadAccess",
       ]),
     Module("WorkloadAccess"),
     Module(
       "WorkloadStatus",
       at: "Operator/Status",
-      imports: ["ExternalSecrets", "Injector", "KubernetesClient", "Reconciliation", "VaultSecrets"]),
+      imports: [
+        "ExternalSecrets", "Injector", "KubernetesClient", "Reconciliation", "ResourceDefinitions", "VaultSecrets",
+      ]),
   ], tests: ["CertificateFixture", "CheckoutFixture", "ClusterFixture", "EngineFixture"])
 
 /// The commands that are clients of the API.
@@ -398,7 +404,7 @@ let cli = Folder(
       imports: [
         "AccessPolicy", "Archive", "AuditSearch", "AWSClient", "AWSSignature", "Client", "CommandFramework",
         "Cryptography", "EngineAPI", "EnvironmentText", "FieldCopies", "HCL", "HTTPClientAPI", "IdentityTemplates",
-        "KubernetesClient", "Rotations", "ServerProblems", "X509", "YAML",
+        "KubernetesClient", "ResourceDefinitions", "Rotations", "ServerProblems", "X509", "YAML",
       ],
       tests: ["ArchiveFixture", "CheckoutFixture", "CommandTable"]),
     Module(

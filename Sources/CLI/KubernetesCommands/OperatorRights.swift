@@ -1,3 +1,4 @@
+internal import KubernetesClient
 internal import Primitives
 internal import ResourceDefinitions
 
@@ -40,7 +41,7 @@ struct OperatorRights {
         reason: "The same for Argo Rollouts.", group: "argoproj.io", resources: ["rollouts"], verbs: ["get", "patch"]),
     ]
     if servesVSO {
-      rules += resources("secrets.hashicorp.com", VSOKinds.all)
+      rules += watchedResources(.vso, isNamespaced: true)
     }
     if servesInjectedWorkloads {
       rules += [
@@ -67,11 +68,11 @@ struct OperatorRights {
         AccessRule(
           reason: "Reads templates and certificates of authorities.", group: "", resources: ["configmaps"],
           verbs: ["get"]))
-      rules += resources("external-secrets.io", ["externalsecrets", "pushsecrets", "secretstores"])
+      rules += watchedResources(.eso, isNamespaced: true)
       rules.append(
         AccessRule(
           reason: "Reads the generators of ExternalSecrets.", group: "generators.external-secrets.io",
-          resources: ["passwords", "uuids", "vaultdynamicsecrets"], verbs: Self.read))
+          resources: plurals(.generator, of: .eso, isNamespaced: true), verbs: Self.read))
     }
     return rules
   }
@@ -80,15 +81,14 @@ struct OperatorRights {
   var inCluster: [AccessRule] {
     var rules: [AccessRule] = []
     if servesESO {
-      rules += resources(
-        "external-secrets.io", ["clusterexternalsecrets", "clusterpushsecrets", "clustersecretstores"])
+      rules += watchedResources(.eso, isNamespaced: false)
       rules += [
         AccessRule(
           reason: "Makes these for ClusterExternalSecrets and ClusterPushSecrets.", group: "external-secrets.io",
-          resources: ["externalsecrets", "pushsecrets"], verbs: ["create", "delete"]),
+          resources: plurals(.fannedOut, of: .eso, isNamespaced: true), verbs: ["create", "delete"]),
         AccessRule(
           reason: "Reads the generators for all namespaces.", group: "generators.external-secrets.io",
-          resources: ["clustergenerators"], verbs: ["get"]),
+          resources: plurals(.generator, of: .eso, isNamespaced: false), verbs: ["get"]),
         AccessRule(
           reason: "Finds the namespaces that a selector means.", group: "", resources: ["namespaces"], verbs: Self.read),
       ]
@@ -120,15 +120,14 @@ struct OperatorRights {
       verbs: ["get", "create", "update"])
   ]
 
-  private enum VSOKinds {
-    static let all = [
-      "secrettransformations", "vaultauthglobals", "vaultauths", "vaultconnections", "vaultdynamicsecrets",
-      "vaultpkisecrets", "vaultstaticsecrets",
-    ]
+  private func plurals(_ traits: ResourceKind.Traits, of family: ResourceFamily, isNamespaced: Bool) -> [String] {
+    ResourceKind.types(traits, of: family).filter { $0.isNamespaced == isNamespaced }.map(\.plural).sorted()
   }
 
-  private func resources(_ group: String, _ plurals: [String]) -> [AccessRule] {
-    [
+  private func watchedResources(_ family: ResourceFamily, isNamespaced: Bool) -> [AccessRule] {
+    let group = family.group
+    let plurals = plurals(.watched, of: family, isNamespaced: isNamespaced)
+    return [
       AccessRule(
         reason: "Serves these resources.", group: group, resources: plurals, verbs: Self.read + ["update", "patch"]),
       AccessRule(

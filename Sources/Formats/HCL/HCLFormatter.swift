@@ -4,7 +4,7 @@ internal import Primitives
 /// preserved.
 package enum HCLFormatter {
   /// Throws if the text is not HCL, for example because it is JSON.
-  package static func format(_ text: String, limits: HCLLimits = .standard) throws(HCLError) -> String {
+  package static func format(_ text: String, limits: HCLLimits = .default) throws(HCLError) -> String {
     _ = try HCLParser.parse(hcl: text, limits: limits)
     var outline = HCLOutline(text)
     let entries = try outline.entries(until: .endOfText)

@@ -98,7 +98,7 @@ struct OperatorProcess {
         }
       }
     } else if settings.noticesOtherOperators {
-      let names = families.map(OtherOperators.name).joined(separator: " or ")
+      let names = families.map(\.operatorName).joined(separator: " or ")
       log.warn("with -namespace, other operators are not noticed; make sure that no \(names) serves these namespaces")
     }
     defer { others.stop() }
@@ -206,7 +206,7 @@ struct OperatorProcess {
     return namespaces.flatMap { namespace in
       var scopes = [WatchScope(.serviceAccount, namespace: namespace, onlyMetadata: true)]
       if serves(.vso) {
-        scopes += VaultResources.all.map { WatchScope($0, namespace: namespace) }
+        scopes += ResourceKind.types(.watched, of: .vso).map { WatchScope($0, namespace: namespace) }
         scopes.append(
           WatchScope(.secret, namespace: namespace, selector: OwnerLabels.selector, onlyMetadata: true))
       }

@@ -29,11 +29,11 @@ final class OtherOperators: Sendable {
     changed: @escaping @Sendable (ResourceFamily, _ message: String?) -> Void
   ) throws(KubernetesError) {
     for family in families {
-      let scope = WatchScope(.pod, selector: "app.kubernetes.io/name=\(Self.name(family))", onlyMetadata: true)
+      let scope = WatchScope(.pod, selector: "app.kubernetes.io/name=\(family.operatorName)", onlyMetadata: true)
       let watch = try source.watch(scope) { error in
         self.log.warn("watching the pods of other operators failed: \(error)")
         guard error.status == 403, !self.needsRight, self.pods.withLock({ $0[family.rawValue] == nil }) else { return }
-        self.log.warn("the resources of \(Self.name(family)) are served even if it runs")
+        self.log.warn("the resources of \(family.operatorName) are served even if it runs")
         self.observe(family, .replaced([]), changed)
       } receive: {
         self.observe(family, $0, changed)
@@ -48,13 +48,6 @@ final class OtherOperators: Sendable {
   func isRunning(_ family: ResourceFamily) -> Bool {
     if watches.withLock({ $0.isEmpty }) { return false }
     return pods.withLock { $0[family.rawValue] }.map { !$0.isEmpty } ?? true
-  }
-
-  static func name(_ family: ResourceFamily) -> String {
-    switch family {
-    case .vso: "vault-secrets-operator"
-    case .eso: "external-secrets"
-    }
   }
 
   private func observe(_ family: ResourceFamily, _ event: WatchEvent, _ changed: (ResourceFamily, String?) -> Void) {
@@ -78,8 +71,8 @@ final class OtherOperators: Sendable {
   }
 
   private static func message(_ family: ResourceFamily, isRunning: Bool) -> String {
-    guard isRunning else { return "\(name(family)) is gone; its resources are served" }
-    return "\(name(family)) runs in this cluster, so its resources are left to it; "
+    guard isRunning else { return "\(family.operatorName) is gone; its resources are served" }
+    return "\(family.operatorName) runs in this cluster, so its resources are left to it; "
       + "\"coffer kubernetes take-over \(family.rawValue)\" moves them"
   }
 }

@@ -1,11 +1,9 @@
 internal import CommandFramework
-internal import ExternalSecrets
 internal import HTTPClient
 internal import KubernetesClient
 internal import KubernetesOperator
 internal import Primitives
 internal import ResourceDefinitions
-internal import VaultSecrets
 
 /// `coffer kubernetes remove-finalizers`: the last step of the operator's removal.
 struct RemoveFinalizersCommand: Command {
@@ -70,10 +68,10 @@ struct RemoveFinalizersCommand: Command {
   private static func remove(
     _ family: ResourceFamily, _ client: APIServerClient, namespaces: [String]
   ) throws(KubernetesError) -> [String] {
-    let types: [ResourceType] = family == .vso ? VaultResources.all : [.externalSecret, .pushSecret]
+    let types = ResourceKind.types(.hasFinalizer, of: family)
     let removal = FinalizerRemoval(client)
     if namespaces.isEmpty {
-      let original = OtherOperators.name(family)
+      let original = family.operatorName
       if try runs(original, client, namespace: nil) { return ["\(original) runs, so its finalizers stay."] }
       return try removal.run(types, namespace: nil)
     }

@@ -6,7 +6,6 @@ internal import KubernetesOperator
 internal import Primitives
 internal import ResourceDefinitions
 internal import ServerLogging
-internal import VaultSecrets
 
 /// `coffer kubernetes vso-chart`: the operator and the hooks in the Helm chart of the Vault Secrets Operator.
 struct VSOChartCommand: Command {
@@ -36,7 +35,8 @@ struct VSOChartCommand: Command {
       case .upgradeDefinitions: try installDefinitions(client, for: [.vso], report: { call.print($0) })
       case .uninstall:
         // Helm deletes the chart's own resources together with the operator.
-        let lines = try FinalizerRemoval(client).run(VaultResources.all, namespace: access.namespace)
+        let lines = try FinalizerRemoval(client).run(
+          ResourceKind.types(.hasFinalizer, of: .vso), namespace: access.namespace)
         for line in lines { call.print(line) }
       }
     } catch { throw .local("\(error)") }

@@ -1,17 +1,10 @@
 internal import JSONText
 internal import KubernetesClient
 internal import Primitives
+internal import ResourceDefinitions
 
 /// What only Kubernetes knows: where the server's pods run, and which Secrets the operator holds.
 struct ClusterChecks {
-  private static let resources: [ResourceType] = [
-    ResourceType(
-      group: "secrets.hashicorp.com", version: "v1beta1", kind: "VaultStaticSecret", plural: "vaultstaticsecrets"),
-    ResourceType(
-      group: "secrets.hashicorp.com", version: "v1beta1", kind: "VaultDynamicSecret", plural: "vaultdynamicsecrets"),
-    ResourceType(group: "external-secrets.io", version: "v1", kind: "ExternalSecret", plural: "externalsecrets"),
-  ]
-
   let cluster: any KubernetesAPI
 
   func findings() -> [DoctorFinding] { check("placement", placement) + check("held secrets", frozenSecrets) }
@@ -43,7 +36,7 @@ struct ClusterChecks {
         == true
     }
     var names: [String] = []
-    for type in Self.resources {
+    for type in ResourceKind.types(.freezesSecret) {
       do throws(KubernetesError) {
         names += try cluster.list(type, namespace: nil, where: isFrozen).map { "\(type.kind) \($0.name)" }
       } catch { if !error.isNotFound { throw error } }

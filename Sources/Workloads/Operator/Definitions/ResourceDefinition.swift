@@ -26,15 +26,15 @@ package struct ResourceDefinition: Sendable {
     }
   }
 
-  package let group: String
-  package let kind: String
-  package let plural: String
+  package let type: ResourceType
   var shortNames: [String] = []
   var categories: [String] = []
-  var isNamespaced = true
   /// The API server stores objects in the first one.
   let versions: [Version]
 
+  package var group: String { type.group }
+  package var kind: String { type.kind }
+  package var plural: String { type.plural }
   package var name: String { "\(plural).\(group)" }
 
   /// The object for the API server.
@@ -48,7 +48,7 @@ package struct ResourceDefinition: Sendable {
     if !categories.isEmpty { names["categories"] = .strings(categories) }
     let versions = versions.enumerated().map { JSONValue.object($1.json(isStored: $0 == 0)) }
     object["spec"] = [
-      "group": .string(group), "names": .object(names), "scope": isNamespaced ? "Namespaced" : "Cluster",
+      "group": .string(group), "names": .object(names), "scope": type.isNamespaced ? "Namespaced" : "Cluster",
       "conversion": ["strategy": "None"], "versions": .array(versions),
     ]
     return object

@@ -1,6 +1,7 @@
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 
 /// What the operator needs to serve the resources of the External Secrets Operator.
 package enum ExternalSecretsResources {
@@ -24,11 +25,12 @@ package enum ExternalSecretsResources {
   /// Watches beside that for ServiceAccounts.
   /// - Parameter namespace: nil for the whole cluster.
   package static func scopes(namespace: String?) -> [WatchScope] {
-    var scopes = [ResourceType.secretStore, .externalSecret, .pushSecret].map { WatchScope($0, namespace: namespace) }
+    let watched = ResourceKind.types(.watched, of: .eso)
+    var scopes = watched.filter(\.isNamespaced).map { WatchScope($0, namespace: namespace) }
     scopes.append(
       WatchScope(.secret, namespace: namespace, selector: "\(SecretNames.managedLabel)=true", onlyMetadata: true))
     if namespace == nil {
-      scopes += [ResourceType.clusterSecretStore, .clusterExternalSecret, .clusterPushSecret].map { WatchScope($0) }
+      scopes += watched.filter { !$0.isNamespaced }.map { WatchScope($0) }
       scopes.append(WatchScope(.namespace, onlyMetadata: true))
     }
     return scopes

@@ -4,6 +4,7 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 internal import SecretMemory
 internal import VaultSecrets
 
@@ -39,7 +40,7 @@ struct ObjectNeeds {
 
 /// Finds out what objects need, with the code that serves them later.
 struct NeedsReader {
-  private static let uncheckedKinds: StringSet = ["ClusterExternalSecret", "ClusterPushSecret", "PushSecret"]
+  private static let uncheckedKinds: StringSet = StringSet(ResourceKind.types(.unchecked).map(\.kind))
 
   private let cluster: ManifestCluster
   private let settings: VaultSecretsSettings

@@ -2,6 +2,7 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 internal import VaultSecrets
 
 /// Stands for the cluster while the operator's own code finds out what a resource needs.
@@ -49,7 +50,7 @@ final class ManifestCluster {
     // Their contents can come from elsewhere, even if the manifests have the objects.
     if key.type == .secret || key.type == .configMap { return standIn(key) }
     if let found = all(key.type, key.name.namespace).first(where: { $0.name == key.name }) { return found }
-    if key.type.group.isEmpty || key.type == VaultResources.connection { return standIn(key) }
+    if key.type.group.isEmpty || key.type == .vaultConnection { return standIn(key) }
     if !missing.contains(key) { missing.append(key) }
     return nil
   }

@@ -1,6 +1,7 @@
 internal import JSONText
 package import KubernetesClient
 internal import Primitives
+internal import ResourceDefinitions
 internal import YAML
 
 /// The objects of manifests, as `helm template`, `kustomize build` or `kubectl get -o json` print them.
@@ -40,7 +41,8 @@ package struct Manifests: Sendable {
     objects.append(object)
   }
 
-  private static let clusterKinds = ["ClusterSecretStore", "ClusterExternalSecret", "ClusterPushSecret", "Namespace"]
+  private static let clusterKinds: [String] = (ResourceKind.types() + [.namespace]).filter { !$0.isNamespaced }.map(
+    \.kind)
 
   private static func mayNeedSecrets(_ text: ArraySlice<UInt8>) -> Bool {
     let text = String(decoding: text, as: UTF8.self)

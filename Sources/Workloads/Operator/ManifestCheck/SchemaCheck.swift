@@ -8,9 +8,7 @@ internal import VaultSecrets
 /// Finds what the API server would refuse or drop in the `spec` of a resource that delivers or shapes a Secret. The
 /// operator's code relies on that, and takes a wrong value for a missing one.
 enum SchemaCheck {
-  private static let types = [
-    VaultResources.staticSecret, VaultResources.dynamicSecret, VaultResources.pkiSecret, VaultResources.transformation,
-  ]
+  private static let types: [ResourceType] = ResourceKind.types(.schemaChecked)
 
   /// By kind.
   private static let schemas = StringMap(

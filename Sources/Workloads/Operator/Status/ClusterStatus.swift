@@ -3,16 +3,14 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 internal import VaultSecrets
 
 /// The resources of the operator and the pods with agents, as the API server has them now. It reads no Secret.
 package struct ClusterStatus {
-  private static let delivering = [VaultResources.staticSecret, VaultResources.dynamicSecret, VaultResources.pkiSecret]
-  private static let stores: [ResourceType] = [.secretStore, .clusterSecretStore]
-  private static let types =
-    [VaultResources.connection, VaultResources.auth, VaultResources.transformation] + delivering + stores + [
-      .externalSecret, .clusterExternalSecret, .pushSecret, .clusterPushSecret,
-    ]
+  private static let delivering: [ResourceType] = ResourceKind.types(.writesSecret, of: .vso)
+  private static let stores: [ResourceType] = ResourceKind.types(.store)
+  private static let types: [ResourceType] = ResourceKind.types(.reportsReady)
 
   /// By namespace.
   package private(set) var entries: [StatusEntry] = []
@@ -91,7 +89,7 @@ package struct ClusterStatus {
     }
     for type in Self.types {
       for object in try list(type) {
-        if type == VaultResources.auth { known[ObjectKey(type, object.name)] = object }
+        if type == .vaultAuth { known[ObjectKey(type, object.name)] = object }
         if Self.stores.contains(type) {
           known[ObjectKey(type, object.name)] = object
           if (try? SecretStore(object))?.isForVault == false { continue }
@@ -130,7 +128,7 @@ package struct ClusterStatus {
   private mutating func addRefusedLogins() throws(KubernetesError) {
     let failing = entries.filter { $0.state == .notReady && $0.target != nil && !$0.cause.isEmpty }
     let ready: [Int] = entries.indices.filter {
-      entries[$0].kind == VaultResources.auth.kind && entries[$0].state == .ready
+      entries[$0].kind == ResourceType.vaultAuth.kind && entries[$0].state == .ready
     }
     if failing.isEmpty || ready.isEmpty { return }
     let events = try list(.event) { $0["type"] == "Warning" && $0["involvedObject"]?["kind"] == "VaultAuth" }
@@ -150,7 +148,7 @@ package struct ClusterStatus {
   /// The conditions of the External Secrets resources have fixed texts, and pods have none for their agent. Their last
   /// warning has the cause.
   private mutating func addCauses() throws(KubernetesError) {
-    let ownKinds = StringSet(VaultResources.all.map(\.kind))
+    let ownKinds = StringSet(ResourceKind.types(of: .vso).map(\.kind))
     let open = entries.indices.filter { index in
       let entry = entries[index]
       return entry.state != .ready && entry.state != .frozen && !ownKinds.contains(entry.kind)

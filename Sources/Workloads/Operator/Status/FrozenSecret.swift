@@ -3,14 +3,11 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 internal import VaultSecrets
 
 /// A Secret that the operator does not overwrite, as a person with the rights of kubectl sees it.
 package struct FrozenSecret {
-  private static let types: [ResourceType] = [
-    VaultResources.staticSecret, VaultResources.dynamicSecret, .externalSecret,
-  ]
-
   package let name: ObjectName
   private let type: ResourceType
   private let resource: KubernetesObject
@@ -20,7 +17,7 @@ package struct FrozenSecret {
   /// - Parameter namespace: nil for the whole cluster.
   package static func all(in namespace: String?, _ api: any KubernetesAPI) throws(KubernetesError) -> [FrozenSecret] {
     var found: [FrozenSecret] = []
-    for type in types {
+    for type in ResourceKind.types(.freezesSecret) {
       var resources: [KubernetesObject] = []
       do throws(KubernetesError) { resources = try api.list(type, namespace: namespace, where: isFrozen) } catch {
         if !error.isNotFound { throw error }

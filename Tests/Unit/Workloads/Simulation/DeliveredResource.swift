@@ -4,6 +4,7 @@ import JSONText
 import KubernetesClient
 import Primitives
 import Reconciliation
+import ResourceDefinitions
 import VaultSecrets
 
 /// A resource in a history of the operator, with its Secret, its workload, and what the invariants need to know.
@@ -47,7 +48,7 @@ final class DeliveredResource {
     self.cluster = cluster
     var spec: JSONObject
     (type, spec) = Self.resource(kind, history)
-    createsSecret = type.group != VaultResources.auth.group || history.below(4) > 0
+    createsSecret = type.group != ResourceType.vaultAuth.group || history.below(4) > 0
     if case .vault = kind {
       spec["vaultAuthRef"] = "login"
       spec["destination"] = ["name": .string(name), "create": .bool(createsSecret)]
@@ -65,21 +66,21 @@ final class DeliveredResource {
     switch kind {
     case .vault(.kv):
       return (
-        VaultResources.staticSecret, ["type": "kv-v2", "mount": "secret", "path": "app", "refreshAfter": interval]
+        .vaultStaticSecret, ["type": "kv-v2", "mount": "secret", "path": "app", "refreshAfter": interval]
       )
     case .vault(.unreported):
       return (
-        VaultResources.staticSecret, ["type": "kv-v1", "mount": "other", "path": "value", "refreshAfter": interval]
+        .vaultStaticSecret, ["type": "kv-v1", "mount": "other", "path": "value", "refreshAfter": interval]
       )
     case .vault(.staticRole):
-      return (VaultResources.dynamicSecret, ["mount": "db", "path": "static-creds/app", "refreshAfter": interval])
+      return (.vaultDynamicSecret, ["mount": "db", "path": "static-creds/app", "refreshAfter": interval])
     case .vault(.lease):
       return (
-        VaultResources.dynamicSecret, ["mount": "db", "path": "creds/app", "refreshAfter": interval, "revoke": revokes]
+        .vaultDynamicSecret, ["mount": "db", "path": "creds/app", "refreshAfter": interval, "revoke": revokes]
       )
     case .vault(let origin):
       let role: JSONValue = origin == .certificate ? "plain" : "leased"
-      return (VaultResources.pkiSecret, ["mount": "pki", "role": role, "revoke": revokes])
+      return (.vaultPKISecret, ["mount": "pki", "role": role, "revoke": revokes])
     case .external(.lease):
       return (.externalSecret, ["dataFrom": [["sourceRef": generator("VaultDynamicSecret")]]])
     case .external(let origin):
@@ -128,7 +129,7 @@ final class DeliveredResource {
 
   /// The seconds between two looks of the operator.
   var interval: Int {
-    type == VaultResources.pkiSecret || (type == .externalSecret && origin == .lease) ? 60 : Int(History.interval)
+    type == ResourceType.vaultPKISecret || (type == .externalSecret && origin == .lease) ? 60 : Int(History.interval)
   }
 }
 

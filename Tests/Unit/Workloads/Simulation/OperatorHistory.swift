@@ -4,6 +4,7 @@ import JSONText
 import KubernetesClient
 import Primitives
 import Reconciliation
+import ResourceDefinitions
 import SecretMemory
 import ServerLogging
 import ServerMetrics
@@ -32,9 +33,9 @@ final class OperatorHistory {
     var secret = KubernetesObject(.secret, Self.login)
     secret["data"] = ["id": "aWQ="]
     try cluster.create(.secret, secret)
-    try cluster.add(VaultResources.connection, "server", ["address": "http://server:8200"])
+    try cluster.add(.vaultConnection, "server", ["address": "http://server:8200"])
     try cluster.add(
-      VaultResources.auth, "login",
+      .vaultAuth, "login",
       [
         "vaultConnectionRef": "server", "method": "appRole", "mount": "approle",
         "appRole": ["roleId": "shop", "secretRef": "login"],
@@ -77,7 +78,8 @@ final class OperatorHistory {
       StaticSecretReconciler(settings), DynamicSecretReconciler(settings), PKISecretReconciler(settings),
       ExternalSecretReconciler(StoreSelection(), key: settings.digestKey), PushSecretReconciler(StoreSelection()),
     ]
-    var scopes = VaultResources.all.map { WatchScope($0) } + ExternalSecretsResources.scopes(namespace: nil)
+    var scopes =
+      ResourceKind.types(.watched, of: .vso).map { WatchScope($0) } + ExternalSecretsResources.scopes(namespace: nil)
     scopes.append(WatchScope(.secret, selector: OwnerLabels.selector, onlyMetadata: true))
     let (api, http) = (ModelAPIServer(cluster, history.random), ModelConnection(server))
     let account = ObjectName(namespace: "operator", name: "operator")
@@ -291,7 +293,7 @@ final class OperatorHistory {
       } end: {
         patch(.deployment, ["spec": ["paused": .null]])
       }
-    case 6 where resource.hasWorkload && resource.type != VaultResources.pkiSecret:
+    case 6 where resource.hasWorkload && resource.type != ResourceType.vaultPKISecret:
       history.disturb("\(name.name) has a wrong type", grace: nil) {
         patch(resource.type, ["spec": ["destination": ["type": "kubernetes.io/tls"]]])
       } end: {

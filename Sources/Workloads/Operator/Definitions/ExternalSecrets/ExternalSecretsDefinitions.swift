@@ -1,9 +1,8 @@
+internal import KubernetesClient
 internal import Primitives
 
 /// The resources of the External Secrets Operator.
 enum ExternalSecretsDefinitions {
-  static let group = "external-secrets.io"
-
   /// Manifests still use both versions. They have the same fields here, so that an object that passes through the older
   /// one loses nothing. They differ in what the API server fills in.
   enum Version: String, CaseIterable {
@@ -12,23 +11,23 @@ enum ExternalSecretsDefinitions {
 
   static let all: [ResourceDefinition] = [
     define(
-      "SecretStore", "secretstores", ["ss"], storeColumns, { store(isCluster: false, $0) }),
+      .secretStore, ["ss"], storeColumns, { store(isCluster: false, $0) }),
     define(
-      "ClusterSecretStore", "clustersecretstores", ["css"], isNamespaced: false, storeColumns,
+      .clusterSecretStore, ["css"], storeColumns,
       { store(isCluster: true, $0) }),
     define(
-      "ExternalSecret", "externalsecrets", ["es"], externalSecretColumns, externalSecret,
+      .externalSecret, ["es"], externalSecretColumns, externalSecret,
       selectable: [
         ".spec.secretStoreRef.name", ".spec.secretStoreRef.kind", ".spec.target.name", ".spec.refreshInterval",
       ]),
     define(
-      "ClusterExternalSecret", "clusterexternalsecrets", ["ces"], isNamespaced: false,
+      .clusterExternalSecret, ["ces"],
       [
         Column(name: "Store", path: ".spec.externalSecretSpec.secretStoreRef.name"),
         Column(name: "Refresh Interval", path: ".spec.refreshTime"), .condition("Ready", "Ready"),
       ], clusterExternalSecret),
-    alpha("PushSecret", "pushsecrets", ["ps"], pushSecret),
-    alpha("ClusterPushSecret", "clusterpushsecrets", [], isNamespaced: false, clusterPushSecret),
+    alpha(.pushSecret, ["ps"], pushSecret),
+    alpha(.clusterPushSecret, [], clusterPushSecret),
   ]
 
   typealias Column = ResourceDefinition.Column
@@ -45,12 +44,11 @@ enum ExternalSecretsDefinitions {
   ]
 
   private static func define(
-    _ kind: String, _ plural: String, _ shortNames: [String], isNamespaced: Bool = true, _ columns: [Column],
+    _ type: ResourceType, _ shortNames: [String], _ columns: [Column],
     _ fields: (Version) -> Schema, selectable: [String] = []
   ) -> ResourceDefinition {
     ResourceDefinition(
-      group: group, kind: kind, plural: plural, shortNames: shortNames, categories: ["external-secrets"],
-      isNamespaced: isNamespaced,
+      type: type, shortNames: shortNames, categories: ["external-secrets"],
       versions: Version.allCases.map { version in
         ResourceDefinition.Version(
           name: version.rawValue, fields: fields(version), columns: columns,
@@ -59,14 +57,13 @@ enum ExternalSecretsDefinitions {
   }
 
   private static func alpha(
-    _ kind: String, _ plural: String, _ shortNames: [String], isNamespaced: Bool = true, _ fields: Schema
+    _ type: ResourceType, _ shortNames: [String], _ fields: Schema
   ) -> ResourceDefinition {
     ResourceDefinition(
-      group: group, kind: kind, plural: plural, shortNames: shortNames, categories: ["external-secrets"],
-      isNamespaced: isNamespaced,
+      type: type, shortNames: shortNames, categories: ["external-secrets"],
       versions: [
         ResourceDefinition.Version(
-          name: "v1alpha1", fields: fields,
+          name: type.version, fields: fields,
           columns: [
             .age, .condition("Status", "Ready", "reason"),
             Column(name: "Last Sync", path: ".status.refreshTime", type: "date"),

@@ -1,3 +1,4 @@
+internal import KubernetesClient
 internal import Primitives
 
 /// Generators of the External Secrets Operator. Coffer serves three. It knows the others by name, so that
@@ -6,37 +7,40 @@ enum GeneratorDefinitions {
   static let group = "generators.external-secrets.io"
 
   static let all: [ResourceDefinition] = {
-    var all = [define("VaultDynamicSecret", "vaultdynamicsecrets", dynamicSecret)]
-    for (kind, plural) in untyped { all.append(define(kind, plural, descriptions[kind].map(anySpec) ?? other)) }
-    all.append(define("ClusterGenerator", "clustergenerators", ofCluster, isNamespaced: false))
-    all.append(define("GeneratorState", "generatorstates", other, shortNames: ["gs"]))
+    var all = [define(.dynamicSecretGenerator, dynamicSecret)]
+    for type in untyped { all.append(define(type, descriptions[type].map(anySpec) ?? other)) }
+    all.append(define(.clusterGenerator, ofCluster))
+    all.append(define(.generator("GeneratorState", "generatorstates"), other, shortNames: ["gs"]))
     return all
   }()
 
-  private static let untyped: KeyValuePairs<String, String> = [
-    "ACRAccessToken": "acraccesstokens", "CloudsmithAccessToken": "cloudsmithaccesstokens",
-    "ECRAuthorizationToken": "ecrauthorizationtokens", "Fake": "fakes", "GCRAccessToken": "gcraccesstokens",
-    "GithubAccessToken": "githubaccesstokens", "Grafana": "grafanas", "MFA": "mfas", "Password": "passwords",
-    "QuayAccessToken": "quayaccesstokens", "SSHKey": "sshkeys", "STSSessionToken": "stssessiontokens",
-    "UUID": "uuids", "Webhook": "webhooks",
+  private static let untyped: [ResourceType] = [
+    .generator("ACRAccessToken", "acraccesstokens"), .generator("CloudsmithAccessToken", "cloudsmithaccesstokens"),
+    .generator("ECRAuthorizationToken", "ecrauthorizationtokens"), .generator("Fake", "fakes"),
+    .generator("GCRAccessToken", "gcraccesstokens"),
+    .generator("GithubAccessToken", "githubaccesstokens"), .generator("Grafana", "grafanas"), .generator("MFA", "mfas"),
+    .passwordGenerator,
+    .generator("QuayAccessToken", "quayaccesstokens"), .generator("SSHKey", "sshkeys"),
+    .generator("STSSessionToken", "stssessiontokens"),
+    .uuidGenerator, .generator("Webhook", "webhooks"),
   ]
 
   private static func define(
-    _ kind: String, _ plural: String, _ fields: Schema, shortNames: [String] = [], isNamespaced: Bool = true
+    _ type: ResourceType, _ fields: Schema, shortNames: [String] = []
   ) -> ResourceDefinition {
     ResourceDefinition(
-      group: group, kind: kind, plural: plural, shortNames: shortNames,
-      categories: ["external-secrets", "external-secrets-generators"], isNamespaced: isNamespaced,
-      versions: [ResourceDefinition.Version(name: "v1alpha1", fields: fields)])
+      type: type, shortNames: shortNames,
+      categories: ["external-secrets", "external-secrets-generators"],
+      versions: [ResourceDefinition.Version(name: type.version, fields: fields)])
   }
 
   /// The operator checks the fields of these itself, so that it can refuse those that it does not know.
-  private static let descriptions: StringMap<String> = [
-    "Password": """
+  private static let descriptions: [ResourceType: String] = [
+    .passwordGenerator: """
     Makes a random password for each refresh. Its spec has length (24), digits and symbols (a quarter of the length \
     each), symbolCharacters, noUpper, allowRepeat, secretKeys, encoding, prefix and suffix.
     """,
-    "UUID": "Makes a random UUID for each refresh.",
+    .uuidGenerator: "Makes a random UUID for each refresh.",
   ]
 
   private static let ofCluster: Schema = anySpec("A Password, UUID or VaultDynamicSecret for all namespaces.")

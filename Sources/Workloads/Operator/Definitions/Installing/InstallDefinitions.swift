@@ -2,29 +2,6 @@ internal import JSONText
 package import KubernetesClient
 package import Primitives
 
-/// The two operators whose resources Coffer serves.
-package enum ResourceFamily: String, Sendable, CaseIterable {
-  /// The Vault Secrets Operator.
-  case vso
-  /// The External Secrets Operator.
-  case eso
-
-  /// The API group of its resources.
-  package var group: String {
-    switch self {
-    case .vso: VaultSecretsDefinitions.group
-    case .eso: ExternalSecretsDefinitions.group
-    }
-  }
-
-  package var definitions: [ResourceDefinition] {
-    switch self {
-    case .vso: VaultSecretsDefinitions.all
-    case .eso: ExternalSecretsDefinitions.all + GeneratorDefinitions.all
-    }
-  }
-}
-
 /// Creates the resource definitions that the cluster lacks, and adds to the existing ones what they lack. Never removes
 /// anything. Returns when the API server serves them.
 ///
@@ -37,8 +14,8 @@ package func installDefinitions(
 ) throws(KubernetesError) {
   var created: [ResourceDefinition] = []
   for var definition in families.flatMap(\.definitions) {
-    if families.contains(.eso), definition.group == VaultSecretsDefinitions.group {
-      definition.shortNames = VaultSecretsDefinitions.shortNames[definition.kind].map { [$0] } ?? []
+    if families.contains(.eso), definition.group == ResourceFamily.vso.group {
+      definition.shortNames = VaultSecretsDefinitions.shortNames[definition.type].map { [$0] } ?? []
     }
     if try install(definition, api, report) { created.append(definition) }
   }

@@ -1,27 +1,26 @@
+internal import KubernetesClient
 internal import Primitives
 
 /// The resources of the Vault Secrets Operator.
 enum VaultSecretsDefinitions {
-  static let group = "secrets.hashicorp.com"
-
   static let all: [ResourceDefinition] = [
-    define("VaultConnection", "vaultconnections", connection, [health, ready, .age]),
-    define("VaultAuth", "vaultauths", auth, [health, ready, .age]),
-    define("VaultAuthGlobal", "vaultauthglobals", authGlobal, []),
-    define("VaultStaticSecret", "vaultstaticsecrets", staticSecret, [synced, health, ready, .age]),
-    define("VaultDynamicSecret", "vaultdynamicsecrets", dynamicSecret, [synced, health, ready, .age]),
-    define("VaultPKISecret", "vaultpkisecrets", pkiSecret, [synced, health, ready, .age]),
-    define("SecretTransformation", "secrettransformations", transformation, [health, ready, .age]),
+    define(.vaultConnection, connection, [health, ready, .age]),
+    define(.vaultAuth, auth, [health, ready, .age]),
+    define(.vaultAuthGlobal, authGlobal, []),
+    define(.vaultStaticSecret, staticSecret, [synced, health, ready, .age]),
+    define(.vaultDynamicSecret, dynamicSecret, [synced, health, ready, .age]),
+    define(.vaultPKISecret, pkiSecret, [synced, health, ready, .age]),
+    define(.secretTransformation, transformation, [health, ready, .age]),
     // Coffer does not serve these. Manifests that contain them apply nevertheless.
-    define("CSISecrets", "csisecrets", unserved, []),
-    define("HCPAuth", "hcpauths", unserved, []),
-    define("HCPVaultSecretsApp", "hcpvaultsecretsapps", unserved, []),
+    define(.vso("CSISecrets", "csisecrets"), unserved, []),
+    define(.vso("HCPAuth", "hcpauths"), unserved, []),
+    define(.vso("HCPVaultSecretsApp", "hcpvaultsecretsapps"), unserved, []),
   ]
 
   /// The original has none. They are for clusters with both families, where two kinds are called VaultDynamicSecret.
-  static let shortNames: StringMap<String> = [
-    "VaultConnection": "vconn", "VaultAuth": "vauth", "VaultAuthGlobal": "vauthglobal", "VaultStaticSecret": "vss",
-    "VaultDynamicSecret": "vds", "VaultPKISecret": "vps", "SecretTransformation": "vtransform",
+  static let shortNames: [ResourceType: String] = [
+    .vaultConnection: "vconn", .vaultAuth: "vauth", .vaultAuthGlobal: "vauthglobal", .vaultStaticSecret: "vss",
+    .vaultDynamicSecret: "vds", .vaultPKISecret: "vps", .secretTransformation: "vtransform",
   ]
 
   private static let synced = ResourceDefinition.Column.condition("Synced", "SecretSynced")
@@ -29,11 +28,11 @@ enum VaultSecretsDefinitions {
   private static let ready = ResourceDefinition.Column.condition("Ready", "Ready")
 
   private static func define(
-    _ kind: String, _ plural: String, _ fields: Schema, _ columns: [ResourceDefinition.Column]
+    _ type: ResourceType, _ fields: Schema, _ columns: [ResourceDefinition.Column]
   ) -> ResourceDefinition {
     ResourceDefinition(
-      group: group, kind: kind, plural: plural, categories: ["vault-secrets"],
-      versions: [ResourceDefinition.Version(name: "v1beta1", fields: fields, columns: columns)])
+      type: type, categories: ["vault-secrets"],
+      versions: [ResourceDefinition.Version(name: type.version, fields: fields, columns: columns)])
   }
 
   private static let unserved = Schema.resource(

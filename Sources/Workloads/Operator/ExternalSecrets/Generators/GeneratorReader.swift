@@ -2,6 +2,7 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 internal import SecretMemory
 
 /// Calls a generator, which can create a password, an account or a certificate.

@@ -2,6 +2,7 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 
 /// What has to be done with the Secret of an ExternalSecret.
 package enum SecretChange: Sendable, Equatable {

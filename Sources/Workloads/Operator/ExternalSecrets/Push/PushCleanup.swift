@@ -2,6 +2,7 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 
 /// Deletes what a PushSecret has written and no longer declares. It compares the places in the servers, because other
 /// stores and keys can name the same place.

@@ -2,6 +2,7 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 
 /// Keeps the Secret of an ExternalSecret in sync with its stores.
 package struct ExternalSecretReconciler: Reconciler {

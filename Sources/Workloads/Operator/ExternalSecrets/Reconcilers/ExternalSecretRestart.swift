@@ -2,6 +2,7 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 
 /// Restarts the workloads that an ExternalSecret names. The state is in an annotation, because the schema of the status
 /// belongs to another project.

@@ -2,6 +2,7 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 internal import SecretMemory
 
 /// One sync of an ExternalSecret.

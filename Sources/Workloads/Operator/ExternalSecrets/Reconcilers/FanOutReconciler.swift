@@ -2,6 +2,7 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 
 /// Creates the ExternalSecrets of a ClusterExternalSecret, or the PushSecrets of a ClusterPushSecret, in all namespaces
 /// that match, and removes them elsewhere.

@@ -2,6 +2,7 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 internal import SecretMemory
 
 /// Writes a Secret of the cluster to stores.

@@ -2,6 +2,7 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 internal import SecretMemory
 
 /// Writes the Secret of an ExternalSecret, if it is not already as it should be.

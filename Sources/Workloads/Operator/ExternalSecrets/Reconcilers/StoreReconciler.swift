@@ -2,6 +2,7 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 
 /// Checks the login of a SecretStore or ClusterSecretStore. All that use the store share it.
 package struct StoreReconciler: Reconciler {

@@ -2,6 +2,7 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 
 /// The ServiceAccount of stores that name none, and the namespaces that may log in with it.
 package struct OwnIdentity: Sendable {

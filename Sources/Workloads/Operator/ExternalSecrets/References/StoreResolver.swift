@@ -3,6 +3,7 @@ internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
 internal import RegularExpression
+internal import ResourceDefinitions
 internal import SecretMemory
 
 /// A server with the login and the KV engine that a store names.

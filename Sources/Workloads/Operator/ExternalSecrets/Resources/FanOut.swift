@@ -1,6 +1,7 @@
 package import JSONText
 package import KubernetesClient
 package import Primitives
+internal import ResourceDefinitions
 
 /// A ClusterExternalSecret or ClusterPushSecret: the same object in each namespace that matches.
 package struct FanOut: Sendable, Equatable {

@@ -2,6 +2,7 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 
 package struct GeneratorReference: Sendable, Equatable {
   package private(set) var kind: String

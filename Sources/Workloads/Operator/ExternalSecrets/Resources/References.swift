@@ -1,6 +1,7 @@
 internal import JSONText
 package import KubernetesClient
 internal import Primitives
+internal import ResourceDefinitions
 
 /// One entry of a Secret or ConfigMap.
 package struct KeyReference: Sendable, Equatable {

@@ -2,6 +2,7 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 
 /// The paths on the server behind an ExternalSecret or PushSecret, whatever its logins are.
 package struct SecretOrigins {

@@ -1,6 +1,7 @@
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 
 extension ExternalSecret {
   /// The requests that an ExternalSecret needs. Entries for stores of other providers need none.

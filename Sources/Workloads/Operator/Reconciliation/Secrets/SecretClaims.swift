@@ -1,6 +1,7 @@
 internal import JSONText
 package import KubernetesClient
 internal import Primitives
+internal import ResourceDefinitions
 
 /// Decides which resource may write a Secret, across both families. Two writers would erase each other's keys.
 package enum SecretClaims {
@@ -15,7 +16,7 @@ package enum SecretClaims {
       self.object = object
       kind = type.kind
       guard !object.isBeingDeleted else { return nil }
-      guard type.kind == externalSecret.kind else {
+      guard type == .externalSecret else {
         secret = object.spec["destination"]?["name"]?.stringValue ?? ""
         isWriter = object.status["lastGeneration"]?.int64Value == object.generation
         return
@@ -32,23 +33,18 @@ package enum SecretClaims {
     }
   }
 
-  private static let externalSecret: ResourceType = ResourceType(
-    group: "external-secrets.io", version: "v1", kind: "ExternalSecret", plural: "externalsecrets")
-  private static let writers: [ResourceType] =
-    ["VaultStaticSecret", "VaultDynamicSecret", "VaultPKISecret"].map {
-      ResourceType(group: "secrets.hashicorp.com", version: "v1beta1", kind: $0, plural: $0.lowercased() + "s")
-    } + [externalSecret]
+  private static let writers: [ResourceType] = ResourceKind.types(.writesSecret)
 
   /// The other resource that has the Secret, as kind and name; nil if this one may write it. ExternalSecrets have their
   /// own rules among themselves, because they can merge.
   package static func rival(
     of object: KubernetesObject, _ type: ResourceType, for secret: KubernetesObject, _ attempt: Attempt
   ) -> String? {
-    let types = writers.filter { $0.kind != externalSecret.kind || $0.kind != type.kind }
+    let types = writers.filter { $0 != .externalSecret || $0 != type }
     let owners = secret.owners.filter { owner in types.contains { owner["kind"] == .string($0.kind) } }
     // An ExternalSecret also takes over Secrets whose owner is no controller, so its reference proves nothing.
     let isOwn = secret.owners.contains { $0["uid"] == .string(object.uid) }
-    if isOwn, type.kind != externalSecret.kind || owners.isEmpty { return nil }
+    if isOwn, type != .externalSecret || owners.isEmpty { return nil }
     if let owner = owners.first {
       return "\(owner["kind"]?.stringValue ?? "") \(owner["name"]?.stringValue ?? "")"
     }

@@ -1,6 +1,7 @@
 internal import JSONText
 package import KubernetesClient
 internal import Primitives
+internal import ResourceDefinitions
 
 /// Moves stores for Vault from the External Secrets Operator to Coffer. That operator goes on with other providers.
 package struct ExternalSecretsTakeOver: Sendable {
@@ -8,12 +9,6 @@ package struct ExternalSecretsTakeOver: Sendable {
   /// The value of `spec.controller` before.
   private static let annotation = "coffer.dev/former-controller"
   private static let definition = ObjectName(name: "externalsecrets.external-secrets.io")
-  private static let stores = [
-    ResourceType(group: "external-secrets.io", version: "v1", kind: "SecretStore", plural: "secretstores"),
-    ResourceType(
-      group: "external-secrets.io", version: "v1", kind: "ClusterSecretStore", plural: "clustersecretstores",
-      isNamespaced: false),
-  ]
 
   private let api: any KubernetesAPI
 
@@ -25,7 +20,7 @@ package struct ExternalSecretsTakeOver: Sendable {
     do throws(KubernetesError) {
       if !isUndone { try checkDefinitions() }
       var lines: [String] = []
-      for type in Self.stores where type.isNamespaced || namespace.isEmpty {
+      for type in ResourceKind.types(.store) where type.isNamespaced || namespace.isEmpty {
         let found = try api.list(type, namespace: namespace.isEmpty ? nil : namespace, selector: "").objects
         for store in found where ["vault", "openBao"].contains(where: { store.spec["provider"]?[$0] != nil }) {
           if let line = try move(type, store, isUndone: isUndone) { lines.append(line) }

@@ -3,6 +3,7 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 internal import TemplateFunctions
 
 /// Turns the data of a server into the data of a Secret: filters, templates and `_raw`.
@@ -61,7 +62,7 @@ struct Transformation {
   ) throws(Interruption) -> KubernetesObject {
     let own = reference.text("namespace")
     let name = ObjectName(namespace: own.isEmpty ? namespace : own, name: reference.text("name"))
-    guard let shared = attempt.object(VaultResources.transformation, name) else {
+    guard let shared = attempt.object(.secretTransformation, name) else {
       throw .failed(reason: referenceError, "SecretTransformation.secrets.hashicorp.com \"\(name)\" not found")
     }
     return shared

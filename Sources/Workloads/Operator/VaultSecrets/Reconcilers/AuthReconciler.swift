@@ -2,12 +2,13 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 
 /// Checks whether a VaultAuth is complete. It does not log in: resources do that with their own accounts.
 package struct AuthReconciler: Reconciler {
   private static let finalizer = "vaultauth.secrets.hashicorp.com/finalizer"
 
-  package let type = VaultResources.auth
+  package let type = ResourceType.vaultAuth
   private let settings: VaultSecretsSettings
 
   package init(_ settings: VaultSecretsSettings) { self.settings = settings }

@@ -2,12 +2,13 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 
 /// Checks whether a server responds at the address of a VaultConnection.
 package struct ConnectionReconciler: Reconciler {
   private static let finalizer = "vaultconnection.secrets.hashicorp.com/finalizer"
 
-  package let type = VaultResources.connection
+  package let type = ResourceType.vaultConnection
   private let settings: VaultSecretsSettings
 
   package init(_ settings: VaultSecretsSettings) { self.settings = settings }

@@ -2,12 +2,13 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 
 /// Delivers a secret with a lease, such as a database login, and renews or replaces it in time: VaultDynamicSecret.
 package struct DynamicSecretReconciler: Reconciler {
   private static let finalizer = "vaultdynamicsecret.secrets.hashicorp.com/finalizer"
 
-  package let type = VaultResources.dynamicSecret
+  package let type = ResourceType.vaultDynamicSecret
   private let settings: VaultSecretsSettings
 
   package init(_ settings: VaultSecretsSettings) { self.settings = settings }

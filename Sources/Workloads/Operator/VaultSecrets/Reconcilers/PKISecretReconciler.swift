@@ -2,12 +2,13 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 
 /// Delivers a certificate with its key, and replaces it before it expires: VaultPKISecret.
 package struct PKISecretReconciler: Reconciler {
   private static let finalizer = "vaultpkisecrets.secrets.hashicorp.com/finalizer"
 
-  package let type = VaultResources.pkiSecret
+  package let type = ResourceType.vaultPKISecret
   private let settings: VaultSecretsSettings
 
   package init(_ settings: VaultSecretsSettings) { self.settings = settings }

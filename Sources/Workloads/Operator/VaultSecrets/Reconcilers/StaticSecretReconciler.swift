@@ -2,12 +2,13 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 
 /// Delivers a secret of a KV engine: VaultStaticSecret.
 package struct StaticSecretReconciler: Reconciler {
   private static let finalizer = "vaultstaticsecret.secrets.hashicorp.com/finalizer"
 
-  package let type = VaultResources.staticSecret
+  package let type = ResourceType.vaultStaticSecret
   private let settings: VaultSecretsSettings
 
   package init(_ settings: VaultSecretsSettings) { self.settings = settings }

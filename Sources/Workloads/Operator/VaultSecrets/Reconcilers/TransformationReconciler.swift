@@ -2,10 +2,11 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 
 /// Checks the templates of a SecretTransformation.
 package struct TransformationReconciler: Reconciler {
-  package let type = VaultResources.transformation
+  package let type = ResourceType.secretTransformation
 
   package init() {}
 

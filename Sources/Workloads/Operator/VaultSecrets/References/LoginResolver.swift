@@ -2,6 +2,7 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 
 /// Finds the login that a resource uses, through its VaultAuth and VaultConnection.
 struct LoginResolver {
@@ -35,7 +36,7 @@ struct LoginResolver {
     login.namespace = complete.namespace
     login.headers = complete.headers
     // The operator cannot encrypt tokens. A VaultAuth in its own namespace asks that for all logins.
-    let asking = [auth] + attempt.objects(VaultResources.auth, namespace: settings.operatorNamespace)
+    let asking = [auth] + attempt.objects(.vaultAuth, namespace: settings.operatorNamespace)
     login.mayBeStored = asking.allSatisfy { $0.spec.object("storageEncryption").isEmpty }
     return login
   }
@@ -61,7 +62,7 @@ struct LoginResolver {
       candidates = [namespace, settings.operatorNamespace].map { ObjectName(namespace: $0, name: "default") }
     }
     for name in candidates {
-      guard let global = attempt.object(VaultResources.authGlobal, name) else { continue }
+      guard let global = attempt.object(.vaultAuthGlobal, name) else { continue }
       guard admits(global, auth.name.namespace) else {
         throw Self.failure(
           "namespace \"\(auth.name.namespace)\" is not allowed by VaultAuthGlobal \(name): add it to its allowedNamespaces"
@@ -93,10 +94,10 @@ struct LoginResolver {
   /// The settings stand in for a missing default. A chart cannot create that object together with the operator, because
   /// its definition does not exist yet.
   func findConnection(_ name: ObjectName) -> KubernetesObject? {
-    if let object = attempt.object(VaultResources.connection, name) { return object }
+    if let object = attempt.object(.vaultConnection, name) { return object }
     guard name == ObjectName(namespace: settings.operatorNamespace, name: "default"), !settings.defaultAddress.isEmpty
     else { return nil }
-    var object = KubernetesObject(VaultResources.connection, name)
+    var object = KubernetesObject(.vaultConnection, name)
     object["spec"] = [
       "address": .string(settings.defaultAddress), "caCertSecretRef": .string(settings.defaultAuthoritySecret),
     ]
@@ -148,9 +149,9 @@ struct LoginResolver {
 
   /// A VaultAuth is often applied together with its resources, and its watch can report it later than theirs.
   private func findAuth(_ name: ObjectName, for user: ObjectName) throws(Interruption) -> KubernetesObject? {
-    if let watched = attempt.object(VaultResources.auth, name) { return watched }
+    if let watched = attempt.object(.vaultAuth, name) { return watched }
     // Other namespaces may be outside of those that the operator serves.
-    return name.namespace == user.namespace ? try attempt.get(VaultResources.auth, name) : nil
+    return name.namespace == user.namespace ? try attempt.get(.vaultAuth, name) : nil
   }
 
   private func account(_ fields: JSONObject, _ namespace: String) throws(Interruption) -> Credential {

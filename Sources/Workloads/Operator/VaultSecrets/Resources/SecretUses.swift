@@ -2,6 +2,7 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 
 extension VaultResources {
   /// The requests that a resource needs to deliver its secret. Empty for resources that deliver none.
@@ -10,10 +11,10 @@ extension VaultResources {
     of object: KubernetesObject, _ settings: VaultSecretsSettings, _ attempt: Attempt
   ) throws(Interruption) -> [SecretUse] {
     guard object.apiVersion.hasPrefix("secrets.hashicorp.com/") else { return [] }
-    if object.kind == transformation.kind, let problem = Transformation.problem(object) {
+    if object.kind == ResourceType.secretTransformation.kind, let problem = Transformation.problem(object) {
       throw .failed(reason: "TransformationError", problem)
     }
-    let kinds = [staticSecret, dynamicSecret, pkiSecret].map(\.kind)
+    let kinds = ResourceKind.types(.writesSecret, of: .vso).map(\.kind)
     guard kinds.contains(where: { $0 == object.kind }) else { return [] }
     // Shared templates are objects of their own, and can come from elsewhere.
     var own = object.spec.object("destination").object("transformation")
@@ -34,13 +35,15 @@ extension VaultResources {
   ) -> String {
     var login = LoginSettings(connection: ServerConnection(address: ""), mount: "", method: .certificate(role: ""))
     let reference = object.spec.text("vaultAuthRef")
-    if !reference.isEmpty, let found = find(auth, ObjectName(reference: reference, namespace: object.name.namespace)) {
+    if !reference.isEmpty,
+      let found = find(.vaultAuth, ObjectName(reference: reference, namespace: object.name.namespace))
+    {
       let global = found.spec.object("vaultAuthGlobalRef")
       let name = ObjectName(
         namespace: global.text("namespace").isEmpty ? found.name.namespace : global.text("namespace"),
         name: global.text("name").isEmpty && global.flag("allowDefault") ? "default" : global.text("name"))
       login.namespace =
-        AuthSettings(found.spec, global: name.name.isEmpty ? nil : find(authGlobal, name)?.spec).namespace
+        AuthSettings(found.spec, global: name.name.isEmpty ? nil : find(.vaultAuthGlobal, name)?.spec).namespace
     }
     let request = request(of: object, login)
     return ServerRequest.completePath(request.path, in: request.namespace)
@@ -48,8 +51,8 @@ extension VaultResources {
 
   private static func request(of object: KubernetesObject, _ login: LoginSettings) -> ServerRequest {
     switch object.kind {
-    case staticSecret.kind: StaticSecretReconciler.request(object.spec, login)
-    case dynamicSecret.kind: DynamicSecretSync.request(object.spec, login)
+    case ResourceType.vaultStaticSecret.kind: StaticSecretReconciler.request(object.spec, login)
+    case ResourceType.vaultDynamicSecret.kind: DynamicSecretSync.request(object.spec, login)
     default: CertificateRequest.request(object.spec, login)
     }
   }

@@ -2,6 +2,7 @@ internal import JSONText
 package import KubernetesClient
 internal import Primitives
 package import Reconciliation
+internal import ResourceDefinitions
 
 extension VaultResources {
   /// See `SecretOrigin`.
@@ -12,7 +13,9 @@ extension VaultResources {
   package static func storedFields(
     of object: KubernetesObject, in secret: KubernetesObject, path: String
   ) throws(StoredFields.Refusal) -> StoredFields {
-    guard object.kind == staticSecret.kind else { throw .init("a \(object.kind) does not say how to write its path") }
+    guard object.kind == ResourceType.vaultStaticSecret.kind else {
+      throw .init("a \(object.kind) does not say how to write its path")
+    }
     guard object.spec["version"]?.int64Value ?? 0 == 0 else { throw .init("it reads a fixed version") }
     let isVersioned = object.spec.text("type") == "kv-v2"
     let data = DestinationWriter.decoded(secret)

@@ -1,24 +1,9 @@
-package import KubernetesClient
+internal import KubernetesClient
 package import Primitives
 package import Reconciliation
 
-/// The resources of the Vault Secrets Operator.
-package enum VaultResources {
-  package static let connection = type("VaultConnection", "vaultconnections")
-  package static let auth = type("VaultAuth", "vaultauths")
-  package static let authGlobal = type("VaultAuthGlobal", "vaultauthglobals")
-  package static let staticSecret = type("VaultStaticSecret", "vaultstaticsecrets")
-  package static let dynamicSecret = type("VaultDynamicSecret", "vaultdynamicsecrets")
-  package static let pkiSecret = type("VaultPKISecret", "vaultpkisecrets")
-  package static let transformation = type("SecretTransformation", "secrettransformations")
-
-  /// All that the operator watches.
-  package static let all = [connection, auth, authGlobal, staticSecret, dynamicSecret, pkiSecret, transformation]
-
-  private static func type(_ kind: String, _ plural: String) -> ResourceType {
-    ResourceType(group: "secrets.hashicorp.com", version: "v1beta1", kind: kind, plural: plural)
-  }
-}
+/// What the operator and the commands find out about the resources of the Vault Secrets Operator.
+package enum VaultResources {}
 
 /// Settings of the operator that its reconcilers need.
 package struct VaultSecretsSettings: Sendable {

@@ -2,6 +2,7 @@ internal import JSONText
 internal import KubernetesClient
 internal import Primitives
 internal import Reconciliation
+internal import ResourceDefinitions
 
 /// A resource that delivers a Secret, in one run of its reconciler. Writes its status and its Events.
 final class SyncedResource {
@@ -133,7 +134,7 @@ final class SyncedResource {
   /// A VaultAuth does not log in, so it is ready although no login works. One of another namespace has other readers.
   private func reportAtAuth(_ message: String) throws(Interruption) {
     let name = ObjectName(reference: object.spec.text("vaultAuthRef"), namespace: object.name.namespace)
-    guard name.namespace == object.name.namespace, let auth = attempt.object(VaultResources.auth, name),
+    guard name.namespace == object.name.namespace, let auth = attempt.object(.vaultAuth, name),
       auth.status["valid"] != false
     else { return }
     try attempt.report(

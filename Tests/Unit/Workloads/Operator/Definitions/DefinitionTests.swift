@@ -17,6 +17,20 @@ struct DefinitionTests {
     }
   }
 
+  @Test func eachServedKindIsDefinedOnceInItsFamily() {
+    for kind in ResourceKind.all {
+      let definitions = kind.family.definitions.filter { $0.type == kind.type }
+      #expect(definitions.count == 1, "\(kind.type.kind)")
+      #expect(definitions.first?.versions.first?.name == kind.type.version)
+    }
+  }
+
+  @Test func eachDefinitionWithFieldsIsOfAServedKind() {
+    for definition in all where !ResourceKind.types().contains(definition.type) {
+      #expect(definition.versions[0].fields.json["description"] == "Coffer does not serve this kind.")
+    }
+  }
+
   /// The API server refuses such definitions.
   @Test func requiredFieldsAndDefaultsFitTheirSchemas() {
     func check(_ schema: JSONValue, _ path: String) {

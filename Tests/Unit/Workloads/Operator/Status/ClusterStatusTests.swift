@@ -3,6 +3,7 @@ import ExternalSecrets
 import JSONText
 import KubernetesClient
 import Primitives
+import ResourceDefinitions
 import Testing
 import VaultSecrets
 import WorkloadStatus
@@ -38,7 +39,7 @@ import WorkloadStatus
   ])
   func aWorkloadWithoutPodsUsesItsSecrets(pod: String) throws {
     try add(
-      VaultResources.staticSecret, "db",
+      .vaultStaticSecret, "db",
       #"{"type": "kv-v2", "mount": "team/kv", "path": "shop/db", "destination": {"name": "login"}}"#)
     #expect(try users("team/kv/shop/db") == [" VaultStaticSecret/db team/kv/data/shop/db"])
     try add(.deployment, "web", #"{"template": {"spec": \#(pod)}}"#)

@@ -2,6 +2,7 @@ import ClusterFixture
 import JSONText
 import KubernetesClient
 import Primitives
+import ResourceDefinitions
 import Testing
 import VaultSecrets
 
@@ -45,7 +46,7 @@ import VaultSecrets
 
   private func leaveCertificate(serialInSecret: String = "0a:0b") throws {
     try leave(
-      VaultResources.pkiSecret, spec: ["mount": "pki", "role": "web", "commonName": "web"],
+      .vaultPKISecret, spec: ["mount": "pki", "role": "web", "commonName": "web"],
       status: [
         "serialNumber": "0a:0b", "expiration": .int(now + 3600), "lastRotation": .int(now), "valid": true, "error": "",
       ], data: [("certificate", "old certificate"), ("private_key", "old key"), ("serial_number", serialInSecret)])
@@ -56,7 +57,7 @@ import VaultSecrets
     var spec: JSONObject = ["mount": "postgres", "path": "static-creds/shop"]
     for member in more.members { spec[member.name] = member.value }
     try leave(
-      VaultResources.dynamicSecret, spec: spec,
+      .vaultDynamicSecret, spec: spec,
       status: ["lastRenewalTime": .int(now), "secretLease": Self.noLease, "staticCredsMetaData": rotation],
       data: [
         ("_raw", #"{"last_vault_rotation":"2027-01-15T08:00:00Z","password":"first","ttl":60,"username":"app"}"#),
@@ -85,7 +86,7 @@ import VaultSecrets
   @Test func aStaticSecretStays() throws {
     team.vault.write("secret/data/shop/web", ["password": "first"])
     try leave(
-      VaultResources.staticSecret, spec: ["type": "kv-v2", "mount": "secret", "path": "shop/web"], status: [:],
+      .vaultStaticSecret, spec: ["type": "kv-v2", "mount": "secret", "path": "shop/web"], status: [:],
       data: [("_raw", #"{"data":{"password":"first"},"metadata":{"version":1}}"#), ("password", "first")])
     expectNoWriteAndNoRestart()
   }
@@ -95,7 +96,7 @@ import VaultSecrets
     expectNoWriteAndNoRestart()
     #expect(team.vault.certificates == 0)
     // The original operator decodes the digest when it gets the resource back.
-    let digest = try #require(team.status(VaultResources.pkiSecret, "web")?.status["secretMAC"]?.stringValue)
+    let digest = try #require(team.status(.vaultPKISecret, "web")?.status["secretMAC"]?.stringValue)
     #expect((try? Base64.decode(digest)) != nil)
     team.simulation.run(.minutes(50))
     #expect(team.vault.certificates == 1)
@@ -135,7 +136,7 @@ import VaultSecrets
 
   @Test func aLeaseOfTheOtherOperatorIsReplacedOnce() throws {
     try leave(
-      VaultResources.dynamicSecret, spec: ["mount": "postgres", "path": "creds/shop"],
+      .vaultDynamicSecret, spec: ["mount": "postgres", "path": "creds/shop"],
       status: [
         "lastRenewalTime": .int(now), "vaultClientMeta": ["cacheKey": "kubernetes-0123", "id": "4567"],
         "secretLease": ["id": "postgres/creds/shop/old", "duration": 3600, "renewable": true, "requestID": "1"],

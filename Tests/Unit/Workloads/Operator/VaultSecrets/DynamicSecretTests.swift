@@ -2,6 +2,7 @@ import JSONText
 import KubernetesClient
 import Primitives
 import Reconciliation
+import ResourceDefinitions
 import Testing
 import VaultSecrets
 
@@ -21,7 +22,7 @@ import VaultSecrets
       "destination": ["name": "database", "create": true],
     ]
     for member in more.members { spec[member.name] = member.value }
-    try team.create(VaultResources.dynamicSecret, "database", spec)
+    try team.create(.vaultDynamicSecret, "database", spec)
   }
 
   @Test func anAnnotationOnTheSecretCreatesNoNewLogin() throws {
@@ -72,14 +73,14 @@ import VaultSecrets
       "web", spec: ["destination": ["name": "web", "create": true, "type": "kubernetes.io/service-account-token"]])
     team.simulation.run(.seconds(5))
     #expect(team.status(.secret, "web") == nil)
-    let condition = team.status(VaultResources.staticSecret, "web")?.condition("SecretSynced")
+    let condition = team.status(.vaultStaticSecret, "web")?.condition("SecretSynced")
     #expect(condition?.message.contains("would give access to the cluster") == true)
   }
 
   @Test func certificatesThatLiveShorterThanTheirOffsetAreNotReplacedAtOnce() throws {
     let team = try SimulatedTeam(leaseDuration: 3600)
     try team.create(
-      VaultResources.pkiSecret, "web",
+      .vaultPKISecret, "web",
       [
         "mount": "pki", "role": "web", "commonName": "web", "vaultAuthRef": "shop", "expiryOffset": "24h",
         "destination": ["name": "web", "create": true],
@@ -145,26 +146,26 @@ import VaultSecrets
     team.vault.isSealed = true
     team.simulation.changeLeader()
     team.simulation.run(.seconds(5))
-    #expect(team.status(VaultResources.dynamicSecret, "database")?.condition("Ready")?.status == .no)
+    #expect(team.status(.vaultDynamicSecret, "database")?.condition("Ready")?.status == .no)
     team.vault.isSealed = false
     team.simulation.run(.seconds(30))
-    #expect(team.status(VaultResources.dynamicSecret, "database")?.condition("Ready")?.status == .yes)
+    #expect(team.status(.vaultDynamicSecret, "database")?.condition("Ready")?.status == .yes)
     #expect(team.field("database", "username") == username)
   }
 
   @Test func aCertificateIsValidAgainWhenItsAccountIsBack() throws {
     let team = try SimulatedTeam(leaseDuration: 3600)
     try team.create(
-      VaultResources.pkiSecret, "web",
+      .vaultPKISecret, "web",
       ["mount": "pki", "role": "web", "vaultAuthRef": "shop", "destination": ["name": "web", "create": true]])
     team.simulation.run(.seconds(5))
     try team.cluster.delete(.serviceAccount, ObjectName(namespace: SimulatedTeam.namespace, name: "shop"), uid: "")
     team.simulation.run(.seconds(5))
-    #expect(team.status(VaultResources.pkiSecret, "web")?.status["valid"] == false)
+    #expect(team.status(.vaultPKISecret, "web")?.status["valid"] == false)
     try team.create(.serviceAccount, "shop", [:])
     team.simulation.run(.seconds(30))
-    #expect(team.status(VaultResources.pkiSecret, "web")?.status["valid"] == true)
-    #expect(team.status(VaultResources.pkiSecret, "web")?.condition("Ready")?.status == .yes)
+    #expect(team.status(.vaultPKISecret, "web")?.status["valid"] == true)
+    #expect(team.status(.vaultPKISecret, "web")?.condition("Ready")?.status == .yes)
     #expect(team.vault.certificates == 1)
   }
 
@@ -189,7 +190,7 @@ import VaultSecrets
     try team.createStaticSecret("web", spec: ["destination": ["name": "database"]])
     team.simulation.run(.minutes(2))
     #expect(team.field("database", "username") == username)
-    let refusal = team.status(VaultResources.staticSecret, "web")?.condition("Ready")?.message
+    let refusal = team.status(.vaultStaticSecret, "web")?.condition("Ready")?.message
     #expect(refusal?.contains("belongs to VaultDynamicSecret database") == true)
   }
 
@@ -198,7 +199,7 @@ import VaultSecrets
     team.simulation.run(.seconds(5))
     let username = try #require(team.field("database", "username"))
     try team.cluster.patch(.secret, Self.secret, ["immutable": true])
-    try team.cluster.patch(VaultResources.dynamicSecret, Self.secret, ["metadata": ["annotations": ["force": "1"]]])
+    try team.cluster.patch(.vaultDynamicSecret, Self.secret, ["metadata": ["annotations": ["force": "1"]]])
     team.simulation.run(.minutes(10))
     #expect(team.vault.isValid(username: username, now: team.simulation.now))
     #expect(team.vault.activeLeases(now: team.simulation.now) == 1)
@@ -210,7 +211,7 @@ import VaultSecrets
     team.simulation.run(.seconds(5))
     let username = team.field("database", "username")
     team.vault.isForbidden = true
-    try team.cluster.patch(VaultResources.dynamicSecret, Self.secret, ["metadata": ["annotations": ["force": "1"]]])
+    try team.cluster.patch(.vaultDynamicSecret, Self.secret, ["metadata": ["annotations": ["force": "1"]]])
     team.simulation.run(.seconds(5))
     team.vault.isForbidden = false
     team.simulation.run(.minutes(1))

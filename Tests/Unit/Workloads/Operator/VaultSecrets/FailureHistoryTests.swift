@@ -3,6 +3,7 @@ import JSONText
 import KubernetesClient
 import Primitives
 import Reconciliation
+import ResourceDefinitions
 import SampleFixture
 import Testing
 import VaultSecrets
@@ -20,7 +21,7 @@ import VaultSecrets
       try team.createStaticSecret(name, restarting: name)
     }
     try team.create(
-      VaultResources.dynamicSecret, "database",
+      .vaultDynamicSecret, "database",
       [
         "mount": "postgres", "path": "creds/shop", "vaultAuthRef": "shop", "renewalPercent": 67,
         "destination": ["name": "database", "create": true],
@@ -53,7 +54,7 @@ import VaultSecrets
     simulation.run(.minutes(4))
     for name in names {
       #expect(team.field(name, "value") == team.vault.fields("secret/data/shop/\(name)")?["value"]?.stringValue)
-      let object = try #require(team.status(VaultResources.staticSecret, name))
+      let object = try #require(team.status(.vaultStaticSecret, name))
       #expect(object.condition("Ready")?.status == .yes)
       #expect(object.condition("RolloutRestart")?.status != .unknown)
     }

@@ -3,6 +3,7 @@ import JSONText
 import KubernetesClient
 import Primitives
 import Reconciliation
+import ResourceDefinitions
 import Testing
 import VaultSecrets
 
@@ -20,7 +21,7 @@ import VaultSecrets
       "method": "kubernetes", "mount": "kubernetes", "kubernetes": ["role": "shop", "serviceAccount": "shop"],
       "allowedNamespaces": ["hr"],
     ]
-    try team.create(VaultResources.auth, "default", auth, namespace: "operator")
+    try team.create(.vaultAuth, "default", auth, namespace: "operator")
     #expect(try isRefused(team, ["vaultAuthRef": ""], with: "is not allowed"))
   }
 

@@ -3,6 +3,7 @@ import JSONText
 import KubernetesClient
 import Primitives
 import Reconciliation
+import ResourceDefinitions
 import SecretMemory
 import VaultSecrets
 
@@ -24,15 +25,15 @@ struct SimulatedTeam {
         ConnectionReconciler(settings), AuthReconciler(settings), TransformationReconciler(),
         StaticSecretReconciler(settings), DynamicSecretReconciler(settings), PKISecretReconciler(settings),
       ],
-      scopes: VaultResources.all.map { WatchScope($0) } + [
+      scopes: ResourceKind.types(.watched, of: .vso).map { WatchScope($0) } + [
         WatchScope(.serviceAccount), WatchScope(.secret, selector: OwnerLabels.selector, onlyMetadata: true),
       ], vault: SimulatedVault(leaseDuration: leaseDuration), seed: seed)
     try create(.serviceAccount, "shop", [:])
     if defaultAddress.isEmpty {
-      try create(VaultResources.connection, "default", ["address": "https://vault"], namespace: "operator")
+      try create(.vaultConnection, "default", ["address": "https://vault"], namespace: "operator")
     }
     try create(
-      VaultResources.auth, "shop",
+      .vaultAuth, "shop",
       ["method": "kubernetes", "mount": "kubernetes", "kubernetes": ["role": "shop", "serviceAccount": "shop"]])
   }
 
@@ -54,7 +55,7 @@ struct SimulatedTeam {
       spec["rolloutRestartTargets"] = [["kind": "Deployment", "name": .string(workload)]]
     }
     for member in more.members { spec[member.name] = member.value }
-    try create(VaultResources.staticSecret, name, spec)
+    try create(.vaultStaticSecret, name, spec)
   }
 
   func status(_ type: ResourceType, _ name: String) -> KubernetesObject? {

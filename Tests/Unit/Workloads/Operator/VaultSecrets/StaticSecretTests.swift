@@ -1,6 +1,7 @@
 import JSONText
 import KubernetesClient
 import Primitives
+import ResourceDefinitions
 import Testing
 import VaultSecrets
 
@@ -11,7 +12,7 @@ import VaultSecrets
     try team.createStaticSecret("web")
     team.simulation.run(.seconds(2))
     #expect(team.field("web", "password") == "first")
-    let status = try #require(team.status(VaultResources.staticSecret, "web"))
+    let status = try #require(team.status(.vaultStaticSecret, "web"))
     #expect(status.condition("SecretSynced")?.status == .yes)
     #expect(status.condition("Ready")?.status == .yes)
     team.vault.write("secret/data/shop/web", ["password": "second"])
@@ -26,16 +27,16 @@ import VaultSecrets
     team.simulation.run(.seconds(2))
     #expect(team.field("web", "password") == "first")
     let connection: JSONObject = ["address": "https://other", "caCertSecretRef": "other-ca"]
-    try team.create(VaultResources.connection, "default", connection, namespace: "operator")
+    try team.create(.vaultConnection, "default", connection, namespace: "operator")
     team.simulation.run(.seconds(2))
-    #expect(team.status(VaultResources.auth, "shop")?.condition("Ready")?.message.contains("other-ca") == true)
+    #expect(team.status(.vaultAuth, "shop")?.condition("Ready")?.message.contains("other-ca") == true)
   }
 
   @Test func aPathWithDataTwiceIsExplained() throws {
     let team = try SimulatedTeam()
     try team.createStaticSecret("web", spec: ["path": "data/shop/web"])
     team.simulation.run(.seconds(2))
-    let condition = team.status(VaultResources.staticSecret, "web")?.condition("SecretSynced")
+    let condition = team.status(.vaultStaticSecret, "web")?.condition("SecretSynced")
     #expect(condition?.message.contains("the path has \"data\" twice") == true)
   }
 
@@ -59,10 +60,10 @@ import VaultSecrets
     team.vault.isForbidden = true
     team.simulation.run(.minutes(2))
     #expect(team.field("web", "password") == "first")
-    #expect(team.status(VaultResources.staticSecret, "web")?.condition("Healthy")?.status == .no)
+    #expect(team.status(.vaultStaticSecret, "web")?.condition("Healthy")?.status == .no)
     team.vault.isForbidden = false
     team.simulation.run(.minutes(2))
-    #expect(team.status(VaultResources.staticSecret, "web")?.condition("Healthy")?.status == .yes)
+    #expect(team.status(.vaultStaticSecret, "web")?.condition("Healthy")?.status == .yes)
   }
 
   @Test func workloadsRestartOnceForSeveralChanges() throws {
@@ -79,7 +80,7 @@ import VaultSecrets
     // An annotation asks for both at once.
     for name in ["a", "b"] {
       try team.cluster.patch(
-        VaultResources.staticSecret, ObjectName(namespace: "shop", name: name),
+        .vaultStaticSecret, ObjectName(namespace: "shop", name: name),
         ["metadata": ["annotations": ["example.com/sync": "1"]]])
     }
     team.simulation.run(.minutes(2))
@@ -96,7 +97,7 @@ import VaultSecrets
     copy.labels = try #require(team.status(.secret, "web")).labels
     try team.cluster.create(.secret, copy)
     try team.cluster.patch(
-      VaultResources.staticSecret, ObjectName(namespace: "shop", name: "web"),
+      .vaultStaticSecret, ObjectName(namespace: "shop", name: "web"),
       ["spec": ["destination": ["name": "new"]]])
     team.simulation.run(.seconds(5))
     #expect(team.field("new", "password") == "first")

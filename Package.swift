@@ -135,7 +135,6 @@ let sdk = Folder(
     Module("NameTemplates", imports: ["Cryptography", "GoTemplate"]),
     Module("Rotations", imports: ["Cryptography", "EngineAPI", "StorageAPI"]),
     Module("SealAPI"),
-    Module("ServerProblems"),
     Module("SnapshotStorageAPI"),
     Module("StorageAPI"),
     Module("TokenIssuers", imports: ["Cryptography", "EngineAPI", "HTTPClientAPI", "JOSE", "RequestRetries"]),
@@ -258,6 +257,7 @@ let core = Folder(
       ]),
     Module("Leases", imports: ["EngineAPI", "ServerMetrics", "StorageAPI", "Tokens"], tests: ["MemoryStore"]),
     Module("LoginMFA", imports: ["EngineAPI", "OneTimePasswords", "StorageAPI"], tests: ["MemoryStore"]),
+    Module("ServerProblems", tests: []),
     Module(
       "SystemEngine",
       imports: [
@@ -392,7 +392,7 @@ let cli = Folder(
   [
     Module(
       "AuditCommands",
-      imports: ["AuditAPI", "AuditChain", "AuditSearch", "Client", "CommandFramework", "Commands", "FieldCopies"]),
+      imports: ["AuditAPI", "AuditChain", "AuditSearch", "Client", "CommandFramework", "Commands"]),
     Module(
       "CommandFramework",
       imports: [
@@ -410,7 +410,7 @@ let cli = Folder(
     Module(
       "CommandTable",
       imports: [
-        "AuditCommands", "CommandFramework", "Commands", "ConfigurationCommands", "EventCommands",
+        "AuditCommands", "CommandFramework", "Commands", "ConfigurationCommands", "EmergencyCommands", "EventCommands",
         "KubernetesCommands", "MigrationCommands",
       ]),
     Module(
@@ -422,6 +422,7 @@ let cli = Folder(
         "KubernetesClient", "ProbeEndpoints", "Rotations", "ServerLogging", "ServerMetrics", "WorkloadAccess",
       ],
       tests: []),
+    Module("EmergencyCommands", imports: ["AuditSearch", "Client", "CommandFramework", "Commands", "FieldCopies"]),
     Module(
       "EventCommands",
       imports: [
@@ -431,8 +432,9 @@ let cli = Folder(
     Module(
       "KubernetesCommands",
       imports: [
-        "Client", "CommandFramework", "Injector", "KubernetesClient", "MemoryFiles", "ResourceDefinitions",
-        "SocketStream",
+        "Agent", "Client", "CommandFramework", "HTTPClient", "Injector", "InjectorServer", "KubernetesClient",
+        "KubernetesOperator", "ManifestCheck", "MemoryFiles", "Reconciliation", "ResourceDefinitions", "SocketStream",
+        "WorkloadStatus",
       ]),
     Module(
       "MigrationCommands",
@@ -457,10 +459,9 @@ let program = Folder(
         "GitHubMethod", "HTTPAuditDevice", "HTTPClient", "HTTPClientAPI", "HTTPServer", "IdentityEngine",
         "InjectedWorkloads", "Injector", "InjectorServer", "JWTMethod", "Kernel", "KubernetesClient",
         "KubernetesCommands", "KubernetesEngine", "KubernetesMethod", "KubernetesOperator", "KVEngine", "LDAPEngine",
-        "LDAPMethod", "LocalSnapshotStorage", "ManifestCheck", "MemoryFiles", "MemoryStore", "MigrationCommands",
-        "PKCS11Seal", "PKIEngine", "PodCertificates", "ProbeEndpoints", "RabbitMQEngine", "RaftStore", "Reconciliation",
-        "RequestRetries",
-        "ResourceDefinitions", "S3SnapshotStorage", "SealAPI", "SealEnvelope", "SelfInitialization",
+        "LDAPMethod", "LocalSnapshotStorage", "MemoryFiles", "MemoryStore", "MigrationCommands", "PKCS11Seal",
+        "PKIEngine", "PodCertificates", "ProbeEndpoints", "RabbitMQEngine", "RaftStore", "Reconciliation",
+        "RequestRetries", "ResourceDefinitions", "S3SnapshotStorage", "SealAPI", "SealEnvelope", "SelfInitialization",
         "ServerConfiguration", "ServerLogging", "ServerMetrics", "ServerProblems", "ServiceRegistration", "ShamirSeal",
         "SnapshotStorageAPI", "SocketAuditDevice", "SocketStream", "SSHEngine", "StaticSeal", "StorageAPI",
         "SyslogAuditDevice", "SystemEngine", "TokenMethod", "TOTPEngine", "Tracing", "TransitEngine", "TransitSeal",
@@ -531,7 +532,8 @@ if Context.environment["COFFER_QUICK_BUILD"] == nil {
   // Optimising takes five to ten times as long as compiling. These commands wait for a server most of their time, and
   // leave parsing and printing to other modules.
   let unoptimised: Set<String> = [
-    "Commands", "ConfigurationCommands", "EventCommands", "KubernetesCommands", "ManifestCheck", "MigrationCommands",
+    "Commands", "ConfigurationCommands", "EmergencyCommands", "EventCommands", "KubernetesCommands", "ManifestCheck",
+    "MigrationCommands",
   ]
   // In Swift 6.0, that pass ends the compiler when it meets a specialisation from one of the modules above.
   let flags = ["-Onone", "-assert-config", "Release", "-Xllvm", "-sil-disable-pass=use-prespecialized"]

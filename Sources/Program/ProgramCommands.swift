@@ -9,11 +9,9 @@ extension CommandTree {
     .client(
       additional: [
         ServerCommand(), DiagnoseCommand(), SnapshotInspectCommand(), RecoverCommand(), MigrateVaultCommand(),
-        DoctorCommand(), OperatorCommand(), TakeOverCommand(), CheckCommand(),
-        AgentCommand(.agent), AgentCommand(.proxy), ExecCommand(), InjectorCommand(), MissingAgentsCommand(),
-        VSOChartCommand(), RemoveFinalizersCommand(), KubernetesStatusCommand(), SnapshotRestoreCommand(),
-        SnapshotOpenCommand(), VerifySealKeyCommand(), CheckUpgradeCommand(), ReleaseSecretsCommand(),
-        ImportSecretsCommand(), PrintReferenceCommand(),
+        DoctorCommand(), OperatorCommand(), AgentCommand(.agent), AgentCommand(.proxy), ExecCommand(),
+        InjectorCommand(), VSOChartCommand(), SnapshotRestoreCommand(), SnapshotOpenCommand(), VerifySealKeyCommand(),
+        PrintReferenceCommand(),
       ])
   }
 }

@@ -7,13 +7,4 @@ extension CommandTopic {
       [AuditListCommand(), AuditEnableCommand(), AuditDisableCommand(), AuditQueryCommand(), AuditVerifyCommand()]
     }
   }
-
-  package static var emergency: CommandTopic {
-    CommandTopic("emergency", "Log in without single sign-on, and deal with leaked secrets") {
-      [
-        EmergencyCreateCommand(), EmergencyListCommand(), EmergencyDeleteCommand(), EmergencyLoginCommand(),
-        EmergencyRevokeCommand(),
-      ]
-    }
-  }
 }

@@ -2,6 +2,7 @@ internal import AuditCommands
 package import CommandFramework
 internal import Commands
 internal import ConfigurationCommands
+internal import EmergencyCommands
 internal import EventCommands
 internal import KubernetesCommands
 internal import MigrationCommands

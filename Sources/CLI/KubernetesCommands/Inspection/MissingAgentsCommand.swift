@@ -33,7 +33,7 @@ struct MissingAgentsCommand: Command {
       let variables = call.environment.variables
       let client = APIServerClient(
         try ClusterAccess.find(variables: variables), http: CurlHTTPClient(variables: variables),
-        version: Version.number)
+        version: call.environment.version)
       let namespace = call[Self.namespace]
       findings = try MissingSidecars(client, replacement: call[Self.replace] ? client : nil).check(
         namespace: namespace.isEmpty ? nil : namespace)

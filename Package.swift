@@ -475,15 +475,16 @@ let program = Folder(
 let fixtures: [Target] = [
   fixture("ACMEFixture", imports: ["Cryptography", "DNSClient", "JOSE"]),
   fixture("ArchiveFixture", imports: ["Archive"]),
-  fixture("CertificateFixture"),
+  fixture("CertificateFixture", imports: ["FolderFixture"]),
   fixture("CheckoutFixture"),
   fixture("ClusterFixture", imports: ["KubernetesClient", "Reconciliation"]),
   fixture("EngineFixture", imports: ["EngineAPI", "HTTPClientAPI", "MemoryStore", "StorageAPI"]),
   fixture("ExampleEngine", imports: ["EngineAPI", "HTTPClientAPI", "ManagedAccounts"]),
   fixture("FiberFixture", imports: ["CSystem"]),
-  fixture("GnuPGFixture"),
+  fixture("FolderFixture"),
+  fixture("GnuPGFixture", imports: ["FolderFixture"]),
   fixture("GoFixture", imports: ["CheckoutFixture", "GoTemplate"], excluding: ["recorded"]),
-  fixture("HTTPServerFixture", imports: ["HTTPServer"]),
+  fixture("HTTPServerFixture", imports: ["FolderFixture", "HTTPServer"]),
   fixture("SampleFixture"),
   fixture("SocketFixture"),
 ]
@@ -634,7 +635,7 @@ func fixture(_ name: String, imports: [String] = [], excluding: [String] = []) -
 
 func testTarget(_ name: String, at path: String, _ imports: [String]) -> Target {
   .testTarget(
-    name: name, dependencies: dependencies(imports + ["SampleFixture"]), path: "Tests/Unit/\(path)",
+    name: name, dependencies: dependencies(imports + ["FolderFixture", "SampleFixture"]), path: "Tests/Unit/\(path)",
     swiftSettings: swiftSettings())
 }
 

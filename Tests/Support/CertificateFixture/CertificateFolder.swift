@@ -1,3 +1,4 @@
+internal import FolderFixture
 internal import Glibc
 package import Primitives
 
@@ -10,15 +11,10 @@ package final class CertificateFolder: Sendable {
 
   package static let now = Timestamp(rfc3339: "2027-01-01T00:00:00Z")!
 
-  package let path: String
+  private let folder: TemporaryFolder = TemporaryFolder()
+  package var path: String { folder.path }
 
-  package init() throws {
-    var template = Array("/tmp/coffer-certificates.XXXXXX".utf8CString)
-    guard let made = mkdtemp(&template) else { throw CommandFailed(script: "mkdtemp") }
-    path = String(cString: made)
-  }
-
-  deinit { _ = try? run("rm -rf '\(path)'") }
+  package init() {}
 
   /// - Parameters:
   ///   - subject: as `/O=Shop/CN=web`.

@@ -1,17 +1,15 @@
+internal import FolderFixture
 internal import Glibc
 internal import Primitives
 
 /// The `gpg` command with its own temporary folder. Its agent ends with the folder.
 package final class GnuPG {
-  private let folder: String
+  private let home: TemporaryFolder = TemporaryFolder()
+  private var folder: String { home.path }
 
-  package init() throws {
-    var template = Array("/tmp/coffer-gpg.XXXXXX".utf8CString)
-    guard mkdtemp(&template) != nil else { throw Failure(text: "no temporary folder") }
-    folder = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
-  }
+  package init() {}
 
-  deinit { _ = try? run("gpgconf --kill all; rm -rf \"$GNUPGHOME\"") }
+  deinit { _ = try? run("gpgconf --kill all") }
 
   struct Failure: Error { let text: String }
 

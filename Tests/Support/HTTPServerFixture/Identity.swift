@@ -1,30 +1,22 @@
+internal import FolderFixture
 internal import Glibc
 package import HTTPServer
 internal import Primitives
 
 /// A certificate with its key, made by the openssl program in a folder that is removed at the test's end.
 package final class Identity: Sendable {
-  private let folder: String
+  private let folder: TemporaryFolder = TemporaryFolder()
   package let certificateFile: String
   package let keyFile: String
 
   /// - Parameter names: as in `subjectAltName`.
   package init(_ names: String = "IP:127.0.0.1") {
-    var template = Array("/tmp/coffer-identity-XXXXXX".utf8CString)
-    let made = mkdtemp(&template) != nil
-    folder = made ? String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self) : "/nonexistent"
-    certificateFile = folder + "/certificate.pem"
-    keyFile = folder + "/key.pem"
+    certificateFile = folder["certificate.pem"]
+    keyFile = folder["key.pem"]
     Self.run([
       "openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
       "-subj", "/CN=test", "-addext", "subjectAltName=\(names)", "-keyout", keyFile, "-out", certificateFile,
     ])
-  }
-
-  deinit {
-    unlink(certificateFile)
-    unlink(keyFile)
-    rmdir(folder)
   }
 
   /// PEM.

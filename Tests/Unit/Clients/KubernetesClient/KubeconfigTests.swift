@@ -1,4 +1,5 @@
 import ChildPrograms
+import FolderFixture
 import Glibc
 import HTTPClientAPI
 import Primitives
@@ -7,35 +8,8 @@ import Testing
 
 @testable import KubernetesClient
 
-/// Files in a folder of their own, which is removed afterwards.
-final class TemporaryFolder {
-  let path: String
-
-  init() throws {
-    var template = Array("/tmp/coffer-kubeconfig-XXXXXX".utf8CString)
-    path = try #require(mkdtemp(&template).map { String(cString: $0) })
-  }
-
-  deinit {
-    let files = ["config", "more", "token", "ca.crt", "namespace", "plugin", "count"]
-    for name in files { unlink("\(path)/\(name)") }
-    rmdir(path)
-  }
-
-  @discardableResult
-  func write(_ name: String, _ text: String, mode: mode_t = 0o600) throws -> String {
-    let file = try #require(fopen("\(path)/\(name)", "w"))
-    fputs(text, file)
-    fclose(file)
-    chmod("\(path)/\(name)", mode)
-    return "\(path)/\(name)"
-  }
-}
-
 struct KubeconfigTests {
-  private let folder: TemporaryFolder
-
-  init() throws { folder = try TemporaryFolder() }
+  private let folder = TemporaryFolder()
 
   private func access(_ text: String, context: String = "") throws -> ClusterAccess {
     try ClusterAccess.find(kubeconfig: folder.write("config", text), context: context, variables: variables)
@@ -77,18 +51,18 @@ struct KubeconfigTests {
     let access = try access(config(user: "tokenFile: token", cluster: "certificate-authority: ca.crt"))
     #expect(access.tls.authorityFile == folder.path + "/ca.crt")
     #expect(throws: KubernetesError.self) { try token(access) }
-    try folder.write("token", "t1\n")
+    folder.write("token", "t1\n")
     let first = try access.credential.current()
     #expect(try token(access) == "t1")
     #expect(!access.credential.wasRefused(first))
-    try folder.write("token", "t2\n")
+    folder.write("token", "t2\n")
     #expect(try token(access) == "t2")
     #expect(access.credential.wasRefused(first))
   }
 
   @Test func theFirstOfSeveralFilesCounts() throws {
-    try folder.write("config", config(user: "token: t1"))
-    try folder.write(
+    folder.write("config", config(user: "token: t1"))
+    folder.write(
       "more",
       """
       current-context: b
@@ -125,19 +99,19 @@ struct KubeconfigTests {
     let pod = PodFolder(path: folder.path)
     let variables: StringMap<String> = ["KUBERNETES_SERVICE_HOST": "fd00::1", "KUBERNETES_SERVICE_PORT": "6443"]
     #expect(throws: KubernetesError.self) { try ClusterAccess.find(variables: variables, pod: pod) }
-    try folder.write("token", "t1")
-    try folder.write("namespace", "coffer")
+    folder.write("token", "t1")
+    folder.write("namespace", "coffer")
     let access = try ClusterAccess.find(variables: variables, pod: pod)
     #expect(access.server == "https://[fd00::1]:6443" && access.namespace == "coffer")
     #expect(access.tls.authorityFile == folder.path + "/ca.crt")
-    try folder.write("token", "t2")
+    folder.write("token", "t2")
     #expect(try token(access) == "t2")
   }
 
   // MARK: Plugins
 
   private func plugin(_ script: String, _ more: String = "") throws -> ClusterAccess {
-    try folder.write("plugin", "#!/bin/sh\n" + script, mode: 0o700)
+    folder.write("plugin", "#!/bin/sh\n" + script, mode: 0o700)
     return try access(
       config(
         user: """

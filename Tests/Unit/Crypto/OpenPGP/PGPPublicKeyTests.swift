@@ -10,7 +10,7 @@ private let secret = SecretBytes(copying: Array("a secret".utf8))
 @Suite struct PGPPublicKeyTests {
   @Test(arguments: ["default", "future-default"])
   func gnuPGDecryptsTheMessage(algorithm: String) throws {
-    let gnuPG = try GnuPG()
+    let gnuPG = GnuPG()
     let key = try PGPPublicKey(base64: try gnuPG.makeKey("ann@example.com", algorithm: algorithm))
     let message = try key.encrypt(secret)
     #expect(try gnuPG.decrypt(message) == "a secret")
@@ -20,7 +20,7 @@ private let secret = SecretBytes(copying: Array("a secret".utf8))
   }
 
   @Test func keysThatCannotEncryptAreRefused() throws {
-    let gnuPG = try GnuPG()
+    let gnuPG = GnuPG()
     try gnuPG.run("gpg --batch --passphrase '' --quick-generate-key signer@example.com ed25519 sign never")
     let signer = try gnuPG.export("signer@example.com")
     #expect(throws: PGPError("it has no valid key for encryption")) { try PGPPublicKey(base64: signer) }

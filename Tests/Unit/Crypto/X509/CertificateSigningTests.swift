@@ -73,7 +73,7 @@ func theLibraryVerifiesSignatures(_ kind: AsymmetricKey.Kind) throws {
       try #require(constraints.certificateExtension),
     ]
   ).signed(by: key, .ecdsa(.sha256))
-  let folder = try CertificateFolder()
+  let folder = CertificateFolder()
   try folder.write("c.pem", PEM.encode("CERTIFICATE", der))
   try folder.run("openssl x509 -in c.pem -noout -text -nameopt RFC2253 > text")
   let text = try folder.text("text")

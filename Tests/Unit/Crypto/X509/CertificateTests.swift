@@ -8,7 +8,7 @@ import Testing
 @Suite struct CertificateTests {
   let folder: CertificateFolder
 
-  init() throws { folder = try CertificateFolder() }
+  init() throws { folder = CertificateFolder() }
 
   private func certificate(_ pem: String) throws -> Certificate { try #require(try Certificate.all(pem: pem).first) }
 

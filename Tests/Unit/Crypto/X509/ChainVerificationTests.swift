@@ -8,7 +8,7 @@ import Testing
   let folder: CertificateFolder
 
   init() throws {
-    folder = try CertificateFolder()
+    folder = CertificateFolder()
     try folder.authority("ca", "/CN=Shop CA")
   }
 

@@ -11,7 +11,7 @@ import Testing
   let folder: CertificateFolder
   let now = WallClock.system.now()
 
-  init() throws { folder = try CertificateFolder() }
+  init() throws { folder = CertificateFolder() }
 
   private func authority(_ key: String) throws -> (certificate: Certificate, key: AsymmetricKey) {
     try folder.issue(

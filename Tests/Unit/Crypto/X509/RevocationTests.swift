@@ -8,7 +8,7 @@ import Testing
   let folder: CertificateFolder
 
   init() throws {
-    folder = try CertificateFolder()
+    folder = CertificateFolder()
     try folder.authority("ca", "/CN=Shop CA")
     try folder.issue("web", "/CN=web", by: "ca", serial: "255")
     try folder.issue("db", "/CN=db", by: "ca", serial: "256")

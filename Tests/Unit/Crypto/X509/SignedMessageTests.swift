@@ -56,7 +56,7 @@ private enum Sample {
   }
 
   @Test func otherSignersDoNotCount() throws {
-    let folder = try CertificateFolder()
+    let folder = CertificateFolder()
     // The same name and serial number.
     for name in ["known", "evil"] { try folder.issue(name, "/CN=aws", key: "rsa:2048") }
     try folder.write("document", "x")

@@ -1,3 +1,4 @@
+import FolderFixture
 import Glibc
 import Primitives
 import Testing

@@ -235,17 +235,3 @@ private func pipe2(_ ends: inout [Int32]) -> Bool {
   for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
   return true
 }
-
-/// A folder that is removed at the end of the test.
-final class TemporaryFolder {
-  let path: String
-
-  init() {
-    var template = Array("/tmp/coffer-http-XXXXXX".utf8CString)
-    path =
-      mkdtemp(&template) == nil
-      ? "/nonexistent" : String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
-  }
-
-  deinit { _ = run(["rm", "-rf", path]) }
-}

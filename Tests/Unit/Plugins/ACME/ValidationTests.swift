@@ -128,7 +128,7 @@ import Testing
   }
 
   @Test func checksCertificatesOfTLSChallenges() throws {
-    let folder = try CertificateFolder()
+    let folder = CertificateFolder()
     let digest = Hex.encode(HashFunction.sha256.digest(of: Array("t.thumb".utf8)))
     func check(_ extensions: [String]) throws {
       try folder.issue("c", "/CN=c", extensions)

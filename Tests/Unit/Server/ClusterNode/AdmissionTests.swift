@@ -1,6 +1,7 @@
 import ClusterTransport
 import Consensus
 import EngineAPI
+import FolderFixture
 import Glibc
 import HTTPClientAPI
 import JSONText
@@ -14,14 +15,14 @@ import Testing
 
 /// A server that is alone, in a folder of its own.
 private final class Leader {
+  private let temporary = TemporaryFolder()
   let folder: String
   let node: ClusterNode
   let now = Locked(Timestamp(seconds: 1_800_000_000))
   let rootKey = SecretBytes(copying: [UInt8](repeating: 7, count: 32))
 
   init() throws {
-    var template = Array("/tmp/admission-XXXXXX".utf8CString)
-    folder = String(cString: try #require(mkdtemp(&template)))
+    folder = temporary.path
     let store = try RaftStore.open(RaftStoreSettings(folder: folder + "/data", nodeID: "leader")) { _, _ in }
     let now = now
     node = ClusterNode(
@@ -29,20 +30,7 @@ private final class Leader {
       clock: WallClock { now.withLock { $0 } }, log: LogSink(output: { _ in }).logger("cluster"))
   }
 
-  deinit {
-    node.store.close()
-    remove(folder)
-  }
-
-  private func remove(_ path: String) {
-    guard unlink(path) != 0, let folder = opendir(path) else { return }
-    while let entry = readdir(folder) {
-      let name = withUnsafeBytes(of: &entry.pointee.d_name) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
-      if name != "." && name != ".." { remove(path + "/" + name) }
-    }
-    closedir(folder)
-    rmdir(path)
-  }
+  deinit { node.store.close() }
 
   /// The second call of a node that joins.
   func respond(

@@ -1,4 +1,5 @@
 import Consensus
+import FolderFixture
 import Glibc
 import HTTPClient
 import HTTPServer
@@ -10,6 +11,7 @@ import Testing
 
 /// A node with its listener, in a folder that is removed with it.
 private final class TestNode {
+  private let temporary = TemporaryFolder()
   let folder: String
   let identity: NodeIdentity
   let network: PeerNetwork
@@ -22,8 +24,7 @@ private final class TestNode {
 
   init(_ name: String, usesFrames: Bool = true, timeout: TimeSpan = .seconds(20)) throws {
     signal(SIGPIPE, SIG_IGN)
-    var template = Array("/tmp/cluster-node-XXXXXX".utf8CString)
-    folder = String(cString: try #require(mkdtemp(&template)))
+    folder = temporary.path
     identity = try NodeIdentity(folder: folder, random: .system)
     let (members, received, lost, failures) = (members, received, lost, failures)
     var events = PeerNetwork.Events(
@@ -85,11 +86,7 @@ private final class TestNode {
     server = nil
   }
 
-  deinit {
-    stop()
-    unlink(identity.path)
-    rmdir(folder)
-  }
+  deinit { stop() }
 }
 
 private func envelope(_ sender: NodeID, _ number: UInt64) -> Envelope {

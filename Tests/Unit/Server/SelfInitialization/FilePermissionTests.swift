@@ -1,3 +1,4 @@
+import FolderFixture
 import Glibc
 import Primitives
 import Testing
@@ -5,17 +6,14 @@ import Testing
 @testable import SelfInitialization
 
 @Suite final class FilePermissionTests {
+  private let temporary = TemporaryFolder()
   private let folder: String
   private let permission: FilePermission
 
   init() throws {
-    var template = Array("/tmp/coffer-permission.XXXXXX".utf8CString)
-    try #require(mkdtemp(&template) != nil)
-    folder = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
+    folder = temporary.path
     permission = FilePermission(path: folder + "/initialize")
   }
-
-  deinit { rmdir(folder) }
 
   @Test func worksOnceAndLeavesNothingBehind() throws {
     #expect(try permission.state() == .spent)

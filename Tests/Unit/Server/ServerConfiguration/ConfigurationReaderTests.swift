@@ -1,3 +1,4 @@
+import FolderFixture
 import Glibc
 import JSONText
 import Primitives
@@ -624,19 +625,9 @@ struct InvalidConfigurationTests {
   }
 
   @Test func readsFilesFromDisk() throws {
-    var template = Array("/tmp/configuration-XXXXXX".utf8CString)
-    try #require(mkdtemp(&template) != nil)
-    let folder = String(decoding: template.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
-    let path = folder + "/c.hcl"
-    defer {
-      unlink(path)
-      rmdir(folder)
-    }
-    let text = completeConfiguration("ui = true")
-    let file = open(path, O_WRONLY | O_CREAT, 0o600)
-    #expect(write(file, text, text.utf8.count) == text.utf8.count)
-    close(file)
-    for named in [folder, path] { #expect(try ConfigurationReader().read(paths: [named]).ui == true) }
+    let folder = TemporaryFolder()
+    let path = folder.write("c.hcl", completeConfiguration("ui = true"))
+    for named in [folder.path, path] { #expect(try ConfigurationReader().read(paths: [named]).ui == true) }
   }
 
   @Test func errorsNameTheFile() {

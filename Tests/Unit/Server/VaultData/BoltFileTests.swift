@@ -1,3 +1,4 @@
+import FolderFixture
 import Primitives
 import Testing
 import VaultRecords

@@ -1,3 +1,4 @@
+import FolderFixture
 import Primitives
 import Testing
 import VaultRecords
@@ -8,7 +9,7 @@ import VaultRecords
   private let folder = TemporaryFolder()
 
   private func write(_ path: String, _ value: [UInt8]) {
-    _ = folder.write(path, Array("{\"Value\":\"\(Base64.encode(value))\"}".utf8))
+    folder.write(path, Array("{\"Value\":\"\(Base64.encode(value))\"}".utf8))
   }
 
   @Test(arguments: [1, 2, 5, 100]) func readsEntriesInTheOrderOfTheirPaths(namesAtOnce: Int) throws {
@@ -18,8 +19,8 @@ import VaultRecords
     write("core/c/_d", [2])
     write("core/_c", [3])
     write("core/_c-1", [4])
-    _ = folder.write("core/_empty", [])
-    _ = folder.write("core/_x.temp", [1])
+    folder.write("core/_empty", [])
+    folder.write("core/_x.temp", [1])
     let source = try FolderSource(folder.path, namesAtOnce: namesAtOnce)
     var found: [String] = []
     try source.forEach(below: "") { path, value in found.append("\(path)=\(value)") }
@@ -35,7 +36,7 @@ import VaultRecords
   @Test func refusesDamagedFiles() throws {
     folder.makeFolder("core")
     write("core/_keyring", [1])
-    _ = folder.write("core/_bad", Array("no json".utf8))
+    folder.write("core/_bad", Array("no json".utf8))
     let source = try FolderSource(folder.path)
     #expect(throws: VaultDataError.self) { try source.value("core/bad") }
     #expect(throws: VaultDataError.self) { try FolderSource(folder.path + "/core") }

@@ -1,5 +1,6 @@
 import Archive
 import Cryptography
+import FolderFixture
 import Primitives
 import Testing
 
@@ -25,7 +26,7 @@ import Testing
   }
 
   private func open(_ bytes: [UInt8], _ name: String = "x") throws -> SnapshotFile {
-    try SnapshotFile(folder.write(name + ".snap", bytes), copy: folder.file(name + ".copy"))
+    try SnapshotFile(folder.write(name + ".snap", bytes), copy: folder[name + ".copy"])
   }
 
   @Test func sortsItsEntries() throws {

@@ -1,4 +1,5 @@
 import EngineFixture
+import FolderFixture
 import Glibc
 import HTTPClientAPI
 import JSONText

@@ -16,7 +16,7 @@ import Testing
 
   /// The certificates must be young on the machine's clock.
   init() throws {
-    folder = try CertificateFolder()
+    folder = CertificateFolder()
     try folder.write("token", "t")
     try folder.run(
       """

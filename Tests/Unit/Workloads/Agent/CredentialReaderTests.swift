@@ -1,5 +1,6 @@
 import AutoAuth
 import EngineFixture
+import FolderFixture
 import Primitives
 import SecretMemory
 import ServerLogging

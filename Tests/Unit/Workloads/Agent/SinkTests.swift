@@ -1,5 +1,6 @@
 import Cryptography
 import EngineFixture
+import FolderFixture
 import JSONText
 import Primitives
 import SecretMemory

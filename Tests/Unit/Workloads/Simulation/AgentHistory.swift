@@ -1,4 +1,5 @@
 import Client
+import FolderFixture
 import Primitives
 import ServerLogging
 

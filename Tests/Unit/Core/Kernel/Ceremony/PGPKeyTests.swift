@@ -14,7 +14,7 @@ import Testing
   private let ben: String
 
   init() throws {
-    gnuPG = try GnuPG()
+    gnuPG = GnuPG()
     ann = try gnuPG.makeKey("ann@example.com")
     ben = try gnuPG.makeKey("ben@example.com")
   }

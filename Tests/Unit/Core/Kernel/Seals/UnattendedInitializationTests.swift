@@ -96,7 +96,7 @@ extension TestServer {
   }
 
   @Test func recoveryKeysAreKeptForTheirPGPKeys() throws {
-    let (gnuPG, server) = (try GnuPG(), try TestServer.withStaticSeal())
+    let (gnuPG, server) = (GnuPG(), try TestServer.withStaticSeal())
     try server.initializeItself(pgpKeys: [gnuPG.makeKey("ann@example.com"), gnuPG.makeKey("ben@example.com")])
     let state = try #require(server.node.state)
     let backup = try #require(try state.shareBackup(.recovery))
@@ -151,7 +151,7 @@ extension TestServer {
   }
 
   @Test func keysCanBeEncrypted() throws {
-    let gnuPG = try GnuPG()
+    let gnuPG = GnuPG()
     let body = #"{"secret_shares":1,"secret_threshold":1,"pgp_keys":["\#(try gnuPG.makeKey("ann@example.com"))"]}"#
     let message = try #require(server.send(.update, "sys/recovery-keys", body).data["keys"]?.arrayValue?.first)
     #expect(try server.approves([gnuPG.decrypt(Hex.decode(message.stringValue ?? "") ?? [])]))

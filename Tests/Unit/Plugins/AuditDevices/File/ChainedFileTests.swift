@@ -1,6 +1,7 @@
 import AuditAPI
 import AuditChain
 import FileAuditDevice
+import FolderFixture
 import Glibc
 import Primitives
 import SecretMemory
@@ -16,7 +17,7 @@ private final class Memory: Sendable {
 }
 
 private func device(
-  _ folder: Folder, _ memory: Memory? = nil, seed: UInt64 = 1, options: StringMap<String> = [:]
+  _ folder: TemporaryFolder, _ memory: Memory? = nil, seed: UInt64 = 1, options: StringMap<String> = [:]
 ) throws(AuditDeviceError) -> FileAuditDevice {
   var all: StringMap<String> = ["file_path": folder.path + "/a.log", "chain": "true"]
   all.merge(options) { $1 }
@@ -26,7 +27,7 @@ private func device(
 private func entry(_ number: Int) -> [UInt8] { Array("{\"n\":\(number),\"type\":\"request\"}\n".utf8) }
 
 private func kinds(
-  _ folder: Folder, _ names: [String], key: ChainKey = .plain, head: AuditChainHead? = nil
+  _ folder: TemporaryFolder, _ names: [String], key: ChainKey = .plain, head: AuditChainHead? = nil
 ) -> [ChainVerifier.Kind] {
   let anchors = head.map { [ChainVerifier.Anchor(sequence: $0.sequence, hash: $0.hash)] } ?? []
   var verifier = ChainVerifier(key: key, anchors: anchors)
@@ -43,7 +44,7 @@ private func kinds(
   return verifier.take().map(\.kind)
 }
 
-private func overwrite(_ folder: Folder, _ name: String, _ text: String) throws {
+private func overwrite(_ folder: TemporaryFolder, _ name: String, _ text: String) throws {
   let descriptor = open(folder.path + "/" + name, O_WRONLY | O_TRUNC | O_CREAT, 0o600)
   try #require(descriptor >= 0)
   defer { close(descriptor) }
@@ -52,7 +53,7 @@ private func overwrite(_ folder: Folder, _ name: String, _ text: String) throws 
 }
 
 @Test func chainContinuesAfterRotationAndRestart() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   let memory = Memory()
   let first = try device(folder, memory)
   #expect(first.chainHead == nil)
@@ -78,7 +79,7 @@ private func overwrite(_ folder: Folder, _ name: String, _ text: String) throws 
 }
 
 @Test func deletedFileLeavesAGap() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   let device = try device(folder)
   try device.write(entry(1))
   #expect(unlink(folder.path + "/a.log") == 0)
@@ -88,7 +89,7 @@ private func overwrite(_ folder: Folder, _ name: String, _ text: String) throws 
 }
 
 @Test func chainContinuesAfterACrash() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   let memory = Memory()
   let first = try device(folder, memory)
   for number in 1...3 { try first.write(entry(number)) }
@@ -104,7 +105,7 @@ private func overwrite(_ folder: Folder, _ name: String, _ text: String) throws 
 }
 
 @Test func keepsAnEntryWithoutItsLineFeed() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   let first = try device(folder)
   try first.write(entry(1) + entry(2))
   let text = try #require(folder.read("a.log"))
@@ -116,7 +117,7 @@ private func overwrite(_ folder: Folder, _ name: String, _ text: String) throws 
 }
 
 @Test func detectsACutWhileTheServerWasStopped() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   let memory = Memory()
   let first = try device(folder, memory)
   for number in 1...4 { try first.write(entry(number)) }
@@ -132,7 +133,7 @@ private func overwrite(_ folder: Folder, _ name: String, _ text: String) throws 
 }
 
 @Test func chainContinuesWithoutASavedState() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   let first = try device(folder)
   try first.write(entry(1))
   first.close()
@@ -142,7 +143,7 @@ private func overwrite(_ folder: Folder, _ name: String, _ text: String) throws 
 }
 
 @Test func chainCanStartInAnExistingLog() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   try overwrite(folder, "a.log", "{\"type\":\"request\"}\n")
   let device = try device(folder)
   try device.write(entry(1))
@@ -150,7 +151,7 @@ private func overwrite(_ folder: Folder, _ name: String, _ text: String) throws 
 }
 
 @Test func readsTheKeyFromAFile() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   let text = String(repeating: "k", count: 40)
   try overwrite(folder, "key", text)
   let path = folder.path + "/key"
@@ -162,7 +163,7 @@ private func overwrite(_ folder: Folder, _ name: String, _ text: String) throws 
 }
 
 @Test func rejectsInvalidChainOptions() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   func refusal(_ options: StringMap<String>) -> String {
     do throws(AuditDeviceError) {
       _ = try device(folder, options: options)
@@ -186,7 +187,7 @@ private func overwrite(_ folder: Folder, _ name: String, _ text: String) throws 
 /// The file was rotated after a crash, completely or with a cut end. The chain continues after its last entry.
 @Test(arguments: ["a.log.1", "a.log-20261121"], [0, 1, 20])
 func findsAFileThatWasRotatedAfterACrash(name: String, cut: Int) throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   let memory = Memory()
   let first = try device(folder, memory)
   for number in 1...5 { try first.write(entry(number)) }
@@ -201,7 +202,7 @@ func findsAFileThatWasRotatedAfterACrash(name: String, cut: Int) throws {
 }
 
 @Test func doesNotContinueAChangedFile() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   let memory = Memory()
   let first = try device(folder, memory)
   for number in 1...3 { try first.write(entry(number)) }
@@ -216,7 +217,7 @@ func findsAFileThatWasRotatedAfterACrash(name: String, cut: Int) throws {
 
 /// If the file was compressed or moved, the first entry of the new chain names the last known entry.
 @Test func newChainNamesAMissingFile() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   let memory = Memory()
   let first = try device(folder, memory)
   for number in 1...5 { try first.write(entry(number)) }

@@ -1,5 +1,6 @@
 import AuditAPI
 import FileAuditDevice
+import FolderFixture
 import Glibc
 import Primitives
 import Testing
@@ -18,7 +19,7 @@ private func refusal(_ options: StringMap<String>) -> String {
 }
 
 @Test func rejectsInvalidOptions() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   #expect(refusal([:]) == "\"file_path\" is required: invalid configuration")
   #expect(refusal(["file_path": " "]) == "\"file_path\" is required: invalid configuration")
   #expect(refusal(["file_path": folder.path + "/no/such/dir/a.log", "mode": "xyz"]) == "invalid mode: xyz")
@@ -29,7 +30,7 @@ private func refusal(_ options: StringMap<String>) -> String {
 }
 
 @Test func createsPrivateFolders() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   try device(["file_path": folder.path + "/new/deep/a.log"]).close()
   #expect(folder.mode("new") == 0o700 && folder.mode("new/deep") == 0o700 && folder.mode("new/deep/a.log") == 0o600)
   try device(["file_path": folder.path + "/file"]).close()
@@ -37,7 +38,7 @@ private func refusal(_ options: StringMap<String>) -> String {
 }
 
 @Test func modes() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   let path = folder.path + "/a.log"
   try device(["file_path": path]).close()
   #expect(folder.mode("a.log") == 0o600)
@@ -50,7 +51,7 @@ private func refusal(_ options: StringMap<String>) -> String {
 }
 
 @Test func appendsAndFollowsRotation() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   let path = folder.path + "/a.log"
   let first = try device(["file_path": path])
   #expect(first.isPrompt)
@@ -68,7 +69,7 @@ private func refusal(_ options: StringMap<String>) -> String {
 }
 
 @Test func recreatesADeletedFile() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   let path = folder.path + "/a.log"
   let device = try device(["file_path": path])
   try device.write(Array("1\n".utf8))
@@ -78,7 +79,7 @@ private func refusal(_ options: StringMap<String>) -> String {
 }
 
 @Test func aFailedReopenKeepsTheOldFile() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   let path = folder.path + "/a.log"
   let device = try device(["file_path": path])
   #expect(rename(path, path + ".1") == 0)
@@ -96,7 +97,7 @@ private func refusal(_ options: StringMap<String>) -> String {
 }
 
 @Test func startsANewLineAfterATornEntry() throws {
-  let folder = try Folder()
+  let folder = TemporaryFolder()
   let path = folder.path + "/pipe"
   #expect(mkfifo(path, 0o600) == 0)
   #expect(refusal(["file_path": path]).contains("No such device or address"))

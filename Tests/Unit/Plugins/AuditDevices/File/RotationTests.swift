@@ -2,6 +2,7 @@ import Archive
 import AuditAPI
 import AuditChain
 import Files
+import FolderFixture
 import Glibc
 import Primitives
 import Testing
@@ -17,7 +18,7 @@ private final class Clock: Sendable {
 private func entry(_ number: Int) -> [UInt8] { Array("{\"n\":\(number),\"type\":\"request\"}\n".utf8) }
 
 private func device(
-  _ folder: Folder, _ clock: Clock, chain: Bool = true, _ change: (inout AuditFileSettings) -> Void
+  _ folder: TemporaryFolder, _ clock: Clock, chain: Bool = true, _ change: (inout AuditFileSettings) -> Void
 ) throws -> FileAuditDevice {
   var settings = AuditFileSettings()
   change(&settings)
@@ -26,16 +27,18 @@ private func device(
     clock: clock.clock)
 }
 
-private func rotated(_ folder: Folder) -> [RotationSeries.File] { RotationSeries(log: folder.path + "/a.log").files }
+private func rotated(_ folder: TemporaryFolder) -> [RotationSeries.File] {
+  RotationSeries(log: folder.path + "/a.log").files
+}
 
-private func content(_ file: RotationSeries.File, _ folder: Folder) throws -> String {
+private func content(_ file: RotationSeries.File, _ folder: TemporaryFolder) throws -> String {
   let bytes = try Files.File.read(file.path, upTo: .max)
   if !file.isCompressed { return String(decoding: bytes, as: UTF8.self) }
   return String(decoding: try #require(Gzip.unpack(bytes, limit: 1 << 20)), as: UTF8.self)
 }
 
 private func retention(
-  _ folder: Folder, chained: Bool = true, _ change: (inout AuditFileSettings) -> Void
+  _ folder: TemporaryFolder, chained: Bool = true, _ change: (inout AuditFileSettings) -> Void
 ) -> LogRetention {
   var settings = AuditFileSettings()
   change(&settings)
@@ -44,7 +47,7 @@ private func retention(
 
 @Suite struct RotationTests {
   @Test func rotatesBySizeAndAge() throws {
-    let folder = try Folder()
+    let folder = TemporaryFolder()
     let clock = Clock()
     let device = try device(folder, clock, chain: false) {
       $0.rotationBytes = 60
@@ -60,7 +63,7 @@ private func retention(
   }
 
   @Test func aFailedRotationKeepsTheOldFile() throws {
-    let folder = try Folder()
+    let folder = TemporaryFolder()
     let clock = Clock()
     let device = try device(folder, clock, chain: false) { $0.rotationBytes = 10 }
     try device.write(entry(1))
@@ -75,7 +78,7 @@ private func retention(
   }
 
   @Test func namesAreUniqueAndStrict() throws {
-    let folder = try Folder()
+    let folder = TemporaryFolder()
     let series = RotationSeries(log: folder.path + "/a.log")
     let now = try #require(Timestamp(rfc3339: "2026-12-24T05:35:47Z"))
     let first = series.newPath(at: now)
@@ -89,7 +92,7 @@ private func retention(
   }
 
   @Test func compressesAllButTheNewestFile() throws {
-    let folder = try Folder()
+    let folder = TemporaryFolder()
     let clock = Clock()
     let device = try device(folder, clock) { $0.rotationBytes = 1 }
     for number in 1...4 { try device.write(entry(number)) }
@@ -105,7 +108,7 @@ private func retention(
 
   /// The remaining files still form an intact log.
   @Test(arguments: [false, true]) func deletesOnlyOldFiles(compressed: Bool) throws {
-    let folder = try Folder()
+    let folder = TemporaryFolder()
     let clock = Clock()
     let device = try device(folder, clock) { $0.rotationBytes = 1 }
     for number in 1...3 { try device.write(entry(number)) }
@@ -155,7 +158,7 @@ private func retention(
   }
 
   @Test func aFullVolumeLeavesTheReserve() throws {
-    let folder = try Folder()
+    let folder = TemporaryFolder()
     let clock = Clock()
     let device = try device(folder, clock) { $0.reserveBytes = 1 << 20 }
     try device.write(entry(1))
@@ -173,7 +176,7 @@ private func retention(
   }
 
   @Test func maintenanceReportsTheVolume() throws {
-    let folder = try Folder()
+    let folder = TemporaryFolder()
     let device = try device(folder, Clock()) { $0.rotationBytes = 1 }
     #expect(try #require(device.maintain()).freeBytes > 0)
     let discard = try FileAuditDevice(options: ["file_path": "discard"])

@@ -31,7 +31,7 @@ final class MachineEmulation: Sendable {
     mount = MountedFixture("auth/aws/", http: http) {
       AWSMethod(context: $0) { service, region in "https://\(service).\(region).test" }
     }
-    certificates = try CertificateFolder()
+    certificates = CertificateFolder()
     let certificate = try certificates.issue("aws", "/O=Cloud", key: "rsa:2048")
     key = try Self.key(certificates, "aws")
     for kind in ["pkcs7", "identity"] {

@@ -15,7 +15,7 @@ struct CertFixture {
   let mount: MountedFixture<CertMethod>
 
   init(http: any HTTPClient = UnavailableHTTPClient()) throws {
-    folder = try CertificateFolder()
+    folder = CertificateFolder()
     mount = MountedFixture("auth/cert/", http: http) { CertMethod(context: $0) }
     mount.now.withLock { $0 = CertificateFolder.now }
     try folder.authority("ca", "/CN=Shop CA")

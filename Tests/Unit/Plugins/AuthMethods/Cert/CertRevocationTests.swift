@@ -136,7 +136,7 @@ struct OCSPTests {
 
   /// A mount whose responder is `openssl ocsp`. It dates its responses with the clock of the machine.
   private func mount(_ requests: Locked<Int> = Locked(0), isUp: Bool = true) throws -> CertFixture {
-    let folder = try CertificateFolder()
+    let folder = CertificateFolder()
     let http = ScriptedHTTPClient { (request: OutboundRequest) throws(HTTPClientError) in
       requests.withLock { $0 += 1 }
       guard isUp else { throw HTTPClientError(.unreachable, "nobody listens") }

@@ -1,4 +1,5 @@
 import EngineFixture
+import FolderFixture
 import Glibc
 import JSONText
 import KubernetesClient
@@ -48,23 +49,13 @@ struct ConfigurationTests {
   }
 
   @Test func thePodsFilesAreReadAgain() throws {
-    var template = Array("/tmp/coffer-pod-XXXXXX".utf8CString)
-    let folder = String(cString: try #require(mkdtemp(&template)))
-    defer {
-      for name in ["token", "ca.crt"] { unlink(folder + "/" + name) }
-      rmdir(folder)
-    }
-    func write(_ name: String, _ text: String) throws {
-      let file = try #require(fopen(folder + "/" + name, "w"))
-      fputs(text, file)
-      fclose(file)
-    }
+    let folder = TemporaryFolder()
     let cluster = try TestCluster()
     let http = cluster.http
-    let mount = try MountedKubernetes(http, pod: PodFolder(path: folder))
+    let mount = try MountedKubernetes(http, pod: PodFolder(path: folder.path))
     for number in 1...2 {
-      try write("token", "pod-token-\(number)\n")
-      try write("ca.crt", "authority \(number)")
+      folder.write("token", "pod-token-\(number)\n")
+      folder.write("ca.crt", "authority \(number)")
       #expect(try mount.login(cluster.token()).grant != nil)
       #expect(http.requests.last?.header("Authorization") == "Bearer pod-token-\(number)")
       #expect(http.requests.last?.tls.authorities == "authority \(number)")

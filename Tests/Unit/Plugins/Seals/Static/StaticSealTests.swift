@@ -1,3 +1,4 @@
+import FolderFixture
 import Glibc
 import Primitives
 import SealAPI
@@ -22,19 +23,8 @@ private func seal(
 
 /// Creates a file in a temporary folder for the duration of the call.
 private func withFile(_ contents: [UInt8], mode: mode_t = 0o600, _ body: (String) throws -> Void) throws {
-  var template = Array("/tmp/coffer-seal-XXXXXX".utf8CString)
-  let folder = try #require(
-    template.withUnsafeMutableBufferPointer { mkdtemp($0.baseAddress!).map { String(cString: $0) } })
-  let path = folder + "/key"
-  let file = open(path, O_WRONLY | O_CREAT, 0o600)
-  #expect(write(file, contents, contents.count) == contents.count)
-  fchmod(file, mode)
-  close(file)
-  defer {
-    unlink(path)
-    rmdir(folder)
-  }
-  try body(path)
+  let folder = TemporaryFolder()
+  try withExtendedLifetime(folder) { try body(folder.write("key", contents, mode: mode)) }
 }
 
 private func refusal(_ body: () throws -> Void) -> String? {

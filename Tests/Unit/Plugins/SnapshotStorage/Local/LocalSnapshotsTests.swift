@@ -1,3 +1,4 @@
+import FolderFixture
 import Glibc
 import JSONText
 import Primitives
@@ -10,16 +11,8 @@ private struct Broken: Error {}
 
 /// Runs with a folder that does not exist yet, inside a temporary one.
 private func withFolder(_ body: (String) throws -> Void) throws {
-  var template = Array("/tmp/coffer-snapshots-XXXXXX".utf8CString)
-  let parent = try #require(
-    template.withUnsafeMutableBufferPointer { mkdtemp($0.baseAddress!).map { String(cString: $0) } })
-  let folder = parent + "/new"
-  defer {
-    for name in (try? LocalSnapshots(folder: folder).names(beginningWith: "")) ?? [] { unlink(folder + "/" + name) }
-    rmdir(folder)
-    rmdir(parent)
-  }
-  try body(folder)
+  let parent = TemporaryFolder()
+  try withExtendedLifetime(parent) { try body(parent["new"]) }
 }
 
 @Suite struct LocalSnapshotsTests {

@@ -1,4 +1,5 @@
 import Consensus
+import FolderFixture
 import Glibc
 import Primitives
 import StorageAPI
@@ -14,7 +15,7 @@ private final class Sample {
   private(set) var bytes: [UInt8] = []
 
   init() throws {
-    folder = try TemporaryFolder()
+    folder = TemporaryFolder()
     let database = try LMDBState(folder: state, mapBytes: 16 << 20)
     defer { database.close() }
     var changes = Changes()
@@ -162,7 +163,7 @@ private final class Sample {
   }
 
   @Test func holesLeaveValuesAndReadersIntact() throws {
-    let (folder, random) = (try TemporaryFolder(), RandomSource.seeded(2))
+    let (folder, random) = (TemporaryFolder(), RandomSource.seeded(2))
     let database = try LMDBState(folder: folder.path + "/state", mapBytes: 64 << 20, partSize: 20)
     defer { database.close() }
     var (model, workload) = (Model(), Workload(random: random))
@@ -184,7 +185,7 @@ private final class Sample {
   }
 
   @Test func hashesAreEqualAfterTheSameEntry() throws {
-    let folders = [try TemporaryFolder(), try TemporaryFolder()]
+    let folders = [TemporaryFolder(), TemporaryFolder()]
     let stores = try folders.map { try RaftStore.open(RaftStoreSettings(folder: $0.path, nodeID: "n")) { _, _ in } }
     defer { for store in stores { store.close() } }
     func put(_ number: UInt8, _ store: RaftStore) throws {

@@ -1,3 +1,4 @@
+import FolderFixture
 import Glibc
 import Primitives
 import StorageAPI
@@ -5,31 +6,13 @@ import Testing
 
 @testable import RaftStore
 
-/// A temporary folder, which is removed with this object.
-final class TemporaryFolder {
-  let path: String
-
-  init() throws {
-    var template = Array("/tmp/raft-store-XXXXXX".utf8CString)
-    path = String(cString: try #require(mkdtemp(&template)))
-  }
-
-  deinit { Self.remove(path) }
-
-  private static func remove(_ path: String) {
-    guard unlink(path) != 0 else { return }
-    for name in (try? LocalFileSystem().names(in: path)) ?? [] { remove(path + "/" + name) }
-    rmdir(path)
-  }
-}
-
 private func silent(_ level: String, _ message: String) {}
 
 @Suite struct RaftStoreTests {
   /// With slices of four bytes, about half of the keys are long ones.
   @Test(arguments: [4, SlicedKeys.largestSlice], [1, 2, 3, 4]) func behavesLikeTheModel(slice: Int, seed: UInt64) throws
   {
-    let folder = try TemporaryFolder()
+    let folder = TemporaryFolder()
     let random = RandomSource.seeded(seed)
     var workload = Workload(random: random)
     if slice > 4 {
@@ -84,7 +67,7 @@ private func silent(_ level: String, _ message: String) {}
   }
 
   @Test func lockErrorsContainTheReason() throws {
-    let folder = try TemporaryFolder()
+    let folder = TemporaryFolder()
     #expect(throws: StoreError.unavailable("opening \(folder.path)/absent/lock: No such file or directory")) {
       try FolderLock(folder: folder.path + "/absent")
     }
@@ -92,7 +75,7 @@ private func silent(_ level: String, _ message: String) {}
 
   /// The kernel shows the resolved path.
   @Test func findsTheMappingByEveryPath() throws {
-    let folder = try TemporaryFolder()
+    let folder = TemporaryFolder()
     let state = try LMDBState(folder: folder.path + "/state", mapBytes: 1 << 20)
     defer { state.close() }
     let link = folder.path + "/link"
@@ -110,7 +93,7 @@ private func silent(_ level: String, _ message: String) {}
   }
 
   @Test func threadsShareSyncs() throws {
-    let folder = try TemporaryFolder()
+    let folder = TemporaryFolder()
     let settings = RaftStoreSettings(folder: folder.path, nodeID: "n1")
     let store = try RaftStore.open(settings, log: silent)
     let failures = Locked(0)
@@ -155,7 +138,7 @@ private func silent(_ level: String, _ message: String) {}
   }
 
   @Test func refusesASecondProcess() throws {
-    let folder = try TemporaryFolder()
+    let folder = TemporaryFolder()
     let settings = RaftStoreSettings(folder: folder.path, nodeID: "n1")
     let store = try RaftStore.open(settings, log: silent)
     let second = Result { () throws(StoreError) in try RaftStore.open(settings, log: silent) }
@@ -168,7 +151,7 @@ private func silent(_ level: String, _ message: String) {}
   }
 
   @Test func refusesLargeValues() throws {
-    let folder = try TemporaryFolder()
+    let folder = TemporaryFolder()
     let store = try RaftStore.open(RaftStoreSettings(folder: folder.path, nodeID: "n1"), log: silent)
     defer { store.close() }
     let longest = String(repeating: "k", count: 4096)
@@ -182,7 +165,7 @@ private func silent(_ level: String, _ message: String) {}
   }
 
   @Test func listsAHundredThousandFolders() throws {
-    let folder = try TemporaryFolder()
+    let folder = TemporaryFolder()
     let settings = RaftStoreSettings(folder: folder.path, nodeID: "n1")
     var store = try RaftStore.open(settings, log: silent)
     for block in 0..<100 {
@@ -209,7 +192,7 @@ private func silent(_ level: String, _ message: String) {}
   }
 
   @Test func snapshotsAreConsistentAndReplaceAllData() throws {
-    let folder = try TemporaryFolder()
+    let folder = TemporaryFolder()
     let store = try RaftStore.open(RaftStoreSettings(folder: folder.path, nodeID: "n1"), log: silent)
     defer { store.close() }
     for number in 0..<50 {

@@ -1,4 +1,5 @@
 import Consensus
+import FolderFixture
 import Glibc
 import Primitives
 import StorageAPI
@@ -19,7 +20,7 @@ private struct Generated: StoreContents {
 @Suite struct RestoringTests {
   /// The volume can be full by then.
   @Test func adoptingANewStateCreatesNoFile() throws {
-    let folder = try TemporaryFolder()
+    let folder = TemporaryFolder()
     let present = try LMDBState(folder: folder.path + "/state")
     defer { present.close() }
     let successor = try present.successor()
@@ -34,7 +35,7 @@ private struct Generated: StoreContents {
   }
 
   @Test func theStateIsReplacedCompletelyOrNotAtAll() throws {
-    let folder = try TemporaryFolder()
+    let folder = TemporaryFolder()
     let settings = RaftStoreSettings(folder: folder.path, nodeID: "n1")
     let store = try RaftStore.open(settings) { _, _ in }
     _ = try store.commit(WriteBatch(writes: [.put(key: "old", value: [1])]))

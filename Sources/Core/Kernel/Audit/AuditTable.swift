@@ -68,7 +68,7 @@ package final class AuditTable: Sendable {
         path: entry.path, type: entry.type, options: entry.options, salt: record.salt, isDeclared: entry.isDeclared,
         memory: states.state(record.memoryID))
       var batch = WriteBatch()
-      batch.put(entry.storageKey, record.json.bytes)
+      batch.put(entry.storageKey, record.encoded)
       do {
         _ = try store.commit(batch)
       } catch {

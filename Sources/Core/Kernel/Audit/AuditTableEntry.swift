@@ -44,27 +44,40 @@ struct AuditRecord {
   }
 
   init?(_ bytes: [UInt8]) {
-    guard let record = try? JSONParser.parse(bytes).objectValue, let path = record["path"]?.stringValue,
-      let type = record["type"]?.stringValue, let salt = record["salt"]?.stringValue.flatMap(Hex.decode)
-    else { return nil }
-    let options = StringMap(
-      (record["options"]?.objectValue ?? [:]).members.map { ($0.name, $0.value.stringValue ?? "") },
-      uniquingKeysWith: { _, last in last })
+    guard let stored = try? Stored(encoded: bytes) else { return nil }
     entry = AuditTableEntry(
-      path: path, type: type, description: record["description"]?.stringValue ?? "",
-      local: record["local"]?.boolValue ?? false, options: options,
-      isDeclared: record["declared"]?.boolValue ?? false)
-    self.salt = SecretBytes(copying: salt)
-    memoryID = record["memory"]?.stringValue ?? ""
+      path: stored.path, type: stored.type, description: stored.description, local: stored.local,
+      options: stored.options, isDeclared: stored.isDeclared)
+    salt = stored.salt
+    memoryID = stored.memoryID
   }
 
-  var json: JSONText {
-    let record: JSONObject = [
-      "path": .string(entry.path), "type": .string(entry.type), "description": .string(entry.description),
-      "local": .bool(entry.local), "options": entry.options.shown,
-      "salt": .string(salt.withBytes { Hex.encode($0) }), "declared": .bool(entry.isDeclared),
-      "memory": .string(memoryID),
-    ]
-    return JSONText(record)
+  var encoded: [UInt8] {
+    Stored(
+      path: entry.path, type: entry.type, description: entry.description, local: entry.local, options: entry.options,
+      salt: salt, isDeclared: entry.isDeclared, memoryID: memoryID
+    ).encoded
+  }
+
+  private struct Stored: Record {
+    var path: String = ""
+    var type: String = ""
+    var description: String = ""
+    var local: Bool = false
+    var options: StringMap<String> = [:]
+    var salt: SecretBytes = SecretBytes(copying: [])
+    var isDeclared: Bool = false
+    var memoryID: String = ""
+
+    static let schema: RecordSchema<Stored> = RecordSchema("an audit device") { device in
+      device.state(\.path, "path").essential()
+      device.state(\.type, "type").essential()
+      device.state(\.description, "description")
+      device.state(\.local, "local")
+      device.state(\.options, "options")
+      device.state(\.salt, "salt").storedAsHex().essential()
+      device.state(\.isDeclared, "declared")
+      device.state(\.memoryID, "memory")
+    }
   }
 }

@@ -31,13 +31,10 @@ package final class LoginGuard: Sendable {
       for name in try store.list(StoragePaths.lockedUsers + folder, after: nil, limit: .max) {
         let key = StoragePaths.lockedUsers + folder + name
         guard let stored = try store.get(key) else { continue }
-        let record = try? JSONParser.parse(stored.bytes, limits: .unlimited)
-        if let alias = record?["name"]?.stringValue, let end = record?["until"]?.int64Value,
-          now < Timestamp(nanoseconds: end), folder.hasSuffix("/")
-        {
-          let user = LoginUser(mountAccessor: String(folder.dropLast()), name: alias)
-          lockout.withLock { $0.restore(user, until: Timestamp(nanoseconds: end)) }
-          storedLocks.withLock { $0[user] = Timestamp(nanoseconds: end) }
+        if let lock = try? LockoutRecord(encoded: stored.bytes), now < lock.until, folder.hasSuffix("/") {
+          let user = LoginUser(mountAccessor: String(folder.dropLast()), name: lock.name)
+          lockout.withLock { $0.restore(user, until: lock.until) }
+          storedLocks.withLock { $0[user] = lock.until }
         } else {
           try delete(key)
         }
@@ -132,9 +129,8 @@ package final class LoginGuard: Sendable {
 
   /// Stores a lock, which applies from the next start on.
   package func store(_ user: LoginUser, until end: Timestamp) throws {
-    let record: JSONObject = ["name": .string(user.name), "until": .int(end.nanoseconds)]
     var batch = WriteBatch()
-    batch.put(Self.key(user), JSONText(record).bytes)
+    batch.put(Self.key(user), LockoutRecord(name: user.name, until: end).encoded)
     _ = try store.commit(batch)
   }
 
@@ -149,5 +145,16 @@ package final class LoginGuard: Sendable {
   private static func key(_ user: LoginUser) -> String {
     StoragePaths.lockedUsers + user.mountAccessor + "/"
       + Hex.encode(HashFunction.sha256.digest(of: Array(user.name.utf8)))
+  }
+}
+
+/// The lockout of one user, as it is stored.
+struct LockoutRecord: Record {
+  var name: String = ""
+  var until: Timestamp = Timestamp(seconds: 0)
+
+  static let schema: RecordSchema<LockoutRecord> = RecordSchema("a lockout") { lockout in
+    lockout.state(\.name, "name").essential()
+    lockout.state(\.until, "until").essential()
   }
 }

@@ -16,7 +16,7 @@ extension ActiveState {
   package func migrate(auditDevice entry: AuditTableEntry, salt: SecretBytes) throws {
     let record = AuditRecord(entry: entry, salt: salt, random: random)
     var batch = WriteBatch()
-    batch.put(entry.storageKey, record.json.bytes)
+    batch.put(entry.storageKey, record.encoded)
     _ = try barrier.commit(batch)
   }
 }

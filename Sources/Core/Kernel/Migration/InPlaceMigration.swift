@@ -93,7 +93,7 @@ package final class InPlaceMigration: NodePart {
 
   /// Nil if this node's data was not converted.
   package var record: MigrationRecord? {
-    get throws { try composition.store.get(StoragePaths.migration).map { try MigrationRecord($0.bytes) } }
+    get throws { try composition.store.get(StoragePaths.migration).map { try MigrationRecord(encoded: $0.bytes) } }
   }
 
   /// Refuses to go on with converted data after the other server has run again, because one of the two has changes that
@@ -113,7 +113,9 @@ package final class InPlaceMigration: NodePart {
     guard let source = composition.migrationSource, !lifecycle.isSealed, source.exists else { return }
     do {
       let barrier = lifecycle.state?.barrier ?? lifecycle.standby?.barrier
-      guard let record = try barrier?.authenticPlaintext(StoragePaths.migration).map({ try MigrationRecord($0) }) else {
+      guard
+        let record = try barrier?.authenticPlaintext(StoragePaths.migration).map({ try MigrationRecord(encoded: $0) })
+      else {
         return
       }
       if record.finished == nil { return try source.markConverted() }
@@ -158,7 +160,7 @@ package final class InPlaceMigration: NodePart {
     _ = try state.barrier.countReadableValues(in: composition.store)
     record.finished = composition.clock.now()
     var batch = WriteBatch()
-    batch.put(StoragePaths.migration, record.bytes)
+    batch.put(StoragePaths.migration, record.encoded)
     _ = try state.barrier.commit(batch)
     log.info("the way back has ended", [("program", composition.migrationSource?.program ?? "")])
     maintain()

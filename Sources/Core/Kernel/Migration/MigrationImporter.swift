@@ -48,7 +48,7 @@ package struct MigrationImporter: NodePart {
     var last = WriteBatch()
     if let record = migration.record {
       _ = try readBack(migration.keys, configuration)
-      last.put(StoragePaths.migration, record.bytes)
+      last.put(StoragePaths.migration, record.encoded)
     }
     last.put(StoragePaths.sealConfiguration, configuration.bytes)
     try barrier.beginAuthenticating(alongside: last)

@@ -1,7 +1,6 @@
-internal import JSONText
+package import EngineAPI
 package import Primitives
 package import SecretMemory
-internal import StorageAPI
 
 /// Data of another server in the storage folder of this node. The node takes it over when it is unsealed for the first
 /// time. The old data stays for the way back, until an operator ends that.
@@ -41,9 +40,9 @@ package protocol MigrationSource: Sendable {
 
 /// From which data this node or its cluster was converted. It is stored with the converted data, not encrypted, and
 /// tells all nodes when they may delete the old data.
-package struct MigrationRecord: Sendable, Equatable {
-  package var position: String
-  package var time: Timestamp
+package struct MigrationRecord: Record, Equatable {
+  package var position: String = ""
+  package var time: Timestamp = Timestamp(seconds: 0)
   /// When an operator has ended the way back.
   package var finished: Timestamp?
 
@@ -53,18 +52,11 @@ package struct MigrationRecord: Sendable, Equatable {
     self.finished = finished
   }
 
-  init(_ bytes: [UInt8]) throws {
-    guard let record = try? JSONParser.parse(bytes), let position = record["position"]?.stringValue,
-      let time = record["time"]?.int64Value
-    else { throw StoreError.damaged("the record of the migration cannot be read") }
-    self.position = position
-    self.time = Timestamp(seconds: time)
-    finished = (record["finished"]?.int64Value).map { Timestamp(seconds: $0) }
-  }
+  package init() {}
 
-  var bytes: [UInt8] {
-    var record: JSONObject = ["position": .string(position), "time": .int(time.seconds)]
-    if let finished { record["finished"] = .int(finished.seconds) }
-    return JSONText(record).bytes
+  package static let schema: RecordSchema<MigrationRecord> = RecordSchema("the migration", times: .seconds) { record in
+    record.state(\.position, "position").essential()
+    record.state(\.time, "time").essential()
+    record.state(\.finished, "finished")
   }
 }

@@ -74,7 +74,7 @@ package final class Initializer: NodePart {
       if let record = keys.recoveryRecord { batch.put(StoragePaths.unsealKeys + RecoveryKeySet.name, record.bytes) }
       let tags = ShareTags(keys.unsealShares + keys.recoveryShares, random: random)
       batch.put(StoragePaths.shareTags, JSONText(tags.json).bytes)
-      if let record = time.record(after: nil) { batch.put(StoragePaths.trustedTime, record.bytes) }
+      if let record = time.record(after: nil) { batch.put(StoragePaths.trustedTime, record.encoded) }
       batch.put(StoragePaths.sealConfiguration, keys.configuration.bytes)
       try barrier.beginAuthenticating(alongside: batch)
       barrier.seal()

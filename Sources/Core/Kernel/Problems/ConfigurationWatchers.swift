@@ -1,6 +1,5 @@
 internal import Barrier
 internal import EngineAPI
-internal import JSONText
 package import Primitives
 internal import ServerProblems
 internal import StorageAPI
@@ -36,8 +35,7 @@ package final class ConfigurationWatchers: Sendable {
   /// Stores only a change.
   /// - Parameter error: empty if the files are applied.
   package func report(_ name: String, interval: TimeSpan, error: String, now: Timestamp) throws {
-    let record: JSONObject = ["interval": .int(interval.seconds), "error": .string(error)]
-    let bytes = JSONText(record).bytes
+    let bytes = WatcherRecord(interval: interval, error: error).encoded
     let stored = try store.get(StoragePaths.watchers + name)?.bytes
     if stored == nil, try names().count >= Self.maxWatchers {
       throw EngineError.invalid("there are already \(Self.maxWatchers) watchers: delete one")
@@ -61,22 +59,33 @@ package final class ConfigurationWatchers: Sendable {
     var isComplete = true
     for name in try names() {
       guard let stored = try store.get(StoragePaths.watchers + name) else { continue }
-      let record = try JSONParser.parse(stored.bytes)
+      let watcher = try WatcherRecord(encoded: stored.bytes)
       let last = reports.withLock { $0[name] }
-      let begin: Timestamp = last ?? since
-      let interval = record["interval"]?.int64Value ?? 0
-      if now.seconds - begin.seconds > Self.reportTimeout.seconds + 3 * interval {
+      let lastReport: Timestamp = last ?? since
+      if now.seconds - lastReport.seconds > Self.reportTimeout.seconds + 3 * watcher.interval.seconds {
         let cause =
-          "the watch \(name) has not reported since \(begin.rfc3339). If it is not needed any more: "
+          "the watch \(name) has not reported since \(lastReport.rfc3339). If it is not needed any more: "
           + "coffer delete sys/config/watchers/\(name)"
         problems.append(ServerProblem(.watcherSilent, cause, of: name))
         continue
       }
       if last == nil { isComplete = false }
-      if let error = record["error"]?.stringValue, !error.isEmpty {
-        problems.append(ServerProblem(.filesNotApplied, "the watch \(name) fails: \(error)", of: name))
+      if !watcher.error.isEmpty {
+        problems.append(ServerProblem(.filesNotApplied, "the watch \(name) fails: \(watcher.error)", of: name))
       }
     }
     return isComplete ? .complete(problems) : .partial(problems)
+  }
+}
+
+/// The last report of a watcher, as it is stored.
+struct WatcherRecord: Record {
+  var interval: TimeSpan = .zero
+  /// Empty if the watcher has applied its files.
+  var error: String = ""
+
+  static let schema: RecordSchema<WatcherRecord> = RecordSchema("a watcher", durations: .seconds) { watcher in
+    watcher.state(\.interval, "interval")
+    watcher.state(\.error, "error")
   }
 }

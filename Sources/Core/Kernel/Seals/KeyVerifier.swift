@@ -65,7 +65,7 @@ package struct KeyVerifier: NodePart {
     record.time = now
     record.keys = record.keys.filter { known.contains($0.key) }
     var batch = WriteBatch()
-    batch.put(StoragePaths.keyVerification, record.bytes)
+    batch.put(StoragePaths.keyVerification, record.encoded)
     _ = try state.barrier.commit(batch)
     wrapping.noteVerification(at: now, foundProblem: result.seals.contains { $0.problem != nil })
     result.keySets = sets.map { set in
@@ -115,24 +115,19 @@ package struct KeyVerifier: NodePart {
 }
 
 /// When seals and keys were verified. Keys are stored by their tags, so those of replaced keys do not count.
-struct VerificationRecord {
+struct VerificationRecord: Record {
   var time: Timestamp?
   var keys: StringMap<Timestamp> = [:]
 
-  init(in barrier: Barrier) throws {
-    guard let stored = try barrier.get(StoragePaths.keyVerification),
-      let record = try? JSONParser.parse(stored.bytes, limits: .unlimited)
-    else { return }
-    time = record["time"]?.int64Value.map { Timestamp(nanoseconds: $0) }
-    for member in record["keys"]?.objectValue?.members ?? [] {
-      keys[member.name] = member.value.int64Value.map { Timestamp(nanoseconds: $0) }
-    }
+  static let schema: RecordSchema<VerificationRecord> = RecordSchema("the verified keys") { record in
+    record.state(\.time, "time")
+    record.state(\.keys, "keys")
   }
+}
 
-  var bytes: [UInt8] {
-    var record: JSONObject = [:]
-    if let time { record["time"] = .int(time.nanoseconds) }
-    record["keys"] = .object(JSONObject(keys.map { ($0.key, .int($0.value.nanoseconds)) }))
-    return JSONText(record).bytes
+extension VerificationRecord {
+  /// A damaged record counts as empty, so the keys have to be verified again.
+  init(in barrier: Barrier) throws {
+    self = try barrier.get(StoragePaths.keyVerification).flatMap { try? Self(encoded: $0.bytes) } ?? Self()
   }
 }

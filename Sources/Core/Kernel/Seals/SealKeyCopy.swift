@@ -1,6 +1,5 @@
 internal import Barrier
 internal import EngineAPI
-internal import JSONText
 package import Primitives
 internal import SealAPI
 package import SecretMemory
@@ -16,15 +15,25 @@ package struct SealKeyCopy: Sendable {
   package let verified: Timestamp?
 }
 
+/// When somebody has last shown a copy of the seal's key, as it is stored.
+struct SealKeyCopyRecord: Record {
+  var keyID: String = ""
+  var time: Timestamp = Timestamp(seconds: 0)
+
+  static let schema: RecordSchema<SealKeyCopyRecord> = RecordSchema("the copy of the seal's key") { copy in
+    copy.state(\.keyID, "key_id").essential()
+    copy.state(\.time, "time").essential()
+  }
+}
+
 extension KeyVerifier {
   package func sealKeyCopy(_ state: ActiveState) throws -> SealKeyCopy {
     guard let configuration = try sealStore.configuration()?.value, configuration.keySets.isEmpty,
       configuration.seals.allSatisfy({ $0.type == "static" }), let first = configuration.seals.first
     else { return SealKeyCopy(keyID: nil, verified: nil) }
-    let record = try state.barrier.get(StoragePaths.sealKeyCopy).flatMap { try? JSONParser.parse($0.bytes) }
-    let isCurrent = configuration.seals.contains { record?["key_id"] == .string($0.key.keyID) }
-    let time = record?["time"]?.int64Value.map { Timestamp(nanoseconds: $0) }
-    return SealKeyCopy(keyID: first.key.keyID, verified: isCurrent ? time : nil)
+    let record = try state.barrier.get(StoragePaths.sealKeyCopy).flatMap { try? SealKeyCopyRecord(encoded: $0.bytes) }
+    let isCurrent = configuration.seals.contains { $0.key.keyID == record?.keyID }
+    return SealKeyCopy(keyID: first.key.keyID, verified: isCurrent ? record?.time : nil)
   }
 
   /// - Parameter ciphertext: the challenge, wrapped as by the seal.
@@ -39,8 +48,7 @@ extension KeyVerifier {
       throw EngineError.invalid("this is not the present key of the seal")
     }
     var batch = WriteBatch()
-    let record: JSONObject = ["key_id": .string(keyID), "time": .int(composition.clock.now().nanoseconds)]
-    batch.put(StoragePaths.sealKeyCopy, JSONText(record).bytes)
+    batch.put(StoragePaths.sealKeyCopy, SealKeyCopyRecord(keyID: keyID, time: composition.clock.now()).encoded)
     _ = try state.barrier.commit(batch)
   }
 }

@@ -1,3 +1,4 @@
+internal import EngineAPI
 package import Primitives
 internal import StorageAPI
 internal import Synchronization
@@ -86,7 +87,8 @@ package final class NodeTime: Sendable {
   @discardableResult
   func follow(_ store: any LogicalStore) throws -> TimeRecord? {
     guard uptime != nil else { return nil }
-    let record = TimeRecord(try store.get(StoragePaths.trustedTime))
+    // The data of early releases has no record.
+    let record = try store.get(StoragePaths.trustedTime).flatMap { try? TimeRecord(encoded: $0.bytes) }
     _ = observe { rule, reading in
       if rule == nil {
         rule = ClockRule(record, reading)

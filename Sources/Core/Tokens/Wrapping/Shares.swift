@@ -53,14 +53,11 @@ extension TokenStore {
     let folder: String = senderFolder + id + "/"
     var entry = token.entry
     entry.methodData[Self.shareMember] = .string(folder)
-    let link: JSONObject = [
-      "key": .string(entry.key), "description": .string(description),
-      "created": .int(entry.creationTime.nanoseconds), "expires": .int(expires.nanoseconds),
-    ]
+    let link = ShareLink(key: entry.key, description: description, created: entry.creationTime, expires: expires)
     let due = TokenPaths.dueShares(in: namespace)
     var batch = try roomForShare(in: senderFolder, due: due, now: now)
     batch.put(TokenPaths.token(entry.key), TokenRecord.encode(entry))
-    batch.put(folder + "link", JSONText(link).bytes)
+    batch.put(folder + "link", link.encoded)
     batch.put(due.key(id, at: expires + Self.shareRetention), Array(folder.utf8))
     guard try commit(batch, ifUnchanged: [token]) else { throw Wrapping.invalidToken }
     return id
@@ -91,11 +88,9 @@ extension TokenStore {
     else { return [] }
     let now = clock.now()
     let state = isOpened ? .opened : Self.shareState(entry, now: now)
-    let end: JSONObject = [
-      "state": .string((state == .waiting ? .withdrawn : state).rawValue),
-      "time": .int(min(now, entry.expireTime ?? now).nanoseconds),
-    ]
-    return [.put(key: folder + "end", value: JSONText(end).bytes)]
+    let end = ShareEnd(
+      state: (state == .waiting ? .withdrawn : state).rawValue, time: min(now, entry.expireTime ?? now))
+    return [.put(key: folder + "end", value: end.encoded)]
   }
 
   private static func shareState(_ entry: TokenEntry, now: Timestamp) -> Share.State {
@@ -116,21 +111,14 @@ extension TokenStore {
   }
 
   private func share(_ id: String, in folder: String, now: Timestamp) throws -> Share? {
-    func record(_ name: String) throws -> JSONValue? {
-      try store.get(folder + id + "/" + name).map { try JSONText(trusted: $0.bytes).parsed() }
-    }
-    func time(_ value: JSONValue?) -> Timestamp? { value?.int64Value.map { Timestamp(nanoseconds: $0) } }
-    guard let link = try record("link") else { return nil }
-    guard let key = link["key"]?.stringValue, let created = time(link["created"]),
-      let expires = time(link["expires"])
-    else { throw StoreError.damaged("the record of a share cannot be read") }
-    let token = try read(key)
+    guard let link = try store.get(folder + id + "/link").map({ try ShareLink(encoded: $0.bytes) }) else { return nil }
+    let token = try read(link.key)
     var share = Share(
-      id: id, state: token.map { Self.shareState($0.entry, now: now) } ?? .unknown,
-      description: link["description"]?.stringValue ?? "", created: created, expires: expires, token: token)
-    if token == nil, let end = try record("end") {
-      share.state = end["state"]?.stringValue.flatMap(Share.State.init) ?? .unknown
-      share.ended = time(end["time"])
+      id: id, state: token.map { Self.shareState($0.entry, now: now) } ?? .unknown, description: link.description,
+      created: link.created, expires: link.expires, token: token)
+    if token == nil, let end = try store.get(folder + id + "/end").map({ try ShareEnd(encoded: $0.bytes) }) {
+      share.state = Share.State(rawValue: end.state) ?? .unknown
+      share.ended = end.time
     }
     return share
   }

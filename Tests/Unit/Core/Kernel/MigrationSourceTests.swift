@@ -49,7 +49,7 @@ private final class CopiedData: MigrationSource {
 
   init() throws {
     old = try TestServer(shares: 3, threshold: 2)
-    let record = MigrationRecord(position: "5", time: Timestamp(seconds: 1)).bytes
+    let record = MigrationRecord(position: "5", time: Timestamp(seconds: 1)).encoded
     _ = try old.node.state?.barrier.commit(WriteBatch(writes: [.put(key: StoragePaths.migration, value: record)]))
     let (snapshot, target) = (try old.disk.snapshot(), disk)
     source = CopiedData {

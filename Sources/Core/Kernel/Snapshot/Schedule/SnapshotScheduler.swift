@@ -45,7 +45,9 @@ package final class SnapshotScheduler: NodePart {
   }
 
   package func status(_ name: String) throws -> SnapshotScheduleStatus {
-    SnapshotScheduleStatus(try barrier.get(StoragePaths.snapshotStatus + name))
+    // A damaged status must not stop the snapshots.
+    try barrier.get(StoragePaths.snapshotStatus + name).flatMap { try? SnapshotScheduleStatus(encoded: $0.bytes) }
+      ?? SnapshotScheduleStatus()
   }
 
   /// - Throws: 400 if the settings are not complete, or if another schedule would delete this one's files.
@@ -66,7 +68,7 @@ package final class SnapshotScheduler: NodePart {
     if isNew { status.created = composition.clock.now() }
     if isNew || status.consecutiveErrors > 0 {
       status.lastAttempt = nil
-      batch.put(StoragePaths.snapshotStatus + name, status.bytes)
+      batch.put(StoragePaths.snapshotStatus + name, status.encoded)
     }
     _ = try barrier.commit(batch)
     timer.wake()
@@ -195,7 +197,7 @@ package final class SnapshotScheduler: NodePart {
     for _ in 0..<100 {
       guard let stored = try barrier.get(key) else { return }
       var batch = WriteBatch(preconditions: [.unchanged(key: key, since: stored.index)])
-      batch.put(StoragePaths.snapshotStatus + name, status.bytes)
+      batch.put(StoragePaths.snapshotStatus + name, status.encoded)
       do {
         _ = try barrier.commit(batch)
         return

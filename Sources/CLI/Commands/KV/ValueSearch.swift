@@ -13,13 +13,12 @@ package struct ValueSearch {
   package init(for values: [JSONValue], except known: [String], _ call: Invocation, _ client: APIClient) {
     let texts = values.map { $0.plainText.trimmingWhitespace() }.filter { !$0.isEmpty }
     if texts.isEmpty { return }
-    var namespaces: [String] = [""]
-    while let namespace = namespaces.popLast() {
+    var walk = NamespaceWalk(from: "")
+    while let namespace = walk.next() {
       let inner = client.entering(namespace)
       do throws(CommandFailure) {
         try search(namespace, for: texts, except: known, call, inner)
-        let children = try call.attempt { () throws(APIError) in try inner.list("sys/namespaces") }
-        namespaces += (children?.data?["keys"]?.arrayValue ?? []).compactMap(\.stringValue).map { namespace + $0 }
+        try call.attempt { () throws(APIError) in try walk.addChildren(of: namespace, inner) }
       } catch { unread += 1 }
     }
   }

@@ -8,7 +8,6 @@ internal import ResourceDefinitions
 /// belongs to another project.
 final class ExternalSecretRestart: RestartRecord {
   static let targetsAnnotation: String = "coffer.dev/rollout-restart-targets"
-  private static let delay: TimeSpan = .seconds(2)
 
   private let resource: ExternalSecret
   private let attempt: Attempt
@@ -55,7 +54,7 @@ final class ExternalSecretRestart: RestartRecord {
   func follow() throws(Interruption) {
     if resource.restartTargets.isEmpty { return state.isEmpty ? () : try write(.null) }
     guard let hash = try attempt.get(.secret, secret)?.annotations[SecretNames.hashAnnotation] else { return }
-    let restart = RolloutRestart(resource.restartTargets, record: self, delay: Self.delay, attempt)
+    let restart = RolloutRestart(resource.restartTargets, record: self, attempt)
     let stored = state.text("data") ?? ""
     let current = digest(hash)
     if stored == current { return try restart.performIfDue() }

@@ -20,18 +20,18 @@ package protocol RestartRecord: AnyObject {
 package struct RolloutRestart {
   package static let conditionType = "RolloutRestart"
   package static let retryInterval = TimeSpan.seconds(10)
+  /// A restart waits this long for further changes.
+  private static let delay: TimeSpan = .seconds(2)
   /// Begins the message for as long as the restart is owed.
   private static let announcement = "restart at "
 
   private let record: any RestartRecord
   private let targets: [RestartTarget]
   private let attempt: Attempt
-  private let delay: TimeSpan
 
-  package init(_ targets: [RestartTarget], record: any RestartRecord, delay: TimeSpan, _ attempt: Attempt) {
+  package init(_ targets: [RestartTarget], record: any RestartRecord, _ attempt: Attempt) {
     self.targets = targets
     self.record = record
-    self.delay = delay
     self.attempt = attempt
   }
 
@@ -41,7 +41,7 @@ package struct RolloutRestart {
   package func announce() throws(Interruption) -> Condition? {
     guard hasTargets else { return nil }
     let now = try attempt.currentTime()
-    let time = Timestamp(seconds: (now + delay).seconds + 1)
+    let time = Timestamp(seconds: (now + Self.delay).seconds + 1)
     attempt.lookAgain(after: time - now)
     return Condition(Self.conditionType, .unknown, reason: "RolloutRestartTriggered", Self.announcement + time.rfc3339)
   }
@@ -65,7 +65,7 @@ package struct RolloutRestart {
 
   package func performIfDue() throws(Interruption) {
     guard var time = owed else { return }
-    if time > attempt.now + delay + .seconds(2) {
+    if time > attempt.now + Self.delay + .seconds(2) {
       // The clock was set back.
       try record.store(restart: announce())
       guard let next = owed else { return }
@@ -112,7 +112,7 @@ package struct RolloutRestart {
     guard let workload = try attempt.get(type, target.name) else { return "not found" }
     // A restart for another Secret can have come after the change. A much later time proves nothing: the clock can
     // have been set back at the change.
-    if let last = target.lastRestart(of: workload), last > time - delay, last <= time + delay { return nil }
+    if let last = target.lastRestart(of: workload), last > time - delay, last <= time + Self.delay { return nil }
     if target.isPaused(workload) { throw .failed(reason: "RolloutRestartFailed", "the rollout is paused") }
     try attempt.patch(type, target.name, target.patch(restartingAt: time))
     return nil

@@ -17,8 +17,6 @@ package struct VaultSecretsSettings: Sendable {
   package var defaultAuthoritySecret = ""
   /// Leaves out `_raw` everywhere.
   package var excludesRaw = false
-  /// Restarts wait this long for further changes.
-  package var restartDelay = TimeSpan.seconds(2)
 
   package init(operatorNamespace: String, digestKey: ContentDigestKey) {
     self.operatorNamespace = operatorNamespace

@@ -17,6 +17,6 @@ extension RolloutRestart {
     let targets = resource.spec.objects("rolloutRestartTargets").map {
       RestartTarget(kind: $0.text("kind"), name: ObjectName(namespace: namespace, name: $0.text("name")))
     }
-    self.init(targets, record: resource, delay: resource.settings.restartDelay, resource.attempt)
+    self.init(targets, record: resource, resource.attempt)
   }
 }

@@ -130,8 +130,7 @@ extension SystemEngine {
       throw EngineError.invalid("mount type of \"\(name)\" is not mountable")
     }
     guard let found = namespace.mounts.type(name, mountClass) else {
-      throw EngineError.invalid(
-        "plugin not found in the catalog: \(name)\(UnsupportedTypes.explanation(name, mountClass))")
+      throw VaultTypes.notRegistered(name, mountClass)
     }
     let type = found.type
     if type.isSingleton && type.name != "token" {
@@ -203,7 +202,7 @@ extension SystemEngine {
       if let requested = try call[MountTuning.pluginVersion] {
         let version = try requested.isEmpty ? "" : PluginVersion.canonical(requested)
         guard version.isEmpty || version == mount.type.version else {
-          throw EngineError.invalid("plugin not found in the catalog: \(entry.type), version=\(version)")
+          throw VaultTypes.notRegistered(name, mountClass)
         }
         entry.pluginVersion = version
       }

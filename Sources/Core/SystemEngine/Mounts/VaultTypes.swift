@@ -1,0 +1,26 @@
+internal import EngineAPI
+internal import Primitives
+
+/// All auth methods and secrets engines of Vault. Those that no `EngineType` of this program registers are the
+/// unsupported ones, so adding an engine needs no change here.
+enum VaultTypes {
+  private static let authMethods: StringSet = [
+    "alicloud", "approle", "aws", "azure", "cert", "cf", "gcp", "github", "jwt", "kerberos", "kubernetes", "ldap",
+    "oci", "oidc", "okta", "pcf", "radius", "saml", "scep", "spiffe", "userpass",
+  ]
+  private static let secretsEngines: StringSet = [
+    "ad", "alicloud", "aws", "azure", "consul", "database", "gcp", "gcpkms", "keymgmt", "kmip", "kubernetes", "kv",
+    "ldap", "mongodbatlas", "nomad", "openldap", "pki", "rabbitmq", "ssh", "terraform", "totp", "transform", "transit",
+  ]
+
+  /// The error for a type that is not registered. If Vault has the type, it says so, because the name is no typo.
+  static func notRegistered(_ name: String, _ mountClass: MountClass) -> EngineError {
+    let explanation =
+      switch mountClass {
+      case .auth where authMethods.contains(name): " (Coffer does not have this auth method yet)"
+      case .secret where secretsEngines.contains(name): " (Coffer does not have this secrets engine yet)"
+      default: ""
+      }
+    return .invalid("plugin not found in the catalog: \(name)\(explanation)")
+  }
+}

@@ -192,6 +192,7 @@
   FILE("parts/secrets/env-file.js") \
   FILE("parts/secrets/env-paste.js") \
   FILE("parts/secrets/folder-table.js") \
+  FILE("parts/secrets/kv-settings.js") \
   FILE("parts/secrets/kv.js") \
   FILE("parts/secrets/merge-dialog.js") \
   FILE("parts/secrets/merge.js") \

@@ -3,6 +3,7 @@
 import { list, read, request, write } from '../../lib/api.js';
 import { rights } from '../../lib/rights.js';
 import { locate, mounts } from '../mounts/mounts.js';
+import { KV_SETTINGS } from './kv-settings.js';
 
 /** @typedef {import('../mounts/mounts.js').Mount} Mount */
 /**
@@ -146,7 +147,7 @@ export const changeVersions = (secret, action, versions) => write(apiPath(secret
 /**
  * @typedef {{ version: number, created: string, by: string, deleted: string, isDestroyed: boolean }} Version
  * @typedef {{ current: number, versions: Version[], custom: Record<string, string>, maxVersions: number, needsCas:
- *   boolean, deleteAfter: string, created: string, updated: string }} Metadata
+ *   boolean, deleteAfter: string, created: string, updated: string, settings: Record<string, unknown> }} Metadata
  */
 
 /** @param {Secret} secret @returns {Promise<Metadata>} */
@@ -170,6 +171,7 @@ export async function readMetadata(secret) {
     deleteAfter: data.delete_version_after,
     created: data.created_time,
     updated: data.updated_time,
+    settings: Object.fromEntries(KV_SETTINGS.map((name) => [name, data[name]])),
   };
 }
 

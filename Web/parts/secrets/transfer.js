@@ -89,17 +89,14 @@ async function readOriginal(source, hasHistory) {
 }
 
 /** @param {import('./kv.js').Metadata} metadata @param {number} count of the versions of the copy */
-function settingsOf({ maxVersions, needsCas, deleteAfter, current, custom: all }, count) {
+function settingsOf({ settings, current, custom: all }, count) {
   // This names a version that is due for rotation, and the copy has other numbers.
   const { rotation_due_version: due, ...custom } = all;
   if (Number(due) >= current) custom.rotation_due_version = String(count);
-  const settings = {
-    ...(maxVersions > 0 && { max_versions: maxVersions }),
-    ...(needsCas && { cas_required: true }),
-    ...(deleteAfter !== '0s' && { delete_version_after: deleteAfter }),
-    ...(Object.keys(custom).length > 0 && { custom_metadata: custom }),
-  };
-  return Object.keys(settings).length ? settings : null;
+  const kept = Object.entries({ ...settings, custom_metadata: custom }).filter(
+    ([, value]) => value && value !== '0s' && !isEqual(value, {}),
+  );
+  return kept.length ? Object.fromEntries(kept) : null;
 }
 
 /** Where the person may read nothing, check-and-set refuses the write. @param {Secret} target @param {Rights} can */

@@ -157,13 +157,7 @@ package struct KVCopier {
   private static func version(_ secret: Secret?) -> Int64? { secret?.data?["metadata"]?["version"]?.int64Value }
 
   private static func withoutDefaults(_ metadata: JSONObject) -> JSONObject {
-    var settings = JSONObject()
-    if let count = metadata["max_versions"], count.int64Value != 0 { settings["max_versions"] = count }
-    if metadata["cas_required"]?.boolValue == true { settings["cas_required"] = true }
-    if let age = metadata["delete_version_after"], age != "0s" { settings["delete_version_after"] = age }
-    if let custom = metadata["custom_metadata"], custom.objectValue?.isEmpty == false {
-      settings["custom_metadata"] = custom
-    }
-    return settings
+    let defaults: [JSONValue] = [.null, 0, false, "0s", [:]]
+    return JSONObject(members: metadata.members.filter { kvSettings.contains($0.name) && !defaults.contains($0.value) })
   }
 }

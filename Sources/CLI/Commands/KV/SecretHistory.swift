@@ -31,7 +31,8 @@ package struct SecretHistory {
         versions[number] = value.map { Version.readable($0) } ?? .deleted
       }
     }
-    var settings = metadata.only("max_versions", "cas_required", "delete_version_after")
+    var settings = JSONObject(members: metadata.members.filter { kvSettings.contains($0.name) })
+    // A write with null would keep the custom metadata of the target.
     settings["custom_metadata"] = .object(metadata["custom_metadata"]?.objectValue ?? [:])
     return SecretHistory(current: metadata["current_version"]?.int64Value ?? 0, versions: versions, settings: settings)
   }

@@ -1,0 +1,9 @@
+// `make reference` generates this file from the routes of the KV engine.
+
+/** The settings in the metadata of a KV secret. A copy or a move keeps them. */
+export const KV_SETTINGS = [
+  'max_versions',
+  'cas_required',
+  'delete_version_after',
+  'custom_metadata',
+];

@@ -29,7 +29,7 @@ package struct ClusterNodeSettings: Sendable {
 
   var replica: ReplicaSettings {
     var replica = ReplicaSettings()
-    if let leaderTimeout { replica.electionTimeout = Milliseconds(clamping: leaderTimeout.nanoseconds / 1_000_000) }
+    if let leaderTimeout { replica.leaderTimeout = Milliseconds(clamping: leaderTimeout.nanoseconds / 1_000_000) }
     return replica
   }
 
@@ -37,7 +37,7 @@ package struct ClusterNodeSettings: Sendable {
     var network = PeerNetwork.Settings()
     network.usesFrames = protocolVersion >= ProtocolVersion.frames
     // A new connection must be there before the followers give up on their leader.
-    network.timeout = max(network.timeout, .milliseconds(Int64(clamping: replica.electionTimeout / 2)))
+    network.timeout = max(network.timeout, .milliseconds(Int64(clamping: replica.leaderTimeout / 2)))
     return network
   }
 

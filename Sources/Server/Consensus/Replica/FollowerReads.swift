@@ -55,9 +55,9 @@ struct FollowerReads {
   /// The reads for which this node has applied enough.
   mutating func takeConfirmed(applied: UInt64) -> [ReadID] {
     if confirmed.isEmpty { return [] }
-    let confirmed = confirmed.filter { $0.index <= applied }.flatMap(\.reads)
+    let readable = confirmed.filter { $0.index <= applied }.flatMap(\.reads)
     confirmed.removeAll { $0.index <= applied }
-    return confirmed.map(\.id)
+    return readable.map(\.id)
   }
 
   mutating func takeExpired(at now: Milliseconds) -> [ReadID] {

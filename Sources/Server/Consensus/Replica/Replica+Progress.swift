@@ -59,7 +59,7 @@ extension Replica {
   func isWorking(_ member: NodeID, at now: Milliseconds) -> Bool {
     if member == id { return !disk.isBlocked }
     guard let follower = leaderState.followers[member], let response = follower.lastResponse else { return false }
-    return now < response + settings.electionTimeout && !follower.disk.isBlocked
+    return now < response + settings.leaderTimeout && !follower.disk.isBlocked
   }
 
   func hasWorkingMajority(_ configuration: ClusterConfiguration, at now: Milliseconds) -> Bool {
@@ -97,7 +97,7 @@ extension Replica {
     guard !candidates.isEmpty else { return }
     if leaderState.sending.waited >= settings.stallTimeout {
       // With the longest log, this node would win the next election.
-      try resign(for: 2 * settings.electionTimeout, at: now)
+      try resign(for: 2 * settings.leaderTimeout, at: now)
     } else if disk.isBlocked, core.commitIndex > core.lastStored, leaderState.handoverEnd == nil {
       // The others have just committed an entry without this node.
       try handOver(at: now)

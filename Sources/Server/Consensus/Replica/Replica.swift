@@ -43,7 +43,7 @@ package final class Replica {
   private var knownLeader: NodeID?
   private var lastContact: Milliseconds = 0
   private var isLeaderGone = false
-  private var electionTimeout: Milliseconds = 0
+  private var leaderTimeout: Milliseconds = 0
   /// The node that this one fetches a snapshot from.
   private(set) var snapshotSource: NodeID?
 
@@ -76,7 +76,7 @@ package final class Replica {
     var election = saved.election
     if configuration.voters == [id] { election = ElectionRecord(term: election.term + 1, vote: id) }
     if election.term > 0 { emit(.save(election)) }
-    drawElectionTimeout(now)
+    drawLeaderTimeout(now)
     // Without the first entry, the leader sends new nodes a snapshot. They need one, because data of a single node does
     // not begin with a configuration.
     let terms = Array(saved.terms.suffix(Int(clamping: max(1, position.index) - 1)))
@@ -102,7 +102,7 @@ package final class Replica {
 
   private var electionDeadline: Milliseconds {
     guard core.state == .follower, core.leader != nil, !isLeaderGone else { return core.deadline }
-    return max(core.deadline, lastContact + electionTimeout)
+    return max(core.deadline, lastContact + leaderTimeout)
   }
 
   /// The actions since the last call.
@@ -385,15 +385,15 @@ package final class Replica {
     guard wasLeading || core.leader != knownLeader else { return }
     knownLeader = core.leader
     isLeaderGone = false
-    drawElectionTimeout(now)
+    drawLeaderTimeout(now)
     refuseFollowerReads(followerReads.takeAll())
     emit(.follow(knownLeader))
   }
 
-  private func drawElectionTimeout(_ now: Milliseconds) {
+  private func drawLeaderTimeout(_ now: Milliseconds) {
     health.leaderChange = now
     lastContact = now
-    electionTimeout = settings.electionTimeout + random.below(settings.electionTimeoutSpread + 1)
+    leaderTimeout = settings.leaderTimeout + random.below(settings.leaderTimeoutSpread + 1)
   }
 
   /// Until an entry of the new term is committed, the leader does not know which earlier ones are. The library adds one
@@ -403,7 +403,7 @@ package final class Replica {
     leaderState.isLeading = true
     knownLeader = id
     refuseFollowerReads(followerReads.takeAll())
-    core.setElectionTimeout(settings.electionTimeout)
+    core.setElectionTimeout(settings.leaderTimeout)
     if let barrier, barrier.kind == .barrier, barrier.term == core.term {
       leaderState.barrier = barrier.index
     } else {

@@ -12,9 +12,9 @@ package struct ReplicaSettings: Sendable {
   package var electionTimeout: Milliseconds = 300
   /// How long nodes tolerate silence between them and a leader, so that a disk or processor that stalls for two seconds
   /// does not change the leader.
-  package var electionTimeout: Milliseconds = 2300
+  package var leaderTimeout: Milliseconds = 2300
   /// Followers add up to this time, so that they do not all begin at once.
-  package var electionTimeoutSpread: Milliseconds = 200
+  package var leaderTimeoutSpread: Milliseconds = 200
   /// How long a leader refuses writes while it waits for a successor. More patience must not prolong that.
   package var handoverTimeout: Milliseconds = 4600
   package var entriesInFlight = 4096
@@ -24,9 +24,9 @@ package struct ReplicaSettings: Sendable {
   package init() {}
 
   /// After this time without progress, a leader gives way to nodes that can make some.
-  var stallTimeout: Milliseconds { electionTimeout + 1200 }
+  var stallTimeout: Milliseconds { leaderTimeout + 1200 }
   /// After this time without a commit, callers no longer wait for one.
-  var commitTimeout: Milliseconds { max(15_000, 3 * electionTimeout) }
+  var commitTimeout: Milliseconds { max(15_000, 3 * leaderTimeout) }
 }
 
 /// Why a leader takes no entries.

@@ -175,14 +175,14 @@ import Testing
     #expect(group.replicas.values.contains { $0 !== old && $0.isLeading })
   }
 
-  @Test(arguments: [1000, 10_000] as [Milliseconds]) func patienceCanBeSet(electionTimeout: Milliseconds) throws {
+  @Test(arguments: [1000, 10_000] as [Milliseconds]) func patienceCanBeSet(leaderTimeout: Milliseconds) throws {
     var settings = ReplicaSettings()
-    settings.electionTimeout = electionTimeout
+    settings.leaderTimeout = leaderTimeout
     let group = try ReplicaGroup(settings: settings)
     let old = try group.waitForLeader()
     try group.pass(300)
     group.loses = { sender, receiver, _ in sender == old.id || receiver == old.id }
-    try group.pass(electionTimeout - 300)
+    try group.pass(leaderTimeout - 300)
     #expect(group.replicas.values.allSatisfy { $0.leader == old.id })
     try group.pass(1500)
     #expect(group.replicas.values.contains { $0 !== old && $0.isLeading })

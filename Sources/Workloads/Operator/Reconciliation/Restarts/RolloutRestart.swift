@@ -112,7 +112,7 @@ package struct RolloutRestart {
     guard let workload = try attempt.get(type, target.name) else { return "not found" }
     // A restart for another Secret can have come after the change. A much later time proves nothing: the clock can
     // have been set back at the change.
-    if let last = target.lastRestart(of: workload), last > time - delay, last <= time + Self.delay { return nil }
+    if let last = target.lastRestart(of: workload), last > time - Self.delay, last <= time + Self.delay { return nil }
     if target.isPaused(workload) { throw .failed(reason: "RolloutRestartFailed", "the rollout is paused") }
     try attempt.patch(type, target.name, target.patch(restartingAt: time))
     return nil

@@ -69,7 +69,7 @@ extension ClusterNode {
 
   private static func bytes(_ name: String, _ request: JSONObject) throws(EngineError) -> [UInt8] {
     guard let bytes = (request[name]?.stringValue).flatMap({ try? Base64.decode($0) }), !bytes.isEmpty else {
-      throw .invalid("\(name) is missing or is no base64")
+      throw .invalid("\(name) is missing or is not valid base64")
     }
     return bytes
   }

@@ -25,7 +25,7 @@ struct PeersFile {
     let isComplete = StringSet(peers.map(\.name)) == StringSet(current.members.map(\.name))
     for peer in peers {
       guard var member = current.members.first(where: { $0.name == peer.name }) else {
-        throw Failure(description: "\(path) names the node \"\(peer.name)\", which is no member of the cluster")
+        throw Failure(description: "\(path) names the node \"\(peer.name)\", which is not a member of the cluster")
       }
       member.address = peer.name == settings.name ? settings.peerAddress : peer.address
       if !isComplete { member.role = .voter }

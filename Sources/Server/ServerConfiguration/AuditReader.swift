@@ -64,8 +64,8 @@ struct AuditReader {
     ])
   static let fileKeys = keySupport(
     used: [
-      "rotate_bytes": "The size at which a new file begins. 0 is no limit. Default: 100 MiB.",
-      "rotate_duration": "The age at which a new file begins. 0 is no limit. Default: 24h.",
+      "rotate_bytes": "The size at which a new file begins. 0 means no limit. Default: 100 MiB.",
+      "rotate_duration": "The age at which a new file begins. 0 means no limit. Default: 24h.",
       "compress": "Compresses rotated files with gzip, except for the newest one. Default: `true`.",
       "delete_after": "Deletes a file when all its entries are older. At least 24h. Default: never.",
       "reserve_bytes": "Disk space that is held back for a full volume. 0 is none. Default: 64 MiB.",

@@ -105,7 +105,7 @@ struct StorageReader {
   private func pem(_ name: String, _ stanza: Stanza) throws(ConfigurationError) -> String {
     if let text = try stanza.string(name), !text.isEmpty { return text }
     guard let path = try stanza.string(name + "_file"), !path.isEmpty else { return "" }
-    guard case .file(let bytes) = try files.open(path) else { throw stanza.error("\(path) is no file") }
+    guard case .file(let bytes) = try files.open(path) else { throw stanza.error("\(path) is not a file") }
     return String(decoding: bytes, as: UTF8.self)
   }
 

@@ -75,7 +75,7 @@ struct BrowserLogin {
     }
     // The provider chooses it, and the desktop opens other schemes with other programs.
     guard ["https://", "http://"].contains(where: url.lowercased().hasPrefix) else {
-      throw .remote("\(Self.problem): the address of the provider is no web page: \(PlainText.oneLine(url))")
+      throw .remote("\(Self.problem): the address of the provider is not a web page: \(PlainText.oneLine(url))")
     }
     if let code = data["user_code"]?.stringValue, let state = data["state"]?.stringValue {
       try show(url, code: code)

@@ -36,7 +36,7 @@ struct IssuedCertificate: TemplateObject {
     let issuerKey = try issuer.map { (issuer) throws(TemplateError) in try Self.privateKey(issuer.key) }
     let issuerCertificate = try issuer.map { (issuer) throws(TemplateError) in try Self.parsed(issuer.certificate) }
     if let name = request.names?.first(where: { AlternativeNames(servers: [$0]) == nil }) {
-      throw TemplateError("\(name) is no valid name")
+      throw TemplateError("\(name) is not a valid name")
     }
     do throws(CryptographyError) {
       var content = try CertificateContent(

@@ -12,7 +12,7 @@ extension ExternalSecretsFunctions {
     table.define("filterCertChain", [.string, .string]) { call throws(TemplateError) in
       let kind = call.text(0)
       guard ["leaf", "intermediate", "root"].contains(kind) else {
-        throw TemplateError("\(kind) is no kind of certificate: use leaf, intermediate or root")
+        throw TemplateError("\(kind) is not a kind of certificate: use leaf, intermediate or root")
       }
       let certificates = try certificates(call, 1)
       return .string(certificates.filter { $0.placeInChain == kind }.map(\.pem).joined())

@@ -87,7 +87,7 @@ struct ManagementAPI: Sendable {
     switch response.status {
     case 401, 403:
       AccountError(
-        "RabbitMQ refuses the username or password of the connection, or this user is no administrator "
+        "RabbitMQ refuses the username or password of the connection, or this user is not an administrator "
           + "(status \(response.status))", isUnavailable: true)
     case 412: AccountError("RabbitMQ has a user with this name already")
     default:

@@ -105,7 +105,7 @@ struct RecoveryOrder {
   private func alone(_ node: StoppedNode) throws(StoppedNode.Failure) -> [StoppedNode.Member] {
     if let text = newest {
       guard let newest = DataFolderState.position(text) else {
-        throw StoppedNode.Failure("\"\(text)\" is no position: expected TERM:INDEX")
+        throw StoppedNode.Failure("\"\(text)\" is not a valid position: expected TERM:INDEX")
       }
       if node.state.isOlder(than: newest) {
         throw StoppedNode.Failure(
@@ -124,7 +124,7 @@ struct RecoveryOrder {
     for text in addresses {
       let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
       guard parts.count == 2, parts[1].utf8.contains(UInt8(ascii: ":")) else {
-        throw StoppedNode.Failure("\"\(text)\" is no address: expected NAME=HOST:PORT")
+        throw StoppedNode.Failure("\"\(text)\" is not a valid address: expected NAME=HOST:PORT")
       }
       guard let place = members.firstIndex(where: { $0.name == parts[0] }) else {
         throw StoppedNode.Failure("the cluster has no member \"\(parts[0])\"")

@@ -19,7 +19,7 @@ struct SealKeyFile: Seal {
   init(key: SecretBytes) throws(CommandFailure) {
     self.key = key
     do throws(SealError) { _ = try seal(id: "copy") } catch {
-      throw .local("This is no seal key: it must have 32 bytes, raw or in hexadecimal or base64")
+      throw .local("This is not a valid seal key: it must have 32 bytes, raw or in hexadecimal or base64")
     }
   }
 

@@ -19,13 +19,13 @@ extension ListenerReader {
     "http_read_timeout": "The time until the whole request has arrived. Default: 30s.",
     "http_write_timeout": "The time until the client has received 64 KiB of the response. Default: 30s.",
     "http_idle_timeout": "The time between two requests of a connection. Default: 5m.",
-    "max_request_size": "The size of a request's body in bytes. -1 is no limit. Default: 32 MiB.",
+    "max_request_size": "The size of a request's body in bytes. -1 means no limit. Default: 32 MiB.",
     "max_request_duration": """
     The time from the first byte of a request to its response. After it, the client gets status 503, and the message \
     says whether the request may still take effect. Default: `default_max_request_duration`.
     """,
     "max_token_header_size":
-      "The size of the header with the token in bytes. -1 is no limit of its own. Default: 8192.",
+      "The size of the header with the token in bytes. -1 means no limit of its own. Default: 8192.",
     "max_json_depth": "Nested objects and arrays in a JSON body. Default and maximum: 300.",
     "max_json_string_value_length": "The bytes of a string in a JSON body. Default: 1 MiB.",
     "max_json_object_entry_count": "The members of an object in a JSON body. Default: 10000.",

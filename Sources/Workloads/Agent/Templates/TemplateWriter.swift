@@ -38,7 +38,7 @@ struct TemplateWriter: Sendable {
       file.group = write.group.isEmpty ? nil : try SystemAccounts.group(write.group)
       let place = try FilePlace(write.path, followsLink: true, createsFolders: true)
       let status = place.status
-      if status?.isRegularFile == false { throw LocalFileError("write \(write.path): this is no regular file") }
+      if status?.isRegularFile == false { throw LocalFileError("write \(write.path): this is not a regular file") }
       var content = contents[write.path] ?? additions[write.path] ?? []
       if let addition = additions[write.path], status != nil {
         let existing = try place.read()

@@ -6,10 +6,10 @@ import Testing
 /// Answers without a network, and counts the queries.
 private final class ScriptedTransport: DNSTransport {
   typealias Response = @Sendable (_ question: [UInt8], _ server: SocketAddress, _ overTCP: Bool) -> [UInt8]?
-  private let response: Response
+  private let respond: Response
   let queries = Locked<[String]>([])
 
-  init(_ response: @escaping Response) { self.response = response }
+  init(_ respond: @escaping Response) { self.respond = respond }
 
   func exchange(
     _ query: [UInt8], with server: SocketAddress, overTCP: Bool, within limit: TimeSpan, accepts: ([UInt8]) -> Bool

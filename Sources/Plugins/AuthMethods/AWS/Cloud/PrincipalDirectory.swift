@@ -30,7 +30,7 @@ extension AWSMethod {
   func directory(for arn: String) throws -> PrincipalDirectory {
     let parts = arn.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
     guard parts.count >= 6, let partition = AWSPartition(name: parts[1]) else {
-      throw EngineError.invalid("\"\(arn)\" is no ARN in a known partition of AWS")
+      throw EngineError.invalid("\"\(arn)\" is not a valid ARN in a known partition of AWS")
     }
     let isAccount = !parts[4].isEmpty && parts[4].utf8.allSatisfy { (0x30...0x39).contains($0) }
     let role = isAccount ? try accountRole(parts[4]) : nil

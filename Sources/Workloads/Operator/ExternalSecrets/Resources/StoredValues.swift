@@ -34,7 +34,7 @@ extension ExternalSecret {
         fields[property] = try StoredFields.text(bytes, of: entry.secretKey)
       } else {
         guard let whole = (try? JSONParser.parse(bytes))?.objectValue else {
-          throw .init("\(entry.secretKey) is no JSON")
+          throw .init("\(entry.secretKey) is not valid JSON")
         }
         fields = whole
       }
